@@ -16,7 +16,9 @@ import { ChangeSignal } from '../node/timing/change-signal.ts'
 import type { Base } from './downloads.ts'
 import type { Feature } from './feature.ts'
 
-export function createFollows(base: Base): Feature & { follows: Follows; recoveries: Recoveries } {
+export function createFollows(
+  base: Base
+): Feature & { follows: Follows; recoveries: Recoveries; links: FollowStreams } {
   const { context, network, shares, downloads, targets } = base
   const { finder } = base.search
   const { self, options, privateKey, inData, events, clock, random, log } = context
@@ -117,6 +119,7 @@ export function createFollows(base: Base): Feature & { follows: Follows; recover
   }
   return {
     follows,
+    links,
     recoveries,
     api: { follows, recoverShare: target => recoveries.recover(target) },
     on: { event: onEvent, access: onAccess, group: onExclusions },

@@ -8,21 +8,22 @@ import { GroupFolderFile } from '../adapters/files/common/group-folder-file.ts'
 import { EnvelopeSeal } from '../adapters/libp2p/announce/envelope.ts'
 import { GROUP_SEALS, purposeOf } from '../adapters/libp2p/group/group-seals.ts'
 import type { NodeEvent } from '../node/api/api.ts'
-import type { Follows } from '../node/follow/follows.ts'
-import type { Recoveries } from '../node/follow/recoveries.ts'
 import { Roster } from '../node/group/roster.ts'
 import { GroupFolders } from '../node/group-folders/group-folders.ts'
+import { InboxReceipts } from '../node/group-folders/hand-ins.ts'
 import type { Base } from './downloads.ts'
 import type { Feature } from './feature.ts'
+import type { createFollows } from './follow.ts'
 
 export function createGroupFolders(
   base: Base,
-  { follows, recoveries }: { follows: Follows; recoveries: Recoveries }
+  { follows, links, recoveries }: ReturnType<typeof createFollows>
 ): Feature {
   const { context } = base
   const { members } = base.network
   const { self, nickname, group, options, privateKey, events, random, log } = context
   const seal = new EnvelopeSeal(privateKey, purposeOf('folder'))
+  const onError = (err: unknown): void => log.debug({ err }, 'group folders')
   const folders = new GroupFolders({
     self,
     nickname,
@@ -47,10 +48,13 @@ export function createGroupFolders(
       members?.publishFolders(folders.pointers())
       events.emit({ type: 'group-folders:changed' })
     },
-    onError: err => log.debug({ err }, 'group folders')
+    onError
   })
-  const onEvent = ({ type }: NodeEvent): void => {
-    if (type === 'group:changed' || type === 'share:removed') folders.wake()
+  const receipts = new InboxReceipts({ follows, links, placed: base.placed, onError })
+  links.onReceipt = (from, share, stored) => folders.onReceipt(from, share, stored)
+  const onEvent = (event: NodeEvent): void => {
+    if (event.type === 'group:changed' || event.type === 'share:removed') folders.wake()
+    if (event.type === 'follow:updated') receipts.onUpdated(event.follow)
   }
   const load = async (): Promise<void> => {
     await folders.load()
@@ -59,6 +63,6 @@ export function createGroupFolders(
   return {
     api: { groupFolders: folders },
     on: { event: onEvent },
-    services: { load: [{ start: load }], peers: [folders] }
+    services: { load: [{ start: load }], peers: [folders, receipts] }
   }
 }

@@ -55,6 +55,8 @@ export interface NamedFolder {
 
 export const MAX_RUNS = 32
 export const RUN_BYTES = 8
+export const MAX_STORED_FILES = 4_096
+export const STORED_HASH_BYTES = 8
 export const MAX_KEPT_CIDS = 1_000
 
 /** A run of the author's node, and the number of its last change to a share. */
@@ -89,6 +91,8 @@ export interface VersionRequest {
   maxUnreadable?: number | undefined
   /** Asks for the folder's upstream instead of a version. */
   trace?: boolean | undefined
+  /** Asks for nothing: the packed hashes of the files that the creator of an inbox has on its disk. */
+  stored?: Uint8Array | undefined
   /** To the author: how many files the sender keeps that the author has lost. */
   kept?: number | undefined
   /** From the author: asks for this page, counted from 1, of what the receiver has of its oldest version after `after`. */
@@ -164,6 +168,7 @@ export function decodeFollowMessage(bytes: Uint8Array): FollowMessage {
     after: count(ask.after, 'after'),
     wait: ask.wait,
     ...held,
+    ...(ask.stored != null && { stored: ask.stored }),
     ...limit,
     ...(ask.trace && { trace: true }),
     ...(ask.kept > 0 && { kept: ask.kept }),
@@ -209,6 +214,7 @@ function toWire(message: FollowMessage): Partial<pb.FollowMessage> {
   return {
     ask: {
       ...named,
+      stored: message.stored?.slice(),
       author: peerToBytes(author, 'author'),
       after: count(after, 'after'),
       wait,

@@ -1,15 +1,19 @@
 /**
  * Grids of pictures in Chromium: a peer's folder, and a group folder. With SCREENSHOTS=FOLDER it saves screenshots.
  */
+
 import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
 import { readdir, readFile, stat } from 'node:fs/promises'
 import { createRequire } from 'node:module'
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
+import { pipeline } from 'node:stream'
 import type { Browser, Page } from 'playwright-core'
 import { eventually, line, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
 import { cameraJpeg, jpeg, landscape, type Paint } from '../support/camera-jpeg.ts'
-import { findChromium, launchChromium, openPage, post } from '../support/chromium.ts'
+import { findChromium, launchChromium, openPage, post, searchFor } from '../support/chromium.ts'
 import { writeFiles } from '../support/page-samples.ts'
 import { upload } from '../support/uploads.ts'
 
@@ -175,6 +179,14 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
     await page.getByRole('link', { name: 'Holiday', exact: true }).press('Enter')
     await page.getByRole('button', { name: '20.jpg' }).waitFor()
 
+    await page.goto(`${ana.api}/#/`)
+    await page.getByText('Online: node1.').waitFor()
+    await searchFor(page, 'Holiday')
+    await eventually(async () => assert.equal(await page.locator('.hit .mine').count(), 15), within)
+    assert.equal(await page.locator('.hit').count(), 16)
+    assert.equal(await page.locator('#hits').getByRole('button', { name: /^Get/ }).count(), 0)
+    await look(page, 'search')
+
     await using spanish = await openPage(browser, ana, faults, { locale: 'es-ES' })
     await spanish.goto(url)
     await spanish.locator('.tabs').getByText('Miembros').waitFor()
@@ -217,6 +229,52 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
         await look(phone, `phone-${locale}`)
       }
     })
+
+    for (const [into, period] of [
+      ['an album', 251],
+      ['a new share', 241]
+    ] as const)
+      it(`resumes a drop into ${into} after all connections broke`, async () => {
+        const size = 8_000_000
+        const sockets = new Set<Socket>()
+        let bytes = 0
+        await using proxy = createServer(client => {
+          const node = connect(Number(new URL(eva.api).port), '127.0.0.1')
+          sockets.add(client)
+          pipeline(client, node, client, () => sockets.delete(client))
+          client.on('data', ({ length }) => {
+            if (bytes < size / 2 && bytes + length >= size / 2) for (const each of sockets) each.destroy()
+            bytes += length
+          })
+        }).listen(0, '127.0.0.1')
+        await once(proxy, 'listening')
+        const server = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`
+        const page = await openPage(browser, eva, faults, { proxy: { server, bypass: '<-loopback>' } })
+        await using _context = page.context()
+        const offsets: number[] = []
+        page.on('request', request => offsets.push(Number(request.headers()['upload-offset'])))
+        if (into === 'an album') await openAlbum(page, 'Films')
+        const dataTransfer = await page.evaluateHandle(`(() => {
+          const dropped = new DataTransfer()
+          dropped.items.add(new File([new Uint8Array(${size}).map((_, i) => i % ${period})], 'film.bin'))
+          return dropped
+        })()`)
+        await page.locator('main').dispatchEvent('drop', { dataTransfer })
+        if (into === 'a new share') {
+          await page
+            .getByRole('radio', { name: /Everyone/ })
+            .first()
+            .check()
+          await page.getByRole('dialog').getByRole('button', { name: 'Share', exact: true }).click()
+        }
+        const path = join(eva.downloads, into === 'an album' ? 'Films/node0' : 'dropped', 'film.bin')
+        const saved = await eventually(() => readFile(path), within)
+        assert.ok(saved.length === size && saved.every((byte, i) => byte === i % period))
+        assert.ok(
+          offsets.some(offset => offset > 0) && offsets.filter(offset => offset === 0).length === 1,
+          String(offsets)
+        )
+      })
 
     it('adds dropped files once, with their dates, and only while it is open', async () => {
       await using page = await openPage(browser, eva, faults)

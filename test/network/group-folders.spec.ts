@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { cp, mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises'
 import { basename, dirname, join, relative } from 'node:path'
 import { mock } from 'node:test'
 import { Scanner, Watcher } from '../../src/adapters/files/index.ts'
@@ -9,6 +9,7 @@ import { MAX_GROUP_FOLDERS } from '../../src/wire/members-message.ts'
 import { SendNodes } from './send-nodes.ts'
 
 const signal = new AbortController().signal
+const within = { within: 30_000 }
 
 async function family(net: SendNodes) {
   const ana = await net.start('ana')
@@ -68,7 +69,7 @@ describe('a group folder', function () {
     const announced = async () =>
       (await Array.fromAsync(ben.node.browse('ana', { signal }))).map(({ path }) => path)
     await eventually(async () =>
-      assert.deepEqual((await announced()).sort(), ['Holiday', 'Holiday/lake.jpg', 'ben'])
+      assert.deepEqual((await announced()).sort(), ['Holiday', 'Holiday (ben)', 'Holiday/lake.jpg'])
     )
     await assert.rejects(ben.node.groupFolders.create('HOLIDAY'), { reason: 'group-folder-name' })
 
@@ -105,7 +106,9 @@ describe('a group folder', function () {
     const callsOf = ({ mock }: typeof watch | typeof scan) =>
       mock.calls.filter(call => call.arguments[0] === copy).length
     assert.deepEqual([callsOf(watch), callsOf(scan)], [1, 0])
-    const events = await Array.fromAsync(ana.node.search({ text: 'jpg', timeoutMs: 1_000 }, { signal }))
+    const events = await Array.fromAsync(
+      ana.node.search({ text: 'holiday jpg', timeoutMs: 1_000 }, { signal })
+    )
     const ownHits = events.flatMap(hit =>
       hit.type === 'hit' && hit.providers.some(({ how }) => how === 'own') ? hit.name : []
     )
@@ -327,6 +330,113 @@ describe('a group folder', function () {
     await assert.rejects(create(99), /at most 32 group folders/)
     const { node } = await member('ben')
     await eventually(async () => (await node.groupFolders.list()).length === MAX_GROUP_FOLDERS)
+  })
+
+  for (const [copy, name, isMarked] of [
+    [undefined, 'ben', true],
+    ['downloads/Holiday', 'ben', true],
+    ['downloads/Holiday', 'ben', false],
+    ['Pictures/Summer', 'ana', true]
+  ] as const)
+    it(`continues on a new device named ${name}, with ${copy ?? 'no copy'}${isMarked ? '' : ', unmarked'}`, async () => {
+      await using net = await SendNodes.create()
+      const { ana } = await family(net)
+      const invited = { dial: true, join: (await ana.node.group.invite('ben')).link }
+      const old = await net.start('ben', [], invited)
+      const { id, own } = await ana.node.groupFolders.create('Holiday')
+      await save(own?.path, 'lake.jpg')
+      const regretted = await save(own?.path, 'regretted.jpg')
+      const before = await joins(old)
+      await save(before.own?.path, 'hill.jpg')
+      await holds(before.path, 'ana/lake.jpg', 'ana/regretted.jpg', 'ben/hill.jpg')
+      await eventually(() => ana.node.shares().some(({ reshared, files }) => reshared && files === 1), within)
+      await old.stop()
+      await rm(regretted)
+      await eventually(() => ana.node.shares().every(({ files, cid }) => files === 1 && cid), within)
+
+      const path = join(dirname(before.path!), '../../new', copy ?? 'downloads/Holiday')
+      const filter = (from: string) => isMarked || !basename(from).startsWith('.')
+      if (copy) await cp(before.path!, path, { recursive: true, filter })
+      const kept = copy ? [join(path, 'ana/regretted.jpg'), await save(path, 'ben/unsent.txt')] : []
+      const inode = async () => copy && (await stat(join(path, 'ana/lake.jpg'))).ino
+      const copied = await inode()
+      const ben = await net.start('new', [], { ...invited, name })
+      await eventually(async () => (await folderOf(ben)).members.length === 2, within)
+      if (!isMarked) await assert.rejects(joins(ben), /earlier copy/)
+      const after = await joins(ben, isMarked && name === 'ben' ? {} : { output: dirname(path) })
+      assert.equal(after.path, path)
+      await eventually(() => ben.node.follows.list().filter(({ asOf }) => asOf).length === 2, within)
+      await holds(
+        path,
+        'ana/lake.jpg',
+        ...(copy
+          ? ['ben/hill.jpg', 'ana/regretted.jpg', 'ben/unsent.txt']
+          : [`ben~${old.peerId.slice(-4)}/hill.jpg`])
+      )
+      assert.deepEqual([(await folderOf(ben)).strays, await inode()], [[], copied])
+      await save(own?.path, 'lake.jpg', 'rotated')
+      await eventually(async () => (await readFile(join(path, 'ana/lake.jpg'), 'utf8')) === 'rotated', within)
+
+      for (const photo of ['hill.jpg', 'sea.jpg']) await save(after.own?.path, photo)
+      for (const { node } of [ana, ben])
+        await eventually(async () => {
+          const { items, files } = await node.list({ place: `group-folder:${id}`, album: true }, { signal })
+          assert.deepEqual([files, ...items.map(({ name }) => name)], [4, 'hill.jpg', 'lake.jpg', 'sea.jpg'])
+        }, within)
+      assert.deepEqual(
+        ben.node.follows
+          .list()
+          .flatMap(each => each.kept ?? [])
+          .sort(),
+        kept
+      )
+    })
+
+  it('tells a pupil which files the teacher has, also offline and on a new device', async () => {
+    await using net = await SendNodes.create()
+    const { ana } = await family(net)
+    const invited = { dial: true, join: (await ana.node.group.invite('ben')).link }
+    let ben = await net.start('ben', [], invited)
+    const shows = (...expected: string[]) =>
+      eventually(
+        async () =>
+          assert.deepEqual(
+            (await folderOf(ben)).handIns?.map(({ state, path }) => `${state} ${path}`),
+            expected
+          ),
+        within
+      )
+    const sheet = await save(net.folder, 'sheet.txt')
+    await ana.node.share(sheet, { to: [ben.peerId] })
+    const { link } = await eventually(() => ana.node.link(sheet))
+    const got = (await Array.fromAsync(ben.node.get({ target: link }, { signal }))).at(-1)
+    const inbox = await ana.node.groupFolders.create('Homework', { inbox: true })
+    const { own, path } = await joins(ben)
+    await rename(got!.path, join(own!.path, 'sheet.txt'))
+    await save(own?.path, 'week 1/essay.txt')
+    await shows('withheld sheet.txt', 'received week 1/essay.txt')
+    await ben.node.share(join(own!.path, 'sheet.txt'), { withPrivate: true })
+    await shows('received sheet.txt', 'received week 1/essay.txt')
+    assert.equal(await readFile(join(inbox.path!, 'ben/sheet.txt'), 'utf8'), 'sheet.txt')
+    assert.deepEqual(
+      ben.node.shares().map(({ to }) => to),
+      [[ana.peerId]]
+    )
+
+    await ben.stop()
+    const copy = join(dirname(path!), '../../new/downloads/Homework')
+    await cp(path!, copy, { recursive: true })
+    ben = await net.start('new', [], { ...invited, name: 'ben' })
+    assert.equal((await joins(ben, { yes: true })).own?.path, join(copy, 'ben'))
+    await shows('received sheet.txt', 'received week 1/essay.txt')
+
+    await ana.stop()
+    await ben.stop()
+    await save(copy, 'ben/sheet.txt', 'answers')
+    await save(copy, 'ben/poem.txt')
+    ben = await net.start('new')
+    await eventually(() => ben.node.shares()[0]?.hashed === 3, within)
+    await shows('waiting poem.txt', 'waiting sheet.txt', 'received week 1/essay.txt')
   })
 
   it('needs a group', async () => {

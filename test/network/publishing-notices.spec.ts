@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { eventually } from '../../src/testnet/index.ts'
 import { startDaemon } from '../support/running-daemon.ts'
 import { SendNodes, send } from './send-nodes.ts'
 
@@ -19,6 +21,13 @@ describe('A command that publishes as a side effect', () => {
     assert.match(
       (await ana.command('get', code, '-o', own!.path, '--quiet')).err,
       /^.*will be shared with everyone/
+    )
+    const atBen = await eventually(() => ben.node.groupFolders.join('Holiday'), { within: 30_000 })
+    await writeFile(join(atBen.own!.path, 'hill.jpg'), 'hill')
+    await eventually(() => ana.node.shares().some(({ reshared }) => reshared), { within: 30_000 })
+    assert.match(
+      (await ana.command('group', 'folder', 'leave', 'Holiday')).err,
+      /ben stays reshared.*unshare/
     )
     const put = await ana.command('put', await nodes.write('thesis', 'thesis'), '--replicas', '1', '--quiet')
     assert.match(put.err, /^.*anyone in this network will be able to find and read/)

@@ -2,19 +2,22 @@
  * Folders that every member adds to: group folder ls, create, join, leave and move.
  */
 
-import { basename } from 'node:path'
+import { basename, join as joinPath } from 'node:path'
 import type { Command } from 'commander'
-import type { GroupFolder, GroupFolderPlace } from '../../node/api/group-folder-shapes.ts'
+import type { GroupFolder, GroupFolderPlace, HandIn } from '../../node/api/group-folder-shapes.ts'
 import { shortFolderId } from '../../node/group-folders/folder-rules.ts'
 import { peerName } from '../../typed/peer-name.ts'
+import { MAX_STORED_FILES } from '../../wire/follow-message.ts'
 import type { Context, Runner } from '../context.ts'
 import { typedOutput, typedPath } from '../input/paths.ts'
+import { quoted } from '../invocation.ts'
 import { safe } from '../render/safe-text.ts'
 import { count } from '../render/units.ts'
 import { followDetails } from './follows.ts'
 import { keptText } from './shares.ts'
 
 const MAX_SHOWN_STRAYS = 10
+const MAX_SHOWN_HAND_INS = 50
 const OUTPUT = ['-o, --output <dir>', 'its directory, or an existing one to create it in'] as const
 const YES = ['--yes', 'share the files that are already in your subfolder'] as const
 
@@ -38,7 +41,10 @@ export function addGroupFolderCommands(group: Command, run: Runner): void {
     .option(...OUTPUT)
     .option(...YES)
     .action(run(join))
-  folder.command('leave <name>').description('stop sharing and receiving; all files stay').action(run(leave))
+  folder
+    .command('leave <name>')
+    .description('stop sharing your subfolder and receiving; all files stay')
+    .action(run(leave))
   folder
     .command('move <name> [paths...]')
     .description('move files that were saved elsewhere in the folder into your subfolder; all by default')
@@ -75,10 +81,14 @@ function printJoined({ out }: Context, verb: string, folder: GroupFolder): void 
 }
 
 async function leave({ client, out }: Context, id: string): Promise<void> {
-  const folder = await (await client()).ask('POST /group/folders/:id/leave', { params: { id } })
+  const node = await client()
+  const folder = await node.ask('POST /group/folders/:id/leave', { params: { id } })
   out.result(folder, () => `${safe(`left ${folder.name}; its files stay in ${folder.path}`)}\n`)
   if (folder.own !== null)
     out.warn('files that have not been fetched yet are no longer delivered; the others keep what they have')
+  for (const { id, path } of (await node.ask('GET /shares')).shares)
+    if (folder.members.some(member => member.path === path))
+      out.warn(safe(`${path} stays reshared with the group; to stop that: p2pnode unshare ${id}`))
 }
 
 async function move({ client, out, world }: Context, id: string, typed: string[]): Promise<void> {
@@ -91,12 +101,19 @@ async function move({ client, out, world }: Context, id: string, typed: string[]
   if (moved.length === 0) out.note('there is nothing to move')
 }
 
-async function list({ client, out }: Context): Promise<void> {
+async function list({ client, out, world }: Context): Promise<void> {
   const node = await client()
   const { folders } = await node.ask('GET /group/folders')
-  out.result({ folders }, () => folders.map(folderText).join('\n'))
+  const members = folders.length > 0 ? (await node.ask('GET /group/members')).members : []
+  const hidden = new Set(
+    members.flatMap(({ devices }) => devices.flatMap(({ peerId, isHidden }) => (isHidden ? peerId : [])))
+  )
+  const isListed = ({ peerId, follow }: GroupFolder['members'][number]): boolean =>
+    !hidden.has(peerId) || follow?.state === 'needs-confirmation' || Boolean(follow?.conflicts.length)
+  out.result({ folders }, () =>
+    folders.map(each => folderText({ ...each, members: each.members.filter(isListed) }, world)).join('\n')
+  )
   const handedIn = folders.filter(({ isInbox, own, problem }) => isInbox && own !== null && !problem)
-  const members = handedIn.length > 0 ? (await node.ask('GET /group/members')).members : []
   const online = members.flatMap(({ devices }) => devices.filter(({ isOnline }) => isOnline))
   for (const { name, creator } of handedIn)
     if (!online.some(({ peerId }) => peerId === creator.peerId))
@@ -114,7 +131,7 @@ function purposeText({ own, isInbox, creator }: GroupFolder): string {
   return `add your files to ${own.path}; ${isInbox ? `only ${peerName(creator)} receives` : 'all members receive'} them`
 }
 
-function folderText(folder: GroupFolder): string {
+function folderText(folder: GroupFolder, world: Context['world']): string {
   const { name, isInbox, creator, path, members, strays, problem } = folder
   const id = shortFolderId(folder)
   const title = `${id}  ${name}, ${isInbox ? 'an inbox of' : 'created by'} ${peerName(creator)}`
@@ -127,6 +144,7 @@ function folderText(folder: GroupFolder): string {
           ...(folder.own?.share && folder.own.kept && !problem
             ? [keptText(folder.own.share, folder.own.kept)]
             : []),
+          ...handInLines(folder, world),
           ...members.flatMap(memberLines),
           ...strays.slice(0, MAX_SHOWN_STRAYS).map(stray => `not shared: ${stray}`),
           ...(strays.length === 0
@@ -136,6 +154,21 @@ function folderText(folder: GroupFolder): string {
               ])
         ]
   return [title, ...lines.map(line => `  ${line}`)].map(line => `${safe(line)}\n`).join('')
+}
+
+function handInLines({ handIns = [], creator, own }: GroupFolder, world: Context['world']): string[] {
+  if (own === null || handIns.length === 0) return []
+  const text = ({ path, state, message = '' }: HandIn): string =>
+    state === 'withheld'
+      ? `not handed in: ${path}: ${message.replace(/PATH$/, () => quoted(joinPath(own.path, path), world))}`
+      : `${state === 'received' ? 'received' : 'not yet received'}: ${path}`
+  const received = handIns.filter(({ state }) => state === 'received').length
+  return [
+    `${peerName(creator)} has received ${received} of ${count(handIns.length, 'file')}`,
+    ...handIns.slice(0, MAX_SHOWN_HAND_INS).map(file => `  ${text(file)}`),
+    ...(handIns.length > MAX_SHOWN_HAND_INS ? ['  --json lists the rest'] : []),
+    ...(handIns.length > MAX_STORED_FILES ? [`  at most ${MAX_STORED_FILES} files are confirmed`] : [])
+  ]
 }
 
 function memberLines(member: GroupFolder['members'][number]): string[] {

@@ -43,6 +43,16 @@ export const groupFolderMoveSchema = z
 const deviceSchema = z.object({ peerId: z.string(), nickname: z.string().nullable() })
 const problemSchema = z.object({ message: z.string(), reason: reasonSchema.optional() })
 
+const handInSchema = problemSchema.partial().extend({
+  /** Inside this device's subfolder. */
+  path: z.string(),
+  /** `received`: the creator has verified and stored this content. `withheld`: it is not offered, and `message` says why. */
+  state: z.enum(['received', 'waiting', 'withheld']),
+  /** As in the `errors` of a share. */
+  rule: z.string().optional()
+})
+export type HandIn = z.infer<typeof handInSchema>
+
 export const groupFolderSchema = z
   .object({
     id: z.string(),
@@ -57,6 +67,8 @@ export const groupFolderSchema = z
     own: z
       .object({ path: z.string(), share: z.string().nullable(), kept: shareSchema.shape.kept })
       .nullable(),
+    /** In another device's inbox: the files of `own`. */
+    handIns: z.array(handInSchema).optional(),
     /** The other devices that add to it, or whose files this device has kept. In an inbox, only the creator sees them. */
     members: z.array(
       deviceSchema.extend({

@@ -10,7 +10,15 @@ import type { Downloads } from '../download/downloads.ts'
 import { replacedBy } from '../download/owners.ts'
 import { entriesIn } from '../download/placing/local-changes.ts'
 import { isIntact, lookAt } from '../download/placing/on-disk.ts'
-import { type Copy, isFolderRow, newRow, placeOf, type Row, UNKNOWN_SHARE } from '../placed/placed-index.ts'
+import {
+  type Copy,
+  isFolderRow,
+  newRow,
+  placeOf,
+  RESTORED,
+  type Row,
+  UNKNOWN_SHARE
+} from '../placed/placed-index.ts'
 import { FolderTree } from '../share/entries/folder-tree.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import type { SavedFollow } from './ports.ts'
@@ -51,6 +59,8 @@ export async function claimCopy(
     if (known.length === 0)
       known = other ? await equalRows(other, saved.path, ports, signal) : await ports.backup.rows(signal)
     for (const row of known) rows.push({ ...row, wanted: null, state: row.state === 'kept' ? 'kept' : null })
+    if (saved.groupFolder !== undefined)
+      for await (const row of unexplainedRows(saved.path, known, ports, signal)) rows.push(row)
   }
   // The first update checks every selected row. A pending one that `only` excludes would never be settled.
   if (isKept)
@@ -65,6 +75,21 @@ export async function claimCopy(
   const follow = { id: saved.id, cid: '', marks: [], keepsDeleted: saved.keepDeleted === true, isAdopting }
   placed.write(id, { copy: { follow, identity, hasFinished: false }, rows, isDurable: true })
   return placed.copy(id) as Copy
+}
+
+/** In a member's subfolder, such a file may be one that the member once published, so it is kept, and never offered as the user's. */
+async function* unexplainedRows(
+  root: string,
+  known: readonly Row[],
+  ports: ClaimPorts,
+  signal: AbortSignal
+): AsyncGenerator<Row> {
+  const explained = new Set(known.flatMap(row => [row.source, row.path, placeOf(row)]))
+  for await (const { path, isFolder } of entriesIn(root, '', ports)) {
+    signal.throwIfAborted()
+    if (!isFolder && !explained.has(path) && !/(^|\/)\./.test(path))
+      yield { ...newRow(path.normalize(), path), state: 'kept', note: RESTORED }
+  }
 }
 
 /** The copy of this folder whose files are now at `path`, because it was moved or renamed within its disk. */

@@ -4,24 +4,25 @@
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
 import { reasonOf } from '../../base/reasons.ts'
-import { badInput, conflict } from '../api/errors.ts'
+import { badInput, conflict, listed } from '../api/errors.ts'
 import type { MovedStrays } from '../api/group-folder-shapes.ts'
+import { PEER_ID } from '../api/typed-values.ts'
 import { numbered } from '../download/owners.ts'
 import { isInside } from '../share/share-refusals.ts'
-import type { GroupFolderPorts, SavedGroupFolder } from './folder-ports.ts'
-import { isSystemFile, nameKey, shortFolderId, subfolderNames } from './folder-rules.ts'
+import type { GroupFolderPorts, SavedGroupFolder, Subfolder } from './folder-ports.ts'
+import { isSystemFile, namedAfter, nameKey, shortFolderId, subfolderNames } from './folder-rules.ts'
 
 const MAX_STRAYS = 1_000
+const MARKER = '.p2pnode-folder-'
 
 export function subfolderOf({ path, subfolders }: SavedGroupFolder, peer: PeerKey): string | undefined {
   const name = subfolders.find(each => each.peer === peer)?.name
   return name === undefined ? undefined : join(path, name)
 }
 
-/** An empty, hidden directory that identifies a group folder under any name. */
+/** A hidden directory that identifies a group folder under any name. It has an empty directory `PEER/NAME` for each subfolder. */
 function markerOf(folder: Pick<SavedGroupFolder, 'id' | 'path'>): string {
-  const marker = `.p2pnode-folder-${shortFolderId(folder)}`
-  return join(folder.path, marker)
+  return join(folder.path, MARKER + shortFolderId(folder))
 }
 
 export class FolderDirectories {
@@ -32,12 +33,12 @@ export class FolderDirectories {
   }
 
   /**
-   * Only `output` can name an existing directory.
+   * Only `output` or a marker can name an existing directory.
    *
    * @returns a real path
    */
   async placeFor(
-    { id, name }: Pick<SavedGroupFolder, 'id' | 'name'>,
+    { id, name, isInbox, creator }: Pick<SavedGroupFolder, 'id' | 'name' | 'isInbox' | 'creator'>,
     output: string | undefined
   ): Promise<string> {
     const { files, downloadsFolder, realPath } = this.#ports
@@ -48,9 +49,17 @@ export class FolderDirectories {
         !isParent ||
         nameKey(basename(output)) === nameKey(safe) ||
         (await this.isMarked({ id, path: output }))
-      return await realPath(isItself ? resolve(output) : join(output, safe))
+      return await realPath(
+        isItself ? resolve(output) : ((await this.#markedIn(output, id, safe)) ?? join(output, safe))
+      )
     }
+    const marked = await this.#markedIn(downloadsFolder, id, safe)
+    if (marked !== undefined) return await realPath(marked)
     let path = join(downloadsFolder, safe)
+    if ((await this.#namedAfterDevices({ path, isInbox, creator })).length > 0)
+      throw conflict(
+        `${path} looks like an earlier copy of ${name}; to continue in it, or to use another directory, choose it with -o`
+      )
     for (const names = numbered(path, files); (await files.lstat(path)) !== undefined; )
       path = names.next().value
     return await realPath(path)
@@ -66,13 +75,67 @@ export class FolderDirectories {
     )
   }
 
+  /** Of several copies, only one with the folder's own name is chosen. @throws NodeError `conflict` */
+  async #markedIn(parent: string, id: string, name: string): Promise<string | undefined> {
+    const marked: string[] = []
+    for (const each of await this.#foldersIn(parent))
+      if (await this.isMarked({ id, path: join(parent, each) }).catch(this.#ports.onError)) marked.push(each)
+    if (marked.includes(name)) return join(parent, name)
+    if (marked.length > 1)
+      throw conflict(`${parent} has several copies of ${name}; choose one with -o: ${listed(marked)}`)
+    return marked[0] && join(parent, marked[0])
+  }
+
+  /** Adds the subfolders of a directory that another device has filled, such as the one that this device replaces. */
+  async inherit(folder: SavedGroupFolder): Promise<void> {
+    const { isInbox, subfolders } = folder
+    const found: Subfolder[] = []
+    for (const peer of (await this.#foldersIn(markerOf(folder))).filter(name => PEER_ID.test(name)))
+      for (const name of await this.#foldersIn(join(markerOf(folder), peer))) found.push({ peer, name })
+    if (subfolders.length === 0) found.push(...(await this.#namedAfterDevices(folder)))
+    for (const { peer, name } of found) {
+      const isOwn = this.#isSameMember(peer)
+      const isKnown = subfolders.some(each => each.peer === peer || nameKey(each.name) === nameKey(name))
+      // Only its creator follows an inbox, so a member's earlier work is handed in again by the new device.
+      if (!isKnown && !(isInbox && isOwn && peer !== this.#ports.self)) subfolders.push({ peer, name })
+    }
+  }
+
+  /** For a directory without a marker: version 0.3.0 wrote none, and a copy may lack hidden files. */
+  async #namedAfterDevices({
+    path,
+    isInbox,
+    creator
+  }: Pick<SavedGroupFolder, 'path' | 'isInbox' | 'creator'>): Promise<Subfolder[]> {
+    const { roster, self, files } = this.#ports
+    if (creator === self) return []
+    const names = await this.#foldersIn(path)
+    const devices = roster()
+      .entries()
+      .flatMap(({ peer, record }) => (record && peer !== self ? { peer, nickname: record.nickname } : []))
+      .filter(({ peer }) => !isInbox || this.#isSameMember(peer))
+    return names.some(name => name.startsWith(MARKER)) ? [] : namedAfter(names, devices, files.safeName)
+  }
+
+  #isSameMember(peer: PeerKey): boolean {
+    const { membership } = this.#ports
+    const device = membership?.state.devices.find(each => each.peer === peer)
+    return device !== undefined && device.invitation === membership?.invitation
+  }
+
+  async #foldersIn(path: string): Promise<string[]> {
+    return (await this.#ports.files.list(path)).flatMap(({ name, isFolder }) => (isFolder ? name : []))
+  }
+
   async isMarked(folder: Pick<SavedGroupFolder, 'id' | 'path'>): Promise<boolean> {
     return (await this.#ports.files.lstat(markerOf(folder))) !== undefined
   }
 
   /** Never rejects: the folder works without a marker. */
-  async mark(folder: SavedGroupFolder): Promise<void> {
-    await this.#ports.files.openFolder(markerOf(folder)).catch(this.#ports.onError)
+  async mark(folder: SavedGroupFolder, subfolders = folder.subfolders): Promise<void> {
+    const { files, onError } = this.#ports
+    for (const inside of ['', ...subfolders.map(({ peer, name }) => join(peer, name))])
+      await files.openFolder(join(markerOf(folder), inside)).catch(onError)
   }
 
   /** @param others - the other joined folders. @throws NodeError unless this folder may own its whole directory */

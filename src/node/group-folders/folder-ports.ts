@@ -21,21 +21,28 @@ export interface SavedGroupFolder extends AnnouncedFolder {
   /** The id of this device's share. */
   share?: string | undefined
   /** Including this device's. A name never changes. */
-  subfolders: Array<{ peer: PeerKey; name: string }>
+  subfolders: Subfolder[]
+  /** In another device's inbox: the latest `stored` from its creator, in hex. */
+  receipt?: string | undefined
+}
+
+export interface Subfolder {
+  peer: PeerKey
+  name: string
 }
 
 export interface GroupFolderPorts {
   self: PeerKey
   nickname: string
   /** Undefined in the open network. */
-  membership: Pick<Membership, 'view' | 'isMember' | 'isRemoved'> | undefined
+  membership: Pick<Membership, 'view' | 'isMember' | 'isRemoved' | 'state' | 'invitation'> | undefined
   roster(): Pick<Roster, 'entries' | 'recordOf'>
   seals: Pick<GroupSeals, 'open'>
   /** Signs a `folder` statement with this node's key. */
   seal(payload: Uint8Array): Promise<Uint8Array>
   /** `save` is durable. */
   store: { load(): Promise<SavedGroupFolder[]>; save(folders: readonly SavedGroupFolder[]): Promise<void> }
-  shares: Pick<Shares, 'share' | 'unshare' | 'setPath' | 'hasId' | 'list'>
+  shares: Pick<Shares, 'share' | 'unshare' | 'setPath' | 'hasId' | 'list' | 'content'>
   recoveries: Pick<Recoveries, 'want'>
   /** Unlike `files`, it creates a missing top folder. @throws NodeError `disk` */
   recreate(path: string): Promise<void>
@@ -45,6 +52,7 @@ export interface GroupFolderPorts {
     PartFiles,
     | 'stat'
     | 'lstat'
+    | 'lstatAll'
     | 'list'
     | 'move'
     | 'safeName'

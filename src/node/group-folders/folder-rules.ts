@@ -38,6 +38,21 @@ export function* subfolderNames(
   for (let number = 1; ; number++) yield number === 1 ? tagged : `${tagged} (${number})`
 }
 
+/** The devices that these directories are named after. A name that could be of several devices is left out. */
+export function namedAfter(
+  names: readonly string[],
+  devices: ReadonlyArray<{ peer: PeerKey; nickname: string }>,
+  safeName: (name: string) => string
+): Array<{ peer: PeerKey; name: string }> {
+  const existing = new Map(names.map(name => [nameKey(name), name]))
+  const claims = devices.flatMap(device => {
+    const choices = [...subfolderNames(device, safeName).take(2)]
+    const name = choices.flatMap(choice => existing.get(nameKey(choice)) ?? []).at(-1)
+    return name === undefined ? [] : { peer: device.peer, name }
+  })
+  return [...Map.groupBy(claims, ({ name }) => name).values()].filter(({ length }) => length === 1).flat()
+}
+
 export function shortFolderId({ id }: { id: string }): string {
   return id.slice(0, SHORT_ID_CHARS)
 }

@@ -1,6 +1,7 @@
 /**
  * Group folders: this device shares one subfolder of each, and follows the subfolders that the other devices' records point to.
  */
+
 import { basename, dirname, join } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
 import { type Problem, problemOf } from '../../base/reasons.ts'
@@ -24,6 +25,7 @@ import { FolderAnnouncements, type KnownFolder } from './folder-announcements.ts
 import { FolderDirectories, subfolderOf } from './folder-directory.ts'
 import type { GroupFolderPorts, SavedGroupFolder } from './folder-ports.ts'
 import { type AnnouncedFolder, folderNamed, nameKey, shortFolderId } from './folder-rules.ts'
+import { handInsOf } from './hand-ins.ts'
 
 const BATCH_MS = 50
 const RETRY_MS = 10_000
@@ -59,8 +61,8 @@ export class GroupFolders implements GroupFoldersApi {
   /** After the shares have loaded. */
   start(): void {
     this.#isRunning = true
-    // Earlier versions wrote no marker.
-    for (const folder of this.#joined()) void this.#turns.run('all', () => this.#directories.mark(folder))
+    for (const folder of this.#joined())
+      void this.#turns.run('all', () => this.#matchMarker(folder.id)).catch(this.#ports.onError)
     this.wake()
   }
 
@@ -144,6 +146,17 @@ export class GroupFolders implements GroupFoldersApi {
     })
   }
 
+  /** Only the creator of an inbox is believed. */
+  onReceipt(from: PeerKey, share: string, stored: Uint8Array): Promise<void> {
+    const receipt = Buffer.from(stored).toString('hex')
+    return this.#turns.run('all', async () => {
+      const saved = this.#joined().find(each => each.isInbox && each.creator === from && each.share === share)
+      if (saved === undefined || saved.receipt === receipt || !this.#isRunning) return
+      await this.#store({ ...saved, receipt })
+      this.#ports.onChange()
+    })
+  }
+
   /** @param isExit - a removed device may do it too */
   #change<T>(work: () => Promise<T>, isExit = false): Promise<T> {
     return this.#turns.run('all', async () => {
@@ -167,6 +180,7 @@ export class GroupFolders implements GroupFoldersApi {
       throw badInput('name', `a device can join at most ${MAX_GROUP_FOLDERS} group folders; leave one first`)
     const folder = await this.#placed(announced, before, output)
     await this.#directories.check(folder, others)
+    await this.#directories.inherit(folder)
     const adds = !isInbox || creator !== self
     if (adds && subfolderOf(folder, self) === undefined)
       folder.subfolders.push({
@@ -240,7 +254,7 @@ export class GroupFolders implements GroupFoldersApi {
     const earlier = before?.path ?? (followed[0] && dirname(followed[0].path))
     const returns =
       output === undefined && earlier !== undefined && (await this.#directories.canReturnTo(earlier))
-    const path = returns ? earlier : await this.#directories.placeFor({ id, name }, output)
+    const path = returns ? earlier : await this.#directories.placeFor({ id, name, isInbox, creator }, output)
     if (before?.isJoined && path !== before.path && (await files.stat(before.path)))
       throw conflict(
         `${name} is already joined in ${before.path}; to move it, move that directory first, or leave the folder`,
@@ -259,6 +273,7 @@ export class GroupFolders implements GroupFoldersApi {
       path,
       isJoined: true,
       share: before?.share,
+      receipt: before?.receipt,
       subfolders: [...subfolders]
     }
   }
@@ -303,8 +318,21 @@ export class GroupFolders implements GroupFoldersApi {
     this.#reported = summary
   }
 
+  /** Earlier versions wrote no marker, and a copied directory may know more devices than a restored backup. */
+  async #matchMarker(id: string): Promise<void> {
+    await this.#directories.mark(await this.#withInherited(id))
+  }
+
+  async #withInherited(id: string): Promise<SavedGroupFolder> {
+    const saved = this.#saved.find(each => each.id === id) as SavedGroupFolder
+    const folder = { ...saved, subfolders: [...saved.subfolders] }
+    await this.#directories.inherit(folder)
+    if (folder.subfolders.length > saved.subfolders.length) await this.#store(folder)
+    return folder
+  }
+
   async #follow(id: string, peer: PeerKey, share: string): Promise<void> {
-    let folder = this.#saved.find(each => each.id === id) as SavedGroupFolder
+    let folder = await this.#withInherited(id)
     if (subfolderOf(folder, peer) === undefined) {
       const name = await this.#directories.newSubfolder(folder, {
         peer,
@@ -312,6 +340,7 @@ export class GroupFolders implements GroupFoldersApi {
       })
       folder = { ...folder, subfolders: [...folder.subfolders, { peer, name }] }
       await this.#store(folder)
+      await this.#directories.mark(folder, [{ peer, name }])
     }
     const path = subfolderOf(folder, peer) as string
     const name = `${folder.name} (${basename(path)})`
@@ -386,6 +415,7 @@ export class GroupFolders implements GroupFoldersApi {
       isJoined: saved !== undefined,
       path: saved?.path ?? null,
       own: own === undefined ? null : { path: own, share, ...(kept && { kept }) },
+      ...(isInbox && saved && own && { handIns: await handInsOf(saved, own, this.#ports) }),
       members,
       strays: saved && own !== undefined ? await this.#directories.strays(saved, extra) : [],
       ...(problem && { problem })

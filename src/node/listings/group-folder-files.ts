@@ -40,6 +40,9 @@ interface Subfolder {
   author: ListingItem['author']
 }
 
+/** `content` is its cid, if an index knows it. */
+type MemberFile = Pick<FoundFile, 'path' | 'file'> & { content?: string | undefined }
+
 export class GroupFolderFiles {
   readonly #ports: GroupFolderFilePorts
   /** By path and version. Null: the file states none. */
@@ -54,6 +57,7 @@ export class GroupFolderFiles {
     const folder = await this.#joined(id, isGuest)
     const strays = new Set(folder.strays)
     const entries: TreeEntry[] = []
+    const shown = new Set<string>()
     for (const { path: root, author } of this.#subfoldersOf(folder)) {
       const top = basename(root).normalize()
       const inside = [...strays].filter(stray => isInside(root, stray))
@@ -61,7 +65,7 @@ export class GroupFolderFiles {
         ({ file }) => !inside.some(stray => isInside(stray, file.absolute))
       )
       entries.push({ cid: '', name: top, path: top, size: 0, modified: 0, mime: FOLDER_MIME })
-      await forEachLimit(files, CONCURRENT_READS, async ({ path, file }) => {
+      await forEachLimit(files, CONCURRENT_READS, async ({ path, file, content }) => {
         const name = path.slice(path.lastIndexOf('/') + 1)
         const mime = this.#ports.mimeOf(name)
         const taken = mayHaveRecordedDate(mime) ? await this.#dateOf(file) : null
@@ -73,9 +77,11 @@ export class GroupFolderFiles {
           size: file.size,
           modified,
           mime,
-          author
+          author,
+          ...(content && shown.has(content) && { isRepeat: true })
         })
       })
+      for (const { content } of files) if (content) shown.add(content)
     }
     return entries
   }
@@ -136,13 +142,13 @@ export class GroupFolderFiles {
   }
 
   /** Only a subfolder that no index knows is scanned, such as that of a former member whose downloads were cleared. */
-  async #filesIn(root: string): Promise<Array<Pick<FoundFile, 'path' | 'file'>>> {
+  async #filesIn(root: string): Promise<MemberFile[]> {
     const { placed, shared, scanner } = this.#ports
     const copies = placed.copies().filter(copy => copy.isFolder && copy.root === root)
-    const own = shared.filesAt(root)
+    const own = shared.filesAt(root)?.map(({ path, file, entry }) => ({ path, file, content: entry?.cid }))
     if (own !== undefined || !copies.some(({ follow }) => follow)) return own ?? (await this.#scan(root))
     const current = copies.findLast(({ follow }) => follow)
-    const files = new Map<string, FileFacts | undefined>()
+    const files = new Map<string, Partial<MemberFile>>()
     for (const copy of copies) {
       const rows = [...placed.rows(copy.id)].filter(row => !isFolderRow(row) && !/(^|\/)\./.test(row.path))
       await forEachLimit(rows, CONCURRENT_READS, async row => {
@@ -150,11 +156,14 @@ export class GroupFolderFiles {
         const stamp = copy === current && state === null && written?.stamp
         for (const path of (written ?? placing) ? new Set([row.path, placeOf(row)]) : []) {
           const at = join(root, path)
-          files.set(path.normalize(), stamp ? factsOf(at, written, stamp) : await scanner.facts(at))
+          const file = stamp ? factsOf(at, written, stamp) : await scanner.facts(at)
+          const isAsWritten =
+            path === placeOf(row) && state !== 'edited' && state !== 'orphan' && file?.size === written?.size
+          files.set(path.normalize(), { file, content: isAsWritten ? written?.cid : undefined })
         }
       })
     }
-    return [...files].flatMap(([path, file]) => (file ? { path, file } : []))
+    return [...files].flatMap(([path, { file, content }]) => (file ? { path, file, content } : []))
   }
 
   /** As for a share, this skips hidden files, the trash and unfinished downloads. */

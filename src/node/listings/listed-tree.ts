@@ -8,7 +8,11 @@ import { FOLDER_MIME } from '../share/entries/share-entries.ts'
 
 const KINDS = ['image', 'audio', 'video'] as const
 
-export type TreeEntry = ListedEntry & Pick<ListingItem, 'author'>
+export type TreeEntry = ListedEntry &
+  Pick<ListingItem, 'author'> & {
+    /** Another member of its group folder has the same content, and an album shows that file. */
+    isRepeat?: true
+  }
 export type TreeItem = TreeEntry | TreeFolder
 
 export class TreeFolder {
@@ -107,19 +111,19 @@ export class TreeFolder {
   /** @param isDeep - counts the files of all subfolders instead of the subfolders */
   counts(isDeep = false): Listing['counts'] {
     const [image = 0, audio = 0, video = 0] = KINDS.map(kind => this.#filesOf(kind, isDeep).length)
-    if (isDeep) return { folders: 0, files: this.files, image, audio, video }
+    if (isDeep) return { folders: 0, files: this.#filesOf(undefined, true).length, image, audio, video }
     return { folders: this.#folders.size, files: this.#files.size, image, audio, video }
   }
 
-  *allFiles(): Generator<ListedEntry> {
+  *allFiles(): Generator<TreeEntry> {
     yield* this.#files.values()
     for (const folder of this.#folders.values()) yield* folder.allFiles()
   }
 
   #filesOf(kind: ListingRequest['kind'], isDeep = false): TreeEntry[] {
     const prefix = kind === undefined ? '' : `${kind}/`
-    return [...(isDeep ? this.allFiles() : this.#files.values())].filter(({ mime }) =>
-      mime.startsWith(prefix)
+    return [...(isDeep ? this.allFiles() : this.#files.values())].filter(
+      ({ mime, isRepeat }) => mime.startsWith(prefix) && !(isDeep && isRepeat)
     )
   }
 

@@ -260,7 +260,7 @@ function itemOf(place: string, item: TreeItem): ListingItem {
     files,
     target: targetOf(place, item),
     restricted,
-    ...(author && { author })
+    ...(!isFolder && author && { author, version: item.cid })
   }
 }
 

@@ -6,6 +6,7 @@ import { basename, dirname, join, relative } from 'node:path'
 import { abortable } from '../../base/abort.ts'
 import type { ParsedQuery } from '../../catalog/index.ts'
 import { ContentError } from '../../content/index.ts'
+import { safeName } from '../../content/safe-name.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Reshared } from '../download/download-ports.ts'
 import { type Copy, isPrivateCopy, isPublicFile, placeOf, UNKNOWN_SHARE } from '../placed/placed-index.ts'
@@ -125,8 +126,10 @@ export class Reshares {
 
   async #create(root: RootFacts, name: string, copy: Copy): Promise<Reshare | undefined> {
     if (!Iterator.from(this.#ports.placed.rows(copy.id)).some(isPublicFile)) return undefined
+    const album = copy.follow && this.#ports.destinations.groupFolderName(dirname(root.real))
+    const shown = (album ? safeName(`${album} (${name})`) : name).normalize()
     // A number after the name only keeps it apart from its neighbours on this disk.
-    const called = name.normalize() === basename(root.real).normalize() ? undefined : name.normalize()
+    const called = shown === basename(root.real).normalize() ? undefined : shown
     const only = copy.isFolder ? [] : undefined
     return await this.#list.add(root, { kind: 'download', to: 'all', called, only, cids: [] }, this.#open)
   }

@@ -5,7 +5,7 @@
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { isAdmin, isViewer } from '../api/client.ts'
-import { arrivals, hasFolders } from '../api/folders.ts'
+import { arrivals, groupFolders, hasFolders } from '../api/folders.ts'
 import { devices, peers, shownName, status } from '../api/live.ts'
 import { firstRun } from '../home/first-run.ts'
 import { ReceiveOffer, SendActions, ShareActions } from '../shares/actions.tsx'
@@ -47,6 +47,11 @@ function Home({ field }: { field: ComponentChildren }) {
   const drawn = others.slice(0, ISLANDS)
   const offline = unconnected.filter(({ isOnline }) => !isOnline).slice(0, ISLANDS - drawn.length)
   const files = others.reduce((sum, peer) => sum + (peer.files ?? 0), 0)
+  // Their catalogs also have an entry for each member's subfolder, so the count is not what they have added.
+  const inAlbums = new Set(
+    groupFolders.value.flatMap(({ isInbox, members }) => (isInbox ? [] : members.map(({ peerId }) => peerId)))
+  )
+  const summary = others.some(({ peerId }) => inAlbums.has(peerId)) ? w.folders.online : w.shared
   const hasHoldings = hasFolders.value || Boolean(arrivals.value?.length)
   const group = status.value?.group
   const title = hasFolders.value ? (group?.name ?? w.home.title) : w.findTitle
@@ -65,7 +70,7 @@ function Home({ field }: { field: ComponentChildren }) {
                   ? group
                     ? w.group.alone
                     : w.nobodyYet
-                  : w.shared(drawn.map(shownName), others.length - drawn.length, files)}
+                  : summary(drawn.map(shownName), others.length - drawn.length, files)}
               </span>{' '}
               {(group || isAdmin.value) && (
                 <>
@@ -97,7 +102,7 @@ function Home({ field }: { field: ComponentChildren }) {
                   <bdi>{shownName(peer)}</bdi>
                 </b>
               </BrowseLink>
-              {peer.files !== undefined && <span>{w.entries(peer.files)}</span>}
+              {peer.files !== undefined && !inAlbums.has(peer.peerId) && <span>{w.entries(peer.files)}</span>}
             </li>
           ))}
           {offline.map((device, i) => (

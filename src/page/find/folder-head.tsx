@@ -1,10 +1,12 @@
 /**
  * The heading of the hits in one folder. Each folder of its path can be opened or downloaded.
  */
+
 import { folderTarget, placeOf } from '../../base/hit-folders.ts'
 import type { Hit } from '../../node/api/api.ts'
 import { download, shownName, status } from '../api/live.ts'
 import { FollowButton } from '../follow/follow-button.tsx'
+import { albumAt } from '../search/albums.ts'
 import { folderOf } from '../search/hits.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { Island } from '../ui/parts.tsx'
@@ -22,7 +24,11 @@ export function FolderHead({ hit, isLoose = false }: { hit: Hit; isLoose?: boole
   if (provider === undefined || isLoose) return <li class="folder-head loose">{w.otherResults}</li>
   const { peerId } = provider
   const isOwn = peerId === status.value?.peerId
-  const folders = parts.map((name, i) => ({ name, path: parts.slice(0, i + 1).join('/') })).slice(-MAX_PARTS)
+  const album = albumAt(peerId, hitPath)
+  const folders = parts
+    .map((name, i) => ({ name, path: parts.slice(0, i + 1).join('/') }))
+    .slice(album ? 1 : 0)
+    .slice(-MAX_PARTS)
   const get = (name: string, path: string): void => {
     download(folderTarget(peerId, path)).then(() => say(w.browse.queued(name)), report)
   }
@@ -35,13 +41,20 @@ export function FolderHead({ hit, isLoose = false }: { hit: Hit; isLoose?: boole
             <bdi>{isOwn ? w.myShares : shownName(provider)}</bdi>
           </BrowseLink>
         </span>
+        {album && (
+          <span>
+            <BrowseLink at={`group-folder:${album.id}`}>
+              <bdi>{album.name}</bdi>
+            </BrowseLink>
+          </span>
+        )}
         {parts.length > MAX_PARTS && <span>…</span>}
         {folders.map(({ name, path }, i) => (
           <span key={path}>
             <BrowseLink at={peerId} path={path}>
               <bdi>{name}</bdi>
             </BrowseLink>
-            {!isOwn && (
+            {!isOwn && !album && (
               <button
                 type="button"
                 title={w.getFolderNamed(name)}
@@ -54,7 +67,7 @@ export function FolderHead({ hit, isLoose = false }: { hit: Hit; isLoose?: boole
                 {i === folders.length - 1 && w.getFolder}
               </button>
             )}
-            {!isOwn && i === folders.length - 1 && (
+            {!isOwn && !album && i === folders.length - 1 && (
               <FollowButton target={folderTarget(peerId, path)} name={name} />
             )}
           </span>

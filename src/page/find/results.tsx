@@ -5,7 +5,9 @@
 import { useComputed, useSignal, useSignalEffect } from '@preact/signals'
 import { tagLine } from '../../base/tag-line.ts'
 import type { Hit } from '../../node/api/api.ts'
+import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import { downloads, isMoving, pauseOrResume, peers, shownName, status } from '../api/live.ts'
+import { albumOf } from '../search/albums.ts'
 import { downloadOf, type Filter, headingKeys, oneOfEachFolder, presence, shown } from '../search/hits.ts'
 import * as search from '../search/search.ts'
 import { piecesOf, progressOf } from '../transfers/progress.ts'
@@ -74,13 +76,34 @@ export function Results() {
           if (isOnlyFolders && kindOf(hit.mime) !== 'folder')
             return [<FolderHead key={`folder ${hit.row}`} hit={hit} />]
           const isLoose = headings[i] === ''
-          const row = <HitRow key={hit.row} hit={hit} self={self} connected={connected} isLoose={isLoose} />
+          const album = albumOf(hit)
+          const row = album ? (
+            <AlbumRow key={hit.row} album={album} />
+          ) : (
+            <HitRow key={hit.row} hit={hit} self={self} connected={connected} isLoose={isLoose} />
+          )
           if (headings[i] === (headings[i - 1] ?? '')) return [row]
           return [<FolderHead key={`folder ${hit.row}`} hit={hit} isLoose={isLoose} />, row]
         })}
       </ul>
       <Pages label={w.results} from={from} count={count} onTurn={turn} />
     </section>
+  )
+}
+
+function AlbumRow({ album: { id, name } }: { album: GroupFolder }) {
+  return (
+    <li class="row hit">
+      <Badge kind="folder" label="" />
+      <div class="what">
+        <b>
+          <Marked text={name} />
+        </b>
+        <p>
+          <BrowseLink at={`group-folder:${id}`}>{words.value.openFolder}</BrowseLink>
+        </p>
+      </div>
+    </li>
   )
 }
 

@@ -10,6 +10,7 @@ import { download } from '../api/live.ts'
 import { type Explanation, explain } from '../ui/attempt.ts'
 import { report } from '../ui/toast.tsx'
 import type { Fetch } from '../ui/typed.ts'
+import { oneOfEachAlbum } from './albums.ts'
 import { FAR, isWatched, keepFlood } from './floods.ts'
 import { byFolder, NO_FILTER } from './hits.ts'
 
@@ -119,7 +120,7 @@ async function collect(words: string, options: SearchQuery, signal: AbortSignal)
     clearTimeout(timer)
     timer = undefined
     if (signal.aborted) return
-    const sorted = byFolder([...byRow.values()])
+    const sorted = byFolder(oneOfEachAlbum(byRow.values()))
     const rows = isRead.value ? new Set([...hits.value, ...sorted].map(({ row }) => row)) : undefined
     hits.value = rows === undefined ? sorted : [...rows].flatMap(row => byRow.get(row) ?? [])
     isSorted.value = hits.value.every((hit, i) => hit === sorted[i])

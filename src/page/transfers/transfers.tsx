@@ -17,6 +17,7 @@ import {
   uploads
 } from '../api/live.ts'
 import { FollowButton } from '../follow/follow-button.tsx'
+import { albumsByCid } from '../search/albums.ts'
 import { pastedLinks } from '../search/search.ts'
 import { Explained, explainMessage } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
@@ -43,8 +44,9 @@ export function Transfers() {
   const listed = downloads.value.filter(one => !(['done', 'failed'].includes(one.state) && isFollowed(one)))
   const coming = listed.filter(({ state }) => state !== 'done').reverse()
   const done = listed.filter(({ state }) => state === 'done').reverse()
-  const going = uploads.value.filter(({ state }) => state === 'sending' || state === 'waiting').reverse()
-  const gone = uploads.value.filter(({ state }) => state === 'sent' || state === 'arrived').reverse()
+  const named = uploads.value.map(one => ({ ...one, name: albumsByCid.value.get(one.cid)?.name ?? one.name }))
+  const going = named.filter(({ state }) => state === 'sending' || state === 'waiting').reverse()
+  const gone = named.filter(({ state }) => state === 'sent' || state === 'arrived').reverse()
   const [page, setPage] = useState(0)
   const { from, visible } = partOf([...coming, ...done], page)
   return (

@@ -60,6 +60,10 @@ export declare namespace FollowMessage {
         field: '$.ask.keptPage';
         value: number;
     }
+    interface FollowMessageAskStoredFieldEvent {
+        field: '$.ask.stored';
+        value: Uint8Array<ArrayBuffer>;
+    }
     interface FollowMessageNewerEnvelopeFieldEvent {
         field: '$.newer.envelope';
         value: Uint8Array<ArrayBuffer>;
@@ -102,7 +106,7 @@ export declare namespace FollowMessage {
     }
     function encode(obj: Partial<FollowMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<FollowMessage>): FollowMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<FollowMessage>): Generator<FollowMessageAskAuthorFieldEvent | FollowMessageAskShareFieldEvent | FollowMessageAskPathFieldEvent | FollowMessageAskCidFieldEvent | FollowMessageAskNameFieldEvent | FollowMessageAskAfterFieldEvent | FollowMessageAskWaitFieldEvent | FollowMessageAskHeldFieldEvent | FollowMessageAskMaxUnreadableFieldEvent | FollowMessageAskListedFieldEvent | FollowMessageAskTraceFieldEvent | FollowMessageAskKeptFieldEvent | FollowMessageAskKeptPageFieldEvent | FollowMessageNewerEnvelopeFieldEvent | FollowMessageNoNewerReasonFieldEvent | FollowMessageNoNewerRootFieldEvent | FollowMessageNoNewerUpstreamAuthorFieldEvent | FollowMessageNoNewerUpstreamShareFieldEvent | FollowMessageNoNewerUpstreamPathFieldEvent | FollowMessageNoNewerUpstreamCompleteFieldEvent | FollowMessageKeptCidsFieldEvent | FollowMessageKeptHasMoreFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<FollowMessage>): Generator<FollowMessageAskAuthorFieldEvent | FollowMessageAskShareFieldEvent | FollowMessageAskPathFieldEvent | FollowMessageAskCidFieldEvent | FollowMessageAskNameFieldEvent | FollowMessageAskAfterFieldEvent | FollowMessageAskWaitFieldEvent | FollowMessageAskHeldFieldEvent | FollowMessageAskMaxUnreadableFieldEvent | FollowMessageAskListedFieldEvent | FollowMessageAskTraceFieldEvent | FollowMessageAskKeptFieldEvent | FollowMessageAskKeptPageFieldEvent | FollowMessageAskStoredFieldEvent | FollowMessageNewerEnvelopeFieldEvent | FollowMessageNoNewerReasonFieldEvent | FollowMessageNoNewerRootFieldEvent | FollowMessageNoNewerUpstreamAuthorFieldEvent | FollowMessageNoNewerUpstreamShareFieldEvent | FollowMessageNoNewerUpstreamPathFieldEvent | FollowMessageNoNewerUpstreamCompleteFieldEvent | FollowMessageKeptCidsFieldEvent | FollowMessageKeptHasMoreFieldEvent>;
 }
 export interface Ask {
     author: Uint8Array<ArrayBuffer>;
@@ -118,6 +122,7 @@ export interface Ask {
     trace: boolean;
     kept: number;
     keptPage: number;
+    stored?: Uint8Array<ArrayBuffer>;
 }
 export declare namespace Ask {
     const codec: () => Codec<Ask>;
@@ -173,9 +178,13 @@ export declare namespace Ask {
         field: '$.keptPage';
         value: number;
     }
+    interface AskStoredFieldEvent {
+        field: '$.stored';
+        value: Uint8Array<ArrayBuffer>;
+    }
     function encode(obj: Partial<Ask>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Ask>): Ask;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Ask>): Generator<AskAuthorFieldEvent | AskShareFieldEvent | AskPathFieldEvent | AskCidFieldEvent | AskNameFieldEvent | AskAfterFieldEvent | AskWaitFieldEvent | AskHeldFieldEvent | AskMaxUnreadableFieldEvent | AskListedFieldEvent | AskTraceFieldEvent | AskKeptFieldEvent | AskKeptPageFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Ask>): Generator<AskAuthorFieldEvent | AskShareFieldEvent | AskPathFieldEvent | AskCidFieldEvent | AskNameFieldEvent | AskAfterFieldEvent | AskWaitFieldEvent | AskHeldFieldEvent | AskMaxUnreadableFieldEvent | AskListedFieldEvent | AskTraceFieldEvent | AskKeptFieldEvent | AskKeptPageFieldEvent | AskStoredFieldEvent>;
 }
 export interface Kept {
     cids: Uint8Array<ArrayBuffer>[];

@@ -219,6 +219,10 @@ export var Ask;
                     w.uint32(104);
                     w.uint32(obj.keptPage);
                 }
+                if (obj.stored != null) {
+                    w.uint32(114);
+                    w.bytes(obj.stored);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -292,6 +296,10 @@ export var Ask;
                         }
                         case 13: {
                             obj.keptPage = reader.uint32();
+                            break;
+                        }
+                        case 14: {
+                            obj.stored = reader.bytes();
                             break;
                         }
                         default: {
@@ -394,6 +402,13 @@ export var Ask;
                             yield {
                                 field: `${prefix}.keptPage`,
                                 value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 14: {
+                            yield {
+                                field: `${prefix}.stored`,
+                                value: reader.bytes()
                             };
                             break;
                         }

@@ -23,8 +23,13 @@ describe('group folder ls', () => {
       member('carla', { state: 'removed' }),
       member('dan', { problem: { message: 'the disk is full' } })
     ]
+    const handIns = [
+      { path: 'my sheet.txt', state: 'withheld', message: 'p2pnode share --with-private PATH' },
+      { path: 'poem.txt', state: 'waiting' },
+      { path: 'essay.txt', state: 'received' }
+    ]
     const list = async () => [
-      { ...folder, members, strays: ['/downloads/Holiday/top.jpg'] },
+      { ...folder, members, strays: ['/downloads/Holiday/top.jpg'], handIns },
       {
         ...folder,
         id: 'f'.repeat(32),
@@ -46,6 +51,8 @@ describe('group folder ls', () => {
     )
     assert.match(out, /not shared: \S+top\.jpg\n.*p2pnode group folder move 01234567\n/)
     assert.match(out, /an inbox of ana.*\n {2}not joined; to join it: p2pnode group folder join f{8}\n$/)
+    assert.match(out, /received 1 of 3 files\n +not handed in: .*--with-private ['"].+my sheet.txt['"]\n/)
+    assert.match(out, /not yet received: poem.txt\n +received: essay.txt/)
     assert.ok(!out.includes('\x1b'))
   })
 })

@@ -36,10 +36,15 @@ export interface FollowStreamsOptions {
 }
 
 export class FollowStreams extends HostService<FollowStreamsOptions> implements VersionLinks {
+  /** Set by the group folders. */
+  onReceipt: ((from: PeerKey, share: string, stored: Uint8Array) => Promise<void>) | undefined
+
   async start(): Promise<void> {
     await this.respond(this.options.protocols, FOLLOW, async (message, { peer, signal }) => {
       if (message.type !== 'ask') throw new WireError({ code: 'unknown-message', field: 'frame' })
-      return await this.options.answer(message, peer, signal)
+      if (message.stored === undefined) return await this.options.answer(message, peer, signal)
+      if ('share' in message.folder) await this.onReceipt?.(peer, message.folder.share, message.stored)
+      return { type: 'no-newer', reason: 'unknown' } as const
     })
   }
 

@@ -1,0 +1,97 @@
+/**
+ * Receipts of an inbox: its creator tells each member which files are on its disk, and the member compares them with its own.
+ */
+import { hash } from 'node:crypto'
+import { MAX_STORED_FILES, STORED_HASH_BYTES } from '../../wire/follow-message.ts'
+import type { Follow } from '../api/api.ts'
+import type { HandIn } from '../api/group-folder-shapes.ts'
+import type { Follows } from '../follow/follows.ts'
+import type { VersionLinks } from '../follow/ports.ts'
+import { isFolderRow, type PlacedIndex } from '../placed/placed-index.ts'
+import { DelayedTask } from '../timing/delayed-task.ts'
+import type { GroupFolderPorts, SavedGroupFolder } from './folder-ports.ts'
+
+const BATCH_MS = 500
+const SEND_MS = 20_000
+
+export interface ReceiptPorts {
+  follows: Pick<Follows, 'ofGroupFolders'>
+  placed: Pick<PlacedIndex, 'copies' | 'rows'>
+  links: VersionLinks
+  onError(error: unknown): void
+}
+
+export class InboxReceipts {
+  readonly #ports: ReceiptPorts
+  /** By follow, so that a slow member delays no other. */
+  readonly #tasks = new Map<string, DelayedTask>()
+  readonly #stopping = new AbortController()
+
+  constructor(ports: ReceiptPorts) {
+    this.#ports = ports
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort()
+    await Promise.all(this.#tasks.values().map(task => task.cancel()))
+  }
+
+  /** A follow is also updated whenever its author confirms the version, which repeats a lost receipt. */
+  onUpdated({ id, groupFolder, obstacle }: Follow): void {
+    if (groupFolder === undefined || obstacle === 'author-unreachable' || this.#stopping.signal.aborted)
+      return
+    const task = this.#tasks.get(id) ?? new DelayedTask(() => this.#send(id), this.#ports.onError)
+    this.#tasks.set(id, task)
+    task.within(BATCH_MS)
+  }
+
+  async #send(id: string): Promise<void> {
+    const { follows, placed, links } = this.#ports
+    const follow = follows.ofGroupFolders().find(each => each.id === id)
+    if (!follow?.restricted) return void this.#tasks.delete(id)
+    const { author, share, path } = follow
+    const copy = placed.copies({ target: path }).find(each => each.follow?.id === id)
+    if (copy === undefined) return
+    const hashes = Iterator.from(placed.rows(copy.id))
+      .filter(row => !isFolderRow(row) && row.state !== 'pending' && row.state !== 'waiting')
+      .flatMap(({ source, written }) => (written ? [hashOf(source, written.cid)] : []))
+    const stored = Buffer.from([...hashes.take(MAX_STORED_FILES)].join(''), 'hex')
+    await links.ask(
+      author,
+      { author, folder: { share, path: '' }, after: Number.MAX_SAFE_INTEGER, wait: false, stored },
+      AbortSignal.any([this.#stopping.signal, AbortSignal.timeout(SEND_MS)])
+    )
+  }
+}
+
+/** The files of this device's subfolder, those that need attention first. */
+export async function handInsOf(
+  { share: id, receipt = '' }: SavedGroupFolder,
+  own: string,
+  { shares, files }: Pick<GroupFolderPorts, 'shares' | 'files'>
+): Promise<HandIn[]> {
+  const errors =
+    shares
+      .list()
+      .find(share => share.id === id)
+      ?.errors.filter(({ path }) => path !== '') ?? []
+  const withheld = new Set(errors.map(({ path }) => path))
+  const known = (shares.content.filesAt(own) ?? []).filter(({ path }) => !withheld.has(path))
+  const stored = new Set(receipt.match(new RegExp(`.{${2 * STORED_HASH_BYTES}}`, 'g')))
+  // The share may not have noticed an edit yet.
+  const onDisk = await files.lstatAll(known.map(({ file }) => file.absolute))
+  const offered = known.map(({ path, file, entry }, i): HandIn => {
+    const now = onDisk[i]
+    const isSame = now?.size === file.size && Math.abs(now.mtimeMs - Number(file.mtimeNs) / 1e6) <= 1
+    return { path, state: isSame && entry && stored.has(hashOf(path, entry.cid)) ? 'received' : 'waiting' }
+  })
+  const rank = ({ state }: HandIn): number => Number(state === 'received')
+  return [
+    ...errors.map((error): HandIn => ({ ...error, state: 'withheld' })),
+    ...offered.sort((a, b) => rank(a) - rank(b) || a.path.localeCompare(b.path))
+  ]
+}
+
+function hashOf(path: string, cid: string): string {
+  return hash('sha256', `${cid}/${path.normalize()}`).slice(0, 2 * STORED_HASH_BYTES)
+}

@@ -1,0 +1,48 @@
+/**
+ * Which of a member's files the creator of an inbox has received.
+ */
+import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
+import { ask } from '../api/client.ts'
+import { refreshFolders } from '../api/folders.ts'
+import { shownName } from '../api/live.ts'
+import { leftOutText } from '../shares/left-out.ts'
+import { Some } from '../ui/lines.tsx'
+import { report } from '../ui/toast.tsx'
+import { words } from '../words/words.ts'
+
+export function HandedIn({ folder: { handIns = [], creator, own } }: { folder: GroupFolder }) {
+  const w = words.value.folders
+  if (own === null || handIns.length === 0) return null
+  const release = (path: string): void => {
+    ask('POST /shares', { body: { path: `${own.path}/${path}`, withPrivate: true } })
+      .then(refreshFolders)
+      .catch(report)
+  }
+  const received = handIns.filter(({ state }) => state === 'received').length
+  const lines = handIns.map(({ path, state, message, reason, rule }) => (
+    <p key={path} class={state === 'withheld' ? 'trouble' : undefined}>
+      <bdi>{path}</bdi>: {w.handIn[state]}.{' '}
+      {message && <bdi>{leftOutText({ path, message, reason, rule }, words.value)}</bdi>}{' '}
+      {reason === 'received-privately' && (
+        <button
+          type="button"
+          class="link"
+          aria-label={`${w.handInNow}: ${path}`}
+          onClick={() => release(path)}
+        >
+          {w.handInNow}
+        </button>
+      )}
+    </p>
+  ))
+  return (
+    <div>
+      <p role="status">
+        <b>
+          <bdi>{w.handedIn(shownName(creator), received, handIns.length)}</bdi>
+        </b>
+      </p>
+      <Some items={lines} />
+    </div>
+  )
+}
