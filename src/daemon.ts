@@ -25,7 +25,6 @@ import { ConfiguredShares } from './daemon/configured-shares.ts'
 import { createGuests, createServed, createSettings, createSummary } from './daemon/control.ts'
 import { createCore, systemClock } from './daemon/core.ts'
 import { type Base, createDownloads } from './daemon/downloads.ts'
-import { createDrops } from './daemon/drops.ts'
 import { type Feature, type Notify, offline } from './daemon/feature.ts'
 import { createFollows } from './daemon/follow.ts'
 import { Gate, nodeOf } from './daemon/gate.ts'
@@ -88,8 +87,7 @@ function allFeatures(base: Base, shares: Feature, downloads: Feature): Features 
   const groupFolders = createGroupFolders(base, follows)
   const send = createSend(base)
   const arrivals = createArrivals(context, follows.follows)
-  const receive = createReceive(base, arrivals.arrivals, groupFolders.api.groupFolders)
-  const drops = createDrops(base, receive.receives)
+  const { drops, ...receive } = createReceive(base, arrivals.arrivals, groupFolders.api.groupFolders)
   const wants = createWants(base)
   const common = [
     createSettings(base),
@@ -123,7 +121,7 @@ function allFeatures(base: Base, shares: Feature, downloads: Feature): Features 
       ]
     }
   const configured = new ConfiguredShares(context, base.shares)
-  const replicas = createReplicas(base, drops.added)
+  const replicas = createReplicas(base, drops.incoming)
   const list = [
     group,
     shares,

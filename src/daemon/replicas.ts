@@ -14,6 +14,7 @@ import {
 } from '../adapters/files/index.ts'
 import { EnvelopeSeal, REPLICA_ORDER, REPLICA_REVOCATION } from '../adapters/libp2p/announce/envelope.ts'
 import { ReplicaStreams } from '../adapters/libp2p/replicas/replica-streams.ts'
+import type { IncomingFiles } from '../node/receive/incoming-files.ts'
 import { BlockProofs } from '../node/replicas/block-proofs.ts'
 import { HeldCopies } from '../node/replicas/copy-files.ts'
 import { EncryptedCopies } from '../node/replicas/encrypted-copies.ts'
@@ -21,13 +22,12 @@ import { Originals } from '../node/replicas/originals.ts'
 import { ReplicaEntries } from '../node/replicas/replica-entries.ts'
 import { ReplicaRequests } from '../node/replicas/replica-requests.ts'
 import { Replicas } from '../node/replicas/replicas.ts'
-import type { AddedFiles } from '../node/share/added-files.ts'
 import { REPLICA_DEFAULTS } from '../replicas/index.ts'
 import { PATH_ID_BYTES } from '../wire/limits.ts'
 import type { Base } from './downloads.ts'
 import type { Feature } from './feature.ts'
 
-export function createReplicas(base: Base, added: AddedFiles): Feature {
+export function createReplicas(base: Base, added: IncomingFiles): Feature {
   const { context, network, catalog, search, transfer, shares, downloads, targets } = base
   const { self, privateKey, events, options, inData, clock, random, log, onCorrupt } = context
   const { host, dialer, contacts, links, protocols, access } = network

@@ -235,7 +235,8 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
       ['a new share', 241]
     ] as const)
       it(`resumes a drop into ${into} after all connections broke`, async () => {
-        const size = 8_000_000
+        // Half of it exceeds the socket buffers, so the node has read some.
+        const size = 48_000_000
         const sockets = new Set<Socket>()
         let bytes = 0
         await using proxy = createServer(client => {
@@ -267,7 +268,11 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
             .check()
           await page.getByRole('dialog').getByRole('button', { name: 'Share', exact: true }).click()
         }
-        const path = join(eva.downloads, into === 'an album' ? 'Films/node0' : 'dropped', 'film.bin')
+        const path = join(
+          (await eva.status()).downloads,
+          into === 'an album' ? 'Films/node0' : 'dropped',
+          'film.bin'
+        )
         const saved = await eventually(() => readFile(path), within)
         assert.ok(saved.length === size && saved.every((byte, i) => byte === i % period))
         assert.ok(

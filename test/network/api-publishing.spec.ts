@@ -3,8 +3,9 @@
  */
 
 import assert from 'node:assert/strict'
-import { readdir, rm } from 'node:fs/promises'
+import { readdir, readFile, rm } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { buildApi } from '../../src/adapters/http/index.ts'
 import type { RunningNode } from '../../src/daemon.ts'
 import type { Audience } from '../../src/node/api/api.ts'
 import { writeTree } from '../support/file-tree.ts'
@@ -47,6 +48,36 @@ describe('publishing through the API', () => {
     for (const path of paths) await caller.call('PUT', `drops/${id}/files?path=${path}`, path)
     return await caller.call('POST', `drops/${id}/share`, { to })
   }
+
+  it('resumes an upload at its offset, saves it once, and publishes no part of a cancelled one', async () => {
+    await using app = buildApi({ node: ana.node, token: 't' })
+    const put = async (id: string, more = {}, payload = '') => {
+      const headers = {
+        authorization: 'Bearer t',
+        'content-type': 'application/octet-stream',
+        'upload-id': id,
+        'upload-length': 6,
+        ...more
+      }
+      const answer = await app.inject({ method: 'PUT', url: '/api/v1/files?path=a.txt', headers, payload })
+      return answer.headers['upload-offset'] ?? answer.json().path ?? answer.json().code
+    }
+    const at = (offset: number) => ({ 'upload-offset': offset })
+    assert.deepEqual(
+      [await put('a'), await put('a', at(0), 'abc'), await put('a', at(4), 'ef'), await put('a', at(-1))],
+      ['0', '3', '3', 'bad-input']
+    )
+    const path = await put('a', at(3), 'def')
+    assert.deepEqual(
+      [await readFile(path, 'utf8'), await put('a'), await put('a', at(0), 'abcdef')],
+      ['abcdef', path, path]
+    )
+    await put('b', at(0), 'abc')
+    await put('b', { 'upload-cancel': 1 })
+    assert.equal(await put('b', at(3), 'def'), 'bad-input')
+    assert.deepEqual(await announced(), ['a.txt'])
+    await rm(dirname(path), { recursive: true })
+  })
 
   it('never republishes withdrawn files with an upload, an alias or an encrypted put', async () => {
     const path = await nodes.write('diary.txt', 'diary')

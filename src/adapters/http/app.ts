@@ -233,7 +233,7 @@ export function buildApi(options: ApiOptions): Api {
         { answers, nodeFor },
         {
           ...nodeHandlers(answers, callers),
-          ...fileHandlers(node, answers, callers),
+          ...fileHandlers(node, answers, callers, err => app.log.debug({ err }, 'an upload was paused')),
           ...sessionHandlers(callers),
           ...userHandlers(accounts, { sharedBy: account => node.drops.sharedBy(account) }, name =>
             sessions.endAllOf(name)

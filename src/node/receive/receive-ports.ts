@@ -1,7 +1,10 @@
 /**
  * What receiving from a browser needs from outside.
  */
+
 import type { FileToAdd } from '../api/api.ts'
+import type { UploadFailure } from '../api/upload-words.ts'
+import type { ResumableUploads, UploadBytes } from './resumable-uploads.ts'
 
 /** How long a paused upload can still be continued after the address has expired, ms. */
 export const EXPIRY_GRACE_MS = 2 * 60_000
@@ -23,15 +26,7 @@ export interface SavedUpload {
   duplicate?: true
 }
 
-/** An upload that pauses when its bytes break off. */
-export interface ResumableUpload {
-  readonly saved: Promise<SavedUpload>
-  /** Bytes that have arrived. */
-  offset(): number
-  isPaused(): boolean
-  /** Call it once at first, and once after each pause. Resolves only if the upload pauses. */
-  append(bytes: AsyncIterable<Uint8Array>): Promise<void>
-}
+export type UploadResult = SavedUpload | { failure: UploadFailure }
 
 /** The audience of the uploads. `name` is the group folder's name; `recipient` names its group, or the creator of an inbox. */
 export type UploadAudience = { kind: 'group' | 'inbox'; name: string; recipient: string } | { kind: 'share' }
@@ -47,8 +42,8 @@ export interface WebInbox {
   /** Milliseconds until no new upload is accepted. Infinity when the address does not expire. */
   remainingMs(): number
   /** Fails when `bytes` break off. */
-  save(file: UploadedFile, bytes: AsyncIterable<Uint8Array>): Promise<SavedUpload>
-  begin(file: UploadedFile & { size: number }): ResumableUpload
+  save(file: UploadedFile, bytes: UploadBytes): Promise<SavedUpload>
+  uploads: ResumableUploads<UploadResult>
 }
 
 export interface InboxListener {

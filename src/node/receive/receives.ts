@@ -1,50 +1,43 @@
 /**
- * Receives files from browsers that have a secret URL. The files are private downloads: only a share with `includeReceived`,
- * such as that of a group folder, includes them.
+ * Receives files from browsers that have a secret URL.
  */
 
 import { once } from 'node:events'
 import { isAbsolute, relative, sep } from 'node:path'
 import type { Clock } from '../../base/ports.ts'
 import { problemOf } from '../../base/reasons.ts'
-import type { AddedFile, FileToAdd, ReceiveEvent, ReceiveRequest } from '../api/api.ts'
+import type { ReceiveEvent, ReceiveRequest } from '../api/api.ts'
 import { badInput, NodeError, nodeStops } from '../api/errors.ts'
 import type { GroupFolder } from '../api/group-folder-shapes.ts'
 import { receiveBodySchema } from '../api/receive-shapes.ts'
-import { namesOf } from '../share/added-files.ts'
-import type { PrivateLedger } from '../share/privacy/private-ledger.ts'
 import { futureRealPath } from '../share/share-lookup.ts'
 import type { ShareScanner } from '../share/share-ports.ts'
 import { isInside } from '../share/share-refusals.ts'
 import type { Shares } from '../share/shares.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { timersOf } from '../timing/timers.ts'
+import type { IncomingFiles } from './incoming-files.ts'
 import {
   EXPIRY_GRACE_MS,
   type InboxListener,
-  type ReceivedFile,
   type ReceivedFiles,
-  type ResumableUpload,
   type SavedUpload,
   type UploadAudience,
-  type UploadedFile
+  type UploadedFile,
+  type UploadResult
 } from './receive-ports.ts'
-import { ResumableBytes } from './resumable-bytes.ts'
+import { ResumableUploads, type UploadBytes } from './resumable-uploads.ts'
 
 /** Each has its own listener. */
 const MAX_INBOXES = 8
 /** Per inbox. The page sends one file at a time, so this is the number of phones. */
 export const MAX_CONCURRENT_UPLOADS = 8
-/** Per inbox. Each has a part file; beyond this number the oldest is deleted. */
-export const MAX_PAUSED_UPLOADS = 16
 /** How long an upload waits for a phone whose screen is locked, ms. */
 export const MAX_PAUSE_MS = 12 * 60 * 60_000
 /** Per inbox, failed ones included. It also bounds the events that wait for a slow consumer. */
 const MAX_UPLOADS = 20_000
 const PROGRESS_MS = 200
 const CHECK_MS = 1_000
-
-type UploadBytes = AsyncIterable<Uint8Array> | ResumableBytes
 
 export interface ReceivesPorts {
   nickname: string
@@ -53,10 +46,10 @@ export interface ReceivesPorts {
   listener: InboxListener
   files: ReceivedFiles
   scanner: Pick<ShareScanner, 'inspect'>
-  shares: Pick<Shares, 'paths' | 'around'>
+  shares: Pick<Shares, 'around'>
   groupFolders(): Promise<GroupFolder[]>
   groupName(): string | undefined
-  ledger: Pick<PrivateLedger, 'keep' | 'finish'>
+  incoming: Pick<IncomingFiles, 'keepPrivate'>
   clock: Clock
   onError(error: unknown): void
 }
@@ -106,29 +99,6 @@ export class Receives {
     }
   }
 
-  /** Saves one file as an upload page of that group folder would. @throws NodeError `not-found`, `conflict`, `bad-input`, `disk` */
-  async addToGroupFolder(
-    id: string,
-    { path, bytes, size, modified }: FileToAdd & Pick<UploadedFile, 'modified'>,
-    options: { signal: AbortSignal }
-  ): Promise<AddedFile> {
-    const { files, scanner, groupFolders } = this.#ports
-    const subfolders = namesOf(path).map(text => files.nameOf(text))
-    const name = subfolders.pop() as string
-    const { own, problem } = (await groupFolders()).find(each => each.id === id) ?? {}
-    if (problem !== undefined) throw new NodeError({ code: 'conflict', ...problem })
-    if (own?.share == null)
-      throw new NodeError({
-        code: 'not-found',
-        message: `this device does not contribute to the group folder ${id}`
-      })
-    if ((await scanner.inspect(own.path)) === 'missing')
-      throw new NodeError({ code: 'not-found', reason: 'path-missing', message: `${own.path} was not found` })
-    const folder = await futureRealPath(own.path, scanner)
-    const signal = AbortSignal.any([options.signal, this.#stopping.signal])
-    return await store(this.#ports, { folder, subfolders, name, bytes, size, modified, signal })
-  }
-
   /** @returns the real path */
   async #prepare(given: string): Promise<string> {
     const { scanner, dataFolder, files } = this.#ports
@@ -158,8 +128,9 @@ class Inbox {
   readonly #ports: ReceivesPorts
   readonly #folder: string
   readonly #signal: AbortSignal
-  /** Running and paused ones, oldest first. */
-  readonly #uploads = new Map<Promise<unknown>, ResumableBytes | undefined>()
+  /** Running and paused ones. */
+  readonly #saving = new Set<Promise<unknown>>()
+  readonly #uploads: ResumableUploads<UploadResult>
   /** The latest unread event of each upload, by its number. */
   readonly #unread = new Map<number, ReceiveEvent>()
   readonly #changes = new ChangeSignal()
@@ -173,13 +144,14 @@ class Inbox {
     this.#ports = ports
     this.#folder = folder
     this.#signal = signal
+    this.#uploads = new ResumableUploads({ ...ports, signal })
     const opening = ports.listener.open({
       nickname: ports.nickname,
       audience: () => audienceOf(ports, folder),
       signal,
       remainingMs: () => this.#remainingMs(),
       save: (file, bytes) => this.#save(file, bytes),
-      begin: file => this.#begin(file)
+      uploads: this.#uploads
     })
     this.url = opening.then(({ url }) => url)
     this.closed = this.#closeAtEnd(opening)
@@ -221,51 +193,29 @@ class Inbox {
     const end = AbortSignal.any([this.#signal, this.#expired.signal])
     const cancel = timersOf(this.#ports.clock).every(CHECK_MS, () => this.#abandonOverdue())
     if (!end.aborted) await once(end, 'abort')
-    await Promise.allSettled(this.#uploads.keys())
+    await Promise.allSettled(this.#saving)
     cancel()
   }
 
-  #paused(): ResumableBytes[] {
-    return [...this.#uploads.values()].flatMap(bytes => (bytes?.pausedAt === undefined ? [] : bytes))
-  }
-
   #abandonOverdue(): void {
-    const now = this.#ports.clock.now()
     const isExpired = this.#remainingMs() === 0
-    for (const [age, bytes] of this.#paused().reverse().entries()) {
-      const since = bytes.pausedAt ?? now
-      const until = isExpired ? Math.max(since, this.#expiresAt) + EXPIRY_GRACE_MS : since + MAX_PAUSE_MS
-      if (now >= until || age >= MAX_PAUSED_UPLOADS)
-        bytes.abandon(badInput('body', 'the connection was lost during the upload'))
-    }
-  }
-
-  #begin(file: UploadedFile & { size: number }): ResumableUpload {
-    const bytes = new ResumableBytes(file.size, { ...this.#ports, signal: this.#signal })
-    return {
-      saved: this.#save(file, bytes),
-      offset: () => bytes.offset,
-      isPaused: () => bytes.pausedAt !== undefined,
-      append: piece => bytes.append(piece)
-    }
+    this.#uploads.abandonOverdue(since =>
+      isExpired ? Math.max(since, this.#expiresAt) + EXPIRY_GRACE_MS : since + MAX_PAUSE_MS
+    )
   }
 
   async #save(file: UploadedFile, bytes: UploadBytes): Promise<SavedUpload> {
     this.#signal.throwIfAborted()
-    if (this.#uploads.size - this.#paused().length >= MAX_CONCURRENT_UPLOADS)
+    if (this.#saving.size - this.#uploads.paused().length >= MAX_CONCURRENT_UPLOADS)
       throw new NodeError({ code: 'busy', message: `${MAX_CONCURRENT_UPLOADS} uploads are in progress` })
     this.#abandonOverdue()
     const upload = this.#write(file, bytes, Math.min(this.#count++, MAX_UPLOADS))
-    this.#uploads.set(upload, bytes instanceof ResumableBytes ? bytes : undefined)
-    try {
-      return await upload
-    } finally {
-      this.#uploads.delete(upload)
-    }
+    this.#saving.add(upload)
+    return await upload.finally(() => this.#saving.delete(upload))
   }
 
   async #write(file: UploadedFile, source: UploadBytes, number: number): Promise<SavedUpload> {
-    const { files, clock } = this.#ports
+    const { files, incoming, clock } = this.#ports
     const { size, modified } = file
     const subfolders = file.folder.map(text => files.nameOf(text))
     const fileName = files.nameOf(file.name)
@@ -275,22 +225,19 @@ class Inbox {
       this.#changes.notify()
     }
     const progress = { type: 'progress', name, size: size ?? null } as const
-    const chunks =
-      source instanceof ResumableBytes
-        ? source.read(bytes => report({ ...progress, bytes, paused: true }))
-        : source
+    source.onPause = bytes => report({ ...progress, bytes, paused: true })
     try {
       if (number === MAX_UPLOADS) {
         const message = `one upload page accepts at most ${MAX_UPLOADS} files; open a new one`
         throw new NodeError({ code: 'forbidden', message })
       }
-      const saved = await store(this.#ports, {
+      const saved = await incoming.keepPrivate({
         folder: this.#folder,
         subfolders,
         name: fileName,
         size,
         modified,
-        bytes: counted(chunks, clock, bytes => report({ ...progress, bytes })),
+        bytes: counted(source, clock, bytes => report({ ...progress, bytes })),
         signal: this.#signal
       })
       const { path, duplicate } = saved
@@ -312,27 +259,6 @@ async function audienceOf(ports: ReceivesPorts, folder: string): Promise<UploadA
   return isInbox
     ? { kind: 'inbox', name, recipient: creator.nickname ?? creator.peerId }
     : { kind: 'group', name, recipient: ports.groupName() ?? '' }
-}
-
-/** Writes a file, and records it as received. */
-async function store(
-  { files, shares, ledger, clock, onError }: ReceivesPorts,
-  { modified, ...file }: Omit<ReceivedFile, 'beforePlacing'>
-): ReturnType<ReceivedFiles['write']> {
-  let content = ''
-  const saved = await files.write({
-    ...file,
-    modified: modified !== undefined && modified < clock.now() ? modified : undefined,
-    beforePlacing: async (part, cid) => {
-      content = cid
-      await ledger.keep(part, cid)
-      // A share of a single file serves whatever is at its path, even after the file was deleted.
-      return shares.paths()
-    }
-  })
-  const { path, duplicate } = saved
-  if (!duplicate) await ledger.finish({ target: path }, [{ path, cid: content }]).catch(onError)
-  return saved
 }
 
 async function* counted(

@@ -7,7 +7,7 @@ import { ctrFrom, KEY_BYTES } from '../../encryption/index.ts'
 import { BLOCK_BYTES } from '../../wire/limits.ts'
 import { badInput, conflict } from '../api/errors.ts'
 import type { PartFiles } from '../download/download-ports.ts'
-import type { AddedFiles } from '../share/added-files.ts'
+import type { IncomingFiles } from '../receive/incoming-files.ts'
 import type { FileFacts, ShareScanner } from '../share/share-ports.ts'
 
 /** Inside the folder of added files. */
@@ -29,7 +29,7 @@ export interface PutKeyStore {
 }
 
 export interface EncryptedCopiesPorts {
-  added: Pick<AddedFiles, 'add'>
+  added: Pick<IncomingFiles, 'add'>
   files: Pick<PartFiles, 'readBlock'>
   scanner: Pick<ShareScanner, 'inspect' | 'facts'>
   keys: PutKeyStore

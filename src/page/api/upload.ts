@@ -1,31 +1,58 @@
 /**
- * Gives a file of this browser to the node. An old request, since fetch does not say how far it is.
+ * The upload routes of the API.
  */
 import { ApiError, authorization, refusal, resolve as urlOf } from './client.ts'
+import { newUploadId, request, type Sending, sendFile } from './resume.ts'
+
+interface Options {
+  signal: AbortSignal
+  onProgress(fraction: number): void
+  onBroken(): void
+  /** Also without `onBroken`: a browser may repeat a broken request by itself. */
+  beforeResuming: (() => Promise<unknown>) | undefined
+}
 
 /** @param route - below `/api/v1` @throws ApiError with the reason of the node */
-export function upload<Answer>(
+export async function upload<Answer>(
   route: string,
   file: File,
   query: Record<string, string>,
-  { onProgress, signal }: { onProgress(part: number): void; signal: AbortSignal }
+  { signal, onProgress, onBroken, beforeResuming }: Options
 ): Promise<Answer> {
-  const { promise, resolve, reject } = Promise.withResolvers<Answer>()
-  const request = new XMLHttpRequest()
-  request.open('PUT', urlOf(`/api/v1${route}?${new URLSearchParams(query)}`))
-  request.setRequestHeader('authorization', authorization())
-  request.setRequestHeader('content-type', 'application/octet-stream')
-  request.upload.onprogress = ({ loaded, total }) => onProgress(total === 0 ? 1 : loaded / total)
-  request.onload = () =>
-    request.status < 400
-      ? resolve(JSON.parse(request.responseText))
-      : reject(refusal(request.status, request.responseText))
-  request.onerror = () => reject(new ApiError('offline', ''))
-  request.onabort = () => reject(signal.reason)
-  const abort = (): void => request.abort()
-  signal.addEventListener('abort', abort)
-  // One signal serves all files of a drop.
-  request.onloadend = () => signal.removeEventListener('abort', abort)
-  request.send(file)
-  return promise
+  const url = urlOf(`/api/v1${route}?${new URLSearchParams(query)}`)
+  const headers = {
+    authorization: authorization(),
+    'upload-id': newUploadId(),
+    'upload-length': `${file.size}`
+  }
+  const call = async (more = {}, rest: Sending = {}): Promise<{ offset?: number }> => {
+    const xhr = await request('PUT', url, { ...rest, signal, headers: { ...headers, ...more } })
+    signal.throwIfAborted()
+    const offset = xhr.getResponseHeader('upload-offset')
+    if (offset !== null) {
+      await beforeResuming?.()
+      return { offset: Number(offset) }
+    }
+    if (xhr.status >= 400) throw refusal(xhr.status, JSON.stringify(xhr.response))
+    return xhr.response
+  }
+  const put = (offset: number, rest: Sending) => call({ 'upload-offset': offset }, rest).catch(ifOffline)
+  const ask = () => {
+    signal.throwIfAborted()
+    onBroken()
+    return call().catch(ifOffline)
+  }
+  try {
+    const answer = await sendFile(file, { put, ask }, onProgress)
+    if (answer === null) throw new ApiError('offline', '')
+    return answer as Answer
+  } catch (error) {
+    void request('PUT', url, { headers: { ...headers, 'upload-cancel': '1' } })
+    throw error
+  }
+}
+
+function ifOffline(error: unknown): null {
+  if (error instanceof ApiError && error.code === 'offline') return null
+  throw error
 }

@@ -2,7 +2,7 @@
  * The script of the upload page of `receive`: what was chosen, and a row for each file. It sends one file at a time.
  */
 import type { UploadWords } from '../../node/api/upload-words.ts'
-import { type Answer, Uploader } from './uploader.ts'
+import { type Answer, upload } from './uploader.ts'
 
 type Phase = 'active' | 'saved' | 'failed' | 'omitted'
 type Rows = (row: HTMLElement) => void
@@ -26,9 +26,10 @@ const retryAll = byId('retry-all')
 
 const words: UploadWords = JSON.parse(list.dataset.words as string)
 const expiresAt = Date.now() + Number(list.dataset.remaining)
-const uploader = new Uploader(expiresAt, Number(list.dataset.grace), update)
+const graceMs = Number(list.dataset.grace)
 const counts: Record<Phase, number> = { active: 0, saved: 0, failed: 0, omitted: 0 }
 const retries = new Set<() => void>()
+let isOffline = false
 let queue = Promise.resolve()
 
 choose.onclick = () => picker.click()
@@ -81,11 +82,7 @@ addEventListener('drop', async event => {
 addEventListener('beforeunload', event => {
   if (counts.active > 0) event.preventDefault()
 })
-addEventListener('online', () => uploader.wake())
-document.addEventListener('visibilitychange', () => {
-  uploader.wake()
-  update()
-})
+document.addEventListener('visibilitychange', update)
 if (expiresAt < Infinity) setInterval(update, 1000)
 
 async function addEntry(rows: Rows, entry: FileSystemEntry, path: string): Promise<void> {
@@ -122,6 +119,11 @@ function setText(element: HTMLElement, message: string): void {
   if (element.textContent !== message) element.textContent = message
 }
 
+function onOffline(is: boolean): void {
+  isOffline = is
+  update()
+}
+
 function update(): void {
   const { active, saved, failed, omitted } = counts
   const total = active + saved + failed
@@ -136,7 +138,7 @@ function update(): void {
       .join(' ')
   )
   const isExpired = Date.now() >= expiresAt
-  setText(notice, isExpired ? words.hasExpired : uploader.isOffline && active > 0 ? words.offline : '')
+  setText(notice, isExpired ? words.hasExpired : isOffline && active > 0 ? words.offline : '')
   choose.disabled = chooseFolder.disabled = isExpired
   retryAll.hidden = failed < 2 || isExpired
 }
@@ -179,12 +181,15 @@ function addFile(rows: Rows, file: File | Blob, path: string, onSaved?: () => vo
     bar.value = 0
     show(words.waiting, 'active')
     queue = queue.then(async () => {
-      const { name, duplicate, failure } = await uploader
-        .upload(file, path, onProgress)
-        .catch((error): Answer => {
-          console.debug(path, error)
-          return { failure: 'unreadable' }
-        })
+      const { name, duplicate, failure } = await upload(
+        file,
+        path,
+        { expiresAt, graceMs, onOffline },
+        onProgress
+      ).catch((error): Answer => {
+        console.debug(path, error)
+        return { failure: 'unreadable' }
+      })
       if (failure === 'unreadable') return show(words.unreadable, 'omitted')
       if (name === undefined) {
         retries.add(start)

@@ -1,13 +1,18 @@
 /**
- * Uploads a file to `receive`, and continues after any interruption. It uses XMLHttpRequest, because fetch reports no progress.
+ * The upload routes of `receive`.
  */
 
 import type { UploadFailure } from '../../node/api/upload-words.ts'
+import {
+  MAX_PAUSE_MS,
+  newUploadId,
+  pause,
+  request,
+  type Sending,
+  sendFile,
+  untilAnswered
+} from '../api/resume.ts'
 
-const STALLED_MS = 20000
-const MAX_PAUSE_MS = 4000
-// Attempts in a row that reach the computer, and yet add nothing.
-const MAX_FUTILE = 5
 const SLICE_BYTES = 4 * 1024 * 1024
 
 /** What the node answers, or why it could not be asked. */
@@ -24,81 +29,54 @@ export interface Answer {
 
 type Query = Record<string, string | number>
 
-export class Uploader {
-  isOffline = false
-  /** Ends the wait before the next attempt. */
-  wake = (): void => undefined
-  readonly #expiresAt: number
-  readonly #graceMs: number
-  readonly #onChange: () => void
+interface Page {
+  expiresAt: number
+  graceMs: number
+  onOffline(isOffline: boolean): void
+}
 
-  constructor(expiresAt: number, graceMs: number, onChange: () => void) {
-    this.#expiresAt = expiresAt
-    this.#graceMs = graceMs
-    this.#onChange = onChange
+// Rejects when the file cannot be read.
+export async function upload(
+  file: File | Blob,
+  path: string,
+  page: Page,
+  onProgress: (fraction: number) => void
+): Promise<Answer> {
+  if (Date.now() >= page.expiresAt) return { failure: 'expired' }
+  const { size } = file
+  const cut = path.lastIndexOf('/')
+  const about: Query = { name: path.slice(cut + 1), folder: path.slice(0, Math.max(0, cut)), size }
+  if (file instanceof File && file.lastModified > 0) about.modified = file.lastModified
+  const get = async (url: string): Promise<Answer | null> => {
+    const answer = await call('GET', url)
+    page.onOffline(!answer)
+    return answer ?? (Date.now() >= page.expiresAt + page.graceMs ? { failure: 'unconfirmed' } : null)
   }
+  // After a reload, the computer may have the first part of this file.
+  const paused = withQuery(`${location.pathname}/paused`, about)
+  const {
+    id,
+    offset = 0,
+    checksum
+  }: Answer = size > SLICE_BYTES ? await untilAnswered(() => get(paused)) : {}
+  const start = offset > 0 && checksum === (await crc32(file.slice(0, offset))) ? offset : 0
+  let earlier: Query = start > 0 ? { from: id as string } : {}
+  const url = `${location.pathname}/uploads/${newUploadId()}`
+  const put = (offset: number, rest: Sending): Promise<Answer | null> => {
+    const query = { ...about, ...earlier, offset }
+    earlier = {}
+    return call('PUT', withQuery(url, query), rest)
+  }
+  const answer = await sendFile(file, { put, ask: () => get(url) }, onProgress, start)
+  if (answer?.failure !== 'busy') return answer ?? { failure: 'broken' }
+  await pause(MAX_PAUSE_MS)
+  return await upload(file, path, page, onProgress)
+}
 
-  // Rejects when the file cannot be read.
-  async upload(file: File | Blob, path: string, onProgress: (fraction: number) => void): Promise<Answer> {
-    if (Date.now() >= this.#expiresAt) return { failure: 'expired' }
-    const { size } = file
-    const cut = path.lastIndexOf('/')
-    const about: Query = { name: path.slice(cut + 1), folder: path.slice(0, Math.max(0, cut)), size }
-    if (file instanceof File && file.lastModified > 0) about.modified = file.lastModified
-    const url = `${location.pathname}/uploads/${crypto.getRandomValues(new Uint32Array(4)).join('-')}`
-    let place = await this.#earlierPlace(file, about)
-    for (let futile = 0; futile < MAX_FUTILE; ) {
-      const { offset } = place
-      // A request fails in the same way for an unreadable file as for a lost connection.
-      await new Response(size > 0 ? file.slice(offset, offset + 1) : file).arrayBuffer()
-      const sent = await request(
-        'PUT',
-        withQuery(url, { ...about, ...place }),
-        offset > 0 ? file.slice(offset) : file,
-        loaded => onProgress(size > 0 ? (offset + loaded) / size : 1)
-      )
-      // A browser may also drop a response that arrives while it is still sending.
-      const { state, wasOffline } = sent ? { state: sent, wasOffline: false } : await this.#untilAnswered(url)
-      if (state.offset === undefined && state.failure !== 'broken' && state.failure !== 'busy') return state
-      place = { offset: state.offset || 0 }
-      if (place.offset > offset) futile = 0
-      else if (state.failure === 'busy') await this.#pause(MAX_PAUSE_MS)
-      else if (!wasOffline) await this.#pause(500 * futile++)
-    }
-    return { failure: 'broken' }
-  }
-
-  // Where to start: after a reload, the computer may have the first part of this file.
-  async #earlierPlace(file: Blob, about: Query): Promise<{ from?: string; offset: number }> {
-    const url = withQuery(`${location.pathname}/paused`, about)
-    const {
-      id,
-      offset = 0,
-      checksum
-    }: Answer = file.size > SLICE_BYTES ? (await this.#untilAnswered(url)).state : {}
-    return offset > 0 && checksum === (await crc32(file.slice(0, offset)))
-      ? { from: id, offset }
-      : { offset: 0 }
-  }
-
-  async #untilAnswered(url: string): Promise<{ state: Answer; wasOffline?: boolean }> {
-    for (let failures = 0; ; failures++) {
-      const state = await request('GET', url)
-      this.isOffline = !state
-      this.#onChange()
-      if (state) return { state, wasOffline: failures > 0 }
-      if (Date.now() >= this.#expiresAt + this.#graceMs) return { state: { failure: 'unconfirmed' } }
-      await this.#pause(Math.min(MAX_PAUSE_MS, 500 * 2 ** failures))
-    }
-  }
-
-  // Ends early when the network or the screen is back.
-  #pause(ms: number): Promise<void> {
-    return new Promise(resolve => {
-      this.wake = resolve
-      setTimeout(resolve, ms)
-    })
-  }
+async function call(...args: Parameters<typeof request>): Promise<Answer | null> {
+  const { status, response } = await request(...args)
+  // With 404, another upload page has taken the port.
+  return status === 404 ? { failure: 'stopped' } : response?.failure === 'broken' ? { offset: 0 } : response
 }
 
 function withQuery(url: string, query: Query): string {
@@ -117,37 +95,4 @@ async function crc32(blob: Blob): Promise<number> {
       crc = (table[(crc ^ (bytes[i] as number)) & 255] as number) ^ (crc >>> 8)
   }
   return ~crc >>> 0
-}
-
-// Resolves with null when there is no answer.
-function request(
-  method: 'GET' | 'PUT',
-  url: string,
-  body?: Blob,
-  onProgress?: (bytes: number) => void
-): Promise<Answer | null> {
-  return new Promise(resolve => {
-    const xhr = new XMLHttpRequest()
-    let timer: number | undefined
-    const watch = (): void => {
-      clearTimeout(timer)
-      timer = window.setTimeout(() => xhr.abort(), STALLED_MS)
-    }
-    xhr.open(method, url)
-    xhr.responseType = 'json'
-    if (body) {
-      xhr.setRequestHeader('content-type', 'application/octet-stream')
-      xhr.upload.onprogress = ({ loaded }) => {
-        watch()
-        onProgress?.(loaded)
-      }
-    }
-    xhr.onloadend = () => {
-      clearTimeout(timer)
-      // With 404, another upload page has taken the port.
-      resolve(xhr.status === 404 ? { failure: 'stopped' } : xhr.response)
-    }
-    watch()
-    xhr.send(body)
-  })
 }

@@ -117,7 +117,9 @@ export function DropProgress() {
     <Toast about={value} ms={ms} onClose={close}>
       {value.state === 'uploading' && (
         <p>
-          <bdi>{w.adding(value.name, Math.floor(value.part * 100))}</bdi>
+          <bdi>
+            {value.isPaused ? w.uploadPaused(value.name) : w.adding(value.name, Math.floor(value.part * 100))}
+          </bdi>
         </p>
       )}
       {value.state === 'failed' && <p class="trouble">{value.text}</p>}

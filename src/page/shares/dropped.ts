@@ -11,8 +11,10 @@ import { go } from '../ui/places.ts'
 import { words } from '../words/words.ts'
 import { send, sent, takeRecipient } from './sending.ts'
 
+const MAX_ATTEMPTS = 3
+
 export type Copying =
-  | { state: 'uploading'; name: string; part: number }
+  | { state: 'uploading'; name: string; part: number; isPaused?: true }
   | ({ state: 'shared' } & SharedDrop)
   | { state: 'added'; folder: string; files: number; hidden: number }
   | { state: 'failed'; text: Explanation }
@@ -133,34 +135,50 @@ function inTurn(work: (signal: AbortSignal) => Promise<void>): void {
 
 /** All or nothing: a missing file could be the `.p2pignore` of the others. */
 async function uploadAll(files: readonly Dropped[], signal: AbortSignal): Promise<Drop> {
-  const open = new AbortController()
-  const events = stream('POST /drops', { signal: open.signal })
-  try {
+  let open: AbortController | undefined
+  const close = (): void => open?.abort()
+  const hold = async (resume?: string): Promise<string> => {
+    const next = new AbortController()
+    const events = stream('POST /drops', { query: resume ? { resume } : {}, signal: next.signal })
     const { id }: DropEvent = (await events.next()).value.data
     // Reading keeps the drop open. If it breaks, the next request reports that.
-    events.next().catch(error => open.signal.aborted || console.debug('the drop ended', error))
-    const items = new Set<string>()
-    for (const { file, path } of files)
-      items.add((await uploadOne<{ item: string }>(`/drops/${id}/files`, file, { path }, signal)).item)
-    return { id, items: [...items], close: () => open.abort() }
-  } catch (error) {
-    open.abort()
-    throw error
+    events.next().catch(error => next.signal.aborted || console.debug('the drop ended', error))
+    close()
+    open = next
+    return id
   }
+  for (let attempt = 1; ; attempt++)
+    try {
+      const id = await hold()
+      const route = `/drops/${id}/files`
+      const items = new Set<string>()
+      for (const { file, path } of files)
+        items.add((await uploadOne<{ item: string }>(route, file, { path }, signal, () => hold(id))).item)
+      // The stream may have broken without interrupting an upload.
+      return { id: await hold(id), items: [...items], close }
+    } catch (error) {
+      close()
+      // The node deletes a drop when it restarts, or when the connection breaks between two files.
+      if (!(error instanceof ApiError && error.code === 'not-found') || attempt === MAX_ATTEMPTS) throw error
+    }
 }
 
 async function uploadOne<Answer>(
   route: string,
   file: File,
   query: Record<string, string>,
-  signal: AbortSignal
+  signal: AbortSignal,
+  beforeResuming?: () => Promise<unknown>
 ): Promise<Answer> {
   signal.throwIfAborted()
   const onProgress = (part: number): void => {
     copying.value = { state: 'uploading', name: file.name, part }
   }
+  const onBroken = (): void => {
+    copying.value = { state: 'uploading', name: file.name, part: 0, isPaused: true }
+  }
   onProgress(0)
-  return await upload(route, file, query, { onProgress, signal })
+  return await upload(route, file, query, { onProgress, onBroken, beforeResuming, signal })
 }
 
 async function filesIn(entry: FileSystemEntry): Promise<Dropped[]> {

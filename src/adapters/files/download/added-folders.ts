@@ -4,7 +4,7 @@
 
 import { basename, dirname, join } from 'node:path'
 import { numberedName } from '../../../content/safe-name.ts'
-import type { AddedFolders } from '../../../node/share/added-files.ts'
+import type { AddedFolders } from '../../../node/receive/incoming-files.ts'
 import { TaskLanes } from '../../../node/timing/task-lanes.ts'
 import { retryWhileOpen } from '../../os/rename.ts'
 import {

@@ -6,11 +6,13 @@ import { IncomingMessage } from 'node:http'
 import { homedir } from 'node:os'
 import { basename, dirname, join, resolve } from 'node:path'
 import { PassThrough, pipeline, Readable } from 'node:stream'
-import type { FastifyRequest } from 'fastify'
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import * as z from 'zod'
 import { free } from '../../../base/read-buffers.ts'
 import type { FileToAdd, NodeApi, PutRequest, Replica } from '../../../node/api/api.ts'
 import { badInput } from '../../../node/api/errors.ts'
 import type { Folder } from '../../../node/api/file-shapes.ts'
+import { ResumableUploads } from '../../../node/receive/resumable-uploads.ts'
 import { readdir, stat } from '../../os/user-fs.ts'
 import { checkRole } from '../accounts/rights.ts'
 import type { Answers } from '../answers.ts'
@@ -23,9 +25,54 @@ import type { Callers } from './session-routes.ts'
 const MAX_ENTRIES = 1_000
 /** A body of which nothing came for so long has ended, ms. */
 const STILL_MS = 60_000
+/** How long a paused upload waits, ms. */
+const MAX_PAUSE_MS = 60 * 60_000
+
+const count = z.coerce.number().int().min(0)
+const resumeSchema = z.object({
+  'upload-id': z.string().min(1).max(64),
+  'upload-length': count,
+  'upload-offset': count.optional()
+})
+
+type Body = Omit<FileToAdd, 'path'>
 
 /** @param owner - stores the copies of an upload, also for a caller that may not put paths of this machine */
-export function fileHandlers(owner: NodeApi, answers: Answers, { roleOf, accountOf }: Callers) {
+export function fileHandlers(
+  owner: NodeApi,
+  answers: Answers,
+  { roleOf, accountOf }: Callers,
+  onError: (error: unknown) => void
+) {
+  const uploads = new ResumableUploads<object>({ clock: Date, signal: answers.closing, onError })
+  const prune = (): void => uploads.abandonOverdue(since => since + MAX_PAUSE_MS)
+  const timer = setInterval(prune, STILL_MS).unref()
+  answers.closing.addEventListener('abort', () => clearInterval(timer))
+
+  /** With an `Upload-Id`, saving outlasts the request. */
+  async function upload<Saved extends object>(
+    request: FastifyRequest,
+    reply: FastifyReply,
+    save: (body: Body, signal: AbortSignal) => Promise<Saved>
+  ): Promise<Saved> {
+    const { headers, url, raw } = request
+    if (headers['upload-id'] === undefined) return await save(bodyOf(request), answers.signal(reply))
+    const { data, error } = resumeSchema.safeParse(headers)
+    if (data === undefined) throw badInput('headers', `${error.issues[0]?.path}: ${error.issues[0]?.message}`)
+    const { 'upload-length': size, 'upload-offset': offset } = data
+    const id = JSON.stringify([accountOf(request), url, size, data['upload-id']])
+    if ('upload-cancel' in headers) uploads.cancel(id)
+    prune()
+    const piece = { ...bodyOf(request), id, file: id, size, cut: () => cutShort(raw) }
+    // A browser may repeat a request whose response was lost.
+    const state = await (offset === undefined || uploads.hasEnded(id)
+      ? uploads.get(id)
+      : uploads.put({ ...piece, offset }, bytes => save({ bytes, size }, answers.closing)))
+    if (state !== undefined && !('offset' in state)) return state as Saved
+    reply.header('upload-offset', state?.offset ?? 0)
+    throw new HttpError('incomplete', `${state?.offset ?? 0} of ${size} bytes have arrived; send the rest`)
+  }
+
   return handlers({
     'GET /folders': ({ query }) => listing(query.path ?? homedir()),
     'POST /drops/:id/share': (request, reply, node) => {
@@ -37,25 +84,30 @@ export function fileHandlers(owner: NodeApi, answers: Answers, { roleOf, account
         signal: answers.signal(reply)
       })
     },
-    'PUT /drops/:id/files': (request, reply, node) => {
-      const file = { path: request.query.path, ...bodyOf(request) }
-      return node.drops.add(request.params.id, file, { signal: answers.signal(reply) })
-    },
+    'PUT /drops/:id/files': (request, reply, node) =>
+      upload(request, reply, (body, signal) =>
+        node.drops.add(request.params.id, { ...request.query, ...body }, { signal })
+      ),
     'PUT /files': async (request, reply, node) => {
-      const signal = answers.signal(reply)
       const { replicas, ...file } = request.query
       if (file.groupFolder !== undefined) {
         checkRole(roleOf(request), 'admin')
         if (replicas !== undefined) throw badInput('replicas', 'replicas cannot be combined with groupFolder')
       }
-      const added = await node.addFile({ ...file, ...bodyOf(request) }, { signal })
-      if (replicas === undefined) return added
-      return { ...added, replica: await ordered(owner, { path: added.path, replicas }, signal) }
+      return await upload(request, reply, async (body, signal) => {
+        const added = await node.addFile({ ...file, ...body }, { signal })
+        if (replicas === undefined) return added
+        return { ...added, replica: await ordered(owner, { path: added.path, replicas }, signal) }
+      })
     }
   })
 }
 
-function bodyOf({ headers, body }: FastifyRequest): Omit<FileToAdd, 'path'> {
+export function cutShort(request: IncomingMessage): void {
+  if (!request.complete) request.destroy()
+}
+
+function bodyOf({ headers, body }: FastifyRequest): Body {
   const length = headers['content-length']
   const bytes = transientChunks((body as Readable | undefined) ?? Readable.from([]))
   return { bytes, size: length === undefined ? undefined : Number(length) }

@@ -2,11 +2,17 @@
  * The routes of `receive`: the upload page, `PUT uploads/ID?name=NAME`, `GET uploads/ID` for the state of an upload, and
  * `GET paused`. See docs/reference/sending.md.
  */
+
+import type { IncomingMessage } from 'node:http'
 import type { FastifyInstance } from 'fastify'
+import * as z from 'zod'
+import { badInput, NodeError } from '../../../node/api/errors.ts'
 import type { UploadFailure } from '../../../node/api/upload-words.ts'
-import type { InboxListener, WebInbox } from '../../../node/receive/receive-ports.ts'
+import type { InboxListener, UploadResult, WebInbox } from '../../../node/receive/receive-ports.ts'
+import type { UploadBytes, UploadState } from '../../../node/receive/resumable-uploads.ts'
 import { REQUEST_TIMEOUT_MS } from '../constants.ts'
-import { InboxUploads } from './inbox-uploads.ts'
+import { HttpError } from '../errors.ts'
+import { cutShort, transientChunks } from '../page/file-routes.ts'
 import { languageOf } from './phone-page.ts'
 import { listenSecretly } from './secret-listener.ts'
 import { uploadPage } from './upload-page.ts'
@@ -14,7 +20,30 @@ import { uploadPage } from './upload-page.ts'
 const MAX_CONNECTIONS = 128
 /** The upload is incomplete, and continues at the offset in the response. */
 const PAUSED = 409
+/** Characters. Longer than any file system allows; a saved name is shortened to 255 bytes. */
+const MAX_NAME_LENGTH = 1_024
+const MAX_DEPTH = 32
 
+const count = z.coerce.number().int().min(0)
+const querySchema = z.object({
+  name: z.string().min(1).max(MAX_NAME_LENGTH),
+  folder: z
+    .string()
+    .max(MAX_NAME_LENGTH)
+    .transform(path => path.split('/').filter(Boolean))
+    .pipe(z.array(z.string()).max(MAX_DEPTH))
+    .default([]),
+  /** A date that cannot be used is no reason to refuse the file. */
+  modified: count.optional().catch(undefined),
+  /** Of the whole file. With it, the upload can be resumed. */
+  size: count.optional(),
+  offset: count.default(0),
+  /** The id of a paused upload that this one takes over. */
+  from: z.string().optional()
+})
+type Query = z.infer<typeof querySchema>
+
+const BROKEN = { failure: 'broken' } as const
 const STATUS: Record<UploadFailure, number> = {
   name: 400,
   broken: 400,
@@ -33,7 +62,7 @@ export function inboxListener(address: () => string): InboxListener {
 }
 
 function addRoutes(app: FastifyInstance, inbox: WebInbox): void {
-  const uploads = new InboxUploads(inbox)
+  const { uploads } = inbox
   app.server.maxConnections = MAX_CONNECTIONS
   app.server.headersTimeout = REQUEST_TIMEOUT_MS
   app.removeAllContentTypeParsers()
@@ -49,14 +78,75 @@ function addRoutes(app: FastifyInstance, inbox: WebInbox): void {
     reply.header('content-security-policy', policy).type('text/html; charset=utf-8')
     return html
   })
-  app.get('/:path/paused', ({ query }) => uploads.paused(query) ?? {})
+  // After a reload, the page continues a paused upload of the same path and size if the checksum fits its file.
+  app.get('/:path/paused', ({ query }) => {
+    const { data } = querySchema.safeParse(query)
+    const found = data && uploads.paused().find(({ piece }) => piece.file === fileOf(data))
+    return found ? { id: found.piece.id, offset: found.offset, checksum: found.checksum } : {}
+  })
   app.route<{ Params: { id: string } }>({
     method: ['PUT', 'GET'],
     url: '/:path/uploads/:id',
     handler: async ({ method, params: { id }, query, raw }, reply) => {
-      const state = await (method === 'PUT' ? uploads.put(id, query, raw) : uploads.get(id))
+      const state = (await (method === 'PUT' ? put(inbox, id, query, raw) : uploads.get(id))) ?? BROKEN
       const status = 'failure' in state ? STATUS[state.failure] : 'offset' in state ? PAUSED : 200
       return await reply.code(status).send(state)
     }
   })
+}
+
+function put(
+  inbox: WebInbox,
+  id: string,
+  given: unknown,
+  body: IncomingMessage
+): Promise<UploadState<UploadResult>> {
+  const { uploads, signal } = inbox
+  const { data: query, error } = querySchema.safeParse(given)
+  if (query === undefined) {
+    const isPath = error.issues.some(({ path: [field] }) => field === 'name' || field === 'folder')
+    return uploads.remember(id, Promise.resolve({ failure: isPath ? 'name' : 'broken' }))
+  }
+  const length = body.headers['content-length']
+  const file = { ...query, size: query.size ?? (length === undefined ? undefined : Number(length)) }
+  const save = async (bytes: UploadBytes): Promise<UploadResult> =>
+    inbox.remainingMs() === 0
+      ? { failure: 'expired' }
+      : await inbox
+          .save(file, bytes)
+          .catch(error => ({ failure: signal.aborted ? 'stopped' : failureOf(error) }))
+  const { size } = query
+  const bytes = chunksOf(body, signal)
+  if (size === undefined)
+    return query.offset > 0 ? Promise.resolve(BROKEN) : uploads.remember(id, save(bytes))
+  return uploads.put({ ...query, id, size, file: fileOf(query), bytes, cut: () => cutShort(body) }, save)
+}
+
+/** @throws NodeError `bad-input` when the body stalls or breaks off */
+async function* chunksOf(body: IncomingMessage, signal: AbortSignal): AsyncGenerator<Uint8Array> {
+  const cut = (): void => void body.destroy()
+  signal.throwIfAborted()
+  signal.addEventListener('abort', cut)
+  try {
+    yield* transientChunks(body)
+  } catch (error) {
+    const message = error instanceof HttpError ? error.message : 'the connection was lost during the upload'
+    throw badInput('body', message, error as Error)
+  } finally {
+    signal.removeEventListener('abort', cut)
+  }
+}
+
+function fileOf({ folder, name, size }: Query): string {
+  return JSON.stringify([folder, name, size])
+}
+
+function failureOf(error: unknown): UploadFailure {
+  const fault = error instanceof NodeError ? error.fault : undefined
+  if (fault?.code === 'busy') return 'busy'
+  if (fault?.code === 'forbidden') return 'limit'
+  if (fault?.code === 'bad-input') return 'broken'
+  if (fault?.code !== 'disk') return 'disk'
+  if (fault.isAway) return 'unmounted'
+  return fault.reason === 'disk-full' ? 'full' : 'disk'
 }

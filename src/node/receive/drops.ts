@@ -15,14 +15,14 @@ import type {
   FileToAdd,
   SharedDrop
 } from '../api/api.ts'
-import { badInput, NodeError, nodeStops } from '../api/errors.ts'
+import { badInput, NodeError } from '../api/errors.ts'
 import type { Holdings } from '../holdings/holdings.ts'
+import { leftOutError } from '../share/left-out.ts'
+import type { ShareScanner } from '../share/share-ports.ts'
+import { pathInside } from '../share/share-refusals.ts'
+import type { Shares } from '../share/shares.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
-import { type AddedFolders, type FileWriter, namesOf, SHARED_FOLDER } from './added-files.ts'
-import { leftOutError } from './left-out.ts'
-import type { ShareScanner } from './share-ports.ts'
-import { pathInside } from './share-refusals.ts'
-import type { Shares } from './shares.ts'
+import { type AddedFolders, type IncomingFiles, SHARED_FOLDER } from './incoming-files.ts'
 
 /** Among the downloads: where shared items are kept. */
 const FOLDER = 'dropped'
@@ -45,7 +45,7 @@ export interface DropPorts {
     uploadsOf(account: string): string[]
   }
   scanner: Pick<ShareScanner, 'preview' | 'inspect'>
-  writer: FileWriter
+  incoming: Pick<IncomingFiles, 'write'>
   folders: AddedFolders
   random: Random
   onError(error: unknown): void
@@ -53,11 +53,10 @@ export interface DropPorts {
 
 export class Drops implements DropsApi {
   readonly #ports: DropPorts
-  /** Real paths of the open drops, by id. */
-  readonly #open = new Map<string, string>()
+  /** By id: the real path, and the signal of the latest stream that keeps it open. */
+  readonly #open = new Map<string, { folder: string; signal: AbortSignal }>()
   /** Work on one drop takes turns, and so do changes of the staging folder. */
   readonly #turns = new TaskLanes(1)
-  readonly #stopping = new AbortController()
 
   constructor(ports: DropPorts) {
     this.#ports = ports
@@ -68,20 +67,22 @@ export class Drops implements DropsApi {
     await this.#remove(this.#ports.staging)
   }
 
+  /** After `incoming` has stopped. */
   async stop(): Promise<void> {
-    this.#stopping.abort(nodeStops())
     this.#open.clear()
     await this.#turns.idle()
     await this.#remove(this.#ports.staging)
   }
 
-  async *open({ signal }: { signal: AbortSignal }): AsyncGenerator<DropEvent> {
+  /** A drop outlasts its stream until its uploads have ended, so a paused upload leaves time to `resume` it. */
+  async *open({ signal }: { signal: AbortSignal }, resume?: string): AsyncGenerator<DropEvent> {
     const { random, folders, staging } = this.#ports
-    const id = Buffer.from(random.bytes(ID_BYTES)).toString('hex')
+    const id = resume ?? Buffer.from(random.bytes(ID_BYTES)).toString('hex')
     await this.#turns.run(staging, async () => {
+      if (resume !== undefined) return void this.#open.set(id, { folder: this.#folderOf(id), signal })
       if (this.#open.size >= MAX_OPEN_DROPS)
         throw new NodeError({ code: 'busy', message: `${MAX_OPEN_DROPS} drops are already open` })
-      this.#open.set(id, join(await folders.createPrivate(staging), id))
+      this.#open.set(id, { folder: join(await folders.createPrivate(staging), id), signal })
     })
     const closed = aborted(signal).then(() => this.#close(id))
     yield { type: 'opened', id }
@@ -90,18 +91,12 @@ export class Drops implements DropsApi {
 
   async add(
     id: string,
-    { path, bytes, size }: FileToAdd,
+    file: FileToAdd,
     { signal }: { signal: AbortSignal }
   ): Promise<AddedFile & { item: string }> {
     return await this.#turns.run(id, async () => {
       const folder = this.#folderOf(id)
-      const added = await this.#ports.writer.write({
-        folder,
-        names: namesOf(path),
-        bytes,
-        size,
-        signal: AbortSignal.any([signal, this.#stopping.signal])
-      })
+      const added = await this.#ports.incoming.write(folder, file, signal)
       return { ...added, item: join(folder, itemOf(pathInside(folder, added.path))) }
     })
   }
@@ -221,7 +216,7 @@ export class Drops implements DropsApi {
   }
 
   #folderOf(id: string): string {
-    const folder = this.#open.get(id)
+    const folder = this.#open.get(id)?.folder
     if (folder !== undefined) return folder
     throw new NodeError({ code: 'not-found', message: 'this drop is not open' })
   }
@@ -230,7 +225,8 @@ export class Drops implements DropsApi {
     const { staging } = this.#ports
     await this.#turns.run(id, () =>
       this.#turns.run(staging, async () => {
-        if (this.#open.delete(id)) await this.#remove(this.#open.size === 0 ? staging : join(staging, id))
+        if (this.#open.get(id)?.signal.aborted && this.#open.delete(id))
+          await this.#remove(this.#open.size === 0 ? staging : join(staging, id))
       })
     )
   }

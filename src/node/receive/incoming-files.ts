@@ -1,0 +1,170 @@
+/**
+ * Saves every file that is uploaded to this node: into the shared folder among the downloads, a group folder, a drop, or the folder
+ * of an upload page.
+ */
+import { join } from 'node:path'
+import type { Clock } from '../../base/ports.ts'
+import type { AddedFile, FileToAdd } from '../api/api.ts'
+import { badInput, conflict, NodeError, nodeStops, notFound } from '../api/errors.ts'
+import type { GroupFolderUpload } from '../api/file-shapes.ts'
+import type { GroupFolder } from '../api/group-folder-shapes.ts'
+import type { PrivateLedger } from '../share/privacy/private-ledger.ts'
+import { futureRealPath } from '../share/share-lookup.ts'
+import type { ShareScanner } from '../share/share-ports.ts'
+import type { Shares } from '../share/shares.ts'
+import { TaskLanes } from '../timing/task-lanes.ts'
+import type { ReceivedFile, ReceivedFiles } from './receive-ports.ts'
+
+/** Others see this name. */
+export const SHARED_FOLDER = 'shared'
+
+export interface FileWriter {
+  /**
+   * Writes a file whole or not at all, beside what has its name already.
+   *
+   * @param names - folders in `folder`, then the file; any text
+   * @throws NodeError `disk`; the reason of `signal`; what `bytes` throws
+   */
+  write(file: {
+    folder: string
+    names: readonly string[]
+    bytes: AsyncIterable<Uint8Array>
+    size: number | undefined
+    signal: AbortSignal
+  }): Promise<{ path: string; size: number }>
+}
+
+/** All but `remove` throw NodeError `disk`. */
+export interface AddedFolders {
+  /** False when something other than an empty folder is there. */
+  createEmpty(path: string): Promise<boolean>
+  /** Creates a folder that other users cannot read and no share includes. @returns its real path */
+  createPrivate(path: string): Promise<string>
+  /** Creates a folder if necessary, and excludes its content from every share of it or of a folder above. */
+  exclude(path: string): Promise<void>
+  /** Moves a file or folder into `folder`, numbering its name if that exists or is reserved. @returns its real path */
+  move(from: string, folder: string, reserved: ReadonlySet<string>): Promise<string>
+  /** Deletes a file or folder that may not exist. */
+  remove(path: string): Promise<void>
+}
+
+export interface IncomingPorts {
+  downloads: string
+  shares: Pick<Shares, 'around' | 'share' | 'lookAt' | 'paths'>
+  writer: FileWriter
+  folders: Pick<AddedFolders, 'createEmpty'>
+  files: ReceivedFiles
+  scanner: Pick<ShareScanner, 'inspect'>
+  ledger: Pick<PrivateLedger, 'keep' | 'finish'>
+  groupFolders(): Promise<GroupFolder[]>
+  clock: Clock
+  onError(error: unknown): void
+}
+
+export class IncomingFiles {
+  readonly #ports: IncomingPorts
+  /** Two first files must not both share the folder. */
+  readonly #turns = new TaskLanes(1)
+  readonly #stopping = new AbortController()
+
+  constructor(ports: IncomingPorts) {
+    this.#ports = ports
+  }
+
+  stop(): void {
+    this.#stopping.abort(nodeStops())
+  }
+
+  /** Publishes the file. @throws NodeError `bad-input` for no name; `not-found` or `conflict` for a folder that is not shared; `disk` */
+  async add(
+    { groupFolder, modified, ...file }: FileToAdd & GroupFolderUpload,
+    { signal }: { signal: AbortSignal }
+  ): Promise<AddedFile> {
+    const { files, shares } = this.#ports
+    const subfolders = namesOf(file.path).map(text => files.nameOf(text))
+    if (groupFolder !== undefined) {
+      const name = subfolders.pop() as string
+      return await this.keepPrivate({
+        ...file,
+        folder: await this.#ownSubfolder(groupFolder),
+        subfolders,
+        name,
+        modified,
+        signal
+      })
+    }
+    const folder = await this.#turns.run(SHARED_FOLDER, () => this.#sharedFolder())
+    const added = await this.write(folder, file, signal)
+    if ((await shares.around(folder)) === undefined)
+      throw conflict(`${added.path} was saved, but its folder is no longer shared`)
+    shares.lookAt(added.path)
+    return added
+  }
+
+  /** Saves it as the user's own file. */
+  write(folder: string, { path, bytes, size }: FileToAdd, signal: AbortSignal): Promise<AddedFile> {
+    return this.#ports.writer.write({
+      folder,
+      names: namesOf(path),
+      bytes,
+      size,
+      signal: this.#until(signal)
+    })
+  }
+
+  /** Saves it as a private download: only a share with `includeReceived`, such as that of a group folder, includes it. */
+  async keepPrivate({
+    modified,
+    ...file
+  }: Omit<ReceivedFile, 'beforePlacing'>): ReturnType<ReceivedFiles['write']> {
+    const { files, shares, ledger, clock, onError } = this.#ports
+    let content = ''
+    const saved = await files.write({
+      ...file,
+      signal: this.#until(file.signal),
+      modified: modified !== undefined && modified < clock.now() ? modified : undefined,
+      beforePlacing: async (part, cid) => {
+        content = cid
+        await ledger.keep(part, cid)
+        // A share of a single file serves whatever is at its path, even after the file was deleted.
+        return shares.paths()
+      }
+    })
+    const { path, duplicate } = saved
+    if (!duplicate) await ledger.finish({ target: path }, [{ path, cid: content }]).catch(onError)
+    return saved
+  }
+
+  #until(signal: AbortSignal): AbortSignal {
+    return AbortSignal.any([signal, this.#stopping.signal])
+  }
+
+  async #ownSubfolder(id: string): Promise<string> {
+    const { scanner, groupFolders } = this.#ports
+    const { own, problem } = (await groupFolders()).find(each => each.id === id) ?? {}
+    if (problem !== undefined) throw new NodeError({ code: 'conflict', ...problem })
+    if (own?.share == null) throw notFound(`this device does not contribute to the group folder ${id}`)
+    if ((await scanner.inspect(own.path)) === 'missing')
+      throw notFound(`${own.path} was not found`, 'path-missing')
+    return await futureRealPath(own.path, scanner)
+  }
+
+  /** Only an empty folder is newly shared: one with files may have been withdrawn, or belong to someone else. */
+  async #sharedFolder(): Promise<string> {
+    const { downloads, shares, folders } = this.#ports
+    for (let number = 1; ; number++) {
+      const folder = join(downloads, number === 1 ? SHARED_FOLDER : `${SHARED_FOLDER} (${number})`)
+      if ((await shares.around(folder)) !== undefined) return folder
+      if (!(await folders.createEmpty(folder))) continue
+      await shares.share(folder, { to: 'all' })
+      return folder
+    }
+  }
+}
+
+/** The folders of an uploaded file, then its name. @throws NodeError `bad-input` when there is none */
+function namesOf(path: string): string[] {
+  const names = path.split('/').filter(name => name !== '')
+  if (names.length === 0) throw badInput('path', 'the file needs a name, such as summer.jpg')
+  return names
+}
