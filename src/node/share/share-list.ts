@@ -183,14 +183,17 @@ export class ShareList {
   async setAudience(offer: Offer, to: Audience): Promise<void> {
     const { saved } = offer
     const before = saved.to
+    // A withdrawal can take minutes, and a crash meanwhile must not restore the wider audience.
+    await this.#ports.store.setRevoked({ id: saved.id, to: before }, true).catch(this.#onError)
     await this.#withdraw(offer)
     try {
       saved.to = to
       await this.#ports.store.setRevoked(saved, false)
       await this.save([saved])
-      if (String(before) !== String(to)) await this.revoke({ id: saved.id, to: before })
+      await this.compact()
     } catch (error) {
       saved.to = before
+      await this.#ports.store.setRevoked(saved, false).catch(this.#onError)
       throw error
     } finally {
       await this.#reopen(saved)
