@@ -31,3 +31,10 @@ describe('random changes to followed folders', () => {
         })
       })
 })
+
+describe('random restores, replaced devices and moves', () => {
+  for (const isGroup of [false, true])
+    it(`keep every file that nobody deleted ${isGroup ? 'in an album' : 'in a followed folder'}`, async () => {
+      await runSequence(fc.readConfigureGlobal().seed!, 12, { isGroup, withFaults: true, only: ['mishap'] })
+    })
+})

@@ -99,6 +99,7 @@ describe('An album whose member restores a backup', function () {
     ana = await nodes.start('ana', [ben])
     await holds({ film, diary: 'short', 'diary (2)': 'long' }, OWN)
     await eventually(() => assert.deepEqual(kept(), ['note']))
+    await eventually(() => assert.equal(ana.node.shares().find(({ path }) => path === at(COPY))?.files, 3))
   })
 
   it('returns a missing subfolder on joining, without what a member with an older version has kept', async () => {

@@ -2,6 +2,7 @@
  * Random sequences of steps on real nodes: success is true, and nothing is lost or exposed. `P2PNODE_FUZZ_SEED` repeats a run,
  * and `NODE_DEBUG=model` prints its steps.
  */
+
 import assert from 'node:assert/strict'
 import { debuglog } from 'node:util'
 import fc from 'fast-check'
@@ -12,13 +13,14 @@ import { ExposureSteps, USES } from './exposure-steps.ts'
 import { FaultSteps, RECORDS, whyNoLocks } from './fault-steps.ts'
 import { FEED_FOLDERS, FEED_PATHS, FEEDS, FollowSteps } from './follow-steps.ts'
 import { CONTRIBUTORS, GroupFolderSteps, KINDS } from './group-folder-steps.ts'
+import { GROUP_MISHAPS, LaptopSteps, MISHAPS } from './laptop-steps.ts'
 import { MOMENTS, SaveSteps, UPDATES } from './save-steps.ts'
 import { FILE, FOLDERS, Model, Steps } from './steps.ts'
 import { contents, paths, trees } from './trees.ts'
 import { AUTHOR, HOLDERS, RECEIVER, World } from './world.ts'
 
 type AllSteps = Omit<
-  Steps & AccessSteps & ExposureSteps & FollowSteps & FaultSteps & GroupFolderSteps & SaveSteps,
+  Steps & AccessSteps & ExposureSteps & FollowSteps & FaultSteps & GroupFolderSteps & SaveSteps & LaptopSteps,
   'assertNothingLost' | 'assertNothingExposed' | 'restore'
 >
 type Name = keyof AllSteps
@@ -31,6 +33,7 @@ interface Run {
   faults: FaultSteps
   folders: GroupFolderSteps
   saves: SaveSteps
+  laptop: LaptopSteps
   counts: Map<string, number>
 }
 
@@ -56,9 +59,11 @@ function command<N extends Name>(name: N, ...values: Arbitraries<Parameters<AllS
   const arbitrary = fc.tuple(...(values as fc.Arbitrary<unknown>[])).map(
     (args): fc.AsyncCommand<Model, Run> => ({
       check: ({ puts }) => puts.size > 0 || (name !== 'drop' && name !== 'corrupt'),
-      async run(_model, { steps, access, exposure, follows, faults, folders, saves, counts }) {
+      async run(_model, { steps, access, exposure, follows, faults, folders, saves, laptop, counts }) {
         debug('%s %j', name, args)
-        const owner = [steps, access, exposure, follows, faults, folders, saves].find(each => name in each)!
+        const owner = [steps, access, exposure, follows, faults, folders, saves, laptop].find(
+          each => name in each
+        )!
         await Reflect.apply(Reflect.get(owner, name) as () => Promise<void>, owner, args)
         steps.assertNothingLost()
         await access.assertNothingExposed()
@@ -147,6 +152,9 @@ const FAULT_COMMANDS = [
   command('fullDisk', feed, party, changes),
   command('clockJump', feed, party, fc.constantFrom(DAY_MS, -DAY_MS, 600_000, -600_000), twice)
 ]
+const MISHAP_COMMANDS = [MISHAPS, GROUP_MISHAPS].map(kinds =>
+  command('mishap', fc.constantFrom(...kinds), fc.option(holder, { freq: 3 }), fc.boolean())
+)
 
 /** The steps that cannot run here, with the reason. */
 export async function unavailableSteps(): Promise<Map<string, string>> {
@@ -155,7 +163,7 @@ export async function unavailableSteps(): Promise<Map<string, string>> {
 }
 
 export const STEP_NAMES: ReadonlySet<string> = new Set(
-  [...COMMANDS, ...FOLLOW_COMMANDS, ...FAULT_COMMANDS].map(({ name }) => name)
+  [...COMMANDS, ...FOLLOW_COMMANDS, ...FAULT_COMMANDS, ...MISHAP_COMMANDS].map(({ name }) => name)
 )
 
 interface RunOptions {
@@ -165,6 +173,8 @@ interface RunOptions {
   isGroup?: boolean
   /** Leaves out the steps that do not concern follows. */
   onlyFollows?: boolean
+  /** The only steps to draw. */
+  only?: Name[]
   /** Of the steps that ran, by name. */
   counts?: Map<string, number>
 }
@@ -173,15 +183,17 @@ interface RunOptions {
 export async function runSequence(
   seed: number,
   maxCommands: number,
-  { isGroup = false, onlyFollows = false, withFaults = false, counts = new Map() }: RunOptions = {}
+  { isGroup = false, onlyFollows = false, withFaults = false, only, counts = new Map() }: RunOptions = {}
 ) {
   const unavailable = withFaults ? await unavailableSteps() : new Map()
   const kinds = [
     ...(onlyFollows ? [] : COMMANDS),
     ...FOLLOW_COMMANDS,
     ...(isGroup ? GROUP_COMMANDS : []),
-    ...(withFaults ? FAULT_COMMANDS : [])
-  ].flatMap(({ name, arbitrary }) => (unavailable.has(name) ? [] : [arbitrary]))
+    ...(withFaults ? [...FAULT_COMMANDS, ...MISHAP_COMMANDS.slice(0, isGroup ? 2 : 1)] : [])
+  ].flatMap(({ name, arbitrary }) =>
+    unavailable.has(name) || only?.includes(name) === false ? [] : [arbitrary]
+  )
   const sequences = fc
     .commands(kinds, { maxCommands, size: 'max' })
     .filter(all => [...all].length > maxCommands / 2)
@@ -206,13 +218,14 @@ export async function runSequence(
     const faults = new FaultSteps(model, world, follows)
     const folders = new GroupFolderSteps(model, world)
     const saves = new SaveSteps(follows)
+    const laptop = new LaptopSteps(world)
     const addToBoth = async (member: number): Promise<void> => {
       for (const kind of isGroup ? KINDS : []) await folders.contribute(kind, member, 1_000, null, false)
     }
     await addToBoth(RECEIVER)
     await follows.editCopy('public', 0, 'write')
     await fc.asyncModelRun(
-      () => ({ model, real: { steps, access, exposure, follows, faults, folders, saves, counts } }),
+      () => ({ model, real: { steps, access, exposure, follows, faults, folders, saves, laptop, counts } }),
       commands
     )
     await addToBoth(HOLDERS[0]!)

@@ -108,6 +108,18 @@ export class World implements AsyncDisposable {
     return join(this.#net.folder, `out ${this.#folders++}`, '/')
   }
 
+  /** Starts another member. @returns its index */
+  async add(): Promise<number> {
+    const node = await this.#net.add([])
+    if (this.isGroup) await admit(node, this.#net)
+    await this.link(node.index)
+    return node.index
+  }
+
+  link(index: number): Promise<void> {
+    return link(this.node(index), this.#net, this.#offline)
+  }
+
   /** Ends a node, does something without it, and starts it again. */
   async offline(index: number, how: 'kill' | 'stop', meanwhile?: () => Promise<unknown>): Promise<void> {
     await this.end(index, how)

@@ -121,7 +121,7 @@ export class Planner {
       for (const { path } of this.#reserved.size === 0 ? rows : []) this.#reserved.add(pathKey(path))
       const path = await this.#renumber(row).catch(onError)
       if (!path) continue
-      const rescued = follow?.isDiverged || isRescued(row) ? [rescuedRow(path, row.written)] : []
+      const rescued = follow?.isDiverged || isRescued(row) ? [rescuedRow(path, row)] : []
       placed.write(id, { dropped: [row.source], rows: rescued })
     }
   }
@@ -136,8 +136,9 @@ export class Planner {
       this.#signal.throwIfAborted()
       const path = await this.freeName(row.path)
       const { content: written = null } = found as FoundFile
+      const origin = written?.cid === row.written?.cid ? row.origin : 'local'
       // First the row: a check drops it if the file has not followed.
-      placed.write(id, { rows: [rescuedRow(path, written)] })
+      placed.write(id, { rows: [rescuedRow(path, { written, origin })] })
       await files.move(this.#absolute(placeOf(row)), this.#absolute(path)).then(
         () => Object.assign(step, { action: 'add', found: undefined }),
         error => {
@@ -298,6 +299,7 @@ export class Planner {
   }
 }
 
-function rescuedRow(path: string, written: Row['written']): Row {
-  return { ...newRow(path, path), written, state: 'kept', note: RESTORED }
+/** With its origin, the file is reshared again once its author has recovered it. */
+function rescuedRow(path: string, { written, origin }: Pick<Row, 'written' | 'origin'>): Row {
+  return { ...newRow(path, path), written, origin, state: 'kept', note: RESTORED }
 }

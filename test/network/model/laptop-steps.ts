@@ -1,0 +1,188 @@
+/**
+ * The steps of the model-based test in which an author is restored, replaced or moved. The holders follow its photos: a shared
+ * folder, or in a group its subfolder of an album.
+ */
+
+import assert from 'node:assert/strict'
+import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { pino } from 'pino'
+import { restoreFolder } from '../../../src/daemon/group.ts'
+import { eventually } from '../../../src/testnet/index.ts'
+import { sharedPart, snapshot } from './trees.ts'
+import { HOLDERS, SOON, type World } from './world.ts'
+
+export const MISHAPS = ['old data', 'old data and files', 'old data, no files', 'moved folder'] as const
+export const GROUP_MISHAPS = ['backup', 'backup and files', 'new device'] as const
+type Mishap = (typeof MISHAPS | typeof GROUP_MISHAPS)[number]
+
+const ALBUM = 'snapshots'
+
+export class LaptopSteps {
+  readonly #world: World
+  #index: number | undefined
+  /** The album's directory, or the shared folder. */
+  #top = ''
+  #own = ''
+  /** The contents that nobody has deleted or edited. */
+  #living = new Set<string>()
+  #count = 0
+
+  constructor(world: World) {
+    this.#world = world
+  }
+
+  /** @param away - the follower that misses it all, perhaps including the last version before it */
+  async mishap(what: Mishap, away: number | null, isBehind: boolean): Promise<void> {
+    const world = this.#world
+    const online = HOLDERS.filter(index => index !== away)
+    await this.#begin()
+    const stick = await this.#backUp()
+    if (away !== null && isBehind) await world.end(away, 'kill')
+    this.#add(`photo ${this.#count}`)
+    this.#add('diary')
+    await this.#converge(isBehind ? online : HOLDERS)
+    if (away !== null && !isBehind) await world.end(away, 'stop')
+
+    await (what === 'new device' ? this.#replace() : this.#happen(what, stick))
+    const newest = this.#add(`photo ${this.#count}`)
+    await this.#converge(online)
+    await this.#recover()
+    if (away !== null) await world.resume(away)
+    await world.link(this.#index!)
+    await this.#converge(HOLDERS)
+
+    this.#add(`photo ${this.#count}`)
+    rmSync(newest.path)
+    this.#living.delete(newest.text)
+    await this.#converge(HOLDERS, newest.text)
+  }
+
+  get #node() {
+    return this.#world.node(this.#index!)
+  }
+
+  async #begin(): Promise<void> {
+    const world = this.#world
+    if (this.#index === undefined) {
+      this.#index = await world.add()
+      this.#top = this.#own = join(world.freshFolder(), ALBUM)
+      mkdirSync(this.#top, { recursive: true })
+      if (world.isGroup) await this.#node.groupFolders.create(ALBUM, { output: this.#top })
+      else await this.#node.share(this.#top)
+    }
+    if (world.isGroup) await this.#join()
+    this.#add(`photo ${this.#count}`)
+    await world.link(this.#index)
+    for (const follower of HOLDERS.map(index => world.node(index)))
+      await eventually(async () => {
+        if (world.isGroup) await follower.groupFolders.join(ALBUM, { yes: true })
+        else if (!(await follower.follows()).some(({ author }) => author.peerId === this.#node.peerId))
+          await follower.follow({ target: (await this.#node.link(this.#top)).link })
+      }, SOON)
+    await this.#converge(HOLDERS)
+  }
+
+  async #backUp(): Promise<string> {
+    const stick = this.#world.freshFolder()
+    replace(this.#top, join(stick, 'files'))
+    if (this.#world.isGroup) await this.#node.group.backup(join(stick, 'backup'))
+    await this.#world.offline(this.#index!, 'stop', async () =>
+      replace(join(this.#node.folder, 'data'), join(stick, 'data'))
+    )
+    return stick
+  }
+
+  async #happen(what: Mishap, stick: string): Promise<void> {
+    const [world, index, old] = [this.#world, this.#index!, this.#top]
+    const data = join(this.#node.folder, 'data')
+    if (what === 'moved folder') {
+      this.#top = join(dirname(old), `moved ${this.#count}`)
+      renameSync(old, this.#top)
+    } else
+      await world.offline(index, 'kill', async () => {
+        if (what !== 'old data') rmSync(old, { recursive: true })
+        if (what.endsWith('and files')) replace(join(stick, 'files'), old)
+        if (what.startsWith('old data')) return replace(join(stick, 'data'), data)
+        rmSync(data, { recursive: true })
+        await restoreFolder(data, join(stick, 'backup'), {}, pino({ level: 'silent' }))
+      })
+    if (world.isGroup) return await this.#join()
+    this.#own = this.#top
+    mkdirSync(this.#top, { recursive: true })
+    if (old !== this.#top)
+      await (await world.client(index)).ask('POST /shares/:id/move', {
+        params: { id: old },
+        body: { path: this.#top }
+      })
+  }
+
+  /** Without a backup, the old photos come from the other members, as those of another device. */
+  async #replace(): Promise<void> {
+    await this.#world.end(this.#index!, 'kill')
+    this.#index = await this.#world.add()
+    this.#top = join(this.#world.freshFolder(), ALBUM)
+    await this.#join()
+  }
+
+  async #join(): Promise<void> {
+    const { own } = await eventually(() => this.#node.groupFolders.join(ALBUM, { output: this.#top }), SOON)
+    this.#own = own!.path
+  }
+
+  /** The user acts only on what the list of shares offers. */
+  async #recover(): Promise<void> {
+    const client = await this.#world.client(this.#index!)
+    await eventually(
+      async () => {
+        const { shares } = await client.ask('GET /shares')
+        const { id, kept } = shares.find(({ path }) => path === this.#own)!
+        if (kept?.isFetching === false) await client.ask('POST /shares/:id/recover', { params: { id } })
+        assert.deepEqual([kept, [...this.#living.difference(contentsOf(this.#top))]], [undefined, []])
+      },
+      { ...SOON, what: 'the author gets its files back' }
+    )
+    for (const text of contentsOf(this.#own)) this.#living.add(text)
+  }
+
+  #add(name: string) {
+    const [path, text] = [join(this.#own, name), `${name}, state ${this.#count++}`]
+    if (existsSync(path)) this.#living.delete(readFileSync(path, 'utf8'))
+    writeFileSync(path, text)
+    this.#living.add(text)
+    return { path, text }
+  }
+
+  async #converge(followers: number[], deleted = ''): Promise<void> {
+    for (const node of followers.map(index => this.#world.node(index)))
+      await eventually(
+        async () => {
+          const follow = (await node.follows()).find(({ author }) => author.peerId === this.#node.peerId)!
+          const contents = contentsOf(this.#world.isGroup ? dirname(follow.path) : follow.path)
+          const facts = JSON.stringify({
+            follow,
+            contents: [...contents],
+            living: [...this.#living],
+            deleted
+          })
+          assert.ok(
+            follow.state === 'up-to-date' && this.#living.isSubsetOf(contents) && !contents.has(deleted),
+            facts
+          )
+        },
+        { ...SOON, what: `node ${node.index} has every photo that nobody deleted` }
+      )
+  }
+}
+
+/** Outside the trash. */
+function contentsOf(folder: string): Set<string> {
+  return new Set(
+    [...sharedPart(snapshot(folder)).keys()].map(path => readFileSync(join(folder, path), 'utf8'))
+  )
+}
+
+function replace(from: string, to: string): void {
+  rmSync(to, { recursive: true, force: true })
+  cpSync(from, to, { recursive: true, preserveTimestamps: true })
+}
