@@ -195,6 +195,9 @@ function Notices() {
       {warnings.map(warning => (
         <p key={warning.message} class={warning.message.startsWith('/') ? 'from-path' : ''}>
           {explainMessage(warning)}{' '}
+          {warning.reason === 'path-missing' && faulty(warning.reason).length > 0 && (
+            <a href={pathTo('myShares')}>{w.myShares}</a>
+          )}{' '}
           <button type="button" class="link" onClick={() => setRead([...read, warning.message])}>
             {w.close}
           </button>

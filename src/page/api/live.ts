@@ -251,8 +251,8 @@ function draw(): void {
   let isNetNews = false
   batch(() => {
     for (const event of news) {
-      // The status warns when a LAN share is withheld on an untrusted network.
-      if ('share' in event && event.share.to === 'lan') isNetNews = true
+      // The status warns of shares that are missing, replaced, or withheld on an untrusted network.
+      if (event.type.startsWith('share:')) isNetNews = true
       for (const events of overtaking) events.push(event)
       updateState(event)
       if (event.type === 'catalogue:changed') catalogChanges.dispatchEvent(new Event(event.provider))

@@ -68,19 +68,18 @@ export function DeleteButton({ trash, items }: { trash: Trash; items: readonly L
 
 /** Not a toast, which could not be reached while the viewer is open. */
 export function TrashOutcome({ trash: { outcome, trouble, isBusy, undo } }: { trash: Trash }) {
+  if (outcome === '' && trouble === '') return null
   return (
-    <>
-      {outcome !== '' && (
-        <p class="trashed" role="status">
-          <bdi>{outcome}</bdi>{' '}
-          {undo && (
-            <button type="button" class="link" aria-disabled={isBusy} onClick={undo}>
-              {albumWords.value.undo}
-            </button>
-          )}
-        </p>
-      )}
-      {trouble !== '' && <Trouble text={trouble} />}
-    </>
+    <div class="trashed">
+      <p role="status">
+        <bdi>{outcome}</bdi>{' '}
+        {undo && (
+          <button type="button" class="link" aria-disabled={isBusy} onClick={undo}>
+            {albumWords.value.undo}
+          </button>
+        )}
+      </p>
+      <Trouble text={trouble} />
+    </div>
   )
 }

@@ -187,6 +187,7 @@ export function FollowProblems({ follow }: { follow: Follow }) {
       <Lines lines={edited.map(file => w.edited(inside(file)))} />
       <Lines lines={unavailable.map(file => w.unavailable(inside(file)))} />
       <Lines lines={(follow.kept ?? []).map(file => w.kept(inside(file)))} />
+      {follow.moreKept ? <p>{words.value.moreFiles(follow.moreKept)}</p> : null}
       {follow.kept && (
         <button
           type="button"
