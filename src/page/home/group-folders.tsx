@@ -20,6 +20,7 @@ import {
 import { FollowProblems, stateText } from '../follow/followed.tsx'
 import { KeptFiles, MissingGroupFolder } from '../shares/moved.tsx'
 import { Receive, UPLOAD_LINK_MS } from '../shares/receive.tsx'
+import { HandedIn } from '../transfers/handed-in.tsx'
 import { explainMessage, useAction } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { Lines } from '../ui/lines.tsx'
@@ -153,11 +154,12 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
         )}
         {isMissing && <MissingGroupFolder folder={folder} />}
         {canAdd && share !== undefined && <KeptFiles share={share} name={name} />}
-        {leftOut > 0 && (
+        {leftOut > 0 && !isInbox && (
           <p class="trouble">
             {words.value.notShared(leftOut)}. <a href={pathTo('myShares')}>{words.value.remedies.myShares}</a>
           </p>
         )}
+        <HandedIn folder={folder} />
         <Strays folder={folder} />
         {isJoined && isMember.value && members.length === 0 && (!isInbox || creator.isSelf) && (
           <p>{w.nobody}</p>
