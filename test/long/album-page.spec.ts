@@ -194,6 +194,32 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
     await look(spanish, 'album-es')
   })
 
+  it('shows a pupil which files the teacher has, and hands in a withheld one', async () => {
+    await using net = await Testnet.start({ nodes: 2, topology: line, isolation: 'process' })
+    const [teacher, pupil] = net.nodes as [ProcessNode, ProcessNode]
+    await post(teacher, '/group', { name: 'class' })
+    const { link } = await eventually(
+      () => post<{ link: string }>(teacher, '/group/invitations', { label: 'ben' }),
+      within
+    )
+    await post(pupil, '/group/join', { link })
+    await post(teacher, '/group/folders', { name: 'Essays', inbox: true })
+    await using page = await openPage(browser, pupil, faults)
+    await page.getByRole('button', { name: 'Show the QR code' }).press('Enter')
+    await upload(await page.locator('.receive .code').innerText(), 'sheet.txt', 'sheet')
+    await page.keyboard.press('Escape')
+    const { own } = await eventually(
+      () => post<{ own: { path: string } }>(pupil, '/group/folders/Essays/join'),
+      within
+    )
+    await writeFiles(own.path, { 'essay.txt': 'essay', 'sheet.txt': 'sheet' })
+    for (const text of ['essay.txt: received', 'sheet.txt: not handed in'])
+      await page.getByText(text).waitFor()
+    await look(page, 'inbox')
+    await page.getByRole('button', { name: 'Hand it in' }).press('Enter')
+    await page.getByText('Files that node0 has received: 2 of 2.').waitFor()
+  })
+
   describe('adding to a group folder', () => {
     let eva: ProcessNode
     before(async () => {
