@@ -22,7 +22,8 @@ export function subfolderOf({ path, subfolders }: SavedGroupFolder, peer: PeerKe
 
 /** A hidden directory that identifies a group folder under any name. It has an empty directory `PEER/NAME` for each subfolder. */
 function markerOf(folder: Pick<SavedGroupFolder, 'id' | 'path'>): string {
-  return join(folder.path, MARKER + shortFolderId(folder))
+  const marker = MARKER + shortFolderId(folder)
+  return join(folder.path, marker)
 }
 
 export class FolderDirectories {
