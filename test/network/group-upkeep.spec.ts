@@ -53,7 +53,9 @@ describe('a hidden device', () => {
     await ana.node.group.create('family')
     const ben = await net.start('ben', [], { dial: true, join: (await ana.node.group.invite('ben')).link })
     const device = async () => (await ana.node.group.members())[1]!.devices[0]!
-    await eventually(async () => (await device()).nickname === 'ben')
+    // The folder arrives in Ben's record, which keeps his name while he is offline.
+    await ben.node.groupFolders.create('Holiday')
+    await eventually(async () => (await ana.node.groupFolders.list()).length === 1)
     await assert.rejects(ana.node.group.hide('ben'), { reason: 'device-online' })
     await assert.rejects(ana.node.group.hide('carla'), { reason: 'unknown-name' })
     await ben.stop()

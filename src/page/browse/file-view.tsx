@@ -20,7 +20,7 @@ const MOST_LINES = 15
 export const PICTURE_BYTES = 40e6
 
 /** `cid` is any target that the node can read. */
-type Shown = Pick<Hit, 'cid' | 'name' | 'size' | 'mime'>
+type Shown = Pick<Hit, 'cid' | 'name' | 'size' | 'mime'> & { version?: string | undefined }
 
 export function View({ hit }: { hit: Shown }) {
   const w = words.value
@@ -47,11 +47,16 @@ function Media({ hit, isPicture }: { hit: Shown; isPicture: boolean }) {
   const [path, setPath] = useState<string>()
   const [state, setState] = useState<'coming' | 'here' | 'sound-only' | 'failed'>('coming')
   useEffect(() => {
-    ticket(hit.cid).then(setPath, error => {
-      setTrouble(explain(error))
-      setState('failed')
-    })
-  }, [hit.cid])
+    // A page reuses a picture that it has loaded from the same URL, without asking the node.
+    const version = hit.version === undefined ? '' : `&version=${encodeURIComponent(hit.version)}`
+    ticket(hit.cid).then(
+      url => setPath(url + version),
+      error => {
+        setTrouble(explain(error))
+        setState('failed')
+      }
+    )
+  }, [hit.cid, hit.version])
   // A browser that lacks the video's codec plays its sound, and reports no error.
   const onSize = ({ currentTarget }: { currentTarget: HTMLVideoElement }): void =>
     setState(hit.mime.startsWith('video/') && currentTarget.videoWidth === 0 ? 'sound-only' : 'here')
