@@ -145,7 +145,7 @@ export const en = {
     hide: 'Hide',
     hideNamed: (name: string) => `Hide ${name}?`,
     hideHelp:
-      'Use this for a device that was replaced. It leaves the lists on this computer until it is online again. It keeps its access, and its files stay.',
+      'Use this for a replaced device. It is hidden on this computer until it is online again. It keeps its access, and its files stay.',
     hidden: 'Its devices are hidden.',
     backup: 'Save a backup',
     backupWhere: 'Choose where to save the backup',
@@ -347,19 +347,19 @@ export const en = {
     inGroup: 'This computer is already in another group. Leave that group first.'
   },
   moved: {
-    missing: 'This folder is not where it was. It was moved, or stayed on your old computer.',
+    missing: 'This folder is missing. It was moved, or left on your old computer.',
     getBack: 'Get it back from the others',
     kept: (n: number | null) =>
       n === null
         ? 'Others may have files of yours that are missing here.'
-        : `This computer lacks ${f.number(n)} of your files, which others have kept.`,
+        : `Others have ${f.number(n)} of your files that this computer lacks.`,
     recover: 'Get them back',
     recovering: 'Getting your files back. A device that has them must be online.',
-    locate: 'Find its new place',
+    locate: 'Locate it',
     where: (name: string) => `Where is “${name}” now?`,
     here: (name: string) => `It is “${name}”`,
     sure: (path: string, audience: string) => `Share ${path} in its place? Visible to: ${audience}.`,
-    notHere: (subfolder: string) => `This is not that folder: it has no subfolder “${subfolder}”.`,
+    notHere: (subfolder: string) => `Wrong folder: it has no subfolder “${subfolder}”.`,
     confirm: 'Confirm the deletions',
     confirmHelp: 'Everyone who follows this folder will move the missing files to their trash.'
   },

@@ -348,13 +348,13 @@ export const es: Words = {
   },
   moved: {
     missing: 'Esta carpeta ya no está en su sitio: se ha movido o se quedó en tu equipo anterior.',
-    getBack: 'Recuperarla de los demás',
+    getBack: 'Recuperarla del grupo',
     kept: n =>
       n === null
         ? 'Puede que otros tengan archivos tuyos que faltan aquí.'
         : `Otros conservan ${f.number(n)} de tus archivos, que este equipo no tiene.`,
     recover: 'Recuperar mis archivos',
-    recovering: 'Recuperando tus archivos. Debe estar en línea un dispositivo que los tenga.',
+    recovering: 'Recuperando tus archivos. Un dispositivo que los tenga debe estar en línea.',
     locate: 'Buscar su nueva ubicación',
     where: name => `¿Dónde está ahora «${name}»?`,
     here: name => `Es «${name}»`,
@@ -846,7 +846,7 @@ export const es: Words = {
     forget: 'El disco ya no volverá',
     forgetSure: path => `Los seguidores borrarán sus copias de los archivos de ${path}. ¿Continuar?`
   },
-  uploadPaused: name => `Se ha perdido la conexión. La subida de ${name} continuará cuando vuelva.`,
+  uploadPaused: name => `Se ha perdido la conexión. La subida de ${name} seguirá al reconectar.`,
   awayShare: 'No se encuentra en el disco. Si está en una unidad externa, conéctala.',
   hashingPaused: 'La lectura está en pausa.',
   unshare: 'Dejar de compartir',
