@@ -63,6 +63,7 @@ export function createFollows(
     downloads,
     neighbours,
     files: base.files,
+    destinations: base.destinations,
     store: new RecoveryFile(inData('recoveries.json'), context),
     onError: err => log.debug({ err }, 'recovery')
   })
@@ -113,7 +114,10 @@ export function createFollows(
     versions.changes.notify()
     if (block !== undefined) onExclusions()
   }
-  const onEvent = ({ type }: NodeEvent): void => {
+  const onEvent = (event: NodeEvent): void => {
+    const { type } = event
+    if (type === 'share:updated') recoveries.onShare(event.share)
+    if (type === 'share:removed') recoveries.onShare(event)
     if (type.startsWith('share:')) versions.changes.notify()
     if (type === 'peer:connected' || type === 'neighbour:joined') peerChanges.notify()
   }

@@ -340,7 +340,7 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
       const options = `-f lavfi -i testsrc=s=160x120:d=1 -f lavfi -i sine=d=1 -pix_fmt yuv420p -c:v libx265 -tag:v hvc1
         -movflags use_metadata_tags -metadata com.apple.quicktime.creationdate=2022-06-15T12:00:00+0100`
       execFileSync('ffmpeg', [...options.split(/\s+/), film], { stdio: 'ignore' })
-      await writeFiles(await openAlbum(page, 'Films'), { 'film.mp4': await readFile(film) })
+      await writeFiles(await openAlbum(page, 'Videos'), { 'film.mp4': await readFile(film) })
       await page.getByRole('button', { name: 'film.mp4' }).click()
       const viewer = page.getByRole('dialog')
       await viewer.getByRole('button', { name: /play/i }).press('Enter')

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { cp, readdir, readFile, rm } from 'node:fs/promises'
+import { cp, readdir, readFile, rename, rm } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import type { RunningNode } from '../../src/daemon.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -83,6 +83,7 @@ describe('An album whose member restores a backup', function () {
   it('tells the author of the kept files, and returns the unedited ones without overwriting', async () => {
     await ben.node.group.backup(at('group.key'))
     await replace(OWN, 'stick')
+    await assert.rejects(ben.node.recoverShare(ownShare().id), /no follower has reported/)
     const film = 'frame'.repeat(300_000)
     await writeTree(at(OWN), { film, diary: 'long', note: 'ben' })
     await holds({ may: 'may', film, diary: 'long', note: 'ben' })
@@ -128,6 +129,26 @@ describe('An album whose member restores a backup', function () {
     assert.equal(ownShare(own).warning, null)
     for (const name of ['june', 'diary']) await rm(at(`${own}/${name}`))
     await holds({ diary: 'edited' })
+  })
+
+  it('continues a recovery where the album is moved to, and keeps no second copy of a renumbered file', async () => {
+    const [name, film] = [process.platform === 'win32' ? 'film' : 'film 10:30', 'frame'.repeat(300_000)]
+    const others = { may: 'may', [name.replace(':', '_')]: film }
+    await writeTree(at(OWN), { [name]: film })
+    await holds({ ...others, diary: 'short' })
+    await ben.node.group.backup(at('group.key'))
+    await Promise.all([ben.stop(), ana.stop()])
+    await newLaptop()
+    await ben.node.groupFolders.join('Trip')
+    await writeTree(at('new/downloads/Trip/ben'), { diary: 'new' })
+    ana = await nodes.start('ana', [ben], { rates: { upload: 10_000 } })
+    await eventually(() => ben.node.downloads().some(({ size }) => size! > 1e6))
+    await rename(at('new/downloads/Trip'), at('moved'))
+    await ben.node.groupFolders.join('Trip', { output: at('moved') })
+    await ana.stop()
+    ana = await nodes.start('ana', [ben])
+    await holds({ may: 'may', [name]: film, diary: 'new', 'diary (2)': 'short' }, 'moved/ben')
+    await holds({ ...others, diary: 'new', 'diary (2)': 'short' })
   })
 
   it('continues inboxes as a pupil and as their creator', async () => {

@@ -529,7 +529,7 @@ function shareTable(shares: readonly Share[], screen: Screen, known: Nicknames):
 
 export function keptText(share: string, { files, isFetching }: NonNullable<Share['kept']>): string {
   if (isFetching)
-    return t`getting your files back from followers as soon as one is online; see: p2pnode downloads`
+    return t`getting your files back, which needs a follower online; for progress and errors, see: p2pnode downloads`
   return files === null
     ? t`followers have your files; to get them back: p2pnode shares --recover ${share}`
     : t`followers have ${files} of your files that this folder lacks; to get them back: p2pnode shares --recover ${share}`

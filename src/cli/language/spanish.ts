@@ -382,8 +382,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'restored the group {}; this node is {}': 'se restauró el grupo {}; este nodo es {}',
   'other members may have copies of the missing folders; see: p2pnode group folder ls, and p2pnode shares':
     'puede que otros miembros tengan copias de las carpetas que faltan; consulta: p2pnode group folder ls y p2pnode shares',
-  'getting your files back from followers as soon as one is online; see: p2pnode downloads':
-    'tus archivos se recuperan en cuanto haya un seguidor conectado; consulta: p2pnode downloads',
+  'getting your files back, which needs a follower online; for progress and errors, see: p2pnode downloads':
+    'recuperando tus archivos, para lo que hace falta un seguidor conectado; el progreso y los errores están en: p2pnode downloads',
   'followers have your files; to get them back: p2pnode shares --recover {}':
     'los seguidores tienen tus archivos; para recuperarlos: p2pnode shares --recover {}',
   'followers have {} of your files that this folder lacks; to get them back: p2pnode shares --recover {}':

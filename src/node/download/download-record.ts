@@ -93,8 +93,8 @@ export interface DownloadRecord extends FileTask {
   replaces?: string[] | undefined
   /** Patterns that select files of a folder. */
   only?: string[]
-  /** It fetches files of a share back from its followers. `own` files are not recorded as received privately. */
-  recovery?: 'own' | 'private' | undefined
+  /** It fetches files of a share back from its followers. They count as received privately only with `isPrivate`. */
+  recovery?: { share: string; isPrivate: boolean } | undefined
   /** The cids of the only files and subfolders to fetch. It is not saved: a recovery repeats its request. */
   selection?: ReadonlySet<string> | undefined
   /** `only` excludes something. */
@@ -181,7 +181,7 @@ export function adoptCode(
 
 /** Whether the private ledger records its files. */
 export function isReceivedPrivately({ finish, recovery }: DownloadRecord): boolean {
-  return finish !== 'hold' && recovery !== 'own'
+  return finish !== 'hold' && recovery?.isPrivate !== false
 }
 
 export function copyOf({ copy, id }: DownloadRecord): string {

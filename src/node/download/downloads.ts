@@ -208,6 +208,11 @@ export class Downloads implements BlockSource, FollowedDownloads {
     return [{ reason: 'downloads-on-hold', message: `downloads are on hold: ${this.#runner.folderAway}` }]
   }
 
+  /** The downloads that fetch files of a share back from its followers. */
+  recoveries(): Array<Readonly<DownloadRecord>> {
+    return this.#list.records().filter(({ recovery }) => recovery !== undefined)
+  }
+
   /** The downloads whose sender may still expect a receipt. */
   withCode(): Array<Readonly<DownloadRecord>> {
     return this.#list.records().filter(({ code }) => code !== undefined)

@@ -1,15 +1,16 @@
 /**
  * Tracks which followers keep files that this node has lost, and retries each requested recovery until it has finished.
  */
+import { dirname } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import type { VersionRequest } from '../../wire/follow-message.ts'
 import type { Share } from '../api/api.ts'
 import { conflict } from '../api/errors.ts'
-import type { PartFiles } from '../download/download-ports.ts'
+import type { Destinations } from '../destinations.ts'
 import type { Shares } from '../share/shares.ts'
 import type { OwnVersions } from './own-versions.ts'
-import { type Keeper, Recovery, type RecoveryPorts } from './recovery.ts'
+import { cancelRecoveries, type Keeper, Recovery, type RecoveryPorts } from './recovery.ts'
 
 /** Per share. The one that has been silent longest is forgotten. */
 const MAX_KEEPERS = 256
@@ -27,7 +28,7 @@ export interface SavedRecovery {
 export interface RecoveriesPorts extends RecoveryPorts {
   shares: Pick<Shares, 'folders' | 'scan' | 'hasId' | 'find'>
   versions: Pick<OwnVersions, 'hasForgotten' | 'forget' | 'changes'>
-  files: Pick<PartFiles, 'stat'>
+  destinations: Pick<Destinations, 'groupFolderName'>
   /** `save` is durable. */
   store: { load(): Promise<SavedRecovery[]>; save(all: readonly SavedRecovery[]): Promise<void> }
   neighbours(): PeerKey[]
@@ -37,8 +38,13 @@ interface ShareState {
   saved: SavedRecovery
   /** The followers that have asked for a version in this run, by `keyOf`. */
   keepers: Map<string, Keeper & { kept: number; hasCopy: boolean }>
-  running?: { recovery: Recovery; ended: Promise<void> } | undefined
-  retryAt: number
+  /** Of the share, at the last attempt. */
+  path?: string | undefined
+  running?: { recovery: Recovery; outdated: AbortController; ended: Promise<void> } | undefined
+  /** Runs after a failed attempt. */
+  pause?: NodeJS.Timeout | undefined
+  /** A follower has asked since the last attempt began. */
+  hasNews?: boolean
 }
 
 export class Recoveries {
@@ -76,23 +82,42 @@ export class Recoveries {
       delete state.saved.settled[key]
       this.#save().catch(this.#ports.onError)
     }
-    if (performance.now() >= state.retryAt) this.#attempt(state)
+    state.hasNews = true
+    if (state.pause === undefined) this.#attempt(state)
     this.#show(state)
+  }
+
+  /** No download may continue at the former path of a share. */
+  onShare({ id, path }: Pick<Share, 'id' | 'path'>): void {
+    const state = this.#states.get(id)
+    const isRemoved = !this.#ports.shares.hasId(id)
+    if (state?.saved.wanted === undefined || (!isRemoved && (state.path ?? path) === path)) return
+    state.path = path
+    state.running?.outdated.abort(new Error('the share was moved or removed'))
+    cancelRecoveries(id, path, this.#ports).catch(this.#ports.onError)
   }
 
   /** Resolves once the recovery is stored; it continues in the background. @throws NodeError `not-found`, `conflict` or `disk` */
   async recover(target: string): Promise<Share> {
-    const { shares, files } = this.#ports
+    const { shares, files, destinations } = this.#ports
     const { id, path, reshared } = await shares.find(target)
     const facts = await files.stat(path)
     if (reshared || facts?.isFolder === false) throw conflict(`${path} is not one of your shared folders`)
-    if (facts === undefined)
-      throw conflict(
-        `${path} is missing; first create it, or name another folder with: p2pnode share --moved ${id} PATH`,
-        'path-missing'
-      )
+    if (facts === undefined) {
+      const groupFolder = destinations.groupFolderName(dirname(path))
+      const advice = groupFolder
+        ? `get it back with: p2pnode group folder join "${groupFolder}"`
+        : `first create it, or name another folder with: p2pnode share --moved ${id} PATH`
+      throw conflict(`${path} is missing; ${advice}`, 'path-missing')
+    }
     await shares.scan(id, this.#stopped)
-    await this.want(id, shares.folders.isMissing(id) ? 'folder' : 'files')
+    const isMissing = shares.folders.isMissing(id)
+    const { saved, keepers } = this.#stateOf(id)
+    if (!isMissing && !saved.wanted && keepers.size > 0 && keepers.values().every(({ kept }) => kept === 0))
+      throw conflict(
+        `no follower has reported files that ${path} lost in a restore; files that you deleted are not recovered`
+      )
+    await this.want(id, isMissing ? 'folder' : 'files')
     return await shares.find(id)
   }
 
@@ -110,21 +135,28 @@ export class Recoveries {
   #attempt(state: ShareState): void {
     if (state.saved.wanted === undefined || state.running !== undefined || this.#stopped.signal.aborted)
       return
+    state.hasNews = false
     const recovery = new Recovery(this.#ports)
-    const ended = this.#run(state, recovery)
+    const outdated = new AbortController()
+    const ended = this.#run(state, recovery, AbortSignal.any([this.#stopped.signal, outdated.signal]))
       .catch(error => {
         this.#ports.onError(error)
-        state.retryAt = performance.now() + RETRY_MS
+        state.pause ??= setTimeout(() => {
+          state.pause = undefined
+          if (state.hasNews) this.#attempt(state)
+        }, RETRY_MS).unref()
       })
       .finally(() => {
         state.running = undefined
+        if (outdated.signal.aborted) this.#attempt(state)
         this.#show(state)
         this.#ports.versions.changes.notify()
       })
-    state.running = { recovery, ended }
+    state.running = { recovery, outdated, ended }
   }
 
-  async #run({ saved, keepers }: ShareState, recovery: Recovery): Promise<void> {
+  async #run(state: ShareState, recovery: Recovery, signal: AbortSignal): Promise<void> {
+    const { saved, keepers } = state
     const { shares, neighbours } = this.#ports
     const { share } = saved
     const followers = [...keepers.values()]
@@ -135,7 +167,10 @@ export class Recoveries {
     const asked = [...followers, ...others].filter(({ peer, path }) =>
       shares.folders.folderFor(peer, { share, path })
     )
-    await recovery.run(await shares.find(share), asked, this.#stopped.signal)
+    const view = await shares.find(share)
+    state.path = view.path
+    await recovery.run(view, asked, signal)
+    signal.throwIfAborted()
     const answered = followers.filter(({ peer }) => recovery.answered.has(peer))
     if (!recovery.hasOffers && answered.length === 0) {
       if (followers.length === 0) return
@@ -165,7 +200,7 @@ export class Recoveries {
   }
 
   #stateOf(share: string): ShareState {
-    const state = this.#states.get(share) ?? { saved: { share, settled: {} }, keepers: new Map(), retryAt: 0 }
+    const state = this.#states.get(share) ?? { saved: { share, settled: {} }, keepers: new Map() }
     this.#states.set(share, state)
     return state
   }

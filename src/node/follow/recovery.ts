@@ -1,9 +1,12 @@
 /**
  * Fetches the files of one share that its followers have kept, and this node has lost. Nothing is overwritten.
  */
+
 import { join } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
 import type { Share } from '../api/api.ts'
+import type { PartFiles } from '../download/download-ports.ts'
+import type { DownloadRecord } from '../download/download-record.ts'
 import type { Downloads } from '../download/downloads.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import { keptOffers, type OfferPorts } from './kept-offers.ts'
@@ -15,7 +18,8 @@ const STALLED_MS = 10_000
 const STALL_CHECK_MS = 500
 
 export interface RecoveryPorts extends OfferPorts {
-  downloads: Pick<Downloads, 'add' | 'watch' | 'starvedMs' | 'recordsAt' | 'cancel'>
+  downloads: Pick<Downloads, 'add' | 'watch' | 'starvedMs' | 'recoveries' | 'cancel'>
+  files: Pick<PartFiles, 'stat' | 'removeIn'>
   onError(error: unknown): void
 }
 
@@ -56,21 +60,25 @@ export class Recovery {
   }
 
   async #fetch(
-    { name, path, to }: Share,
+    { id: share, name, path, to }: Share,
     { version, peers, cids }: RecoveryStep,
     signal: AbortSignal
   ): Promise<void> {
     const { downloads } = this.#ports
     const target = join(path, version.path)
-    for (const { id, cid, state, recovery } of downloads.recordsAt(target))
-      if (recovery && (cid !== version.root || state === 'done')) await downloads.cancel(id)
+    await cancelRecoveries(
+      share,
+      path,
+      this.#ports,
+      record => record.cid === version.root && record.target === target
+    )
     const id = await downloads.add({
       target: { cid: version.root, name, restricted: true },
       destination: { name, target },
       sources: { first: peers, patienceMs: 0 },
       selection: cids,
       // The restore may have brought back a wider audience than these files had.
-      recovery: version.restricted && to === 'all' ? 'private' : 'own'
+      recovery: { share, isPrivate: version.restricted && to === 'all' }
     })
     const stall = new AbortController()
     using _check = setInterval(() => {
@@ -79,10 +87,24 @@ export class Recovery {
     try {
       for await (const { state } of downloads.watch(id, AbortSignal.any([signal, stall.signal])))
         this.isPaused = state === 'paused'
-      await downloads.cancel(id)
     } catch (error) {
-      this.isCancelled = !downloads.recordsAt(target).some(record => record.id === id)
+      this.isCancelled = !downloads.recoveries().some(record => record.id === id)
       if (!this.isCancelled) throw error
     }
+  }
+}
+
+/** Removes the downloads of a share. @param folder - where the share is now; their part files have moved with it */
+export async function cancelRecoveries(
+  share: string,
+  folder: string,
+  { downloads, files }: RecoveryPorts,
+  resumes: (record: DownloadRecord) => boolean = () => false
+): Promise<void> {
+  for (const record of downloads.recoveries()) {
+    const { id, state, recovery } = record
+    if (recovery?.share !== share || (state !== 'done' && resumes(record))) continue
+    await downloads.cancel(id)
+    if (state !== 'done') await files.removeIn({ id, folder })
   }
 }

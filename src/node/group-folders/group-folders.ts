@@ -292,6 +292,10 @@ export class GroupFolders implements GroupFoldersApi {
         (share !== undefined && share !== follow.share)
       if (saved?.isJoined === false || (this.#joined().some(each => each === saved) && isOutdated))
         await follows.removeMember(follow.id).catch(onError)
+      // After a move, its reshare would be listed as missing.
+      if (saved?.isJoined && dirname(follow.path) !== saved.path)
+        for (const { id, path, reshared } of shares.list())
+          if (reshared && path === follow.path) await shares.unshare(id).catch(onError)
     }
     for (const { id, isInbox, creator, shares: pointed } of known) {
       const saved = this.#joined().find(each => each.id === id)

@@ -24,7 +24,7 @@ const SCHEMA = z.looseObject({
   forReaders: z.boolean().optional(),
   isTemporary: z.boolean().optional(),
   only: z.array(z.string()).optional(),
-  recovery: z.enum(['own', 'private']).optional(),
+  recovery: z.object({ share: z.string(), isPrivate: z.boolean() }).optional(),
   filtered: z.boolean().optional(),
   unmatched: z.array(z.string()).optional(),
   code: z.string().optional(),

@@ -23,7 +23,6 @@ import { believed, keepTold, reachesFor } from './told-addresses.ts'
 const MAX_REMEMBERED = 100
 /** How often it is written down whom we are still connected with, ms. */
 const MEETING_INTERVAL_MS = 6 * 60 * 60_000
-const NO_ADDRESS_ERRORS = ['DialDeniedError', 'NoValidAddressesError']
 
 export interface ContactEvents {
   onConnected(peer: PeerKey, address: string): void
@@ -94,10 +93,14 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
     const peer = target.peer ?? (address && peerAtEnd(address))
     try {
       const place = isPlace ? address : peerIdFromString(peer as PeerKey)
-      const { remotePeer } = await this.options.host.dial(place, { signal }).catch((error: Error) => {
-        // libp2p joins concurrent dials of one peer, and fails them all if the first has no usable address.
-        if (!isPlace || !NO_ADDRESS_ERRORS.includes(error.name)) throw error
-        return this.options.host.dial(place, { signal })
+      let hasJoined = false
+      const onProgress = ({ type }: { type: string }): void => {
+        hasJoined ||= type === 'dial-queue:already-in-dial-queue'
+      }
+      const { remotePeer } = await this.options.host.dial(place, { signal, onProgress }).catch(error => {
+        // libp2p joins concurrent dials of one peer, and may fail them all without trying this address.
+        if (!isPlace || !hasJoined || signal.aborted) throw error
+        return this.options.host.dial(place, { signal, force: true })
       })
       return remotePeer.toString()
     } catch (error) {

@@ -2,7 +2,7 @@
  * Lists a folder, and lets `Placement` move and recognise what is local. The rest has to be fetched.
  */
 
-import { join, posix } from 'node:path'
+import { join, posix, sep } from 'node:path'
 import { parseCid } from '../../../content/index.ts'
 import type { Row } from '../../placed/placed-index.ts'
 import type { FolderFile } from '../../share/share-ports.ts'
@@ -55,7 +55,9 @@ export async function planFolder(
   const read = (cid: string, old?: NodeAt) =>
     readFolder(cid, pool, own, { signal, isOptional: mayMiss && cid !== record.cid, old })
   const copy = placed.copy(record.copy ?? record.id)
-  const listing = await listFolder(record, read, files, baseOf(record, copy, placed))
+  // This node has signed the names in a recovery, and only Windows needs their portable form.
+  const names = record.recovery && sep === '/' ? { ...files, safeName: String } : files
+  const listing = await listFolder(record, read, names, baseOf(record, copy, placed))
   if (copy?.follow !== undefined && listing.files.length > MAX_FOLLOWED_FILES) throw tooManyFiles(record.name)
   if (listing.isFiltered) record.filtered = true
   record.unmatched = listing.unmatched.length > 0 ? listing.unmatched : undefined

@@ -130,9 +130,11 @@ export class Planner {
   async rescueReplaced(steps: readonly Step[]): Promise<void> {
     const { files, placed } = this.#ports
     const { id, follow } = this.#copy
+    const wanted = new Set(follow?.isDiverged ? steps.map(({ row }) => row.wanted?.cid) : [])
     for (const step of steps) {
       const { row, action, found } = step
-      if (action !== 'replace' || !(follow?.isDiverged || isRescued(row))) continue
+      if (action !== 'replace' || !(follow?.isDiverged || isRescued(row)) || wanted.has(cidOf(found)))
+        continue
       this.#signal.throwIfAborted()
       const path = await this.freeName(row.path)
       const { content: written = null } = found as FoundFile
