@@ -135,7 +135,12 @@ export class GroupBackups {
     // The node's own list is newer than the backup, which would bring withdrawn shares back.
     const hasNewerState = isHome && existsSync(this.#in('shares.json'))
     const addsShares = options.shares !== false && !hasNewerState
-    const { shares, skipped } = await this.#sharesAfter(existing, backup, addsShares, options.moved ?? [])
+    // Those of the replaced identity. Their subfolders would stay shared, and no `leave` would end that.
+    const ended = isSelf
+      ? []
+      : (await this.#folderFile().load()).filter(({ group }) => group === backup.group.id)
+    const staying = existing.filter(({ id }) => !ended.some(({ share }) => share === id))
+    const { shares, skipped } = await this.#sharesAfter(staying, backup, addsShares, options.moved ?? [])
     await this.#refuseShared(path, shares, 'move it')
     const apply = async (): Promise<RestoredGroup> => {
       const replaced = !isSelf || current === undefined ? await this.#archive(isSelf) : undefined
@@ -156,6 +161,7 @@ export class GroupBackups {
         gone.map(({ id }) => id)
       )
       await store.compact()
+      if (ended.length > 0) await this.#forgetGroupFolders(new Set(ended.map(({ id }) => id)))
       if (addsShares) await this.#addGroupFolders(backup, shares, options.moved ?? [])
       if (!isSelf) await this.#replaceIdentity(backup.key)
       return {
@@ -325,6 +331,12 @@ export class GroupBackups {
       const here = store.load(existing.find(share => share.path === path)?.id ?? id)
       store.update(id, new Map([...(published[id] ?? []), ...here]))
     }
+  }
+
+  async #forgetGroupFolders(ids: ReadonlySet<string>): Promise<void> {
+    const [folders, follows] = [this.#folderFile(), this.#followFile()]
+    await follows.save((await follows.load()).filter(({ groupFolder = '' }) => !ids.has(groupFolder)))
+    await folders.save((await folders.load()).filter(({ id }) => !ids.has(id)))
   }
 
   /** One whose directory is missing stays joined, so that the other members keep following it. */

@@ -50,6 +50,7 @@ export function createGroupFolders(
     },
     onError
   })
+  if (members) members.onForgottenFolders = pointers => folders.onForgotten(pointers)
   const receipts = new InboxReceipts({ follows, links, placed: base.placed, onError })
   links.onReceipt = (from, share, stored) => folders.onReceipt(from, share, stored)
   const onEvent = (event: NodeEvent): void => {

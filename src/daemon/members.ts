@@ -59,6 +59,8 @@ export interface Members extends Feature {
   records: Pick<Roster, 'entries' | 'recordOf'>
   /** Puts them into this device's record. */
   publishFolders(pointers: FolderPointer[]): void
+  /** Gets those of a record that this device has forgotten in a restore. */
+  onForgottenFolders?(pointers: FolderPointer[]): Promise<void>
   /** Resolves when the node uses the DHT as the group's state says. */
   settle(): Promise<void>
 }
@@ -105,6 +107,7 @@ export function createMembers(context: NodeContext, network: Network, membership
     clock,
     onAddresses: (peer, addresses, from) =>
       void network.supervisor.found(peer, addresses, from).catch(err => onDebug(err, 'address of a member')),
+    onForgotten: async pointers => await network.members?.onForgottenFolders?.(pointers),
     onChange: () => events.emit({ type: 'group:changed', group: membership.view() }),
     onError: err => onDebug(err, 'roster')
   })

@@ -111,7 +111,7 @@ export class OwnVersions {
       const id = 'share' in folder ? folder : author === self ? shares.findFolder(asker, folder) : 'unknown'
       const own = author === self && typeof id !== 'string' ? shares.folderFor(asker, id) : undefined
       if (own !== undefined) this.#ports.onAsked?.(own)
-      if (own !== undefined && this.#ports.isDelayed?.(own.share)) return 'unavailable'
+      if (author === self && typeof id !== 'string' && this.#ports.isDelayed?.(id.share)) return 'unavailable'
       if (own !== undefined)
         return (
           (await this.#versionOf(own, shares.folderFor(asker, { ...own, path: '' }), request.held)) ??

@@ -48,6 +48,8 @@ interface ShareState {
 }
 
 export class Recoveries {
+  /** The shares of group folders that the user has yet to join again. */
+  forgottenShares: ReadonlySet<string> = new Set()
   readonly #ports: RecoveriesPorts
   readonly #states = new Map<string, ShareState>()
   readonly #stopped = new AbortController()
@@ -68,7 +70,7 @@ export class Recoveries {
 
   /** A version with only some of the files would make followers up to 0.3.0 remove the others. */
   delaysVersions(share: string): boolean {
-    return this.#states.get(share)?.running?.recovery.isPaused === false
+    return this.forgottenShares.has(share) || this.#states.get(share)?.running?.recovery.isPaused === false
   }
 
   onAsked({ author, folder, after, kept = 0 }: VersionRequest, peer: PeerKey): void {

@@ -94,11 +94,14 @@ export class FolderDirectories {
     for (const peer of (await this.#foldersIn(markerOf(folder))).filter(name => PEER_ID.test(name)))
       for (const name of await this.#foldersIn(join(markerOf(folder), peer))) found.push({ peer, name })
     if (subfolders.length === 0) found.push(...(await this.#namedAfterDevices(folder)))
+    // The directory of a member who hands in has one subfolder, whichever invitation the new device has.
+    const { self } = this.#ports
+    const isHandIn = folder.creator !== self && found.filter(({ peer }) => peer !== self).length === 1
     for (const { peer, name } of found) {
-      const isOwn = this.#isSameMember(peer)
+      const isOwn = isHandIn || this.#isSameMember(peer)
       const isKnown = subfolders.some(each => each.peer === peer || nameKey(each.name) === nameKey(name))
       // Only its creator follows an inbox, so a member's earlier work is handed in again by the new device.
-      if (!isKnown && !(isInbox && isOwn && peer !== this.#ports.self)) subfolders.push({ peer, name })
+      if (!isKnown && !(isInbox && isOwn && peer !== self)) subfolders.push({ peer, name })
     }
   }
 

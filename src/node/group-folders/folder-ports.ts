@@ -20,6 +20,8 @@ export interface SavedGroupFolder extends AnnouncedFolder {
   isJoined: boolean
   /** The id of this device's share. */
   share?: string | undefined
+  /** It was joined after the restored backup was made. The others follow this share, which the next join continues. */
+  forgottenShare?: string | undefined
   /** Including this device's. A name never changes. */
   subfolders: Subfolder[]
   /** In another device's inbox: the latest `stored` from its creator, in hex. */
@@ -43,7 +45,7 @@ export interface GroupFolderPorts {
   /** `save` is durable. */
   store: { load(): Promise<SavedGroupFolder[]>; save(folders: readonly SavedGroupFolder[]): Promise<void> }
   shares: Pick<Shares, 'share' | 'unshare' | 'setPath' | 'hasId' | 'list' | 'content'>
-  recoveries: Pick<Recoveries, 'want'>
+  recoveries: Pick<Recoveries, 'want' | 'forgottenShares'>
   /** Unlike `files`, it creates a missing top folder. @throws NodeError `disk` */
   recreate(path: string): Promise<void>
   destinations: Destinations

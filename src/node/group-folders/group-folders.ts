@@ -54,8 +54,7 @@ export class GroupFolders implements GroupFoldersApi {
 
   /** Before this device's record is signed: one without pointers would say that it has left. */
   async load(): Promise<void> {
-    this.#saved = await this.#ports.store.load()
-    this.#ports.destinations.groupFolders = this.#joined()
+    this.#use(await this.#ports.store.load())
   }
 
   /** After the shares have loaded. */
@@ -79,7 +78,29 @@ export class GroupFolders implements GroupFoldersApi {
 
   /** For this device's record. */
   pointers(): FolderPointer[] {
-    return this.#joined().map(({ envelope, share = '' }) => ({ announcement: envelope, share }))
+    const group = this.#ports.membership?.view().id
+    const forgotten = this.#saved.filter(each => each.group === group && each.forgottenShare !== undefined)
+    return [...this.#joined(), ...forgotten]
+      .slice(0, MAX_GROUP_FOLDERS)
+      .map(({ envelope, share, forgottenShare }) => ({
+        announcement: envelope,
+        share: share ?? forgottenShare ?? ''
+      }))
+  }
+
+  /** Keeps the pointers from before a restore, so that the others do not take this device to have left. */
+  onForgotten(pointers: readonly FolderPointer[]): Promise<void> {
+    const { membership, downloadsFolder, files, onChange } = this.#ports
+    const group = membership?.view().id as string
+    return this.#turns.run('all', async () => {
+      for (const { announcement, share } of pointers) {
+        const folder = await this.#announcements.open(announcement)
+        if (this.#saved.some(({ id }) => id === folder.id)) continue
+        const path = join(downloadsFolder, files.safeName(folder.name))
+        await this.#store({ ...folder, group, path, isJoined: false, forgottenShare: share, subfolders: [] })
+      }
+      onChange()
+    })
   }
 
   async list(): Promise<GroupFolder[]> {
@@ -174,7 +195,9 @@ export class GroupFolders implements GroupFoldersApi {
   async #join(announced: AnnouncedFolder, { output, yes }: GroupFolderPlace): Promise<GroupFolder> {
     const { self, nickname, shares, files, recoveries, recreate } = this.#ports
     const { id, isInbox, creator } = announced
-    const before = this.#saved.find(each => each.id === id)
+    const saved = this.#saved.find(each => each.id === id)
+    const forgottenShare = saved?.forgottenShare
+    const before = forgottenShare === undefined ? saved : undefined
     const others = this.#joined().filter(each => each.id !== id)
     if (others.length >= MAX_GROUP_FOLDERS)
       throw badInput('name', `a device can join at most ${MAX_GROUP_FOLDERS} group folders; leave one first`)
@@ -203,8 +226,9 @@ export class GroupFolders implements GroupFoldersApi {
     } else {
       if (yes !== true) await this.#refuseFiles(folder, own)
       // After a crash, the next attempt finds the same directory.
-      await this.#store({ ...folder, isJoined: false, share: undefined })
-      await this.#shareOwn(folder, own, yes === true)
+      await this.#store({ ...folder, isJoined: false, share: undefined, forgottenShare })
+      const share = await this.#shareOwn(folder, own, { id: forgottenShare, withPrivate: yes === true })
+      if (share === forgottenShare) await recoveries.want(share, 'folder')
     }
     await this.#directories.mark(folder)
     await this.#sync()
@@ -219,7 +243,11 @@ export class GroupFolders implements GroupFoldersApi {
   }
 
   /** A failure leaves no share, and no empty directory. */
-  async #shareOwn(folder: SavedGroupFolder, own: string, withPrivate: boolean): Promise<void> {
+  async #shareOwn(
+    folder: SavedGroupFolder,
+    own: string,
+    options: { id: string | undefined; withPrivate: boolean }
+  ): Promise<string> {
     const { shares, files, onError } = this.#ports
     const to = folder.isInbox ? [folder.creator] : 'all'
     let share: string | undefined
@@ -229,12 +257,13 @@ export class GroupFolders implements GroupFoldersApi {
       share = (
         await shares.share(own, {
           to,
-          withPrivate,
+          ...options,
           includeReceived: true,
           called: files.safeName(folder.name)
         })
       ).id
       await this.#store({ ...folder, share })
+      return share
     } catch (error) {
       if (share !== undefined) await shares.unshare(share).catch(onError)
       for (const path of [own, folder.path]) await files.removeEmptyFolder(path).catch(onError)
@@ -474,7 +503,12 @@ export class GroupFolders implements GroupFoldersApi {
   async #store(folder: SavedGroupFolder): Promise<void> {
     const next = [...this.#saved.filter(({ id }) => id !== folder.id), folder]
     await this.#ports.store.save(next)
-    this.#saved = next
+    this.#use(next)
+  }
+
+  #use(saved: SavedGroupFolder[]): void {
+    this.#saved = saved
+    this.#ports.recoveries.forgottenShares = new Set(saved.flatMap(each => each.forgottenShare || []))
     this.#ports.destinations.groupFolders = this.#joined()
   }
 }

@@ -6,6 +6,7 @@ import {
   type DeviceRecord,
   decodeDeviceRecord,
   encodeDeviceRecord,
+  type FolderPointer,
   type MembersMessage
 } from '../../wire/members-message.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
@@ -35,6 +36,8 @@ export interface RosterSyncPorts {
   store: { load(): Promise<RosterEntry[]>; save(entries: RosterEntry[]): Promise<void> }
   clock: Clock
   onAddresses(peer: PeerKey, addresses: string[], from: PeerKey): void
+  /** This device has signed them, and forgotten that in a restore. Its next record waits for the result. */
+  onForgotten?(folders: FolderPointer[]): Promise<void>
   /** A name, a key or an online state has changed. */
   onChange(): void
   onError(error: unknown): void
@@ -53,6 +56,8 @@ export class RosterSync {
   /** The content of the record that was signed in this run. */
   #signed: string | undefined
   #hasOvertaken = false
+  /** A neighbour has shown that it has no later record of this device. */
+  #isLatest = false
   #hasNews = false
 
   constructor(ports: RosterSyncPorts) {
@@ -114,11 +119,16 @@ export class RosterSync {
 
   /** @throws WireError for a record that is signed but malformed */
   async answer(from: PeerKey, { states, records, internet }: MembersMessage): Promise<MembersMessage> {
-    const { roster, membership, clock } = this.#ports
+    const { self, roster, membership, clock } = this.#ports
     const received: Array<PeerKey | undefined> = []
     for (const envelope of records) received.push(await this.#onRecord(from, envelope))
     // A record that was just refused would otherwise be requested forever.
     const wanted = roster.onStates(from, states, clock.now()).filter(peer => !received.includes(peer))
+    const ownSeq = roster.recordOf(self)?.seq ?? 0
+    if (!this.#isLatest && states.some(({ peer, seq }) => peer === self && seq > 0 && seq <= ownSeq)) {
+      this.#isLatest = true
+      this.#signed = undefined
+    }
     if (internet !== undefined) await membership.mergeInternet(internet)
     this.wake()
     return { states: [], records: [], wanted }
@@ -133,6 +143,7 @@ export class RosterSync {
     const peer = opened.signer
     const { ticket, ...record } = decodeDeviceRecord(opened.payload)
     const isNewer = record.seq > (roster.recordOf(peer)?.seq ?? 0)
+    if (isNewer && peer === self) await this.#ports.onForgotten?.(record.folders ?? []).catch(onError)
     if (isNewer && (await this.#accepts(peer, ticket)) && roster.put(peer, { ...record, envelope })) {
       this.#hasNews = true
       if (peer !== self && record.addresses.length > 0) onAddresses(peer, record.addresses, from)
@@ -145,7 +156,7 @@ export class RosterSync {
     // The ticket that a connected device has shown may be newer than the one in its record.
     if (peer !== self)
       return membership.isConnected(peer) || (await membership.admit(peer, ticket)) === 'member'
-    // An earlier run had a clock that was ahead, so this one signs above it. Only once, because a twin would answer in kind.
+    // It is from a forgotten run, so this one signs above it. Only once, because a twin would answer in kind.
     if (this.#hasOvertaken) return false
     this.#hasOvertaken = true
     this.#signed = undefined
@@ -176,7 +187,8 @@ export class RosterSync {
     const content = own()
     if (JSON.stringify(content) === this.#signed) return
     this.#signed = JSON.stringify(content)
-    const seq = Math.max((roster.recordOf(self)?.seq ?? 0) + 1, Math.floor(clock.now()))
+    // After a restore, a number from the clock would replace the last record before this device has read it.
+    const seq = Math.max((roster.recordOf(self)?.seq ?? 0) + 1, this.#isLatest ? Math.floor(clock.now()) : 0)
     const envelope = await seal(encodeDeviceRecord({ ...content, seq, ticket: membership.ticket }))
     roster.put(self, { ...content, seq, envelope })
   }

@@ -106,7 +106,11 @@ export class Roster {
       if (entry !== undefined && seenS > 0 && seenAt > (entry.seenAt ?? 0) + SEEN_SLACK_MS)
         entry.seenAt = seenAt
     }
-    return states.filter(({ peer, seq }) => seq > (this.recordOf(peer)?.seq ?? 0)).map(({ peer }) => peer)
+    const lacking = states
+      .filter(({ peer, seq }) => seq > (this.recordOf(peer)?.seq ?? 0))
+      .map(({ peer }) => peer)
+    // Its own comes first: a restored device must know which folders it had joined before it can join one.
+    return lacking.sort((a, b) => Number(b === this.#self) - Number(a === this.#self))
   }
 
   onWanted(by: PeerKey, peers: readonly PeerKey[]): void {

@@ -150,7 +150,7 @@ export class ShareList {
   /** It is listed at once. @throws NodeError `disk`, and the list is as before */
   async add<Opened extends Offer>(
     { real, kind }: RootFacts,
-    terms: Omit<SavedShare, 'id' | 'path' | 'name'>,
+    terms: Omit<SavedShare, 'id' | 'path' | 'name'> & { id?: string },
     open: Open<Opened>,
     replaced: readonly SavedShare[] = []
   ): Promise<Opened> {

@@ -65,6 +65,8 @@ export interface ShareOptions {
 interface OwnShareOptions extends ShareOptions {
   /** What peers see instead of the last part of the path. */
   called?: string | undefined
+  /** Of a share that this node has lost, and that peers still follow. */
+  id?: string | undefined
 }
 
 export class Shares {
@@ -327,6 +329,7 @@ export class Shares {
     ]
     const secrets = options.secrets === true ? undefined : 'left-out'
     const terms = {
+      ...(options.id && !this.hasId(options.id) && { id: options.id }),
       kind: 'share',
       to: options.to ?? 'all',
       secrets,

@@ -15,6 +15,7 @@ export const GROUP_FOLDER = z.object({
   path: z.string(),
   isJoined: z.boolean(),
   share: z.string().optional(),
+  forgottenShare: z.string().optional(),
   subfolders: z.array(z.object({ peer: z.string(), name: z.string() })),
   receipt: z.string().optional()
 })
