@@ -55,7 +55,6 @@ export interface NamedFolder {
 
 export const MAX_RUNS = 32
 export const RUN_BYTES = 8
-export const MAX_STORED_FILES = 4_096
 export const STORED_HASH_BYTES = 8
 export const MAX_KEPT_CIDS = 1_000
 

@@ -221,3 +221,6 @@ export const MAX_UNREADABLE_PATHS = 4_096
 /** The same for a follower that states no limit, such as version 0.2.0. */
 export const DEFAULT_UNREADABLE_PATHS = 64
 export const UNREADABLE_HASH_BYTES = 8
+
+/** Files in the receipt of an inbox. */
+export const MAX_STORED_FILES = 4_096

@@ -1,8 +1,10 @@
 /**
  * Receipts of an inbox: its creator tells each member which files are on its disk, and the member compares them with its own.
  */
+
 import { hash } from 'node:crypto'
-import { MAX_STORED_FILES, STORED_HASH_BYTES } from '../../wire/follow-message.ts'
+import { STORED_HASH_BYTES } from '../../wire/follow-message.ts'
+import { MAX_STORED_FILES } from '../../wire/limits.ts'
 import type { Follow } from '../api/api.ts'
 import type { HandIn } from '../api/group-folder-shapes.ts'
 import type { Follows } from '../follow/follows.ts'
