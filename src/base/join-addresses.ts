@@ -6,6 +6,7 @@ const LOOPBACK = /^\/(ip4\/127\.|ip6\/::1\/|dns[46]?\/localhost\/)/
 const PRIVATE_IPV4 =
   /^\/ip4\/(10|100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7])|169\.254|172\.(1[6-9]|2\d|3[01])|192\.(168|0\.[02])|198\.1[89])\./
 const ROUTABLE = /^\/(ip4\/|ip6\/[23][\da-f]{3}:|dns\w*\/[^/]+\.(?!(local|lan|internal)\/)[^./]+\/)/
+const WEBSOCKET = /\/tcp\/\d+\/(tls\/)?wss?(\/|$)/
 
 const MAX_LINK_ADDRESSES = 3
 
@@ -32,12 +33,19 @@ export function joinAddresses(addresses: readonly string[], isReachable = true):
   }
 }
 
-/** Few enough for a legible QR code. One public address is kept, however many interfaces come before it. */
+/** Few enough for a legible QR code. */
 export function linkAddresses(addresses: readonly string[]): string[] {
   const distant = addresses.filter(address => !/^\/(ip4\/127\.|ip6\/(::1|fe80:))/.test(address))
-  const first = (distant.length > 0 ? distant : addresses).slice(0, MAX_LINK_ADDRESSES)
-  const reachable = distant.find(isPublic)
-  return reachable === undefined || first.includes(reachable) ? first : first.with(-1, reachable)
+  return firstAddresses(distant.length > 0 ? distant : addresses, MAX_LINK_ADDRESSES)
+}
+
+/** Keeps one public address for TCP and one for WebSockets, however many others come before them. */
+export function firstAddresses(addresses: readonly string[], count: number): string[] {
+  const reachable = [false, true].flatMap(
+    kind => addresses.find(each => isPublic(each) && WEBSOCKET.test(each) === kind) ?? []
+  )
+  const chosen = [...new Set([...reachable, ...addresses])].slice(0, count)
+  return [...new Set(addresses)].filter(address => chosen.includes(address))
 }
 
 function isPublic(address: string): boolean {
@@ -47,5 +55,7 @@ function isPublic(address: string): boolean {
 /** Prefers IPv4, whose short form can be read aloud. */
 function best(addresses: readonly string[]): string | undefined {
   const address = addresses.find(one => one.startsWith('/ip4/')) ?? addresses[0]
-  return address?.replace(/^\/ip4\/([\d.]+)\/tcp\/(\d+)\/p2p\/\w+$/, '$1:$2')
+  return address
+    ?.replace(/^\/ip4\/([\d.]+)\/tcp\/(\d+)\/p2p\/\w+$/, '$1:$2')
+    .replace(/^\/dns\/([^/]+)\/tcp\/443\/tls\/ws\/p2p\/\w+$/, 'wss://$1')
 }

@@ -15,10 +15,12 @@ import {
   isCircuit,
   isPath,
   isPublicPlace,
+  isWebSocket,
   parseAddress,
   reachOf
 } from '../adapters/libp2p/host/addresses.ts'
 import { loadIdentity } from '../adapters/libp2p/host/identity.ts'
+import { withoutPeer } from '../adapters/libp2p/host/told-addresses.ts'
 import { probeGroup } from '../adapters/libp2p/join/probe.ts'
 import { DhtNode } from '../adapters/libp2p/rendezvous/dht-node.ts'
 import { type DataFolder, openDataFolder } from '../adapters/system/data-folder.ts'
@@ -296,24 +298,22 @@ function checkMemberAddress(text: string): void {
 
 /** Connected members with a public address, so that the founder may be offline; then the founder's own. */
 async function invitationAddresses({ host, view, contacts }: Network): Promise<string[]> {
-  const members: string[] = []
+  const members: string[][] = []
   for (const { peer, address, direction } of contacts.list()) {
-    const remote = parseAddress(address)
-    if (members.length >= MAX_OTHER_MEMBERS || !isPublicPlace(remote)) continue
-    if (direction === 'outbound' && !isPath(remote)) members.push(address)
-    else if (await host.peerStore.has(peerIdFromString(peer))) {
-      const { addresses } = await host.peerStore.get(peerIdFromString(peer))
-      const listening = addresses.find(
-        ({ multiaddr }) => isPublicPlace(multiaddr) && ipOf(multiaddr) === ipOf(remote)
-      )
-      if (listening !== undefined)
-        members.push(`${String(listening.multiaddr).replace(/\/p2p\/\w+$/, '')}/p2p/${peer}`)
-    }
+    if (members.length >= MAX_OTHER_MEMBERS) break
+    const [remote, id] = [parseAddress(address), peerIdFromString(peer)]
+    const { addresses = [] } = (await host.peerStore.has(id)) ? await host.peerStore.get(id) : {}
+    const dialled = direction === 'outbound' && !isPath(remote) ? [remote] : []
+    const places = [...dialled, ...addresses.map(({ multiaddr }) => multiaddr)].filter(isPublicPlace)
+    const isServer = places.some(isWebSocket)
+    const tcp = places.find(each => !isWebSocket(each) && (isServer || ipOf(each) === ipOf(remote)))
+    const usable = [tcp ?? [], places.find(isWebSocket) ?? []].flat()
+    if (usable.length > 0) members.push(usable.map(each => `${withoutPeer(each)}/p2p/${peer}`))
   }
   const own = view
     .addresses()
     .map(parseAddress)
     .filter(address => !hasZone(address))
   const outward = own.filter(address => reachOf(address) !== 'loopback')
-  return [...members, ...(outward.length > 0 ? outward : own).map(String)]
+  return [...members.flat(), ...(outward.length > 0 ? outward : own).map(String)]
 }

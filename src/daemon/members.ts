@@ -10,6 +10,7 @@ import { isPublicPlace } from '../adapters/libp2p/host/addresses.ts'
 import type { RequestProtocol } from '../adapters/libp2p/protocols.ts'
 import { GroupRendezvous } from '../adapters/libp2p/rendezvous/group-rendezvous.ts'
 import { abortable } from '../base/abort.ts'
+import { firstAddresses } from '../base/join-addresses.ts'
 import type { PeerKey } from '../base/ports.ts'
 import { type Problem, problemOf } from '../base/reasons.ts'
 import { dhtName } from '../base/rendezvous-nodes.ts'
@@ -89,7 +90,7 @@ export function createMembers(context: NodeContext, network: Network, membership
     seal: payload => seal.seal(payload),
     own: () => ({
       nickname,
-      addresses: host.getMultiaddrs().filter(isPublicPlace).slice(0, MAX_DEVICE_ADDRESSES).map(String),
+      addresses: firstAddresses(host.getMultiaddrs().filter(isPublicPlace).map(String), MAX_DEVICE_ADDRESSES),
       dhtKey: inUse?.rendezvous?.key,
       folders
     }),

@@ -108,6 +108,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     datastore,
     listen: options.listen ?? defaultListen(),
     announce: options.announce ?? [],
+    trustedProxies: options.trustProxy,
     strictListen: options.listen !== undefined,
     listenedOn: context.listenedOn,
     memoryTransport: options.memoryTransport,
@@ -244,7 +245,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     reach: {
       facts: () => ({
         ...reach.facts(),
-        ...view.facts(supervisor.bootstrapFailures),
+        ...view.facts(supervisor.failures),
         internet: network.members?.internet()
       })
     },

@@ -16,7 +16,8 @@ import {
   parseOrigin,
   parseRate,
   parseSizeBytes,
-  parseYesNo
+  parseYesNo,
+  withDefaultPort
 } from '../node/api/typed-values.ts'
 import { parseSubnet } from '../node/peers/subnet.ts'
 import { DEFAULT_RELAY_BYTES } from '../reach/limits.ts'
@@ -71,8 +72,8 @@ export const SETTINGS = {
   bootstrap: {
     ...LIST,
     argument: '<addr>',
-    help: 'a node to connect to at startup: HOST:PORT or a multiaddr',
-    parse: (field, text) => checkMultiaddr(field, text, EXAMPLE_ADDRESS),
+    help: 'a node to connect to at startup: HOST[:PORT], wss://HOST or a multiaddr',
+    parse: (field, text) => checkMultiaddr(field, withDefaultPort(text), EXAMPLE_ADDRESS),
     isLive: true,
     savedAs: 'list'
   },
@@ -112,6 +113,13 @@ export const SETTINGS = {
     argument: '<addr>',
     help: 'an additional address of this node, such as that of a forwarded port',
     parse: (field, text) => checkMultiaddr(field, text, `5.6.7.8:${DEFAULT_PORT}`)
+  },
+  trustProxy: {
+    argument: '<subnet>',
+    help: 'a reverse proxy whose X-Forwarded-For header names WebSocket peers',
+    parse: parseProxy,
+    isList: true,
+    default: undefined
   },
   relay: {
     argument: '<size|off>',
@@ -277,6 +285,12 @@ function parsePledgeAudience(field: string, who: string): string {
 function parseTrusted(field: string, subnet: string): string {
   if (subnet === 'any' || parseSubnet(subnet) !== undefined) return subnet
   throw badValue(field, subnet, 'a subnet or any', '192.168.1.0/24')
+}
+
+function parseProxy(field: string, text: string): string {
+  const subnet = parseSubnet(text)
+  if (subnet !== undefined) return subnet
+  throw badValue(field, text, 'an IP address or a subnet', '127.0.0.1')
 }
 
 function parseName(field: string, name: string): string {

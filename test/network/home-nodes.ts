@@ -31,7 +31,11 @@ export function skipWithoutRouters(): void {
   })
 }
 
-type Place = ({ home: number } | { server: number }) & { clockAheadMs?: number; hasWebRtc?: boolean }
+type Place = ({ home: number } | { server: number }) & {
+  clockAheadMs?: number
+  hasWebRtc?: boolean
+  prefix?: string[]
+}
 
 const SHIFTED_CLOCK = new URL('../support/shifted-clock.js', import.meta.url).href
 const WITHOUT_WEBRTC = new URL('../support/without-webrtc.js', import.meta.url).href
@@ -89,7 +93,7 @@ export class HomeNodes implements AsyncDisposable {
     const index = this.#nodes.length
     const folder = join(this.#folder, name)
     await mkdir(folder, { recursive: true })
-    const prefix = ['ip', 'netns', 'exec', (host as LanHost).namespace]
+    const prefix = ['ip', 'netns', 'exec', (host as LanHost).namespace, ...(place.prefix ?? [])]
     if (place.clockAheadMs !== undefined)
       prefix.push('env', `CLOCK_SHIFT_MS=${place.clockAheadMs}`, `NODE_OPTIONS=--import=${SHIFTED_CLOCK}`)
     else if (place.hasWebRtc === false) prefix.push('env', `NODE_OPTIONS=--import=${WITHOUT_WEBRTC}`)

@@ -42,7 +42,11 @@ describe('the options of the library', () => {
   })
 
   it('name the one that is wrong', () => {
-    assert.throws(() => parseOptions({ ...FOLDERS, bootstrap: ['ana'] }), {
+    assert.deepEqual(
+      parseOptions({ ...FOLDERS, bootstrap: ['my_nas', 'león.example', 'wss://nas'] }).bootstrap,
+      ['/dns/my_nas/tcp/4801', '/dns/xn--len-hna.example/tcp/4801', '/dns/nas/tcp/443/tls/ws']
+    )
+    assert.throws(() => parseOptions({ ...FOLDERS, bootstrap: ['ana!'] }), {
       field: 'bootstrap',
       message: /HOST:PORT/
     })

@@ -243,7 +243,11 @@ describe('the layers', () => {
 
   it('register every protocol through the registry, which checks access', () => {
     const direct = all.filter(({ code }) => /(?<!protocols)\.handle\(/.test(code)).map(({ path }) => path)
-    assert.deepEqual(direct, [join('adapters', 'libp2p', 'protocols.ts')])
+    // Identify is the library's protocol; its adapter only chooses between two of the library's handlers.
+    assert.deepEqual(
+      direct.sort(),
+      ['host/identify.ts', 'protocols.ts'].map(path => join('adapters/libp2p', path))
+    )
   })
 
   it('keep adapters apart from one another, except for the primitives in os', () => {

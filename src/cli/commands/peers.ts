@@ -5,9 +5,9 @@
 import type { Command } from 'commander'
 import type { ApiClient } from '../../client/client.ts'
 import type { GroupMember, Peer } from '../../node/api/api.ts'
-import { checkMultiaddr } from '../../node/api/typed-values.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import type { Context, Runner } from '../context.ts'
+import { hostAddress } from '../input/host-address.ts'
 import { t } from '../language/language.ts'
 import { presenceText } from '../render/presence.ts'
 import { safe } from '../render/safe-text.ts'
@@ -94,8 +94,8 @@ function addressText({ direction, address, peerId }: Peer): string {
   return direction === 'inbound' ? t`from ${place}` : t`to ${place}`
 }
 
-async function connect({ client, out }: Context, address: string) {
-  const body = { address: checkMultiaddr('address', address, '192.168.1.5:4801') }
+async function connect({ client, out, signal }: Context, address: string) {
+  const body = { address: await hostAddress('address', address, signal) }
   const contact = await (await client()).ask('POST /peers', { body })
   out.result(contact, () => `connected to ${safe(contact.peerId)}\n`)
 }

@@ -1,17 +1,21 @@
 /**
  * start: the node itself, until a signal, `stop` or `leave`.
  */
+
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Command, Option } from 'commander'
+import { readApiFile } from '../../adapters/http/api-file.ts'
 import { isLoopback } from '../../adapters/http/loopback.ts'
 import { aborted } from '../../base/abort.ts'
-import { errorReport } from '../../client/errors.ts'
+import { CliError, errorReport } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
 import { startArguments } from '../../daemon/start-arguments.ts'
 import type { DaemonOptions, RunningDaemon } from '../../daemon.ts'
 import { boundedLog } from '../bounded-log.ts'
 import type { Context, Runner } from '../context.ts'
+import { hostAddress } from '../input/host-address.ts'
 import { addStartOptions, daemonOptions, type StartFlags } from '../input/start-options.ts'
+import { commandFor } from '../invocation.ts'
 import { eventLine } from '../render/event-line.ts'
 import { laterJoinLine, readyText } from '../render/ready-text.ts'
 import { safe } from '../render/safe-text.ts'
@@ -54,6 +58,11 @@ export function addStartCommand(program: Command, run: Runner): void {
 async function start(context: Context, flags: RunFlags) {
   const { world, dataFolder } = context
   const options = daemonOptions(flags, dataFolder, world)
+  const typed = [flags.bootstrap ?? []]
+    .flat()
+    .flatMap(text => String(text).split(','))
+    .filter(Boolean)
+  for (const text of typed) await hostAddress('--bootstrap', text, context.signal)
   await remarkOnSecrets(context, options.shares)
   try {
     if (flags.background === true) return await startInBackground(context, options)
@@ -62,8 +71,14 @@ async function start(context: Context, flags: RunFlags) {
     const { runDaemon } = await import('../../daemon.ts')
     return await runNode(context, options, given => withLogin(context, given, runDaemon), flags)
   } catch (error) {
-    if (errorReport(error).code === 'conflict' && flags.logFile === undefined) await warnOfOlderNode(context)
-    throw error
+    if (errorReport(error).code !== 'conflict' || flags.logFile !== undefined) throw error
+    await warnOfOlderNode(context)
+    if (typed.length === 0 || (await readApiFile(dataFolder)) === undefined) throw error
+    const connect = commandFor(world, dataFolder, `connect ${typed[0]}`)
+    throw new CliError(
+      'conflict',
+      `${errorReport(error).message}; to connect the running node instead: ${connect}`
+    )
   }
 }
 

@@ -70,31 +70,49 @@ export function parseOrigin(field: string, text: string): string {
   return url.origin + url.pathname.replace(/\/+$/, '')
 }
 
+const WEBSOCKET_SCHEMES: Readonly<Record<string, [port: number, suffix: string]>> = {
+  ws: [80, '/ws'],
+  wss: [443, '/tls/ws']
+}
+
 /**
- * Converts `192.168.1.20`, `HOST:PORT`, a PeerId or a multiaddr to a multiaddr. Checks only the syntax: the node validates
+ * Converts `192.168.1.20`, `HOST:PORT`, `wss://HOST`, a PeerId or a multiaddr to a multiaddr. Checks only the syntax: the node validates
  * the protocols, and learns the peer's identity when it connects.
  */
 export function checkMultiaddr(field: string, text: string, example: string): string {
   const given = text.trim()
   if (/^\/[a-z0-9-]+(\/[^/\s]+)+\/?$/i.test(given) || given === '/p2p-circuit') return given
   if (PEER_ID.test(given)) return `/p2p/${given}`
-  const place = isIP(given) === 6 ? `[${given}]` : given.replace(/^(?:https?|tcp):\/\/([^/]+)\/?$/i, '$1')
-  const [, bracketed, plain, digits] =
-    /^(?:\[([0-9a-f:.]+)\]|([a-z0-9.-]+))(?::(\d{1,5}))?$/i.exec(place) ?? []
-  const host = bracketed ?? plain ?? ''
-  const port = Number(digits ?? DEFAULT_PORT)
+  const [, scheme = '', rest = given] = /^(https?|tcp|wss?):\/\/([^/]+)\/?$/i.exec(given) ?? []
+  const [defaultPort, suffix] = WEBSOCKET_SCHEMES[scheme.toLowerCase()] ?? [DEFAULT_PORT, '']
+  const [, bracketed, plain = '', digits] =
+    /^(?:\[([0-9a-f:.]+)\]|([\p{L}\p{M}\w.-]+))(?::(\d{1,5}))?$/iu.exec(
+      isIP(rest) === 6 ? `[${rest}]` : rest
+    ) ?? []
+  const host = bracketed ?? (/^[\w.-]*$/.test(plain) ? plain : (URL.parse(`ws://${plain}`)?.hostname ?? ''))
+  const port = Number(digits ?? defaultPort)
   // A word alone is rather a nickname, and digits with points are no name.
-  const isName = /[a-z]/i.test(host) && (digits !== undefined || host.includes('.') || host === 'localhost')
+  const isName =
+    /[a-z]/i.test(host) &&
+    (digits !== undefined || scheme !== '' || host.includes('.') || host === 'localhost')
   const protocol = { 0: isName ? 'dns' : undefined, 4: 'ip4', 6: 'ip6' }[isIP(host)]
   if (protocol === undefined || port > 65_535)
     throw badValue(
       field,
       text,
-      'HOST:PORT, or an address as `p2pnode id` prints it',
+      /^wss?:/i.test(given)
+        ? 'wss://HOST or wss://HOST:PORT, without a path'
+        : 'HOST:PORT, or an address as `p2pnode id` prints it',
       example,
       'invalid-address'
     )
-  return `/${protocol}/${host}/tcp/${port}`
+  return `/${protocol}/${host}/tcp/${port}${suffix}`
+}
+
+/** Makes a single word, such as `nas`, count as a host name. A code begins with digits, and must not reach a DNS server. */
+export function withDefaultPort(text: string): string {
+  const word = text.trim()
+  return /^(?!\d+(-|$))[\p{L}\w-]+$/u.test(word) && !PEER_ID.test(word) ? `${word}:${DEFAULT_PORT}` : text
 }
 
 /** Yes or no of an environment variable; unset or empty is undefined. */

@@ -1,7 +1,9 @@
 /**
  * The group commands.
  */
+
 import type * as z from 'zod'
+import { firstAddresses } from '../../base/join-addresses.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { problemOf, withReason } from '../../base/reasons.ts'
 import { peerName } from '../../typed/peer-name.ts'
@@ -190,7 +192,7 @@ export class GroupRequests implements GroupApi {
       if (invitations.length >= MAX_INVITATIONS)
         throw conflict(`a group can issue at most ${MAX_INVITATIONS} invitations`)
       const { id, ...credentials } = await this.#ports.statements.invite(secret)
-      const addresses = (await this.#ports.addresses()).slice(0, MAX_INVITATION_ADDRESSES)
+      const addresses = firstAddresses(await this.#ports.addresses(), MAX_INVITATION_ADDRESSES)
       const rendezvous = internetUse(membership.internet) === 'on' ? membership.internet : undefined
       const link = formatInvitation({ ...credentials, name: membership.view().name, addresses, rendezvous })
       // An invitation that is not on disk could never be revoked.

@@ -65,8 +65,8 @@ export class Supervisor {
   readonly #shunned: Set<PeerKey>
   /** Connected peers that have no free neighbour slot. */
   readonly #full = new Set<PeerKey>()
-  /** Why the last dial of each bootstrap address failed. */
-  readonly bootstrapFailures = new Map<string, string>()
+  /** Why the last dial of each bootstrap address, and of each member in the invitation, failed. */
+  readonly failures = new Map<string, Error>()
   #signal: AbortSignal | undefined
   #wasRefused = false
   #startedAt = 0
@@ -218,11 +218,13 @@ export class Supervisor {
       using limit = timeLimit(DIAL_TIMEOUT_MS, this.#signal as AbortSignal)
       const peer = await this.#options.contacts.dial(candidate, limit.signal)
       if (candidate.source === 'user') this.#options.access?.named.add(peer)
+      this.failures.delete(candidate.address ?? key)
       this.#book.onConnected(key, peer, steadyNow(this.#options.clock))
       // An address without a PeerId has led to one whom the user disconnected.
       if (this.#shunned.has(peer)) await this.#options.contacts.hangUp(peer)
     } catch (err) {
       const { message } = err as Error
+      if (candidate.source === 'user') this.failures.set(candidate.address ?? key, err as Error)
       this.#warnOfFirstFailure(candidate, message)
       this.#options.log(`cannot connect to ${key}: ${message}`)
       const isGivenUp = this.#book.onFailed(key, steadyNow(this.#options.clock))
@@ -240,7 +242,6 @@ export class Supervisor {
       !this.#options.bootstrap.includes(address)
     )
       return
-    this.bootstrapFailures.set(address, reason)
     if (failures === 0) this.#options.warn(`cannot connect to ${address} yet, retrying: ${reason}`)
   }
 

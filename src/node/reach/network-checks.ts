@@ -26,7 +26,7 @@ export function networkChecks(
     ? `; if other nodes cannot join this one, ${firewallAdvice(facts)}`
     : ''
   const none =
-    (facts.bootstrap ?? []).length === 0
+    (facts.bootstrap ?? []).length === 0 && unreached === undefined
       ? ALONE[facts.internet?.state ?? 'open'] + firewall
       : (unreached ?? 'the bootstrap node is connected, but has not accepted this node as a neighbour')
   const listening = addresses.join(', ') || 'on no address: check --listen, and whether the port is in use'

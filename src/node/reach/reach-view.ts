@@ -26,7 +26,9 @@ export interface HostFacts {
   /** The machine is on a network, and has no IPv4 address there. */
   isIPv6Only?: boolean
   /** `refusal`: the node there has answered, but is in another network. */
-  bootstrap?: readonly { address: string; isConnected: boolean; refusal?: string }[]
+  bootstrap?: readonly { address: string; isConnected: boolean; refusal?: string; failure?: string }[]
+  /** A proxy, certificate or web server that stops a WebSocket to a bootstrap node or a member. */
+  obstacle?: { message: string; advice: string } | undefined
   /** The name of a proxy variable that is set. Its value may contain a password. */
   proxyVariable?: string | undefined
 }
@@ -42,6 +44,8 @@ export interface ReachFacts extends HostFacts {
   router?: RouterObstacle | undefined
   /** It tells an address on the Internet. */
   hasAddress: boolean
+  /** Its public addresses are WebSockets or, if it has none, its connections to the Internet. */
+  isWebSocketOnly?: boolean
   /** The last time that somebody tried to call that address. */
   test?: { by: PeerKey; at: number; succeeded: boolean } | undefined
   /** Over which others reach it. */
@@ -127,8 +131,8 @@ export function isLocalOnly({ isOnline, bootstrap = [], internet }: ReachFacts):
 }
 
 /** It has a public address, and nothing shows that peers can dial it. */
-export function mayBeFirewalled({ hasAddress, test, hasInbound }: ReachFacts): boolean {
-  return hasAddress && test?.succeeded !== true && hasInbound !== true
+export function mayBeFirewalled({ hasAddress, test, hasInbound, isWebSocketOnly }: ReachFacts): boolean {
+  return hasAddress && !isWebSocketOnly && test?.succeeded !== true && hasInbound !== true
 }
 
 export function firewallAdvice({ port = 4801 }: ReachFacts): string {
@@ -141,18 +145,25 @@ function withholdsRelay({ isRelayOff, hasInbound }: ReachFacts): boolean {
 
 /** What to do about bootstrap addresses without a connection; undefined when there are none. */
 export function bootstrapAdvice(facts: ReachFacts): string | undefined {
-  const { bootstrap = [], proxyVariable, isOnline, isIPv6Only } = facts
+  const { bootstrap = [], proxyVariable, isOnline, isIPv6Only, obstacle } = facts
   const missing = unreachedBootstrap(facts)
-  if (missing.length === 0) return undefined
+  if (missing.length === 0)
+    return obstacle && !isOnline ? `${obstacle.advice}: ${obstacle.message}` : undefined
   const refused = bootstrap.find(({ isConnected, refusal }) => !isConnected && refusal !== undefined)
   if (refused !== undefined)
     return `join the same network as the bootstrap node ${refused.address}, or make it join yours with an invitation (p2pnode group invite, p2pnode group join): ${refused.refusal}`
   const problem = `cannot reach the bootstrap ${missing.length === 1 ? 'address' : 'addresses'} ${missing.join(', ')}`
   if (isIPv6Only && missing.every(address => /^\/ip4\/(?!127\.)/.test(address)))
     return `start with an IPv6 bootstrap address: this machine has no IPv4 address, so it ${problem}`
-  return proxyVariable !== undefined && !isOnline && missing.length === bootstrap.length
-    ? `use a network that allows direct connections: this node ${problem}, and ${proxyVariable} is set; p2pnode cannot connect through a proxy`
-    : `check the address, that its node is running, and the firewalls on both sides: this node ${problem}`
+  if (obstacle !== undefined) return `${obstacle.advice}: this node ${problem}, because ${obstacle.message}`
+  const failure = bootstrap.find(({ address }) => address === missing[0])?.failure
+  const check = `check the address, that its node is running, and the firewalls on both sides: this node ${problem}${failure ? ` (${failure})` : ''}`
+  if (isOnline || missing.length < bootstrap.length) return check
+  if (missing.some(address => /\/wss?(\/|$)/.test(address)))
+    return `${check}; if the port is blocked on this network, set HTTPS_PROXY`
+  if (proxyVariable !== undefined)
+    return `use a wss:// address: this node ${problem}, and ${proxyVariable} is set; only WebSockets can pass a proxy`
+  return failure ? `${check}; if the port is blocked on this network, use a wss:// address` : check
 }
 
 function adviceFor(facts: ReachFacts, by: ReachView['by']): string | null {
@@ -166,6 +177,7 @@ function adviceFor(facts: ReachFacts, by: ReachView['by']): string | null {
     return mayBeFirewalled(facts) ? firewallAdvice(facts) : null
   }
   if (hasAddress && (router === undefined || router.kind === 'tcp-only')) return firewallAdvice(facts)
+  if (by === 'relay' && facts.isWebSocketOnly) return null
   if (isLoopbackOnly) return LISTEN
   if (by === 'lan' && !isOnline) {
     if (unreached !== undefined) return unreached

@@ -10,10 +10,10 @@ import {
   type Interface,
   interfaces,
   ipOf,
-  isFromRendezvous,
   isInNetworkOf,
   isLan,
   isLinkLocal,
+  isNeverLocal,
   reachOf,
   reachOfIp
 } from '../host/addresses.ts'
@@ -160,7 +160,7 @@ export class LocalNetworks {
     const ip = ipOf(connection.remoteAddr)
     if (ip === undefined)
       return { ip, networks: reachOf(connection.remoteAddr) === 'memory' ? 'this-machine' : [] }
-    if (isFromRendezvous(connection.remoteAddr)) return { ip, networks: [] }
+    if (isNeverLocal(connection.remoteAddr)) return { ip, networks: [] }
     // Not 0.0.0.0, which stands for the unknown address of a WebRTC peer.
     if (ip.startsWith('127.') || interfaces().some(({ address }) => address === ip))
       return { ip, networks: 'this-machine' }

@@ -94,9 +94,23 @@ export function isPath(address: Multiaddr): boolean {
   return address.getComponents().some(({ name }) => PATH_SUFFIXES.includes(name))
 }
 
-/** Whether the connection was made through HyperDHT. Such a peer is never local, whatever its IP address. */
+/** Whether the connection was made through HyperDHT. */
 export function isFromRendezvous(address: Multiaddr): boolean {
   return address.getComponents().some(({ name }) => name === 'hyperdht')
+}
+
+/** Also for a circuit whose relay is reached that way. */
+export function isWebSocket(address: Multiaddr): boolean {
+  return address.getComponents().some(({ name }) => name === 'ws' || name === 'wss')
+}
+
+export function isSecureWebSocket(address: Multiaddr): boolean {
+  return /\/tcp\/\d+\/(wss|tls\/ws)(\/|$)/.test(address.toString())
+}
+
+/** Whether the IP address of a connection says nothing about where its peer is: behind a reverse proxy, every peer is 127.0.0.1. */
+export function isNeverLocal(address: Multiaddr): boolean {
+  return isFromRendezvous(address) || isWebSocket(address)
 }
 
 /** Whether anybody can dial it without a relay. */
@@ -190,7 +204,7 @@ export function isInNetworkOf(ip: string, own: readonly Interface[]): boolean {
 export function isNear(address: Multiaddr): boolean {
   if (reachOf(address) === 'memory') return true
   const ip = ipOf(address)
-  return ip !== undefined && !isFromRendezvous(address) && isOnOurLan(ip)
+  return ip !== undefined && !isNeverLocal(address) && isOnOurLan(ip)
 }
 
 /** Public addresses dial from anywhere; private and loopback ones only where an interface of ours is in their range. */

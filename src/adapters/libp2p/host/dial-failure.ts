@@ -29,8 +29,20 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
   [/no valid addresses/, 'its address is not known']
 ]
 
+/** A failure that is already in those words, with what to do about it. */
+export class DialObstacle extends Error {
+  readonly advice: string
+
+  constructor(message: string, advice: string, options?: ErrorOptions) {
+    super(message, options)
+    this.advice = advice
+  }
+}
+
 export function dialFailure(error: unknown, platform: NodeJS.Platform = process.platform): Error {
   const errors: unknown[] = error instanceof AggregateError ? error.errors : [error]
+  const obstacle = errors.find(each => each instanceof DialObstacle)
+  if (obstacle !== undefined) return new Error(`${obstacle.message}; ${obstacle.advice}`, { cause: obstacle })
   const texts = errors.map(one => (one instanceof Error ? one.message : String(one)))
   const reasons = texts.map(text => REASONS.find(([pattern]) => pattern.test(text))?.[1] ?? text)
   if (platform === 'darwin' && texts.some(isUnreachableOnLan)) reasons.push(LOCAL_NETWORK_HINT)

@@ -80,6 +80,12 @@ export class DialPolicy {
     }
   }
 
+  /** Whether the user has typed an address with the same host. */
+  hasNamedHost(address: Multiaddr): boolean {
+    const host = address.getComponents()[0]?.value
+    return this.#named.values().some(named => named.split('/')[2] === host)
+  }
+
   isBlocked(address: Multiaddr): boolean {
     const blocks = this.#access?.blocks
     return (

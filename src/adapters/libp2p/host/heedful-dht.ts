@@ -4,13 +4,16 @@
  * By itself it takes every address that an answer names into the peer store, and dials it. Which peer answered, it tells
  * only whoever traces its requests.
  */
+
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { InvalidMessageError, type PeerDiscovery, type PeerId, type PeerInfo } from '@libp2p/interface'
 import { type KadDHTComponents, type KadDHTInit, kadDHT, MessageType, type QueryEvent } from '@libp2p/kad-dht'
 import { peerIdFromString } from '@libp2p/peer-id'
+import { multiaddr } from '@multiformats/multiaddr'
 import { sha256 } from 'multiformats/hashes/sha2'
 import { overriding } from '../../../base/overriding.ts'
 import type { PeerKey } from '../../../base/ports.ts'
+import { isWebSocket, reachOf } from './addresses.ts'
 import { networkOfAddress } from './networks.ts'
 import { MAX_PROVIDER_RECORDS, UNKNOWN_NETWORK, withRecordQuota } from './record-quota.ts'
 import { believed } from './told-addresses.ts'
@@ -21,17 +24,24 @@ type Request = (to: PeerId, ...rest: unknown[]) => AsyncGenerator<QueryEvent>
 interface DhtMessage {
   type: MessageType
   key?: Uint8Array
-  providers: unknown[]
+  providers: DhtPeer[]
+  closer: DhtPeer[]
+}
+
+interface DhtPeer {
+  multiaddrs: Uint8Array[]
 }
 
 /** Private kad-dht APIs that we depend on. */
 interface DhtInternals {
-  rpc: { handleMessage(from: PeerId, message: DhtMessage): Promise<unknown> }
+  rpc: { handleMessage(from: PeerId, message: DhtMessage): Promise<DhtMessage | undefined> }
 }
 
 const SHA256_BYTES = 32
 /** What the library calls the function that asks one peer. */
 const REQUEST = 'libp2p.kadDHT.sendRequest'
+/** The same without a response, for our provider records. */
+const MESSAGE = 'libp2p.kadDHT.sendMessage'
 
 export function heedfulDht(
   init: KadDHTInit,
@@ -47,7 +57,20 @@ export function heedfulDht(
       told.multiaddrs =
         from === undefined ? [] : believed(host, { peer: told.id.toString(), addresses }, from)
     }
+    const disclose = (message: DhtMessage, to: PeerId): DhtMessage => {
+      const limited = (peers: DhtPeer[] = []): DhtPeer[] =>
+        peers.map(peer => ({
+          ...peer,
+          multiaddrs: peer.multiaddrs.filter(each => reachOf(multiaddr(each)) === 'public')
+        }))
+      const isLimited = host.getConnections(to).some(({ remoteAddr }) => isWebSocket(remoteAddr))
+      return isLimited
+        ? { ...message, providers: limited(message.providers), closer: limited(message.closer) }
+        : message
+    }
     const traceFunction = (name: string, run: Request): Request => {
+      if (name === MESSAGE)
+        return (to, message, ...rest) => run(to, disclose(message as DhtMessage, to), ...rest)
       if (name !== REQUEST) return run
       return async function* (to, ...rest) {
         const from = to.toString()
@@ -94,7 +117,7 @@ export function heedfulDht(
         datastore: { value: datastore }
       })
     )
-    refuseUnusedRequests(dht)
+    limitResponses(dht, disclose)
     // Before the host hears of it, which writes it down.
     const discovery = dht as unknown as PeerDiscovery
     discovery.addEventListener('peer', ({ detail }) => heed(detail, answering.getStore()))
@@ -103,12 +126,13 @@ export function heedfulDht(
 }
 
 /** kad-dht resets the stream of a request whose handler throws. */
-function refuseUnusedRequests(dht: Dht): void {
+function limitResponses(dht: Dht, disclose: (message: DhtMessage, to: PeerId) => DhtMessage): void {
   const { rpc } = dht as unknown as DhtInternals
   const handle = rpc.handleMessage.bind(rpc)
   rpc.handleMessage = async (from, message) => {
     if (!isServed(message)) throw new InvalidMessageError(`this ${message.type} request is not served`)
-    return await handle(from, message)
+    const response = await handle(from, message)
+    return response && disclose(response, from)
   }
 }
 

@@ -12,7 +12,7 @@ import { HostService } from '../host-service.ts'
 import { interfaces, ipOf, isLinkLocal, isPublicPlace, reachOf } from './addresses.ts'
 import type { HostContacts } from './contacts.ts'
 import { defaultGateway, defaultRouteFirst } from './default-route.ts'
-import { isOtherNetwork } from './dial-failure.ts'
+import { DialObstacle, isOtherNetwork } from './dial-failure.ts'
 import { peerAtEnd } from './dial-policy.ts'
 import { type Host, listenAddresses } from './host.ts'
 import { lastMet } from './met-peers.ts'
@@ -66,8 +66,8 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
     return defaultRouteFirst(this.options.host.getMultiaddrs(), this.#gateway, interfaces()).map(String)
   }
 
-  /** @param failures - why bootstrap addresses could not be dialled */
-  facts(failures: ReadonlyMap<string, string> = new Map()): HostFacts {
+  /** @param failures - why bootstrap addresses and members could not be dialled */
+  facts(failures: ReadonlyMap<string, Error> = new Map()): HostFacts {
     const own = listenAddresses(this.options.host)
     const outward = interfaces().filter(({ internal, address }) => !internal && !isLinkLocal(address))
     return {
@@ -76,13 +76,17 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
       bootstrap: this.options.bootstrap
         .filter(address => !address.endsWith(this.options.host.peerId.toString()))
         .map(address => {
-          const failure = failures.get(address) ?? ''
+          const failure = failures.get(address)?.message ?? ''
           return {
             address,
-            isConnected: this.#isConnected(address),
-            ...(isOtherNetwork(failure) && { refusal: failure })
+            isConnected: this.#isConnected(address, failure !== ''),
+            ...(isOtherNetwork(failure) ? { refusal: failure } : failure && { failure })
           }
         }),
+      obstacle: failures
+        .values()
+        .map(({ cause }) => cause)
+        .find(cause => cause instanceof DialObstacle),
       proxyVariable: PROXY_VARIABLES.find(name => process.env[name])
     }
   }
@@ -116,13 +120,15 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
     return { gossip: { topics: topics.length, subscribers } }
   }
 
-  #isConnected(text: string): boolean {
+  #isConnected(text: string, hasFailed: boolean): boolean {
     const address = multiaddr(text)
     const peer = peerAtEnd(address)
     return this.options.host.getConnections().some(({ remotePeer, remoteAddr, direction }) => {
       if (peer !== undefined) return remotePeer.toString() === peer
       // Without a PeerId the connection may be inbound, from another port. A host name is not resolved here.
-      return ipOf(address) === undefined ? direction === 'outbound' : ipOf(remoteAddr) === ipOf(address)
+      return ipOf(address) === undefined
+        ? direction === 'outbound' && !hasFailed
+        : ipOf(remoteAddr) === ipOf(address)
     })
   }
 

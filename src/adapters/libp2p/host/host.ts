@@ -4,7 +4,7 @@
 
 import { type GossipSub, gossipsub } from '@chainsafe/libp2p-gossipsub'
 import type { CircuitRelayServerComponents, circuitRelayTransport } from '@libp2p/circuit-relay-v2'
-import { type Identify, type IdentifyPush, identify, identifyPush } from '@libp2p/identify'
+import type { Identify, IdentifyPush } from '@libp2p/identify'
 import type {
   ComponentLogger,
   ConnectionGater,
@@ -29,15 +29,18 @@ import { MAX_ANNOUNCEMENT_BYTES } from '../../../wire/limits.ts'
 import { ANNOUNCE_GOSSIP } from '../announce/announce-topic.ts'
 import { type Admission, type EncrypterFactory, otherNetwork } from '../group/admission.ts'
 import { withLines } from '../line/line.ts'
-import { hasZone } from './addresses.ts'
+import { hasZone, isWebSocket } from './addresses.ts'
 import type { DialPolicy } from './dial-policy.ts'
 import { cacheReads } from './fewer-reads.ts'
 import { skipIdleWrites } from './fewer-writes.ts'
 import { composeGaters } from './gaters.ts'
 import { heedfulDht } from './heedful-dht.ts'
+import { identifyServices } from './identify.ts'
 import { lanTcp } from './lan-tcp.ts'
 import { hostLogger } from './quiet-logger.ts'
+import { dialOrder, TcpFirst } from './tcp-first.ts'
 import { tolerantUnhandle } from './tolerant-unhandle.ts'
+import { webSocketTransport } from './websocket-transport.ts'
 
 export const DHT_PROTOCOL = '/p2pnode/kad/1.0.0'
 
@@ -109,6 +112,8 @@ export interface HostOptions {
   memoryTransport?: ReturnType<typeof memory> | undefined
   /** Told to others besides: where a router or a container hands on a port. */
   announce?: string[]
+  /** Subnets of the reverse proxies in front of a WebSocket listener. */
+  trustedProxies?: readonly string[] | undefined
   /** Fail when one of `listen` cannot be had, instead of taking another port or going on with the others. */
   strictListen: boolean
   /** Where the node listened before a restart. */
@@ -144,6 +149,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
   const { admission } = options
   const admitted = <Components>(encrypter: EncrypterFactory<Components>): EncrypterFactory<Components> =>
     admission?.wrap(encrypter) ?? encrypter
+  const tcpFirst = new TcpFirst()
   const host = await createLibp2p({
     start: false,
     privateKey: options.privateKey,
@@ -164,7 +170,15 @@ export async function createHost(options: HostOptions): Promise<Host> {
       ...(inMemory ? [options.memoryTransport ?? memory()] : []),
       ...(onlyInMemory
         ? []
-        : [lanTcp({ anyPort: !options.strictListen, earlier: options.listenedOn, onDeaf: options.onDeaf })]),
+        : [
+            tcpFirst.limit(
+              lanTcp({ anyPort: !options.strictListen, earlier: options.listenedOn, onDeaf: options.onDeaf })
+            ),
+            webSocketTransport({
+              trustedProxies: options.trustedProxies,
+              isNamed: address => options.policy.hasNamedHost(address)
+            })
+          ]),
       ...(options.reach === undefined || onlyInMemory ? [] : [options.reach.transport])
     ],
     // Nobody listens within a process, and where a hundred nodes share one more than half of the work would be TLS.
@@ -180,6 +194,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
     },
     connectionManager: {
       maxConnections: MAX_CONNECTIONS,
+      addressSorter: dialOrder,
       resolvers: { dnsaddr: options.policy.resolver() },
       // The DHT marks those near it as peers to keep, and the library would dial them back within a moment, whoever hung up
       // and why. Whom to dial again is up to the supervisor.
@@ -190,14 +205,18 @@ export async function createHost(options: HostOptions): Promise<Host> {
     // It aborts a connection whose ping waits behind data. LineMonitor takes its place.
     connectionMonitor: { enabled: false },
     peerStore: { maxAddressAge: PEER_AGE_MS, maxPeerAge: PEER_AGE_MS },
-    connectionGater: composeGaters(options.gater ?? {}, options.policy.gater(), options.reach?.gater() ?? {}),
+    connectionGater: composeGaters(
+      options.gater ?? {},
+      options.policy.gater(),
+      options.reach?.gater() ?? {},
+      tcpFirst.gater
+    ),
     services: {
       upgrading,
       addressManager: (components: { addressManager: AddressManager }) => components.addressManager,
       ...(options.reach === undefined ? {} : { relay: options.reach.service }),
       tolerantUnhandle,
-      identify: identify(),
-      identifyPush: identifyPush(),
+      ...identifyServices(),
       ping: ping({ maxInboundStreams: PING_STREAMS, maxOutboundStreams: PING_STREAMS }),
       pubsub: gossipsub({
         ...ANNOUNCE_GOSSIP,
@@ -260,8 +279,10 @@ function muxer(): ReturnType<typeof withLines> {
   return withLines(yamux({ streamOptions, enableKeepAlive: false }))
 }
 
-/** Where a host listens, by every address of this machine; link-local IPv6 addresses with their zone. Without PeerId. */
+/** Where a host listens for TCP, by every address of this machine; link-local IPv6 addresses with their zone. Without PeerId. */
 export function listenAddresses(host: Host): Multiaddr[] {
   const all = host.services.addressManager.getAddressesWithMetadata()
-  return all.filter(({ type }) => type === 'transport').map(({ multiaddr }) => multiaddr)
+  return all
+    .filter(({ type, multiaddr }) => type === 'transport' && !isWebSocket(multiaddr))
+    .map(({ multiaddr }) => multiaddr)
 }

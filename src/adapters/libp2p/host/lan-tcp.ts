@@ -113,7 +113,10 @@ function preferring(earlier: readonly string[], listen: Listen): Listen {
     const [, host] = /^(.*\/tcp\/)0$/.exec(address.toString()) ?? []
     // A wildcard stands for any address of its family.
     const prefix = host?.replace(/(?<=^\/ip[46]\/)(0\.0\.0\.0|::)\/.*/, '')
-    const same = prefix === undefined ? undefined : earlier.find(each => each.startsWith(prefix))
+    const same =
+      prefix === undefined
+        ? undefined
+        : earlier.find(each => each.startsWith(prefix) && !each.includes('/ws'))
     const [, port] = /\/tcp\/(\d+)/.exec(same ?? '') ?? []
     if (port === undefined) return await listen(address)
     try {

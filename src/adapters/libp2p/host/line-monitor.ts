@@ -8,7 +8,7 @@ import { Liveness } from '../../../node/line/liveness.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { HostService } from '../host-service.ts'
 import { type Line, lineOf } from '../line/line.ts'
-import { isCircuit, isPath } from './addresses.ts'
+import { isCircuit, isPath, isWebSocket } from './addresses.ts'
 import { socketOf } from './own-addresses.ts'
 
 const CHECK_MS = 1_000
@@ -74,7 +74,8 @@ export class LineMonitor extends HostService<LineMonitorOptions> {
   /** Only the side that dialed can redial: it knows an address that works. */
   #redialOf(stalled: Connection): Redial | undefined {
     const { direction, remoteAddr } = stalled
-    if (direction !== 'outbound' || socketOf(stalled) === undefined || isPath(remoteAddr)) return undefined
+    const hasSocket = socketOf(stalled) !== undefined || (isWebSocket(remoteAddr) && !isCircuit(remoteAddr))
+    if (direction !== 'outbound' || !hasSocket || isPath(remoteAddr)) return undefined
     return signal => this.options.host.dial(remoteAddr, { force: true, signal })
   }
 

@@ -4,6 +4,7 @@
  * Whatever a peer says of a third goes through `believed` before it is kept or dialled. What the user types does not: it
  * is his own.
  */
+
 import type { AbortOptions, Libp2p } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
@@ -14,8 +15,9 @@ import {
   dialledIp,
   hasZone,
   isCircuit,
-  isFromRendezvous,
+  isNeverLocal,
   isPath,
+  isSecureWebSocket,
   parseAddress,
   reachOf
 } from './addresses.ts'
@@ -71,7 +73,7 @@ export async function keepTold(
 export function reachesFor(host: Connected, peer: PeerKey): readonly Reach[] {
   const connection = host.getConnections(peerIdFromString(peer)).find(({ status }) => status === 'open')
   const isAnywhere =
-    connection === undefined || isCircuit(connection.remoteAddr) || isFromRendezvous(connection.remoteAddr)
+    connection === undefined || isCircuit(connection.remoteAddr) || isNeverLocal(connection.remoteAddr)
   return NEARNESS[isAnywhere ? 'public' : reachOf(connection.remoteAddr)]
 }
 
@@ -83,9 +85,10 @@ export function plausible({ peer, addresses }: Told, reaches: readonly Reach[]):
     .filter(address => reaches.includes(farthestReach(address)))
 }
 
-/** A name leads wherever its owner likes, so it counts as one of this machine. */
+/** A name leads wherever its owner likes, so it counts as one of this machine. Only the WebSocket transport checks where it leads. */
 function farthestReach(address: Multiaddr): Reach {
   const reach = reachOf(address)
+  if (isSecureWebSocket(address) && address.getComponents()[1]?.value === '443') return reach
   return reach !== 'memory' && dialledIp(address) === undefined ? 'loopback' : reach
 }
 

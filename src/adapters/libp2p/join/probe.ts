@@ -1,6 +1,7 @@
 /**
  * Tries a ticket before the data folder moves into its group, from a host that has no protocols and does not listen.
  */
+
 import type { PrivateKey } from '@libp2p/interface'
 import { memory } from '@libp2p/memory'
 import { noise } from '@libp2p/noise'
@@ -11,6 +12,7 @@ import type { Membership } from '../../../node/group/membership.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { Admission } from '../group/admission.ts'
 import { type BareHost, createBareHost } from '../host/host.ts'
+import { webSocketTransport } from '../host/websocket-transport.ts'
 import { Rendezvous } from '../rendezvous/rendezvous.ts'
 
 const PROBE_MS = 5_000
@@ -31,7 +33,7 @@ export async function probeGroup(options: ProbeOptions): Promise<boolean> {
   const { privateKey, membership, addresses, onFailure } = options
   const host = await createBareHost({
     privateKey,
-    transports: [memory(), tcp()],
+    transports: [memory(), tcp(), webSocketTransport({ isNamed: () => true })],
     encrypter: new Admission(membership).wrap(noise())
   })
   const settled = new AbortController()

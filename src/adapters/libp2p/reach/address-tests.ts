@@ -1,12 +1,13 @@
 /**
  * Tests each public address of this node, one for IPv4 and one for IPv6, with peers that are connected over the same family.
  */
+
 import { isIPv4 } from 'node:net'
 import type { Connection, IdentifyResult } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import type { Clock } from '../../../base/ports.ts'
 import { Reachability, type Tester } from '../../../reach/reachability.ts'
-import { ipOf, isNear, isPath, isPublicPlace } from '../host/addresses.ts'
+import { ipOf, isNear, isPath, isPublicPlace, isWebSocket } from '../host/addresses.ts'
 import type { Host } from '../host/host.ts'
 import { CALL_PROTOCOL, type Calls, callable } from './calls.ts'
 import { networkOf } from './circuits.ts'
@@ -47,6 +48,8 @@ export class AddressTests {
   }
 
   onIdentify({ connection, protocols, observedAddr }: IdentifyResult): void {
+    // Such a peer may be unable to dial any TCP port.
+    if (isWebSocket(connection.remoteAddr)) return
     if (protocols.includes(CALL_PROTOCOL)) this.#willing.add(connection)
     if (observedAddr !== undefined) this.#onDialled(connection, observedAddr)
   }

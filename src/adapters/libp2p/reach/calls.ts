@@ -16,7 +16,7 @@ import {
   encodeCallMessage
 } from '../../../wire/call-message.ts'
 import { MAX_CALL_ADDRESSES, MAX_CALL_FRAME_BYTES } from '../../../wire/limits.ts'
-import { ipOf, reachOf } from '../host/addresses.ts'
+import { ipOf, isWebSocket, reachOf } from '../host/addresses.ts'
 import { parsed } from '../host/told-addresses.ts'
 import { HostService } from '../host-service.ts'
 import type { Protocols, RequestProtocol } from '../protocols.ts'
@@ -109,7 +109,7 @@ export function callable(own: readonly Multiaddr[]): Multiaddr[][] {
 }
 
 function publicIpOf(address: Multiaddr): string | undefined {
-  const isTcp = address.getComponents()[1]?.name === 'tcp'
+  const isTcp = address.getComponents()[1]?.name === 'tcp' && !isWebSocket(address)
   return isTcp && reachOf(address) === 'public' ? ipOf(address) : undefined
 }
 

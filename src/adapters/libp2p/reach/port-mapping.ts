@@ -1,11 +1,12 @@
 /**
  * Maps the port of this node at the home router, by NAT-PMP or UPnP, and advertises the resulting public address.
  */
+
 import { isIPv4 } from 'node:net'
 import type { AddressManager } from '@libp2p/interface-internal'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import type { RouterObstacle } from '../../../node/reach/reach-view.ts'
-import { interfaces, ipOf, isInNetworkOf, isLan, isPublicPlace } from '../host/addresses.ts'
+import { interfaces, ipOf, isInNetworkOf, isLan, isPublicPlace, isWebSocket } from '../host/addresses.ts'
 import { defaultGateway } from '../host/default-route.ts'
 import { type Host, listenAddresses } from '../host/host.ts'
 import { type Home, isHomeRouter } from './router/home.ts'
@@ -102,7 +103,7 @@ async function homeOf(own: readonly Multiaddr[], signal: AbortSignal): Promise<H
   for (const address of own) {
     const ip = ipOf(address)
     const [, { name, value } = { name: '' }] = address.getComponents()
-    if (name === 'tcp' && near.some(it => it.address === ip))
+    if (name === 'tcp' && !isWebSocket(address) && near.some(it => it.address === ip))
       return { gateway, own: ip as string, port: Number(value) }
   }
   return undefined

@@ -8,7 +8,7 @@ import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { quotaWarnings, type ReachFacts } from '../../../node/reach/reach-view.ts'
 import type { Observation } from '../../../reach/reachability.ts'
 import { RelayQuota } from '../../../reach/relay-quota.ts'
-import { ipOf, isPublicPlace } from '../host/addresses.ts'
+import { ipOf, isPublicPlace, isWebSocket } from '../host/addresses.ts'
 import type { DialPolicy } from '../host/dial-policy.ts'
 import { composeGaters } from '../host/gaters.ts'
 import { type Host, listenAddresses, type ReachComponents, type RelayParts } from '../host/host.ts'
@@ -149,13 +149,23 @@ export class Reach extends HostService<ReachOptions> {
   facts(): ReachFacts {
     const host = this.#host as Host
     const tcp = listenAddresses(host)[0]?.getComponents()[1]
+    const places = host.getMultiaddrs().filter(isPublicPlace)
+    const outward = host
+      .getConnections()
+      .map(({ remoteAddr }) => remoteAddr)
+      .filter(isPublicPlace)
     return {
       port: tcp?.name === 'tcp' ? Number(tcp.value) : undefined,
       isRelayOff: this.#quota === undefined,
       hasInbound: host
         .getConnections()
-        .some(({ direction, remoteAddr }) => direction === 'inbound' && isPublicPlace(remoteAddr)),
-      hasAddress: host.getMultiaddrs().some(isPublicPlace),
+        .some(
+          ({ direction, remoteAddr }) =>
+            direction === 'inbound' && isPublicPlace(remoteAddr) && !isWebSocket(remoteAddr)
+        ),
+      hasAddress: places.length > 0,
+      isWebSocketOnly:
+        places.length > 0 ? places.every(isWebSocket) : outward.length > 0 && outward.every(isWebSocket),
       test: this.#test(),
       relays: this.#reservations.places(),
       findsPaths: FINDS_PATHS,
@@ -169,9 +179,10 @@ export class Reach extends HostService<ReachOptions> {
     return this.#quota === undefined ? [] : quotaWarnings(this.#quota.use(this.options.clock.now()))
   }
 
-  /** Whether peers can dial this node, as far as it knows. A DNS name that was announced is not tested. */
+  /** Whether peers can dial this node, as far as it knows. Announced names and WebSockets are not tested. */
   isPublic(): boolean {
-    return this.#host?.getMultiaddrs().some(isPublicPlace) === true && this.#test()?.succeeded !== false
+    const places = this.#host?.getMultiaddrs().filter(isPublicPlace) ?? []
+    return places.some(isWebSocket) || (places.length > 0 && this.#test()?.succeeded !== false)
   }
 
   /** The latest success; or a failure, when every address is known to be unreachable. */

@@ -2,7 +2,7 @@
  * Makes a node that nobody can call reachable over relays: keeps a place on up to three of the peers that offer one.
  *
  * Reservations are requested and renewed here, not by the library (see reserve.ts). The library would also advertise whatever
- * addresses a relay reports; ours are built from the address at which we reached the relay.
+ * addresses a relay reports; ours are built from the address at which we reached the relay, and one for its other transport.
  */
 
 import { circuitRelayTransport } from '@libp2p/circuit-relay-v2'
@@ -20,10 +20,10 @@ import { TokenBucket } from '../../../base/token-bucket.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { steadyNow } from '../../../node/timing/timers.ts'
 import { RELAYED_STRANGERS, RESERVATIONS_PER_GUEST } from '../../../reach/limits.ts'
-import { isPath, reachOf } from '../host/addresses.ts'
+import { isPath, isPublicPlace, isWebSocket, reachOf } from '../host/addresses.ts'
 import type { Host } from '../host/host.ts'
 import { socketOf, tellAddresses } from '../host/own-addresses.ts'
-import { withoutPeer } from '../host/told-addresses.ts'
+import { parsed, withoutPeer } from '../host/told-addresses.ts'
 import { HostService } from '../host-service.ts'
 import { directTo, HOP_PROTOCOL } from './circuits.ts'
 import { reserve } from './reserve.ts'
@@ -65,6 +65,8 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
   /** Connected peers that offer places, and when they may be asked. */
   readonly #offers = new Map<PeerKey, number>()
   readonly #places = new Map<PeerKey, Reservation>()
+  /** A public address of each relay for the transport that we do not use: TCP, or WebSockets. */
+  readonly #alternatives = new WeakMap<Connection, Multiaddr>()
   #host: Host | undefined
   #isNeeded = false
   #asking = false
@@ -111,7 +113,9 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
   addresses(): Multiaddr[] {
     const own = this.#host?.peerId
     if (own === undefined || !this.#isNeeded) return []
-    return [...this.#places.values()].map(({ address }) => address.encapsulate(`/p2p/${own}`))
+    return [...this.#places.values()]
+      .flatMap(({ address, connection }) => [address, this.#alternatives.get(connection) ?? []].flat())
+      .map(address => address.encapsulate(`/p2p/${own}`))
   }
 
   /** The relays over which we are reached. */
@@ -185,6 +189,12 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
 
   readonly #onIdentify = ({ detail }: CustomEvent<IdentifyResult>): void => {
     const peer = detail.peerId.toString()
+    const { connection, listenAddrs } = detail
+    const other = listenAddrs.find(
+      each => isPublicPlace(each) && isWebSocket(each) !== isWebSocket(connection.remoteAddr)
+    )
+    const [place] = other === undefined ? [] : parsed(String(other), peer)
+    if (place !== undefined) this.#alternatives.set(connection, multiaddr(`${place}/p2p/${peer}/p2p-circuit`))
     if (!detail.protocols.includes(HOP_PROTOCOL)) this.#offers.delete(peer)
     else if (!this.#offers.has(peer)) this.#offers.set(peer, 0)
     this.#onNews()

@@ -1,0 +1,55 @@
+/**
+ * Identify sends every address of this node to every peer. WebSocket peers get a second pair of its services, which see only the
+ * public ones.
+ */
+import { type IdentifyPushComponents as Components, identify, identifyPush } from '@libp2p/identify'
+import type { StreamHandler } from '@libp2p/interface'
+import { overriding } from '../../../base/overriding.ts'
+import { isWebSocket, reachOf } from './addresses.ts'
+
+export function identifyServices(): Record<string, (components: Components) => unknown> {
+  /** By protocol. libp2p allows one handler for each. */
+  const publicHandlers = new Map<string, StreamHandler>()
+  const full = (components: Components): Components =>
+    viewOf(components, false, {
+      registrar: overriding(components.registrar, {
+        handle: (protocol, handler, options) =>
+          components.registrar.handle(
+            protocol,
+            (stream, connection) =>
+              (isWebSocket(connection.remoteAddr) ? publicHandlers.get(protocol) : handler)?.(
+                stream,
+                connection
+              ),
+            options
+          )
+      })
+    })
+  const publicOnly = (components: Components): Components =>
+    viewOf(components, true, {
+      registrar: overriding(components.registrar, {
+        handle: async (protocol, handler) => void publicHandlers.set(protocol, handler),
+        unhandle: async protocol => void publicHandlers.delete(protocol)
+      }),
+      addressManager: overriding(components.addressManager, {
+        getAddresses: () =>
+          components.addressManager.getAddresses().filter(each => reachOf(each) === 'public')
+      })
+    })
+  return {
+    identify: components => identify()(full(components)),
+    identifyPush: components => identifyPush()(full(components)),
+    publicIdentify: components => identify({ runOnConnectionOpen: false })(publicOnly(components)),
+    publicIdentifyPush: components => identifyPush()(publicOnly(components))
+  }
+}
+
+function viewOf(components: Components, ofWebSockets: boolean, replaced: Partial<Components>): Components {
+  const connectionManager = overriding(components.connectionManager, {
+    getConnections: peer =>
+      components.connectionManager
+        .getConnections(peer)
+        .filter(({ remoteAddr }) => isWebSocket(remoteAddr) === ofWebSockets)
+  })
+  return Object.create(components, Object.getOwnPropertyDescriptors({ connectionManager, ...replaced }))
+}

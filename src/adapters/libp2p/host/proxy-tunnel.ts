@@ -1,0 +1,89 @@
+/**
+ * Tunnels through the proxy that `HTTPS_PROXY` names (RFC 9110, 9.3.6). No error contains its credentials.
+ */
+import { once } from 'node:events'
+import { request as httpRequest, type IncomingMessage } from 'node:http'
+import { request as httpsRequest } from 'node:https'
+import { isIP, type Socket } from 'node:net'
+import { unescape as decode } from 'node:querystring'
+import { inSubnets, parseSubnet } from '../../../node/peers/subnet.ts'
+import { DialObstacle } from './dial-failure.ts'
+
+export interface Endpoint {
+  /** An IPv6 address has no brackets. */
+  host: string
+  port: number
+}
+
+const NEVER_PROXIED = ['localhost', '127.0.0.0/8', '::1']
+
+export function authorityOf({ host, port }: Endpoint): string {
+  return `${host.includes(':') ? `[${host}]` : host}:${port}`
+}
+
+/** Reads the variables as curl does. Undefined for a direct connection. @throws DialObstacle */
+export function proxyFor(to: Endpoint, env: NodeJS.ProcessEnv): URL | undefined {
+  const named = (env.https_proxy || env.HTTPS_PROXY)?.trim()
+  const exceptions = (env.no_proxy || env.NO_PROXY || '').toLowerCase().split(/[\s,]+/)
+  if (!named || [...NEVER_PROXIED, ...exceptions].some(each => covers(each, to))) return undefined
+  const url = URL.parse(named.includes('://') ? named : `http://${named}`)
+  // An unescaped / or # would make a part of the password look like the host.
+  if (url && /^https?:$/.test(url.protocol) && url.pathname + url.search + url.hash === '/') return url
+  throw new DialObstacle(
+    'HTTPS_PROXY is not the URL of an HTTP proxy',
+    'set it to http://HOST:PORT or http://USER:PASSWORD@HOST:PORT, with special characters percent-encoded'
+  )
+}
+
+function covers(exception: string, { host, port }: Endpoint): boolean {
+  const subnet = parseSubnet(exception)
+  if (subnet !== undefined) return isIP(host) !== 0 && inSubnets([subnet])(host)
+  const domain = exception.replace(/^\*?\./, '')
+  const names = [host, authorityOf({ host, port })].map(name => `.${name.toLowerCase()}`)
+  return exception === '*' || (domain !== '' && names.some(name => name.endsWith(`.${domain}`)))
+}
+
+/** @throws DialObstacle */
+export async function tunnel(proxy: URL, to: Endpoint, signal: AbortSignal): Promise<Socket> {
+  const target = authorityOf(to)
+  const login =
+    proxy.username && Buffer.from(`${decode(proxy.username)}:${decode(proxy.password)}`).toString('base64')
+  const request = (proxy.protocol === 'https:' ? httpsRequest : httpRequest)(proxy.origin, {
+    method: 'CONNECT',
+    path: target,
+    headers: { host: target, ...(login && { 'proxy-authorization': `Basic ${login}` }) },
+    // By default, the certificate of the proxy would be checked against the Host header.
+    servername: /^[\d.]+$|^\[/.test(proxy.hostname) ? '' : proxy.hostname,
+    agent: false,
+    signal
+  }).end()
+  const [{ statusCode = 0 }, socket] = (await once(request, 'connect').catch(
+    (cause: NodeJS.ErrnoException) => {
+      const what = signal.aborted
+        ? `did not connect to ${target} in time`
+        : `cannot be reached (${cause.code})`
+      throw new DialObstacle(
+        `the proxy ${proxy.host} ${what}`,
+        'check HTTPS_PROXY, or unset it if this network needs no proxy',
+        { cause }
+      )
+    }
+  )) as [IncomingMessage, Socket]
+  if (statusCode >= 200 && statusCode < 300) return socket
+  socket.destroy()
+  // tinyproxy rejects a wrong password with 401.
+  if (statusCode === 407 || statusCode === 401)
+    throw new DialObstacle(
+      `the proxy ${proxy.host} ${login ? 'has rejected the user name or password' : 'requires a password'}`,
+      `restart with HTTPS_PROXY=${proxy.protocol}//USER:PASSWORD@${proxy.host}`
+    )
+  throw statusCode === 403
+    ? new DialObstacle(
+        `the proxy ${proxy.host} has blocked ${target}`,
+        'use port 443, or ask its administrator to allow that address'
+      )
+    : new DialObstacle(
+        `the proxy ${proxy.host} cannot reach ${target} (HTTP ${statusCode})`,
+        'check the address, and that its web server is running'
+      )
+}

@@ -1,0 +1,67 @@
+/**
+ * Prefers TCP to WebSockets. libp2p tries the addresses of a peer in turn, so behind a firewall that drops packets, a dial would
+ * time out before the WebSocket had its turn.
+ */
+import type { Address, ConnectionGater, Transport, Upgrader } from '@libp2p/interface'
+import { circuitRelayAddressesLast, loopbackAddressLast, publicAddressesFirst } from '@libp2p/utils'
+import type { PeerKey } from '../../../base/ports.ts'
+import { setMostRecent } from '../../../base/set-most-recent.ts'
+import { isCircuit, isWebSocket } from './addresses.ts'
+import { peerAtEnd } from './dial-policy.ts'
+
+/** For all TCP addresses of a peer that also has a WebSocket. It allows one lost SYN. */
+const HEAD_START_MS = 2_000
+/** For each address after that; enough on a LAN. */
+const MIN_CONNECT_MS = 200
+/** libp2p's timeout for one dial. */
+const DIAL_MS = 10_000
+const MAX_PEERS = 256
+
+/** libp2p's own order, with WebSockets last. */
+export function dialOrder(a: Address, b: Address): -1 | 0 | 1 {
+  const [first, second] = [a.multiaddr, b.multiaddr]
+  return (Number(isWebSocket(first)) - Number(isWebSocket(second)) ||
+    loopbackAddressLast(first, second) ||
+    publicAddressesFirst(first, second) ||
+    circuitRelayAddressesLast(first, second) ||
+    Number(b.isCertified) - Number(a.isCertified)) as -1 | 0 | 1
+}
+
+export class TcpFirst {
+  /** When the last dial with a WebSocket among its addresses began. */
+  readonly #startedAt = new Map<PeerKey, number>()
+
+  /** Denies nothing. It sees all addresses of a dial before the first is tried. */
+  readonly gater: ConnectionGater = {
+    denyDialMultiaddr: address => {
+      const peer = isWebSocket(address) && !isCircuit(address) ? peerAtEnd(address) : undefined
+      if (peer !== undefined) setMostRecent(this.#startedAt, peer, performance.now(), MAX_PEERS)
+      return false
+    }
+  }
+
+  /** Shortens only the wait for the TCP handshake. */
+  limit<Components>(makeTcp: (components: Components) => Transport): (components: Components) => Transport {
+    return components => {
+      const tcp = makeTcp(components)
+      const dial = tcp.dial.bind(tcp)
+      tcp.dial = async (address, options) => {
+        const ageMs = performance.now() - (this.#startedAt.get(peerAtEnd(address) ?? '') ?? -Infinity)
+        if (ageMs >= DIAL_MS) return await dial(address, options)
+        const timeout = new AbortController()
+        using timer = setTimeout(() => timeout.abort(), Math.max(MIN_CONNECT_MS, HEAD_START_MS - ageMs))
+        const upgradeOutbound: Upgrader['upgradeOutbound'] = (connection, given) => {
+          clearTimeout(timer)
+          return options.upgrader.upgradeOutbound(connection, given)
+        }
+        const upgrader = Object.create(options.upgrader, { upgradeOutbound: { value: upgradeOutbound } })
+        return await dial(address, {
+          ...options,
+          upgrader,
+          signal: AbortSignal.any([options.signal, timeout.signal])
+        })
+      }
+      return tcp
+    }
+  }
+}

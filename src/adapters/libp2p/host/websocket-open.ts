@@ -1,0 +1,92 @@
+/**
+ * Opens a WebSocket to a multiaddr, directly or through a proxy.
+ */
+import { lookup } from 'node:dns'
+import { once } from 'node:events'
+import { connect, isIP, type LookupFunction, type Socket } from 'node:net'
+import { connect as connectTls, createSecureContext, getCACertificates, type SecureContext } from 'node:tls'
+import type { Multiaddr } from '@multiformats/multiaddr'
+import { WebSocket } from 'ws'
+import { timeLimit } from '../../../node/timing/time-limit.ts'
+import { isSecureWebSocket, reachOfIp } from './addresses.ts'
+import { DialObstacle } from './dial-failure.ts'
+import { authorityOf, type Endpoint, proxyFor, tunnel } from './proxy-tunnel.ts'
+import { LIMITS } from './websocket-connection.ts'
+
+/** Below libp2p's timeout for one address, whose error would not say which step is stuck. */
+const OPEN_MS = 5_500
+const FAMILIES: Readonly<Record<string, number>> = { dns4: 4, dns6: 6 }
+
+let secureContext: SecureContext | undefined
+
+/**
+ * @param isNamed - the user has chosen its host, which may therefore resolve to a private address
+ * @returns a paused WebSocket
+ */
+export async function openWebSocket(
+  address: Multiaddr,
+  isNamed: boolean,
+  signal: AbortSignal
+): Promise<WebSocket> {
+  using limit = timeLimit(OPEN_MS, signal)
+  const [host, port] = address.getComponents()
+  const to = { host: host?.value ?? '', port: Number(port?.value) }
+  const proxy = proxyFor(to, process.env)
+  let socket = proxy
+    ? await tunnel(proxy, to, limit.signal)
+    : connect({ ...to, family: FAMILIES[host?.name ?? ''], ...(!isNamed && { lookup: publicLookup }) })
+  try {
+    if (socket.connecting) await once(socket, 'connect', { signal: limit.signal })
+    if (isSecureWebSocket(address)) socket = await secure(socket, to, limit.signal)
+    return await upgrade(
+      socket,
+      `${isSecureWebSocket(address) ? 'wss' : 'ws'}://${authorityOf(to)}`,
+      limit.signal
+    )
+  } catch (error) {
+    socket.destroy()
+    throw error instanceof AggregateError ? error.errors[0] : error
+  }
+}
+
+/** A name from a peer must not lead to a machine on this network. */
+const publicLookup: LookupFunction = (name, options, done) =>
+  lookup(name, options, (error, found, family) => {
+    const ips = Array.isArray(found) ? found.map(({ address }) => address) : [found]
+    const isPrivate = error === null && ips.some(ip => reachOfIp(ip) !== 'public')
+    done(isPrivate ? new Error(`${name} resolves to a private address`) : error, found, family)
+  })
+
+async function secure(socket: Socket, { host }: Endpoint, signal: AbortSignal): Promise<Socket> {
+  // A network that inspects TLS installs its authority in the system's store.
+  secureContext ??= createSecureContext({
+    ca: [...getCACertificates('default'), ...getCACertificates('system')]
+  })
+  const secured = connectTls({ socket, host, secureContext, ...(isIP(host) === 0 && { servername: host }) })
+  try {
+    await once(secured, 'secureConnect', { signal })
+    return secured
+  } catch (cause) {
+    secured.on('error', () => socket.destroy()).destroy()
+    if (!secured.authorizationError) throw cause
+    throw new DialObstacle(
+      `the certificate of ${host} is not trusted (${secured.authorizationError})`,
+      "check the host name and this machine's clock; for a private certificate authority, restart with NODE_EXTRA_CA_CERTS=FILE",
+      { cause }
+    )
+  }
+}
+
+async function upgrade(socket: Socket, url: string, signal: AbortSignal): Promise<WebSocket> {
+  const websocket = new WebSocket(url, { ...LIMITS, createConnection: () => socket })
+  websocket
+    .on('error', () => socket.destroy())
+    .once('open', () => websocket.pause())
+    .once('unexpected-response', (_request, { statusCode }) => {
+      const advice =
+        'check that the node behind it is running, and that the web server forwards WebSocket upgrades'
+      websocket.emit('error', new DialObstacle(`the web server responded with HTTP ${statusCode}`, advice))
+    })
+  await once(websocket, 'open', { signal })
+  return websocket
+}

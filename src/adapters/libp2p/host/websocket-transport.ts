@@ -1,0 +1,105 @@
+/**
+ * `@libp2p/websockets`, with proxies on both sides, and with bounded memory for each connection.
+ */
+import type { IncomingMessage } from 'node:http'
+import { isIP, type Server, type Socket } from 'node:net'
+import type { Listener, Logger, Upgrader } from '@libp2p/interface'
+import { ipPortToMultiaddr } from '@libp2p/utils'
+import { webSockets } from '@libp2p/websockets'
+import type { Multiaddr } from '@multiformats/multiaddr'
+import type { WebSocket, WebSocketServer } from 'ws'
+import { inSubnets } from '../../../node/peers/subnet.ts'
+import { isSecureWebSocket } from './addresses.ts'
+import { LIMITS, WebSocketConnection } from './websocket-connection.ts'
+import { openWebSocket } from './websocket-open.ts'
+
+/** For the HTTP request. The library waits for it forever, also when it closes. */
+const REQUEST_MS = 10_000
+const MAX_SOCKETS = 1_000
+
+export interface WebSocketOptions {
+  /** Subnets of the reverse proxies whose `X-Forwarded-For` is believed. */
+  trustedProxies?: readonly string[] | undefined
+  /** Whether the user has chosen the host of an address. */
+  isNamed(address: Multiaddr): boolean
+}
+
+/** Private APIs of the listener that we depend on. */
+interface ListenerInternals extends Listener {
+  server: Server
+  wsServer: WebSocketServer
+  shutdownController: AbortController
+  onWsServerConnection(websocket: WebSocket, request: IncomingMessage): void
+}
+
+export function webSocketTransport({
+  trustedProxies = [],
+  isNamed
+}: WebSocketOptions): ReturnType<typeof webSockets> {
+  return components => {
+    const library = webSockets()(components)
+    const transport: typeof library = Object.create(library)
+    const log = components.logger.forComponent('p2pnode:websocket')
+    transport.dialFilter = addresses => library.dialFilter(addresses)
+    // The reverse proxy has the certificate.
+    transport.listenFilter = addresses =>
+      library.listenFilter(addresses).filter(each => !isSecureWebSocket(each))
+    transport.createListener = options =>
+      bounded(
+        library.createListener(options) as ListenerInternals,
+        options.upgrader,
+        inSubnets(trustedProxies),
+        log
+      )
+    transport.dial = async (remoteAddr, options) => {
+      const websocket = await openWebSocket(remoteAddr, isNamed(remoteAddr), options.signal)
+      const connection = new WebSocketConnection(websocket, { remoteAddr, direction: 'outbound', log })
+      return await options.upgrader.upgradeOutbound(connection, options).catch(error => {
+        connection.abort(error)
+        throw error
+      })
+    }
+    return transport
+  }
+}
+
+function bounded(
+  listener: ListenerInternals,
+  upgrader: Upgrader,
+  isProxy: (ip: string) => boolean,
+  log: Logger
+): Listener {
+  const {
+    server,
+    wsServer,
+    shutdownController: { signal }
+  } = listener
+  const timeouts = new WeakMap<Socket, NodeJS.Timeout>()
+  Object.assign(wsServer.options, LIMITS)
+  server.maxConnections = MAX_SOCKETS
+  server.on('connection', socket => {
+    const destroy = (): void => void socket.destroy()
+    timeouts.set(socket, setTimeout(destroy, REQUEST_MS).unref())
+    signal.addEventListener('abort', destroy)
+    socket.once('close', () => signal.removeEventListener('abort', destroy))
+  })
+  listener.onWsServerConnection = (websocket, request) => {
+    clearTimeout(timeouts.get(request.socket))
+    const remoteAddr = clientAddress(request, isProxy)
+    const connection = new WebSocketConnection(websocket, { remoteAddr, direction: 'inbound', log })
+    upgrader.upgradeInbound(connection, { signal }).catch(error => connection.abort(error))
+  }
+  return listener
+}
+
+/** Each proxy appends the address that it has seen, so anything before the last untrusted one may be forged. */
+function clientAddress({ socket, headers }: IncomingMessage, isProxy: (ip: string) => boolean): Multiaddr {
+  const forwarded = String(headers['x-forwarded-for']).split(',')
+  let ip = socket.remoteAddress?.split('%')[0] ?? '0.0.0.0'
+  for (const item of forwarded.reverse()) {
+    const earlier = item.trim().replace(/^::ffff:(?=\d+\.)|%.*/gi, '')
+    if (!isProxy(ip) || isIP(earlier) === 0) break
+    ip = earlier
+  }
+  return ipPortToMultiaddr(ip, socket.remotePort ?? 0).encapsulate('/ws')
+}

@@ -1,0 +1,24 @@
+/**
+ * A typed address in which a single word counts as a host name only if the system resolves it. It may be a nickname or a typo.
+ */
+import { lookup } from 'node:dns/promises'
+import { abortable } from '../../base/abort.ts'
+import { badValue } from '../../node/api/errors.ts'
+import { checkMultiaddr, EXAMPLE_ADDRESS, withDefaultPort } from '../../node/api/typed-values.ts'
+
+/** @returns a multiaddr @throws NodeError `bad-input` */
+export async function hostAddress(field: string, text: string, signal: AbortSignal): Promise<string> {
+  const address = withDefaultPort(text)
+  if (address !== text)
+    await abortable(lookup(text.trim()), signal).catch(({ code }) => {
+      signal.throwIfAborted()
+      throw badValue(
+        field,
+        text,
+        `HOST:PORT, or a host name that can be resolved (${code})`,
+        EXAMPLE_ADDRESS,
+        'invalid-address'
+      )
+    })
+  return checkMultiaddr(field, address, EXAMPLE_ADDRESS)
+}
