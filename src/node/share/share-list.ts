@@ -184,8 +184,8 @@ export class ShareList {
     const { saved } = offer
     const before = saved.to
     // A withdrawal can take minutes, and a crash meanwhile must not restore the wider audience.
-    await this.#ports.store.setRevoked({ id: saved.id, to: before }, true).catch(this.#onError)
-    await this.#withdraw(offer)
+    const revoking = this.#ports.store.setRevoked({ id: saved.id, to: before }, true).catch(this.#onError)
+    await Promise.all([revoking, this.#withdraw(offer)])
     try {
       saved.to = to
       await this.#ports.store.setRevoked(saved, false)
