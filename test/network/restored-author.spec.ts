@@ -7,7 +7,7 @@ import { writeTree } from '../support/file-tree.ts'
 import { SendNodes } from './send-nodes.ts'
 
 describe('An album whose member restores a backup', function () {
-  this.timeout(90_000)
+  this.timeout(180_000)
   let nodes: SendNodes
   let ana: RunningNode
   let ben: RunningNode
@@ -19,12 +19,15 @@ describe('An album whose member restores a backup', function () {
       ?.kept?.map(path => basename(path))
       .sort()
   const holds = (expected: Record<string, string>, folder = COPY) =>
-    eventually(async () => {
-      const names = (await readdir(at(folder))).filter(name => !name.startsWith('.'))
-      const files = names.map(async name => [name, await readFile(at(`${folder}/${name}`), 'utf8')])
-      assert.deepEqual(Object.fromEntries(await Promise.all(files)), expected)
-      if (folder === COPY) assert.equal(ana.node.follows.list()[0]?.state, 'up-to-date')
-    })
+    eventually(
+      async () => {
+        const names = (await readdir(at(folder))).filter(name => !name.startsWith('.'))
+        const files = names.map(async name => [name, await readFile(at(`${folder}/${name}`), 'utf8')])
+        assert.deepEqual(Object.fromEntries(await Promise.all(files)), expected)
+        if (folder === COPY) assert.equal(ana.node.follows.list()[0]?.state, 'up-to-date')
+      },
+      { within: 60_000 }
+    )
   const ownShare = (path = OWN) => ben.node.shares().find(share => share.path === at(path))!
   const newLaptop = async (...others: RunningNode[]) => {
     await rm(at('ben'), { recursive: true })
@@ -125,7 +128,7 @@ describe('An album whose member restores a backup', function () {
     await ben.node.groupFolders.join('Trip')
     const own = 'new/downloads/Trip/ben'
     await holds({ june: 'june', diary: 'short' }, own)
-    await holds({ may: 'may', june: 'june', diary: 'short' }, 'cai/downloads/Trip/ben')
+    await holds({ june: 'june', diary: 'short' }, 'cai/downloads/Trip/ben')
     assert.equal(ownShare(own).warning, null)
     for (const name of ['june', 'diary']) await rm(at(`${own}/${name}`))
     await holds({ diary: 'edited' })

@@ -50,9 +50,11 @@ export class OwnHistory {
     return runs
   }
 
-  /** Starts an empty history, as a restore does. @throws NodeError `disk` */
-  async forget(id: string): Promise<void> {
-    await this.#store({ id, path: this.#ports.pathOf(id), runs: [] })
+  /** @throws NodeError `disk` */
+  async rewrite(id: string, change: (runs: RunMark[]) => RunMark[]): Promise<void> {
+    const { path, runs } = await this.of(id)
+    await this.#store({ id, path, runs: change(runs) })
+    this.#runs.delete(id)
   }
 
   async of(id: string): Promise<ShareHistory> {

@@ -41,7 +41,7 @@ export interface OwnVersionPorts {
   seal: HeadSeal
   /** The last sequence number, of all folders together. `save` is durable. */
   seqStore: { load(): Promise<number>; save(seq: number): Promise<void> }
-  history: Pick<OwnHistory, 'record' | 'of' | 'forget'>
+  history: Pick<OwnHistory, 'record' | 'of' | 'rewrite'>
   /** A version of a folder that this node follows, and may forward. */
   forwarded(request: VersionRequest): SignedVersion | undefined
   /** A peer in its audience has asked for a folder. */
@@ -85,8 +85,17 @@ export class OwnVersions {
 
   /** Followers treat the next version of the share as a restore. @throws NodeError `disk` */
   forget(share: string): Promise<void> {
+    return this.#rewrite(share, () => [])
+  }
+
+  /** All files of a forgotten version are back, so followers may apply deletions again. @throws NodeError `disk` */
+  remember(version: Version): Promise<void> {
+    return this.#rewrite(version.share, runs => [...runs, ...(version.history ?? [markOf(version)])])
+  }
+
+  #rewrite(share: string, change: (runs: RunMark[]) => RunMark[]): Promise<void> {
     return this.#signing.run('all', async () => {
-      await this.#ports.history.forget(share)
+      await this.#ports.history.rewrite(share, change)
       for (const key of this.#signed.keys()) if (key.startsWith(`${share}/`)) this.#signed.delete(key)
     })
   }

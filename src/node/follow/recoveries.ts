@@ -27,7 +27,7 @@ export interface SavedRecovery {
 
 export interface RecoveriesPorts extends RecoveryPorts {
   shares: Pick<Shares, 'folders' | 'scan' | 'hasId' | 'find'>
-  versions: Pick<OwnVersions, 'hasForgotten' | 'forget' | 'changes'>
+  versions: Pick<OwnVersions, 'hasForgotten' | 'forget' | 'remember' | 'changes'>
   destinations: Pick<Destinations, 'groupFolderName'>
   /** `save` is durable. */
   store: { load(): Promise<SavedRecovery[]>; save(all: readonly SavedRecovery[]): Promise<void> }
@@ -178,7 +178,10 @@ export class Recoveries {
       if (followers.length === 0) return
       throw new Error(`no follower of the share ${share} is reachable`)
     }
-    await shares.scan(share, this.#stopped)
+    const [scanned] = await shares.scan(share, this.#stopped)
+    // A file that is back but not published would look deleted.
+    if (scanned?.state === 'ready' && scanned.pending + scanned.errors.length === 0)
+      for (const version of recovery.complete) await this.#ports.versions.remember(version)
     if (!recovery.isCancelled) {
       if (saved.wanted === 'folder' && recovery.hasOffers) shares.folders.confirmLacking(share)
       for (const keeper of answered) if (keeper.kept > 0) saved.settled[keyOf(keeper)] = keeper.kept

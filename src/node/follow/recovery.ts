@@ -4,6 +4,7 @@
 
 import { join } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
+import type { Version } from '../../wire/follow-message.ts'
 import type { Share } from '../api/api.ts'
 import type { PartFiles } from '../download/download-ports.ts'
 import type { DownloadRecord } from '../download/download-record.ts'
@@ -33,6 +34,8 @@ export interface Keeper {
 export class Recovery {
   /** The peers that have said what they have. */
   readonly answered = new Set<PeerKey>()
+  /** The versions of the whole share of which every file is back. */
+  readonly complete: Version[] = []
   hasOffers = false
   isPaused = false
   /** The user has cancelled its download. */
@@ -87,6 +90,8 @@ export class Recovery {
     try {
       for await (const { state } of downloads.watch(id, AbortSignal.any([signal, stall.signal])))
         this.isPaused = state === 'paused'
+      const isWhole = downloads.recoveries().some(record => record.id === id && !record.filtered)
+      if (isWhole && version.path === '' && version.unreadable.length === 0) this.complete.push(version)
     } catch (error) {
       this.isCancelled = !downloads.recoveries().some(record => record.id === id)
       if (!this.isCancelled) throw error

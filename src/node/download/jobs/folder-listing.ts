@@ -85,7 +85,12 @@ export async function listFolder(
   base?: Base
 ): Promise<Listing> {
   const { cid: root, selection } = record
-  const isSelected = ({ cid }: Listed): boolean => selection?.has(cid) ?? true
+  let isFiltered = false
+  const isSelected = ({ cid }: Listed): boolean => {
+    if (selection?.has(cid) !== false) return true
+    isFiltered = true
+    return false
+  }
   const tree = new TreeWalk(root, read, names, base)
   const top: Listed = { source: '', path: '', isRenamed: false, cid: root, size: 0 }
   let level = base?.node && base.row('')?.wanted?.cid === root ? [] : [top]
@@ -100,7 +105,7 @@ export async function listFolder(
     const needed = withAncestors(tree.found.allFiles)
     tree.found.allFolders = tree.found.allFolders.filter(({ path }) => needed.has(path))
   }
-  return selected(record, tree.found, base)
+  return { ...selected(record, tree.found, base), ...(selection && { isFiltered }) }
 }
 
 type Walked = Omit<
