@@ -16,6 +16,7 @@ import { addLanCommands } from './commands/lan.ts'
 import { addLeaveCommand } from './commands/leave.ts'
 import { addLinkCommand } from './commands/link.ts'
 import { addNodeCommands } from './commands/node.ts'
+import { addOfferCommands } from './commands/offers.ts'
 import { addOpenCommand } from './commands/open.ts'
 import { addPeerCommands } from './commands/peers.ts'
 import { addPutCommand } from './commands/put.ts'
@@ -78,6 +79,7 @@ export function buildProgram(world: World, run: Runner): Command {
     [
       'Share files:',
       addSendCommand,
+      addOfferCommands,
       addReceiveCommand,
       addShareCommands,
       addLinkCommand,

@@ -15,20 +15,14 @@ import { Receiving } from '../node/send/receiving.ts'
 import { Sends } from '../node/send/sends.ts'
 import { checkedTarget } from '../node/targets.ts'
 import { ChangeSignal } from '../node/timing/change-signal.ts'
+import { createIncomingOffers, outgoingOfferPorts } from './device-offers.ts'
 import type { Base } from './downloads.ts'
 import type { Feature } from './feature.ts'
 import { InternetCodes } from './internet-codes.ts'
 import { OutsideSends } from './outside-sends.ts'
 
-export function createSend({
-  context,
-  network,
-  search,
-  transfer,
-  downloads,
-  fetching,
-  offers
-}: Base): Feature & { open: OpenSends } {
+export function createSend(base: Base): Feature & { open: OpenSends } {
+  const { context, network, search, transfer, downloads, fetching, offers } = base
   const { finder } = search
   const { hashCache, hashPool, holdings } = transfer
   const { view, dialer, contacts, links, protocols } = network
@@ -40,6 +34,7 @@ export function createSend({
   const streams = new SendStreams({ protocols, dialer })
   const nicknameOf = (peer: string): string | undefined => links.nickname(peer)
   const sends = new Sends({
+    ...outgoingOfferPorts(base),
     self,
     nickname,
     nicknameOf,
@@ -75,15 +70,18 @@ export function createSend({
     clock,
     random
   })
+  const { incoming, protocol } = createIncomingOffers(base, receiving)
   offers.add({ openRoots: () => sends.addresses, answer: text => sends.answer(text) })
   const open = new OpenSends(() => context.events.emit({ type: 'sends:changed' }))
   return {
     open,
     api: {
+      offers: incoming,
       send(request, { signal }) {
-        const events = outside.isNeededFor(request)
-          ? outside.send(request, signal)
-          : sends.send(request, { signal })
+        const events =
+          request.to === undefined && outside.isNeededFor(request)
+            ? outside.send(request, signal)
+            : sends.send(request, { signal })
         return open.follow(events, basename(request.paths[0] ?? ''), signal)
       },
       get(request, options) {
@@ -101,8 +99,16 @@ export function createSend({
       },
       resume: id => receiving.reconnect(id).then(() => downloads.resume(id))
     },
-    on: { event: ({ type }) => type === 'neighbour:joined' && joins.notify() },
-    services: { protocols: [internet, streams], work: [sends, outside, receiving] }
+    on: {
+      event: ({ type }) => type === 'neighbour:joined' && joins.notify(),
+      access: () => incoming.dropExcluded(),
+      group: () => incoming.dropExcluded()
+    },
+    services: {
+      protocols: [internet, streams, protocol],
+      // A node that ends with its command takes no offers.
+      work: [sends, outside, receiving, options.temporary ? undefined : incoming]
+    }
   }
 }
 

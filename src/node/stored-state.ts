@@ -39,6 +39,7 @@ export const STATE = {
   // Each folder records its group.
   'group-folders.json': { scope: 'own', durable: true },
   'members.json': { scope: 'learned', durable: false },
+  'accepted-senders.json': { scope: 'learned', durable: true },
   'group-datastore': { scope: 'edited', durable: false },
   'group-leaving.json': { scope: 'own', durable: true },
   'left-groups': { scope: 'own', durable: true },

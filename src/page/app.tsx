@@ -11,6 +11,7 @@ import { found, link, moving, peers, shares, shownName, status, wasStopped } fro
 import { Closed } from './closed.tsx'
 import { Find } from './find/find.tsx'
 import { Consent } from './group/consent.tsx'
+import { OfferQuestions } from './group/offers.tsx'
 import { Network } from './network/network.tsx'
 import { text as searched } from './search/search.ts'
 import { Settings } from './settings.tsx'
@@ -192,6 +193,7 @@ function Notices() {
       {internet?.state === 'asking' && isAdmin.value && place.value !== 'group' && (
         <Consent nodes={internet.rendezvous} />
       )}
+      {isAdmin.value && <OfferQuestions />}
       {warnings.map(warning => (
         <p key={warning.message} class={warning.message.startsWith('/') ? 'from-path' : ''}>
           {explainMessage(warning)}{' '}

@@ -162,6 +162,9 @@ export const MAX_RECORD_LIFE_S = 2 * 60 * 60
 
 /** Frame of the protocol that hands something to somebody, bytes: the longest name fits, and nothing there is longer. */
 export const MAX_SEND_FRAME_BYTES = 1024
+export const MAX_OFFER_FRAME_BYTES = 16 * 1024
+/** File names that an offer shows. */
+export const MAX_OFFER_NAMES = 10
 /** Session id, share and tag of CPace with ristretto255 and SHA-512, bytes. */
 export const SID_BYTES = 16
 export const SHARE_BYTES = 32

@@ -3,6 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
+import type { OfferList } from '../../src/node/api/api.ts'
 import { BIN, eventually, type ProcessNode, ProgramRun, Testnet } from '../../src/testnet/index.ts'
 import {
   findsAndFetches,
@@ -65,6 +66,26 @@ describe(`a group across homes${ifRouters}`, () => {
       assert.ok((await dee.status()).group?.isRemoved)
     })
     console.log(`      cut off after ${Math.round(performance.now() - start)} ms`)
+  })
+
+  it('sends to a device through a relay', async () => {
+    await using net = await HomeNodes.create({ homes: ['random-ports', 'random-ports'], servers: 1 })
+    const server = await net.start({ server: 0 }, 'server', undefined, { relay: 100 * MB })
+    const [ana, ben] = [await net.start({ home: 0 }, 'ana'), await net.start({ home: 1 }, 'ben')]
+    await server.group.create('family')
+    for (const [label, node] of Object.entries({ ana, ben }))
+      await node.group.join((await server.group.invite(label)).link)
+    for (const node of [ana, ben]) await isReachable(node)
+    const [file, bytes] = [join(ana.folder, 'film.mp4'), Buffer.alloc(3 * MB, 'film')]
+    await writeFile(file, bytes)
+    const sent = ana.cli('send', file, '--to', 'ben')
+    const waiting = async (): Promise<string> =>
+      ((await ben.cli('offers')).objects[0] as OfferList).offers[0]?.id ?? ''
+    await eventually(async () => (await waiting()) !== '', { within: 30_000 })
+    const { objects } = await ben.cli('offers', 'accept', await waiting())
+    assert.equal((await sent).objects.at(-1)?.type, 'done')
+    assert.ok(bytes.equals(await readFile(String(objects[0]?.path))))
+    assert.equal(await pathTo(ben, ana), 'relayed')
   })
 
   it('finds members by LAN discovery alone', async () => {

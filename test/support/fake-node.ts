@@ -35,7 +35,7 @@ import type {
   Upload,
   Want
 } from '../../src/node/api/api.ts'
-import { NodeError } from '../../src/node/api/errors.ts'
+import { NodeError, notFound } from '../../src/node/api/errors.ts'
 import type { Entry } from '../../src/wire/entry.ts'
 import { aDownload, aFollow, aHit, anAnswer, anEntry, aPeer, CID, PEER } from './api-samples.ts'
 import { fakeAccess } from './fake-access.ts'
@@ -345,6 +345,13 @@ export class FakeNode implements NodeApi {
       throw new NodeError({ code: 'bad-content', message: 'wrong bytes' })
     if (this.endless) return await this.#untilAborted(signal)
     yield { type: 'done', ...download, bytesDone: 12, state: 'done' }
+  }
+
+  readonly offers: NodeApi['offers'] = {
+    list: () => ({ offers: [], alwaysAccepted: [] }),
+    accept: id => Promise.reject(notFound(`no offer ${id}`)),
+    decline: id => Promise.reject(notFound(`no offer ${id}`)),
+    askAgain: device => Promise.reject(notFound(`no device ${device}`))
   }
 
   arrivals(): never[] {

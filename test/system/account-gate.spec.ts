@@ -23,7 +23,7 @@ const REFUSED =
   `addFile addValues addWant aggregate browse connect get list openContent resume resumeHashing scan search
   confirmShares moveShare recoverShare selectFiles send setAudience share access.trustLan access.unblock dht.closest dht.providers drops.share follows.add
   follows.confirm follows.decline follows.resolve groupFolders.create groupFolders.join groupFolders.move groupTrash.restore
-  replicas.drop replicas.handOver replicas.put replicas.restore`.split(/\s+/)
+  offers.accept replicas.drop replicas.handOver replicas.put replicas.restore`.split(/\s+/)
 
 function methodsOf(api: object, prefix = ''): Array<[string, (...args: unknown[]) => unknown]> {
   return Object.entries(api).flatMap(([name, member]) =>

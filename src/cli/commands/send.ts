@@ -43,6 +43,7 @@ const SLOW_SCAN_MS = 3_000
 const BOOTSTRAP_MS = 4_000
 
 interface SendFlags extends OwnNodeFlags {
+  to?: string
   keep?: boolean
   web?: boolean
   internet?: boolean
@@ -53,7 +54,8 @@ interface SendFlags extends OwnNodeFlags {
 export function addSendCommand(program: Command, run: Runner): void {
   const command = program
     .command('send [path...]')
-    .description('send files, folders or piped text with a short code')
+    .description('send files, folders or piped text with a code, or to a member')
+    .option('--to <device>', 'offer them to a device of your group, without a code')
     .option('--internet', 'for a receiver on any network; the two sides meet through a public DHT')
     .option('--keep', 'allow several receivers, until Ctrl-C')
     .option('--web', 'for a phone on this network without p2pnode; not encrypted')
@@ -77,9 +79,13 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
       ? (await expandWildcards(typed, world)).map(path => typedPath('path', path, world))
       : [piped.path]
   if (flags.yes !== true) await confirmHome(context, 'send', paths)
-  const { keep = false, web = false, withSecrets = false, internet = false } = flags
+  const { to, keep = false, web = false, withSecrets = false, internet = false } = flags
   if (!internet && flags.rendezvous !== undefined)
     throw new CliError('usage', '--rendezvous needs --internet, too', { field: 'rendezvous' })
+  if (to !== undefined && flags.outside === true)
+    throw new CliError('usage', 'a send to one device cannot be combined with --outside', {
+      field: 'outside'
+    })
   const across = internet && { internet, ...rendezvousOf(context, flags) }
   await using node = await nodeForSend(context, internet ? { ...flags, outside: false } : flags)
   using progress = await commandProgress<Described>({ out, world }, ({ text }) => text)
@@ -104,14 +110,25 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
           checkBootstrap().catch(error => out.verbose && out.note(`bootstrap check: ${error}`))
         }, BOOTSTRAP_MS)
   let hasSentAll = false
+  let hasShownCode = out.json
   try {
     for await (const event of node.client.events('POST /sends', {
-      body: { paths, keep, ...(web && { web }), ...(withSecrets && { secrets: true }), ...across }
+      body: {
+        paths,
+        keep,
+        ...(to !== undefined && { to }),
+        ...(web && { web }),
+        ...(withSecrets && { secrets: true }),
+        ...across
+      }
     })) {
+      if (event.type === 'code' && to !== undefined && event.to === undefined)
+        throw new CliError('conflict', 'the running node is too old for --to; run: p2pnode restart')
       out.event(event)
       if (event.type === 'code') {
         clearTimeout(slowScan)
         showExceptions(context, event)
+        if (to !== undefined) continue
         if (!out.json && !web) world.stdout.write(`${event.command}\n`)
         if (event.rendezvous !== undefined) noteDht(context, event.rendezvous)
         else if (!web) {
@@ -127,6 +144,10 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
         continue
       }
       news.tell(event)
+      if (event.offer?.state === 'needs-code' && !hasShownCode) {
+        hasShownCode = true
+        world.stdout.write(`p2pnode get ${event.code}\n`)
+      }
       hasSentAll = event.receivers.some(({ hasAll }) => hasAll)
       if (event.type === 'done') return EXIT.done
       progress.show(shownOf(event, flags))
@@ -137,7 +158,10 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
     out.event({ type: 'done' })
     return EXIT.done
   }
-  throw new CliError('not-running', 'the node stopped, so the code is no longer valid')
+  throw new CliError(
+    'not-running',
+    `the node stopped, so the ${to === undefined ? 'code' : 'offer'} is no longer valid`
+  )
 }
 
 /** A separate line: scripts and the page read everything after `get` on the first one as the code. */
@@ -178,22 +202,40 @@ export async function showAddress({ out, world }: Context, url: string): Promise
 
 /** The one to whom it goes now, or what is waited for. */
 function shownOf(
-  { name, size, state, hashing, isPaused, receivers }: SendProgress,
+  { name, size, state, hashing, isPaused, receivers, offer }: SendProgress,
   { keep, web }: SendFlags
 ): Described {
   const receiver = receivers.find(({ hasAll, isThere }) => isThere && !hasAll)
   const shown = { name, size, bytesDone: receiver?.bytes ?? 0, state }
-  if (receiver !== undefined && size !== null) {
+  if (receiver !== undefined && size !== null && offer?.state !== 'offline') {
     const done = `${percent(receiver.bytes, size)}, ${t`${formatBytes(receiver.bytes)} of ${formatBytes(size)}`}`
     return { ...shown, text: t`${done}, ${formatRate(receiver.rate)}, to ${nameOf(receiver)}` }
   }
   if (!keep && receivers.some(({ hasAll }) => hasAll))
     return { ...shown, state: 'sent', text: t`waiting 30 s in case the browser requests it again` }
+  if (state !== 'hashing' && offer !== undefined)
+    return { ...shown, state: offer.state, text: offerText(offer) }
   if (state !== 'hashing')
     return { ...shown, text: web ? t`waiting for a browser` : t`waiting for the receiver` }
   if (isPaused) return { ...shown, state: 'paused', text: t`waiting, because hashing is paused on this node` }
   const isMoving = hashing !== null && hashing.bytesDone > 0
   return { ...shown, text: isMoving ? t`reading: ${hashProgressText(hashing)}` : t`reading` }
+}
+
+function offerText(offer: NonNullable<SendProgress['offer']>): string {
+  const who = safe(peerName(offer))
+  switch (offer.state) {
+    case 'offline':
+      return t`${who} is offline or unreachable; waiting for it`
+    case 'busy':
+      return t`${who} cannot take another offer yet; waiting for it`
+    case 'pending':
+      return t`waiting for ${who} to accept, on the page or with: p2pnode offers`
+    case 'needs-code':
+      return t`waiting for the receiver`
+    default:
+      return t`connecting to ${who}`
+  }
 }
 
 function nameOf(receiver: SendProgress['receivers'][number]): string {
@@ -212,7 +254,10 @@ class News {
     this.#note = note
   }
 
-  tell({ name, errors, receivers, wrongCodes }: SendProgress): void {
+  tell({ name, errors, receivers, wrongCodes, offer, obstacle }: SendProgress): void {
+    if (obstacle !== undefined) this.#once(safe(obstacle.message))
+    if (offer?.state === 'needs-code')
+      this.#once(t`${safe(peerName(offer))} has an older p2pnode; run this command on that device:`)
     if (wrongCodes > 0)
       this.#once(t`wrong codes tried: ${wrongCodes}; the code expires after 5 wrong attempts`)
     if (receivers.filter(({ hasAll, isThere }) => isThere && !hasAll).length >= CROWD)
@@ -227,7 +272,8 @@ class News {
       if (hasAll && isBrowser) this.#once(t`${safe(name)} was sent to ${who}` + except)
       else if (hasAll) this.#once(t`${safe(name)} has arrived: ${who}` + except)
       else if (problem !== undefined) this.#once(`${who}: ${safe(problem)}`)
-      else if (!isThere && !isBrowser) this.#once(t`${who} disconnected; they can resume with the same code`)
+      else if (!isThere && !isBrowser && !offer)
+        this.#once(t`${who} disconnected; they can resume with the same code`)
     }
   }
 

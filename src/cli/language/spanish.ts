@@ -158,6 +158,22 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'code: ': 'código: ',
   'looking for the sender': 'buscando a quien lo envía',
   'waiting for the receiver': 'esperando al destinatario',
+  '{} is offline or unreachable; waiting for it': '{} está desconectado o inaccesible; esperando',
+  '{} cannot take another offer yet; waiting for it': '{} aún no puede recibir otro envío; esperando',
+  'waiting for {} to accept, on the page or with: p2pnode offers':
+    'esperando a que {} acepte, en la página o con: p2pnode offers',
+  'connecting to {}': 'conectando con {}',
+  '{} has an older p2pnode; run this command on that device:':
+    '{} tiene un p2pnode anterior; ejecuta este comando en ese dispositivo:',
+  'always accepted: {}': 'se acepta siempre: {}',
+  'no offers are waiting': 'no hay envíos pendientes',
+  'answer with: p2pnode offers accept ID, or: p2pnode offers decline ID':
+    'responde con: p2pnode offers accept ID, o: p2pnode offers decline ID',
+  'more files: {}': 'más archivos: {}',
+  'this exceeds the daily limit for accepting automatically':
+    'supera el límite diario de aceptación automática',
+  'declined {}': 'se rechazó {}',
+  'offers from {} now wait for your answer': 'los envíos de {} esperarán tu respuesta',
   reading: 'leyendo',
   'reading: {}': 'leyendo: {}',
   '{}, {}, to {}': '{}, {}, a {}',

@@ -10,6 +10,7 @@ import type { FollowsApi } from './follow-shapes.ts'
 import type { GroupFoldersApi } from './group-folder-shapes.ts'
 import type { GroupApi, GroupTrashApi } from './group-shapes.ts'
 import type { BrowseSummary, Listing, ListingRequest, SelectedFile, Selection } from './listing-shapes.ts'
+import type { OffersApi } from './offer-shapes.ts'
 import type { ReceiveEvent, ReceiveRequest } from './receive-shapes.ts'
 import type {
   HandOverEvent,
@@ -80,6 +81,7 @@ export type {
   SwitchOptions
 } from './group-shapes.ts'
 export type { Listing, ListingItem, ListingRequest, Selection } from './listing-shapes.ts'
+export type { Offer, OfferList, OfferSender, OffersApi } from './offer-shapes.ts'
 export type { ReceiveEvent, ReceiveRequest } from './receive-shapes.ts'
 export type {
   HandOverEvent,
@@ -288,6 +290,7 @@ export interface NodeApi {
   readonly dht: DhtApi
   readonly replicas: ReplicasApi
   readonly drops: DropsApi
+  readonly offers: OffersApi
   /** The node as an account without administrator rights sees it: public content, shares, and what that account brought. */
   asGuest(account: string): GuestApi
   readonly access: AccessApi
@@ -357,7 +360,7 @@ export interface NodeApi {
   addFile(file: FileToAdd, options: { signal: AbortSignal }): Promise<AddedFile>
   /**
    * Sends files and folders to whoever gets them with the code that comes first, until they have arrived there, or until `signal`
-   * aborts. Nothing of it is announced, and nobody else can have it.
+   * aborts. Nothing of it is announced, and nobody else can have it. With `to`, they are offered to that device of the group alone.
    */
   send(request: SendRequest, options: { signal: AbortSignal }): AsyncIterable<SendEvent>
   /** Opens an unencrypted upload page for browsers on the LAN, until `signal` aborts. The files are not shared. */

@@ -18,6 +18,7 @@ import {
   listingSchema,
   selectionSchema
 } from './listing-shapes.ts'
+import * as offers from './offer-shapes.ts'
 import { receiveBodySchema, receiveEventSchema } from './receive-shapes.ts'
 import * as replicas from './replica-shapes.ts'
 import * as requests from './requests.ts'
@@ -337,11 +338,35 @@ export const OPERATIONS = {
     output: download
   },
   'POST /sends': {
-    summary: 'sends files to the holder of a code, while the client stays connected',
+    summary: 'sends files to the holder of a code or to a device, while the client stays connected',
     call: ['stream, reveals', 'send', 'body', 'options'],
     body: requests.sendBodySchema,
     maxBodyBytes: MAX_SEND_BODY_BYTES,
     events: shapes.sendEventSchema
+  },
+  'GET /offers': {
+    summary: 'files that members offer to this device, and the devices that are always accepted',
+    call: ['read', 'offers.list'],
+    output: offers.offerListSchema
+  },
+  'POST /offers/:id/accept': {
+    summary: 'starts the download of an offer',
+    call: ['wait, reveals', 'offers.accept', 'params.id', 'body'],
+    params: id,
+    body: offers.acceptBodySchema.nullish(),
+    output: download
+  },
+  'DELETE /offers/:id': {
+    summary: 'declines an offer',
+    call: ['wait', 'offers.decline', 'params.id'],
+    params: id,
+    output: offers.offerSchema
+  },
+  'DELETE /offers/senders/:id': {
+    summary: 'stops always accepting a device, given by name or PeerId',
+    call: ['wait', 'offers.askAgain', 'params.id'],
+    params: id,
+    output: offers.offerSenderSchema
   },
   'POST /receives': {
     summary: 'opens an upload page for browsers on the LAN, while the client stays connected',

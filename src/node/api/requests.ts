@@ -268,6 +268,15 @@ export const sendBodySchema = z.object({
     .min(1)
     .max(MAX_SENT_PATHS)
     .meta({ description: 'files and folders of this machine', examples: [['/home/ana/summer.jpg']] }),
+  to: z
+    .string()
+    .min(1)
+    .max(256)
+    .optional()
+    .meta({
+      description: 'offer them to this device of the group: its name or PeerId',
+      examples: ['desktop']
+    }),
   keep: z
     .boolean()
     .optional()

@@ -321,6 +321,16 @@ const sendProgressSchema = z.object({
   hashing: hashProgressSchema.nullable(),
   /** It waits because the user has paused hashing. */
   isPaused: z.boolean().optional(),
+  /** Of a send to a device. `needs-code`: its version has no offers, so its user must enter the code. */
+  offer: z
+    .object({
+      peerId,
+      nickname: z.string().nullable(),
+      state: z.enum(['connecting', 'offline', 'busy', 'pending', 'accepted', 'needs-code'])
+    })
+    .optional(),
+  /** Why a receiver of an Internet code could not connect. */
+  obstacle: z.object({ message: z.string(), reason: reasonSchema.optional() }).optional(),
   /** Who has proved the code. */
   receivers: z.array(
     z.object({
@@ -356,6 +366,8 @@ export const sendEventSchema = z.discriminatedUnion('type', [
     type: z.literal('code'),
     code: z.string(),
     command: z.string(),
+    /** The only device that can use the code. It gets it with the offer. */
+    to: peerId.optional(),
     /** Present if only a receiver on this node's network can find the sender. */
     isLocalOnly: z.literal(true).optional(),
     /** Of an Internet code: the DHT's bootstrap nodes, which `command` names too. Empty for the public DHT. */
@@ -530,6 +542,7 @@ export const nodeEventSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('share:updated'), share: shareSchema }),
   z.object({ type: z.literal('share:removed'), id: z.string(), path: z.string() }),
   z.object({ type: z.literal('sends:changed') }),
+  z.object({ type: z.literal('offers:changed') }),
   z.object({ type: z.literal('arrivals:changed') }),
   z.object({ type: z.literal('replica:updated'), cid: z.string() }),
   /** At this path lies something else than was fetched to it: from there nothing is offered any more. */

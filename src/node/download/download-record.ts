@@ -35,7 +35,7 @@ export type SourcePolicy = { only: PeerKey } | { first: PeerKey[]; patienceMs: n
 
 export interface DownloadRequest
   extends Omit<GetRequest, 'target'>,
-    Pick<DownloadRecord, 'recovery' | 'selection'> {
+    Pick<DownloadRecord, 'recovery' | 'selection' | 'offer'> {
   target: Target
   /** In place of `output`, whose meaning depends on what exists. */
   destination?: Destination
@@ -103,6 +103,8 @@ export interface DownloadRecord extends FileTask {
   unmatched?: string[] | undefined
   /** The code of its send, kept until the sender has its receipt or has stopped. */
   code?: string | undefined
+  /** The offer that was accepted. The download is cancelled if it exceeds that size. */
+  offer?: { from: PeerKey; size: number } | undefined
   /** When the code was given, if that was after `createdAt`. */
   codeAt?: number | undefined
   /** Of an Internet code: the DHT that was named for it. */
@@ -150,6 +152,7 @@ export function newRecord(
     finish: key !== undefined ? 'decrypt' : target.restricted ? 'keep-private' : 'hold',
     key,
     code: request.code,
+    ...(request.offer && { offer: request.offer }),
     ...(request.code !== undefined && request.rendezvous && { rendezvous: request.rendezvous }),
     path: null,
     // Otherwise the run would start by requesting all nodes of the root, to learn whether it is a file.
@@ -173,10 +176,16 @@ export function newRecord(
 /** A request with a code may join the download of an earlier send, which then reports to the new sender. */
 export function adoptCode(
   record: DownloadRecord,
-  { code, rendezvous, sources }: DownloadRequest,
+  { code, rendezvous, sources, offer }: DownloadRequest,
   now: number
 ): void {
-  if (code !== undefined) Object.assign(record, { code, rendezvous, sourcePolicy: sources, codeAt: now })
+  if (code !== undefined)
+    Object.assign(record, { code, rendezvous, offer, sourcePolicy: sources, codeAt: now })
+}
+
+/** The size of a folder is an estimate until its files have arrived. */
+export function exceedsOffer({ offer, isFolder, size }: DownloadRecord, bytesDone = 0): boolean {
+  return offer !== undefined && Math.max(bytesDone, isFolder ? 0 : (size ?? 0)) > offer.size
 }
 
 /** Whether the private ledger records its files. */

@@ -12,7 +12,7 @@ import type { DownloadList } from './download-list.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import { DownloadQueue } from './download-queue.ts'
 import type { DownloadRecord } from './download-record.ts'
-import { isReceivedPrivately } from './download-record.ts'
+import { exceedsOffer, isReceivedPrivately } from './download-record.ts'
 import { finishDownload } from './finish-download.ts'
 import { placedSoFar } from './finished-result.ts'
 import { type JobPorts, localPorts } from './job-ports.ts'
@@ -153,6 +153,7 @@ export class DownloadRunner {
       onRestricted: () => this.#onRestricted(item),
       secret: item.secret,
       onChange: () => {
+        if (!item.isHalted && exceedsOffer(item.record, item.job?.bytesDone)) this.track(this.cancel(item))
         item.notify()
         this.#reportProgress(item)
       }

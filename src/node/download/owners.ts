@@ -3,7 +3,7 @@
  */
 import { basename, dirname, join, resolve } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
-import { badInput, NodeError } from '../api/errors.ts'
+import { badInput, conflict, NodeError } from '../api/errors.ts'
 import { destinationOf } from './destination.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import type { Destination, DownloadRecord, DownloadRequest } from './download-record.ts'
@@ -22,6 +22,7 @@ export async function freeDestination(
     throw badInput('update', '--update does not work with encrypted links')
   if (request.destination !== undefined) return request.destination
   const named = await destinationOf(request, ports)
+  if (request.offer !== undefined) return await unusedDestination(request.target.cid, named, records, ports)
   const destination = request.update ? earlierFolder(request, named, records) : named
   if (!(await ports.destinations.isFollowedPlace(destination.target))) return destination
   const replaces = request.update || request.onExists === 'overwrite'
@@ -33,6 +34,25 @@ export async function freeDestination(
     return { ...destination, target, sourceName: destination.sourceName ?? destination.name }
   }
   throw followed(destination.target)
+}
+
+/** The sender of an offer chooses its name, so it must not add files to an existing folder. The same content resumes where it was. */
+async function unusedDestination(
+  cid: string,
+  named: Destination,
+  records: readonly DownloadRecord[],
+  { files, destinations }: Ports
+): Promise<Destination> {
+  const isUsable = async (target: string): Promise<boolean> => {
+    if (await destinations.isFollowedPlace(target)) return false
+    const here = records.filter(record => record.target === target)
+    if (here.at(-1)?.cid === cid) return true
+    return here.every(({ state }) => state === 'done') && (await files.lstat(target)) === undefined
+  }
+  if (await isUsable(named.target)) return named
+  for (const target of numbered(named.target, files))
+    if (await isUsable(target)) return { ...named, target, sourceName: named.sourceName ?? named.name }
+  throw conflict(`${named.target} already exists`)
 }
 
 /** `name (2)`, `name (3)`, … */

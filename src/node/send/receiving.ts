@@ -1,7 +1,10 @@
 /**
  * Receives what somebody sends with a code, from that peer alone: as a download, or as a stream of bytes.
  */
+
 import { join } from 'node:path'
+import type { PeerKey } from '../../base/ports.ts'
+import type { Proposal } from '../../wire/offer-message.ts'
 import type { SentItem } from '../../wire/send-message.ts'
 import type { Content, GetEvent, GetRequest } from '../api/api.ts'
 import { badInput, hasFault } from '../api/errors.ts'
@@ -23,6 +26,10 @@ import { withWaitingReason } from './waiting-reason.ts'
 const PATIENCE_MS = 5 * 60_000
 /** After a failure, the sender has this long to name a changed file as its cause, ms. */
 const EXPLANATION_MS = 2_000
+/** How long to wait for the sender of an offer that was just accepted, ms. */
+const OFFERED_MS = 20_000
+
+type Wanted = GetRequest & Pick<DownloadRequest, 'offer'> & { item?: SentItem }
 
 export interface ReceivingPorts extends SenderLinksPorts {
   downloads: Pick<Downloads, 'get' | 'add' | 'watch' | 'read' | 'cancel' | 'withCode' | 'endSend' | 'list'>
@@ -89,6 +96,18 @@ export class Receiving {
   /** @throws NodeError as a download; `no-source` when nobody sends with this code; `incomplete` when a file changes */
   async *get(request: GetRequest, { signal }: { signal: AbortSignal }): AsyncGenerator<GetEvent> {
     using lease = await this.#links.open(request.target, request, signal)
+    yield* this.#receive(request, lease, signal)
+  }
+
+  /** Downloads exactly what was proposed, whatever the sender names later. @throws as `get` */
+  async *getOffered(from: PeerKey, proposal: Proposal, signal: AbortSignal): AsyncGenerator<GetEvent> {
+    const { code, size } = proposal
+    using lease = await this.#links.restore(code, from, {}, false)
+    await lease.link.offer(OFFERED_MS, signal)
+    yield* this.#receive({ target: code, item: proposal, offer: { from, size } }, lease, signal)
+  }
+
+  async *#receive(request: Wanted, lease: Lease, signal: AbortSignal): AsyncGenerator<GetEvent> {
     const left = new AbortController()
     try {
       yield* withWaitingReason(
@@ -149,11 +168,15 @@ export class Receiving {
     }
   }
 
-  async *#download(request: GetRequest, lease: Lease, signal: AbortSignal): AsyncGenerator<GetEvent> {
+  async *#download(
+    { item, ...request }: Wanted,
+    lease: Lease,
+    signal: AbortSignal
+  ): AsyncGenerator<GetEvent> {
     const { downloads, clock } = this.#ports
     const { link, code } = lease
     const { timeoutMs = PATIENCE_MS } = request
-    const wanted = { ...request, ...fromSender(await link.offer(timeoutMs, signal), link), code }
+    const wanted = { ...request, ...fromSender(item ?? (await link.offer(timeoutMs, signal)), link), code }
     let bytesDone = -1
     let movedAt = steadyNow(clock)
     for (;;) {

@@ -39,8 +39,8 @@ export interface SendLinks {
 export interface CodeBoard {
   /** Bootstrap nodes; empty for the public DHT. */
   nodes: string[]
-  /** Keeps the topic announced until the node stops. */
-  announce(topic: Uint8Array): void
+  /** Keeps the topic announced until the node stops. @param onObstacle - why a receiver could not connect; undefined once one can */
+  announce(topic: Uint8Array, onObstacle: (obstacle: Problem | undefined) => void): void
 }
 
 /** The receiver's way to the sender of one Internet code, under an identity that it uses for nothing else. */

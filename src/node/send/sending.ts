@@ -3,6 +3,7 @@
  */
 
 import type { Clock, PeerKey } from '../../base/ports.ts'
+import type { Problem } from '../../base/reasons.ts'
 import {
   type CodeGuard,
   formatCode,
@@ -12,10 +13,12 @@ import {
   type Verdict
 } from '../../send/index.ts'
 import { RateMeter } from '../../swarm/index.ts'
+import { peerName } from '../../typed/peer-name.ts'
 import type { Receipt, SentItem } from '../../wire/send-message.ts'
 import type { SendProgress } from '../api/api.ts'
 import { listed, NodeError, unreachable } from '../api/errors.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
+import type { Device } from './recipient.ts'
 import { emptyFolders } from './selection.ts'
 import type { SentFiles } from './sent-files.ts'
 
@@ -28,6 +31,8 @@ export const IDLE_MS = 30_000
 const MAX_REPEATED_ERRORS = 100
 const MODES_IGNORED =
   'its older p2pnode ignores private modes, so other users of that machine may be able to read the files'
+
+type OfferState = NonNullable<SendProgress['offer']>['state']
 
 interface Receiver {
   /** Remembered, because the peer may disconnect. */
@@ -49,6 +54,8 @@ export interface SendingOptions {
   guard: CodeGuard
   files: SentFiles
   keep: boolean
+  /** The only device that may receive it. */
+  to?: Device | undefined
   /** ms since the epoch. */
   endsAt: number
   /** Aborts when the send ends, with the reason. */
@@ -69,6 +76,8 @@ export class Sending {
   #item: Promise<SentItem> | undefined
   #isHashed = false
   #activeAt = 0
+  #obstacle: Problem | undefined
+  #offerState: OfferState = 'connecting'
 
   constructor(options: SendingOptions) {
     this.code = options.code
@@ -90,6 +99,21 @@ export class Sending {
         return item
       })
     return this.#item
+  }
+
+  isOpenTo(peer: PeerKey): boolean {
+    const { to } = this.#options
+    return to === undefined || to.peerId === peer
+  }
+
+  onObstacle(obstacle: Problem | undefined): void {
+    this.#obstacle = obstacle
+    this.changes.notify()
+  }
+
+  onOfferState(state: OfferState): void {
+    this.#offerState = state
+    this.changes.notify()
   }
 
   /** Restarts the idle period. */
@@ -134,6 +158,7 @@ export class Sending {
     })
     if (verdict !== 'receiving') await this.files.checkUnchanged()
     if (receipt.outcome === 'corrupt') await this.files.rehash()
+    if (this.#offerState !== 'needs-code') this.#offerState = 'accepted'
     receiver.nickname ??= this.#options.nicknameOf(peer) ?? null
     receiver.isOlder = receipt.all && receipt.outcome === undefined
     const bytes = Math.min(receipt.bytes, size)
@@ -168,7 +193,9 @@ export class Sending {
       state: !this.#isHashed ? 'hashing' : isSending ? 'sending' : 'waiting',
       hashing: this.#isHashed ? null : this.files.hashing,
       ...(!this.#isHashed && this.files.isPaused && { isPaused: true }),
+      ...(this.#options.to && { offer: { ...this.#options.to, state: this.#offerState } }),
       receivers,
+      ...(this.#obstacle && { obstacle: this.#obstacle }),
       wrongCodes: this.guard.wrong,
       errors: leftOut.slice(0, MAX_REPEATED_ERRORS)
     }
@@ -176,11 +203,16 @@ export class Sending {
 
   /** Whether the send has succeeded. @throws NodeError when it has ended in another way */
   isFinished(): boolean {
-    const { keep, clock, endsAt } = this.#options
+    const { keep, clock, endsAt, to } = this.#options
     this.ended.throwIfAborted()
     if (!keep && this.#isDelivered()) return true
     const { isGuessed } = this.guard
     if (clock.now() < endsAt && !isGuessed) return false
+    if (to !== undefined && !isGuessed)
+      throw unreachable(
+        `${peerName(to)} did not receive the files within 24 hours; send them again`,
+        'code-expired'
+      )
     const why = isGuessed
       ? `${MAX_WRONG_TAGS} wrong codes were tried: somebody may be guessing`
       : 'it expired after 24 hours'
@@ -206,6 +238,8 @@ export class Sending {
   #problemOf({ verdict }: Receiver): string | undefined {
     switch (verdict) {
       case 'failed':
+        // The reply to the offer has the cause.
+        if (this.#options.to !== undefined && this.#offerState !== 'needs-code') return undefined
         return 'the download failed; the receiver can retry with the same code'
       case 'partial':
         return 'the receiver did not save every file (--only, --on-exists skip or --update)'

@@ -1,6 +1,7 @@
 /**
  * What this node sends with codes: answers those who look for a code, and lets who proves it have the files.
  */
+
 import { setTimeout as wait } from 'node:timers/promises'
 import { abortable } from '../../base/abort.ts'
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
@@ -17,9 +18,11 @@ import { WireError } from '../../wire/errors.ts'
 import type { WireHit } from '../../wire/search-message.ts'
 import { type Receipt, type SendMessage, stoppedBy } from '../../wire/send-message.ts'
 import type { SendEvent, SendRequest } from '../api/api.ts'
-import { NodeError, nodeStops } from '../api/errors.ts'
+import { badInput, NodeError, nodeStops } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { FilesChanged } from './errors.ts'
+import { checkRecipient, keepOffering, type OutgoingOfferPorts, withdraw } from './outgoing-offer.ts'
+import { type Candidate, type Device, recipientNamed } from './recipient.ts'
 import { type SelectionPorts, select } from './selection.ts'
 import type { CodeBoard, SendLinks, SendStream, WebDoor, WebOffer } from './send-ports.ts'
 import { Sending } from './sending.ts'
@@ -37,7 +40,9 @@ const PROGRESS_MS = 100
 /** Rates and deadlines change with time alone, so they are refreshed at this interval, ms. */
 const REFRESH_MS = 1_000
 
-export interface SendsPorts extends SelectionPorts, SentFilesPorts {
+export interface SendsPorts extends SelectionPorts, SentFilesPorts, OutgoingOfferPorts {
+  /** The other devices of the group. @throws NodeError `bad-input` outside a group */
+  devices(): Candidate[]
   nickname: string
   nicknameOf(peer: PeerKey): string | undefined
   links: SendLinks
@@ -54,7 +59,7 @@ export class Sends {
   readonly #ports: SendsPorts
   /** By the cid of their address. */
   readonly #open = new Map<string, Sending>()
-  /** With receivers that have proved a code. */
+  /** With receivers that have proved a code, or were made an offer. */
   readonly #conversations = new Set<Promise<void>>()
   #stopping = new AbortController()
 
@@ -91,15 +96,18 @@ export class Sends {
       cause.throwIfAborted()
       cause.addEventListener('abort', () => ended.abort(cause.reason), { signal: ended.signal })
     }
+    const to = this.#recipientOf(request)
     const board = request.internet ? await this.#ports.openBoard(request.rendezvous, ended.signal) : undefined
-    const sending = await this.#begin(request, ended)
+    const sending = await this.#begin(request, to, ended)
+    if (to !== undefined) void this.#track(this.#offer(sending, to, ended))
     const topic = topicOf(sending.code)
-    if (topic !== undefined) board?.announce(topic)
+    if (topic !== undefined) board?.announce(topic, obstacle => sending.onObstacle(obstacle))
     const { leftOut: errors, renamed } = sending.files.selection
     const code = formatCode(sending.code)
     yield {
       type: 'code',
       code,
+      ...(to && { to: to.peerId }),
       command: [`p2pnode get ${code}`, ...(board?.nodes ?? [])].join(' --rendezvous '),
       ...(board ? { rendezvous: board.nodes } : this.#ports.isLocalOnly() && { isLocalOnly: true as const }),
       ...(errors.length > 0 && { errors }),
@@ -114,8 +122,22 @@ export class Sends {
     yield { type: 'done', ...sending.view(), errors }
   }
 
+  #recipientOf(request: SendRequest): Device | undefined {
+    if (request.to === undefined) return undefined
+    const other = (['keep', 'web', 'internet', 'outside'] as const).find(option => request[option])
+    if (other !== undefined) throw badInput(other, `a send to one device cannot be combined with --${other}`)
+    const to = recipientNamed(request.to, this.#ports.devices())
+    checkRecipient(to, this.#ports)
+    return to
+  }
+
+  async #offer(sending: Sending, to: Device, ended: AbortController): Promise<void> {
+    await keepOffering(sending, to, this.#ports).catch(error => ended.abort(error))
+    await withdraw(sending, to, this.#ports)
+  }
+
   /** Scans the paths, opens a code until `ended` aborts, and starts hashing. */
-  async #begin(request: SendRequest, ended: AbortController): Promise<Sending> {
+  async #begin(request: SendRequest, to: Device | undefined, ended: AbortController): Promise<Sending> {
     const { self, clock, random, nicknameOf } = this.#ports
     const { keep = false } = request
     const files = new SentFiles(await select(request, this.#ports, ended.signal), this.#ports, ended)
@@ -125,7 +147,17 @@ export class Sends {
     const code = this.#newCode(request.internet ? 'internet' : 'lan')
     const endsAt = clock.now() + CODE_MS
     const guard = new CodeGuard({ secret: code.secret, self, keep, endsAt, random }, clock.now())
-    const sending = new Sending({ code, guard, files, keep, endsAt, ended: ended.signal, clock, nicknameOf })
+    const sending = new Sending({
+      code,
+      guard,
+      files,
+      keep,
+      to,
+      endsAt,
+      ended: ended.signal,
+      clock,
+      nicknameOf
+    })
     this.#open.set(addressCid(code), sending)
     ended.signal.addEventListener('abort', () => this.#open.delete(addressCid(code)))
     sending.item().catch(error => ended.abort(error))
@@ -175,7 +207,7 @@ export class Sends {
   openOwn(code: SendCode): SendStream | undefined {
     const { self, onError } = this.#ports
     const sending = this.#open.get(addressCid(code))
-    if (sending?.code.secret !== code.secret) return undefined
+    if (sending?.code.secret !== code.secret || !sending.isOpenTo(self)) return undefined
     const [ours, theirs] = streamPair()
     this.#serve(sending, self, ours).catch(onError)
     return theirs
@@ -193,12 +225,15 @@ export class Sends {
     const ask = expected('ask', await stream.read({ signal, timeoutMs: ANSWER_MS }))
     if (ask === undefined) return
     const sending = this.#open.get(ask.address)
-    if (sending === undefined) return await stream.write({ type: 'refused', reason: 'unknown' })
+    if (!sending?.isOpenTo(peer)) return await stream.write({ type: 'refused', reason: 'unknown' })
     if (await this.#prove(sending, peer, ask, stream)) await this.#serve(sending, peer, stream)
   }
 
   async #serve(sending: Sending, peer: PeerKey, stream: SendStream): Promise<void> {
-    const conversation = this.#takeReceipts(sending, peer, stream).finally(() => stream.close())
+    await this.#track(this.#takeReceipts(sending, peer, stream).finally(() => stream.close()))
+  }
+
+  async #track(conversation: Promise<void>): Promise<void> {
     this.#conversations.add(conversation)
     await conversation.finally(() => this.#conversations.delete(conversation))
   }

@@ -1,11 +1,11 @@
 /**
- * The group folders and recent arrivals of the node. Both are empty for roles other than admin.
+ * The group folders, recent arrivals and offers of the node. All are empty for roles other than admin.
  */
 import { computed, effect, type Signal, signal } from '@preact/signals'
-import type { Arrival, Follow } from '../../node/api/api.ts'
+import type { Arrival, Follow, OfferList } from '../../node/api/api.ts'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import { ask, isAdmin } from './client.ts'
-import { arrivalChanges, folderChanges, follows, shownName, status } from './live.ts'
+import { arrivalChanges, folderChanges, follows, sendChanges, shownName, status } from './live.ts'
 import { newestSetter } from './newest.ts'
 
 /** Shortest interval between two reads of a list, ms. */
@@ -14,6 +14,7 @@ const REFRESH_MS = 500
 export const groupFolders = signal<readonly GroupFolder[]>([])
 /** Undefined until they have been read. */
 export const arrivals = signal<readonly Arrival[] | undefined>(undefined)
+export const offerList = signal<OfferList>({ offers: [], alwaysAccepted: [] })
 
 export const isMember = computed(() => status.value?.group?.isRemoved === false)
 /** Those that are not part of a group folder. */
@@ -55,6 +56,10 @@ async function refreshArrivals(): Promise<void> {
   set(arrivals, (await ask('GET /arrivals')).arrivals)
 }
 
+async function refreshOffers(): Promise<void> {
+  offerList.value = await ask('GET /offers')
+}
+
 function readAfter(changes: Signal<number>, read: () => Promise<void>): void {
   let seen = 0
   let isReading = false
@@ -75,3 +80,4 @@ function readAfter(changes: Signal<number>, read: () => Promise<void>): void {
 
 readAfter(folderChanges, refreshFolders)
 readAfter(arrivalChanges, refreshArrivals)
+readAfter(sendChanges, refreshOffers)

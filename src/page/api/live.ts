@@ -58,7 +58,7 @@ export const uploads = signal<readonly Upload[]>([])
 export const follows = signal<readonly Follow[]>([])
 /** Counts the occasions on which the list of copies may have changed. */
 export const replicaChanges = signal(0)
-/** The same for the list of sends. */
+/** The same for the lists of sends and offers. */
 export const sendChanges = signal(0)
 /** The same for the members of the group. */
 export const groupChanges = signal(0)
@@ -258,7 +258,7 @@ function draw(): void {
       if (event.type === 'catalogue:changed') catalogChanges.dispatchEvent(new Event(event.provider))
       if (event.type === 'want:matched') found.value = [...found.value, event].slice(-20)
       else if (event.type === 'replica:updated') replicaChanges.value++
-      else if (event.type === 'sends:changed') sendChanges.value++
+      else if (event.type === 'sends:changed' || event.type === 'offers:changed') sendChanges.value++
       else if (event.type === 'arrivals:changed') arrivalChanges.value++
       else if (event.type === 'group-folders:changed') folderChanges.value++
       else if (event.type === 'group:changed') {

@@ -9,6 +9,7 @@ import { Pages, partOf } from '../ui/pages.tsx'
 import { Island } from '../ui/parts.tsx'
 import { presenceText } from '../ui/presence.ts'
 import { words } from '../words/words.ts'
+import { DeviceActions } from './offers.tsx'
 import { Rescue } from './rescue.tsx'
 
 export function Members({ group }: { group: Group }) {
@@ -76,6 +77,9 @@ export function Members({ group }: { group: Group }) {
                   {isThere ? <BrowseLink at={peerId}>{name}</BrowseLink> : name}
                   <span>{peerId === self ? w.thisDevice : presenceText(device, words.value)}</span>
                   {isThere && files !== undefined && <span>{words.value.entries(files)}</span>}
+                  {isAdmin.value && !member.isRemoved && peerId !== self && (
+                    <DeviceActions device={device} attempt={attempt} />
+                  )}
                   {isAdmin.value && !isThere && (
                     <button
                       type="button"

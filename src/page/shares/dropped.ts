@@ -9,7 +9,7 @@ import { upload } from '../api/upload.ts'
 import { type Explanation, explain, joined } from '../ui/attempt.ts'
 import { go } from '../ui/places.ts'
 import { words } from '../words/words.ts'
-import { send, sent, takeRecipient } from './sending.ts'
+import { type Device, mayReplaceSend, send, takeRecipient } from './sending.ts'
 
 const MAX_ATTEMPTS = 3
 
@@ -93,12 +93,9 @@ export function addDropped(files: readonly Dropped[], { id, name }: { id: string
   })
 }
 
-export function sendDropped(files: readonly Dropped[]): void {
-  const w = words.value
-  const { name, isOver, failure } = sent.value ?? { isOver: true }
-  // A page runs one send at a time.
-  if (!isOver && failure === undefined && !confirm(w.sure(`${w.stopSending} ${name}`))) return
-  const to = takeRecipient()
+export function sendDropped(files: readonly Dropped[], device?: Device): void {
+  if (!mayReplaceSend()) return
+  const to = device ?? takeRecipient()
   enqueue(files, async ({ items, close }) => {
     copying.value = undefined
     go('myShares')

@@ -3,12 +3,14 @@ import type { Dropped } from './dropped.ts'
 
 interface FileButtonProps {
   label: string
+  /** For screen readers, where several buttons have one label. */
+  name?: string
   class?: string
   onFiles(files: readonly Dropped[]): void
 }
 
 /** Chooses files of the device that shows the page. */
-export function FileButton({ label, class: className, onFiles }: FileButtonProps) {
+export function FileButton({ label, name, class: className, onFiles }: FileButtonProps) {
   const input = useRef<HTMLInputElement>(null)
   const take = (chooser: HTMLInputElement): void => {
     const files = [...(chooser.files ?? [])].map(file => ({ file, path: file.name }))
@@ -18,7 +20,7 @@ export function FileButton({ label, class: className, onFiles }: FileButtonProps
   }
   return (
     <>
-      <button type="button" class={className} onClick={() => input.current?.click()}>
+      <button type="button" class={className} aria-label={name} onClick={() => input.current?.click()}>
         {label}
       </button>
       <input ref={input} type="file" multiple hidden onChange={({ currentTarget }) => take(currentTarget)} />

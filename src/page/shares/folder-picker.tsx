@@ -14,8 +14,8 @@ import { words } from '../words/words.ts'
 import { AudienceDialog } from './audience.tsx'
 import { askAudience, sendDropped } from './dropped.ts'
 import { FileButton } from './file-button.tsx'
-import { picking } from './picking.ts'
-import { send, takeRecipient } from './sending.ts'
+import { pickedDevice, picking } from './picking.ts'
+import { mayReplaceSend, send, takeRecipient } from './sending.ts'
 
 export function FolderPicker() {
   const w = words.value
@@ -29,7 +29,8 @@ export function FolderPicker() {
     go('myShares')
   }
   const sendPath = (sent: string): void => {
-    void send([sent], takeRecipient())
+    if (!mayReplaceSend()) return
+    void send([sent], pickedDevice.value ?? takeRecipient())
     finish()
   }
   if (chosen !== undefined) {
@@ -54,7 +55,7 @@ export function FolderPicker() {
           label={isSend ? w.sendFiles : w.addFiles}
           onFiles={files => {
             close()
-            if (isSend) sendDropped(files)
+            if (isSend) sendDropped(files, pickedDevice.value)
             else askAudience(files)
           }}
         />

@@ -1,13 +1,20 @@
 /**
  * Whether somebody chooses a folder to share, or something to send.
  */
+
 import { signal } from '@preact/signals'
+import type { Device } from './sending.ts'
 
 export const picking = signal<'share' | 'send' | undefined>(undefined)
+/** Who gets what is chosen for sending; undefined for a code. */
+export const pickedDevice = signal<Device | undefined>(undefined)
 
 export const pickToShare = (): void => {
   picking.value = 'share'
 }
-export const pickToSend = (): void => {
+export const pickToSend = (): void => pickForDevice(undefined)
+
+export function pickForDevice(device: Device | undefined): void {
+  pickedDevice.value = device
   picking.value = 'send'
 }

@@ -18,9 +18,11 @@ export function SendPanel() {
   const w = words.value
   const { value } = sent
   const spoken = useRef<HTMLParagraphElement>(null)
+  const state = useRef<HTMLDivElement>(null)
   // On a phone, this panel is below the list of shares.
   useEffect(() => {
-    spoken.current?.scrollIntoView({ block: 'nearest' })
+    const shown = spoken.current ?? state.current
+    shown?.scrollIntoView({ block: 'nearest' })
   }, [value?.code])
   if (value === undefined)
     return (
@@ -34,6 +36,7 @@ export function SendPanel() {
   const { name, code, command, url, leftOut, progress, isOver, failure } = value
   // The code alone does not name a private DHT.
   const needsCommand = Boolean(value.rendezvous?.length)
+  const isOffer = typeof value.to === 'object' && progress?.offer?.state !== 'needs-code'
   const size = progress?.size ?? null
   return (
     <section class="send" data-sends>
@@ -56,7 +59,7 @@ export function SendPanel() {
           </ul>
         </>
       )}
-      {code !== undefined && !isOver && failure === undefined && (
+      {code !== undefined && !isOffer && !isOver && failure === undefined && (
         <>
           <h2>{w.tellCode}</h2>
           <p class="spoken" data-code={code} ref={spoken}>
@@ -75,12 +78,17 @@ export function SendPanel() {
               {w.stopSending}
             </button>
           </p>
-          <Reach sent={value} />
+          {typeof value.to === 'string' && <Reach sent={value} />}
         </>
       )}
-      <div role="status">
+      <div role="status" ref={state}>
         <State sent={value} />
       </div>
+      {isOffer && !isOver && failure === undefined && (
+        <button type="button" onClick={stopSending}>
+          {w.stopSending}
+        </button>
+      )}
       {url !== undefined && !isOver && failure === undefined && (
         <div class="scan">
           <Qr text={url} />
@@ -142,6 +150,21 @@ function State({ sent: { progress, isOver, failure } }: { sent: Sent }) {
   if (receiver?.problem !== undefined)
     return <p class="trouble">{explainMessage({ message: receiver.problem, reason: receiver.reason })}</p>
   if (isOver) return <p>{name === '' ? w.sendOver : <bdi>{w.friendHas(name)}</bdi>}</p>
+  const { offer, obstacle } = progress ?? {}
+  if (
+    offer !== undefined &&
+    progress?.state !== 'hashing' &&
+    (!receiver?.isThere || offer.state === 'offline')
+  )
+    return (
+      <p class="life">
+        <Wave />
+        <span>
+          <bdi>{w.offers.states[offer.state](shownName(offer))}</bdi> {w.offers.keepOpen}
+        </span>
+      </p>
+    )
+  if (obstacle !== undefined && !receiver?.isThere) return <p class="trouble">{explainMessage(obstacle)}</p>
   if (receiver !== undefined)
     return (
       <>

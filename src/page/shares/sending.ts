@@ -6,15 +6,20 @@ import { signal } from '@preact/signals'
 import type { SendProgress, ShareError } from '../../node/api/api.ts'
 import { ApiError, stream } from '../api/client.ts'
 import { status } from '../api/live.ts'
-import { type Explanation, explain } from '../ui/attempt.ts'
+import { type Explanation, explain, explainMessage } from '../ui/attempt.ts'
 import { words } from '../words/words.ts'
 
 /** Who a code is for. `network`: this node's network, which in a group means the members. `outside`: a non-member on this LAN. */
 export type Recipient = 'network' | 'internet' | 'outside'
 
+export interface Device {
+  peerId: string
+  nickname: string | null
+}
+
 export interface Sent {
   name: string
-  to: Recipient
+  to: Recipient | Device
   isLocalOnly?: boolean
   /** Of an Internet code: the DHT's bootstrap nodes. Empty for the public DHT. */
   rendezvous?: string[] | undefined
@@ -48,8 +53,15 @@ export function takeRecipient(): Recipient {
   return recipientChoices().includes(chosen) ? chosen : 'network'
 }
 
+/** A page runs one send at a time. */
+export function mayReplaceSend(): boolean {
+  const w = words.value
+  const { name, isOver, failure } = sent.value ?? { isOver: true }
+  return isOver || failure !== undefined || confirm(w.sure(`${w.stopSending} ${name}`))
+}
+
 /** Resolves when the files are no longer needed, which includes every `resend` of them. */
-export async function send(paths: readonly string[], to: Recipient): Promise<void> {
+export async function send(paths: readonly string[], to: Recipient | Device): Promise<void> {
   running?.abort()
   nextRecipient = undefined
   const own = new AbortController()
@@ -64,14 +76,14 @@ export function resend(to: Recipient): void {
   running?.abort()
 }
 
-async function offer(paths: readonly string[], to: Recipient, signal: AbortSignal): Promise<void> {
+async function offer(paths: readonly string[], to: Recipient | Device, signal: AbortSignal): Promise<void> {
   const add = (news: Partial<Sent>): void => {
     if (!signal.aborted && sent.value !== undefined) sent.value = { ...sent.value, ...news }
   }
   sent.value = { to, name: words.value.items(paths.map(path => path.replace(/^.*[\\/](?=.)/, ''))) }
   const body = {
     paths: [...paths],
-    ...(to === 'internet' ? { internet: true } : { web: true }),
+    ...(typeof to === 'object' ? { to: to.peerId } : to === 'internet' ? { internet: true } : { web: true }),
     ...(to === 'outside' && { outside: true })
   }
   try {
@@ -91,7 +103,11 @@ async function offer(paths: readonly string[], to: Recipient, signal: AbortSigna
     if (sent.value?.isOver !== true) add({ failure: words.value.sendStopped })
   } catch (error) {
     const hasStopped = error instanceof ApiError && error.code === 'stopping'
-    add({ failure: hasStopped ? words.value.sendStopped : explain(error) })
+    // A refusal by the other device is not a lack of rights on this one.
+    const isRefusal = error instanceof ApiError && error.code === 'forbidden' && typeof to === 'object'
+    add({
+      failure: hasStopped ? words.value.sendStopped : isRefusal ? explainMessage(error) : explain(error)
+    })
   }
 }
 

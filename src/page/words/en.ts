@@ -943,6 +943,25 @@ export const en = {
   sentToPhone: 'Sent to the phone. Check there that it was saved.',
   sendOver: 'Transfer complete.',
   sendStopped: 'The send ended because the node stopped.',
+  offers: {
+    send: 'Send',
+    wantsToSend: 'wants to send you',
+    more: (count: number) => `and ${count} more.`,
+    overLimit: 'This exceeds the daily limit for accepting automatically.',
+    accept: 'Accept',
+    decline: 'Decline',
+    always: 'Always accept this device',
+    askAgain: 'Stop always accepting',
+    keepOpen: 'Keep this page open.',
+    states: {
+      connecting: (name: string) => `Connecting to ${name}.`,
+      offline: (name: string) => `Waiting for ${name}, which is offline or unreachable.`,
+      busy: (name: string) => `Waiting until ${name} can take another offer.`,
+      pending: (name: string) => `Waiting for ${name} to accept.`,
+      accepted: (name: string) => `${name} has accepted.`,
+      'needs-code': (name: string) => `${name} has an older p2pnode, so it needs the code.`
+    }
+  },
   guesses: (n: number) => (n === 1 ? 'One wrong code was tried.' : `${n} wrong codes were tried.`),
   sendAnother: 'Send something else',
   qr: 'QR code for a phone',

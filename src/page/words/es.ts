@@ -990,6 +990,25 @@ export const es: Words = {
   sentToPhone: 'Enviado al móvil. Comprueba allí que se ha guardado.',
   sendOver: 'Transferencia completada.',
   sendStopped: 'El envío terminó porque el nodo se detuvo.',
+  offers: {
+    send: 'Enviar',
+    wantsToSend: 'quiere enviarte',
+    more: count => `y ${count} más.`,
+    overLimit: 'Supera el límite diario de aceptación automática.',
+    accept: 'Aceptar',
+    decline: 'Rechazar',
+    always: 'Aceptar siempre de este dispositivo',
+    askAgain: 'Dejar de aceptar siempre',
+    keepOpen: 'Mantén esta página abierta.',
+    states: {
+      connecting: name => `Conectando con ${name}.`,
+      offline: name => `Esperando a ${name}, que está sin conexión o inaccesible.`,
+      busy: name => `Esperando a que ${name} pueda recibir otro envío.`,
+      pending: name => `Esperando a que ${name} acepte.`,
+      accepted: name => `${name} ha aceptado.`,
+      'needs-code': name => `${name} tiene un p2pnode anterior y necesita el código.`
+    }
+  },
   guesses: n => (n === 1 ? 'Alguien probó un código equivocado.' : `Se probaron ${n} códigos equivocados.`),
   sendAnother: 'Enviar otra cosa',
   qr: 'Código QR para un móvil',

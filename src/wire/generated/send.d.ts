@@ -199,3 +199,121 @@ export declare namespace Received {
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Received>): Received;
     function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Received>): Generator<ReceivedBytesFieldEvent | ReceivedAllFieldEvent | ReceivedOutcomeFieldEvent>;
 }
+export interface OfferMessage {
+    propose?: Propose;
+    withdraw?: Withdraw;
+    reply?: Reply;
+}
+export declare namespace OfferMessage {
+    const codec: () => Codec<OfferMessage>;
+    interface OfferMessageProposeCodeFieldEvent {
+        field: '$.propose.code';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface OfferMessageProposeCidFieldEvent {
+        field: '$.propose.cid';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface OfferMessageProposeNameFieldEvent {
+        field: '$.propose.name';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface OfferMessageProposeSizeFieldEvent {
+        field: '$.propose.size';
+        value: number;
+    }
+    interface OfferMessageProposeFilesFieldEvent {
+        field: '$.propose.files';
+        value: number;
+    }
+    interface OfferMessageProposeNamesFieldEvent {
+        field: '$.propose.names[]';
+        index: number;
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface OfferMessageWithdrawCodeFieldEvent {
+        field: '$.withdraw.code';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface OfferMessageReplyStateFieldEvent {
+        field: '$.reply.state';
+        value: number;
+    }
+    interface OfferMessageReplyReasonFieldEvent {
+        field: '$.reply.reason';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    function encode(obj: Partial<OfferMessage>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<OfferMessage>): OfferMessage;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<OfferMessage>): Generator<OfferMessageProposeCodeFieldEvent | OfferMessageProposeCidFieldEvent | OfferMessageProposeNameFieldEvent | OfferMessageProposeSizeFieldEvent | OfferMessageProposeFilesFieldEvent | OfferMessageProposeNamesFieldEvent | OfferMessageWithdrawCodeFieldEvent | OfferMessageReplyStateFieldEvent | OfferMessageReplyReasonFieldEvent>;
+}
+export interface Propose {
+    code: Uint8Array<ArrayBuffer>;
+    cid: Uint8Array<ArrayBuffer>;
+    name: Uint8Array<ArrayBuffer>;
+    size: number;
+    files: number;
+    names: Uint8Array<ArrayBuffer>[];
+}
+export declare namespace Propose {
+    const codec: () => Codec<Propose>;
+    interface ProposeCodeFieldEvent {
+        field: '$.code';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface ProposeCidFieldEvent {
+        field: '$.cid';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface ProposeNameFieldEvent {
+        field: '$.name';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface ProposeSizeFieldEvent {
+        field: '$.size';
+        value: number;
+    }
+    interface ProposeFilesFieldEvent {
+        field: '$.files';
+        value: number;
+    }
+    interface ProposeNamesFieldEvent {
+        field: '$.names[]';
+        index: number;
+        value: Uint8Array<ArrayBuffer>;
+    }
+    function encode(obj: Partial<Propose>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Propose>): Propose;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Propose>): Generator<ProposeCodeFieldEvent | ProposeCidFieldEvent | ProposeNameFieldEvent | ProposeSizeFieldEvent | ProposeFilesFieldEvent | ProposeNamesFieldEvent>;
+}
+export interface Withdraw {
+    code: Uint8Array<ArrayBuffer>;
+}
+export declare namespace Withdraw {
+    const codec: () => Codec<Withdraw>;
+    interface WithdrawCodeFieldEvent {
+        field: '$.code';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    function encode(obj: Partial<Withdraw>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Withdraw>): Withdraw;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Withdraw>): Generator<WithdrawCodeFieldEvent>;
+}
+export interface Reply {
+    state: number;
+    reason?: Uint8Array<ArrayBuffer>;
+}
+export declare namespace Reply {
+    const codec: () => Codec<Reply>;
+    interface ReplyStateFieldEvent {
+        field: '$.state';
+        value: number;
+    }
+    interface ReplyReasonFieldEvent {
+        field: '$.reason';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    function encode(obj: Partial<Reply>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Reply>): Reply;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Reply>): Generator<ReplyStateFieldEvent | ReplyReasonFieldEvent>;
+}

@@ -808,3 +808,447 @@ export var Received;
     }
     Received.stream = stream;
 })(Received || (Received = {}));
+export var OfferMessage;
+(function (OfferMessage) {
+    let _codec;
+    OfferMessage.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                obj = { ...obj };
+                if (obj.reply != null) {
+                    obj.withdraw = undefined;
+                    obj.propose = undefined;
+                }
+                if (obj.withdraw != null) {
+                    obj.reply = undefined;
+                    obj.propose = undefined;
+                }
+                if (obj.propose != null) {
+                    obj.reply = undefined;
+                    obj.withdraw = undefined;
+                }
+                if (obj.propose != null) {
+                    w.uint32(10);
+                    Propose.codec().encode(obj.propose, w);
+                }
+                if (obj.withdraw != null) {
+                    w.uint32(18);
+                    Withdraw.codec().encode(obj.withdraw, w);
+                }
+                if (obj.reply != null) {
+                    w.uint32(26);
+                    Reply.codec().encode(obj.reply, w);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {};
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.propose = Propose.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.propose
+                            });
+                            break;
+                        }
+                        case 2: {
+                            obj.withdraw = Withdraw.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.withdraw
+                            });
+                            break;
+                        }
+                        case 3: {
+                            obj.reply = Reply.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.reply
+                            });
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                if (obj.reply != null) {
+                    delete obj.withdraw;
+                    delete obj.propose;
+                }
+                if (obj.withdraw != null) {
+                    delete obj.reply;
+                    delete obj.propose;
+                }
+                if (obj.propose != null) {
+                    delete obj.reply;
+                    delete obj.withdraw;
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield* Propose.codec().stream(reader, reader.uint32(), `${prefix}.propose`, {
+                                limits: opts.limits?.propose
+                            });
+                            break;
+                        }
+                        case 2: {
+                            yield* Withdraw.codec().stream(reader, reader.uint32(), `${prefix}.withdraw`, {
+                                limits: opts.limits?.withdraw
+                            });
+                            break;
+                        }
+                        case 3: {
+                            yield* Reply.codec().stream(reader, reader.uint32(), `${prefix}.reply`, {
+                                limits: opts.limits?.reply
+                            });
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, OfferMessage.codec());
+    }
+    OfferMessage.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, OfferMessage.codec(), opts);
+    }
+    OfferMessage.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, OfferMessage.codec(), opts);
+    }
+    OfferMessage.stream = stream;
+})(OfferMessage || (OfferMessage = {}));
+export var Propose;
+(function (Propose) {
+    let _codec;
+    Propose.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.code != null && obj.code.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.code);
+                }
+                if ((obj.cid != null && obj.cid.byteLength > 0)) {
+                    w.uint32(18);
+                    w.bytes(obj.cid);
+                }
+                if ((obj.name != null && obj.name.byteLength > 0)) {
+                    w.uint32(26);
+                    w.bytes(obj.name);
+                }
+                if ((obj.size != null && obj.size !== 0)) {
+                    w.uint32(32);
+                    w.uint64Number(obj.size);
+                }
+                if ((obj.files != null && obj.files !== 0)) {
+                    w.uint32(40);
+                    w.uint32(obj.files);
+                }
+                if (obj.names != null && obj.names.length > 0) {
+                    for (const value of obj.names) {
+                        w.uint32(50);
+                        w.bytes(value);
+                    }
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    code: uint8ArrayAlloc(0),
+                    cid: uint8ArrayAlloc(0),
+                    name: uint8ArrayAlloc(0),
+                    size: 0,
+                    files: 0,
+                    names: []
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.code = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.cid = reader.bytes();
+                            break;
+                        }
+                        case 3: {
+                            obj.name = reader.bytes();
+                            break;
+                        }
+                        case 4: {
+                            obj.size = reader.uint64Number();
+                            break;
+                        }
+                        case 5: {
+                            obj.files = reader.uint32();
+                            break;
+                        }
+                        case 6: {
+                            if (opts.limits?.names != null && obj.names.length === opts.limits.names) {
+                                throw new MaxLengthError('Decode error - repeated field "names" had too many elements');
+                            }
+                            obj.names.push(reader.bytes());
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const obj = {
+                    names: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.code`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.cid`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.name`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 4: {
+                            yield {
+                                field: `${prefix}.size`,
+                                value: reader.uint64Number()
+                            };
+                            break;
+                        }
+                        case 5: {
+                            yield {
+                                field: `${prefix}.files`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 6: {
+                            if (opts.limits?.names != null && obj.names === opts.limits.names) {
+                                throw new MaxLengthError('Streaming decode error - repeated field "names" had too many elements');
+                            }
+                            yield {
+                                field: `${prefix}.names[]`,
+                                index: obj.names,
+                                value: reader.bytes()
+                            };
+                            obj.names++;
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Propose.codec());
+    }
+    Propose.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Propose.codec(), opts);
+    }
+    Propose.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Propose.codec(), opts);
+    }
+    Propose.stream = stream;
+})(Propose || (Propose = {}));
+export var Withdraw;
+(function (Withdraw) {
+    let _codec;
+    Withdraw.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.code != null && obj.code.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.code);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    code: uint8ArrayAlloc(0)
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.code = reader.bytes();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.code`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Withdraw.codec());
+    }
+    Withdraw.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Withdraw.codec(), opts);
+    }
+    Withdraw.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Withdraw.codec(), opts);
+    }
+    Withdraw.stream = stream;
+})(Withdraw || (Withdraw = {}));
+export var Reply;
+(function (Reply) {
+    let _codec;
+    Reply.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.state != null && obj.state !== 0)) {
+                    w.uint32(8);
+                    w.uint32(obj.state);
+                }
+                if (obj.reason != null) {
+                    w.uint32(18);
+                    w.bytes(obj.reason);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    state: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.state = reader.uint32();
+                            break;
+                        }
+                        case 2: {
+                            obj.reason = reader.bytes();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.state`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.reason`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Reply.codec());
+    }
+    Reply.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Reply.codec(), opts);
+    }
+    Reply.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Reply.codec(), opts);
+    }
+    Reply.stream = stream;
+})(Reply || (Reply = {}));

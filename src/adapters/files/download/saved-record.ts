@@ -29,6 +29,7 @@ const SCHEMA = z.looseObject({
   unmatched: z.array(z.string()).optional(),
   code: z.string().optional(),
   codeAt: z.number().optional(),
+  offer: z.object({ from: z.string(), size: z.number() }).optional(),
   /** Released versions cannot start with it in `code`. */
   internetCode: z.string().optional(),
   rendezvous: z.array(z.string()).optional(),

@@ -1,0 +1,92 @@
+/**
+ * offers: answers what members of the group send to this device.
+ */
+import { setTimeout as wait } from 'node:timers/promises'
+import type { Command } from 'commander'
+import { formatBytes } from '../../base/format-bytes.ts'
+import { CliError } from '../../client/errors.ts'
+import type { Download, Offer } from '../../node/api/api.ts'
+import { peerName } from '../../typed/peer-name.ts'
+import type { Context, Runner } from '../context.ts'
+import { t } from '../language/language.ts'
+import { commandProgress } from '../render/progress.ts'
+import { safe } from '../render/safe-text.ts'
+
+const POLL_MS = 200
+
+export function addOfferCommands(program: Command, run: Runner): void {
+  const offers = program
+    .command('offers')
+    .description('accept or decline files that members send to this device')
+  offers
+    .command('ls', { isDefault: true })
+    .alias('list')
+    .description('list waiting offers, and always accepted devices')
+    .action(run(list))
+  offers
+    .command('accept <id>')
+    .description('save an offer in the downloads folder')
+    .option('--always', 'also accept later offers of this device')
+    .action(run(accept))
+  offers.command('decline <id>').description('decline an offer').action(run(decline))
+  offers.command('ask <device>').description('stop always accepting a device').action(run(askAgain))
+}
+
+async function list({ client, out }: Context): Promise<void> {
+  const all = await (await client()).ask('GET /offers')
+  const lines = [
+    ...all.offers.flatMap(offerLines),
+    ...all.alwaysAccepted.map(device => t`always accepted: ${peerName(device)}`)
+  ]
+  out.result(all, () => lines.map(line => `${safe(line)}\n`).join(''))
+  out.note(
+    all.offers.length === 0
+      ? t`no offers are waiting`
+      : t`answer with: p2pnode offers accept ID, or: p2pnode offers decline ID`
+  )
+}
+
+function offerLines({ id, from, name, size, files, names, isOverLimit }: Offer): string[] {
+  const details = [
+    ...(files === 1 && names[0] === name ? [] : names),
+    ...(files > names.length ? [t`more files: ${files - names.length}`] : []),
+    ...(isOverLimit ? [t`this exceeds the daily limit for accepting automatically`] : [])
+  ]
+  return [`${id}  ${peerName(from)}  ${formatBytes(size)}  ${name}`, ...details.map(line => `  ${line}`)]
+}
+
+async function accept(
+  { client, out, world, signal }: Context,
+  id: string,
+  { always }: { always?: boolean }
+): Promise<void> {
+  const node = await client()
+  using progress = await commandProgress<Download>({ out, world }, ({ state, bytesDone, size }) =>
+    size === null || state === 'finding'
+      ? t`waiting for the sender`
+      : t`${formatBytes(bytesDone)} of ${formatBytes(size)}`
+  )
+  let download = await node.ask('POST /offers/:id/accept', { params: { id }, body: { always } })
+  while (download.state !== 'done') {
+    if (download.error !== null)
+      throw new CliError(download.state === 'paused' ? 'disk' : 'incomplete', download.error)
+    progress.show(download)
+    await wait(POLL_MS, undefined, { signal })
+    const current = (await node.ask('GET /downloads')).downloads.find(each => each.id === download.id)
+    if (current === undefined)
+      throw new CliError('incomplete', 'the download was cancelled, or its files have changed')
+    download = current
+  }
+  progress.stop()
+  out.result(download, () => `${safe(download.path)}\n`)
+}
+
+async function decline({ client, out }: Context, id: string): Promise<void> {
+  const offer = await (await client()).ask('DELETE /offers/:id', { params: { id } })
+  out.result(offer, () => `${t`declined ${safe(offer.name)}`}\n`)
+}
+
+async function askAgain({ client, out }: Context, id: string): Promise<void> {
+  const device = await (await client()).ask('DELETE /offers/senders/:id', { params: { id } })
+  out.result(device, () => `${t`offers from ${safe(peerName(device))} now wait for your answer`}\n`)
+}

@@ -1,0 +1,47 @@
+/**
+ * Files that members of the group offer to this device.
+ */
+import * as z from 'zod'
+import type { Download } from './shapes.ts'
+
+export const offerSenderSchema = z.object({ peerId: z.string(), nickname: z.string().nullable() })
+export type OfferSender = z.infer<typeof offerSenderSchema>
+
+export const offerSchema = z
+  .object({
+    id: z.string(),
+    from: offerSenderSchema,
+    /** Of the file or folder that would be saved. */
+    name: z.string(),
+    size: z.number(),
+    files: z.number(),
+    /** Of the first ten files, as the sender states them. */
+    names: z.array(z.string()),
+    /** Its sender is always accepted, but it exceeds the daily limit for that. */
+    isOverLimit: z.literal(true).optional()
+  })
+  .meta({ id: 'Offer' })
+export type Offer = z.infer<typeof offerSchema>
+
+export const offerListSchema = z.object({
+  offers: z.array(offerSchema),
+  alwaysAccepted: z.array(offerSenderSchema)
+})
+export type OfferList = z.infer<typeof offerListSchema>
+
+export const acceptBodySchema = z.strictObject({
+  always: z
+    .boolean()
+    .optional()
+    .meta({ description: 'also accept later offers of this device', examples: [false] })
+})
+
+export interface OffersApi {
+  /** The offers that wait for an answer, and the devices that need none. */
+  list(): OfferList
+  /** Resolves when the download has begun. */
+  accept(id: string, options?: z.infer<typeof acceptBodySchema>): Promise<Download>
+  decline(id: string): Promise<Offer>
+  /** Ends "always accept" for a device, given by name or PeerId. */
+  askAgain(device: string): Promise<OfferSender>
+}

@@ -1,0 +1,213 @@
+/**
+ * What other devices offer to this one. An offer lives in memory, for as long as its sender repeats it or its download runs.
+ */
+
+import type { PeerKey, Random } from '../../base/ports.ts'
+import { reasonOf } from '../../base/reasons.ts'
+import { formatCode, readCode, topicOf } from '../../send/index.ts'
+import { peersNamed } from '../../typed/peer-name.ts'
+import type { OfferMessage, Proposal, Reply } from '../../wire/offer-message.ts'
+import type { Download, GetEvent, Offer, OfferList, OfferSender, OffersApi } from '../api/api.ts'
+import { hasFault, NodeError, nodeStops, notFound } from '../api/errors.ts'
+import type { Downloads } from '../download/downloads.ts'
+import type { AcceptedSenders } from './accepted-senders.ts'
+import type { Receiving } from './receiving.ts'
+import { recipientNamed } from './recipient.ts'
+
+/** Each accepted offer takes one of the four send streams of a connection. */
+export const MAX_OFFERS_PER_DEVICE = 4
+const MAX_OFFERS = 64
+/** An offer that is not repeated for this long is dropped, ms. */
+const SILENCE_MS = 30_000
+
+export interface IncomingOffersPorts {
+  senders: AcceptedSenders
+  receiving: Pick<Receiving, 'getOffered'>
+  downloads: Pick<Downloads, 'withCode' | 'watch' | 'cancel'>
+  /** A member that is not blocked. */
+  mayOffer(peer: PeerKey): boolean
+  deviceOf(peer: PeerKey): OfferSender
+  random: Random
+  onChange(): void
+  onFailure(error: unknown): void
+  onError(error: unknown): void
+}
+
+interface Entry {
+  id: string
+  peer: PeerKey
+  proposal: Proposal
+  reply: Reply
+  isOverLimit?: boolean
+  /** Undefined once the sender has withdrawn it or fallen silent. */
+  expiry?: NodeJS.Timeout | undefined
+  download?: Promise<void> | undefined
+}
+
+export class IncomingOffers implements OffersApi {
+  readonly #ports: IncomingOffersPorts
+  readonly #entries = new Set<Entry>()
+  readonly #stopping = new AbortController()
+  #isRunning = false
+
+  constructor(ports: IncomingOffersPorts) {
+    this.#ports = ports
+  }
+
+  start(): void {
+    this.#isRunning = true
+    this.dropExcluded()
+  }
+
+  async stop(): Promise<void> {
+    this.#isRunning = false
+    this.#stopping.abort(nodeStops())
+    for (const entry of this.#entries) this.#drop(entry)
+    await Promise.all([...this.#entries].map(({ download }) => download))
+  }
+
+  list(): OfferList {
+    const { senders, deviceOf } = this.#ports
+    return {
+      offers: this.#pending().map(entry => this.#view(entry)),
+      alwaysAccepted: senders.list().map(deviceOf)
+    }
+  }
+
+  async accept(id: string, options?: { always?: boolean | undefined }): Promise<Download> {
+    if (options?.always) await this.#ports.senders.add(this.#find(id).peer)
+    return await this.#receive(this.#find(id))
+  }
+
+  async decline(id: string): Promise<Offer> {
+    const entry = this.#find(id)
+    entry.reply = { state: 'declined' }
+    this.#ports.onChange()
+    return this.#view(entry)
+  }
+
+  async askAgain(device: string): Promise<OfferSender> {
+    const { alwaysAccepted } = this.list()
+    if (peersNamed(device, alwaysAccepted).length === 0)
+      throw notFound(`${device} is not always accepted; see: p2pnode offers`, 'unknown-name')
+    const sender = recipientNamed(device, alwaysAccepted)
+    await this.#ports.senders.remove(sender.peerId).finally(this.#ports.onChange)
+    return sender
+  }
+
+  answer(peer: PeerKey, message: OfferMessage): Reply {
+    if (!this.#isRunning) return { state: 'busy' }
+    if (message.type === 'reply' || !this.#ports.mayOffer(peer)) return { state: 'declined' }
+    const ofPeer = [...this.#entries].filter(entry => entry.peer === peer)
+    const known = ofPeer.find(({ proposal }) => proposal.code === message.code)
+    if (message.type === 'withdraw') {
+      if (known !== undefined) this.#drop(known)
+      return { state: 'declined' }
+    }
+    if (known === undefined && (ofPeer.length >= MAX_OFFERS_PER_DEVICE || this.#entries.size >= MAX_OFFERS))
+      return { state: 'busy' }
+    const entry = known ?? this.#add(peer, message)
+    clearTimeout(entry.expiry)
+    entry.expiry = setTimeout(() => this.#drop(entry), SILENCE_MS).unref()
+    return entry.reply
+  }
+
+  /** Ends the offers, downloads and "always accept" of devices that were removed or blocked. */
+  dropExcluded(): void {
+    if (!this.#isRunning) return
+    const { senders, downloads, mayOffer, onChange, onError } = this.#ports
+    for (const entry of this.#entries) if (!mayOffer(entry.peer)) this.#drop(entry)
+    for (const peer of senders.list())
+      if (!mayOffer(peer)) senders.remove(peer).finally(onChange).catch(onError)
+    for (const { id, state, offer } of downloads.withCode())
+      if (offer !== undefined && state !== 'done' && !mayOffer(offer.from))
+        downloads.cancel(id).catch(onError)
+  }
+
+  #add(peer: PeerKey, proposal: Proposal): Entry {
+    const { senders, downloads, random, onChange, onError } = this.#ports
+    const code = readCode(proposal.code)
+    // It would make this node contact a DHT.
+    if (topicOf(code) !== undefined) throw new Error('an offer cannot have an Internet code')
+    const entry: Entry = {
+      id: Buffer.from(random.bytes(4)).toString('hex'),
+      peer,
+      proposal,
+      reply: { state: 'pending' }
+    }
+    this.#entries.add(entry)
+    const resumed = downloads
+      .withCode()
+      .find(each => each.code === formatCode(code) && each.offer?.from === peer)
+    const verdict = resumed ? 'accept' : senders.judge(peer, proposal.size)
+    entry.isOverLimit = verdict === 'over-limit'
+    if (verdict === 'accept') this.#receive(entry, resumed?.id).catch(onError)
+    else onChange()
+    return entry
+  }
+
+  /** Resolves when the download has begun. @param resumed - its id, if it began before a restart */
+  #receive(entry: Entry, resumed?: string): Promise<Download> {
+    const { receiving, downloads, onChange, onFailure } = this.#ports
+    const { signal } = this.#stopping
+    const begun = Promise.withResolvers<Download>()
+    const events = resumed
+      ? downloads.watch(resumed, signal)
+      : receiving.getOffered(entry.peer, entry.proposal, signal)
+    entry.reply = { state: 'accepted' }
+    entry.download = untilSaved(events, begun.resolve)
+      .catch(error => {
+        begun.reject(error)
+        if (hasFault(error, 'stopping')) return
+        entry.reply = { state: 'failed', reason: reasonOf(error) }
+        onFailure(error)
+      })
+      .finally(() => {
+        entry.download = undefined
+        if (entry.expiry === undefined) this.#drop(entry)
+      })
+    onChange()
+    return begun.promise
+  }
+
+  #drop(entry: Entry): void {
+    clearTimeout(entry.expiry)
+    entry.expiry = undefined
+    if (entry.download === undefined) this.#entries.delete(entry)
+    if (entry.reply.state === 'pending') this.#ports.onChange()
+  }
+
+  #pending(): Entry[] {
+    return [...this.#entries].filter(({ reply }) => reply.state === 'pending')
+  }
+
+  #find(id: string): Entry {
+    const entry = this.#pending().find(each => each.id === id)
+    if (entry !== undefined) return entry
+    throw notFound(`offer ${id} is not waiting: it may have been answered or withdrawn; see: p2pnode offers`)
+  }
+
+  #view({ id, peer, proposal: { name, size, files, names }, isOverLimit }: Entry): Offer {
+    return {
+      id,
+      from: this.#ports.deviceOf(peer),
+      name,
+      size,
+      files,
+      names,
+      ...(isOverLimit && { isOverLimit })
+    }
+  }
+}
+
+/** A download waits for its disk indefinitely, but a sender should not. */
+async function untilSaved(
+  events: AsyncIterable<GetEvent>,
+  onProgress: (download: Download) => void
+): Promise<void> {
+  for await (const { type: _, ...download } of events) {
+    if (download.state === 'paused' && download.error !== null)
+      throw new NodeError({ code: 'disk', message: download.error, reason: download.reason })
+    onProgress(download)
+  }
+}

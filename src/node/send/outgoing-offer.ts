@@ -1,0 +1,81 @@
+/**
+ * Offers a send to one device. The offer is repeated until the send ends, so the receiver stores nothing, and may restart.
+ */
+import { posix } from 'node:path'
+import { setTimeout as wait } from 'node:timers/promises'
+import { abortable } from '../../base/abort.ts'
+import { backoffMs } from '../../base/backoff.ts'
+import type { PeerKey } from '../../base/ports.ts'
+import { asReason } from '../../base/reasons.ts'
+import { formatCode } from '../../send/index.ts'
+import { peerName } from '../../typed/peer-name.ts'
+import { MAX_OFFER_NAMES } from '../../wire/limits.ts'
+import type { OfferMessage, Reply } from '../../wire/offer-message.ts'
+import { forbidden, NodeError } from '../api/errors.ts'
+import { timeLimit } from '../timing/time-limit.ts'
+import type { Device } from './recipient.ts'
+import type { Sending } from './sending.ts'
+
+const MIN_PAUSE_MS = 100
+const MAX_PAUSE_MS = 3_000
+const REPLY_MS = 15_000
+const WITHDRAW_MS = 1_000
+
+export interface OutgoingOfferPorts {
+  /** `needs-code`: the peer's version has no offers. */
+  request(peer: PeerKey, message: OfferMessage, signal: AbortSignal): Promise<Reply | { state: 'needs-code' }>
+  /** Why no files may be exchanged with a peer. */
+  obstacle(peer: PeerKey): string | undefined
+  onError(error: unknown): void
+}
+
+/** @throws NodeError `forbidden` */
+export function checkRecipient(to: Device, ports: OutgoingOfferPorts): void {
+  const obstacle = ports.obstacle(to.peerId)
+  if (obstacle !== undefined)
+    throw forbidden(`cannot send to ${peerName(to)}: ${obstacle}`, 'recipient-excluded')
+}
+
+/** Rejects with the reason why the send has ended, or must end. */
+export async function keepOffering(sending: Sending, to: Device, ports: OutgoingOfferPorts): Promise<never> {
+  const { ended } = sending
+  const item = await abortable(sending.item(), ended)
+  const files = sending.files.selection.items.filter(({ kind }) => kind === 'file')
+  const names = files.slice(0, MAX_OFFER_NAMES).map(({ path }) => posix.basename(path))
+  const proposal = { ...item, code: formatCode(sending.code), files: files.length, names }
+  for (let attempt = 0; ; attempt++) {
+    checkRecipient(to, ports)
+    using limit = timeLimit(REPLY_MS, ended)
+    const reply = await ports
+      .request(to.peerId, { type: 'propose', ...proposal }, limit.signal)
+      .catch(error => void ports.onError(error))
+    ended.throwIfAborted()
+    if (reply?.state === 'declined')
+      throw forbidden(`${peerName(to)} declined ${item.name}`, 'offer-declined')
+    if (reply?.state === 'failed') throw notSaved(item.name, to, reply)
+    sending.onOfferState(reply?.state ?? 'offline')
+    await wait(backoffMs(attempt, MIN_PAUSE_MS, MAX_PAUSE_MS), undefined, { signal: ended })
+  }
+}
+
+/** Never rejects: an offer that is not repeated expires anyway. */
+export async function withdraw({ code }: Sending, to: Device, ports: OutgoingOfferPorts): Promise<void> {
+  using limit = timeLimit(WITHDRAW_MS)
+  await ports
+    .request(to.peerId, { type: 'withdraw', code: formatCode(code) }, limit.signal)
+    .catch(ports.onError)
+}
+
+function notSaved(name: string, to: Device, reply: Reply): NodeError {
+  const cause = asReason(reply.reason)
+  const isFull = cause === 'disk-full' || cause === 'disk-low'
+  const why = isFull
+    ? 'its disk is full'
+    : `its download ${cause ? `failed (${cause})` : 'failed or was cancelled'}`
+  const message = `${peerName(to)} did not save ${name}: ${why}; it must be sent again`
+  return new NodeError({
+    code: 'incomplete',
+    reason: isFull ? 'recipient-disk-full' : 'recipient-failed',
+    message
+  })
+}

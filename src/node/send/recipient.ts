@@ -1,0 +1,45 @@
+/**
+ * Finds the device that a send is for. Pure.
+ */
+import { distinctNames, peersNamed } from '../../typed/peer-name.ts'
+import { badInput, listed } from '../api/errors.ts'
+
+export interface Device {
+  peerId: string
+  nickname: string | null
+}
+
+export interface Candidate extends Device {
+  /** Of its invitation; only the founder knows it. */
+  label?: string | undefined
+  /** Removed or hidden. Its successor often has the same name. */
+  isRetired?: boolean
+}
+
+/** Labels count beside nicknames, so a device gets nothing by taking another member's name. @throws NodeError `bad-input` */
+export function recipientNamed(typed: string, devices: readonly Candidate[]): Device {
+  const aliases = devices.flatMap(device =>
+    [device.nickname, device.label].map(name => ({ peerId: device.peerId, nickname: name, device }))
+  )
+  // One at a time, so that names that differ only in case are ambiguous too.
+  const named = [
+    ...new Set(aliases.flatMap(alias => (peersNamed(typed, [alias]).length > 0 ? alias.device : [])))
+  ]
+  const exact = named.filter(({ peerId }) => peerId === typed)
+  const current = named.filter(({ isRetired }) => !isRetired)
+  const matches = [exact, current, named].find(found => found.length > 0) ?? []
+  const [found, another] = matches
+  if (found === undefined)
+    throw badInput(
+      'to',
+      `no other device of the group is named ${typed}; see: p2pnode group members`,
+      'unknown-name'
+    )
+  if (another !== undefined)
+    throw badInput(
+      'to',
+      `${typed} matches several devices; use one of ${listed(distinctNames(matches))}`,
+      'ambiguous-name'
+    )
+  return { peerId: found.peerId, nickname: found.nickname ?? found.label ?? null }
+}

@@ -1,0 +1,47 @@
+import { NAME } from './entry.ts'
+import * as form from './form.ts'
+import { codecOf } from './frame.ts'
+import * as pb from './generated/send.js'
+import { MAX_OFFER_FRAME_BYTES, MAX_OFFER_NAMES } from './limits.ts'
+import type { SentItem } from './send-message.ts'
+
+export interface Proposal extends SentItem {
+  /** Identifies the offer, and fetches it once it is accepted. */
+  code: string
+  files: number
+  /** Of the first files. */
+  names: string[]
+}
+
+export interface Reply {
+  state: (typeof REPLIES)[number]
+  /** Of a failure. */
+  reason?: string | undefined
+}
+
+export type OfferMessage =
+  | ({ type: 'propose' } & Proposal)
+  | { type: 'withdraw'; code: string }
+  | ({ type: 'reply' } & Reply)
+
+const REPLIES = ['pending', 'accepted', 'declined', 'busy', 'failed'] as const
+const shortText = form.text(64)
+
+const MESSAGE = form.oneOf<OfferMessage, pb.OfferMessage>({
+  propose: form.record({
+    code: shortText,
+    cid: form.cid,
+    name: NAME,
+    size: form.count,
+    files: form.uint32,
+    names: form.list(NAME, MAX_OFFER_NAMES)
+  }),
+  withdraw: form.record({ code: shortText }),
+  reply: form.record({ state: form.word(REPLIES), reason: form.optional(shortText) })
+})
+
+export const [encodeOfferMessage, decodeOfferMessage] = codecOf(
+  pb.OfferMessage,
+  MESSAGE,
+  MAX_OFFER_FRAME_BYTES
+)

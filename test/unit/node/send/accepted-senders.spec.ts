@@ -1,0 +1,18 @@
+import assert from 'node:assert/strict'
+import { AcceptedSenders, DAILY_BYTES } from '../../../../src/node/send/accepted-senders.ts'
+import { ManualClock } from '../../../support/manual-clock.ts'
+
+describe('always accepted senders', () => {
+  it('each have a daily limit, which empty offers count against too', async () => {
+    const clock = new ManualClock()
+    const senders = new AcceptedSenders({ load: async () => ['ana', 'ben'], save: async () => {} }, clock)
+    await senders.start()
+    assert.equal(senders.judge('carla', 1), 'ask')
+    assert.equal(senders.judge('ana', DAILY_BYTES + 1), 'over-limit')
+    assert.equal(senders.judge('ana', DAILY_BYTES), 'accept')
+    assert.equal(senders.judge('ana', 0), 'over-limit')
+    assert.equal(senders.judge('ben', 1), 'accept')
+    await clock.advance(24 * 60 * 60_000)
+    assert.equal(senders.judge('ana', 1), 'accept')
+  })
+})
