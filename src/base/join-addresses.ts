@@ -36,7 +36,9 @@ export function joinAddresses(addresses: readonly string[], isReachable = true):
 /** Few enough for a legible QR code. */
 export function linkAddresses(addresses: readonly string[]): string[] {
   const distant = addresses.filter(address => !/^\/(ip4\/127\.|ip6\/(::1|fe80:))/.test(address))
-  return firstAddresses(distant.length > 0 ? distant : addresses, MAX_LINK_ADDRESSES)
+  // Versions up to 0.3.0 need a TCP address, even if it is on loopback.
+  const hasTcp = distant.some(address => !WEBSOCKET.test(address))
+  return firstAddresses(hasTcp ? distant : addresses, MAX_LINK_ADDRESSES)
 }
 
 /** Keeps one public address for TCP and one for WebSockets, however many others come before them. */

@@ -315,5 +315,5 @@ async function invitationAddresses({ host, view, contacts }: Network): Promise<s
     .map(parseAddress)
     .filter(address => !hasZone(address))
   const outward = own.filter(address => reachOf(address) !== 'loopback')
-  return [...members.flat(), ...(outward.length > 0 ? outward : own).map(String)]
+  return [...members.flat(), ...(outward.some(each => !isWebSocket(each)) ? outward : own).map(String)]
 }
