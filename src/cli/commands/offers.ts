@@ -26,7 +26,7 @@ export function addOfferCommands(program: Command, run: Runner): void {
   offers
     .command('accept <id>')
     .description('save an offer in the downloads folder')
-    .option('--always', 'also accept later offers of this device')
+    .option('--always', 'also accept later offers from this device')
     .action(run(accept))
   offers.command('decline <id>').description('decline an offer').action(run(decline))
   offers.command('ask <device>').description('stop always accepting a device').action(run(askAgain))
@@ -50,7 +50,7 @@ function offerLines({ id, from, name, size, files, names, isOverLimit }: Offer):
   const details = [
     ...(files === 1 && names[0] === name ? [] : names),
     ...(files > names.length ? [t`more files: ${files - names.length}`] : []),
-    ...(isOverLimit ? [t`this exceeds the daily limit for accepting automatically`] : [])
+    ...(isOverLimit ? [t`this exceeds the daily limit for automatic acceptance`] : [])
   ]
   return [`${id}  ${peerName(from)}  ${formatBytes(size)}  ${name}`, ...details.map(line => `  ${line}`)]
 }

@@ -164,14 +164,13 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'esperando a que {} acepte, en la página o con: p2pnode offers',
   'connecting to {}': 'conectando con {}',
   '{} has an older p2pnode; run this command on that device:':
-    '{} tiene un p2pnode anterior; ejecuta este comando en ese dispositivo:',
+    '{} usa un p2pnode más antiguo; ejecuta este comando en ese dispositivo:',
   'always accepted: {}': 'se acepta siempre: {}',
   'no offers are waiting': 'no hay envíos pendientes',
   'answer with: p2pnode offers accept ID, or: p2pnode offers decline ID':
     'responde con: p2pnode offers accept ID, o: p2pnode offers decline ID',
   'more files: {}': 'más archivos: {}',
-  'this exceeds the daily limit for accepting automatically':
-    'supera el límite diario de aceptación automática',
+  'this exceeds the daily limit for automatic acceptance': 'supera el límite diario de aceptación automática',
   'declined {}': 'se rechazó {}',
   'offers from {} now wait for your answer': 'los envíos de {} esperarán tu respuesta',
   reading: 'leyendo',
@@ -399,7 +398,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'other members may have copies of the missing folders; see: p2pnode group folder ls, and p2pnode shares':
     'puede que otros miembros tengan copias de las carpetas que faltan; consulta: p2pnode group folder ls y p2pnode shares',
   'getting your files back, which needs a follower online; for progress and errors, see: p2pnode downloads':
-    'recuperando tus archivos, para lo que hace falta un seguidor conectado; el progreso y los errores están en: p2pnode downloads',
+    'recuperando tus archivos (requiere un seguidor conectado); el progreso y los errores están en: p2pnode downloads',
   'followers have your files; to get them back: p2pnode shares --recover {}':
     'los seguidores tienen tus archivos; para recuperarlos: p2pnode shares --recover {}',
   'followers have {} of your files that this folder lacks; to get them back: p2pnode shares --recover {}':

@@ -33,7 +33,7 @@ export const acceptBodySchema = z.strictObject({
   always: z
     .boolean()
     .optional()
-    .meta({ description: 'also accept later offers of this device', examples: [false] })
+    .meta({ description: 'also accept later offers from this device', examples: [false] })
 })
 
 export interface OffersApi {

@@ -162,7 +162,7 @@ export function bootstrapAdvice(facts: ReachFacts): string | undefined {
   if (missing.some(address => /\/wss?(\/|$)/.test(address)))
     return `${check}; if the port is blocked on this network, set HTTPS_PROXY`
   if (proxyVariable !== undefined)
-    return `use a wss:// address: this node ${problem}, and ${proxyVariable} is set; only WebSockets can pass a proxy`
+    return `use a wss:// address: this node ${problem}, and ${proxyVariable} is set; only WebSockets can use a proxy`
   return failure ? `${check}; if the port is blocked on this network, use a wss:// address` : check
 }
 

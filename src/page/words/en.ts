@@ -947,7 +947,7 @@ export const en = {
     send: 'Send',
     wantsToSend: 'wants to send you',
     more: (count: number) => `and ${count} more.`,
-    overLimit: 'This exceeds the daily limit for accepting automatically.',
+    overLimit: 'This exceeds the daily limit for automatic acceptance.',
     accept: 'Accept',
     decline: 'Decline',
     always: 'Always accept this device',

@@ -1006,7 +1006,7 @@ export const es: Words = {
       busy: name => `Esperando a que ${name} pueda recibir otro envío.`,
       pending: name => `Esperando a que ${name} acepte.`,
       accepted: name => `${name} ha aceptado.`,
-      'needs-code': name => `${name} tiene un p2pnode anterior y necesita el código.`
+      'needs-code': name => `${name} usa un p2pnode más antiguo y necesita el código.`
     }
   },
   guesses: n => (n === 1 ? 'Alguien probó un código equivocado.' : `Se probaron ${n} códigos equivocados.`),
