@@ -1,7 +1,3 @@
-/**
- * Wires both ends of an Internet code to the DHT.
- */
-import { setTimeout as wait } from 'node:timers/promises'
 import { generateKeyPairFromSeed } from '@libp2p/crypto/keys'
 import { CodeHost } from '../adapters/libp2p/rendezvous/code-host.ts'
 import { Rendezvous } from '../adapters/libp2p/rendezvous/rendezvous.ts'
@@ -11,10 +7,6 @@ import { derived } from '../node/group/internet-option.ts'
 import type { CodeBoard, CodeMeeting } from '../node/send/send-ports.ts'
 import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
-
-/** Pause between two announcements, and after one that failed, ms. Each also shows whether the public address has changed. */
-const ANNOUNCE_MS = 30_000
-const RETRY_MS = 3_000
 
 export class InternetCodes {
   readonly #context: NodeContext
@@ -40,7 +32,10 @@ export class InternetCodes {
     const { upgrading } = this.#network.host.services
     const rendezvous = this.#boards.use(new Rendezvous({ nodes, upgrading, onDebug: this.#onDebug }))
     await rendezvous.dht.check(signal)
-    return { nodes, announce: topic => void this.#keepAnnounced(rendezvous, topic) }
+    return {
+      nodes,
+      announce: (topic, onObstacle = undefined) => void rendezvous.keepAnnounced(topic, { onObstacle })
+    }
   }
 
   async meet(topic: Uint8Array, given: readonly string[] | undefined): Promise<CodeMeeting> {
@@ -65,20 +60,6 @@ export class InternetCodes {
         this.#network.routes.delete(host)
         await host[Symbol.asyncDispose]()
       }
-    }
-  }
-
-  /** Never rejects. */
-  async #keepAnnounced(rendezvous: Rendezvous, topic: Uint8Array): Promise<void> {
-    const { closed: signal } = rendezvous
-    while (!signal.aborted) {
-      let pauseMs = ANNOUNCE_MS
-      await rendezvous.announce(topic).catch(error => {
-        this.#onDebug(error, 'announcing a code in the DHT')
-        pauseMs = RETRY_MS
-      })
-      // It rejects only when `signal` aborts.
-      await wait(pauseMs, undefined, { signal }).catch(() => undefined)
     }
   }
 

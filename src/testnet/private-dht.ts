@@ -39,9 +39,9 @@ export function whyNoDht(): string | undefined {
 }
 
 /** @param server - a machine of an `Internet`; by default, the DHT runs on loopback */
-export async function startPrivateDht(server?: LanHost): Promise<PrivateDht> {
+export async function startPrivateDht(server?: LanHost, nodes: number = NODES): Promise<PrivateDht> {
   const prefix = server === undefined ? [] : ['ip', 'netns', 'exec', server.namespace]
-  const script = ['-e', SCRIPT, import.meta.url, server?.address ?? '127.0.0.1', String(NODES)]
+  const script = ['-e', SCRIPT, import.meta.url, server?.address ?? '127.0.0.1', String(nodes)]
   const [command = '', ...args] = [...prefix, process.execPath, ...script]
   const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'inherit'] })
   const exited = once(child, 'exit')

@@ -1,12 +1,18 @@
 import assert from 'node:assert/strict'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { setTimeout as wait } from 'node:timers/promises'
 import { eventually, type ProcessNode } from '../../src/testnet/index.ts'
 import { findsAndFetches, HomeNodes, isReachable } from '../network/home-nodes.ts'
 import { codeOf, internetHomes, whyNoHomes } from '../network/internet-homes.ts'
+import { moveMachine, restartRouter } from '../network/network-changes.ts'
 import { sha256Of, writeNoise } from '../support/noise-file.ts'
 
 const PATIENCE = { within: 180_000 }
+/** Long enough for every connection to be given up. */
+const ABSENCE_MS = 45_000
+/** Until then, a new sender would notice a change by repeating its announcement. */
+const SETTLE_MS = 20_000
 
 async function invite(founder: ProcessNode, label: string): Promise<string> {
   return (await founder.group.invite(label)).link
@@ -57,13 +63,64 @@ describe(`homes without a public node${whyNoHomes ? ` (skipped: ${whyNoHomes})` 
     assert.equal((await sending.ended).code, 0)
   })
 
+  it('keep a waiting code and a group through every change of network', async () => {
+    await using homes = await internetHomes(...Array(8).fill('plain'))
+    const { internet } = homes.net
+    const [bensHome, vacantHome] = [6, 7]
+    moveMachine(internet, 0, 'public')
+    const changes: Record<string, (home: number, node: ProcessNode) => unknown> = {
+      'public-to-home': home => moveMachine(internet, home, home),
+      'home-to-public': home => moveMachine(internet, home, 'public'),
+      'home-to-home': home => moveMachine(internet, home, vacantHome),
+      'new-port': home => restartRouter(internet, home),
+      outage: async home => {
+        await internet.line(home, 'down')
+        await wait(ABSENCE_MS)
+        await internet.line(home, 'up')
+      },
+      suspend: async (home, { pid }) => {
+        process.kill(pid, 'SIGSTOP')
+        await wait(ABSENCE_MS)
+        restartRouter(internet, home)
+        process.kill(pid, 'SIGCONT')
+      }
+    }
+    const ben = await homes.start(bensHome, 'ben')
+    await ben.group.create('family', { internet: true })
+    const isBrowsable = (name: string) =>
+      eventually(async () => (await ben.browse(name)).length > 0, { ...PATIENCE, what: name })
+    const prepared = await Promise.all(
+      Object.entries(changes).map(async ([name, change], home) => {
+        const node = await homes.start(home, name, { join: await invite(ben, name) })
+        const [shared, sent] = [join(node.folder, 'shared.txt'), join(node.folder, `${name}.txt`)]
+        await Promise.all([writeFile(shared, 'shared'), writeFile(sent, name)])
+        await node.share(shared)
+        const sending = homes.runAt(node, 'send', '--internet', '--keep', '--json', sent)
+        const target = await codeOf(sending)
+        await isBrowsable(name)
+        return { name, target, change: () => change(home, node) }
+      })
+    )
+    await Promise.all(
+      prepared.map(async ({ name, target, change }) => {
+        if (name !== 'outage' && name !== 'suspend') await wait(SETTLE_MS)
+        await change()
+        const getting = eventually(() => ben.get({ target }), { ...PATIENCE, what: `the code of ${name}` })
+        const [{ path }] = await Promise.all([getting, isBrowsable(name)])
+        assert.equal(await readFile(path, 'utf8'), name)
+      })
+    )
+  })
+
   it('are told when both routers use random ports', async () => {
     await using homes = await internetHomes('random-ports', 'random-ports')
     const file = join(homes.folder, 'a.txt')
     await writeFile(file, 'a')
-    const getting = homes.run(1, 'get', await codeOf(homes.run(0, 'send', '--internet', '--json', file)))
+    const sending = homes.run(0, 'send', '--internet', '--json', file)
+    const getting = homes.run(1, 'get', await codeOf(sending))
     assert.equal((await getting.ended).code, 4)
     assert.match(getting.stderr, /both sides are behind routers that use random ports/)
+    await sending.line(({ obstacle }) => /use random ports/.test(JSON.stringify(obstacle)), PATIENCE.within)
     const ana = await homes.start(0, 'ana')
     await ana.group.create('family', { internet: true })
     const ben = await homes.start(1, 'ben', { join: await invite(ana, 'ben') })

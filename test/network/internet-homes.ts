@@ -44,6 +44,13 @@ export async function internetHomes(...homes: RouterKind[]) {
           env: { P2PNODE_RENDEZVOUS: dht.address, P2PNODE_DOWNLOADS: join(folder, `downloads${home}`) }
         })
       ),
+    /** A command for a running node. */
+    runAt: (node: ProcessNode, ...args: string[]): ProgramRun =>
+      started.use(
+        new ProgramRun([...args, '--data', join(node.folder, 'data')], {
+          prefix: ['nsenter', '--net', '--target', String(node.pid)]
+        })
+      ),
     /** Adds a rule for the packets that leave a home. @returns what counts those that it has matched */
     filter(home: number, match: string, verdict = 'accept'): () => number {
       const chain = 'add chain inet watch out { type filter hook forward priority -10; }'

@@ -33,6 +33,8 @@ export class CodeHost implements AsyncDisposable {
   readonly #monitor: LineMonitor
   /** With the peer that each has turned out to be. */
   readonly #keys = new Map<DhtKey, PeerKey | undefined>()
+  /** Why the last lookup failed. */
+  #outage: Problem | undefined
 
   private constructor(host: BareHost, { nodes, topic, onDebug }: CodeHostOptions) {
     this.#host = host
@@ -68,7 +70,7 @@ export class CodeHost implements AsyncDisposable {
     const connected = (): PeerKey[] => this.#host.getPeers().map(String)
     const known = connected()
     yield* known
-    for await (const key of this.#rendezvous.dht.lookup(this.#topic, signal)) {
+    for await (const key of this.#lookup(signal)) {
       if (!this.#keys.has(key) && this.#keys.size >= MAX_KEYS) continue
       if (!this.#rendezvous.busyKeys.has(key)) this.#dial(key).catch(() => undefined)
       yield* connected().filter(peer => !known.includes(peer) && known.push(peer))
@@ -78,6 +80,7 @@ export class CodeHost implements AsyncDisposable {
   /** Why no sender is connected. */
   obstacle(): Problem | undefined {
     if (this.#host.getPeers().length > 0) return undefined
+    if (this.#outage !== undefined) return this.#outage
     if (this.#keys.size === 0)
       return {
         reason: 'unknown-code',
@@ -105,6 +108,17 @@ export class CodeHost implements AsyncDisposable {
     await this.#monitor.stop()
     await this.#host.stop()
     await this.#rendezvous[Symbol.asyncDispose]()
+  }
+
+  /** Finds nothing during an outage, so that the receiver keeps trying. */
+  async *#lookup(signal: AbortSignal): AsyncGenerator<DhtKey> {
+    try {
+      yield* this.#rendezvous.dht.lookup(this.#topic, signal)
+      this.#outage = undefined
+    } catch (error) {
+      signal.throwIfAborted()
+      this.#outage = problemOf(error)
+    }
   }
 
   async #reconnect(peer: PeerKey, signal: AbortSignal): Promise<Connection> {

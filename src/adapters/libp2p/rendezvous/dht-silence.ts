@@ -12,11 +12,7 @@ const PROBE_MS = 1_000
 
 /** @param dht - its name in messages */
 export async function explainSilence(nodes: readonly Endpoint[], dht: string): Promise<NodeError> {
-  // The library writes its own nodes as IP@NAME.
-  const [first = { host: '', port: 0 }] = nodes.map(node => ({
-    ...node,
-    host: node.host.split('@')[0] ?? ''
-  }))
+  const [first = { host: '', port: 0 }] = nodes
   using limit = timeLimit(PROBE_MS)
   const [udp, tcp] = await Promise.all([probeUdp(first, limit.signal), probeTcp(first, limit.signal)])
   const isBlocked = udp === 'EPERM' || (udp === 'ABORT_ERR' && (tcp === undefined || tcp === 'ECONNREFUSED'))

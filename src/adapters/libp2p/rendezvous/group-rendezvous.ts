@@ -4,20 +4,15 @@
 import type { Connection, Libp2p } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import type { Multiaddr } from '@multiformats/multiaddr'
-import { backoffMs } from '../../../base/backoff.ts'
 import type { PeerKey } from '../../../base/ports.ts'
-import { type Problem, problemOf, reasonOf } from '../../../base/reasons.ts'
+import { type Problem, reasonOf } from '../../../base/reasons.ts'
 import type { Roster } from '../../../node/group/roster.ts'
 import { MIN_NEIGHBOURS } from '../../../node/peers/supervisor.ts'
-import { ChangeSignal } from '../../../node/timing/change-signal.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { isCircuit, isFromRendezvous, isNear, isPath } from '../host/addresses.ts'
 import type { DhtKey } from './dht-node.ts'
 import { Rendezvous, type RendezvousOptions } from './rendezvous.ts'
 
-/** Pauses between two announcements, ms. They grow while nothing happens; the longest also bounds the time to notice a new address. */
-const FIRST_ROUND_MS = 1_000
-const LONGEST_ROUND_MS = 60_000
 /** Longest pauses between two dials of a member that is believed to be offline, and of one that is needed and online, ms. */
 const OFFLINE_PAUSE_MS = 5 * 60_000
 const ONLINE_PAUSE_MS = 5_000
@@ -33,11 +28,8 @@ export interface GroupRendezvousOptions extends RendezvousOptions {
 }
 
 export class GroupRendezvous implements AsyncDisposable {
-  /** Why the last announcement failed. */
-  problem: Problem | undefined
   readonly #options: GroupRendezvousOptions
   readonly #rendezvous: Rendezvous
-  readonly #losses = new ChangeSignal()
   readonly #triedOnLan = new WeakSet<Connection>()
   readonly #running: Promise<void>
 
@@ -45,11 +37,15 @@ export class GroupRendezvous implements AsyncDisposable {
   constructor(options: GroupRendezvousOptions) {
     this.#options = options
     this.#rendezvous = new Rendezvous(options)
-    this.#rendezvous.dht.onMoved = () => this.retry()
     const { closed: signal } = this.#rendezvous
     options.host.addEventListener('connection:open', ({ detail }) => this.#preferTcp(detail), { signal })
-    options.host.addEventListener('peer:disconnect', () => this.#losses.notify(), { signal })
-    this.#running = this.#run(signal)
+    options.host.addEventListener('peer:disconnect', () => this.#rendezvous.announceSoon(), { signal })
+    this.#running = this.#rendezvous.keepAnnounced(options.topic, { onKey: key => this.#onKey(key) })
+  }
+
+  /** Why the last announcement failed. */
+  get problem(): Problem | undefined {
+    return this.#rendezvous.problem
   }
 
   get key(): DhtKey {
@@ -76,8 +72,7 @@ export class GroupRendezvous implements AsyncDisposable {
 
   /** This node has a new address, so earlier failures say nothing. */
   retry(): void {
-    this.#rendezvous.forgetFailures()
-    this.#losses.notify()
+    this.#rendezvous.retry()
   }
 
   /** A member was heard on the LAN. Only a TCP connection makes it a local peer. Never rejects. */
@@ -98,36 +93,19 @@ export class GroupRendezvous implements AsyncDisposable {
     await this.#running
   }
 
-  async #run(signal: AbortSignal): Promise<void> {
-    const { topic, onDebug } = this.#options
-    for (let round = 0; !signal.aborted; round++) {
-      const seen = this.#losses.count
-      try {
-        await this.#rendezvous.announce(topic, key => this.#onKey(key))
-        this.problem = undefined
-      } catch (error) {
-        onDebug(error, 'announcing in the DHT')
-        this.problem = problemOf(error)
-      }
-      using shortest = timeLimit(FIRST_ROUND_MS, signal)
-      await this.#losses.after(Number.POSITIVE_INFINITY, shortest.signal)
-      using pause = timeLimit(backoffMs(round, FIRST_ROUND_MS, LONGEST_ROUND_MS) - FIRST_ROUND_MS, signal)
-      await this.#losses.after(seen, pause.signal)
-      if (this.#losses.count > seen) round = 0
-    }
-  }
-
-  #onKey(key: DhtKey): void {
+  /** @returns whether a connection to the key is still wanted */
+  #onKey(key: DhtKey): boolean {
     const { host, roster, mayDial } = this.#options
     const busy = this.#rendezvous.busyKeys
     const peer = roster.peerWithKey(key)
-    if (busy.has(key) || busy.size >= MAX_DIALS) return
     const direct = host.getConnections().filter(({ remoteAddr }) => !isCircuit(remoteAddr))
-    if (!mayDial(peer) || direct.some(({ remotePeer }) => String(remotePeer) === peer)) return
+    if (!mayDial(peer) || direct.some(({ remotePeer }) => String(remotePeer) === peer)) return false
     // Neighbours on the LAN do not count: two large LANs must still meet.
-    if (direct.filter(({ remoteAddr }) => !isNear(remoteAddr)).length >= MIN_NEIGHBOURS) return
+    if (direct.filter(({ remoteAddr }) => !isNear(remoteAddr)).length >= MIN_NEIGHBOURS) return false
+    if (busy.has(key) || busy.size >= MAX_DIALS) return true
     // `dial` logs its failure.
     this.#rendezvous.dial(key, { maxPauseMs: OFFLINE_PAUSE_MS }).catch(() => undefined)
+    return true
   }
 
   #hasRandomPorts(key: DhtKey): boolean {

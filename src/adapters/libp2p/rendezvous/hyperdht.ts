@@ -9,6 +9,12 @@ export interface Endpoint {
   port: number
 }
 
+export interface Pong {
+  from: Endpoint
+  /** This node's address, as the replying node sees it. */
+  to: Endpoint
+}
+
 export interface KeyPair {
   publicKey: Buffer
 }
@@ -30,12 +36,16 @@ export interface DhtStream {
 }
 
 export interface DhtQuery extends AsyncIterable<{ peers: KeyPair[] }> {
-  /** `to` is this node's address, as the replying node sees it. */
-  readonly closestReplies: Array<{ to: Endpoint }>
   destroy(): void
 }
 
 export interface DhtServer {
+  /** Private. Keeps the server's key at three relays: DHT nodes that pass handshakes on to it. */
+  readonly _announcer: {
+    readonly relays: unknown[]
+    readonly _sleeper: { pause(ms: number): Promise<void>; resume(): void }
+    stopped: boolean
+  } | null
   listen(): Promise<unknown>
   /** Announces the server's address again. */
   refresh(): void
@@ -47,30 +57,46 @@ export interface HyperDht {
   readonly bootstrapNodes: Endpoint[]
   /** This node's router gives each destination another port. */
   readonly randomized: boolean
-  readonly stats: { requests: { responses: number } }
+  /** False once the node has been found reachable, even after a move. */
+  readonly firewalled: boolean
   fullyBootstrapped(): Promise<void>
-  findNode(target: Uint8Array): DhtQuery
+  localAddress(): Endpoint | null
+  /** The routing table, starting with the node that was heard last. */
+  toArray(): Endpoint[]
+  /** Rejects after four attempts in 4 s. */
+  ping(node: Endpoint): Promise<Pong>
   lookup(topic: Uint8Array): DhtQuery
   announce(topic: Uint8Array, keyPair: KeyPair): DhtQuery
   unannounce(topic: Uint8Array, keyPair: KeyPair): Promise<void>
-  createServer(onStream: (stream: DhtStream) => void): DhtServer
+  /** @param hooks - `firewall` can refuse each handshake; `holepunch` is asked when the caller starts to punch */
+  createServer(
+    hooks: { firewall(): boolean; holepunch(): boolean },
+    onStream: (stream: DhtStream) => void
+  ): DhtServer
   /** @param options.holepunch - asked once the two routers have been found compatible */
   connect(publicKey: Buffer, options: { holepunch(): boolean }): DhtStream
   destroy(options: { force: boolean }): Promise<void>
 }
 
 export interface HyperDhtOptions {
-  /** Undefined selects the public bootstrap nodes. */
-  bootstrap: readonly string[] | undefined
+  bootstrap: readonly string[]
   host: string | undefined
-  /** Of the key pair; random if undefined. */
-  seed: Uint8Array | undefined
+  keyPair: KeyPair
+  connectionKeepAlive: number
   ephemeral: boolean
   randomPunchInterval: number
 }
 
+export interface HyperDhtClass {
+  new (options: HyperDhtOptions): HyperDht
+  /** The public bootstrap nodes. */
+  readonly BOOTSTRAP: readonly string[]
+  /** Random without a seed. */
+  keyPair(seed: Uint8Array | undefined): KeyPair
+}
+
 /** @param from - the module from which the package is resolved @throws NodeError `unreachable` */
-export function loadHyperDht(from: string = import.meta.url): new (options: HyperDhtOptions) => HyperDht {
+export function loadHyperDht(from: string = import.meta.url): HyperDhtClass {
   try {
     return createRequire(from)('hyperdht')
   } catch (cause) {

@@ -2,12 +2,17 @@
  * HyperDHT as a transport of one host. Its streams pass the host's upgrader, so TLS, admission and access rules apply to them.
  */
 import type { Connection } from '@libp2p/interface'
+import { aborted } from '../../../base/abort.ts'
 import { backoffMs } from '../../../base/backoff.ts'
 import type { PeerKey } from '../../../base/ports.ts'
+import { type Problem, problemOf } from '../../../base/reasons.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
+import { ChangeSignal } from '../../../node/timing/change-signal.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import type { Upgrading } from '../host/host.ts'
+import { AnnouncePace, type RoundOutcome, SHORTEST_PAUSE_MS } from './announce-pace.ts'
 import { DhtConnection } from './dht-connection.ts'
+import type { ListenerEvents } from './dht-listener.ts'
 import { type DhtKey, DhtNode, type DhtNodeOptions } from './dht-node.ts'
 import type { DhtStream } from './hyperdht.ts'
 
@@ -29,19 +34,27 @@ export interface DialOptions {
   maxPauseMs: number
 }
 
+export interface AnnounceEvents extends Pick<ListenerEvents, 'onObstacle'> {
+  /** Called for each other key under the topic. @returns whether a connection to it is still wanted */
+  onKey?(key: DhtKey): boolean
+}
+
 export class Rendezvous implements AsyncDisposable {
   readonly dht: DhtNode
+  /** Why the last announcement failed. */
+  problem: Problem | undefined
   readonly #options: RendezvousOptions
   readonly #closed = new AbortController()
   readonly #dials = new Map<DhtKey, Promise<Connection>>()
   readonly #failures = new Map<DhtKey, { count: number; at: number; error: unknown }>()
   readonly #open = new Map<DhtConnection, DhtKey>()
-  #listening: Promise<void> | undefined
+  readonly #wakes = new ChangeSignal()
 
   /** @throws as `DhtNode` */
   constructor(options: RendezvousOptions) {
     this.#options = options
     this.dht = new DhtNode(options)
+    this.dht.onMoved = () => this.retry()
   }
 
   /** Aborts when it is disposed of. */
@@ -54,13 +67,20 @@ export class Rendezvous implements AsyncDisposable {
     return new Set([...this.#open.values(), ...this.#dials.keys()])
   }
 
-  /** Accepts connections, and announces them under a topic. Repeat it within 20 minutes. @throws as `DhtNode.check` */
-  async announce(topic: Uint8Array, onKey: (key: DhtKey) => void = () => {}): Promise<void> {
-    await this.dht.check(this.closed)
-    this.#listening ??= this.dht.listen(stream => void this.#accept(stream), this.closed)
-    await this.#listening
-    using limit = timeLimit(QUERY_MS, this.closed)
-    for await (const key of this.dht.announce(topic, limit.signal)) onKey(key)
+  /** Accepts connections, and keeps them announced under a topic until it is disposed of. Never rejects. */
+  async keepAnnounced(topic: Uint8Array, events: AnnounceEvents): Promise<void> {
+    const pace = new AnnouncePace()
+    while (!this.closed.aborted) {
+      const seen = this.#wakes.count
+      using pause = timeLimit(pace.after(await this.#announce(topic, events)), this.closed)
+      using shortest = timeLimit(SHORTEST_PAUSE_MS, this.closed)
+      await Promise.all([aborted(shortest.signal), this.#wakes.after(seen, pause.signal)])
+      if (this.#wakes.count > seen) pace.restart()
+    }
+  }
+
+  announceSoon(): void {
+    this.#wakes.notify()
   }
 
   /** Joins a dial that is in progress. It ends by itself, so that an impatient caller does not restart the hole punching. */
@@ -85,8 +105,10 @@ export class Rendezvous implements AsyncDisposable {
     return this.#failures.get(key)?.error
   }
 
-  forgetFailures(): void {
+  /** This node has a new address, so earlier failures say nothing. */
+  retry(): void {
     this.#failures.clear()
+    this.announceSoon()
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -94,6 +116,25 @@ export class Rendezvous implements AsyncDisposable {
     this.#closed.abort(new Error('this node has left the DHT'))
     for (const connection of this.#open.keys()) connection.abort(this.closed.reason)
     await this.dht[Symbol.asyncDispose]()
+  }
+
+  async #announce(topic: Uint8Array, { onKey, onObstacle }: AnnounceEvents): Promise<RoundOutcome> {
+    try {
+      await this.dht.check(this.closed)
+      // Dials that failed during an outage say nothing about their peers.
+      if (this.problem !== undefined) this.#failures.clear()
+      await this.dht.listen({ onStream: stream => void this.#accept(stream), onObstacle }, this.closed)
+      using limit = timeLimit(QUERY_MS, this.closed)
+      let outcome: RoundOutcome = 'settled'
+      for await (const key of this.dht.announce(topic, limit.signal)) if (onKey?.(key)) outcome = 'seeking'
+      limit.signal.throwIfAborted()
+      this.problem = undefined
+      return outcome
+    } catch (error) {
+      this.#options.onDebug(error, 'announcing in the DHT')
+      this.problem = problemOf(error)
+      return 'failed'
+    }
   }
 
   async #dial(key: DhtKey, peer: PeerKey | undefined): Promise<Connection> {

@@ -1,0 +1,44 @@
+/**
+ * Finds the bootstrap nodes that answer. The library would try them in turn, and wait 4 s for each dead one.
+ */
+import { lookup } from 'node:dns/promises'
+import { aborted } from '../../../base/abort.ts'
+import { timeLimit } from '../../../node/timing/time-limit.ts'
+import { hostPort } from './address-watch.ts'
+import type { Endpoint, HyperDht } from './hyperdht.ts'
+
+/** Time without any reply after which the DHT counts as unreachable, ms. */
+const SILENCE_MS = 6_000
+/** Time for the other nodes after the first reply, ms. */
+const GRACE_MS = 500
+
+/** @param node - HOST:PORT, or IP@NAME:PORT as the library writes its own nodes */
+export function endpointsOf(node: string): Endpoint[] {
+  const [hosts = '', port] = node.split(':')
+  return hosts.split('@').map(host => ({ host, port: Number(port) }))
+}
+
+/** Pings all nodes at once. Never rejects. @returns those that have answered, as IP:PORT */
+export async function liveNodes(
+  dht: Pick<HyperDht, 'ping'>,
+  nodes: readonly Endpoint[],
+  signal: AbortSignal,
+  onDebug: (error: unknown, what: string) => void
+): Promise<string[]> {
+  const live = new Set<string>()
+  const first = Promise.withResolvers<void>()
+  const ping = async ({ host, port }: Endpoint): Promise<void> => {
+    const node = { host: (await lookup(host, 4)).address, port }
+    await dht.ping(node)
+    live.add(hostPort(node))
+    first.resolve()
+  }
+  const all = Promise.all(
+    nodes.map(node => ping(node).catch(error => onDebug(error, `DHT bootstrap node ${hostPort(node)}`)))
+  )
+  using silence = timeLimit(SILENCE_MS, signal)
+  await Promise.race([all, first.promise, aborted(silence.signal)])
+  using grace = timeLimit(GRACE_MS, silence.signal)
+  await Promise.race([all, aborted(grace.signal)])
+  return [...live]
+}

@@ -1,0 +1,176 @@
+/**
+ * One instance of HyperDHT, for as long as the node stays at one address. The library never revises what it has learned about
+ * its router, so each change of network needs a new instance.
+ */
+import { setMaxListeners } from 'node:events'
+import { abortable } from '../../../base/abort.ts'
+import { NodeError, RANDOM_PORTS } from '../../../node/api/errors.ts'
+import { timeLimit } from '../../../node/timing/time-limit.ts'
+import { AddressWatch, hostPort } from './address-watch.ts'
+import { DhtListener, type ListenerEvents } from './dht-listener.ts'
+import type { DhtStream, HyperDht } from './hyperdht.ts'
+
+/** Time to withdraw the announcements, ms. */
+const GOODBYE_MS = 1_000
+
+export interface DhtSessionOptions {
+  /** That of the previous session. */
+  beatMs: number | undefined
+  /** The network has changed. Open streams continue for as long as they work. */
+  onOutdated(): void
+  onDestroyed(): void
+  onDebug(error: unknown, what: string): void
+}
+
+export class DhtSession {
+  readonly dht: HyperDht
+  readonly #options: DhtSessionOptions
+  readonly #watch: AddressWatch
+  readonly #ended = new AbortController()
+  readonly #streams = new Set<DhtStream>()
+  /** Resolves once the first address is known. Bootstrapping decides which of its two sockets the library uses. */
+  readonly #ready: Promise<void>
+  readonly #beat: NodeJS.Timeout
+  #listener: DhtListener | undefined
+  #localHost: string | undefined
+  #verifying: Promise<void> | undefined
+  #destroying: Promise<void> | undefined
+
+  constructor(dht: HyperDht, options: DhtSessionOptions) {
+    this.dht = dht
+    this.#options = options
+    this.#watch = new AddressWatch(options.beatMs)
+    // Each dial listens.
+    setMaxListeners(0, this.ended)
+    this.#ready = this.verify()
+    this.#beat = setInterval(() => void this.verify(), this.beatMs)
+  }
+
+  /** Aborts when it is outdated or closed. */
+  get ended(): AbortSignal {
+    return this.#ended.signal
+  }
+
+  get beatMs(): number {
+    return this.#watch.beatMs
+  }
+
+  /** Ends the session if the network has changed. Never rejects. */
+  verify(): Promise<void> {
+    this.#verifying ??= this.#assertUnchanged()
+      .catch(error => this.#retire(error))
+      .finally(() => {
+        this.#verifying = undefined
+      })
+    return this.#verifying
+  }
+
+  /** Resolves when others can connect. The events of the first call apply. */
+  async listen(events: ListenerEvents): Promise<void> {
+    await abortable(this.#ready, this.ended)
+    this.#listener ??= new DhtListener(this.dht, this.beatMs, {
+      ...events,
+      onStream: stream => events.onStream(this.#track(stream))
+    })
+    await abortable(this.#listener.ready, this.ended)
+  }
+
+  /** @throws NodeError `unreachable` when both routers use random ports; otherwise the library's error */
+  async connect(key: string, signal: AbortSignal): Promise<DhtStream> {
+    // A node that finds itself reachable in the middle of a punch makes the peer abort it, and the stream opens but stays silent.
+    await abortable(this.#ready, signal)
+    this.ended.throwIfAborted()
+    let isCompatible = false
+    const holepunch = (): boolean => {
+      isCompatible = true
+      return true
+    }
+    const stream = this.dht.connect(Buffer.from(key, 'hex'), { holepunch })
+    const { promise, resolve, reject } = Promise.withResolvers<void>()
+    stream
+      .on('open', resolve)
+      .on('error', reject)
+      .on('close', () => reject(new Error('the stream was closed')))
+    try {
+      await abortable(abortable(promise, this.ended), signal)
+      return this.#track(stream)
+    } catch (cause) {
+      stream.destroy()
+      // The library has a code for two such routers, but reports the abort that follows it.
+      const isAborted = String((cause as { code?: unknown }).code).startsWith('HOLEPUNCH_')
+      if (!isAborted || isCompatible || !this.dht.randomized) throw cause
+      throw new NodeError({ code: 'unreachable', reason: 'random-ports', message: RANDOM_PORTS }, { cause })
+    }
+  }
+
+  /** @param topic - to withdraw */
+  async close(topic: Uint8Array | undefined): Promise<void> {
+    if (!this.ended.aborted) {
+      const { dht } = this
+      this.#end(new Error('this node has left the DHT'))
+      // The end of the last stream must not interrupt the goodbye.
+      this.#streams.clear()
+      using limit = timeLimit(GOODBYE_MS)
+      const goodbye = [this.#listener?.withdraw(), topic && dht.unannounce(topic, dht.defaultKeyPair)]
+      await abortable(Promise.all(goodbye), limit.signal).catch(error =>
+        this.#options.onDebug(error, 'leaving the DHT')
+      )
+    }
+    await this.#destroy()
+  }
+
+  async #assertUnchanged(): Promise<void> {
+    const { dht } = this
+    await abortable(dht.fullyBootstrapped(), this.ended)
+    const known = dht.toArray()
+    const replies = await Promise.all(
+      this.#watch
+        .choose(known.length > 0 ? known : dht.bootstrapNodes)
+        .map(node =>
+          dht.ping(node).catch(error => this.#options.onDebug(error, `DHT node ${hostPort(node)}`))
+        )
+    )
+    this.ended.throwIfAborted()
+    const verdict = this.#watch.judge(
+      replies.filter(pong => pong !== undefined),
+      Date.now()
+    )
+    if (verdict !== 'unchanged') throw new Error(`the connection to the DHT was interrupted (${verdict})`)
+    if (this.#listener?.hasLostRelays) throw new Error('no DHT node relays for this node')
+    // A router that is put in front of a public machine may keep both its address and its port.
+    const localHost = dht.localAddress()?.host
+    this.#localHost ??= localHost
+    if (!dht.firewalled && localHost !== this.#localHost) throw new Error('the local address has changed')
+  }
+
+  #retire(reason: unknown): void {
+    if (this.ended.aborted) return
+    this.#options.onDebug(reason, 'rejoining the DHT')
+    this.#end(reason)
+    this.#options.onOutdated()
+    this.#destroyIfUnused()
+  }
+
+  #end(reason: unknown): void {
+    this.#ended.abort(reason)
+    clearInterval(this.#beat)
+    this.#listener?.stop()
+  }
+
+  #track(stream: DhtStream): DhtStream {
+    this.#streams.add(stream)
+    return stream.on('close', () => this.#streams.delete(stream) && this.#destroyIfUnused())
+  }
+
+  #destroyIfUnused(): void {
+    if (this.ended.aborted && this.#streams.size === 0) void this.#destroy()
+  }
+
+  #destroy(): Promise<void> {
+    this.#destroying ??= this.dht
+      .destroy({ force: true })
+      .catch(error => this.#options.onDebug(error, 'closing the sockets of the DHT'))
+      .finally(this.#options.onDestroyed)
+    return this.#destroying
+  }
+}

@@ -1,0 +1,73 @@
+import assert from 'node:assert/strict'
+import { AddressWatch } from '../../../../src/adapters/libp2p/rendezvous/address-watch.ts'
+import { AnnouncePace, type RoundOutcome } from '../../../../src/adapters/libp2p/rendezvous/announce-pace.ts'
+
+const nodes = [1, 2, 3, 4].map(port => ({ host: '192.0.2.1', port }))
+/** The replies of nodes that see these ports; 0 for a silent one. */
+const pongs = (ports: readonly number[], host = '203.0.113.1') =>
+  ports.flatMap((port, i) => (port === 0 ? [] : { from: nodes[i]!, to: { host, port } }))
+
+describe('AddressWatch', () => {
+  const started = (beatMs?: number) => {
+    const watch = new AddressWatch(beatMs)
+    watch.choose(nodes)
+    assert.equal(watch.judge(pongs([7, 8, 9]), 0), 'unchanged')
+    return watch
+  }
+
+  for (const [what, replies, verdict] of [
+    ['random ports that stay', pongs([7, 8, 9]), 'unchanged'],
+    ['one node that disagrees', pongs([7, 8, 1]), 'unchanged'],
+    ['two silent nodes', pongs([0, 0, 9]), 'unchanged'],
+    ['new ports', pongs([1, 1, 9]), 'moved'],
+    ['a new IP address', pongs([7, 8, 9], '203.0.113.2'), 'moved'],
+    ['no reply', [], 'silent'],
+    ['no reply that can be compared', pongs([0, 0, 0, 7]), 'silent']
+  ] as const)
+    it(`judges ${what} as ${verdict}`, () => assert.equal(started().judge(replies, 15_000), verdict))
+
+  it('notices a suspend at the same address', () => {
+    assert.equal(started().judge(pongs([7, 8, 9]), 3_600_000), 'suspended')
+  })
+
+  it('replaces a silent node', () => {
+    const watch = started()
+    watch.judge(pongs([7, 0, 9]), 15_000)
+    assert.deepEqual(watch.choose(nodes), [nodes[0], nodes[2], nodes[3]])
+  })
+
+  it('pings more often behind a router that soon forgets a mapping, until the node leaves that network', () => {
+    const next = (beatMs: number, at: number, host?: string) => {
+      const watch = started(beatMs)
+      watch.judge(pongs([1, 1, 1], host), at)
+      return watch.beatMs
+    }
+    assert.equal(next(15_000, 15_000), 7_500)
+    assert.equal(next(3_000, 3_000), 3_000)
+    assert.equal(next(15_000, 60_000), 15_000)
+    assert.equal(next(3_000, 3_000, '203.0.113.2'), 15_000)
+  })
+})
+
+describe('AnnouncePace', () => {
+  const seconds = (pace: AnnouncePace, outcome: RoundOutcome, length: number) =>
+    Array.from({ length }, () => pace.after(outcome) / 1_000)
+
+  it('repeats quickly after a start or restart, and then only renews', () => {
+    const pace = new AnnouncePace()
+    assert.deepEqual(seconds(pace, 'settled', 6), [1, 2, 4, 8, 600, 600])
+    pace.restart()
+    assert.deepEqual(seconds(pace, 'settled', 2), [1, 2])
+  })
+
+  it('keeps looking while a member is not connected', () => {
+    assert.deepEqual(seconds(new AnnouncePace(), 'seeking', 10), [1, 2, 4, 8, 16, 32, 64, 128, 256, 300])
+  })
+
+  it('retries often during an outage, and starts over after it', () => {
+    const pace = new AnnouncePace()
+    seconds(pace, 'settled', 6)
+    assert.deepEqual(seconds(pace, 'failed', 6), [1, 2, 4, 8, 15, 15])
+    assert.deepEqual(seconds(pace, 'settled', 2), [1, 2])
+  })
+})
