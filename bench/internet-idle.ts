@@ -1,5 +1,5 @@
 /**
- * Traffic of idle Internet groups: `npm run bench -- internet-idle [--beside OTHER/bin/p2pnode] [--settle 70] [--seconds 600]`.
+ * Traffic of idle Internet groups: `npm run bench -- internet-idle [--beside OTHER/bin/p2pnode] [--settle 65] [--seconds 600]`.
  * All groups run at the same time on one private DHT, each member in its own home. Needs Linux, root, `ip` and `nft`.
  */
 import { execFileSync } from 'node:child_process'
@@ -21,7 +21,7 @@ export async function main(args: string[]): Promise<void> {
     args,
     options: {
       beside: { type: 'string' },
-      settle: { type: 'string', default: '70' },
+      settle: { type: 'string', default: '65' },
       seconds: { type: 'string', default: '600' }
     }
   })

@@ -34,7 +34,7 @@ export class InternetCodes {
     await rendezvous.dht.check(signal)
     return {
       nodes,
-      announce: (topic, onObstacle = undefined) => void rendezvous.keepAnnounced(topic, { onObstacle })
+      announce: (topic, onObstacle) => void rendezvous.keepAnnounced(topic, { onObstacle })
     }
   }
 
