@@ -120,7 +120,7 @@ export async function openCatalog(
         .getConnections()
         .map(({ remotePeer, remoteAddr }) => ({ peer: String(remotePeer), ip: ipOf(remoteAddr) })),
     providers: () => catalog.providers(),
-    nicknameOf: peer => links.nickname(peer) ?? catalog.nickname(peer)
+    nicknameOf: peer => links.nickname(peer) ?? catalog.nickname(peer) ?? network.members?.nicknameOf(peer)
   })
   return {
     store,

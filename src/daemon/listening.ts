@@ -1,10 +1,11 @@
 /**
  * Where a node listens, and what is said when it cannot.
  */
-import { parseAddress } from '../adapters/libp2p/host/addresses.ts'
+import { isWebSocket, parseAddress } from '../adapters/libp2p/host/addresses.ts'
 import type { Host } from '../adapters/libp2p/host/host.ts'
 import { badInput } from '../node/api/errors.ts'
 import { DEFAULT_PORT } from '../node/api/typed-values.ts'
+import type { ParsedOptions } from './options.ts'
 
 const EXAMPLES = {
   announce: `/ip4/5.6.7.8/tcp/${DEFAULT_PORT}`,
@@ -29,6 +30,20 @@ export function checkAddresses(field: keyof typeof EXAMPLES, addresses: readonly
       throw badInput(field, message, cause as Error)
     }
   }
+}
+
+export function listenWarnings({
+  listen = [],
+  announce = []
+}: Pick<ParsedOptions, 'listen' | 'announce'>): string[] {
+  const webSockets = [...listen, ...announce].map(parseAddress).filter(isWebSocket)
+  const isHidden =
+    webSockets.length > 0 && webSockets.every(address => /^\/ip(4\/127\.|6\/::1\/)/.test(String(address)))
+  return isHidden
+    ? [
+        'links and invitations lack the public address of the WebSocket listener; start with --announce wss://HOST'
+      ]
+    : []
 }
 
 /** On IPv4 and IPv6. The host takes a free port when this one is taken. */

@@ -38,7 +38,7 @@ import { DEFAULT_RELAY_BYTES, MAX_PUBLIC_NEIGHBOURS } from '../reach/limits.ts'
 import type { StrikeReason } from '../search/index.ts'
 import { createAccess } from './access.ts'
 import type { Feature } from './feature.ts'
-import { defaultListen, startHost } from './listening.ts'
+import { defaultListen, listenWarnings, startHost } from './listening.ts'
 import type { Members } from './members.ts'
 import type { HostContext } from './node-context.ts'
 
@@ -274,6 +274,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     }),
     warnings: () => [
       ...view.warnings(),
+      ...listenWarnings(options),
       ...discovery.warnings().map(message => ({ message, reason: 'lan-blocked' as const })),
       ...supervisor.warnings(),
       ...reach.warnings(),

@@ -32,7 +32,8 @@ export function createSend(base: Base): Feature & { open: OpenSends } {
   const onError = (err: unknown): void => log.debug({ err }, 'send')
   const joins = new ChangeSignal()
   const streams = new SendStreams({ protocols, dialer })
-  const nicknameOf = (peer: string): string | undefined => links.nickname(peer)
+  const nicknameOf = (peer: string): string | undefined =>
+    links.nickname(peer) ?? base.network.members?.nicknameOf(peer)
   const sends = new Sends({
     ...outgoingOfferPorts(base),
     self,

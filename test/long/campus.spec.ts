@@ -65,6 +65,20 @@ describe(`A network that allows only a proxy${why ? ` (skipped: ${why})` : ''}`,
     }
   })
 
+  it('relays between a campus machine with a public address and a public TCP node', async () => {
+    await campus.runOnCampus('ip', 'address', 'add', '11.9.0.2/32', 'dev', 'eth0')
+    await campus.runOnCampus(
+      'nft',
+      'table inet wall { chain out { type filter hook output priority 0; oifname eth0 th dport != 8888 drop; }; }'
+    )
+    const ana = await campus.onCampus('ana', { bootstrap: [ADDRESS] })
+    const ben = await campus.net.start({ server: 1 }, 'ben', undefined, { bootstrap: ['11.1.0.1'] })
+    await eventually(async () => (await ana.status()).reach.by === 'relay', SOON)
+    await findsAndFetches(ana, ben, 100)
+    await findsAndFetches(ben, ana, 100)
+    assert.equal((await ana.peers()).find(({ peerId }) => peerId === ben.peerId)?.path, 'relayed')
+  })
+
   it('connects forty peers through one proxy', async () => {
     const script = `
       const { createNode } = await import('${new URL('../../src/index.ts', import.meta.url)}')

@@ -18,6 +18,8 @@ describe('Network disks that stop responding', () => {
     }
     this.timeout(300_000)
     const args = [...NAMESPACES, process.execPath, '--conditions=p2pnode-source', SCRIPT]
-    await promisify(execFile)('unshare', args, { timeout: 290_000, killSignal: 'SIGKILL' })
+    // In its PID namespace, the scratch folders of other tests would look abandoned.
+    const env = { ...process.env, TMPDIR: empty.path }
+    await promisify(execFile)('unshare', args, { env, timeout: 290_000, killSignal: 'SIGKILL' })
   })
 })

@@ -128,6 +128,7 @@ describe('A WebSocket listener', function () {
 
   it('refuses an oversized frame at its header, and stops despite a silent socket', async () => {
     const { server, port } = await startServer()
+    assert.match(server.node.status().warnings.join(), /--announce wss/)
     const silent = connect(port, '127.0.0.1').resume()
     const socket = connect(port, '127.0.0.1')
     const websocket = new WebSocket('ws://localhost', { createConnection: () => socket })

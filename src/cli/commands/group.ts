@@ -210,7 +210,9 @@ async function join(context: Context, words: string[], { force }: SwitchFlags): 
       t`this link replaced this node's earlier invitation; revoking the earlier one no longer removes this node`
     )
   if (!group.isReached)
-    out.warn(t`no member could be reached, so the invitation is not confirmed yet; the node keeps trying`)
+    out.warn(
+      t`no member could be reached, so the invitation is not confirmed yet; the node keeps trying; for the cause, run: p2pnode doctor`
+    )
   if (!group.isReached && rendezvous === undefined)
     out.note(
       t`if the members are on another network, ask the founder to run p2pnode group internet on and send you a new invitation`

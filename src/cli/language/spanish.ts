@@ -430,8 +430,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   '{} is hidden until it is online again; it keeps its access, and its files stay':
     '{} queda oculto hasta que vuelva a estar en línea; conserva su acceso, y sus archivos se mantienen',
   '{} devices': '{} dispositivos',
-  'no member could be reached, so the invitation is not confirmed yet; the node keeps trying':
-    'no se pudo contactar con ningún miembro, así que la invitación aún no está confirmada; el nodo sigue intentándolo',
+  'no member could be reached, so the invitation is not confirmed yet; the node keeps trying; for the cause, run: p2pnode doctor':
+    'no se pudo contactar con ningún miembro, así que la invitación aún no está confirmada; el nodo sigue intentándolo; para ver la causa: p2pnode doctor',
   'paste the invitation, then press Enter': 'pega la invitación y pulsa Intro',
   ' (only on trusted LANs)': ' (solo en redes locales de confianza)',
   ' (only the peers that you named)': ' (solo los nodos que indicaste)',

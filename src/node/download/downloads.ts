@@ -232,8 +232,9 @@ export class Downloads implements BlockSource, FollowedDownloads {
     record.code = undefined
     if (record.state !== 'done') {
       record.state = 'failed'
+      // The sender of an offer stops because of a full disk here, so that remains the cause.
+      if (record.offer === undefined || item.diskPause === undefined) item.setError(problemOf(error))
       item.diskPause = undefined
-      item.setError(problemOf(error))
       item.fail(error)
     }
     await this.#list.save(item)

@@ -158,12 +158,11 @@ export function bootstrapAdvice(facts: ReachFacts): string | undefined {
   if (obstacle !== undefined) return `${obstacle.advice}: this node ${problem}, because ${obstacle.message}`
   const failure = bootstrap.find(({ address }) => address === missing[0])?.failure
   const check = `check the address, that its node is running, and the firewalls on both sides: this node ${problem}${failure ? ` (${failure})` : ''}`
-  if (isOnline || missing.length < bootstrap.length) return check
-  if (missing.some(address => /\/wss?(\/|$)/.test(address)))
-    return `${check}; if the port is blocked on this network, set HTTPS_PROXY`
+  const isWebSocket = missing.some(address => /\/wss?(\/|$)/.test(address))
+  if (isOnline || isWebSocket || missing.length < bootstrap.length) return check
   if (proxyVariable !== undefined)
     return `use a wss:// address: this node ${problem}, and ${proxyVariable} is set; only WebSockets can use a proxy`
-  return failure ? `${check}; if the port is blocked on this network, use a wss:// address` : check
+  return `${check}; if the port is blocked on this network, use a wss:// address`
 }
 
 function adviceFor(facts: ReachFacts, by: ReachView['by']): string | null {

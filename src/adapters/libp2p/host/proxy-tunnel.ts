@@ -75,7 +75,7 @@ export async function tunnel(proxy: URL, to: Endpoint, signal: AbortSignal): Pro
   if (statusCode === 407 || statusCode === 401)
     throw new DialObstacle(
       `the proxy ${proxy.host} ${login ? 'has rejected the user name or password' : 'requires a password'}`,
-      `restart with HTTPS_PROXY=${proxy.protocol}//USER:PASSWORD@${proxy.host}`
+      `stop the node, and start it with HTTPS_PROXY=${proxy.protocol}//USER:PASSWORD@${proxy.host}`
     )
   throw statusCode === 403
     ? new DialObstacle(

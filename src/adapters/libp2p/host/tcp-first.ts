@@ -6,7 +6,7 @@ import type { Address, ConnectionGater, Transport, Upgrader } from '@libp2p/inte
 import { circuitRelayAddressesLast, loopbackAddressLast, publicAddressesFirst } from '@libp2p/utils'
 import type { PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
-import { isCircuit, isWebSocket } from './addresses.ts'
+import { isWebSocket } from './addresses.ts'
 import { peerAtEnd } from './dial-policy.ts'
 
 /** For all TCP addresses of a peer that also has a WebSocket. It allows one lost SYN. */
@@ -34,7 +34,7 @@ export class TcpFirst {
   /** Denies nothing. It sees all addresses of a dial before the first is tried. */
   readonly gater: ConnectionGater = {
     denyDialMultiaddr: address => {
-      const peer = isWebSocket(address) && !isCircuit(address) ? peerAtEnd(address) : undefined
+      const peer = isWebSocket(address) ? peerAtEnd(address) : undefined
       if (peer !== undefined) setMostRecent(this.#startedAt, peer, performance.now(), MAX_PEERS)
       return false
     }

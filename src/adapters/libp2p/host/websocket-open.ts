@@ -9,7 +9,7 @@ import type { Multiaddr } from '@multiformats/multiaddr'
 import { WebSocket } from 'ws'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { isSecureWebSocket, reachOfIp } from './addresses.ts'
-import { DialObstacle } from './dial-failure.ts'
+import { DialObstacle, dialFailure } from './dial-failure.ts'
 import { authorityOf, type Endpoint, proxyFor, tunnel } from './proxy-tunnel.ts'
 import { LIMITS } from './websocket-connection.ts'
 
@@ -36,7 +36,7 @@ export async function openWebSocket(
     ? await tunnel(proxy, to, limit.signal)
     : connect({ ...to, family: FAMILIES[host?.name ?? ''], ...(!isNamed && { lookup: publicLookup }) })
   try {
-    if (socket.connecting) await once(socket, 'connect', { signal: limit.signal })
+    if (socket.connecting) await connected(socket, to, limit.signal)
     if (isSecureWebSocket(address)) socket = await secure(socket, to, limit.signal)
     return await upgrade(
       socket,
@@ -45,8 +45,18 @@ export async function openWebSocket(
     )
   } catch (error) {
     socket.destroy()
-    throw error instanceof AggregateError ? error.errors[0] : error
+    throw error
   }
+}
+
+async function connected(socket: Socket, to: Endpoint, signal: AbortSignal): Promise<void> {
+  await once(socket, 'connect', { signal }).catch(cause => {
+    throw new DialObstacle(
+      `${authorityOf(to)} cannot be reached directly (${dialFailure(cause).message})`,
+      'check the address and its web server; if the port is blocked on this network, check HTTPS_PROXY and NO_PROXY',
+      { cause }
+    )
+  })
 }
 
 /** A name from a peer must not lead to a machine on this network. */
@@ -71,7 +81,7 @@ async function secure(socket: Socket, { host }: Endpoint, signal: AbortSignal): 
     if (!secured.authorizationError) throw cause
     throw new DialObstacle(
       `the certificate of ${host} is not trusted (${secured.authorizationError})`,
-      "check the host name and this machine's clock; for a private certificate authority, restart with NODE_EXTRA_CA_CERTS=FILE",
+      "check the host name and this machine's clock; for a private certificate authority, stop the node, and start it with NODE_EXTRA_CA_CERTS=FILE",
       { cause }
     )
   }

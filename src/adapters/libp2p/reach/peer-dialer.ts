@@ -2,6 +2,7 @@
  * Connects with a peer by the best way there is: directly; else it is asked, over a relay, to call us, or to meet us between the
  * routers, with TCP and then with WebRTC; else over the relay.
  */
+
 import { setTimeout as wait } from 'node:timers/promises'
 import type { Connection, Libp2p, PeerId, Stream } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
@@ -14,11 +15,12 @@ import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { timersOf } from '../../../node/timing/timers.ts'
 import { PathRetries } from '../../../reach/path-retries.ts'
 import { directConnection } from '../connected.ts'
-import { isCircuit, isDialable, isPath } from '../host/addresses.ts'
+import { isCircuit, isDialable, isPath, isWebSocket } from '../host/addresses.ts'
 import type { DialPolicy } from '../host/dial-policy.ts'
 import { setRedial } from '../host/line-monitor.ts'
 import { endIfSilent } from '../host/moved-peers.ts'
 import { socketOf } from '../host/own-addresses.ts'
+import { withoutPeer } from '../host/told-addresses.ts'
 import { SEND_PROTOCOL } from '../send/send-streams.ts'
 import type { Calls } from './calls.ts'
 import { directTo, isOnline } from './circuits.ts'
@@ -275,23 +277,28 @@ export class PeerDialer {
     const { host, policy, relays } = this.#options
     using _permit = policy.allowRelay(peer)
     const id = peerIdFromString(peer)
-    const hasOwnPlace = async (): Promise<boolean> => {
+    const ownPlaces = async (): Promise<Multiaddr[]> => {
       const known = await host.peerStore.get(id).catch(() => undefined)
-      return known?.addresses.some(({ multiaddr }) => isDialable(multiaddr) && !isCircuit(multiaddr)) === true
+      const all =
+        known?.addresses.map(({ multiaddr }) => withoutPeer(multiaddr).encapsulate(`/p2p/${peer}`)) ?? []
+      return all.filter(address => isDialable(address) && !isCircuit(address))
     }
     const places = relays().map(place => place.encapsulate(`/p2p/${peer}`))
-    const isDirectFirst = await hasOwnPlace()
+    const direct = await ownPlaces()
+    const isDirectFirst = direct.length > 0
     const relayed = isDirectFirst ? undefined : await this.#dialRelayed(peer, places, signal)
     if (relayed !== undefined) return relayed
     try {
-      return await abortable(this.#dialToTheEnd(id), signal)
+      // Our TCP may be blocked. In one dial with a WebSocket, it gets only a head start.
+      const target = isDirectFirst && places.some(isWebSocket) ? [...direct, ...places] : id
+      return await abortable(this.#dialToTheEnd(target), signal)
     } catch (cause) {
       signal.throwIfAborted()
       if ((cause as Error).name === 'DialDeniedError' || isBusy(cause)) throw cause
       // Most homes use the same private range, so an address on "our" LAN may belong to another home.
       const fallback = isDirectFirst ? await this.#dialRelayed(peer, places, signal) : undefined
       if (fallback !== undefined) return fallback
-      if ((await hasOwnPlace()) || !isOnline(host)) throw cause
+      if ((await ownPlaces()).length > 0 || !isOnline(host)) throw cause
       throw new NoWayError(places.length > 0 ? 'not-at-relay' : 'behind-router', { cause })
     }
   }

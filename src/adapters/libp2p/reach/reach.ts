@@ -149,7 +149,7 @@ export class Reach extends HostService<ReachOptions> {
   facts(): ReachFacts {
     const host = this.#host as Host
     const tcp = listenAddresses(host)[0]?.getComponents()[1]
-    const places = host.getMultiaddrs().filter(isPublicPlace)
+    const places = this.#publicPlaces()
     const outward = host
       .getConnections()
       .map(({ remoteAddr }) => remoteAddr)
@@ -181,8 +181,16 @@ export class Reach extends HostService<ReachOptions> {
 
   /** Whether peers can dial this node, as far as it knows. Announced names and WebSockets are not tested. */
   isPublic(): boolean {
-    const places = this.#host?.getMultiaddrs().filter(isPublicPlace) ?? []
+    const places = this.#publicPlaces()
     return places.some(isWebSocket) || (places.length > 0 && this.#test()?.succeeded !== false)
+  }
+
+  /** A machine on a campus may have a public address behind the firewall that has made it dial a WebSocket. */
+  #publicPlaces(): Multiaddr[] {
+    const places = this.#host?.getMultiaddrs().filter(isPublicPlace) ?? []
+    const relays = this.#reservations.relays()
+    const isFirewalled = relays.length > 0 && relays.every(isWebSocket) && this.#test()?.succeeded !== true
+    return isFirewalled ? places.filter(isWebSocket) : places
   }
 
   /** The latest success; or a failure, when every address is known to be unreachable. */
@@ -194,6 +202,7 @@ export class Reach extends HostService<ReachOptions> {
 
   /** Many peers have no IPv6, so only an IPv4 address or a name makes reservations unnecessary. */
   #needsRelay(): boolean {
+    if (this.#publicPlaces().length === 0) return true
     const verdict = this.#own().find(({ isIPv4 }) => isIPv4)?.reachability.verdict
     if (verdict !== undefined) return verdict === 'doubtful' || verdict === 'unreachable'
     return this.#host?.getMultiaddrs().some(each => isPublicPlace(each) && ipOf(each) === undefined) !== true

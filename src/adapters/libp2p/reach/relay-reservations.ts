@@ -112,9 +112,10 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
   /** Our addresses over relays, with PeerId. */
   addresses(): Multiaddr[] {
     const own = this.#host?.peerId
-    if (own === undefined || !this.#isNeeded) return []
+    if (own === undefined) return []
     return [...this.#places.values()]
       .flatMap(({ address, connection }) => [address, this.#alternatives.get(connection) ?? []].flat())
+      .filter(address => this.#isNeeded || isWebSocket(address))
       .map(address => address.encapsulate(`/p2p/${own}`))
   }
 
@@ -159,10 +160,13 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
     }
     for (const [peer, at] of this.#offers) {
       const host = this.#host
-      if (host === undefined || !this.#isNeeded || this.#places.size >= RESERVATIONS_PER_GUEST) return
+      if (host === undefined || this.#places.size >= RESERVATIONS_PER_GUEST) return
       const connection = directTo(host, peer)
       const [address] = connection === undefined ? [] : placeOn(connection)
       if (address === undefined || this.#places.has(peer) || at > steadyNow(this.options.clock)) continue
+      // Its WebSocket peers may be unable to dial even a public node.
+      const hasWebSocket = isWebSocket(address) || this.#alternatives.has(connection as Connection)
+      if (!this.#isNeeded && !hasWebSocket) continue
       if (await this.#request(peer, address, connection as Connection)) this.options.onPlace()
     }
   }
