@@ -30,8 +30,10 @@ export async function noteOnlyLan(node: ApiClient, out: Output, addresses: reado
 
 /** Without its bootstrap node, a sender cannot be found from other networks. */
 export async function bootstrapWarning(node: ApiClient): Promise<string | undefined> {
-  const { unreachedBootstrap } = (await node.ask('GET /status')).reach
+  const { unreachedBootstrap, advice } = (await node.ask('GET /status')).reach
   if (unreachedBootstrap === undefined) return undefined
+  // The node knows what stops a WebSocket, such as a proxy that requires a password.
+  if (advice && unreachedBootstrap.some(address => /\/wss?(\/|$)/.test(address))) return safe(advice)
   return t`cannot reach the bootstrap address ${safe(unreachedBootstrap.join(', '))} yet, so a receiver on another network may not find you; check the address, that its node is running, and its firewall`
 }
 

@@ -71,7 +71,9 @@ function notSaved(name: string, to: Device, reply: Reply): NodeError {
   const isFull = cause === 'disk-full' || cause === 'disk-low'
   const why = isFull
     ? 'its disk is full'
-    : `its download ${cause ? `failed (${cause})` : 'failed or was cancelled'}`
+    : cause === 'relay-quota-used'
+      ? 'the relay has used its daily quota, which its owner can raise with --relay SIZE'
+      : `its download ${cause ? `failed (${cause})` : 'failed or was cancelled'}`
   const message = `${peerName(to)} did not save ${name}: ${why}; it must be sent again`
   return new NodeError({
     code: 'incomplete',
