@@ -20,6 +20,8 @@ export interface OwnAddressesOptions {
   /** There is an address that was not there before: peers may be in reach that were not. */
   onNew: () => void
   onError: (error: Error) => void
+  /** Default: the addresses of the system's interfaces. */
+  current?: () => ReadonlySet<string>
 }
 
 export class OwnAddresses extends HostService<OwnAddressesOptions> {
@@ -27,14 +29,14 @@ export class OwnAddresses extends HostService<OwnAddressesOptions> {
 
   /** After the host has started. */
   async start(): Promise<void> {
-    this.#known = currentAddresses()
+    this.#known = (this.options.current ?? currentAddresses)()
     await this.#tellPeers()
     this.every(LOOK_INTERVAL_MS, () => this.#look().catch(this.options.onError))
   }
 
   async #look(): Promise<void> {
     const before = this.#known
-    const now = currentAddresses()
+    const now = (this.options.current ?? currentAddresses)()
     const gone = before.difference(now)
     const isNew = !now.isSubsetOf(before)
     if (gone.size === 0 && !isNew) return
