@@ -6,11 +6,12 @@ import type { Random } from '../base/ports.ts'
 import type { Reason } from '../base/reasons.ts'
 import { cidText, sha256 } from '../content/index.ts'
 import { codeParts, nearestWord } from '../typed/code-text.ts'
-import { WORDS } from '../typed/code-words.ts'
+import { wordsOfNewCodes } from '../typed/code-words.ts'
 
 /** A number and a first word, which are no secret, then the secret. */
 const NUMBER_DIGITS = 4
 const SECRET_WORDS = 2
+const WORDS = wordsOfNewCodes()
 export const EXAMPLE_CODE = '4821-apricot-fox-violin'
 
 export interface SendCode {

@@ -112,3 +112,19 @@ xylophone yacht yahoo yard yearbook yesterday yiddish yield yoyo yodel yogurt yu
 zestfully zigzagged zillion zipping zirconium zodiac zombie zookeeper zucchini`
   .trim()
   .split(/\s/)
+
+/** Illness, death, violence, insults, and words that could offend beside another. */
+const AVOIDED = `
+abhorrence abnormal aggressor agonizing ammunition anxiety apnea arsonist asbestos ashamed asinine asocial
+atrocious badass bazooka buddhist caucasian cesspool democrat deranged droppings dwarfism dyslexia ecstasy
+egomaniac epidemic eskimo estrogen eulogy euthanize exorcist explode fleshiness gallstone guerrilla
+gutless gynecology handgun heinously idiocy imbecile immigrant jailhouse jaundice jezebel jockstrap
+kamikaze knickers laryngitis laxative leukemia lewdness lubricant luridness maimed malformed moaning
+mortuary mugshot nastiness natives neoliberal obituary obnoxious opium pantyhose pauper pneumonia poison
+psychopath revolver savage sedative segregator siamese smelliness suffocate synagogue syringes underwear
+urologist virus widow wifeless womb wound yiddish zealot`
+
+/** Receivers still accept all of `WORDS`, which earlier versions use. */
+export function wordsOfNewCodes(): string[] {
+  return [...new Set(WORDS).difference(new Set(AVOIDED.split(/\s/)))]
+}

@@ -60,6 +60,16 @@ describe('a code', () => {
     assert.equal(readCode('0007-ozone-Yo-Yo-fox').secret, 'yoyo-fox')
   })
 
+  it('is drawn from at least 1,200 known words, without the unpleasant ones', () => {
+    const codes = Array.from({ length: WORDS.length }, (_, i) =>
+      newCode({ next: () => 0, bytes: () => Buffer.from(i.toString(16).padStart(12, '0'), 'hex') })
+    )
+    const drawn = new Set(codes.flatMap(({ secret }) => secret.split('-')))
+    assert.ok(drawn.size >= 1_200 && drawn.isSubsetOf(new Set(WORDS)))
+    assert.ok(!drawn.has('leukemia') && !drawn.has('obituary'))
+    assert.equal(readCode('0000-fox-leukemia-obituary').secret, 'leukemia-obituary')
+  })
+
   it('is corrected from one typo in any word to that word, or not at all', () => {
     for (const word of WORDS.filter((_, i) => i % 40 === 0)) {
       const swapped = `${word[1]}${word[0]}${word.slice(2)}`
