@@ -35,25 +35,15 @@ import { addValueCommands } from './commands/values.ts'
 import { addWantCommands } from './commands/wants.ts'
 import { addConsoleCommand } from './console/command.ts'
 import type { Runner } from './context.ts'
+import { addHelpCommand, TOPICS } from './help.ts'
 import type { World } from './world.ts'
-
-const FIRST_STEPS = `
-Send a file:
-  p2pnode send photo.jpg   prints a command for the receiver
-
-First steps:
-  p2pnode                  run a node, and leave it running
-  p2pnode open             in a second terminal: see and use it in your browser
-  p2pnode share ~/Music    in a second terminal: share a folder
-  p2pnode search summer    search all nodes
-  p2pnode get 1            download the first result`
 
 export function buildProgram(world: World, run: Runner): Command {
   const program = new Command('p2pnode')
     .description('Share, find and fetch files with nobody in the middle.')
     .version(packageVersion())
     .option('--data <dir>', 'data folder of the node (P2PNODE_DATA)')
-    .option('--config <file>', 'configuration file: YAML, JSON or NAME = VALUE (P2PNODE_CONFIG)')
+    .option('--config <file>', 'settings in YAML, JSON or NAME = VALUE (P2PNODE_CONFIG)')
     .option('--json', 'print JSON, one object per line')
     .option('--quiet', 'print results and errors only')
     .option('--verbose', 'print details, including stack traces')
@@ -64,7 +54,6 @@ export function buildProgram(world: World, run: Runner): Command {
       writeErr: () => undefined,
       getOutHelpWidth: () => world.stdout.columns ?? 100
     })
-    .addHelpText('after', FIRST_STEPS)
   const groups: [heading: string, ...add: ((program: Command, run: Runner) => void)[]][] = [
     [
       'Run a node:',
@@ -97,7 +86,7 @@ export function buildProgram(world: World, run: Runner): Command {
     program.commandsGroup(heading)
     for (const add of added) add(program, run)
   }
-  program.helpCommand('help [command]', 'print the help of a command')
+  addHelpCommand(program, text => world.stdout.write(text))
   complainAs(program, program.name())
   return program
 }
@@ -109,7 +98,7 @@ const MEANT: Readonly<Record<string, string>> = {
   share: 'add upload publish offer serve',
   unshare: 'rm remove delete del',
   get: 'download fetch pull',
-  follow: 'sync subscribe mirror',
+  follow: 'subscribe mirror',
   cat: 'print view play',
   open: 'page web browser gui ui',
   search: 'find query grep',
@@ -139,7 +128,9 @@ function usageError(error: CommanderError, command: Command, path: string): CliE
   const word = /^unknown (?:command|option) '(.*)'$/m.exec(message)?.[1]
   const meant = Object.keys(MEANT).find(right => MEANT[right]?.split(' ').includes(word ?? ''))
   const isMeant = command.parent === null && meant !== undefined
-  const told = isMeant ? `${message.split('\n')[0]}\n(Did you mean ${meant}?)` : message
+  const guess = isMeant ? `${message.split('\n')[0]}\n(Did you mean ${meant}?)` : message
+  const topic = command.parent === null ? TOPICS.get(word ?? '') : undefined
+  const told = topic === undefined ? guess : `${message.split('\n')[0]}\n${topic}`
   // Only the start of the quoted option is its name: the rest can be a value, or a pasted secret.
   const field =
     /option '(?:-\w, )?--([\w-]+)/.exec(message)?.[1] ??

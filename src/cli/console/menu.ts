@@ -100,8 +100,8 @@ export const MENU = {
     es: { words: ['estado'], about: 'resumen del nodo' }
   },
   help: {
-    en: { words: ['help', 'menu', '?'], about: 'this menu; --help: all commands' },
-    es: { words: ['ayuda', 'menú'], about: 'este menú; --help: todas las órdenes' }
+    en: { words: ['help', 'menu', '?'], about: 'this menu; help --all: all commands' },
+    es: { words: ['ayuda', 'menú'], about: 'este menú; help --all: todas las órdenes' }
   },
   quit: {
     en: { words: ['quit', 'exit', 'bye', 'q'], about: 'exit the console' },

@@ -38,11 +38,29 @@ describe('commands for peers and the node', () => {
     })
   }
 
-  it('help shows commands in groups, and the first steps', async () => {
-    const { out } = await cli.command('help')
+  it('help --all shows commands in groups', async () => {
+    const { out } = await cli.command('help --all')
     assert.match(out, /^Share files:\n {2}send .*[\s\S]*^Find and download files:\n {2}search /m)
-    assert.match(out, /^First steps:\n {2}p2pnode /m)
   })
+
+  it('--help fits in 80 by 24, with all global flags and only existing commands', async () => {
+    const [{ out }, all] = [await cli.command('--help'), await cli.command('help --all')]
+    const lines = out.split('\n')
+    assert.ok(lines.length <= 24 && lines.every(line => line.length <= 80), out)
+    assert.deepEqual(out.match(/^ {2}-\S+/gm), all.out.match(/^ {2}-\S+/gm))
+    for (const name of out.match(/^ {2}\w+ /gm)!) assert.ok(all.out.includes(`\n${name}`), name)
+  })
+
+  for (const topic of ['invite', 'album', 'backup', 'restore', 'sync'])
+    it(`${topic} leads to commands that exist`, async () => {
+      const [{ code, err }, { out }] = [await cli.command(`${topic} ben`), await cli.command(`help ${topic}`)]
+      assert.ok(code === 2 && err.includes(out) && out.includes('p2pnode '), err)
+      for (const [, command, flag = ''] of out.matchAll(/p2pnode ([a-z ]+) (--\w+)?/g))
+        assert.match(
+          (await cli.command(`help ${command}`)).out,
+          new RegExp(`^Usage: p2pnode ${command}.*${flag}`, 's')
+        )
+    })
 
   it('search refuses an empty --svg before it asks anybody', async () => {
     const { code, err } = await cli.command('search summer --svg=')

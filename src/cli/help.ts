@@ -1,0 +1,75 @@
+/**
+ * The help of the program as a whole: one screen by default, and every command with `help --all`.
+ */
+import type { Command } from 'commander'
+
+const EVERYDAY: ReadonlyArray<[usage: string, summary: string]> = [
+  ['start', 'run a node (default); --bootstrap ADDR joins another one'],
+  ['open', 'use the node in your browser'],
+  ['share PATH', 'share a folder or file; unshare PATH stops sharing it'],
+  ['search WORDS', 'search all nodes'],
+  ['get TARGET', 'download a search row, link or code'],
+  ['send PATH', 'send files with a code, or to a member with --to NAME'],
+  ['follow TARGET', 'keep a copy of a folder up to date (one-way sync)'],
+  ['group', 'create a private network, invite people, share an album'],
+  ['peers', 'list the connected nodes'],
+  ['status', 'show a summary of this node'],
+  ['doctor', 'check this node for problems'],
+  ['stop', 'stop this node']
+]
+
+/** Tasks that are not commands, and what to run for each. */
+export const TOPICS: ReadonlyMap<string, string> = new Map([
+  [
+    'invite',
+    'to invite someone to your group: p2pnode group invite NAME\nto create a group first: p2pnode group create NAME'
+  ],
+  ['album', 'an album is a folder that all members of a group add to: p2pnode group folder create NAME'],
+  [
+    'backup',
+    "to save this node's identity and group: p2pnode group backup FILE\nto keep an encrypted copy of a file on other nodes: p2pnode put --encrypt FILE"
+  ],
+  [
+    'restore',
+    'to continue from a backup: p2pnode group restore FILE\nto fetch your copies from other nodes: p2pnode replicas --restore DIR'
+  ],
+  [
+    'sync',
+    'folders are synchronized in one direction only, from their author: p2pnode follow TARGET\nfor a folder that several devices add to: p2pnode group folder create NAME'
+  ]
+])
+
+/** Call it after all other commands are added. */
+export function addHelpCommand(program: Command, write: (text: string) => void): void {
+  const everything = program.helpInformation.bind(program)
+  program.helpInformation = () => overview(program)
+  program
+    .command('help [command...]')
+    .description('print the help of a command')
+    .option('--all', 'list every command')
+    .action((words: string[], { all }: { all?: boolean }) => {
+      const topic = TOPICS.get(words[0] ?? '')
+      if (topic !== undefined) write(`${topic}\n`)
+      else if (all && words.length === 0) write(everything())
+      else words.reduce(subcommand, program).outputHelp()
+    })
+}
+
+/** Words after a command without subcommands are ignored. */
+function subcommand(parent: Command, name: string): Command {
+  if (parent.commands.length === 0) return parent
+  const found = parent.commands.find(each => [each.name(), ...each.aliases()].includes(name))
+  return found ?? parent.error(`unknown command '${name}'`)
+}
+
+function overview(program: Command): string {
+  const row = ([term, text]: readonly [string, string]): string => `  ${term.padEnd(17)}${text}\n`
+  const options = program.createHelp().visibleOptions(program)
+  return [
+    'Usage: p2pnode [options] [command]\n\n',
+    ...EVERYDAY.map(row),
+    row(['help --all', 'list every command; help COMMAND explains one']),
+    'Options:\n',
+    ...options.map(({ flags, description }) => row([flags, description]))
+  ].join('')
+}
