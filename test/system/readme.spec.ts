@@ -53,7 +53,7 @@ describe('the README', function () {
       cwd: ROOT,
       detached: true,
       stdio: ['ignore', 'pipe', 'pipe'],
-      env: { ...process.env, ...own, ...env }
+      env: { ...process.env, P2PNODE_DOWNLOADS: join(folder, 'downloads'), ...own, ...env }
     })
     let text = ''
     for (const stream of [child.stdout, child.stderr]) stream?.on('data', chunk => (text += chunk))
@@ -74,21 +74,20 @@ describe('the README', function () {
     return shell.child.exitCode as number
   }
 
-  it('has six blocks to type, each of which is typed here', async () => {
-    const [run, join, test, send, share, fetch, ...more] = await blocks('sh')
-    assert.deepEqual(more, [])
+  it('has no other blocks than those that are run here', async () => {
+    const [run, test, ...more] = await blocks('sh')
     // Windows PowerShell 5.1 has no `&&`.
     assert.deepEqual([run, test], ['npm ci\nnpm start', 'npm ci\nnpm test'])
-    for (const block of [join, send, share, fetch]) assert.match(block ?? '', /^bin\/p2pnode/)
+    assert.deepEqual([more.length, (await blocks('console')).length, (await blocks('ts')).length], [3, 1, 2])
   })
 
   it('has its second command run by the gate', async () => {
     const gate = await readFile(join(ROOT, '.ci/run'), 'utf8')
-    assert.ok(gate.includes((await blocks('sh'))[2]!.replace('\n', ' && ')))
+    assert.ok(gate.includes((await blocks('sh'))[1]!.replace('\n', ' && ')))
   })
 
   it('shows how to hand a file to somebody, with no node running', async () => {
-    const send = (await blocks('sh'))[3]!
+    const send = (await blocks('sh'))[4]!
     const port = await freePort()
     const sending = paste(send, {
       P2PNODE_DATA: join(folder, 'ana'),
@@ -104,32 +103,41 @@ describe('the README', function () {
     assert.deepEqual(await readFile(join(folder, 'got/README.md')), await readFile(join(ROOT, 'README.md')))
   }).timeout(120_000)
 
-  it('shows how to share a folder on one machine and fetch from it on another', async () => {
-    const [run = '', joining = '', , , share = '', fetch = ''] = await blocks('sh')
-    // `npm ci` would take the floor away from under this test; the gate runs it on a clean checkout.
-    const start = run.replace('npm ci\n', '')
-    const machine = (name: string) => ({
-      P2PNODE_NAME: name,
-      P2PNODE_DATA: join(folder, name),
-      P2PNODE_DOWNLOADS: join(folder, `${name}-got`)
-    })
-    const address = await says(paste(start, machine('ana')), /join it\s+\S+ --bootstrap (\S+)/)
-    const second = paste(joining.replace('203.0.113.5:4801', address), machine('bob'))
-    await says(second, /new neighbour ana~/)
-    const shared = paste(share, machine('ana'))
-    assert.equal(await ends(shared), 0, shared.output())
-    let output = ''
-    const hasFetched = async (): Promise<boolean> => {
-      const asked = paste(fetch, machine('bob'))
-      const code = await ends(asked)
-      output = asked.output()
-      return code === 0
+  it('starts a node with its first command', async () => {
+    // `npm ci` would remove this test's dependencies; the gate runs it on a clean checkout.
+    const start = (await blocks('sh'))[0]!.replace('npm ci\n', '')
+    await says(paste(start, { P2PNODE_DATA: join(folder, 'ana') }), /join it\s+\S+ --bootstrap/)
+  }).timeout(120_000)
+
+  it('shares, searches and gets between two nodes, with the printed output', async () => {
+    const [, , start, stop] = await blocks('sh')
+    const comparable = (text: string) =>
+      text
+        .replaceAll(folder, '/tmp/p2p')
+        .replace(/~\w{4}|[\d.]+ m?s\b|^LICENSE: .*\n/gm, '')
+        .trim()
+    try {
+      const started = paste(start!.replaceAll('4811', String(await freePort())))
+      assert.equal(await ends(started), 0, started.output())
+      for (const [, command, output] of (await blocks('console'))[0]!.matchAll(/^\$ (.*)\n([^$]*)/gm)) {
+        const shell = paste(`${command} 2>&1`)
+        assert.deepEqual(
+          [(await once(shell.child, 'close'))[0], comparable(shell.output())],
+          [0, comparable(output!)]
+        )
+      }
+      assert.deepEqual(await readFile(join(folder, 'LICENSE')), await readFile(join(ROOT, 'LICENSE')))
+    } finally {
+      assert.equal(await ends(paste(stop!)), 0)
     }
-    // The folder is hashed while people walk to the other machine.
-    await eventually(hasFetched, { within: 60_000, what: 'the file' })
-    assert.match(output, /architecture\.md .*1 of 1 reachable/)
-    const got = await readFile(join(folder, 'bob-got/architecture.md'))
-    assert.deepEqual(got, await readFile(join(ROOT, 'docs/internals/architecture.md')))
+  }).timeout(120_000)
+
+  it('shows a test of five nodes that passes', async () => {
+    const spec = join(ROOT, 'test', `readme-${process.pid}.spec.ts`)
+    await writeFile(spec, (await blocks('ts'))[0]!)
+    const shell = paste(`npx mocha "${spec}"`)
+    assert.equal(await ends(shell).finally(() => rm(spec)), 0, shell.output())
+    await says(shell, /1 passing/)
   }).timeout(120_000)
 
   it('leads to a ring of three that adds up, from any of them', async () => {
@@ -142,7 +150,7 @@ describe('the README', function () {
   }).timeout(120_000)
 
   it('shows a library that works as written', async () => {
-    const [program] = (await blocks('ts')) as [string]
+    const program = (await blocks('ts'))[1]!
     const script = join(ROOT, 'test', `readme-${process.pid}.ts`)
     await writeFile(
       script,
