@@ -3,7 +3,7 @@
  */
 
 import assert from 'node:assert/strict'
-import { execFile, execFileSync } from 'node:child_process'
+import { execFile, execFileSync, spawnSync } from 'node:child_process'
 import { cp, mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
@@ -12,8 +12,10 @@ import { requires } from '../support/platform.ts'
 
 const GATE = resolve(import.meta.dirname, '../../.ci/run')
 const TOOLS = ['awk', 'bash', 'dirname', 'grep', 'mktemp', 'rm', 'tee', 'timeout']
+const hasTimeout = spawnSync('timeout', ['--kill-after=1', '60', 'true']).status === 0
 
-describe('the gate', function () {
+describe(`the gate${hasTimeout ? '' : ' [skipped: needs GNU timeout]'}`, function () {
+  if (!hasTimeout) this.pending = true
   requires(this, 'a POSIX shell')
   let folder: string
   let tools: string
@@ -48,13 +50,22 @@ describe('the gate', function () {
     return stdout.trimEnd().split('\n')
   }
 
-  it('installs what tests lack when it runs as root on Debian, and passes without what cannot be had', async () => {
+  it('installs missing tools as root on Debian, and accepts skips that have other reasons', async () => {
     await command('id', 'echo 0')
-    await command('apt-get', 'case "$*" in *chromium) echo "E: no room"; exit 100; esac')
+    await command('apt-get', 'exit 0')
     const lines = await gate()
     assert.ok(lines.includes('installing iproute2'), lines.join('\n'))
-    assert.ok(lines.includes('no chromium: E: no room'), lines.join('\n'))
     assert.equal(lines.at(-1), '5 passed, 0 failed, 1 skipped')
+  })
+
+  it('fails when a tool cannot be installed, unless no test skips', async () => {
+    await command('id', 'echo 0')
+    await command('apt-get', 'case "$*" in *chromium) echo "E: no room"; exit 100; esac')
+    await assert.rejects(gate(), {
+      code: 1,
+      stdout: /no chromium: E: no room\n.*could not be installed: chromium\n5 passed, 1 failed, 1 skipped\n$/s
+    })
+    assert.equal((await gate('long')).at(-1), '7 passed, 0 failed, 0 skipped')
   })
 
   it('runs only the long suite on request, and installs nginx for it', async () => {
