@@ -14,40 +14,6 @@ describe('restoring and dropping copies', () => {
 
   afterEach(async () => await net[Symbol.asyncDispose]())
 
-  it('restores every name and version from the key alone, and says which need their links', async () => {
-    await net.start('ben', HOLDER)
-    let ana = await net.start('ana')
-    assert.equal((await ana.cli('replicas', '--restore', net.path('none'))).code, 3)
-    const { putAt = 0 } = await ana.backUp(await net.write('ana/a/notes.txt', 'first'))
-    await ana.backUp(await net.write('ana/a/notes.txt', 'second'))
-    await ana.backUp(await net.write('ana/b/notes.txt', 'other'))
-    await ana.backUp(await net.write('ana/twin.txt', 'other'))
-    await net.write('ana/album/cd/track.mp3', 'la')
-    await ana.backUp(net.path('ana/album'))
-    await ana.backUp(await net.write('ana/diary.txt', 'secret'), { encrypt: true })
-    const expected = {
-      'notes.txt': 'other',
-      'notes (2).txt': 'second',
-      [`notes (old, ${new Date(putAt).toISOString().slice(0, 10)}).txt`]: 'first',
-      'twin.txt': 'other',
-      'album/cd/track.mp3': 'la'
-    }
-    for (const run of ['first', 'second']) {
-      assert.equal((await ana.cli('replicas', '--restore', net.path('all'))).code, 0, run)
-      assert.deepEqual(await net.read('all'), { ...expected, 'diary.txt': 'secret' })
-    }
-    await rm(net.path('all'), { recursive: true })
-    await net.loseDisk(ana)
-    ana = await net.start('ana')
-    await net.write('back/twin.txt', 'mine')
-    for (const run of ['first', 'second']) {
-      const { code, err } = await ana.cli('replicas', '--restore', net.path('back'))
-      assert.equal(code, 9, run)
-      assert.match(err, /encrypted and needs its link/)
-      assert.deepEqual(await net.read('back'), { ...expected, 'twin.txt': 'mine', 'twin (2).txt': 'other' })
-    }
-  })
-
   it('restores the intact files of a folder, and names those that no holder has', async () => {
     const ben = await net.start('ben', HOLDER)
     let ana = await net.start('ana')

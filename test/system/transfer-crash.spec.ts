@@ -1,7 +1,7 @@
 import { getterDies } from '../network/transfer-crash.ts'
 import { perTest } from '../support/per-test.ts'
 
-/** So that it takes seconds; test/long has 1 GiB, three kills, and sources that die and lie. */
+/** So that it takes seconds; test/long has a larger file, three kills, and sources that die and lie. */
 const SIZE = 48 * 1024 * 1024
 /** Slow enough that a kill finds the part of the file that it is meant for. */
 const BYTES_PER_SECOND = 24 * 1024 * 1024

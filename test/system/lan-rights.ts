@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict'
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { eventually, type ProcessNode } from '../../src/testnet/index.ts'
+import { WITHIN } from '../network/backup-nodes.ts'
+
+let files = 0
+
+async function newFile({ folder }: ProcessNode) {
+  const path = join(folder, `plan${++files}.txt`)
+  await writeFile(path, path)
+  return path
+}
+
+/** Whether the guest can read a LAN share, use the pledge, and become a holder. */
+export async function rights(owner: ProcessNode, guest: ProcessNode) {
+  const path = await newFile(owner)
+  await owner.share(path, { to: 'lan' })
+  const { link } = await eventually(() => owner.link(path), WITHIN)
+  const isKept = async (author: ProcessNode) =>
+    (await author.put({ path: await newFile(author), replicas: 1 })).state === 'safe'
+  // A timeout alone is no refusal.
+  const { reads } = await eventually(async () => {
+    const error = await guest.get({ target: link, timeoutMs: 500 }).then(
+      () => undefined,
+      (error: Error) => error
+    )
+    if (error !== undefined) assert.match(error.message, /not shared with you/)
+    return { reads: error === undefined }
+  })
+  return [reads, await isKept(guest), await isKept(owner)]
+}
+
+export const warnings = async (node: ProcessNode) => (await node.status()).warnings.join('\n')
