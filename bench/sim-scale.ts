@@ -1,11 +1,12 @@
 /**
  * What a search costs and finds among 100,000 virtual nodes that come and go: the targets of the project, as far as they are met.
+ * `npm run bench -- sim-scale` takes at least half an hour and 3 GB, and fails if a target is missed.
  */
 import assert from 'node:assert/strict'
-import type { ClassReport, SimReport } from '../../src/sim/report.ts'
-import { type SimulationOptions, simulate } from '../../src/sim/simulation.ts'
-import { AUTO, floodStrategy } from '../../src/sim/strategies.ts'
-import type { QueryClass } from '../../src/sim/workload.ts'
+import type { ClassReport, SimReport } from '../src/sim/report.ts'
+import { type SimulationOptions, simulate } from '../src/sim/simulation.ts'
+import { AUTO, floodStrategy } from '../src/sim/strategies.ts'
+import type { QueryClass } from '../src/sim/workload.ts'
 
 const WORLD = { nodes: 100_000, seed: 1, sessionMs: 3_600_000 }
 
@@ -34,14 +35,24 @@ function print(report: SimReport): void {
       const found = `${(100 * (success ?? 0)).toFixed(2)} % of ${queries} (${successInterval})`
       const cost = `${messages} messages, ${messageBytes} bytes, ${bytes} with new links`
       const first = `first hit ${firstHitMs.p50} ms, of 99 in 100 ${firstHitMs.p99} ms`
-      console.log(`      ${strategy}, ${name}: ${found}, ${cost}, ${first}, fakes ${fakesShown}`)
+      console.log(`  ${strategy}, ${name}: ${found}, ${cost}, ${first}, fakes ${fakesShown}`)
     }
   }
 }
 
-describe('100,000 virtual nodes with sessions of an hour', () => {
-  it('find singletons for 30 messages, and popular files at once', function () {
-    this.timeout(0)
+function scenario(title: string, measure: () => void): void {
+  console.log(title)
+  try {
+    measure()
+  } catch (error) {
+    console.error(error)
+    process.exitCode = 1
+  }
+}
+
+export async function main(): Promise<void> {
+  console.log('100,000 virtual nodes with sessions of an hour')
+  scenario('find singletons for 30 messages, and popular files at once', () => {
     const report = run({ strategies: [AUTO], queries: 2_000 })
     print(report)
     const singleton = find(report, 'auto', 'singleton')
@@ -56,34 +67,37 @@ describe('100,000 virtual nodes with sessions of an hour', () => {
     assert.ok((popular.firstHitMs.p50 ?? Infinity) <= 100)
   })
 
-  it('find singletons in spite of 10 % droppers', function () {
-    this.timeout(0)
+  scenario('find singletons in spite of 10 % droppers', () => {
     const report = run({ strategies: [AUTO], queries: 1_000, droppers: 0.1 })
     print(report)
     assert.ok((find(report, 'auto', 'singleton').success ?? 0) >= 0.985)
   })
 
   for (const gang of [false, true]) {
-    it(`find singletons in spite of 10 % spammers${gang ? ' who are one gang' : ''}, and hardly show an invention`, function () {
-      this.timeout(0)
-      const report = run({ strategies: [AUTO], queries: 1_000, spammers: 0.1, gang })
-      print(report)
-      assert.ok((find(report, 'auto', 'singleton').success ?? 0) >= 0.985)
-      for (const { class: name } of report.strategies[0]?.classes ?? []) {
-        assert.ok(find(report, 'auto', name).fakesShown <= 0.05, name)
+    scenario(
+      `find singletons in spite of 10 % spammers${gang ? ' who are one gang' : ''}, and hardly show an invention`,
+      () => {
+        const report = run({ strategies: [AUTO], queries: 1_000, spammers: 0.1, gang })
+        print(report)
+        assert.ok((find(report, 'auto', 'singleton').success ?? 0) >= 0.985)
+        for (const { class: name } of report.strategies[0]?.classes ?? []) {
+          assert.ok(find(report, 'auto', name).fakesShown <= 0.05, name)
+        }
       }
-    })
+    )
   }
 
-  it('find everything by a flood of 7 hops and next to nothing by one of 4, for thousands of times the messages', function () {
-    this.timeout(0)
-    const near = run({ strategies: [floodStrategy(4)], queries: 20 })
-    print(near)
-    assert.ok((find(near, 'flood-4', 'singleton').success ?? 1) < 0.3)
-    // Each of these reaches every node, so a few suffice.
-    const far = run({ strategies: [floodStrategy(7)], queries: 5, floodQueries: 5 })
-    print(far)
-    assert.equal(find(far, 'flood-7', 'singleton').success, 1)
-    assert.ok(find(far, 'flood-7', 'none').messagesByKind.query > 700_000)
-  })
-})
+  scenario(
+    'find everything by a flood of 7 hops and next to nothing by one of 4, for thousands of times the messages',
+    () => {
+      const near = run({ strategies: [floodStrategy(4)], queries: 20 })
+      print(near)
+      assert.ok((find(near, 'flood-4', 'singleton').success ?? 1) < 0.3)
+      // Each of these reaches every node, so a few suffice.
+      const far = run({ strategies: [floodStrategy(7)], queries: 5, floodQueries: 5 })
+      print(far)
+      assert.equal(find(far, 'flood-7', 'singleton').success, 1)
+      assert.ok(find(far, 'flood-7', 'none').messagesByKind.query > 700_000)
+    }
+  )
+}

@@ -73,11 +73,11 @@ interface PupilStatus {
   warnings: string[]
 }
 
-describe(`a class behind routers @alone${ifRouters}`, () => {
+describe(`a class behind routers${ifRouters}`, () => {
   skipWithoutRouters()
 
   for (const layout of ['one address', 'an address each'])
-    it(`finds and gets a file from another home, and is counted, with ${layout}`, async () => {
+    it(`finds and gets a file from another home, and is counted, with ${layout} @alone`, async () => {
       await using net = await HomeNodes.create({ homes: ['plain', 'plain'], servers: 1 })
       if (layout === 'an address each') {
         const router = net.internet.homes[1]!.namespace.replace(/0$/, 'hub')
@@ -128,7 +128,7 @@ describe(`a class behind routers @alone${ifRouters}`, () => {
     await findsAndFetches(await net.start({ home: 1 }, 'ben', server), ana, SIZE)
   })
 
-  it('leaves room for other addresses, and sends the rest of a crowd to another public node', async () => {
+  it('leaves room for other addresses, and sends the rest of a crowd to another public node @alone', async () => {
     await using net = await HomeNodes.create({ homes: ['plain', 'plain', 'random-ports'], servers: 2 })
     const server = await net.start({ server: 0 }, 'server')
     await using crowd = await startClass(net, server, MAX_PUBLIC_NEIGHBOURS + 8, false)

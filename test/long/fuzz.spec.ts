@@ -3,10 +3,11 @@ import { execFile } from 'node:child_process'
 import { randomInt } from 'node:crypto'
 import { glob, readFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
+import { IS_SOAK } from './soak.ts'
 
 const run = promisify(execFile)
 const MOCHA = 'node_modules/mocha/bin/mocha.js'
-const RUNS = 10
+const RUNS = IS_SOAK ? 10 : 1
 
 describe('the property tests', () => {
   it('hold for values that were never drawn before', async () => {

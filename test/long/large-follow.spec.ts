@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { MAX_FOLLOWED_FILES } from '../../src/node/download/jobs/folder-changes.ts'
 import { eventually, Testnet } from '../../src/testnet/index.ts'
+import { IS_SOAK } from './soak.ts'
 
 const LONG = { within: 900_000 }
-const FILES = 200_000
+const FILES = IS_SOAK ? 200_000 : 5_000
 
 function fill(root: string, from: number, to: number): void {
   for (let i = from; i < to; i++) {
@@ -16,7 +17,7 @@ function fill(root: string, from: number, to: number): void {
   }
 }
 
-describe('A follow of 200,000 files', () => {
+describe(`A follow of ${FILES} files`, () => {
   it('is updated, and refuses a version above the limit unless a part is selected', async function () {
     if (process.platform === 'win32') this.skip()
     await using net = await Testnet.start({ nodes: 2, isolation: 'process' })
@@ -30,13 +31,15 @@ describe('A follow of 200,000 files', () => {
       eventually(async () => assert.equal((await follower.follows())[index]?.state, state), LONG)
     await reaches('up-to-date')
 
-    rmSync(join(original, '399/199999.txt'))
-    writeFileSync(join(original, '300/150000.txt'), 'changed')
-    await eventually(() => assert.equal(readFileSync(join(path, '300/150000.txt'), 'utf8'), 'changed'), LONG)
+    rmSync(join(original, '9/4999.txt'))
+    writeFileSync(join(original, '6/3000.txt'), 'changed')
+    await eventually(() => assert.equal(readFileSync(join(path, '6/3000.txt'), 'utf8'), 'changed'), LONG)
     await reaches('up-to-date')
     execFileSync('diff', ['-r', '-x', '.p2pnode-trash', original, path])
 
-    fill(original, FILES, MAX_FOLLOWED_FILES + 2)
+    // Added in one step, so that the follower does not fetch the versions in between.
+    fill(join(net.folder, 'more'), FILES, MAX_FOLLOWED_FILES + 2)
+    renameSync(join(net.folder, 'more'), join(original, 'more'))
     await reaches('failed')
     assert.match((await follower.follows())[0]?.error ?? '', /Archive has more than 250,000 files.*--only/)
 

@@ -9,12 +9,16 @@ import { cidText, sha256 } from '../../src/content/index.ts'
 import { HEAD_TTL_S } from '../../src/node/announce/catalog-sync.ts'
 import { eventually, random, type TestNode, Testnet, type Topology } from '../../src/testnet/index.ts'
 import { SkippingClock } from '../support/manual-clock.ts'
+import { IS_SOAK } from './soak.ts'
 
 /** What the forwarder may pass on: 1 KiB/s after a burst of 256 KiB, to each of up to 12 mesh neighbours. */
 const BUDGET = { perSecond: 1_024, burst: 262_144 }
 /** A million rows in one process take two minutes. */
 const PATIENCE_MS = 300_000
 const PARTITION_MS = 30_000
+const FILES_EACH = IS_SOAK ? 400 : 100
+const ENTRIES = 50 * (FILES_EACH + 1)
+const FORWARDERS = IS_SOAK ? 200 : 40
 
 async function folderOf(node: TestNode, files: number, name: string): Promise<string> {
   const folder = join(node.folder, name)
@@ -79,20 +83,20 @@ describe('50 nodes', () => {
     for (const node of [net.node(0), net.node(49)]) assert.equal(await found(node), 98)
   })
 
-  it('tell a late joiner 20,000 entries', async () => {
+  it(`tell a late joiner ${ENTRIES} entries`, async () => {
     await using net = await Testnet.start({ nodes: 50, topology: random(3), seed: 12 })
     for (const node of net.nodes) {
-      const folder = await folderOf(node, 397, 'grain')
+      const folder = await folderOf(node, FILES_EACH - 3, 'grain')
       // Changes that the topic brings while neighbours still pull what was there first.
       for (let i = 0; i < 3; i++) {
         await sleep(150)
         await writeFile(join(folder, `more grain ${node.index} ${i}.txt`), `${node.index} more ${i}`)
       }
     }
-    await everywhere(net.nodes, async node => (await entriesOf(node)) === 20_050)
+    await everywhere(net.nodes, async node => (await entriesOf(node)) === ENTRIES)
     const late = await net.add([3, 20, 41])
-    const tookMs = await everywhere([late], async node => (await entriesOf(node)) === 20_050)
-    console.log(`      20,000 entries after ${Math.round(tookMs)} ms`)
+    const tookMs = await everywhere([late], async node => (await entriesOf(node)) === ENTRIES)
+    console.log(`      ${ENTRIES} entries after ${Math.round(tookMs)} ms`)
   })
 
   it('come together after a partition', async () => {
@@ -141,12 +145,12 @@ describe('60 nodes', () => {
   })
 })
 
-describe('200 nodes @alone', () => {
+describe(`${FORWARDERS} nodes${IS_SOAK ? ' @alone' : ''}`, () => {
   it('forward no more than the budget while 5 files change every second, and are complete afterwards', async () => {
-    await using net = await Testnet.start({ nodes: 200, topology: random(3), seed: 14 })
+    await using net = await Testnet.start({ nodes: FORWARDERS, topology: random(3), seed: 14 })
     const start = performance.now()
     const folders: Array<[TestNode, string]> = []
-    for (const index of [3, 44, 90, 133, 187])
+    for (let index = 3; index < FORWARDERS; index += FORWARDERS / 5)
       folders.push([net.node(index), await folderOf(net.node(index), 5, 'moving')])
     await everywhere(net.nodes, async node => (await entriesOf(node)) === 30)
     for (let second = 0; second < 60; second++) {

@@ -12,6 +12,7 @@ import { drawQueries, QUERY_CLASSES } from '../../src/sim/workload.ts'
 import { World } from '../../src/sim/world.ts'
 import { type Edge, eventually, type TestNode, Testnet } from '../../src/testnet/index.ts'
 import { compareCosts, startNetOf, worldOf } from '../network/compare-costs.ts'
+import { IS_SOAK } from './soak.ts'
 
 const NODES = 60
 const SHELF = 'shelf'
@@ -85,7 +86,7 @@ describe('60 real nodes over TCP', () => {
 })
 
 describe('60 real nodes on the memory transport', () => {
-  for (const seed of [21, 22]) {
+  for (const seed of IS_SOAK ? [21, 22] : [21]) {
     it(`send what the simulator says, whatever the strategy (seed ${seed})`, async () => {
       const world = worldOf({ nodes: NODES, seed, filesPerNode: 4 })
       await using net = await startNetOf(world)

@@ -1,7 +1,5 @@
 /**
  * Nodes that run for weeks: files that change, searches, and no byte more after an hour than after ten minutes.
- *
- * P2PNODE_MINUTES=60 makes it run longer than the default.
  */
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
@@ -10,8 +8,9 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { eventually, Testnet } from '../../src/testnet/index.ts'
 import type { ProcessNode } from '../../src/testnet/process-node.ts'
+import { IS_SOAK } from './soak.ts'
 
-const MINUTES = Number(process.env.P2PNODE_MINUTES ?? 25)
+const MINUTES = IS_SOAK ? 60 : 25
 /** Until compiled code, caches and tables have their size. */
 const WARM_UP_MINUTES = 10
 const NODES = 4

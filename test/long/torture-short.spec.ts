@@ -3,7 +3,7 @@ import { torture } from '../network/torture.ts'
 import { whyNoDisks } from '../network/torture-disk.ts'
 
 /**
- * They meet every kind of source and of trouble with the disk; test/long has 200 others. Those of a line run at once: they mostly wait.
+ * They meet every kind of source and of trouble with the disk; torture.spec.ts has others. Those of a line run at once: they mostly wait.
  */
 const SEEDS = [
   [3, 5, 6, 10],

@@ -1,14 +1,16 @@
 /**
- * Crashes in the middle of a file of 1 GiB, at full speed but for the slow line.
+ * Crashes in the middle of a large file, at full speed but for the slow line.
  */
 import { getterDies, sourceDies, sourceLies } from '../network/transfer-crash.ts'
 import { perTest } from '../support/per-test.ts'
+import { IS_SOAK } from './soak.ts'
 
-const SIZE = 1024 * 1024 * 1024
+const SIZE_MIB = IS_SOAK ? 1024 : 256
+const SIZE = SIZE_MIB * 1024 * 1024
 /** Slow enough that a kill finds the part of the file that it is meant for. */
-const BYTES_PER_SECOND = 128 * 1024 * 1024
+const BYTES_PER_SECOND = SIZE / 8
 
-describe('a transfer of 1 GiB between processes', () => {
+describe(`a transfer of ${SIZE_MIB} MiB between processes`, () => {
   const test = perTest()
 
   it('goes on from the other source when one is killed in the middle', () => sourceDies(test, SIZE))

@@ -162,8 +162,10 @@ export async function unavailableSteps(): Promise<Map<string, string>> {
   return new Map(Object.entries(reasons).flatMap(([name, why]) => (why === undefined ? [] : [[name, why]])))
 }
 
-export const STEP_NAMES: ReadonlySet<string> = new Set(
-  [...COMMANDS, ...FOLLOW_COMMANDS, ...FAULT_COMMANDS, ...MISHAP_COMMANDS].map(({ name }) => name)
+export const STEP_NAMES: ReadonlySet<Name> = new Set(
+  [...COMMANDS, ...GROUP_COMMANDS, ...FOLLOW_COMMANDS, ...FAULT_COMMANDS, ...MISHAP_COMMANDS].map(
+    ({ name }) => name
+  )
 )
 
 interface RunOptions {

@@ -1,0 +1,65 @@
+/**
+ * Runs the long suite. Files that mostly wait run beside those that mostly compute, so that the load stays even.
+ * Tests tagged `@alone` need the whole machine and run last.
+ */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { globSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+
+const pathOf = (name: string): string => join('test/long', `${name}.spec.ts`)
+
+/** Longest first. */
+const WAITING = [
+  'steady-memory',
+  'internet-homes',
+  'lan-crowd',
+  'idle',
+  'campus',
+  'punching',
+  'replicas',
+  'slow-line',
+  'reachability',
+  'follow-faults',
+  'lan'
+].map(pathOf)
+/** The longest of the other files, which start first. */
+const LONGEST = [
+  'model',
+  'send',
+  'large-follow',
+  'many-nodes',
+  'install',
+  'fuzz',
+  'sim-parity',
+  'torture',
+  'release',
+  'receive',
+  'small-heap'
+].map(pathOf)
+
+async function passes(files: Iterable<string>, ...flags: string[]): Promise<boolean> {
+  const mocha = [
+    'node_modules/mocha/bin/mocha.js',
+    '--require',
+    './scripts/use-build.mjs',
+    '--timeout',
+    '1800000'
+  ]
+  const [code] = await once(
+    spawn(process.execPath, [...mocha, ...files, ...flags], { stdio: 'inherit' }),
+    'exit'
+  )
+  return code === 0
+}
+
+const all = globSync(pathOf('*')).sort()
+const computing = new Set([...LONGEST, ...all]).difference(new Set(WAITING))
+const alone = all.filter(path => readFileSync(path, 'utf8').includes('@alone'))
+const results = await Promise.all(
+  [WAITING, computing].map(files =>
+    passes(files, '--grep', '@alone', '--invert', '--parallel', '--jobs', '3')
+  )
+)
+results.push(await passes(alone, '--grep', '@alone'))
+process.exitCode = results.every(Boolean) ? 0 : 1
