@@ -15,7 +15,8 @@ const systemError = (code: string, syscall = 'open'): Error =>
 describe('reason codes', () => {
   it('are all documented, in the same order', async () => {
     const page = await readFile(new URL('../../../docs/reference/errors.md', import.meta.url), 'utf8')
-    const documented = page.matchAll(/^\| `([a-z-]+)` \|/gm).map(([, reason]) => reason)
+    const table = page.slice(page.indexOf('## Reasons'))
+    const documented = table.matchAll(/^\| `([a-z-]+)` \|/gm).map(([, reason]) => reason)
     assert.deepEqual([...documented], REASONS)
   })
 

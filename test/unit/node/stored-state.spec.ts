@@ -12,7 +12,7 @@ describe('the table of stored state', () => {
     )
     const documented = new Map<string, boolean>()
     // Of a folder, the first row counts.
-    for (const [, name = '', durable] of page.matchAll(/^\| `([\w.-]+)[^|]*\|[^|]*\|[^|]*\| ([^|]*) \|/gm))
+    for (const [, name = '', durable] of page.matchAll(/^\| `([\w.-]+)[^|]*\|[^|]*\| ([^|]*) \|/gm))
       if (!documented.has(name)) documented.set(name, durable !== 'no')
     const declared = Object.entries(STATE).map(([name, { durable }]) => [name, durable])
     assert.deepEqual(Object.fromEntries(documented), Object.fromEntries(declared))
