@@ -23,6 +23,7 @@ import { directTls } from '../../src/adapters/tls/index.ts'
 import { buildManifest, sha256 } from '../../src/content/index.ts'
 import { Destinations } from '../../src/node/destinations.ts'
 import { Downloads } from '../../src/node/download/downloads.ts'
+import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { Uploads } from '../../src/node/upload/uploads.ts'
 import type { ServedFile } from '../../src/swarm/index.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
@@ -30,7 +31,7 @@ import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 /** How often the event loop is looked at, ms. */
 const DELAY_STEP_MS = 5
 const BARE_PROTOCOL = '/bench/bare'
-const clock = { now: () => Date.now() }
+const clock = systemClock
 
 /** `ours`: TLS on the socket's handle; `stock`: our protocol over the library's TLS; `bare`: a plain stream over that. */
 export type Way = 'ours' | 'stock' | 'bare'

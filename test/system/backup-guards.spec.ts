@@ -19,6 +19,7 @@ import {
 } from '../../src/adapters/libp2p/announce/envelope.ts'
 import { ReplicaStreams } from '../../src/adapters/libp2p/replicas/replica-streams.ts'
 import { FileServer } from '../../src/adapters/libp2p/transfer/file-server.ts'
+import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { Uploads } from '../../src/node/upload/uploads.ts'
 import type { ServedFile } from '../../src/swarm/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -56,7 +57,7 @@ async function scriptedPeer(
   await new FileServer({
     protocols: openProtocols(host),
     sources: [{ find: async () => file }],
-    uploads: new Uploads({ clock: Date })
+    uploads: new Uploads({ clock: systemClock })
   }).start(signal)
   const links = new ReplicaStreams({
     host,
