@@ -4,12 +4,12 @@
 import type { Command } from 'commander'
 
 const EVERYDAY: ReadonlyArray<[usage: string, summary: string]> = [
-  ['start', 'run a node (default); --bootstrap ADDR joins another one'],
+  ['start', 'run a node (default); --bootstrap ADDR connects to a peer'],
   ['open', 'use the node in your browser'],
   ['share PATH', 'share a folder or file; unshare PATH stops sharing it'],
   ['search WORDS', 'search all nodes'],
-  ['get TARGET', 'download a search row, link or code'],
-  ['send PATH', 'send files with a code, or to a member with --to NAME'],
+  ['get TARGET', 'download by search result number, link or code'],
+  ['send PATH', 'send files with a code, or to a group member with --to NAME'],
   ['follow TARGET', 'keep a copy of a folder up to date (one-way sync)'],
   ['group', 'create a private network, invite people, share an album'],
   ['peers', 'list the connected nodes'],
@@ -24,18 +24,18 @@ export const TOPICS: ReadonlyMap<string, string> = new Map([
     'invite',
     'to invite someone to your group: p2pnode group invite NAME\nto create a group first: p2pnode group create NAME'
   ],
-  ['album', 'an album is a folder that all members of a group add to: p2pnode group folder create NAME'],
+  ['album', 'to create an album that all group members can add to: p2pnode group folder create NAME'],
   [
     'backup',
     "to save this node's identity and group: p2pnode group backup FILE\nto keep an encrypted copy of a file on other nodes: p2pnode put --encrypt FILE"
   ],
   [
     'restore',
-    'to continue from a backup: p2pnode group restore FILE\nto fetch your copies from other nodes: p2pnode replicas --restore DIR'
+    'to restore a node from a backup: p2pnode group restore FILE\nto fetch your copies from other nodes: p2pnode replicas --restore DIR'
   ],
   [
     'sync',
-    'folders are synchronized in one direction only, from their author: p2pnode follow TARGET\nfor a folder that several devices add to: p2pnode group folder create NAME'
+    'to sync a folder from its author (one direction only): p2pnode follow TARGET\nto create a folder that several devices add to: p2pnode group folder create NAME'
   ]
 ])
 
