@@ -20,6 +20,7 @@ import { commandFor } from '../invocation.ts'
 import { escapeMarkup } from '../markup.ts'
 import { runningNode, spawnNode } from '../node-process.ts'
 import { safe } from '../render/safe-text.ts'
+import { startSessionAgent } from '../service/launchd.ts'
 import { LoginService } from '../service/login-service.ts'
 import { olderNode, upgradeNode, warnOfOlderNode } from '../upgrade.ts'
 import type { World } from '../world.ts'
@@ -52,7 +53,7 @@ export function addOpenCommand(program: Command, run: Runner): void {
 
 async function open(context: Context, flags: OpenFlags): Promise<number> {
   const { client, out, dataFolder, world, signal } = context
-  if (!flags.print && !out.json && (await runningNode(context)) === undefined) await startNode(context)
+  if (!flags.print && !out.json && (await runningNode(context)) === undefined) await startNode(context, flags)
   else await (flags.desktop ? offerUpgrade(context) : warnOfOlderNode(context))
   const node = await client()
   // A node that has run since before an update says the code alone.
@@ -72,15 +73,22 @@ async function open(context: Context, flags: OpenFlags): Promise<number> {
 }
 
 /** With the flags of the service, if this data folder has one. */
-async function startNode(context: Context): Promise<void> {
+async function startNode(context: Context, flags: OpenFlags): Promise<void> {
   const { out, dataFolder, world, signal } = context
   out.note('starting a node in the background')
   const service = new LoginService(context)
   const entry = await service.ownEntry()
   const options = daemonOptions({}, dataFolder, world)
+  const args = entry?.args ?? startArguments(options)
+  const variables = startVariables(options)
+  // An agent's file must not hold secret variables. If the agent fails, the start below reports why.
+  if (flags.desktop && world.platform === 'darwin' && Object.keys(variables).length === 0)
+    await startSessionAgent(context, args, () => runningNode(context)).catch((error: Error) =>
+      out.warn(`launchd did not start the node: ${safe(error.message)}`)
+    )
   // After two double clicks, or at login, another process is starting the node. After Ctrl-C, it is stopping.
   for (let attempt = 1; (await runningNode(context)) === undefined; attempt++)
-    await spawnNode(context, entry?.args ?? startArguments(options), startVariables(options)).catch(error => {
+    await spawnNode(context, args, variables).catch(error => {
       const isTaken = /another node.* uses the data folder/.test(errorReport(error).message)
       if (!isTaken || attempt === MAX_STARTS) throw error
       return delay(RETRY_MS, undefined, { signal })

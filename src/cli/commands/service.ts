@@ -59,7 +59,7 @@ async function install(context: Context, flags: StartFlags): Promise<void> {
   const isOwn = running && (await service.ownEntry()) !== undefined
   const isLeftRunning = !isOwn && (await runningNode(context)) !== undefined
   if (running) await manager.stop()
-  await service.install(startArguments(options))
+  await service.turnOn(startArguments(options))
   const undo = `to remove the service: ${commandFor(world, dataFolder, 'service uninstall')}`
   if (!isLeftRunning)
     await service.start().catch(cause => {

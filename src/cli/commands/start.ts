@@ -57,6 +57,7 @@ export function addStartCommand(program: Command, run: Runner): void {
 
 async function start(context: Context, flags: RunFlags) {
   const { world, dataFolder } = context
+  if (flags.logFile !== undefined) world.stdout = world.stderr = boundedLog(flags.logFile)
   const options = daemonOptions(flags, dataFolder, world)
   const typed = [flags.bootstrap ?? []]
     .flat()
@@ -66,7 +67,6 @@ async function start(context: Context, flags: RunFlags) {
   await remarkOnSecrets(context, options.shares)
   try {
     if (flags.background === true) return await startInBackground(context, options)
-    if (flags.logFile !== undefined) world.stdout = world.stderr = boundedLog(flags.logFile)
     // Loaded only here: the commands that ask a running node need none of it.
     const { runDaemon } = await import('../../daemon.ts')
     return await runNode(context, options, given => withLogin(context, given, runDaemon), flags)

@@ -7,6 +7,8 @@ import { packageVersion } from '../../adapters/system/version.ts'
 import { macIcon } from './icons.ts'
 import { plistText } from './plist.ts'
 
+export const BUNDLE_IDS = { archive: 'org.p2pnode.app', menu: 'org.p2pnode.open' } as const
+
 export async function writeAppBundle(path: string, identifier: string, script: string): Promise<void> {
   const contents = join(path, 'Contents')
   for (const folder of ['MacOS', 'Resources']) await mkdir(join(contents, folder), { recursive: true })

@@ -1,79 +1,95 @@
 /**
- * A LaunchAgent on macOS: launchd.plist(5), launchctl(1).
+ * The node as a LaunchAgent on macOS: launchd.plist(5).
  */
-import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { hash } from 'node:crypto'
+import { mkdir, mkdtempDisposable, readFile, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { HEAP_FLAG, run } from '../../adapters/os/programs.ts'
-import { CliError } from '../../client/errors.ts'
+import { HEAP_FLAG } from '../../adapters/os/programs.ts'
 import { PROGRAM } from '../invocation.ts'
 import { logPath } from '../node-process.ts'
+import { BUNDLE_IDS } from './app-bundle.ts'
+import { lastingNode } from './lasting-paths.ts'
+import { LaunchdJob, POLL_MS } from './launchd-job.ts'
 import { ifMissing, type Manager, type Place } from './manager.ts'
 import { plistStrings, plistText } from './plist.ts'
 
+/** bin/p2pnode recognises the service by this label. */
 const LABEL = 'p2pnode'
-/** launchctl's exit code for a job that is not loaded. */
-const NOT_LOADED = 113
-const POLL_MS = 200
+const START_WITHIN_MS = 30_000
 
-export function launchd({ world, dataFolder, signal }: Place): Manager {
-  const location = join(world.home, 'Library', 'LaunchAgents', `${LABEL}.plist`)
-  const domain = `gui/${process.getuid?.()}`
-  const job = `${domain}/${LABEL}`
-  /** Undefined if the job is not loaded. */
-  const launchctl = async (...args: string[]): Promise<string | undefined> => {
-    try {
-      return (await run('launchctl', args, { env: { ...world.env }, signal })).stdout
-    } catch (cause) {
-      signal.throwIfAborted()
-      const { stderr, message, code } = cause as Error & { stderr?: string; code?: unknown }
-      if (code === NOT_LOADED) return undefined
-      throw new CliError('unexpected', `launchctl ${args[0]}: ${stderr?.trim() || message}`, { cause })
-    }
-  }
+export function launchd(place: Place): Manager {
+  const location = join(place.world.home, 'Library', 'LaunchAgents', `${LABEL}.plist`)
+  const job = new LaunchdJob(place, LABEL)
   const read: Manager['read'] = async () => {
     const text = await readFile(location, 'utf8').catch(ifMissing)
     if (text === undefined) return undefined
     const [node, _heap, program, _start, _log, ...args] = plistStrings(text, 'ProgramArguments')
     return { node, program, args }
   }
-  const stop = async (): Promise<void> => {
-    if ((await launchctl('print', job)) === undefined) return
-    await launchctl('bootout', job)
-    // bootout returns before the job has gone. launchd kills a job that takes more than 20 s.
-    while ((await launchctl('print', job)) !== undefined) await delay(POLL_MS, undefined, { signal })
-  }
   return {
     location,
     logOf: logPath,
     whereToLook: data => `see its log: ${logPath(data)}`,
     read,
-    stop,
     async state() {
       const installed = (await read()) !== undefined
-      const text = (await launchctl('print', job)) ?? ''
-      const running = /^\s*state = running$/m.test(text)
-      const hasFailed = !running && /^\s*last exit code = [1-9]/m.test(text)
-      return { installed, enabled: installed, running, hasFailed }
+      return { installed, enabled: installed && !(await job.isDisabled()), ...(await job.state()) }
     },
-    async write(args) {
-      const log = `--log-file=${logPath(dataFolder)}`
-      const agent = {
-        Label: LABEL,
-        ProgramArguments: [process.execPath, HEAP_FLAG, PROGRAM, 'start', log, ...args],
-        RunAtLoad: true,
-        // After a crash, but not after `p2pnode stop`.
-        KeepAlive: { SuccessfulExit: false },
-        // Otherwise launchd throttles the node's CPU and disk use.
-        ProcessType: 'Interactive'
-      }
-      await mkdir(dirname(location), { recursive: true })
-      await writeFile(location, plistText(agent))
-    },
-    async start() {
-      await stop()
-      await launchctl('bootstrap', domain, location)
-    },
+    write: args => writeAgent(location, LABEL, place, args),
+    enable: () => job.enable(),
+    start: () => job.load(location),
+    stop: () => job.unload(),
     remove: () => rm(location, { force: true })
   }
+}
+
+/**
+ * Starts a node as an agent that lasts until logout, and waits until it is ready or has exited. A detached child could lose
+ * LAN access when the application exits, and an application that kept running could not be opened a second time.
+ */
+export async function startSessionAgent(
+  place: Place,
+  args: readonly string[],
+  isReady: () => Promise<unknown>
+): Promise<void> {
+  const signal = AbortSignal.any([place.signal, AbortSignal.timeout(START_WITHIN_MS)])
+  const label = `${LABEL}.${hash('sha256', place.dataFolder).slice(0, 8)}`
+  const job = new LaunchdJob({ ...place, signal }, label)
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'p2pnode-agent-'))
+  const plist = join(folder.path, `${label}.plist`)
+  await writeAgent(plist, label, place, args)
+  if (!(await job.state()).running) await job.load(plist)
+  while (!(await isReady()) && !(await job.state()).hasExited) await delay(POLL_MS, undefined, { signal })
+}
+
+async function writeAgent(
+  path: string,
+  label: string,
+  { dataFolder }: Place,
+  args: readonly string[]
+): Promise<void> {
+  const agent = {
+    Label: label,
+    ProgramArguments: [
+      lastingNode(),
+      HEAP_FLAG,
+      PROGRAM,
+      'start',
+      `--log-file=${logPath(dataFolder)}`,
+      ...args
+    ],
+    // The applications whose Local Network permission applies.
+    AssociatedBundleIdentifiers: Object.values(BUNDLE_IDS),
+    RunAtLoad: true,
+    // The service restarts after a crash, but not after `p2pnode stop`.
+    KeepAlive: label === LABEL && { SuccessfulExit: false },
+    // Otherwise launchd throttles the node's CPU and disk use.
+    ProcessType: 'Interactive'
+  }
+  // The node opens its log before it creates the data folder.
+  await mkdir(dataFolder, { recursive: true, mode: 0o700 })
+  await mkdir(dirname(path), { recursive: true })
+  await writeFile(path, plistText(agent), { mode: 0o644 })
 }

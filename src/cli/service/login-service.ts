@@ -11,6 +11,7 @@ import type { Context } from '../context.ts'
 import { PROGRAM } from '../invocation.ts'
 import { runningNode } from '../node-process.ts'
 import { safe } from '../render/safe-text.ts'
+import { checkLastingProgram } from './lasting-paths.ts'
 import { launchd } from './launchd.ts'
 import { dataFolderOf, type LoginEntry, type Manager } from './manager.ts'
 import { removeMenuEntry, writeMenuEntry } from './menu-entry.ts'
@@ -35,12 +36,18 @@ export class LoginService {
     return entry !== undefined && dataFolderOf(entry) === this.#context.dataFolder ? entry : undefined
   }
 
-  /** Starts nothing. @param args - the flags of `start` */
+  /** Starts nothing, and leaves a disabled entry disabled. @param args - the flags of `start` */
   async install(args: readonly string[]): Promise<void> {
+    checkLastingProgram()
     await this.manager.write(args)
     await writeMenuEntry(this.#context).catch((error: Error) =>
       this.#context.out.warn(`the entry in the applications menu was not added: ${safe(error.message)}`)
     )
+  }
+
+  async turnOn(args: readonly string[]): Promise<void> {
+    await this.install(args)
+    await this.manager.enable()
   }
 
   /** Stops nothing. */
@@ -54,7 +61,8 @@ export class LoginService {
     const { dataFolder, signal } = this.#context
     await this.manager.start()
     while ((await runningNode(this.#context)) === undefined) {
-      if ((await this.manager.state()).hasFailed)
+      const { hasFailed, hasExited } = await this.manager.state()
+      if (hasFailed || hasExited)
         throw new CliError('unexpected', `the node did not start; ${this.manager.whereToLook(dataFolder)}`)
       await delay(POLL_MS, undefined, { signal })
     }
@@ -91,7 +99,8 @@ export class LoginService {
         throw conflict(
           `the node with the data folder ${other} already starts at login; first run: p2pnode service uninstall`
         )
-      await (isOn ? this.install(args()) : this.uninstall()).catch((cause: Error) => {
+      await (isOn ? this.turnOn(args()) : this.uninstall()).catch((cause: Error) => {
+        if (cause instanceof CliError && cause.code === 'conflict') throw conflict(cause.message)
         throw new NodeError({ code: 'disk', message: cause.message }, { cause })
       })
       return await state()

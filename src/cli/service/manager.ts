@@ -25,6 +25,8 @@ export interface ServiceState {
   running: boolean
   /** The node exited with an error. */
   hasFailed: boolean
+  /** The node exited, with any code. Set only by launchd, under which a permanent error exits with 0. */
+  hasExited?: boolean
 }
 
 export interface Manager {
@@ -38,8 +40,10 @@ export interface Manager {
   read(): Promise<LoginEntry | undefined>
   /** @throws CliError `no-systemd` */
   state(): Promise<ServiceState>
-  /** Makes this program start at login. Starts nothing now. */
+  /** Points the entry to this program. Starts nothing, and leaves a disabled entry disabled. */
   write(args: readonly string[]): Promise<void>
+  /** Makes the entry start at login, even if the user had disabled it. */
+  enable(): Promise<void>
   /** Starts the node, or restarts it. It may not be ready yet. */
   start(): Promise<void>
   stop(): Promise<void>

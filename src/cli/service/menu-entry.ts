@@ -6,8 +6,9 @@ import { dirname, join } from 'node:path'
 import { run } from '../../adapters/os/programs.ts'
 import { PROGRAM, quoted } from '../invocation.ts'
 import type { World } from '../world.ts'
-import { writeAppBundle } from './app-bundle.ts'
+import { BUNDLE_IDS, writeAppBundle } from './app-bundle.ts'
 import { ICON, windowsIcon } from './icons.ts'
+import { lastingNode } from './lasting-paths.ts'
 import type { Place } from './manager.ts'
 import { serviceFolder } from './run-key.ts'
 
@@ -37,11 +38,11 @@ export function menuPath({ platform, env, home }: Pick<World, 'platform' | 'env'
 export async function writeMenuEntry({ world, dataFolder, signal }: Place): Promise<void> {
   const path = menuPath(world)
   const args = [PROGRAM, 'open', '--desktop', '--data', dataFolder]
-  const command = [process.execPath, ...args]
+  const command = [lastingNode(), ...args]
   await mkdir(dirname(path), { recursive: true })
   if (world.platform === 'darwin') {
     const script = `#!/bin/sh\nexec ${command.map(word => quoted(word, world)).join(' ')}\n`
-    return await writeAppBundle(path, 'org.p2pnode.open', script)
+    return await writeAppBundle(path, BUNDLE_IDS.menu, script)
   }
   if (world.platform !== 'win32') return await writeFile(path, desktopEntry(command))
   const [icon, script] = [join(serviceFolder(world), 'icon.ico'), join(serviceFolder(world), 'shortcut.js')]

@@ -13,6 +13,8 @@ import type { World } from '../world.ts'
 import { dataFolderOf, ifMissing, type LoginEntry, type Manager, type Place } from './manager.ts'
 
 const KEY = 'HKCU\\Software\\Microsoft\\Windows\\CurrentVersion\\Run'
+/** Where Task Manager and Settings record the entries that the user has disabled. */
+const APPROVAL_KEY = 'HKCU\\Software\\Microsoft\\Windows\\CurrentVersion\\Explorer\\StartupApproved\\Run'
 const NAME = 'p2pnode'
 const MAX_COMMAND_LENGTH = 260
 
@@ -29,16 +31,24 @@ export function runCommand(node = process.execPath, program = PROGRAM): string {
   throw new CliError('too-large', message)
 }
 
+/** @param approval - the output of `reg query`; the first byte of a disabled entry's value is odd */
+export function isDisabled(approval = ''): boolean {
+  return /REG_BINARY\s+[\da-f][13579bdf]/i.test(approval)
+}
+
 export function runKey({ world, dataFolder, signal }: Place): Manager {
   const folder = serviceFolder(world)
   const file = join(folder, 'service.json')
-  const reg = (verb: string, ...args: string[]) =>
-    run('reg', [verb, KEY, '/v', NAME, ...args], { signal, windowsHide: true })
-  const isRegistered = (): Promise<boolean> =>
-    reg('query').then(
-      () => true,
-      error => (error.code === 1 ? false : Promise.reject(error))
+  const reg = (verb: string, key: string, ...args: string[]) =>
+    run('reg', [verb, key, '/v', NAME, ...args], { signal, windowsHide: true })
+  const query = (key: string): Promise<string | undefined> =>
+    reg('query', key).then(
+      ({ stdout }) => stdout,
+      error => (error.code === 1 ? undefined : Promise.reject(error))
     )
+  const clear = async (key: string): Promise<void> => {
+    if ((await query(key)) !== undefined) await reg('delete', key, '/f')
+  }
   const read: Manager['read'] = async () => {
     const text = await readFile(file, 'utf8').catch(ifMissing)
     try {
@@ -59,7 +69,7 @@ export function runKey({ world, dataFolder, signal }: Place): Manager {
     read,
     async state() {
       const installed = (await read()) !== undefined
-      const enabled = installed && (await isRegistered())
+      const enabled = installed && (await query(KEY)) !== undefined && !isDisabled(await query(APPROVAL_KEY))
       return { installed, enabled, running: (await running()) !== undefined, hasFailed: false }
     },
     async write(args) {
@@ -67,8 +77,9 @@ export function runKey({ world, dataFolder, signal }: Place): Manager {
       const entry: LoginEntry = { node: process.execPath, program: PROGRAM, args: [...args] }
       await mkdir(folder, { recursive: true })
       await writeFile(file, JSON.stringify(entry))
-      await reg('add', '/t', 'REG_SZ', '/d', command, '/f')
+      await reg('add', KEY, '/t', 'REG_SZ', '/d', command, '/f')
     },
+    enable: () => clear(APPROVAL_KEY),
     async start() {
       const entry = await read()
       if (entry === undefined) throw new CliError('not-found', 'the service is not installed')
@@ -80,7 +91,7 @@ export function runKey({ world, dataFolder, signal }: Place): Manager {
       if (node !== undefined) await stopNode(node, signal)
     },
     async remove() {
-      if (await isRegistered()) await reg('delete', '/f')
+      for (const key of [KEY, APPROVAL_KEY]) await clear(key)
       await rm(folder, { recursive: true, force: true })
     }
   }

@@ -40,8 +40,8 @@ export function systemd(place: Place): Manager {
       await mkdir(dirname(location), { recursive: true })
       await writeFile(location, unitText(place.world, args))
       await systemctl(place, 'daemon-reload')
-      await systemctl(place, 'enable', UNIT)
     },
+    enable: async () => void (await systemctl(place, 'enable', UNIT)),
     start: async () => void (await systemctl(place, 'restart', UNIT)),
     async stop() {
       if ((await properties()).ActiveState !== 'inactive') await systemctl(place, 'stop', UNIT)

@@ -6,9 +6,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { PROGRAM } from '../../../src/cli/invocation.ts'
 import { ICON, macIcon, windowsIcon } from '../../../src/cli/service/icons.ts'
+import { checkLastingProgram, lastingNode } from '../../../src/cli/service/lasting-paths.ts'
+import { startSessionAgent } from '../../../src/cli/service/launchd.ts'
 import { LoginService } from '../../../src/cli/service/login-service.ts'
 import { desktopEntry, menuPath } from '../../../src/cli/service/menu-entry.ts'
-import { runCommand } from '../../../src/cli/service/run-key.ts'
+import { isDisabled, runCommand } from '../../../src/cli/service/run-key.ts'
+import { openClient } from '../../../src/client/client.ts'
 import { aWorld } from '../../support/cli-world.ts'
 import { requires } from '../../support/platform.ts'
 import { parsedPlist } from '../../support/plist.ts'
@@ -21,15 +24,32 @@ describe('the LaunchAgent', function () {
   beforeEach(async () => {
     home = await mkdtemp(join(tmpdir(), 'p2pnode-agent-'))
     args = [`--data=${home}/Zoë's <data> & more`, '--name=</array>"ana"']
+    await launchctl('print) exit 113')
   })
 
   afterEach(() => rm(home, { recursive: true }))
 
-  const serviceOf = (dataFolder = args[0]!.slice('--data='.length)) => {
-    const world = aWorld({ platform: 'darwin', home })
-    const out = { warn: assert.fail }
-    return new LoginService({ world, dataFolder, out, signal: new AbortController().signal } as never)
+  /** Stands in for launchctl. @param cases - branches of a shell `case` over its subcommand */
+  const launchctl = (...cases: string[]) =>
+    writeFile(join(home, 'launchctl'), `#!/bin/sh\ncd "$HOME"\ncase $1 in ${cases.join(';;')};; esac`, {
+      mode: 0o755
+    })
+  const contextOf = (dataFolder = args[0]!.slice('--data='.length)) => {
+    const world = aWorld({ platform: 'darwin', home, env: { HOME: home, PATH: `${home}:/usr/bin:/bin` } })
+    const { signal } = world
+    return {
+      world,
+      dataFolder,
+      signal,
+      out: { warn: assert.fail },
+      client: () => openClient(dataFolder, signal)
+    } as never
   }
+  const serviceOf = (dataFolder?: string) => new LoginService(contextOf(dataFolder))
+  const EXITS_AT_ONCE = [
+    'bootstrap) cp "$3" loaded',
+    'print) [ -e loaded ] || exit 113; echo last exit code = 0'
+  ]
 
   /** As if another installation had written the entry. */
   async function installFrom(folder: string, version?: string): Promise<LoginService> {
@@ -53,10 +73,10 @@ describe('the LaunchAgent', function () {
     assert.deepEqual([RunAtLoad, KeepAlive], [true, { SuccessfulExit: false }])
     assert.deepEqual(
       [ProgramArguments[0], ...ProgramArguments.slice(2, 4)],
-      [process.execPath, PROGRAM, 'start']
+      [lastingNode(), PROGRAM, 'start']
     )
     assert.deepEqual(ProgramArguments.slice(-2), args)
-    assert.deepEqual(await service.ownEntry(), { node: process.execPath, program: PROGRAM, args })
+    assert.deepEqual(await service.ownEntry(), { node: lastingNode(), program: PROGRAM, args })
   })
 
   it('comes with an application, and both are removed', async function () {
@@ -70,7 +90,7 @@ describe('the LaunchAgent', function () {
       encoding: 'utf8'
     })
     const data = args[0]!.slice('--data='.length)
-    assert.deepEqual(stdout.split('\n'), [process.execPath, PROGRAM, 'open', '--desktop', '--data', data, ''])
+    assert.deepEqual(stdout.split('\n'), [lastingNode(), PROGRAM, 'open', '--desktop', '--data', data, ''])
     await service.uninstall()
     assert.deepEqual([app, service.manager.location].filter(existsSync), [])
   })
@@ -82,8 +102,56 @@ describe('the LaunchAgent', function () {
     it(`is repaired if its program ${what}`, async () => {
       const service = await installFrom('old', version)
       await service.repair()
-      assert.deepEqual(await service.ownEntry(), { node: process.execPath, program: PROGRAM, args })
+      assert.deepEqual(await service.ownEntry(), { node: lastingNode(), program: PROGRAM, args })
     })
+
+  it('stays off after the user disabled it, until it is turned on again', async () => {
+    const service = await installFrom('moved')
+    await launchctl('enable) touch on', `print-disabled) [ -e on ] || echo '"p2pnode" => disabled'`)
+    await service.repair()
+    const login = service.api(() => args)
+    assert.deepEqual([(await login.state()).on, (await login.set(true)).on], [false, true])
+  })
+
+  for (const code of [112, 125])
+    it(`can be removed without a desktop session, and advises a background start (code ${code})`, async () => {
+      await launchctl(`*) exit ${code}`)
+      const service = serviceOf()
+      await service.install(args)
+      await assert.rejects(service.start(), /start --background/)
+      await service.manager.stop()
+      await service.uninstall()
+      assert.equal((await service.manager.state()).installed, false)
+    })
+
+  it('reports a node that exits with 0 before it is ready', async () => {
+    await launchctl(...EXITS_AT_ONCE)
+    await serviceOf().install(args)
+    await assert.rejects(serviceOf().start(), /did not start; see its log/)
+  })
+
+  it("runs the launcher's node once, for the application, without a login entry", async function () {
+    await launchctl(...EXITS_AT_ONCE)
+    await startSessionAgent(contextOf(), args, async () => false)
+    const agent = parsedPlist(this, join(home, 'loaded'))
+    assert.deepEqual([agent.ProgramArguments.slice(-2), agent.KeepAlive], [args, false])
+    assert.ok(agent.AssociatedBundleIdentifiers.includes('org.p2pnode.app'))
+    assert.equal(await serviceOf().ownEntry(), undefined)
+  })
+
+  it('avoids paths that Homebrew or Gatekeeper will remove', async () => {
+    const [versioned, linked] = [
+      join(home, 'Cellar/node@24/24.15.0_1/bin/node'),
+      join(home, 'opt/node@24/bin/node')
+    ]
+    assert.equal(lastingNode(versioned), versioned)
+    await mkdir(linked, { recursive: true })
+    assert.equal(lastingNode(versioned), linked)
+    assert.throws(
+      () => checkLastingProgram('/private/var/T/AppTranslocation/1/d/p2pnode.app'),
+      /to Applications/
+    )
+  })
 
   it('is not changed by an older program, or by the node of another data folder', async () => {
     const newer = await installFrom('new', '10.0.0')
@@ -104,6 +172,13 @@ describe('the desktop entry', () => {
 })
 
 describe('the Run key', () => {
+  it('recognises an entry that Task Manager has disabled', () => {
+    const disabled = ['00', '02', '03', '06', '07'].filter(byte =>
+      isDisabled(`    p2pnode    REG_BINARY    ${byte}0000001B`)
+    )
+    assert.deepEqual([disabled, isDisabled(undefined)], [['03', '07'], false])
+  })
+
   it('quotes both paths, and refuses a command that Windows would ignore', () => {
     assert.equal(
       runCommand('C:\\a b\\node.exe', 'C:\\a b\\p'),
