@@ -100,8 +100,15 @@ export function loadHyperDht(from: string = import.meta.url): HyperDhtClass {
   try {
     return createRequire(from)('hyperdht')
   } catch (cause) {
-    const message =
-      'the optional package hyperdht is missing, or has no binary for this system; reinstall p2pnode without --omit=optional'
+    const message = `the optional package hyperdht ${loadFailure(cause as Error)}`
     throw new NodeError({ code: 'unreachable', reason: 'rendezvous-not-installed', message }, { cause })
   }
+}
+
+/** The system loader's error is the innermost cause. */
+function loadFailure({ cause, code, message }: NodeJS.ErrnoException): string {
+  if (cause instanceof Error) return loadFailure(cause)
+  if (code === 'MODULE_NOT_FOUND') return 'is missing; reinstall p2pnode without --omit=optional'
+  const needs = process.platform === 'linux' ? '; it needs glibc 2.33 or newer' : ''
+  return `cannot be loaded on this system: ${message.split('\n')[0]}${needs}`
 }
