@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict'
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { cp, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
+import { chmod, cp, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { newToken, startApi, writeApiFile } from '../../src/adapters/http/index.ts'
 import { eventually } from '../../src/testnet/eventually.ts'
+import { temporaryFolder } from '../disk/files/temporary.ts'
 import { PEER } from '../support/api-samples.ts'
 import { FakeNode } from '../support/fake-node.ts'
 import { requires } from '../support/platform.ts'
@@ -83,6 +84,30 @@ describe('bin/p2pnode', () => {
     assert.equal(code, 2)
     assert.equal(out, '')
     assert.equal(JSON.parse(err).code, 'usage')
+  })
+
+  it('exits with 0 after a permanent error under launchd, which would restart it otherwise', async () => {
+    const { code, err } = await run([BIN, 'start', '--no-such-flag'], { XPC_SERVICE_NAME: 'p2pnode' })
+    assert.match(err, /no-such-flag/)
+    assert.equal(code, 0)
+  })
+
+  it('prefers the packaged Node for a node, if it is newer and runs', async function () {
+    requires(this, 'Linux')
+    await using copy = await temporaryFolder()
+    await cp(join(ROOT, 'bin'), copy.join('bin'), { recursive: true })
+    await copy.write('dist/program/main.js', "exports.main = () => console.log('installed')")
+    const chosen = async (command: string, version: string, shell = '/bin/sh') => {
+      const packaged = `node_modules/node-linux-${process.arch}`
+      await copy.write(`${packaged}/package.json`, JSON.stringify({ version }))
+      await chmod(await copy.write(`${packaged}/bin/node`, `#!${shell}\necho v${version}`), 0o755)
+      return (await run([copy.join('bin/p2pnode'), command])).out.trim()
+    }
+    const patched = process.versions.node.replace(/\d+$/, '99')
+    assert.equal(await chosen('start', patched), `v${patched}`)
+    assert.equal(await chosen('start', process.versions.node), 'installed')
+    assert.equal(await chosen('start', patched, '/no/such/loader'), 'installed')
+    assert.equal(await chosen('peers', patched), 'installed')
   })
 
   it('ends with 7 when no node runs', async () => {

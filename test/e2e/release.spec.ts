@@ -1,0 +1,36 @@
+import assert from 'node:assert/strict'
+import { execFileSync, spawnSync } from 'node:child_process'
+import { hash } from 'node:crypto'
+import { readFileSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { temporaryFolder } from '../disk/files/temporary.ts'
+import { requires } from '../support/platform.ts'
+
+const SCRIPT = resolve(import.meta.dirname, '../../scripts/release.mjs')
+
+describe('a release', function () {
+  requires(this, 'Linux')
+
+  for (const [what, top, message, checksum] of [
+    ['is outdated', 'node-v24.9.0-darwin-x64', /cannot package Node 24\.9\.0/],
+    ['has another major version', 'node-v25.0.0-darwin-x64', /cannot package Node 25/],
+    ['is for another system', 'node-v24.99.0-linux-x64', /not a Node archive for darwin-x64/],
+    ['has another checksum', 'node-v24.99.0-darwin-x64', /does not match the checksum/, '0'.repeat(64)]
+  ] as const)
+    it(`refuses a Node that ${what}`, async () => {
+      await using folder = await temporaryFolder()
+      const archive = folder.join('node.tar.gz')
+      await folder.write(`${top}/bin/node`)
+      execFileSync('tar', ['-czf', archive, top], { cwd: folder.path })
+      const flags = ['--node', archive, '--sha256', checksum ?? hash('sha256', readFileSync(archive))]
+      const { status, stderr } = spawnSync(process.execPath, [
+        SCRIPT,
+        'darwin-x64',
+        '--output',
+        folder.path,
+        ...flags
+      ])
+      assert.match(String(stderr), message)
+      assert.equal(status, 1)
+    })
+})
