@@ -50,7 +50,9 @@ describe('p2pnode start --background', function () {
     assert.equal(objects[0]?.log, join(data, 'node.log'))
     const [status] = (await cli('status')).objects
     assert.equal(status?.peerId, objects[0]?.peerId)
-    const { stdout } = await promisify(execFile)('ps', ['-o', 'sid=', '-p', `${await pid()}`])
+    // The ps of macOS has no session id, but the leader of a session also leads its process group.
+    const column = process.platform === 'linux' ? 'sid=' : 'pgid='
+    const { stdout } = await promisify(execFile)('ps', ['-o', column, '-p', `${await pid()}`])
     assert.equal(Number(stdout), await pid())
     const log = await readFile(join(data, 'node.log'), 'utf8')
     assert.match(log, /^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d shares +\/.+\/background\.spec\.ts$/m)

@@ -1,50 +1,73 @@
 /**
- * Skips tests that need a system feature which Windows, or Wine, lacks.
+ * Skips tests that need a feature which this system, or its file system, lacks.
  */
 import { spawnSync } from 'node:child_process'
-import { existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs'
+import { existsSync, mkdtempSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
 export const IS_WINDOWS = process.platform === 'win32'
 export const IS_WINE = IS_WINDOWS && process.env.WINECONFIGDIR !== undefined
 
-const ON_WINDOWS = {
-  'POSIX file modes': () => false,
-  'POSIX file names': () => false,
-  'POSIX paths': () => false,
-  'POSIX signals': () => false,
-  'POSIX tools': () => false,
-  'a POSIX shell': () => false,
-  Linux: () => false,
-  openssl: () => spawnSync('openssl', ['version']).status === 0,
-  'symbolic links': canLink,
-  'file creation times': () => !IS_WINE,
+const FEATURES = {
+  'POSIX file modes': () => !IS_WINDOWS,
+  'POSIX file names': () => !IS_WINDOWS,
+  'POSIX paths': () => !IS_WINDOWS,
+  'POSIX signals': () => !IS_WINDOWS,
+  'POSIX tools': () => !IS_WINDOWS,
+  'a POSIX shell': () => !IS_WINDOWS,
+  Linux: () => process.platform === 'linux',
+  // On macOS, this command is LibreSSL, which has other options.
+  openssl: () => String(spawnSync('openssl', ['version']).stdout).startsWith('OpenSSL'),
+  'symbolic links': () => probe(canLink),
+  'file names that are not UTF-8': () => !IS_WINDOWS && probe(acceptsAnyBytes),
+  'distinct NFC and NFD names': () => probe(distinguishes('\u00e9', 'e\u0301')),
+  'file creation times': () => !IS_WINE && probe(folder => statSync(folder).birthtimeMs > 0),
   'change events from subfolders': () => !IS_WINE
 } satisfies Record<string, () => boolean>
 
 /**
- * On Windows, skips a test or a suite unless the feature is available, and adds the reason to its title. Call it first in
+ * Skips a test or a suite unless the feature is available, and adds the reason to its title. Call it first in
  * the body of `it` or `describe`.
  */
-export function requires(scope: Mocha.Context | Mocha.Suite, feature: keyof typeof ON_WINDOWS): void {
-  if (!IS_WINDOWS || ON_WINDOWS[feature]()) return
+export function requires(scope: Mocha.Context | Mocha.Suite, feature: keyof typeof FEATURES): void {
+  if (FEATURES[feature]()) return
   const target = 'suites' in scope ? (scope as Mocha.Suite) : (scope.test as Mocha.Test)
   target.title += ` [skipped: needs ${feature}]`
   if (target === scope) target.pending = true
   else (scope as Mocha.Context).skip()
 }
 
-/** Windows needs Developer Mode or administrator rights. Wine reports success, but creates nothing. */
-function canLink(): boolean {
-  const folder = mkdtempSync(join(tmpdir(), 'p2pnode-link-'))
+/** Tries a feature in an empty folder on the disk that the tests use. */
+function probe(works: (folder: string) => boolean): boolean {
+  const folder = mkdtempSync(join(tmpdir(), 'p2pnode-probe-'))
   try {
-    symlinkSync(folder, join(folder, 'link'))
-    return existsSync(join(folder, 'link'))
+    return works(folder)
   } catch (error) {
-    if (!['EPERM', 'ENOTSUP'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error
+    if (!['EPERM', 'ENOTSUP', 'EILSEQ', 'EINVAL'].includes((error as NodeJS.ErrnoException).code ?? ''))
+      throw error
     return false
   } finally {
     rmSync(folder, { recursive: true })
+  }
+}
+
+/** Windows needs Developer Mode or administrator rights. Wine reports success, but creates nothing. */
+function canLink(folder: string): boolean {
+  symlinkSync(folder, join(folder, 'link'))
+  return existsSync(join(folder, 'link'))
+}
+
+function acceptsAnyBytes(folder: string): boolean {
+  const path = Buffer.concat([Buffer.from(`${folder}/`), Buffer.from([0xff])])
+  writeFileSync(path, '')
+  rmSync(path)
+  return true
+}
+
+function distinguishes(name: string, other: string): (folder: string) => boolean {
+  return folder => {
+    writeFileSync(join(folder, name), '')
+    return !existsSync(join(folder, other))
   }
 }

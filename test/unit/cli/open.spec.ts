@@ -42,7 +42,7 @@ describe('open', () => {
   })
 
   it('gives a snap a redirect on loopback, whose address does not contain the code', async function () {
-    if (process.platform !== 'linux') this.skip()
+    requires(this, 'Linux')
     await using cli = await startCliNode()
     const seen = join(cli.data, 'seen')
     await mkdir(join(cli.data, 'snap'))
@@ -59,7 +59,7 @@ describe('open', () => {
   })
 
   it('does not redirect another user', async function () {
-    if (process.platform !== 'linux') this.skip()
+    requires(this, 'Linux')
     using redirect = await ownerRedirect('http://127.0.0.1/#code', (process.getuid?.() ?? 0) + 1)
     const { status, headers } = await fetch(redirect.url, { redirect: 'manual' })
     assert.deepEqual([status, headers.get('location')], [403, null])

@@ -59,7 +59,6 @@ describe('PartFile', () => {
 
   it('survives a power cut with the folders that were made for it', async function () {
     requires(this, 'Linux')
-    if (process.platform !== 'linux') this.skip()
     await using folder = await temporaryFolder()
     const probe = await open(folder.path, 'r')
     const handles = Object.getPrototypeOf(probe) as FileHandle

@@ -179,7 +179,7 @@ describe('Scanner', () => {
   })
 
   it('tells names that peers would not take', async function () {
-    requires(this, 'POSIX file names')
+    requires(this, 'file names that are not UTF-8')
     await using folder = await temporaryFolder()
     await writeFile(Buffer.concat([Buffer.from(`${folder.path}/bad`), Buffer.from([0xff])]), 'x')
     await mkdir(folder.join(...Array.from({ length: 31 }, () => 'd')), { recursive: true })
@@ -192,7 +192,8 @@ describe('Scanner', () => {
     assert.match(errors[1]!, /folders deep/)
   })
 
-  it('gives paths in NFC, each once', async () => {
+  it('gives paths in NFC, each once', async function () {
+    requires(this, 'distinct NFC and NFD names')
     await using folder = await temporaryFolder()
     await folder.write('cafe\u0301')
     await folder.write('caf\u00e9')
