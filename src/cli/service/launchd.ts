@@ -57,8 +57,8 @@ export async function startSessionAgent(
   const signal = AbortSignal.any([place.signal, AbortSignal.timeout(START_WITHIN_MS)])
   const label = `${LABEL}.${hash('sha256', place.dataFolder).slice(0, 8)}`
   const job = new LaunchdJob({ ...place, signal }, label)
-  await using folder = await mkdtempDisposable(join(tmpdir(), 'p2pnode-agent-'))
-  const plist = join(folder.path, `${label}.plist`)
+  await using temporary = await mkdtempDisposable(join(tmpdir(), 'p2pnode-agent-'))
+  const plist = join(temporary.path, `${label}.plist`)
   await writeAgent(plist, label, place, args)
   if (!(await job.state()).running) await job.load(plist)
   while (!(await isReady()) && !(await job.state()).hasExited) await delay(POLL_MS, undefined, { signal })
