@@ -20,6 +20,7 @@ const EVERYDAY: ReadonlyArray<[usage: string, summary: string]> = [
 
 /** Tasks that are not commands, and what to run for each. */
 export const TOPICS: ReadonlyMap<string, string> = new Map([
+  ['join', 'to join a group: p2pnode group join LINK\nto connect to a node: p2pnode connect ADDRESS'],
   [
     'invite',
     'to invite someone to your group: p2pnode group invite NAME\nto create a group first: p2pnode group create NAME'
@@ -42,17 +43,22 @@ export const TOPICS: ReadonlyMap<string, string> = new Map([
 /** Call it after all other commands are added. */
 export function addHelpCommand(program: Command, write: (text: string) => void): void {
   const everything = program.helpInformation.bind(program)
-  program.helpInformation = () => overview(program)
+  program.helpInformation = () => topicText(program.args[0]) ?? overview(program)
   program
     .command('help [command...]')
     .description('print the help of a command')
     .option('--all', 'list every command')
     .action((words: string[], { all }: { all?: boolean }) => {
-      const topic = TOPICS.get(words[0] ?? '')
-      if (topic !== undefined) write(`${topic}\n`)
-      else if (all && words.length === 0) write(everything())
+      const topic = topicText(words[0])
+      if (topic !== undefined) write(topic)
+      else if (all && words.length === 0)
+        write(`${everything()}\nHelp topics: ${[...TOPICS.keys()].join(', ')}\n`)
       else words.reduce(subcommand, program).outputHelp()
     })
+}
+
+function topicText(word = ''): string | undefined {
+  return TOPICS.has(word) ? `${TOPICS.get(word)}\n` : undefined
 }
 
 /** Words after a command without subcommands are ignored. */

@@ -106,7 +106,7 @@ const MEANT: Readonly<Record<string, string>> = {
   status: 'info',
   id: 'whoami address addresses ip',
   peers: 'nodes neighbours neighbors who',
-  connect: 'join dial',
+  connect: 'dial',
   start: 'run up init',
   stop: 'quit exit kill shutdown close bye',
   events: 'log logs watch',

@@ -51,9 +51,10 @@ describe('commands for peers and the node', () => {
     for (const name of out.match(/^ {2}\w+ /gm)!) assert.ok(all.out.includes(`\n${name}`), name)
   })
 
-  for (const topic of ['invite', 'album', 'backup', 'restore', 'sync'])
+  for (const topic of ['join', 'invite', 'album', 'backup', 'restore', 'sync'])
     it(`${topic} leads to commands that exist`, async () => {
       const [{ code, err }, { out }] = [await cli.command(`${topic} ben`), await cli.command(`help ${topic}`)]
+      assert.equal((await cli.command(`${topic} --help`)).out, out)
       assert.ok(code === 2 && err.includes(out) && out.includes('p2pnode '), err)
       for (const [, command, flag = ''] of out.matchAll(/p2pnode ([a-z ]+) (--\w+)?/g))
         assert.match(

@@ -67,7 +67,8 @@ describe('the manual page', () => {
   it('has every command, and nothing that its formatter complains of', function () {
     const program = buildProgram(aWorld(), () => async () => undefined)
     const page = manualPage(wordsOf(program), '1.2.3', '2026-01-31')
-    for (const { names } of wordsOf(program).words) assert.ok(page.includes(`p2pnode ${names[0]}`), names[0])
+    for (const { names } of wordsOf(program).words)
+      assert.ok(page.replaceAll('\\-', '-').includes(`p2pnode ${names[0]}`), names[0])
     const { error, stdout } = spawnSync('mandoc', ['-Tlint', '-W', 'warning'], {
       input: page,
       encoding: 'utf8'
