@@ -60,6 +60,7 @@ describe('the delivery of a send', () => {
   it('names everything that is left out together with the code', async function () {
     requires(this, 'POSIX tools')
     requires(this, 'symbolic links')
+    requires(this, 'distinct NFC and NFD names')
     const logs = Array.from({ length: 150 }, (_, i) => `${i}.log`)
     const deep = `${'d/'.repeat(31)}x`
     const folder = await tree('odd', ['.env', '.ssh/config', '\u00e9', 'e\u0301', deep, ...logs])
