@@ -23,7 +23,7 @@ import { type Reason, reasonOf } from './base/reasons.ts'
 import { createArrivals } from './daemon/arrivals.ts'
 import { ConfiguredShares } from './daemon/configured-shares.ts'
 import { createGuests, createServed, createSettings, createSummary } from './daemon/control.ts'
-import { createCore, systemClock } from './daemon/core.ts'
+import { createCore } from './daemon/core.ts'
 import { type Base, createDownloads } from './daemon/downloads.ts'
 import { type Feature, type Notify, offline } from './daemon/feature.ts'
 import { createFollows } from './daemon/follow.ts'
@@ -50,6 +50,7 @@ import type { NodeApi } from './node/api/api.ts'
 import type { NodeError } from './node/api/errors.ts'
 import { EventLog } from './node/api/event-log.ts'
 import { withoutSecrets } from './node/secrets.ts'
+import { completeClock, systemClock } from './node/timing/system-clock.ts'
 
 export type { NodeOptions } from './daemon/library-options.ts'
 export type { DaemonOptions, Log, RunningDaemon, RunningNode } from './daemon/options.ts'
@@ -229,7 +230,8 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
   starting.defer(async () => await folder.close())
   await joinAtStart(folder, given, given.log ?? pino({ level: 'silent' }))
   const settings = await SavedSettings.open(given)
-  const events = new EventLog(given.clock ?? systemClock)
+  const clock = given.clock === undefined ? systemClock : completeClock(given.clock)
+  const events = new EventLog(clock)
   const stopSoon = (): void => void stop().catch(err => given.log?.error({ err }, 'stopping'))
   const restart: Lasting['restart'] = async between => {
     // Another restart may be in progress, and its host has no addresses yet.
@@ -258,6 +260,7 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
   })
   const runs: NodeRuns<Parts> = new NodeRuns<Parts>(async (closing, signal) => {
     const lasting: Lasting = {
+      clock,
       folder,
       events,
       settings,
@@ -286,7 +289,9 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
     loss = folder.loss()
     if (loss !== undefined) stopSoon()
   }
-  starting.use(setInterval(checkFolder, FOLDER_CHECK_MS).unref())
+  const folderCheck = starting.use(setInterval(checkFolder, FOLDER_CHECK_MS))
+  // A program's own timers may ignore `keepAlive`.
+  if (given.clock?.timers === undefined) folderCheck.unref()
 
   const started = starting.move()
   const stop = (): Promise<void> => {

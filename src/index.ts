@@ -3,7 +3,7 @@
  */
 import './daemon/node-version.ts'
 
-export type { Clock, PeerKey, Random, Timers } from './base/ports.ts'
+export type { PartialClock as Clock, PeerKey, Random, TimerOptions, Timers } from './base/ports.ts'
 export { REASONS, type Reason } from './base/reasons.ts'
 export { createNode, type Log, type NodeOptions, type RunningNode } from './daemon.ts'
 export type * from './node/api/api.ts'

@@ -5,19 +5,37 @@
 /** A peer's PeerId as text (`12D3Koo…`). The domain knows peers by nothing else. */
 export type PeerKey = string
 
-/** Milliseconds since the epoch. Never assumed to be the same on two nodes. */
+/** A node's only source of time. */
 export interface Clock {
+  /** The date, in ms since the epoch. Never assumed to be the same on two nodes. */
   now(): number
-  /** Without them the system's timers are used. Timers that do not ask the clock always run in real time. */
+  /**
+   * The time for timeouts, retries and rates, in whole ms. Setting the system clock does not change it, so never store it or compare
+   * it with a date. It is far above 0, which can therefore mean "never".
+   */
+  steadyNow(): number
+  readonly timers: Timers
+}
+
+/** The clock that a program passes to `createNode`. */
+export interface PartialClock {
+  /** Milliseconds since the epoch. */
+  now(): number
+  /** They drive every delay and timeout above the connection layer. Default: the system's timers. */
   readonly timers?: Timers | undefined
 }
 
-/** Timers never keep the process alive. `after` and `every` return a function that cancels. */
+export interface TimerOptions {
+  /** Whether the pending timer keeps the process alive. Default: false. */
+  keepAlive?: boolean
+}
+
+/** `after` and `every` return a function that cancels. */
 export interface Timers {
   /** Milliseconds since some fixed moment. Setting the time of day does not change it. */
   uptime(): number
-  after(ms: number, task: () => void): () => void
-  every(ms: number, task: () => void): () => void
+  after(ms: number, task: () => void, options?: TimerOptions): () => void
+  every(ms: number, task: () => void, options?: TimerOptions): () => void
 }
 
 /** A source of chance; seeded in tests and in the simulator. */

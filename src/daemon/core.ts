@@ -3,10 +3,9 @@
  */
 import { randomBytes } from 'node:crypto'
 import pino from 'pino'
-import type { Clock, Random } from '../base/ports.ts'
+import type { Random } from '../base/ports.ts'
 import type { Reason } from '../base/reasons.ts'
 import { inData, type StateName } from '../node/stored-state.ts'
-import { systemTimers } from '../node/timing/timers.ts'
 import { type CatalogParts, openCatalog } from './catalog.ts'
 import type { Feature } from './feature.ts'
 import { openIdentity } from './group.ts'
@@ -19,7 +18,6 @@ import { createRestricted, type Restricted } from './restricted.ts'
 import { createSearch, type Search } from './search.ts'
 import { createTransfer, type Transfer } from './transfer.ts'
 
-export const systemClock: Clock = { now: () => Date.now(), timers: systemTimers }
 const systemRandom: Random = {
   next: () => Math.random(),
   bytes: length => new Uint8Array(randomBytes(length))
@@ -55,9 +53,9 @@ export async function createCore(lasting: Lasting, run: Run): Promise<Core> {
 }
 
 async function openNetwork(lasting: Lasting, run: Run): Promise<Pick<Core, 'context' | 'network'>> {
-  const { folder, events, settings } = lasting
+  const { folder, events, settings, clock } = lasting
   const options = settings.options()
-  const { clock = systemClock, random = systemRandom } = options
+  const { random = systemRandom } = options
   const log: Log = options.log ?? pino({ level: 'silent' })
   const nickname = nicknameOf(options.name)
   const identity = await openIdentity(folder, options.shares ?? [], log)

@@ -79,6 +79,7 @@ export function createIncomingOffers(
   )
   const senders = new AcceptedSenders(store, clock)
   const incoming = new IncomingOffers({
+    clock,
     senders,
     receiving,
     downloads,

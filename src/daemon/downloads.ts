@@ -64,8 +64,9 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
     onSource: (cid, peer, state) => log.debug({ cid, peer, state }, 'source of a download')
   })
   const previews = new Previews({
+    clock,
     downloads,
-    peers: { client, finder, limit, isBlocked, onError },
+    peers: { clock, client, finder, limit, isBlocked, onError },
     folder: inData('previews'),
     remove: addedFolders(disks).remove,
     onError

@@ -55,6 +55,7 @@ export function createFollows(
     }
   })
   const recoveries: Recoveries = new Recoveries({
+    clock,
     self,
     shares,
     versions,

@@ -25,6 +25,7 @@ export function createGroupFolders(
   const seal = new EnvelopeSeal(privateKey, purposeOf('folder'))
   const onError = (err: unknown): void => log.debug({ err }, 'group folders')
   const folders = new GroupFolders({
+    clock: context.clock,
     self,
     nickname,
     membership: group,
@@ -51,7 +52,7 @@ export function createGroupFolders(
     onError
   })
   if (members) members.onForgottenFolders = pointers => folders.onForgotten(pointers)
-  const receipts = new InboxReceipts({ follows, links, placed: base.placed, onError })
+  const receipts = new InboxReceipts({ clock: context.clock, follows, links, placed: base.placed, onError })
   links.onReceipt = (from, share, stored) => folders.onReceipt(from, share, stored)
   const onEvent = (event: NodeEvent): void => {
     if (event.type === 'group:changed' || event.type === 'share:removed') folders.wake()

@@ -65,6 +65,7 @@ export function createListings(base: Omit<Base, 'fetching'>): Listed {
     return { [Symbol.asyncDispose]: () => session.close() }
   }
   const peerFolders = new PeerFolders({
+    clock,
     self,
     ownPage: request =>
       folderPage(

@@ -139,7 +139,7 @@ export function createMembers(context: NodeContext, network: Network, membership
       const { internet } = membership.view()
       const nodes = isRunning && internet?.state === 'on' ? dhtNodes(internet.rendezvous, options) : undefined
       if (nodes?.join() === inUse?.nodes.join()) return
-      using limit = timeLimit(FLUSH_MS)
+      using limit = timeLimit(clock, FLUSH_MS)
       if (isRunning && inUse) await abortable(sync.flush(), limit.signal).catch(err => onDebug(err, 'roster'))
       const before = inUse
       inUse = undefined

@@ -31,6 +31,7 @@ export interface HostContext {
 
 /** What outlives a restart. */
 export interface Lasting {
+  clock: Clock
   folder: DataFolder
   settings: SavedSettings
   events: EventLog

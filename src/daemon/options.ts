@@ -5,7 +5,7 @@
 import { hostname } from 'node:os'
 import type { memory } from '@libp2p/memory'
 import type pino from 'pino'
-import type { Clock, Random } from '../base/ports.ts'
+import type { PartialClock, Random } from '../base/ports.ts'
 import { MAX_RENDEZVOUS_NODES } from '../base/rendezvous-nodes.ts'
 import type { NodeApi, TransferRates } from '../node/api/api.ts'
 import type { NodeError } from '../node/api/errors.ts'
@@ -48,7 +48,7 @@ export interface ProgramOptions {
   fixedBy?: Partial<Record<SettingKey, string>> | undefined
   /** Replaces the transport of `/memory/` addresses. Test networks emulate their links with it. */
   memoryTransport?: ReturnType<typeof memory>
-  clock?: Clock
+  clock?: PartialClock
   random?: Random
   log?: Log
 }

@@ -35,7 +35,7 @@ export function createReplicas(base: Base, added: IncomingFiles): Feature {
   const onError = (err: unknown): void => log.warn({ err }, 'replicas')
   const onDebug = (err: unknown, what: string): void => log.debug({ err }, `replicas: ${what}`)
   const scanner = new Scanner()
-  const proofs = new BlockProofs({ client: search.client, own, self, random, onDebug })
+  const proofs = new BlockProofs({ clock, client: search.client, own, self, random, onDebug })
   const entries = new ReplicaEntries(transfer.entries, mimeType)
   const copies = new HeldCopies({
     disk: new DiskCopyFolders(inData('replicas'), self),
@@ -92,6 +92,7 @@ export function createReplicas(base: Base, added: IncomingFiles): Feature {
   const keys = new PutKeyFiles(inData('put-keys'), { onCorrupt })
   const files = base.files
   const requests = new ReplicaRequests({
+    clock,
     self,
     access,
     data: context.dataFolder,

@@ -39,6 +39,7 @@ export function createRestricted(
     onError: err => log.warn({ err }, 'the list of restricted cids was not saved')
   })
   const listings = new RestrictedListings({
+    clock: context.clock,
     client: streams,
     cids,
     isHidden: offer => access.isHidden(offer),
@@ -74,6 +75,7 @@ export function serveRestricted({
     peer => shares.content.listing(peer)
   )
   const notices = new AudienceNotices({
+    clock,
     access,
     events,
     links: streams,

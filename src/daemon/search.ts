@@ -148,7 +148,14 @@ export function createSearch(
     })
   // Otherwise the DHT would renew the records of the shares that stay offline.
   if (options.temporary) records?.reconciled()
-  const finder = new ProviderFinder({ self, store, searches, restricted, routing: dial ? dht : undefined })
+  const finder = new ProviderFinder({
+    clock,
+    self,
+    store,
+    searches,
+    restricted,
+    routing: dial ? dht : undefined
+  })
   const rowStore = new JsonRowStore(context.inData('last-search.json'), context)
   const rows = new ListedRows(rowStore, err => log.warn({ err }, 'rows of the last search'))
   return {

@@ -26,7 +26,6 @@ import { containsReal } from '../node/share/share-refusals.ts'
 import { sumsOf, troublesOf } from '../node/share/share-summary.ts'
 import { Shares } from '../node/share/shares.ts'
 import { SharedTags } from '../node/share/tags/shared-tags.ts'
-import { timersOf } from '../node/timing/timers.ts'
 import type { Core } from './core.ts'
 import type { Feature } from './feature.ts'
 
@@ -118,7 +117,7 @@ export function createShares({ context, network, catalog, transfer, offers }: Co
   const tags = new SharedTags(list, {
     ...tagPorts,
     self: context.self,
-    timers: timersOf(clock),
+    clock,
     allows: ports.allows,
     isBlocked: cid => access.isBlocked(cid)
   })

@@ -53,6 +53,7 @@ export function createTransfer({
     onError: err => log.error({ err }, 'catalog')
   })
   const digests = new BlockDigests({
+    clock,
     cache: hashCache,
     hasher: hashPool,
     onError: err => log.debug({ err }, 'block digests')

@@ -29,16 +29,21 @@ export function createWants({
   const { streams, listings } = restricted
   const { self, inData, events, clock, random, log, onCorrupt, gated, signal } = context
   const onError = (err: unknown): void => log.debug({ err }, 'wants')
-  const matching: PeerTasks = new PeerTasks(async (peer, signal) => {
-    if (wants.saved().length === 0) return
-    for await (const page of listings.pages(peer, signal, { tags: true })) wants.onEntries(peer, page)
-  }, onError)
+  const matching: PeerTasks = new PeerTasks(
+    clock,
+    async (peer, signal) => {
+      if (wants.saved().length === 0) return
+      for await (const page of listings.pages(peer, signal, { tags: true })) wants.onEntries(peer, page)
+    },
+    onError
+  )
   const matchAll = (): void => {
     for (const peer of streams.providers()) matching.request(peer)
   }
   const visible = (provider: PeerKey, entries: readonly Entry[]): Entry[] =>
     entries.filter(({ cid }) => !access.isHidden({ provider, cid }))
   const pages = new WantPages({
+    clock,
     catalog: catalog.sync,
     finds: searches.finds,
     isNeighbour: peer => links.isNeighbour(peer),
@@ -46,6 +51,7 @@ export function createWants({
     onError
   })
   const coverage: WantCoverage = new WantCoverage({
+    clock,
     wants: () => wants.saved(),
     census: () => catalog.sync.census(),
     dependsOnTags: ({ id }) => wants.dependsOnTags(id),

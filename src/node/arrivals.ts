@@ -29,7 +29,7 @@ export class Arrivals {
 
   constructor(ports: ArrivalsPorts) {
     this.#ports = ports
-    this.#saving = new DelayedTask(() => this.#save(), ports.onError)
+    this.#saving = new DelayedTask(ports.clock, () => this.#save(), ports.onError)
   }
 
   async start(): Promise<void> {

@@ -40,7 +40,7 @@ export class NodeSummary {
     const { host, reach, clock } = parts
     this.#parts = parts
     this.#startedAt = clock.now()
-    this.#place = brieflyCached(PLACE_AGE_MS, () => ({
+    this.#place = brieflyCached(clock, PLACE_AGE_MS, () => ({
       addresses: host.addresses(),
       reachability: host.isPublic() ? 'public' : 'lan',
       reach: reachView(reach.facts(), nameOf, clock.now())

@@ -2,6 +2,7 @@
  * Fetches files only to show them. They are buffered in a private folder, never listed or served, and deleted after their last reader.
  */
 import { sep } from 'node:path'
+import type { Clock } from '../base/ports.ts'
 import type { BlockReader } from './download/content-reader.ts'
 import type { Target } from './download/download-record.ts'
 import type { Downloads } from './download/downloads.ts'
@@ -11,6 +12,7 @@ import { readSparsely, type SparsePorts } from './listings/sparse-reads.ts'
 const LINGER_MS = 10_000
 
 export interface PreviewPorts {
+  clock: Clock
   peers: SparsePorts
   downloads: Pick<Downloads, 'list' | 'isIntact' | 'previews' | 'add' | 'read' | 'cancel'>
   folder: string
@@ -22,7 +24,7 @@ export interface PreviewPorts {
 export class Previews {
   readonly #ports: PreviewPorts
   /** By cid. */
-  readonly #uses = new Map<string, { readers: number; expiry?: NodeJS.Timeout }>()
+  readonly #uses = new Map<string, { readers: number; cancelExpiry?: () => void }>()
 
   constructor(ports: PreviewPorts) {
     this.#ports = ports
@@ -35,7 +37,7 @@ export class Previews {
 
   /** Call it after the downloads have stopped. */
   async stop(): Promise<void> {
-    for (const { expiry } of this.#uses.values()) clearTimeout(expiry)
+    for (const { cancelExpiry } of this.#uses.values()) cancelExpiry?.()
     this.#uses.clear()
     await this.#clear()
   }
@@ -85,12 +87,15 @@ export class Previews {
   #use(cid: string): Disposable {
     const use = this.#uses.get(cid) ?? { readers: 0 }
     this.#uses.set(cid, use)
-    clearTimeout(use.expiry)
+    use.cancelExpiry?.()
     use.readers++
     return {
       [Symbol.dispose]: () => {
         if (--use.readers > 0 || !this.#uses.has(cid)) return
-        use.expiry = setTimeout(() => void this.#discard(cid).catch(this.#ports.onError), LINGER_MS).unref()
+        use.cancelExpiry = this.#ports.clock.timers.after(
+          LINGER_MS,
+          () => void this.#discard(cid).catch(this.#ports.onError)
+        )
       }
     }
   }

@@ -40,6 +40,7 @@ import { ShareList } from '../../src/node/share/share-list.ts'
 import type { SharePorts } from '../../src/node/share/share-ports.ts'
 import { pathInside } from '../../src/node/share/share-refusals.ts'
 import { Shares } from '../../src/node/share/shares.ts'
+import { completeClock, systemClock } from '../../src/node/timing/system-clock.ts'
 import type { Entry } from '../../src/wire/entry.ts'
 import { type TemporaryFolder, temporaryFolder } from './files/temporary.ts'
 
@@ -100,8 +101,10 @@ export class ShareFixture implements AsyncDisposable {
       holdings: this.served,
       folders: new JsonFolderStore(folder.join('data/folders')),
       sink: { changed: (added, removed) => this.#onChanged(added, removed) },
-      clock: { now: () => Date.now() + this.aheadMs + this.clockAheadMs },
-      uptime: () => performance.now() + this.aheadMs,
+      clock: completeClock({
+        now: () => Date.now() + this.aheadMs + this.clockAheadMs,
+        timers: { ...systemClock.timers, uptime: () => performance.now() + this.aheadMs }
+      }),
       random: seededRandom(Math.floor(performance.now() * 1000)),
       mimeOf: mimeType,
       allows: (to, peer) =>

@@ -3,6 +3,7 @@ import { mkdir, rename, rm, symlink, utimes } from 'node:fs/promises'
 import { Watcher } from '../../src/adapters/files/index.ts'
 import { DirectoryVerifier } from '../../src/content/index.ts'
 import type { FileFacts, FileHasher, HashOptions, ShareWatcher } from '../../src/node/share/share-ports.ts'
+import { completeClock, systemClock } from '../../src/node/timing/system-clock.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { requires } from '../support/platform.ts'
 import { zeroManifest } from '../unit/content/files.ts'
@@ -207,15 +208,20 @@ describe('Shares as folders', () => {
 describe('Hashing of shares', () => {
   it('tells how far it is, how quick, and when it will be done', async () => {
     let uptime = 0
+    let behindMs = 0
     const hasher = new HeldHasher(() => net.pool)
-    await using net = await ShareFixture.start({ ports: { hasher, uptime: () => uptime } })
+    const clock = completeClock({
+      now: (): number => Date.now() - behindMs,
+      timers: { ...systemClock.timers, uptime: () => uptime }
+    })
+    await using net = await ShareFixture.start({ ports: { hasher, clock } })
     const old = new Date('2020-01-01')
     for (const name of ['s/a', 's/b']) await utimes(await net.folder.write(name, '1234'), old, old)
     await net.shares.share(net.folder.join('s'))
     await net.until(() => hasher.asked.length === 2)
     uptime += 1_000
     // What the clock says does not matter.
-    net.clockAheadMs -= 60 * 60_000
+    behindMs = 60 * 60_000
     const { progress, cid, state } = only(net)
     assert.deepEqual([cid, state, progress?.bytesDone, progress?.filesPerS], [null, 'scanning', 2, 0])
     const { bytesPerS, etaS } = progress!

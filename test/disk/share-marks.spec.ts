@@ -7,6 +7,7 @@ import { HashPool, Scanner } from '../../src/adapters/files/index.ts'
 import { SqlitePublishedStore } from '../../src/adapters/sqlite/index.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
 import type { FileHasher } from '../../src/node/share/share-ports.ts'
+import { completeClock, systemClock } from '../../src/node/timing/system-clock.ts'
 import { eventually } from '../../src/testnet/eventually.ts'
 import { writeTree } from '../support/file-tree.ts'
 import { ManualClock } from '../support/manual-clock.ts'
@@ -54,13 +55,19 @@ describe('Published paths that are absent', () => {
   /** @returns a function that lets time pass */
   async function restartWithManualTimers(): Promise<(ms: number) => Promise<void>> {
     const manual = new ManualClock()
-    const clock = { now: Date.now, timers: manual.timers }
+    const clock = completeClock({
+      now: Date.now,
+      timers: {
+        ...systemClock.timers,
+        uptime: () => performance.now() + manual.timers.uptime(),
+        // Hashing and batches go on in real time.
+        after: (ms, task, options) =>
+          (options?.keepAlive ? systemClock : manual).timers.after(ms, task, options)
+      }
+    })
     await net.stop()
     net = await ShareFixture.start({ folder: net.folder, ports: { ...ports, clock } })
-    return async ms => {
-      await manual.advance(ms)
-      net.aheadMs += ms
-    }
+    return ms => manual.advance(ms)
   }
   function failFor(...names: string[]): void {
     beforeHash = path => {
@@ -115,9 +122,10 @@ describe('Published paths that are absent', () => {
     await restart(() => writeTree(root, { a: '1', b: '2' }))
     await rm(join(root, 'fresh'))
     await net.scan()
-    assert.deepEqual(marks(), ['sub/c'])
+    // The watcher may report the removal after the scan, and there is no version while it is checked.
+    await eventually(() => assert.deepEqual(marks(), ['sub/c']))
     await net.shares.confirm()
-    assert.deepEqual([marks(), only(net).warning], [[], null])
+    await eventually(() => assert.deepEqual([marks(), only(net).warning], [[], null]))
   })
 
   it('publishes an empty version only of the directory that held the files', async () => {

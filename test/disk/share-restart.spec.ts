@@ -3,6 +3,7 @@ import { mkdir, rename, rm } from 'node:fs/promises'
 import { SqliteHashCache } from '../../src/adapters/sqlite/index.ts'
 import { MISSING_GRACE_MS } from '../../src/node/share/scan/share-root.ts'
 import type { SharePorts } from '../../src/node/share/share-ports.ts'
+import { completeClock } from '../../src/node/timing/system-clock.ts'
 import { eventually } from '../../src/testnet/eventually.ts'
 import type { Entry } from '../../src/wire/entry.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
@@ -107,7 +108,7 @@ describe('Shares after a restart', () => {
     await using folder = await temporaryFolder()
     await folder.write('s/a', 'x')
     const run = async (atMs: number, share = false): Promise<boolean | undefined> => {
-      const clock = { now: () => Date.now() + atMs }
+      const clock = completeClock({ now: () => Date.now() + atMs })
       const net = await ShareFixture.start({ folder, ports: { sink, clock } })
       try {
         if (share) await net.shares.share(folder.join('s'))

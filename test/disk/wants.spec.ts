@@ -6,6 +6,7 @@ import type { NodeEvent } from '../../src/node/api/api.ts'
 import type { SavedWant, WantStore } from '../../src/node/search/ports.ts'
 import { MAX_FETCHES, RETRY_MS } from '../../src/node/search/want-fetches.ts'
 import { MAX_MATCHES, MAX_WANTS, type WantPorts, Wants } from '../../src/node/search/wants.ts'
+import { completeClock } from '../../src/node/timing/system-clock.ts'
 import type { Entry } from '../../src/wire/entry.ts'
 import { anEntry } from '../support/api-samples.ts'
 import { MemoryEntryStore } from '../support/memory-entry-store.ts'
@@ -34,7 +35,7 @@ async function start(store: WantStore = new MemoryWantStore(), given: Partial<Wa
     store,
     search: async (query, limit) => catalogue.search(query, { limit }).offers,
     self: 'me',
-    clock: { now: () => clock.time },
+    clock: completeClock({ now: () => clock.time }),
     random: seededRandom(3),
     emit: event => events.push(event),
     fetch: async cid => void fetched.push(cid),

@@ -19,6 +19,7 @@ import { CatalogExchange } from '../../src/adapters/libp2p/announce/catalog-exch
 import { EnvelopeSeal } from '../../src/adapters/libp2p/announce/envelope.ts'
 import type { CacheLimits } from '../../src/catalog/index.ts'
 import { CatalogSync } from '../../src/node/announce/catalog-sync.ts'
+import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { offersOf } from '../contract/entry-store.ts'
 import { MemoryEntryStore } from '../support/memory-entry-store.ts'
 import { openProtocols } from '../support/open-protocols.ts'
@@ -79,7 +80,7 @@ export async function startCatalogNode(
     seal: new EnvelopeSeal(privateKey),
     links: exchange,
     topic: new GossipAnnounceTopic(host.services.pubsub),
-    clock: { now: () => Date.now() },
+    clock: systemClock,
     lastSeq: 0,
     limits
   })

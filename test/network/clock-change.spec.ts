@@ -3,7 +3,7 @@ import { randomBytes, randomUUID } from 'node:crypto'
 import { readdir, rm } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { cidText } from '../../src/content/index.ts'
-import { systemTimers } from '../../src/node/timing/timers.ts'
+import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { getSent, SendNodes } from './send-nodes.ts'
 
@@ -13,7 +13,7 @@ const { signal } = new AbortController()
 
 /** Ben is connected to Ana, and has a clock that can be set. */
 async function startPair(nodes: SendNodes, anaOptions = {}) {
-  const clock = { shiftMs: 0, now: (): number => Date.now() + clock.shiftMs, timers: systemTimers }
+  const clock = { shiftMs: 0, now: (): number => Date.now() + clock.shiftMs, timers: systemClock.timers }
   const listen = [`/memory/${randomUUID()}`]
   const startAna = () => nodes.start('ana', [], { listen, ...anaOptions })
   const ana = await startAna()

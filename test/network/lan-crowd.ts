@@ -15,6 +15,7 @@ import { openDataFolder } from '../../src/adapters/system/data-folder.ts'
 import { startFeatures } from '../../src/daemon/feature.ts'
 import { createNetwork, type Network } from '../../src/daemon/network.ts'
 import { EventLog } from '../../src/node/api/event-log.ts'
+import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { eventually } from '../../src/testnet/index.ts'
 
 /** For each node, from when all had their neighbours, and knew all others. */
@@ -64,7 +65,7 @@ async function startNode(i: number, folder: string, closing: AsyncDisposableStac
     if (key.toString().startsWith('/peers/')) writes++
     return put(key, ...rest)
   }
-  const clock = { now: () => Date.now() }
+  const clock = systemClock
   const context = {
     options: { data, downloads: data, listen: ['/ip4/0.0.0.0/tcp/0'] },
     privateKey: await generateKeyPair('Ed25519'),

@@ -10,6 +10,7 @@ import { writer } from 'protons-runtime'
 import type { Host } from '../../src/adapters/libp2p/host/host.ts'
 import { HOP_PROTOCOL } from '../../src/adapters/libp2p/reach/circuits.ts'
 import { RelayReservations } from '../../src/adapters/libp2p/reach/relay-reservations.ts'
+import { completeClock } from '../../src/node/timing/system-clock.ts'
 import { eventually } from '../../src/testnet/eventually.ts'
 
 const HOUR_MS = 60 * 60_000
@@ -21,7 +22,7 @@ class Pair implements AsyncDisposable {
   readonly errors: unknown[] = []
   readonly #hosts: Libp2p[] = []
   readonly reservations = new RelayReservations({
-    clock: { now: () => this.now },
+    clock: completeClock({ now: () => this.now }),
     isKnown: () => true,
     onPlace: () => {},
     onDebug: error => this.errors.push(error),

@@ -15,6 +15,7 @@ import { SearchLinks, type SearchLinksOptions } from '../../src/adapters/libp2p/
 import { seededRandom } from '../../src/base/random.ts'
 import type { SearchEvent, SearchRequest } from '../../src/node/api/api.ts'
 import { Searches } from '../../src/node/search/searches.ts'
+import { systemClock } from '../../src/node/timing/system-clock.ts'
 import type { SearchMessage } from '../../src/wire/search-message.ts'
 import { MemoryEntryStore } from '../support/memory-entry-store.ts'
 import { openProtocols } from '../support/open-protocols.ts'
@@ -84,7 +85,7 @@ export async function startSearchNode(
       onJoin: handler => links.onJoin(handler),
       onLeave: handler => links.onLeave(handler)
     },
-    clock: { now: () => Date.now() },
+    clock: systemClock,
     random: seededRandom(7)
   })
   await searches.start()

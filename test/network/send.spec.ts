@@ -129,7 +129,10 @@ describe('what is sent with a code', function () {
     await eventually(async () => arrivals(), { what: 'both arrivals' })
     kept.stop()
     await assert.rejects(kept.ended, /enough/)
-    await assert.rejects(getSent(carl, kept.code, 1_000), /nobody is sending with this code/)
+    // Carl keeps his link, and with it the offer, until his receipt is settled in the background.
+    await eventually(() =>
+      assert.rejects(getSent(carl, kept.code, 1_000), /nobody is sending with this code/)
+    )
   })
 
   it('goes to who sends it to itself, too', async () => {

@@ -19,11 +19,13 @@ import { seededRandom } from '../../src/base/random.ts'
 import type { SearchEvent, SearchRequest } from '../../src/node/api/api.ts'
 import type { LibraryServer } from '../../src/node/search/ports.ts'
 import { Searches } from '../../src/node/search/searches.ts'
+import { systemClock } from '../../src/node/timing/system-clock.ts'
 import type { Census, FindAnswer } from '../../src/search/index.ts'
 import { EventHeap } from '../../src/sim/event-heap.ts'
 import { nicknameOf } from '../../src/sim/world.ts'
 import { encodeLibraryMessage, type FindRequest } from '../../src/wire/library-message.ts'
 import type { SearchMessage } from '../../src/wire/search-message.ts'
+import { tickingClock } from '../support/manual-clock.ts'
 import { MemoryEntryStore } from '../support/memory-entry-store.ts'
 import { openProtocols } from '../support/open-protocols.ts'
 import type { Edge } from '../unit/search/flood/virtual-network.ts'
@@ -203,7 +205,12 @@ export class TimedNet implements AsyncDisposable {
           return promise
         }
       },
-      clock: { now: () => this.#now },
+      clock: tickingClock(
+        () => this.#now,
+        (ms, task, options) =>
+          // Only the ticks of a running search are simulated, not the upkeep.
+          options?.keepAlive ? this.#every(ms, task) : systemClock.timers.every(ms, task)
+      ),
       random: {
         next: () => this.#randomOf(index).next(),
         bytes: length => {
@@ -211,8 +218,7 @@ export class TimedNet implements AsyncDisposable {
           // Equal nonces would be equal queries, which everybody has seen.
           return this.#nonces.bytes(length)
         }
-      },
-      every: (ms, task) => this.#every(ms, task)
+      }
     })
     await searches.start()
     await links.start(

@@ -10,6 +10,7 @@ import { fileURLToPath } from 'node:url'
 import { DiskReader, Scanner } from '../../src/adapters/files/index.ts'
 import { FileServer } from '../../src/adapters/libp2p/transfer/file-server.ts'
 import { ContentError } from '../../src/content/index.ts'
+import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { Uploads } from '../../src/node/upload/uploads.ts'
 import type { BlockSource } from '../../src/swarm/index.ts'
 import { openProtocols } from '../support/open-protocols.ts'
@@ -127,7 +128,7 @@ async function fromDisk(how: 'changed' | 'truncated', file: Content, folder: str
 
 async function serving(source: BlockSource): Promise<Seed> {
   const host = await startHost()
-  const uploads = new Uploads({ clock: { now: () => Date.now() }, bytesPerSecond: BYTES_PER_SECOND })
+  const uploads = new Uploads({ clock: systemClock, bytesPerSecond: BYTES_PER_SECOND })
   const server = new FileServer({ protocols: openProtocols(host), sources: [source], uploads })
   await server.start(new AbortController().signal)
   const peer = host.peerId.toString()

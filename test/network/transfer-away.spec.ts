@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { readPasted } from '../../src/content/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
+import { completeClock } from '../../src/node/timing/system-clock.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { BlockGate, content, type Getter, served, startGetter, startSeed } from './transfer-hosts.ts'
 import { received } from './transfer-outcomes.ts'
@@ -39,7 +40,7 @@ describe('a download whose source is away', () => {
 
   it('keeps no other from running', async () => {
     let later = 0
-    const clock = { now: () => Date.now() + later }
+    const clock = completeClock({ now: () => Date.now() + later })
     await using seed = await startSeed([served(file)])
     const finder = {
       known: async () => [],

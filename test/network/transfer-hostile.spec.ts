@@ -6,6 +6,7 @@ import { peerIdFromString } from '@libp2p/peer-id'
 import { multiaddr } from '@multiformats/multiaddr'
 import { FrameStream, frame } from '../../src/adapters/libp2p/streams.ts'
 import { FILE_PROTOCOL } from '../../src/adapters/libp2p/transfer/file-server.ts'
+import { completeClock } from '../../src/node/timing/system-clock.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { decodeFileMessage, encodeFileMessage, type FileMessage } from '../../src/wire/file-message.ts'
 import { BLOCK_BYTES, MAX_CONTROL_FRAME_BYTES } from '../../src/wire/limits.ts'
@@ -233,7 +234,7 @@ describe('a hostile client', () => {
 
   it('loses its slot when it takes nothing of what it asked for', async () => {
     let now = Date.now()
-    await using seed = await startSeed([served(file)], { slots: 1, clock: { now: () => now } })
+    await using seed = await startSeed([served(file)], { slots: 1, clock: completeClock({ now: () => now }) })
     const host = await startHost()
     try {
       await host.dial(seed.host.getMultiaddrs())

@@ -25,12 +25,13 @@ import { blockLength, buildManifest, type Manifest, sha256 } from '../../src/con
 import { Destinations } from '../../src/node/destinations.ts'
 import type { DownloadsOptions, Reshared } from '../../src/node/download/download-ports.ts'
 import { Downloads } from '../../src/node/download/downloads.ts'
+import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { Uploads } from '../../src/node/upload/uploads.ts'
 import type { ServedFile } from '../../src/swarm/index.ts'
 import { BLOCK_BYTES, MAX_CONTROL_FRAME_BYTES } from '../../src/wire/limits.ts'
 import { openProtocols } from '../support/open-protocols.ts'
 
-const clock = { now: () => Date.now() }
+const clock = systemClock
 
 export async function startHost(): Promise<Libp2p> {
   return createLibp2p({
@@ -194,6 +195,7 @@ export async function startGetter(
     async *find() {}
   }
   const placed = new SqlitePlacedIndex(join(data, 'placed.db'))
+  const time = options.clock ?? clock
   const downloads = new Downloads({
     placed,
     client,
@@ -203,7 +205,6 @@ export async function startGetter(
     holdings: { find: async () => undefined, findPublic: async () => undefined },
     destinations: new Destinations(new Scanner()),
     self: host.peerId.toString(),
-    clock,
     random: { next: Math.random, bytes: length => crypto.getRandomValues(new Uint8Array(length)) },
     folder: join(data, 'files'),
     reshares: {
@@ -211,7 +212,9 @@ export async function startGetter(
       uses: () => false,
       isUnshared: () => false
     },
-    ...options
+    ...options,
+    // The transfer is real, so it ticks in real time. A given clock decides when pauses and patience end.
+    clock: { now: () => time.now(), steadyNow: () => time.steadyNow(), timers: systemClock.timers }
   })
   await downloads.start(new AbortController().signal)
   return {

@@ -7,6 +7,7 @@ import { multiaddr } from '@multiformats/multiaddr'
 import { readPasted } from '../../src/content/index.ts'
 import type { Download, GetEvent } from '../../src/node/api/api.ts'
 import { DownloadLimit } from '../../src/node/download/sources/download-limit.ts'
+import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { decodeFileMessage } from '../../src/wire/file-message.ts'
 import { ManualClock } from '../support/manual-clock.ts'
@@ -22,7 +23,7 @@ import {
 import { received } from './transfer-outcomes.ts'
 
 const MIB = 1024 * 1024
-const clock = { now: () => Date.now() }
+const clock = systemClock
 
 async function get(
   { downloads }: Getter,

@@ -2,8 +2,8 @@
  * A clock that moves only when a test says so.
  */
 import { setImmediate as turn } from 'node:timers/promises'
-import type { Clock, Timers } from '../../src/base/ports.ts'
-import { systemTimers } from '../../src/node/timing/timers.ts'
+import type { Clock, PartialClock, Timers } from '../../src/base/ports.ts'
+import { systemClock } from '../../src/node/timing/system-clock.ts'
 
 interface Timer {
   dueAt: number
@@ -31,6 +31,10 @@ export class ManualClock implements Clock {
     return this.#startedAt + this.#uptime
   }
 
+  steadyNow(): number {
+    return Math.floor(performance.timeOrigin + this.#uptime)
+  }
+
   /** Lets `ms` pass, and fires the timers that fall due, in order. Promises settle before and after each; I/O may not. */
   async advance(ms: number): Promise<void> {
     const end = this.#uptime + ms
@@ -46,6 +50,14 @@ export class ManualClock implements Clock {
     this.#uptime = Math.max(this.#uptime, end)
   }
 
+  /** A quicker `advance` for long spans: timers fire late, at the end of the step in which they fall due. */
+  async advanceInSteps(ms: number, stepMs: number): Promise<void> {
+    for (let left = ms; left > 0; left -= stepMs) {
+      this.#uptime += Math.min(left, stepMs)
+      await this.advance(0)
+    }
+  }
+
   /** Moves only `now`, as when the time is set or the machine has slept. No timer notices. */
   jump(ms: number): void {
     this.#startedAt += ms
@@ -57,18 +69,38 @@ export class ManualClock implements Clock {
   }
 }
 
-/** For whole nodes: runs in real time, but `skip` jumps ahead, and only `skip` fires the clock's intervals. */
-export class SkippingClock implements Clock {
-  readonly #skipped = new ManualClock(0)
-  readonly timers: Timers = { ...systemTimers, every: this.#skipped.timers.every }
+/** For whole nodes: runs in real time, but `skip` moves the date and fires each interval that fits once. It fires no timeouts. */
+export class SkippingClock implements PartialClock {
+  readonly #intervals = new Set<{ ms: number; task: () => void }>()
+  #skippedMs = 0
+  readonly timers: Timers = {
+    ...systemClock.timers,
+    every: (ms, task, options) => {
+      const cancelReal = systemClock.timers.every(ms, task, options)
+      const interval = { ms, task }
+      this.#intervals.add(interval)
+      return () => {
+        cancelReal()
+        this.#intervals.delete(interval)
+      }
+    }
+  }
 
   now(): number {
-    return Date.now() + this.#skipped.now()
+    return Date.now() + this.#skippedMs
   }
 
   /** @param asleepMs - more time, which passes first and fires nothing */
   async skip(ms: number, asleepMs = 0): Promise<void> {
-    this.#skipped.jump(asleepMs)
-    await this.#skipped.advance(ms)
+    await turn()
+    this.#skippedMs += asleepMs + ms
+    for (const interval of [...this.#intervals])
+      if (interval.ms <= ms && this.#intervals.has(interval)) interval.task()
+    await turn()
   }
+}
+
+/** For simulations that keep their own time and drive the intervals. Timeouts run in real time. */
+export function tickingClock(now: () => number, every: Timers['every']): Clock {
+  return { now, steadyNow: now, timers: { ...systemClock.timers, every } }
 }

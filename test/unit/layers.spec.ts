@@ -309,6 +309,17 @@ describe('the layers', () => {
     )
   })
 
+  it('let the node use no time but its clock, except to measure work and to yield', () => {
+    const realTime =
+      /\b(set(Timeout|Interval)|performance\.|Date\.now|new Date\(\)|AbortSignal\.timeout|hrtime|system-clock)/
+    assert.deepEqual(
+      using(realTime)
+        .filter(path => path.startsWith('node/'))
+        .sort(),
+      ['node/timing/system-clock.ts', 'node/timing/work-time.ts']
+    )
+  })
+
   it('keep pure folders free of packages that touch the world', () => {
     for (const module of all.filter(({ folder }) => PURE.includes(folder))) {
       for (const specifier of module.imports.filter(name => !name.startsWith('.'))) {

@@ -5,6 +5,7 @@
 import type { Connection, Libp2p } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import type { PeerKey } from '../../base/ports.ts'
+import { systemClock } from '../../node/timing/system-clock.ts'
 import { timeLimit } from '../../node/timing/time-limit.ts'
 import type { Protocol } from './protocols.ts'
 import { FrameStream, StreamError } from './streams.ts'
@@ -28,7 +29,7 @@ export async function openStream(
 ): Promise<FrameStream> {
   const connection = directConnection(host, peer)
   if (connection === undefined) throw new StreamError({ code: 'closed', message: `not connected to ${peer}` })
-  using limit = timeLimit(OPEN_TIMEOUT_MS, signal)
+  using limit = timeLimit(systemClock, OPEN_TIMEOUT_MS, signal)
   const stream = await connection.newStream(id, {
     signal: limit.signal,
     maxOutboundStreams: maxStreams,

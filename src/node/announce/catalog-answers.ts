@@ -2,13 +2,13 @@
  * Answers to those who pull pages from this node, its own and those it knows of others.
  */
 
-import { setTimeout as sleep } from 'node:timers/promises'
 import { Counters } from '../../base/counters.ts'
 import { PeerBuckets } from '../../base/peer-buckets.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { KnownCatalog, OwnCatalog, PageList } from '../../catalog/index.ts'
 import type { CatalogMessage } from '../../wire/catalog-message.ts'
 import { HASH_BYTES } from '../../wire/limits.ts'
+import { sleep } from '../timing/timers.ts'
 
 /** What one peer can pull: at once the catalog of a small network, then a little, delayed and never punished. */
 export const PULL_RATE = { burst: 8 * 1024 * 1024, perSecond: 64 * 1024 }
@@ -91,7 +91,7 @@ export class CatalogAnswers {
     const { clock } = this.#init
     const bucket = this.#buckets.of(from, clock.now())
     while (!bucket.take(bytes, clock.now())) {
-      await sleep(Math.max(1, bucket.waitMs(bytes, clock.now())), undefined, { signal, ref: false })
+      await sleep(clock, Math.max(1, bucket.waitMs(bytes, clock.now())), { signal, keepAlive: false })
     }
   }
 }

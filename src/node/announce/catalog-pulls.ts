@@ -12,7 +12,7 @@ import { MAX_SINGLE_PAGES } from '../../wire/limits.ts'
 import { pageHash, pagesRoot } from '../../wire/page.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { steadyNow, timersOf } from '../timing/timers.ts'
+import { workTime } from '../timing/work-time.ts'
 
 /** Providers that are pulled at the same time. Each may hold about a MiB that has come. */
 const MAX_PULLS = 32
@@ -71,7 +71,7 @@ export class CatalogPulls {
 
   constructor(init: CatalogPullsInit) {
     this.#init = init
-    this.#pump = new DelayedTask(() => this.#start(), init.onError, timersOf(init.clock))
+    this.#pump = new DelayedTask(init.clock, () => this.#start(), init.onError)
   }
 
   /** From now on what is wanted is pulled. `signal` ends all pulls. */
@@ -95,7 +95,7 @@ export class CatalogPulls {
 
   #start(): void {
     if (this.#signal.aborted) return
-    const now = steadyNow(this.#init.clock)
+    const now = this.#init.clock.steadyNow()
     if (this.#active.size < MAX_PULLS) this.#startPulls(now)
 
     for (const provider of this.#pauses.keys()) {
@@ -110,7 +110,7 @@ export class CatalogPulls {
 
   #startPulls(now: number): void {
     const waits = (provider: PeerKey): boolean => (this.#pauses.get(provider)?.until ?? 0) > now
-    const start = performance.now()
+    const start = workTime()
     const isTaken = (provider: PeerKey): boolean => this.#active.has(provider) || waits(provider)
     const queued = this.#startBatches(isTaken)
     const wanted = this.#init.known.wanted(
@@ -120,7 +120,7 @@ export class CatalogPulls {
         this.#batched.get(provider) === true ||
         tellers.every(teller => this.#isBusy(teller))
     )
-    this.#choiceMs = performance.now() - start
+    this.#choiceMs = workTime() - start
     for (const want of wanted) {
       // Each takes room at the peer that is asked first, so the next one may have to wait.
       this.#active.set(want.provider, this.#run(want))
@@ -162,7 +162,7 @@ export class CatalogPulls {
     const single = [...byRoot.values()].map(([first]) => (first as Wanted).provider)
     // The message must name a page, and no page has a root as its hash.
     const request = { provider: single[0] as PeerKey, hashes: [...byRoot.keys().take(1)], single }
-    using limit = timeLimit(BATCH_TIMEOUT_MS, this.#signal)
+    using limit = timeLimit(this.#init.clock, BATCH_TIMEOUT_MS, this.#signal)
     this.counts.add('batches')
     let pages = 0
     for await (const answer of links.request(teller, { type: 'get-pages', ...request }, limit.signal)) {
@@ -193,7 +193,7 @@ export class CatalogPulls {
     if (outcome === 'failed') {
       const tries = (this.#pauses.get(provider)?.tries ?? 0) + 1
       const pause = backoffMs(tries - 1, FIRST_PAUSE_MS, LONGEST_PAUSE_MS)
-      this.#pauses.set(provider, { tries, until: steadyNow(clock) + pause })
+      this.#pauses.set(provider, { tries, until: clock.steadyNow() + pause })
     } else {
       this.#pauses.delete(provider)
     }
@@ -202,7 +202,7 @@ export class CatalogPulls {
   }
 
   async #pull(want: Wanted): Promise<PullOutcome> {
-    using limit = timeLimit(PULL_TIMEOUT_MS, this.#signal)
+    using limit = timeLimit(this.#init.clock, PULL_TIMEOUT_MS, this.#signal)
     for (const teller of want.tellers) {
       if (this.#isOutdated(want)) return 'outdated'
       if (this.#signal.aborted) return 'failed'

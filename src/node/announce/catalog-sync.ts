@@ -29,7 +29,7 @@ import type { ListingState } from '../../wire/listing.ts'
 import type { Status } from '../api/api.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { timersOf } from '../timing/timers.ts'
+import { workTime } from '../timing/work-time.ts'
 import { AnnouncementReceiver } from './announcement-receiver.ts'
 import { browse, type PageReader, readPages } from './browse.ts'
 import { CatalogAnswers } from './catalog-answers.ts'
@@ -151,7 +151,7 @@ export class CatalogSync {
     const onError = (error: unknown): void => init.onError?.(error)
     this.#init = init
     this.#limits = { ...CACHE_LIMITS, ...init.limits }
-    this.#timers = timersOf(clock)
+    this.#timers = clock.timers
     this.#opener = new HeadOpener(seal)
     this.#own = new OwnCatalog({ self, nickname, store: own, seal, ttlS: HEAD_TTL_S, lastSeq })
     this.#known = new KnownCatalog({
@@ -180,9 +180,9 @@ export class CatalogSync {
       onHints: init.onHints,
       onVerdict: (...about) => this.#onVerdict(...about)
     })
-    this.#publishing = new DelayedTask(() => this.#publish(), onError, this.#timers)
-    this.#settling = new DelayedTask(() => this.#settle(), onError, this.#timers)
-    this.#checkingListing = new DelayedTask(() => this.#checkListing(), onError, this.#timers)
+    this.#publishing = new DelayedTask(clock, () => this.#publish(), onError)
+    this.#settling = new DelayedTask(clock, () => this.#settle(), onError)
+    this.#checkingListing = new DelayedTask(clock, () => this.#checkListing(), onError)
   }
 
   /** Resolves at once: publishing, pushing and pulling go on by themselves until `stop`, or until `signal` aborts. */
@@ -280,7 +280,7 @@ export class CatalogSync {
     await Promise.all([this.#publishing.cancel(), this.#checkingListing.cancel()])
     const { clock } = this.#init
     if (this.#own.current === undefined && !this.#own.needsHead) return
-    using limit = timeLimit(GOODBYE_MS)
+    using limit = timeLimit(clock, GOODBYE_MS)
     await this.#spread(await this.#own.goodbye(clock.now()), limit.signal)
   }
 
@@ -360,7 +360,7 @@ export class CatalogSync {
   }
 
   async #askForHead(neighbour: PeerKey, provider: PeerKey): Promise<void> {
-    using limit = timeLimit(HEAD_REQUEST_MS, this.#running)
+    using limit = timeLimit(this.#init.clock, HEAD_REQUEST_MS, this.#running)
     for await (const answer of this.#init.links.request(
       neighbour,
       { type: 'get-page-list', provider },
@@ -524,11 +524,11 @@ export class CatalogSync {
   }
 
   async #settleAll(): Promise<void> {
-    const start = performance.now()
+    const start = workTime()
     const refused: RefusedEntry[] = []
     while (this.#own.settle(refused) && !this.#running.aborted) await yieldToOthers()
     this.#counts.add('refused-entries', refused.length)
-    this.#settleMs = performance.now() - start
+    this.#settleMs = workTime() - start
   }
 
   /** Neighbours that the topic does not reach are told beside it. */

@@ -11,7 +11,6 @@ import type { HeadNotice } from '../../wire/catalog-message.ts'
 import { MAX_HEADS_PER_FRAME } from '../../wire/limits.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { timersOf } from '../timing/timers.ts'
 
 /** How often heads of others are told: at once while that is rare, else what changed in 2 s goes together. */
 const PUSH_RATE = { burst: 20, perSecond: 1 / 2 }
@@ -62,7 +61,7 @@ export class HeadPushes {
   constructor(init: HeadPushesInit) {
     this.#init = init
     this.#rate = new TokenBucket(PUSH_RATE, init.clock.now())
-    this.#later = new DelayedTask(() => this.#pushAll(), init.onError, timersOf(init.clock))
+    this.#later = new DelayedTask(init.clock, () => this.#pushAll(), init.onError)
   }
 
   start(signal: AbortSignal): void {
@@ -184,7 +183,7 @@ export class HeadPushes {
   async #send(peer: PeerKey, heads: HeadNotice[], isLast: boolean): Promise<void> {
     for (let i = 0; i === 0 || i < heads.length; i += MAX_HEADS_PER_FRAME) {
       const part = heads.slice(i, i + MAX_HEADS_PER_FRAME)
-      using limit = timeLimit(PUSH_TIMEOUT_MS, this.#signal)
+      using limit = timeLimit(this.#init.clock, PUSH_TIMEOUT_MS, this.#signal)
       const last = isLast && i + part.length === heads.length
       await this.#init.links.push(peer, { type: 'heads', heads: part, ...(last && { last }) }, limit.signal)
       this.counts.add('frames')

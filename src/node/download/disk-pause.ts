@@ -3,7 +3,6 @@
  * tries become rare, unless something has changed that may help.
  */
 import { BLOCK_BYTES } from '../../wire/limits.ts'
-import { steadyNow } from '../timing/timers.ts'
 import type { Disk, DownloadsOptions } from './download-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
 
@@ -40,7 +39,7 @@ export class DiskPause {
   ): Promise<DiskPause> {
     const disk = await files.diskOf(target).catch(() => undefined)
     const bytes = size === null ? BLOCK_BYTES : size - bytesDone
-    return new DiskPause({ disk, bytes, faults }, steadyNow(clock), diskRetryMs)
+    return new DiskPause({ disk, bytes, faults }, clock.steadyNow(), diskRetryMs)
   }
 
   /** @param wasWritten - another download was written to `disk` just now */

@@ -2,7 +2,6 @@
  * One download as it is listed: its record, its run if it runs, and those who watch it.
  */
 
-import { setTimeout as wait } from 'node:timers/promises'
 import { Bitset } from '../../base/bitset.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { asReason, type Problem, type Reason, withReason } from '../../base/reasons.ts'
@@ -12,7 +11,7 @@ import type { Download, DownloadSource, GetEvent } from '../api/api.ts'
 import { NodeError, noSource, onlyFiles } from '../api/errors.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { steadyNow } from '../timing/timers.ts'
+import { sleep } from '../timing/timers.ts'
 import type { DiskPause } from './disk-pause.ts'
 import type { DownloadResult } from './download-ports.ts'
 import { type DownloadRecord, type DownloadRequest, identityOf, updateOf } from './download-record.ts'
@@ -461,27 +460,27 @@ export async function* waitFor(
   item: DownloadItem,
   { timeoutMs, clock, signal }: { timeoutMs?: number; clock: Clock; signal: AbortSignal }
 ): AsyncGenerator<GetEvent> {
-  const since = steadyNow(clock)
+  const since = clock.steadyNow()
   for (let told: number | undefined; ; ) {
     signal.throwIfAborted()
     if (item.failure !== undefined) throw item.failure
     if (item.record.state === 'done') break
     if (item.changes.count !== told) {
       told = item.changes.count
-      const isWaiting = item.job?.pool.awaitsPath === true && steadyNow(clock) - since >= CUT_OFF_MS
+      const isWaiting = item.job?.pool.awaitsPath === true && clock.steadyNow() - since >= CUT_OFF_MS
       const waiting = isWaiting ? `${item.job?.trouble.message}; retrying until the timeout` : undefined
       yield { type: 'progress', ...item.view(), ...(waiting !== undefined && { waiting }) }
-      await Promise.race([item.ended, wait(item.progressMs)])
+      await Promise.race([item.ended, sleep(clock, item.progressMs)])
     } else if (timeoutMs === undefined) await item.changes.after(told, signal)
     else {
-      using limit = timeLimit(LOOK_MS, signal)
+      using limit = timeLimit(clock, LOOK_MS, signal)
       await item.changes.after(told, limit.signal)
     }
     if (timeoutMs === undefined) continue
     const patience = item.job?.pool.isCutOff === true ? Math.min(timeoutMs, CUT_OFF_MS) : timeoutMs
     const stuck = whyStuck(
       item,
-      Math.max(since, item.job?.fedAt ?? item.strandedAt ?? Infinity) + patience <= steadyNow(clock)
+      Math.max(since, item.job?.fedAt ?? item.strandedAt ?? Infinity) + patience <= clock.steadyNow()
     )
     if (stuck !== undefined) throw stuck
   }

@@ -5,7 +5,6 @@ import type { Clock } from '../../base/ports.ts'
 import { buildManifest, type Manifest } from '../../content/index.ts'
 import { NodeError, onlyFiles } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { steadyNow } from '../timing/timers.ts'
 import { type BlockReader, servedManifest } from './content-reader.ts'
 import type { DownloadItem } from './download-item.ts'
 import type { DownloadStore, PartFiles } from './download-ports.ts'
@@ -101,7 +100,7 @@ export class DownloadReading implements BlockReader {
   ): Promise<T> {
     const { clock, stopped } = this.#ports
     const item = this.#item
-    let movedAt = steadyNow(clock)
+    let movedAt = clock.steadyNow()
     let wasQueued = item.isQueued
     for (;;) {
       signal.throwIfAborted()
@@ -113,10 +112,10 @@ export class DownloadReading implements BlockReader {
       if (found !== undefined) return found
       throwIfOver(item)
       // Sources are waited for from its turn on.
-      if (item.isMoving || item.isQueued !== wasQueued) movedAt = steadyNow(clock)
-      else if (steadyNow(clock) - movedAt > this.#timeoutMs) throw this.#timedOut(what)
+      if (item.isMoving || item.isQueued !== wasQueued) movedAt = clock.steadyNow()
+      else if (clock.steadyNow() - movedAt > this.#timeoutMs) throw this.#timedOut(what)
       wasQueued = item.isQueued
-      using limit = timeLimit(LOOK_MS, signal, stopped)
+      using limit = timeLimit(clock, LOOK_MS, signal, stopped)
       await item.changes.after(seen, limit.signal)
     }
   }

@@ -5,7 +5,6 @@
 import { dirname, join } from 'node:path'
 import { problemOf } from '../../base/reasons.ts'
 import { isDiskPause, NodeError, nodeStops } from '../api/errors.ts'
-import { steadyNow } from '../timing/timers.ts'
 import { DISK_CHECK_MS, DiskPause } from './disk-pause.ts'
 import type { DownloadItem } from './download-item.ts'
 import type { DownloadList } from './download-list.ts'
@@ -71,13 +70,13 @@ export class DownloadRunner {
 
   every(ms: number, work: () => Promise<void>): void {
     if (this.stopped.aborted) return
-    const timer = setInterval(() => this.track(work()), ms).unref()
-    this.stopped.addEventListener('abort', () => clearInterval(timer))
+    const cancelTimer = this.#options.clock.timers.every(ms, () => this.track(work()))
+    this.stopped.addEventListener('abort', cancelTimer)
   }
 
   startWaiting(): void {
     if (this.stopped.aborted) return
-    const now = steadyNow(this.#options.clock)
+    const now = this.#options.clock.steadyNow()
     const { start, suspend } = this.#queue.next([...this.#list.items()], now)
     for (const item of suspend) if (!item.isHalted) this.track(item.halt('it has no source'))
     for (const item of start) {
@@ -161,7 +160,7 @@ export class DownloadRunner {
   }
 
   #reportProgress(item: DownloadItem): void {
-    if (item.mayTell(steadyNow(this.#options.clock))) this.#list.report(item)
+    if (item.mayTell(this.#options.clock.steadyNow())) this.#list.report(item)
   }
 
   /** Remembered at once: another run may need no source any more. */
@@ -198,7 +197,7 @@ export class DownloadRunner {
       const disk = await files
         .diskOf(written ?? item.record.target)
         .catch(error => void this.#options.onError?.(error))
-      const isOver = diskPause.isOver(disk, steadyNow(clock), written !== undefined)
+      const isOver = diskPause.isOver(disk, clock.steadyNow(), written !== undefined)
       if (isOver && item.diskPause === diskPause) item.reopen()
     }
     this.startWaiting()

@@ -15,7 +15,6 @@ import type { BlockSource, ServedFile } from '../../swarm/index.ts'
 import type { Download, GetEvent } from '../api/api.ts'
 import { hasFault, NodeError, nodeStops } from '../api/errors.ts'
 import type { Copy } from '../placed/placed-index.ts'
-import { steadyNow } from '../timing/timers.ts'
 import { type DownloadItem, waitFor } from './download-item.ts'
 import { DownloadList } from './download-list.ts'
 import type { DownloadResult, DownloadsOptions } from './download-ports.ts'
@@ -47,7 +46,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
     this.#list = new DownloadList(options)
     this.#runner = new DownloadRunner(this.#list, options)
     this.#requests = new DownloadRequests(this.#list, this.#runner, options)
-    this.#idleReaders = new IdleReaderTimeout(options.idleReaderMs, item =>
+    this.#idleReaders = new IdleReaderTimeout(options.clock, options.idleReaderMs, item =>
       this.#runner.track(this.#endUnread(item))
     )
   }
@@ -131,7 +130,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
   /** How long a running download has received nothing from its sources; 0 if it is not running. */
   starvedMs(id: string): number {
     const job = this.#list.find(id)?.job
-    return job === undefined || job.isEnding ? 0 : steadyNow(this.#options.clock) - job.fedAt
+    return job === undefined || job.isEnding ? 0 : this.#options.clock.steadyNow() - job.fedAt
   }
 
   /** The listed downloads to a path. */

@@ -2,11 +2,11 @@
  * Finds the downloads that `get --update` replaces. Unrelated downloads can have the same name and destination, so it takes
  * evidence: the same share and path, the same content, or the same place in the author's list.
  */
-import { setTimeout as wait } from 'node:timers/promises'
-import type { PeerKey } from '../../base/ports.ts'
+import type { Clock, PeerKey } from '../../base/ports.ts'
 import { isInternetCode } from '../../typed/code-text.ts'
 import { listed, NodeError } from '../api/errors.ts'
 import { isFolderRow, type PlacedIndex } from '../placed/placed-index.ts'
+import { sleep } from '../timing/timers.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import {
   copyOf,
@@ -20,7 +20,7 @@ import { cameFrom, replacedBy } from './owners.ts'
 /** A link can be newer than the list of its author. */
 const RELIST_MS = [250, 750, 2_000]
 
-type Ports = Pick<DownloadsOptions, 'placed' | 'finder' | 'onError'>
+type Ports = Pick<DownloadsOptions, 'placed' | 'finder' | 'clock' | 'onError'>
 type Verdict = 'same' | 'other' | 'unknown'
 
 /** A file or folder of the author's that has the name of the update. */
@@ -65,7 +65,7 @@ export async function earlierVersions(
     const [path, another] = pathsAt(author, target)
     // Only a download without a recorded path has to be looked for in the whole list.
     const isLocated = another === undefined && open.every(record => pathsAt(author, record).length > 0)
-    const list = await listOf(author, (isLocated && path) || '', request).catch(error => {
+    const list = await listOf(ports.clock, author, (isLocated && path) || '', request).catch(error => {
       if (proven.length === 0 && !yes) throw error
       ports.onError?.(error)
     })
@@ -150,7 +150,12 @@ function pathsOf(
   return possible.flatMap(({ path }, i) => (scores[i] === best ? path : []))
 }
 
-async function listOf(author: PeerKey, within: string, request: DownloadRequest): Promise<AuthorList> {
+async function listOf(
+  clock: Clock,
+  author: PeerKey,
+  within: string,
+  request: DownloadRequest
+): Promise<AuthorList> {
   const { target } = request
   const named = pathsAt(author, target)
   const isMeant = ({ path, cids }: Namesake): boolean => {
@@ -161,7 +166,7 @@ async function listOf(author: PeerKey, within: string, request: DownloadRequest)
     const namesakes = await namesakesAt(author, within, request)
     const meant = namesakes.filter(isMeant)
     if (meant.length > 0 || attempt === RELIST_MS.length) return { author, namesakes, meant }
-    await wait(RELIST_MS[attempt])
+    await sleep(clock, RELIST_MS[attempt] as number)
   }
 }
 

@@ -2,18 +2,22 @@
  * Downloads for readers that nobody reads just now: they go on for a while, because a player that jumps hangs up and
  * asks again.
  */
+
+import type { Clock } from '../../base/ports.ts'
 import type { DownloadItem } from './download-item.ts'
 
 /** How long, ms. */
 const IDLE_READER_MS = 10_000
 
 export class IdleReaderTimeout {
+  readonly #clock: Clock
   readonly #idleReaderMs: number
   readonly #onEnd: (item: DownloadItem) => void
-  readonly #timers = new Map<DownloadItem, NodeJS.Timeout>()
+  readonly #timers = new Map<DownloadItem, () => void>()
 
   /** @param onEnd - nobody came back */
-  constructor(idleReaderMs: number | undefined, onEnd: (item: DownloadItem) => void) {
+  constructor(clock: Clock, idleReaderMs: number | undefined, onEnd: (item: DownloadItem) => void) {
+    this.#clock = clock
     this.#idleReaderMs = idleReaderMs ?? IDLE_READER_MS
     this.#onEnd = onEnd
   }
@@ -26,16 +30,16 @@ export class IdleReaderTimeout {
       this.#timers.delete(item)
       if (!item.isRead && item.record.owner === 'reader' && item.record.state !== 'done') this.#onEnd(item)
     }
-    this.#timers.set(item, setTimeout(end, this.#idleReaderMs).unref())
+    this.#timers.set(item, this.#clock.timers.after(this.#idleReaderMs, end))
   }
 
   onBack(item: DownloadItem): void {
-    clearTimeout(this.#timers.get(item))
+    this.#timers.get(item)?.()
     this.#timers.delete(item)
   }
 
   stop(): void {
-    for (const timer of this.#timers.values()) clearTimeout(timer)
+    for (const cancel of this.#timers.values()) cancel()
     this.#timers.clear()
   }
 }

@@ -41,7 +41,7 @@ export type Differences = Required<Pick<Follow, 'edited' | 'waiting' | 'unavaila
 
 export class FollowedCopy implements CopyObserver {
   differences: Differences = { edited: [], waiting: [], unavailable: [], extra: [], kept: [] }
-  /** When `check` will next look at every file, by `performance.now`. */
+  /** When `check` will next look at every file, by `uptime`. */
   checkAt = 0
   /** Every file has been checked since the node started. */
   isChecked = false
@@ -128,7 +128,7 @@ export class FollowedCopy implements CopyObserver {
     const isThere = (await files.stat(copy.root))?.isFolder === true
     const monitor = await this.#joinMonitor()
     await abortable(monitor.idle(), signal)
-    const startedAt = performance.now()
+    const startedAt = this.#ports.clock.timers.uptime()
     await abortable(monitor.check(startedAt >= this.checkAt && !this.#changed.has('') ? [''] : []), signal)
     this.#noteAbandonedCopies(copy)
     const isFull = this.#changed.has('')
@@ -149,7 +149,7 @@ export class FollowedCopy implements CopyObserver {
       }
     if (isFull) {
       await this.backUp()
-      const endedAt = performance.now()
+      const endedAt = this.#ports.clock.timers.uptime()
       this.isChecked = true
       this.checkAt = endedAt + Math.max(MIN_CHECK_PAUSE_MS, PAUSE_FACTOR * (endedAt - startedAt))
     }

@@ -12,6 +12,7 @@ import { NeedsConfirmation } from '../download/placing/placement.ts'
 import type { ProviderFinder } from '../download/sources/provider-finder.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { timeLimit } from '../timing/time-limit.ts'
+import { KEEP_ALIVE, scoped } from '../timing/timers.ts'
 import { type CopyPorts, FollowedCopy } from './followed-copy.ts'
 import { continues, markOf } from './history.ts'
 import { LOOP_CHECK_MS, LoopGuard, type LoopGuardPorts } from './loop-guard.ts'
@@ -180,7 +181,8 @@ export class Follower {
       // What failed while the author was away may succeed now.
       if (obstacle !== null && this.watch.obstacle === null) retryAt = 0
       obstacle = this.watch.obstacle
-      const mayRetry = performance.now() >= retryAt && !(this.#failure?.error instanceof NeedsConfirmation)
+      const mayRetry =
+        this.#ports.clock.timers.uptime() >= retryAt && !(this.#failure?.error instanceof NeedsConfirmation)
       try {
         if (latest !== undefined && this.watch.exclusion === undefined)
           await this.#loopGuard.check(latest, signal)
@@ -204,13 +206,17 @@ export class Follower {
         const isAway = error instanceof NodeError && 'isAway' in error.fault
         // A watch does not survive its disk, and files may change while that is elsewhere.
         if (isAway) await this.copy.close()
-        retryAt = performance.now() + backoffMs(isAway ? 0 : failures++, FIRST_RETRY_MS, MAX_RETRY_MS)
+        retryAt =
+          this.#ports.clock.timers.uptime() + backoffMs(isAway ? 0 : failures++, FIRST_RETRY_MS, MAX_RETRY_MS)
       }
       this.#report()
       const idleMs = this.saved.loop === undefined || obstacle !== null ? MAX_RETRY_MS : LOOP_CHECK_MS
       const untilCheck =
-        this.#reached === undefined ? idleMs : Math.ceil(this.copy.checkAt - performance.now())
+        this.#reached === undefined
+          ? idleMs
+          : Math.ceil(this.copy.checkAt - this.#ports.clock.timers.uptime())
       using pause = timeLimit(
+        this.#ports.clock,
         this.#failure === undefined ? Math.max(STALL_CHECK_MS, untilCheck) : FIRST_RETRY_MS,
         signal
       )
@@ -245,7 +251,7 @@ export class Follower {
     this.#failure = undefined
     // Something changed here during the update.
     if (!this.copy.has(version) || !this.copy.isChecked)
-      return void setTimeout(() => this.#news.notify(), STALL_CHECK_MS).unref()
+      return void this.#ports.clock.timers.after(STALL_CHECK_MS, () => this.#news.notify())
     this.#reached = version
     this.watch.reportKept(this.copy.versions.lostFiles().length)
     saved.isDiverged = undefined
@@ -294,11 +300,20 @@ export class Follower {
       yes: choice === 'confirm',
       sources: restricted ? { only: signer } : undefined
     })
-    using _check = setInterval(() => {
-      if (this.watch.latest?.root !== root && (downloads.isStalled(id, STALLED_MS) || downloads.isHeldUp(id)))
-        outdated.abort()
-      this.#checkStall(id)
-    }, STALL_CHECK_MS)
+    using _check = scoped(
+      this.#ports.clock.timers.every(
+        STALL_CHECK_MS,
+        () => {
+          if (
+            this.watch.latest?.root !== root &&
+            (downloads.isStalled(id, STALLED_MS) || downloads.isHeldUp(id))
+          )
+            outdated.abort()
+          this.#checkStall(id)
+        },
+        KEEP_ALIVE
+      )
+    )
     try {
       for await (const event of downloads.watch(id, AbortSignal.any([signal, outdated.signal]))) {
         if (event.state === 'paused' && this.#download?.state !== 'paused') this.copy.list()

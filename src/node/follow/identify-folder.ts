@@ -11,7 +11,7 @@ import type { WatchPorts } from './version-watch.ts'
 /** Without an answer, the follow starts all the same and asks again. */
 const ASK_MS = 3_000
 
-type Ports = Pick<WatchPorts, 'links' | 'seal' | 'onError'>
+type Ports = Pick<WatchPorts, 'links' | 'seal' | 'clock' | 'onError'>
 
 /** Undefined when the peer cannot tell now, or is a follower itself. @throws NodeError `bad-input` when it could be several */
 export async function identifyFolder(
@@ -37,10 +37,10 @@ export async function identifyFolder(
 async function ask(
   author: PeerKey,
   folder: NamedFolder,
-  { links, seal }: Ports,
+  { links, seal, clock }: Ports,
   signal: AbortSignal
 ): Promise<FolderId | 'ambiguous' | undefined> {
-  using limit = timeLimit(ASK_MS, signal)
+  using limit = timeLimit(clock, ASK_MS, signal)
   const request = { author, folder, after: 0, wait: false, maxUnreadable: MAX_UNREADABLE_PATHS }
   const answer = await links.ask(author, request, limit.signal)
   if (answer.type === 'no-newer' && answer.reason === 'ambiguous') return 'ambiguous'

@@ -1,7 +1,7 @@
 /**
  * Asks a follower what it has of the versions that this node has forgotten.
  */
-import type { PeerKey } from '../../base/ports.ts'
+import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { HeadSeal } from '../../catalog/index.ts'
 import { decodeVersion, type FolderId, MAX_KEPT_CIDS, type Version } from '../../wire/follow-message.ts'
 import { MAX_UNREADABLE_PATHS } from '../../wire/limits.ts'
@@ -18,6 +18,7 @@ const TIMEOUT_MS = 120_000
 const MAX_PAGES = (2 * MAX_FOLLOWED_FILES) / MAX_KEPT_CIDS
 
 export interface OfferPorts {
+  clock: Clock
   self: PeerKey
   links: VersionLinks
   seal: Pick<HeadSeal, 'open'>
@@ -28,10 +29,10 @@ export interface OfferPorts {
 export async function keptOffers(
   peer: PeerKey,
   folder: FolderId,
-  { self, links, seal, versions }: OfferPorts,
+  { self, links, seal, versions, clock }: OfferPorts,
   signal: AbortSignal
 ): Promise<KeptOffer[]> {
-  using limit = timeLimit(TIMEOUT_MS, signal)
+  using limit = timeLimit(clock, TIMEOUT_MS, signal)
   const request = { author: self, folder, after: 0, wait: false, maxUnreadable: MAX_UNREADABLE_PATHS }
   const listCids = async (): Promise<string[] | undefined> => {
     const cids: string[] = []

@@ -4,7 +4,6 @@
  */
 import type { Clock } from '../../base/ports.ts'
 import { isFolderRow, type PlacedIndex } from '../placed/placed-index.ts'
-import { steadyNow } from '../timing/timers.ts'
 import { FOLLOWER_ASKS_MS, type Loops, type Trace } from './loops.ts'
 import { HOLD_MS } from './own-versions.ts'
 import type { SavedFollow } from './ports.ts'
@@ -35,7 +34,7 @@ export class LoopGuard {
   constructor(saved: SavedFollow, ports: LoopGuardPorts) {
     this.#saved = saved
     this.#ports = ports
-    this.#awayAt = steadyNow(ports.clock)
+    this.#awayAt = ports.clock.steadyNow()
   }
 
   /** Updates `saved.loop`. Call it before a version is applied. */
@@ -45,8 +44,8 @@ export class LoopGuard {
     // A loop through a group folder also has an ordinary follow, which is the one to pause.
     if (saved.groupFolder !== undefined) return
     const validMs = saved.loop === undefined ? HOLD_MS : LOOP_CHECK_MS
-    if (this.#checked?.root === root && steadyNow(clock) - this.#checked.at < validMs) return
-    const at = steadyNow(clock)
+    if (this.#checked?.root === root && clock.steadyNow() - this.#checked.at < validMs) return
+    const at = clock.steadyNow()
     const loop = await this.#judge(
       await loops.trace({ from: { author: signer, share, path }, into: saved.path }, signal)
     )
@@ -58,7 +57,7 @@ export class LoopGuard {
 
   async #judge(trace: Trace): Promise<SavedFollow['loop']> {
     const { loop, path, restricted } = this.#saved
-    const now = steadyNow(this.#ports.clock)
+    const now = this.#ports.clock.steadyNow()
     if (trace === 'loop') return 'traced'
     if (trace === 'unreachable') {
       this.#awayAt = now

@@ -11,7 +11,6 @@ import { NodeError } from '../api/errors.ts'
 import { isInside } from '../share/share-refusals.ts'
 import type { Shares } from '../share/shares.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { steadyNow } from '../timing/timers.ts'
 import { HOLD_MS } from './own-versions.ts'
 import type { WatchPorts } from './version-watch.ts'
 
@@ -74,7 +73,7 @@ export class Loops {
     const { self, shares, realPath, onError } = this.#ports
     const real = await realPath(into)
     if (!shares.list().some(({ path, reshared }) => !reshared && overlap(path, real))) return 'none'
-    using limit = timeLimit(TRACE_MS, signal)
+    using limit = timeLimit(this.#ports.clock, TRACE_MS, signal)
     const seen = new Set<string>()
     const found = new Set<Trace>()
     /** @param part - the part of the copy whose sources are being traced */
@@ -104,7 +103,7 @@ export class Loops {
     const key = `${share}/${path}`
     const roots = this.#served.get(key)?.roots ?? new Map<string, true>()
     if (root !== undefined) setMostRecent(roots, root, true, MAX_SERVED_ROOTS)
-    const askedAt = steadyNow(this.#ports.clock)
+    const askedAt = this.#ports.clock.steadyNow()
     setMostRecent(this.#served, key, { folder: { share, path }, askedAt, roots }, MAX_SERVED_FOLDERS)
   }
 
@@ -113,7 +112,7 @@ export class Loops {
     const { realPath, clock } = this.#ports
     const real = await realPath(path)
     const followed = [...this.#served.values()].flatMap(({ folder, askedAt, roots }) => {
-      const own = steadyNow(clock) - askedAt < FOLLOWER_ASKS_MS ? this.#pathOf(folder) : undefined
+      const own = clock.steadyNow() - askedAt < FOLLOWER_ASKS_MS ? this.#pathOf(folder) : undefined
       return own !== undefined && overlap(own, real) ? [isInside(real, own) ? [] : [...roots.keys()]] : []
     })
     return followed.length === 0 ? undefined : followed.flat()
@@ -128,7 +127,7 @@ export class Loops {
       const folders = (await this.#feedsOf(folder)).map(({ from }) => from)
       return { type: 'no-newer', reason: 'current', upstream: { folders, isComplete: true } }
     }
-    using limit = timeLimit(ASK_MS, signal)
+    using limit = timeLimit(this.#ports.clock, ASK_MS, signal)
     return await links.ask(
       author,
       { author, folder, after: Number.MAX_SAFE_INTEGER, wait: false, trace: true },

@@ -101,7 +101,7 @@ export class OwnVersions {
   }
 
   async #hold(request: VersionRequest, asker: PeerKey, signal: AbortSignal): Promise<VersionAnswer> {
-    using hold = timeLimit(HOLD_MS, signal)
+    using hold = timeLimit(this.#ports.clock, HOLD_MS, signal)
     for (;;) {
       const seen = this.changes.count
       const answer = await this.#answerNow(request, asker)

@@ -42,7 +42,7 @@ interface ShareState {
   path?: string | undefined
   running?: { recovery: Recovery; outdated: AbortController; ended: Promise<void> } | undefined
   /** Runs after a failed attempt. */
-  pause?: NodeJS.Timeout | undefined
+  cancelPause?: (() => void) | undefined
   /** A follower has asked since the last attempt began. */
   hasNews?: boolean
 }
@@ -85,7 +85,7 @@ export class Recoveries {
       this.#save().catch(this.#ports.onError)
     }
     state.hasNews = true
-    if (state.pause === undefined) this.#attempt(state)
+    if (state.cancelPause === undefined) this.#attempt(state)
     this.#show(state)
   }
 
@@ -143,10 +143,10 @@ export class Recoveries {
     const ended = this.#run(state, recovery, AbortSignal.any([this.#stopped.signal, outdated.signal]))
       .catch(error => {
         this.#ports.onError(error)
-        state.pause ??= setTimeout(() => {
-          state.pause = undefined
+        state.cancelPause ??= this.#ports.clock.timers.after(RETRY_MS, () => {
+          state.cancelPause = undefined
           if (state.hasNews) this.#attempt(state)
-        }, RETRY_MS).unref()
+        })
       })
       .finally(() => {
         state.running = undefined

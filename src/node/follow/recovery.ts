@@ -10,6 +10,7 @@ import type { PartFiles } from '../download/download-ports.ts'
 import type { DownloadRecord } from '../download/download-record.ts'
 import type { Downloads } from '../download/downloads.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
+import { KEEP_ALIVE, scoped } from '../timing/timers.ts'
 import { keptOffers, type OfferPorts } from './kept-offers.ts'
 import { type KeptOffer, planRecovery, type RecoveryStep } from './recovery-plan.ts'
 
@@ -84,9 +85,16 @@ export class Recovery {
       recovery: { share, isPrivate: version.restricted && to === 'all' }
     })
     const stall = new AbortController()
-    using _check = setInterval(() => {
-      if (downloads.starvedMs(id) >= STALLED_MS) stall.abort(new Error(`the recovery of ${name} has stalled`))
-    }, STALL_CHECK_MS)
+    using _check = scoped(
+      this.#ports.clock.timers.every(
+        STALL_CHECK_MS,
+        () => {
+          if (downloads.starvedMs(id) >= STALLED_MS)
+            stall.abort(new Error(`the recovery of ${name} has stalled`))
+        },
+        KEEP_ALIVE
+      )
+    )
     try {
       for await (const { state } of downloads.watch(id, AbortSignal.any([signal, stall.signal])))
         this.isPaused = state === 'paused'

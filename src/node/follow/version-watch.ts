@@ -1,7 +1,6 @@
 /**
  * Learns the newest version of one followed folder: from its author, or from other followers while the author is offline.
  */
-import { setTimeout as wait } from 'node:timers/promises'
 import { backoffMs } from '../../base/backoff.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { HeadSeal } from '../../catalog/index.ts'
@@ -11,6 +10,7 @@ import type { Follow } from '../api/api.ts'
 import type { ChangeSignal } from '../timing/change-signal.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import { timeLimit } from '../timing/time-limit.ts'
+import { sleep } from '../timing/timers.ts'
 import { HOLD_MS } from './own-versions.ts'
 import type { SavedFollow, VersionLinks } from './ports.ts'
 import { judge, type SignedVersion } from './version-rules.ts'
@@ -104,9 +104,9 @@ export class VersionWatch {
       if (this.obstacle === 'author-unreachable') await this.#askOthers(onNews, signal)
       if (signal.aborted) return
       onNews()
-      await wait(MIN_PAUSE_MS * (isCurrent ? 1 : 5), undefined, { signal }).catch(onError)
+      await sleep(this.#ports.clock, MIN_PAUSE_MS * (isCurrent ? 1 : 5), { signal }).catch(onError)
       const longest = this.obstacle === 'unavailable' ? MAX_UNAVAILABLE_PAUSE_MS : MAX_PAUSE_MS
-      using pause = timeLimit(backoffMs(failures, MIN_PAUSE_MS, longest), signal)
+      using pause = timeLimit(this.#ports.clock, backoffMs(failures, MIN_PAUSE_MS, longest), signal)
       if (!isCurrent) await peerChanges.after(seen, pause.signal)
     }
   }
@@ -142,7 +142,7 @@ export class VersionWatch {
       ...(peer === author && this.#kept > 0 && { kept: this.#kept }),
       maxUnreadable: MAX_UNREADABLE_PATHS
     }
-    using limit = timeLimit(ASK_MS + (wait ? HOLD_MS : 0), signal)
+    using limit = timeLimit(clock, ASK_MS + (wait ? HOLD_MS : 0), signal)
     const answer = await links.ask(peer, request, limit.signal)
     if (answer.type === 'unsupported') return 'unsupported'
     if (answer.type === 'kept') throw new Error(`${peer} sent a list that was not requested`)

@@ -2,7 +2,7 @@
  * What group folders need from outside.
  */
 
-import type { PeerKey, Random } from '../../base/ports.ts'
+import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import type { Destinations } from '../destinations.ts'
 import type { PartFiles } from '../download/download-ports.ts'
 import type { Follows } from '../follow/follows.ts'
@@ -34,6 +34,7 @@ export interface Subfolder {
 }
 
 export interface GroupFolderPorts {
+  clock: Clock
   self: PeerKey
   nickname: string
   /** Undefined in the open network. */

@@ -49,7 +49,11 @@ export class GroupFolders implements GroupFoldersApi {
     this.#ports = ports
     this.#announcements = new FolderAnnouncements(ports.seals, ports.onError)
     this.#directories = new FolderDirectories(ports)
-    this.#syncing = new DelayedTask(() => this.#turns.run('all', () => this.#sync()), ports.onError)
+    this.#syncing = new DelayedTask(
+      ports.clock,
+      () => this.#turns.run('all', () => this.#sync()),
+      ports.onError
+    )
   }
 
   /** Before this device's record is signed: one without pointers would say that it has left. */

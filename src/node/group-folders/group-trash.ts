@@ -77,7 +77,7 @@ export class GroupTrash implements GroupTrashApi {
         own.path,
         await Array.fromAsync(new Set(paths), path => this.#find(own.path, path))
       )
-      using limit = timeLimit(SCAN_MS)
+      using limit = timeLimit(this.#ports.clock, SCAN_MS)
       if (own.share !== null) await scan(own.share, limit.signal).catch(onError)
       onChange()
       return { paths: moved.map(path => pathInside(dirname(own.path), path)) }

@@ -3,6 +3,7 @@
  */
 
 import { hash } from 'node:crypto'
+import type { Clock } from '../../base/ports.ts'
 import { STORED_HASH_BYTES } from '../../wire/follow-message.ts'
 import { MAX_STORED_FILES } from '../../wire/limits.ts'
 import type { Follow } from '../api/api.ts'
@@ -11,12 +12,14 @@ import type { Follows } from '../follow/follows.ts'
 import type { VersionLinks } from '../follow/ports.ts'
 import { isFolderRow, type PlacedIndex } from '../placed/placed-index.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
+import { timeLimit } from '../timing/time-limit.ts'
 import type { GroupFolderPorts, SavedGroupFolder } from './folder-ports.ts'
 
 const BATCH_MS = 500
 const SEND_MS = 20_000
 
 export interface ReceiptPorts {
+  clock: Clock
   follows: Pick<Follows, 'ofGroupFolders'>
   placed: Pick<PlacedIndex, 'copies' | 'rows'>
   links: VersionLinks
@@ -42,7 +45,8 @@ export class InboxReceipts {
   onUpdated({ id, groupFolder, obstacle }: Follow): void {
     if (groupFolder === undefined || obstacle === 'author-unreachable' || this.#stopping.signal.aborted)
       return
-    const task = this.#tasks.get(id) ?? new DelayedTask(() => this.#send(id), this.#ports.onError)
+    const task =
+      this.#tasks.get(id) ?? new DelayedTask(this.#ports.clock, () => this.#send(id), this.#ports.onError)
     this.#tasks.set(id, task)
     task.within(BATCH_MS)
   }
@@ -58,10 +62,11 @@ export class InboxReceipts {
       .filter(row => !isFolderRow(row) && row.state !== 'pending' && row.state !== 'waiting')
       .flatMap(({ source, written }) => (written ? [hashOf(source, written.cid)] : []))
     const stored = Buffer.from([...hashes.take(MAX_STORED_FILES)].join(''), 'hex')
+    using limit = timeLimit(this.#ports.clock, SEND_MS, this.#stopping.signal)
     await links.ask(
       author,
       { author, folder: { share, path: '' }, after: Number.MAX_SAFE_INTEGER, wait: false, stored },
-      AbortSignal.any([this.#stopping.signal, AbortSignal.timeout(SEND_MS)])
+      limit.signal
     )
   }
 }

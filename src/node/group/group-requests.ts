@@ -370,7 +370,7 @@ export class GroupRequests implements GroupApi {
   }
 
   async #untilConfirmed(membership: Membership, removed: PeerKey): Promise<void> {
-    using limit = timeLimit(CONFIRMATION_MS)
+    using limit = timeLimit(this.#ports.clock, CONFIRMATION_MS)
     while (!limit.signal.aborted) {
       const seen = membership.confirmations.count
       const confirmers = membership.confirmersOf(removed)

@@ -62,8 +62,8 @@ export class RosterSync {
 
   constructor(ports: RosterSyncPorts) {
     this.#ports = ports
-    this.#syncing = new DelayedTask(() => this.#sync(), ports.onError)
-    this.#saving = new DelayedTask(() => ports.store.save(ports.roster.entries()), ports.onError)
+    this.#syncing = new DelayedTask(ports.clock, () => this.#sync(), ports.onError)
+    this.#saving = new DelayedTask(ports.clock, () => ports.store.save(ports.roster.entries()), ports.onError)
   }
 
   async start(signal: AbortSignal): Promise<void> {
@@ -203,7 +203,7 @@ export class RosterSync {
         const internet = statement === this.#sentOption.get(peer) ? undefined : statement
         if (news.states.length + news.records.length === 0 && internet === undefined) return
         if (internet !== undefined) this.#sentOption.set(peer, internet)
-        using limit = timeLimit(PUSH_MS, this.#running)
+        using limit = timeLimit(clock, PUSH_MS, this.#running)
         const response = await push(peer, { ...news, internet, wanted: [] }, limit.signal)
         if (response === undefined) return void this.#unsupported.add(peer)
         roster.onWanted(peer, response.wanted)

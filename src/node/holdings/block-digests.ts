@@ -3,6 +3,7 @@
  * because the disk was full or the database was damaged.
  */
 import { abortable } from '../../base/abort.ts'
+import type { Clock } from '../../base/ports.ts'
 import { NodeError, nodeStops } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { FileFacts } from './ports.ts'
@@ -11,6 +12,7 @@ import type { FileFacts } from './ports.ts'
 const MAX_WAIT_MS = 2_000
 
 export interface BlockDigestsPorts {
+  clock: Clock
   cache: { digests(file: FileFacts): Uint8Array | undefined }
   hasher: { hash(file: FileFacts, options: { signal: AbortSignal }): Promise<Uint8Array> }
   onError(error: unknown): void
@@ -58,7 +60,7 @@ export class BlockDigests {
         this.#ports.onError(error)
       }
     )
-    using limit = timeLimit(MAX_WAIT_MS)
+    using limit = timeLimit(this.#ports.clock, MAX_WAIT_MS)
     try {
       return await abortable(hashing, limit.signal)
     } catch (error) {

@@ -20,8 +20,7 @@ import {
   type Row,
   type RowBlock
 } from '../placed/placed-index.ts'
-import { timeLimitOn } from '../timing/time-limit.ts'
-import { timersOf } from '../timing/timers.ts'
+import { timeLimit } from '../timing/time-limit.ts'
 import type { DownloadedPorts } from './downloaded-files.ts'
 
 /** After waiting this long for a disk, a search uses the recorded state of the files. */
@@ -97,7 +96,7 @@ export class CopySearch {
   async #onDisk({ root }: Copy, candidates: readonly Candidate[]): Promise<ListedEntry[] | undefined> {
     if (candidates.length === 0) return []
     const { files, clock, stopped, onError } = this.#ports
-    using limit = timeLimitOn(timersOf(clock), DISK_PATIENCE_MS, stopped)
+    using limit = timeLimit(clock, DISK_PATIENCE_MS, stopped)
     const looks = candidates.map(async ({ row, entry }) => {
       const facts = await files.lstat(join(root, placeOf(row))).catch(onError)
       return facts?.kind === 'file' ? { ...entry, size: facts.size, modified: Math.round(facts.mtimeMs) } : []

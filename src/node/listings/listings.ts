@@ -2,7 +2,6 @@
  * Lists one folder at a time of a peer, of this node's shares, of a finished download, or of a group folder.
  */
 
-import { setTimeout as wait } from 'node:timers/promises'
 import { abortable } from '../../base/abort.ts'
 import { backoffMs } from '../../base/backoff.ts'
 import { folderTarget } from '../../base/hit-folders.ts'
@@ -17,7 +16,7 @@ import type { Listing, ListingItem, ListingRequest, SelectedFile, Selection } fr
 import type { Target } from '../download/download-record.ts'
 import { runInSlices } from '../timing/run-in-slices.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { steadyNow } from '../timing/timers.ts'
+import { sleep } from '../timing/timers.ts'
 import { announcedCid, cidOf, refuseMergedShares } from './derived-cids.ts'
 import { downloadedTarget, parseDownloaded } from './downloaded-files.ts'
 import { ambiguous, type Reading, readFolder, readWhole } from './folder-reading.ts'
@@ -134,14 +133,14 @@ export class Listings {
   ): Promise<ListedTarget> {
     const { signal = this.#stopped.signal, publicOnly, isFollow } = given
     const [place, path] = [this.#placeOf(peer), cleanPath(typed)]
-    const giveUpAt = steadyNow(this.#ports.clock) + SETTLE_MS
+    const giveUpAt = this.#ports.clock.steadyNow() + SETTLE_MS
     for (let attempts = 0; ; attempts++) {
       if (attempts > 0) {
-        await wait(backoffMs(attempts - 1, FIRST_RELIST_MS, MAX_RELIST_MS), undefined, { signal })
+        await sleep(this.#ports.clock, backoffMs(attempts - 1, FIRST_RELIST_MS, MAX_RELIST_MS), { signal })
         this.forget(peer)
       }
       const reading = await this.#read(place, path, 'item', { signal, publicOnly })
-      const mayWait = steadyNow(this.#ports.clock) < giveUpAt
+      const mayWait = this.#ports.clock.steadyNow() < giveUpAt
       if (reading.listing === 'scanning' && reading.heads.length === 0 && mayWait) continue
       const item = itemIn(reading, path)
       if (isFollow && !(item instanceof TreeFolder))
@@ -215,13 +214,14 @@ export class Listings {
   ): Promise<Reading> {
     const cached = this.#cache.get(key)
     if (cached !== undefined) return abortable(cached, signal)
-    const startedAt = performance.now()
-    const limit = timeLimit(LOAD_MS, this.#stopped.signal)
+    const startedAt = this.#ports.clock.timers.uptime()
+    const limit = timeLimit(this.#ports.clock, LOAD_MS, this.#stopped.signal)
     const reading = load(limit.signal).finally(() => limit[Symbol.dispose]())
     setMostRecent(this.#cache, key, reading, MAX_CACHED)
     const forget = (): void => void this.#cache.delete(key)
-    const reuseMs = (): number => Math.max(MIN_REUSE_MS, REUSE_FACTOR * (performance.now() - startedAt))
-    reading.then(() => setTimeout(forget, Math.min(MAX_REUSE_MS, reuseMs())).unref(), forget)
+    const reuseMs = (): number =>
+      Math.max(MIN_REUSE_MS, REUSE_FACTOR * (this.#ports.clock.timers.uptime() - startedAt))
+    reading.then(() => this.#ports.clock.timers.after(Math.min(MAX_REUSE_MS, reuseMs()), forget), forget)
     return abortable(reading, signal)
   }
 

@@ -3,9 +3,9 @@
  */
 
 import { posix } from 'node:path'
-import { setTimeout as wait, setImmediate as yieldTurn } from 'node:timers/promises'
+import { setImmediate as yieldTurn } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
-import type { PeerKey } from '../../base/ports.ts'
+import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
 import type { LibraryMessage } from '../../wire/library-message.ts'
 import {
@@ -22,6 +22,7 @@ import type { AskOptions, BrowseOptions } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
 import type { RestrictedCids } from '../restricted/restricted-cids.ts'
 import { timeLimit } from '../timing/time-limit.ts'
+import { sleep } from '../timing/timers.ts'
 import { pathMissing, tooManyItems } from './listing-errors.ts'
 
 /** For one page, including the waits of a busy peer. A page takes 8 s at 128 kbit/s. */
@@ -33,6 +34,7 @@ const MAX_ITEMS = 3_000_000
 const NAME_MS = 2_000
 
 export interface PeerFoldersPorts {
+  clock: Clock
   self: PeerKey
   ownPage(request: FolderRequest): FolderPage
   /** Dials the peer if necessary, and keeps that connection open. @throws NodeError `unreachable` */
@@ -115,7 +117,7 @@ export class PeerFolders {
     { name, cid }: Pick<ListedEntry, 'name' | 'cid'>,
     options: Partial<AskOptions>
   ): Promise<string | undefined> {
-    using limit = timeLimit(NAME_MS, options.signal ?? new AbortController().signal)
+    using limit = timeLimit(this.#ports.clock, NAME_MS, options.signal ?? new AbortController().signal)
     for await (const { items } of this.pages(peer, name, 'item', { ...options, signal: limit.signal }))
       return items
         .filter(isFolder)
@@ -132,11 +134,13 @@ export class PeerFolders {
 
   async #ask(peer: PeerKey, request: FolderRequest, signal: AbortSignal): Promise<FolderPage> {
     const { list, nameOf } = this.#ports
-    using limit = timeLimit(PAGE_MS, signal)
+    using limit = timeLimit(this.#ports.clock, PAGE_MS, signal)
     let answer: LibraryMessage
     try {
       for (answer = await list(peer, request, limit.signal); answer.type === 'busy'; ) {
-        await wait(Math.min(MIN_RETRY_MS + answer.retryMs, PAGE_MS), undefined, { signal: limit.signal })
+        await sleep(this.#ports.clock, Math.min(MIN_RETRY_MS + answer.retryMs, PAGE_MS), {
+          signal: limit.signal
+        })
         answer = await list(peer, request, limit.signal)
       }
     } catch (cause) {

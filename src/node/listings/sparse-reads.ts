@@ -1,7 +1,8 @@
 /**
  * Reads single blocks of a peer's file without downloading it, as for the thumbnail at the start of a photo.
  */
-import { setTimeout as wait } from 'node:timers/promises'
+
+import type { Clock } from '../../base/ports.ts'
 import { blockLength, ContentError, type Manifest, verifyBlock } from '../../content/index.ts'
 import { blockedContent } from '../api/errors.ts'
 import type { BlockReader } from '../download/content-reader.ts'
@@ -10,6 +11,7 @@ import type { Target } from '../download/download-record.ts'
 import type { RequestBudget } from '../download/sources/download-limit.ts'
 import { askManifest, SourceRefused } from '../download/sources/source-answers.ts'
 import { timeLimit } from '../timing/time-limit.ts'
+import { sleep } from '../timing/timers.ts'
 
 const MAX_PEERS = 3
 /** To reach a peer and get its list of blocks, ms. */
@@ -17,6 +19,7 @@ const OPEN_MS = 10_000
 const LIMIT_POLL_MS = 100
 
 export interface SparsePorts {
+  clock: Clock
   client: BlockClient
   finder: Pick<FindProviders, 'known'>
   limit: RequestBudget
@@ -36,13 +39,13 @@ export async function readSparsely(
   ports: SparsePorts,
   signal: AbortSignal
 ): Promise<BlockReader> {
-  const { client, finder, isBlocked, onError } = ports
+  const { clock, client, finder, isBlocked, onError } = ports
   if (isBlocked(cid)) throw blockedContent(name)
   const peers = new Set([...(from === undefined ? [] : [from]), ...(await finder.known(cid))])
   for (const peer of [...peers].slice(0, MAX_PEERS)) {
     let session: BlockSession | undefined
     try {
-      using opening = timeLimit(OPEN_MS, signal)
+      using opening = timeLimit(clock, OPEN_MS, signal)
       session = await client.open(peer, { signal: opening.signal })
       const verifier = await askManifest(session, cid, () => undefined, opening.signal)
       if (verifier.size !== null)
@@ -100,7 +103,7 @@ class SparseReader implements BlockReader {
   async #fetch(block: number, signal: AbortSignal): Promise<Uint8Array> {
     const { limit } = this.#ports
     const length = blockLength(this.manifest.size, block)
-    while (limit.mayAsk() === 0) await wait(LIMIT_POLL_MS, undefined, { signal })
+    while (limit.mayAsk() === 0) await sleep(this.#ports.clock, LIMIT_POLL_MS, { signal })
     limit.onAsked(length)
     const answer = await this.#session.block(this.manifest.root, block, { length, signal })
     if (answer.kind === 'refused') throw new SourceRefused(answer)

@@ -5,7 +5,6 @@
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import type { Warning } from '../../base/reasons.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { steadyNow } from '../timing/timers.ts'
 import type { Access } from './access.ts'
 import { type Candidate, DialBook } from './dial-book.ts'
 import type { Contact, Contacts, Links } from './ports.ts'
@@ -70,7 +69,7 @@ export class Supervisor {
   #signal: AbortSignal | undefined
   #wasRefused = false
   #startedAt = 0
-  #timer: NodeJS.Timeout | undefined
+  #cancelTimer: (() => void) | undefined
   readonly #work = new Set<Promise<void>>()
 
   constructor(options: SupervisorOptions) {
@@ -81,8 +80,8 @@ export class Supervisor {
 
   async start(signal: AbortSignal): Promise<void> {
     this.#signal = signal
-    this.#startedAt = performance.now()
-    const now = steadyNow(this.#options.clock)
+    this.#startedAt = this.#options.clock.timers.uptime()
+    const now = this.#options.clock.steadyNow()
     for (const address of this.#options.bootstrap) this.#addAddress(address, now)
     // By PeerId, so that every address of a member is tried, including those learned later.
     for (const [peer, addresses] of Map.groupBy(this.#options.members ?? [], this.#options.peerOf)) {
@@ -94,13 +93,12 @@ export class Supervisor {
       for (const peer of await this.#options.contacts.remembered())
         this.#book.add({ peer, source: 'memory' }, now)
     }
-    this.#timer = setInterval(() => this.tick(), TICK_MS)
-    this.#timer.unref()
+    this.#cancelTimer = this.#options.clock.timers.every(TICK_MS, () => this.tick())
     this.tick()
   }
 
   async stop(): Promise<void> {
-    clearInterval(this.#timer)
+    this.#cancelTimer?.()
     this.#signal = undefined
     await Promise.allSettled(this.#work)
   }
@@ -112,8 +110,11 @@ export class Supervisor {
     const { bootstrap, discovers } = this.#options
     const windowMs = bootstrap.length > 0 ? BOOTSTRAP_JOIN_MS : discovers === true ? LAN_JOIN_MS : 0
     const isConnecting =
-      this.#linking.size > 0 || (this.#dialling.size > 0 && performance.now() - this.#startedAt < LAN_JOIN_MS)
-    return isConnecting ? TICK_MS : Math.min(TICK_MS, this.#startedAt + windowMs - performance.now())
+      this.#linking.size > 0 ||
+      (this.#dialling.size > 0 && this.#options.clock.timers.uptime() - this.#startedAt < LAN_JOIN_MS)
+    return isConnecting
+      ? TICK_MS
+      : Math.min(TICK_MS, this.#startedAt + windowMs - this.#options.clock.timers.uptime())
   }
 
   warnings(): Warning[] {
@@ -132,7 +133,7 @@ export class Supervisor {
     if (!this.#options.dial || peer === this.#options.self) return
     if (!(await this.#options.contacts.learn(peer, addresses, from))) return
     const source = from === 'lan' ? 'lan' : 'referral'
-    this.#book.add({ peer, source, fresh: from === 'lan' }, steadyNow(this.#options.clock))
+    this.#book.add({ peer, source, fresh: from === 'lan' }, this.#options.clock.steadyNow())
     this.tick()
   }
 
@@ -150,7 +151,7 @@ export class Supervisor {
         'it closed the connection immediately; its user may have disconnected or blocked this node'
       )
     }
-    this.#book.add({ peer, source: 'user' }, steadyNow(this.#options.clock))
+    this.#book.add({ peer, source: 'user' }, this.#options.clock.steadyNow())
     return peer
   }
 
@@ -163,18 +164,18 @@ export class Supervisor {
   onDisconnected(peer: PeerKey): void {
     this.#linkAt.delete(peer)
     this.#full.delete(peer)
-    this.#book.onDisconnected(peer, steadyNow(this.#options.clock))
+    this.#book.onDisconnected(peer, this.#options.clock.steadyNow())
   }
 
   /** This machine is elsewhere: whoever could not be reached from where it was may be now. */
   retry(): void {
-    this.#book.retry(steadyNow(this.#options.clock))
+    this.#book.retry(this.#options.clock.steadyNow())
     this.tick()
   }
 
   onNeighbour(peer: PeerKey): void {
     if (this.#options.dial && !this.#shunned.has(peer)) {
-      this.#book.add({ peer, source: 'neighbour' }, steadyNow(this.#options.clock))
+      this.#book.add({ peer, source: 'neighbour' }, this.#options.clock.steadyNow())
     }
   }
 
@@ -197,7 +198,7 @@ export class Supervisor {
   }
 
   #dialDue(contacts: ReadonlyMap<PeerKey, Contact>): void {
-    const now = steadyNow(this.#options.clock)
+    const now = this.#options.clock.steadyNow()
     const skip = ({ key, peer }: Candidate): boolean =>
       this.#dialling.has(key) ||
       (peer !== undefined && (contacts.has(peer) || this.#shunned.has(peer) || peer === this.#options.self))
@@ -215,11 +216,11 @@ export class Supervisor {
     const { key } = candidate
     this.#dialling.add(key)
     try {
-      using limit = timeLimit(DIAL_TIMEOUT_MS, this.#signal as AbortSignal)
+      using limit = timeLimit(this.#options.clock, DIAL_TIMEOUT_MS, this.#signal as AbortSignal)
       const peer = await this.#options.contacts.dial(candidate, limit.signal)
       if (candidate.source === 'user') this.#options.access?.named.add(peer)
       this.failures.delete(candidate.address ?? key)
-      this.#book.onConnected(key, peer, steadyNow(this.#options.clock))
+      this.#book.onConnected(key, peer, this.#options.clock.steadyNow())
       // An address without a PeerId has led to one whom the user disconnected.
       if (this.#shunned.has(peer)) await this.#options.contacts.hangUp(peer)
     } catch (err) {
@@ -227,7 +228,7 @@ export class Supervisor {
       if (candidate.source === 'user') this.failures.set(candidate.address ?? key, err as Error)
       this.#warnOfFirstFailure(candidate, message)
       this.#options.log(`cannot connect to ${key}: ${message}`)
-      const isGivenUp = this.#book.onFailed(key, steadyNow(this.#options.clock))
+      const isGivenUp = this.#book.onFailed(key, this.#options.clock.steadyNow())
       if (isGivenUp && candidate.peer !== undefined) await this.#options.contacts.forget(candidate.peer)
     } finally {
       this.#dialling.delete(key)
@@ -246,7 +247,7 @@ export class Supervisor {
   }
 
   #openLinks(contacts: ReadonlyMap<PeerKey, Contact>): void {
-    const now = steadyNow(this.#options.clock)
+    const now = this.#options.clock.steadyNow()
     const neighbours = new Set(this.#options.links.neighbours())
     let chosen = neighbours.size + this.#linking.size
     for (const { peer, direction, since, speaks, path } of contacts.values()) {
@@ -276,15 +277,15 @@ export class Supervisor {
 
   async #ask(peer: PeerKey, signal: AbortSignal): Promise<void> {
     try {
-      using limit = timeLimit(DIAL_TIMEOUT_MS, signal)
+      using limit = timeLimit(this.#options.clock, DIAL_TIMEOUT_MS, signal)
       const answer = await this.#options.links.open(peer, limit.signal)
       const pause = answer === 'neighbour' ? LINK_RETRY_MS : refusalPauseMs(answer.retryAfterS)
       if (answer !== 'neighbour' && answer.refused === 'full') this.#full.add(peer)
       else this.#full.delete(peer)
-      this.#linkAt.set(peer, steadyNow(this.#options.clock) + pause)
+      this.#linkAt.set(peer, this.#options.clock.steadyNow() + pause)
       if (answer !== 'neighbour') await this.#onRefused(peer, answer.refused, answer.addresses)
     } catch (err) {
-      this.#linkAt.set(peer, steadyNow(this.#options.clock) + LINK_RETRY_MS)
+      this.#linkAt.set(peer, this.#options.clock.steadyNow() + LINK_RETRY_MS)
       this.#options.log(`no link to ${peer}: ${(err as Error).message}`)
     }
   }

@@ -5,7 +5,7 @@
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { aborted } from '../../base/abort.ts'
-import type { Random } from '../../base/ports.ts'
+import type { Clock, Random } from '../../base/ports.ts'
 import type {
   AddedFile,
   Audience,
@@ -22,6 +22,7 @@ import type { ShareScanner } from '../share/share-ports.ts'
 import { pathInside } from '../share/share-refusals.ts'
 import type { Shares } from '../share/shares.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
+import { timeLimit } from '../timing/time-limit.ts'
 import { type AddedFolders, type IncomingFiles, SHARED_FOLDER } from './incoming-files.ts'
 
 /** Among the downloads: where shared items are kept. */
@@ -35,6 +36,7 @@ const HASH_WAIT_MS = 10_000
 const IGNORE_FILE = /\/\.p2pignore(?:\.txt)?$/
 
 export interface DropPorts {
+  clock: Clock
   downloads: string
   /** A hidden folder on the disk of `downloads`. It exists only while a drop is open. */
   staging: string
@@ -168,14 +170,14 @@ export class Drops implements DropsApi {
     signal: AbortSignal
   ): Promise<string[]> {
     const { shares, holdings, onError } = this.#ports
-    const limited = AbortSignal.any([signal, AbortSignal.timeout(HASH_WAIT_MS)])
+    using limit = timeLimit(this.#ports.clock, HASH_WAIT_MS, signal)
     const found: string[] = []
     try {
       for (const [item, inItem] of Map.groupBy(files, itemOf)) {
         const path = moved.get(item) as string
-        await shares.settled(path, { signal: limited })
+        await shares.settled(path, { signal: limit.signal })
         for (const file of inItem) {
-          limited.throwIfAborted()
+          limit.signal.throwIfAborted()
           const { cid } = await shares.locate(join(path, file.slice(item.length)))
           if (holdings.isPublic(cid)) found.push(file)
         }

@@ -15,7 +15,6 @@ import type { ShareScanner } from '../share/share-ports.ts'
 import { isInside } from '../share/share-refusals.ts'
 import type { Shares } from '../share/shares.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
-import { timersOf } from '../timing/timers.ts'
 import type { IncomingFiles } from './incoming-files.ts'
 import {
   EXPIRY_GRACE_MS,
@@ -191,7 +190,7 @@ class Inbox {
   async #closeAtEnd(opening: Promise<AsyncDisposable>): Promise<void> {
     await using _listener = await opening
     const end = AbortSignal.any([this.#signal, this.#expired.signal])
-    const cancel = timersOf(this.#ports.clock).every(CHECK_MS, () => this.#abandonOverdue())
+    const cancel = this.#ports.clock.timers.every(CHECK_MS, () => this.#abandonOverdue())
     if (!end.aborted) await once(end, 'abort')
     await Promise.allSettled(this.#saving)
     cancel()

@@ -2,7 +2,7 @@
  * Proofs of possession: a random walk from a cid through folder and inner nodes to blocks, each verified against the link that
  * led to it. It uses only the file protocol and needs no local copy.
  */
-import type { PeerKey, Random } from '../../base/ports.ts'
+import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import { sample } from '../../base/random.ts'
 import {
   blockLength,
@@ -30,6 +30,7 @@ const NOT_FOUND: Refused = { kind: 'refused', reason: 'not-found' }
 type Session = Pick<BlockSession, 'manifest' | 'block' | 'close'>
 
 export interface BlockProofsPorts extends Pick<Reporting, 'onDebug'> {
+  clock: Clock
   client: BlockClient
   own: BlockSource
   self: PeerKey
@@ -48,12 +49,12 @@ export class BlockProofs implements Proofs {
     cid: string,
     { sample, first, signal }: Parameters<Proofs['ask']>[2]
   ): Promise<Proof> {
-    const { client, self, random, onDebug } = this.#ports
+    const { client, self, clock, random, onDebug } = this.#ports
     let session: Session | undefined
     let walk: ProofWalk | undefined
     try {
       session = peer === self ? this.#ownSession() : await client.open(peer, { signal })
-      walk = new ProofWalk(session, sample, random, signal)
+      walk = new ProofWalk(session, sample, clock, random, signal)
       if (first !== undefined) await walk.visit(first.cid, { block: first.block })
       await walk.visit(cid)
       return { verdict: 'passed' }
@@ -89,12 +90,14 @@ class ProofWalk {
   at: BlockRef | undefined
   readonly #session: Session
   readonly #left: Sample
+  readonly #clock: Clock
   readonly #random: Random
   readonly #signal: AbortSignal
 
-  constructor(session: Session, wanted: Sample, random: Random, signal: AbortSignal) {
+  constructor(session: Session, wanted: Sample, clock: Clock, random: Random, signal: AbortSignal) {
     this.#session = session
     this.#left = { ...wanted }
+    this.#clock = clock
     this.#random = random
     this.#signal = signal
   }
@@ -152,7 +155,7 @@ class ProofWalk {
     this.#signal.throwIfAborted()
     this.at = at
     this.#left.requests--
-    using limit = timeLimit(REQUEST_TIMEOUT_MS, this.#signal)
+    using limit = timeLimit(this.#clock, REQUEST_TIMEOUT_MS, this.#signal)
     const answer = await send(limit.signal)
     if (answer.kind !== 'refused') return answer
     throw answer.reason === 'busy' ? new Error('the peer is busy') : missing(at.cid)

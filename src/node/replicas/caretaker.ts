@@ -1,7 +1,6 @@
 /**
  * Keeps the ordered number of verified copies on other nodes: polls and audits the holders, and replaces those that fail.
  */
-import { setTimeout as wait } from 'node:timers/promises'
 import type { PeerKey } from '../../base/ports.ts'
 import {
   copiesElsewhere,
@@ -12,6 +11,7 @@ import {
   StallWatch
 } from '../../replicas/index.ts'
 import { timeLimit } from '../timing/time-limit.ts'
+import { sleep } from '../timing/timers.ts'
 import { Auditor } from './auditor.ts'
 import { HolderPolls, type HolderPollsPorts } from './holder-polls.ts'
 import { Placer, type Urgency } from './placer.ts'
@@ -139,8 +139,8 @@ export class Caretaker {
       if (!wanted.some(file => this.isUnsettled(file))) return
       const seen = changes.count
       yield
-      using heartbeat = timeLimit(HEARTBEAT_MS, signal)
-      if (wanted.length > 1) await wait(REPORT_MS)
+      using heartbeat = timeLimit(this.#ports.clock, HEARTBEAT_MS, signal)
+      if (wanted.length > 1) await sleep(this.#ports.clock, REPORT_MS)
       await changes.after(seen, heartbeat.signal)
     }
   }

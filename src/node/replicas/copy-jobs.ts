@@ -2,11 +2,11 @@
  * Disk work on the copies that this node keeps: fetching, rehashing and repairing them.
  */
 
-import { setTimeout as wait } from 'node:timers/promises'
 import type { PeerKey } from '../../base/ports.ts'
 import type { KeptFile } from '../../replicas/index.ts'
 import type { RehashState } from '../../wire/replica-message.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
+import { sleep } from '../timing/timers.ts'
 import type { CopyFiles } from './copy-files.ts'
 import type { KeptCopy } from './kept-files.ts'
 import type {} from './ports.ts'
@@ -91,7 +91,7 @@ export class CopyJobs {
       const begun = uptime()
       await this.#rehash(file, jobs)
       // However often peers ask, a lane uses the disk for half of the time at most.
-      await wait(uptime() - begun, undefined, { signal })
+      await sleep(this.#ports.clock, uptime() - begun, { signal })
     }
     this.#rehashes.run(lane, task).catch(onError)
   }

@@ -2,7 +2,7 @@
  * Decides what a leaving node hands over, and records what it cannot or will not.
  */
 import { basename } from 'node:path'
-import type { PeerKey } from '../../base/ports.ts'
+import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { EntryStore } from '../../catalog/index.ts'
 import { type KeptFile, MAX_COPIES_HELD, SAMPLES } from '../../replicas/index.ts'
 import type { LeftOut, Share } from '../api/api.ts'
@@ -19,6 +19,7 @@ const CONCURRENT_PATHS = 16
 const MAX_PROVIDERS = 3
 
 export interface HandOverPorts {
+  clock: Clock
   self: PeerKey
   replicas: Replicas
   originals: Originals

@@ -1,6 +1,8 @@
 /**
  * Before a node leaves for good, other nodes get verified copies of what would be lost with it, the rarest first.
  */
+
+import type { Clock } from '../../base/ports.ts'
 import { copiesElsewhere, isVerified, type KeptFile } from '../../replicas/index.ts'
 import type { HandOverEvent, HandOverRequest } from '../api/api.ts'
 import { timeLimit } from '../timing/time-limit.ts'
@@ -19,16 +21,16 @@ export async function* handOver(
   { allShares = false, withinMs = FOREVER_MS }: HandOverRequest,
   signal: AbortSignal
 ): AsyncGenerator<HandOverEvent> {
-  const { replicas } = ports
+  const { replicas, clock } = ports
   using _closed = replicas.refuseOffers()
-  using limit = timeLimit(Math.min(withinMs, FOREVER_MS), signal)
-  using grace = timeLimit(Math.min(withinMs + GRACE_MS, FOREVER_MS), signal)
+  using limit = timeLimit(clock, Math.min(withinMs, FOREVER_MS), signal)
+  using grace = timeLimit(clock, Math.min(withinMs + GRACE_MS, FOREVER_MS), signal)
   // One slow share must not use up the time of all others.
-  using planning = timeLimit(Math.min(withinMs / 2, FOREVER_MS), signal)
+  using planning = timeLimit(clock, Math.min(withinMs / 2, FOREVER_MS), signal)
   await replicas.ready(signal)
   const plan = new HandOverPlan(ports)
   await (allShares ? plan.addShares(planning.signal) : plan.skipShares(signal))
-  const progress = new HandOverProgress(plan)
+  const progress = new HandOverProgress(plan, clock)
   const audited = new Set<KeptFile>()
   try {
     // Later passes take the files of split folders, and what was put meanwhile.
@@ -93,10 +95,13 @@ async function unconfirmed(
 
 class HandOverProgress {
   readonly #plan: HandOverPlan
-  readonly #begun = performance.now()
+  readonly #clock: Clock
+  readonly #begun: number
   #bytesDoneFirst: number | undefined
 
-  constructor(plan: HandOverPlan) {
+  constructor(plan: HandOverPlan, clock: Clock) {
+    this.#clock = clock
+    this.#begun = clock.timers.uptime()
     this.#plan = plan
   }
 
@@ -118,7 +123,7 @@ class HandOverProgress {
     }
     this.#bytesDoneFirst ??= sum.bytesDone
     const moved = sum.bytesDone - this.#bytesDoneFirst
-    const elapsedS = (performance.now() - this.#begun) / 1_000
+    const elapsedS = (this.#clock.timers.uptime() - this.#begun) / 1_000
     return {
       ...sum,
       etaS: moved > 0 ? Math.round((elapsedS * (sum.bytes - sum.bytesDone)) / moved) : null,

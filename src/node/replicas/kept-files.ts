@@ -1,7 +1,7 @@
 /**
  * The files that this node has put, keeps for others, or refuses to keep again. Every change is stored and reported from here.
  */
-import type { PeerKey } from '../../base/ports.ts'
+import type { Clock, PeerKey } from '../../base/ports.ts'
 import { type KeptFile, keyOf, type OwnCopy, type Version, versionsOf } from '../../replicas/index.ts'
 import type { OrderKey } from '../../wire/replica-order.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
@@ -16,6 +16,7 @@ const REPORT_MS = 250
 export type KeptCopy = KeptFile & { copy: OwnCopy }
 
 export interface KeptFilesPorts extends Pick<Reporting, 'onError'> {
+  clock: Clock
   self: PeerKey
   store: KeptFileStore
   onUpdated(cid: string): void
@@ -39,8 +40,8 @@ export class KeptFiles {
 
   constructor(ports: KeptFilesPorts) {
     this.#ports = ports
-    this.#saving = new DelayedTask(() => this.save(), ports.onError)
-    this.#reporting = new DelayedTask(() => this.#report(), ports.onError)
+    this.#saving = new DelayedTask(ports.clock, () => this.save(), ports.onError)
+    this.#reporting = new DelayedTask(ports.clock, () => this.#report(), ports.onError)
   }
 
   async load(): Promise<void> {

@@ -1,11 +1,11 @@
 /**
  * Requests to holders, paced to stay within their stream and rate limits.
  */
-import { setTimeout as wait } from 'node:timers/promises'
-import type { PeerKey } from '../../base/ports.ts'
+import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { ReplicaMessage } from '../../wire/replica-message.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { timeLimit } from '../timing/time-limit.ts'
+import { sleep } from '../timing/timers.ts'
 import type { ReplicaLinks, Reporting } from './ports.ts'
 
 /** Half of a holder's stream limit, because it may still count streams that are closed here. */
@@ -17,6 +17,7 @@ const BUSY_ATTEMPTS = 100
 const RETRY_MS = 250
 
 export interface ReplicaClientPorts extends Pick<Reporting, 'onDebug'> {
+  clock: Clock
   links: ReplicaLinks
   signal: AbortSignal
 }
@@ -38,7 +39,7 @@ export class ReplicaClient {
         if (answer === undefined) {
           if (++failures === ATTEMPTS || !links.isConnected(peer)) break
         } else if (answer.type !== 'refused' || answer.reason !== 'busy') return answer
-        await wait(RETRY_MS, undefined, { signal })
+        await sleep(this.#ports.clock, RETRY_MS, { signal })
       }
       return undefined
     })
@@ -47,7 +48,7 @@ export class ReplicaClient {
   async #send(peer: PeerKey, message: ReplicaMessage): Promise<ReplicaMessage | undefined> {
     const { links, signal, onDebug } = this.#ports
     signal.throwIfAborted()
-    using limit = timeLimit(ANSWER_TIMEOUT_MS, signal)
+    using limit = timeLimit(this.#ports.clock, ANSWER_TIMEOUT_MS, signal)
     try {
       return await links.request(peer, message, limit.signal)
     } catch (error) {

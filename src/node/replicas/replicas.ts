@@ -2,7 +2,6 @@
  * The replica service: what other nodes keep for this one, and what it keeps for them.
  */
 
-import { setTimeout as wait } from 'node:timers/promises'
 import { abortable } from '../../base/abort.ts'
 import { PeerBuckets } from '../../base/peer-buckets.ts'
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
@@ -21,6 +20,7 @@ import { decodeOrder, decodeRevocation, encodeOrder, encodeRevocation } from '..
 import type { Replica, Replicas as ReplicaList } from '../api/api.ts'
 import { nodeStops, notFound } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
+import { sleep } from '../timing/timers.ts'
 import { Caretaker } from './caretaker.ts'
 import { Copies } from './copies.ts'
 import type { CopyFiles } from './copy-files.ts'
@@ -73,8 +73,6 @@ export interface ReplicasPorts extends Reporting {
   onUpdated(cid: string): void
   clock: Clock
   random: Random
-  /** Time in which this machine was awake, ms. Default: that of this process. */
-  uptime?: () => number
 }
 
 export class Replicas implements ReplicaServer {
@@ -281,9 +279,9 @@ export class Replicas implements ReplicaServer {
       for (const chore of chores) await chore().catch(onError)
       const begun = uptime()
       const isBusy = this.caretaker.tick()
-      using idle = timeLimit(idleMs, signal)
+      using idle = timeLimit(this.#ports.clock, idleMs, signal)
       const pauseMs = Math.max(BUSY_TICK_MS, (uptime() - begun) * TICK_PAUSE_FACTOR)
-      await wait(Math.min(pauseMs, idleMs), undefined, { signal })
+      await sleep(this.#ports.clock, Math.min(pauseMs, idleMs), { signal })
       if (!isBusy) await files.changes.after(seen, idle.signal)
     }
   }
@@ -317,17 +315,17 @@ export class Replicas implements ReplicaServer {
 }
 
 function contextOf(ports: ReplicasPorts, signal: AbortSignal): ReplicaContext {
-  const { self, links, proofs, seals, clock, onDebug, uptime = () => performance.now() } = ports
+  const { self, links, proofs, seals, clock, onDebug } = ports
   return {
     self,
     links,
     proofs,
     clock,
-    uptime,
+    uptime: () => clock.timers.uptime(),
     signal,
     isExcluded: peer => ports.isBlocked(peer) || ports.isRemoved?.(peer) === true,
     files: new KeptFiles(ports),
-    client: new ReplicaClient({ links, signal, onDebug }),
+    client: new ReplicaClient({ links, clock, signal, onDebug }),
     signers: {
       order: signer(seals.order, { encode: encodeOrder, decode: decodeOrder }, onDebug),
       revocation: signer(seals.revocation, { encode: encodeRevocation, decode: decodeRevocation }, onDebug)

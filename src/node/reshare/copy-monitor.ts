@@ -108,7 +108,7 @@ export class CopyMonitor {
   async #check(paths: Set<string>, trusted: ReadonlySet<string> | undefined): Promise<void> {
     const { signal } = this.#closed
     if (signal.aborted) return
-    const begunAt = performance.now()
+    const begunAt = this.#ports.clock.timers.uptime()
     const root = await this.#ports.scanner.inspect(this.real)
     const inode = typeof root === 'string' ? undefined : root.inode
     if (inode === undefined || inode !== this.#inode || (paths.has('') && !this.watching.isWhole)) {
@@ -127,6 +127,6 @@ export class CopyMonitor {
       await checkFiles(copy, inside, this.#ports, signal, { onSeen, trusted })
     }
     for (const observer of ready) await observer.onChecked(paths)
-    if (paths.has('')) this.watching.onLooked(begunAt, performance.now())
+    if (paths.has('')) this.watching.onLooked(begunAt, this.#ports.clock.timers.uptime())
   }
 }

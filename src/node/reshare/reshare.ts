@@ -107,7 +107,11 @@ export class Reshare implements Offer, CopyObserver {
 
   async check(rescanMs: number): Promise<void> {
     if (this.#monitor.isBusy) return
-    this.changed(this.#root.isMissing ? [''] : this.#monitor.watching.takeDue(performance.now(), rescanMs))
+    this.changed(
+      this.#root.isMissing
+        ? ['']
+        : this.#monitor.watching.takeDue(this.#ports.clock.timers.uptime(), rescanMs)
+    )
   }
 
   idle(): Promise<void> {

@@ -1,13 +1,14 @@
 /**
  * Notifies connected peers that this node has restricted shares for them. Only then do they send it their queries.
  */
-import type { PeerKey } from '../../base/ports.ts'
+import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { Audience, Share } from '../api/api.ts'
 import type { EventLog } from '../api/event-log.ts'
 import type { Access } from '../peers/access.ts'
 import { PeerTasks } from './peer-tasks.ts'
 
 export interface AudienceNoticesPorts {
+  clock: Clock
   access: Pick<Access, 'allows' | 'onChange'>
   events: Pick<EventLog, 'follow'>
   shares(): Share[]
@@ -27,7 +28,11 @@ export class AudienceNotices {
 
   constructor(ports: AudienceNoticesPorts) {
     this.#ports = ports
-    this.#updates = new PeerTasks((peer, signal) => ports.links.notify(peer, signal), ports.onError)
+    this.#updates = new PeerTasks(
+      ports.clock,
+      (peer, signal) => ports.links.notify(peer, signal),
+      ports.onError
+    )
   }
 
   start(signal: AbortSignal): void {

@@ -2,7 +2,7 @@
  * Answers a peer that lists or searches the restricted shares it may fetch.
  */
 
-import { setTimeout as wait, setImmediate as yieldToOthers } from 'node:timers/promises'
+import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import { PeerBuckets } from '../../base/peer-buckets.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { BucketRate } from '../../base/token-bucket.ts'
@@ -10,6 +10,8 @@ import { matches, type ParsedQuery, parseQuery, requiredTags, type TagSearch } f
 import { checkEntry, type Entry } from '../../wire/entry.ts'
 import type { ListRequest } from '../../wire/restricted-message.ts'
 import type { AnswerCpuBudget } from '../peers/answer-cpu-budget.ts'
+import { sleep } from '../timing/timers.ts'
+import { workTime } from '../timing/work-time.ts'
 
 /** Requests of one peer. The burst covers all the searches that a node runs at once. */
 const REQUEST_RATE: BucketRate = { perSecond: 10, burst: 64 }
@@ -44,21 +46,21 @@ export class ListingAnswers {
   ): AsyncGenerator<Entry> {
     const { budget, clock } = this.#ports
     const now = (): number => clock.now()
-    await wait(this.#rates.of(peer, now()).reserve(1, now()), undefined, { signal })
+    await sleep(clock, this.#rates.of(peer, now()).reserve(1, now()), { signal })
     const query = text === '' ? undefined : parseQuery(text, now())
     const steps = this.#matching(peer, query, tags === true)
-    for (let left = limit, slice = performance.now(); left > 0; ) {
+    for (let left = limit, slice = workTime(); left > 0; ) {
       // A whole list costs only as much as the peer reads.
       while (query && !budget.isLeft(peer, now(), 'request'))
-        await wait(budget.waitMs(peer, now()), undefined, { signal })
+        await sleep(clock, budget.waitMs(peer, now()), { signal })
       const { done, value } = query ? budget.charge(peer, () => steps.next(), now, 'request') : steps.next()
       if (done) return
       const entries = value.filter(entry => this.#isEncodable(entry)).slice(0, left)
       left -= entries.length
       yield* entries
-      if (performance.now() - slice < SLICE_MS) continue
+      if (workTime() - slice < SLICE_MS) continue
       await yieldToOthers(undefined, { signal })
-      slice = performance.now()
+      slice = workTime()
     }
   }
 

@@ -1,8 +1,8 @@
 /**
  * Runs a task for a peer, one at a time per peer. Requests that arrive during a run or the pause after it cause one more run.
  */
-import { setTimeout as wait } from 'node:timers/promises'
-import type { PeerKey } from '../../base/ports.ts'
+import type { Clock, PeerKey } from '../../base/ports.ts'
+import { sleep } from '../timing/timers.ts'
 
 const MIN_PAUSE_MS = 1_000
 /** The pause in multiples of the run, so that a peer cannot keep this node busy. */
@@ -11,6 +11,7 @@ const PAUSE_FACTOR = 10
 type Task = (peer: PeerKey, signal: AbortSignal) => Promise<void>
 
 export class PeerTasks {
+  readonly #clock: Clock
   readonly #task: Task
   readonly #onError: (error: unknown) => void
   readonly #maxPauseMs: number
@@ -19,7 +20,13 @@ export class PeerTasks {
   readonly #running = new Map<PeerKey, Promise<void>>()
   readonly #stopping = new AbortController()
 
-  constructor(task: Task, onError: (error: unknown) => void, maxPauseMs = Number.POSITIVE_INFINITY) {
+  constructor(
+    clock: Clock,
+    task: Task,
+    onError: (error: unknown) => void,
+    maxPauseMs = Number.POSITIVE_INFINITY
+  ) {
+    this.#clock = clock
     this.#task = task
     this.#maxPauseMs = maxPauseMs
     this.#onError = onError
@@ -45,16 +52,16 @@ export class PeerTasks {
   async #run(peer: PeerKey): Promise<void> {
     const { signal } = this.#stopping
     while (this.#due.delete(peer)) {
-      const start = performance.now()
+      const start = this.#clock.timers.uptime()
       this.#working.add(peer)
       await this.#task(peer, signal).catch(this.#onError)
       this.#working.delete(peer)
       const pauseMs = Math.max(
         MIN_PAUSE_MS,
-        Math.min(this.#maxPauseMs, PAUSE_FACTOR * (performance.now() - start))
+        Math.min(this.#maxPauseMs, PAUSE_FACTOR * (this.#clock.timers.uptime() - start))
       )
       // Only `stop` makes it reject, which also ends the loop.
-      await wait(pauseMs, undefined, { signal }).catch(() => undefined)
+      await sleep(this.#clock, pauseMs, { signal }).catch(() => undefined)
     }
     this.#running.delete(peer)
   }

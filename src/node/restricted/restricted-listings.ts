@@ -2,7 +2,7 @@
  * Browses and searches the restricted shares that connected peers have for this node. Their entries bypass the catalog and the
  * search engine, which both pass on what they know.
  */
-import type { PeerKey } from '../../base/ports.ts'
+import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { FindAnswer } from '../../search/index.ts'
 import type { Entry, ListedEntry } from '../../wire/entry.ts'
 import type { FindRequest } from '../../wire/library-message.ts'
@@ -19,6 +19,7 @@ const SEARCH_MS = 3_000
 const EVERYTHING: ListRequest = { text: '', limit: MAX_RESTRICTED_ENTRIES }
 
 export interface RestrictedListingsPorts {
+  clock: Clock
   client: ListingClient
   cids: RestrictedCids
   isHidden(offer: { provider: PeerKey; cid: string }): boolean
@@ -82,7 +83,7 @@ export class RestrictedListings {
       tags: true,
       limit: Math.min(MAX_RESTRICTED_ENTRIES, Math.max(limit, 2 * Number(cursor)))
     }
-    using deadline = isPatient ? undefined : timeLimit(SEARCH_MS, signal)
+    using deadline = isPatient ? undefined : timeLimit(this.#ports.clock, SEARCH_MS, signal)
     const entries: Entry[] = []
     const state: { listing: ListingState } = { listing: 'whole' }
     try {

@@ -8,6 +8,7 @@ import type { Entry } from '../../wire/entry.ts'
 import type { FindRequest } from '../../wire/library-message.ts'
 import type { CatalogSync } from '../announce/catalog-sync.ts'
 import { timeLimit } from '../timing/time-limit.ts'
+import { workTime } from '../timing/work-time.ts'
 import type { LibraryLinks, SearchLinks } from './ports.ts'
 
 /** For a request that nobody waits for, ms. */
@@ -50,7 +51,7 @@ export class ProviderFinds {
 
   /** Like `find`, with time for a slow dial. */
   async findInBackground(peer: PeerKey, request: FindRequest, signal: AbortSignal): Promise<FindAnswer> {
-    using limit = timeLimit(BACKGROUND_MS, signal)
+    using limit = timeLimit(this.#ports.clock, BACKGROUND_MS, signal)
     return await this.#ports.library.find(peer, request, {
       signal: limit.signal,
       onSent: () => {},
@@ -87,7 +88,7 @@ export class ProviderFinds {
     const { catalog, clock, onError } = this.#ports
     const query = parseQuery(text, clock.now())
     const enough = new AbortController()
-    const endsAt = performance.now() + READ_SLICE_MS
+    const endsAt = workTime() + READ_SLICE_MS
     const page = {
       kind: 'found' as const,
       entries: [] as Entry[],
@@ -102,7 +103,7 @@ export class ProviderFinds {
         page.entries.push(...entries.filter(entry => matches(query, entry)))
         page.bytes += bytesOf(entries)
         page.cursor = hash
-        if (page.entries.length >= limit || performance.now() >= endsAt) enough.abort()
+        if (page.entries.length >= limit || workTime() >= endsAt) enough.abort()
       }
     }
     try {

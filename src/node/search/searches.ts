@@ -37,7 +37,8 @@ import { HIDDEN } from '../secrets.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { StallAwareClock } from '../timing/stall-aware-clock.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { steadyNow } from '../timing/timers.ts'
+import { KEEP_ALIVE } from '../timing/timers.ts'
+import { workTime } from '../timing/work-time.ts'
 import { type IndexSearch, wordFrequency } from '../word-index/index-search.ts'
 import { Continuations } from './continuations.ts'
 import type { LibraryLinks, ProviderCheck, ReceiptSeal, SearchLinks } from './ports.ts'
@@ -96,8 +97,6 @@ export interface SearchesOptions extends Pick<SearchAnswersPorts, 'folderPage'> 
   /** An expected failure, such as a peer that has left. */
   onRequestFailed?: (error: unknown) => void
   onError?: (error: unknown) => void
-  /** Calls `task` every `ms` until the returned function is called. */
-  every?: (ms: number, task: () => void) => () => void
 }
 
 export interface RunOptions extends Omit<SearchOptions, 'terminal'> {
@@ -137,14 +136,14 @@ export class Searches {
   readonly #backgroundFloods: TokenBucket
   readonly #joins = new ChangeSignal()
   #stopTicking: (() => void) | undefined
-  #upkeep: NodeJS.Timeout | undefined
+  #cancelUpkeep: (() => void) | undefined
   #ended = new AbortController()
 
   constructor(options: SearchesOptions) {
     const { self, store, catalog, links, seal, clock, random } = options
-    const now = steadyNow(clock)
+    const now = clock.steadyNow()
     this.#options = options
-    this.#clock = new StallAwareClock({ now: () => steadyNow(clock) })
+    this.#clock = new StallAwareClock({ now: () => clock.steadyNow() })
     this.#reputation = new Reputation(now)
     this.#backgroundFloods = new TokenBucket(BACKGROUND_FLOODS, now)
     this.#continuations = new Continuations(random)
@@ -194,17 +193,17 @@ export class Searches {
       this.#perform(this.#engine.onMessage(peer, message, this.#now()))
     })
     library.serve((...request) => this.#answers.toRequest(...request))
-    this.#upkeep = setInterval(() => {
+    this.#cancelUpkeep = this.#options.clock.timers.every(UPKEEP_MS, () => {
       this.#continuations.expire(this.#options.clock.now())
       this.finds.retryAbsent(this.#now(), this.#ended.signal).catch(error => this.#options.onError?.(error))
-    }, UPKEEP_MS).unref()
+    })
   }
 
   /** Ends the running searches; those who wait for them get an error. */
   async stop(): Promise<void> {
     this.#ended.abort(new Error('the node is stopping'))
     this.#options.library.serve(undefined)
-    clearInterval(this.#upkeep)
+    this.#cancelUpkeep?.()
     this.#stopTicking?.()
     this.#stopTicking = undefined
   }
@@ -364,15 +363,16 @@ export class Searches {
 
   /** Waits for the first neighbour of a node that is still joining. @returns what is left of `timeoutMs` */
   async #waitToJoin(timeoutMs: number, signal: AbortSignal): Promise<number> {
-    const deadline = performance.now() + timeoutMs
-    const waitMs = (): number => Math.min(this.#options.joiningMs?.() ?? 0, deadline - performance.now())
+    const deadline = this.#options.clock.timers.uptime() + timeoutMs
+    const waitMs = (): number =>
+      Math.min(this.#options.joiningMs?.() ?? 0, deadline - this.#options.clock.timers.uptime())
     while (this.#joins.count === 0 && waitMs() > 0 && !signal.aborted) {
-      using limit = timeLimit(Math.max(1, waitMs()), signal)
+      using limit = timeLimit(this.#options.clock, Math.max(1, waitMs()), signal)
       await this.#joins.after(0, limit.signal)
     }
     // A search that asks nobody does no I/O, so a caller that repeats it would block the event loop.
     await yieldToOthers()
-    return Math.max(1, Math.ceil(deadline - performance.now()))
+    return Math.max(1, Math.ceil(deadline - this.#options.clock.timers.uptime()))
   }
 
   #checkRoom(): void {
@@ -484,8 +484,7 @@ export class Searches {
       this.#stopTicking = undefined
       return
     }
-    const { every = (ms, task) => everySoOften(ms, task, this.#clock) } = this.#options
-    this.#stopTicking ??= every(TICK_MS, () => this.#tick())
+    this.#stopTicking ??= everySoOften(this.#options.clock, TICK_MS, () => this.#tick(), this.#clock)
   }
 
   #tick(): void {
@@ -509,8 +508,8 @@ export class Searches {
 }
 
 function beginSlice(): () => boolean {
-  const endsAt = performance.now() + SLICE_MS
-  return () => performance.now() < endsAt
+  const endsAt = workTime() + SLICE_MS
+  return () => workTime() < endsAt
 }
 
 /** Bytes of a message with the varint that says its length. */
@@ -520,17 +519,21 @@ function sizeOf(message: SearchMessage): number {
 }
 
 /** Each time after what came in meanwhile was read: who answered while this node was busy is not late. */
-function everySoOften(ms: number, task: () => void, clock: StallAwareClock): () => void {
+function everySoOften(clock: Clock, ms: number, task: () => void, stalls: StallAwareClock): () => void {
   let next: NodeJS.Immediate | undefined
-  clock.expect(ms)
-  const timer = setInterval(() => {
-    clock.expect(ms)
-    clearImmediate(next)
-    next = setImmediate(task)
-  }, ms)
+  stalls.expect(ms)
+  const cancelTimer = clock.timers.every(
+    ms,
+    () => {
+      stalls.expect(ms)
+      clearImmediate(next)
+      next = setImmediate(task)
+    },
+    KEEP_ALIVE
+  )
   return () => {
-    clock.rest()
-    clearInterval(timer)
+    stalls.rest()
+    cancelTimer()
     clearImmediate(next)
   }
 }

@@ -3,8 +3,11 @@
  * of the search, so that neither their number nor a slow disk delays the other results.
  */
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
+import type { Clock } from '../../base/ports.ts'
 import type { StoreSearch } from '../../search/index.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
+import { KEEP_ALIVE, scoped } from '../timing/timers.ts'
+import { workTime } from '../timing/work-time.ts'
 
 export const STEP_MATCHES = 1_000
 /** A search waits this long for the first step, so that its matches are ranked with those of the store. */
@@ -14,6 +17,7 @@ const SLICE_MS = 8
 const END = 'end'
 
 interface UnlistedPorts {
+  clock: Clock
   isBlocked?: ((cid: string) => boolean) | undefined
   onError?: ((error: unknown) => void) | undefined
 }
@@ -35,7 +39,7 @@ export class UnlistedMatches implements Pick<StoreSearch, 'find'> {
 
   async start(): Promise<void> {
     const { promise: timeout, resolve } = Promise.withResolvers<void>()
-    using _timer = setTimeout(resolve, HEAD_START_MS)
+    using _timer = scoped(this.#ports.clock.timers.after(HEAD_START_MS, resolve, KEEP_ALIVE))
     await Promise.race([this.#collect(0), timeout])
   }
 
@@ -66,13 +70,13 @@ export class UnlistedMatches implements Pick<StoreSearch, 'find'> {
   }
 
   async #collectUpTo(count: number): Promise<'idle' | 'ended'> {
-    for (let slice = performance.now(); this.#found.length < count; ) {
+    for (let slice = workTime(); this.#found.length < count; ) {
       const { done, value } = await this.#groups.next()
       if (done) return 'ended'
       this.#found.push(...value)
-      if (performance.now() - slice < SLICE_MS) continue
+      if (workTime() - slice < SLICE_MS) continue
       await yieldToOthers()
-      slice = performance.now()
+      slice = workTime()
     }
     return 'idle'
   }

@@ -1,7 +1,7 @@
 /**
  * Keeps wants up to date with the providers that the cache does not cover, and says which of them a want has not seen.
  */
-import type { PeerKey } from '../../base/ports.ts'
+import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { KnownProvider } from '../../catalog/index.ts'
 import { type Census, type Gap, type GapReason, gapsOf } from '../../search/index.ts'
 import type { SavedWant } from './ports.ts'
@@ -11,6 +11,7 @@ import type { WantSearches } from './want-searches.ts'
 const CHECK_MS = 1_000
 
 export interface WantCoveragePorts {
+  clock: Clock
   wants(): SavedWant[]
   census(): Census
   dependsOnTags(want: SavedWant): boolean
@@ -24,18 +25,18 @@ export class WantCoverage {
   readonly #ports: WantCoveragePorts
   /** At the last check. One that was uncached only once is probably being pulled. */
   #uncached = new Set<PeerKey>()
-  #timer: NodeJS.Timeout | undefined
+  #cancelTimer: (() => void) | undefined
 
   constructor(ports: WantCoveragePorts) {
     this.#ports = ports
   }
 
   start(): void {
-    this.#timer = setInterval(() => this.#check(), CHECK_MS).unref()
+    this.#cancelTimer = this.#ports.clock.timers.every(CHECK_MS, () => this.#check())
   }
 
   async stop(): Promise<void> {
-    clearInterval(this.#timer)
+    this.#cancelTimer?.()
     await Promise.all([this.#ports.pages.stop(), this.#ports.searches.stop()])
   }
 

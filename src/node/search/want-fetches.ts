@@ -6,7 +6,6 @@ import type { Clock } from '../../base/ports.ts'
 import { reasonOf } from '../../base/reasons.ts'
 import type { Download, NodeApi } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
-import { steadyNow } from '../timing/timers.ts'
 
 /** Open at once. Whoever invents files that match may make us look for no more. A guess. */
 export const MAX_FETCHES = 16
@@ -32,7 +31,7 @@ export class WantFetches {
   /** When they may begin, by cid; ms since the epoch. */
   readonly #waiting = new Map<string, number>()
   #pruneAt = PRUNE_FROM
-  #timer: NodeJS.Timeout | undefined
+  #cancelTimer: (() => void) | undefined
   #isStopped = false
 
   constructor(ports: WantFetchPorts) {
@@ -48,7 +47,7 @@ export class WantFetches {
   /** Begins nothing more. */
   stop(): void {
     this.#isStopped = true
-    clearTimeout(this.#timer)
+    this.#cancelTimer?.()
   }
 
   #wait(cid: string, beginAt: number): void {
@@ -59,7 +58,7 @@ export class WantFetches {
   }
 
   #begin(): void {
-    const now = steadyNow(this.#ports.clock)
+    const now = this.#ports.clock.steadyNow()
     for (const [cid, beginAt] of this.#waiting) {
       if (this.#isStopped || this.#open.size >= MAX_FETCHES) return
       if (beginAt > now) continue
@@ -75,7 +74,7 @@ export class WantFetches {
       this.#ports.onFetched(cid)
     } catch {
       // Why is told with the download.
-      this.#wait(cid, steadyNow(this.#ports.clock) + RETRY_MS)
+      this.#wait(cid, this.#ports.clock.steadyNow() + RETRY_MS)
       this.#retryLater()
     }
     this.#open.delete(cid)
@@ -84,11 +83,11 @@ export class WantFetches {
 
   #retryLater(): void {
     if (this.#isStopped) return
-    this.#timer ??= setTimeout(() => {
-      this.#timer = undefined
+    this.#cancelTimer ??= this.#ports.clock.timers.after(RETRY_MS, () => {
+      this.#cancelTimer = undefined
       this.#begin()
       if (this.#waiting.size > 0) this.#retryLater()
-    }, RETRY_MS).unref()
+    })
   }
 }
 

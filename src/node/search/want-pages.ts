@@ -2,7 +2,7 @@
  * Matches wants against providers that are not cached, without revealing the queries: it reads the pages of such neighbours,
  * keeping only their hashes, and has the others confirm the entries that their announcements hint at.
  */
-import type { PeerKey } from '../../base/ports.ts'
+import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { KnownProvider } from '../../catalog/index.ts'
 import type { FindAnswer } from '../../search/index.ts'
 import type { Entry } from '../../wire/entry.ts'
@@ -16,6 +16,7 @@ const MAX_PAUSE_MS = 10_000
 const MAX_HINTS = 1_000
 
 export interface WantPagesPorts {
+  clock: Clock
   catalog: Pick<CatalogSync, 'readPages'>
   finds: Pick<ProviderFinds, 'findInBackground'>
   isNeighbour(peer: PeerKey): boolean
@@ -34,11 +35,13 @@ export class WantPages {
   constructor(ports: WantPagesPorts) {
     this.#ports = ports
     this.#reading = new PeerTasks(
+      ports.clock,
       (peer, signal) => this.#readPages(peer, signal),
       ports.onError,
       MAX_PAUSE_MS
     )
     this.#confirming = new PeerTasks(
+      ports.clock,
       (peer, signal) => this.#confirm(peer, signal),
       ports.onError,
       MAX_PAUSE_MS

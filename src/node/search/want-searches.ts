@@ -6,7 +6,6 @@ import type { KnownProvider } from '../../catalog/index.ts'
 import type { GapReason } from '../../search/index.ts'
 import type { Hit, SearchQuery } from '../api/api.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
-import { steadyNow } from '../timing/timers.ts'
 import type { SavedWant } from './ports.ts'
 import type { Searches } from './searches.ts'
 import { MAX_MATCHES } from './wants.ts'
@@ -53,7 +52,7 @@ export class WantSearches {
 
   /** Starts the searches that are due. @param wants - all that have `network` */
   update(wants: readonly SavedWant[], uncached: readonly KnownProvider[]): void {
-    const now = steadyNow(this.#ports.clock)
+    const now = this.#ports.clock.steadyNow()
     const peers = new Set(uncached.map(({ peer }) => peer))
     for (const id of this.#wants.keys()) if (!wants.some(want => want.id === id)) this.#wants.delete(id)
     for (const want of wants) {
@@ -101,7 +100,7 @@ export class WantSearches {
   ): Promise<void> {
     const { searches, clock, onHit } = this.#ports
     const record = (gapOf: (peer: PeerKey) => GapReason | undefined): void => {
-      for (const { peer, seq } of providers) asked.set(peer, { seq, at: steadyNow(clock), gap: gapOf(peer) })
+      for (const { peer, seq } of providers) asked.set(peer, { seq, at: clock.steadyNow(), gap: gapOf(peer) })
     }
     record(() => 'busy')
     const request = { ...query, text: want.text, network: true, limit: MAX_MATCHES }

@@ -61,7 +61,7 @@ export class Wants {
   /** Wants by a word that a match must have: most entries need be compared with none. Under '' those without one. */
   readonly #byWord = new Map<string, Set<Item>>()
   readonly #fetches: WantFetches
-  #saving: NodeJS.Timeout | undefined
+  #cancelSaving: (() => void) | undefined
 
   constructor(ports: WantPorts) {
     this.#ports = ports
@@ -91,9 +91,9 @@ export class Wants {
 
   async stop(): Promise<void> {
     this.#fetches.stop()
-    clearTimeout(this.#saving)
-    if (this.#saving !== undefined) await this.#save()
-    this.#saving = undefined
+    this.#cancelSaving?.()
+    if (this.#cancelSaving !== undefined) await this.#save()
+    this.#cancelSaving = undefined
   }
 
   accountOf(id: string): string | undefined {
@@ -276,11 +276,11 @@ export class Wants {
   }
 
   #saveLater(): void {
-    this.#saving ??= setTimeout(() => void this.#saveNow(), SAVE_MS).unref()
+    this.#cancelSaving ??= this.#ports.clock.timers.after(SAVE_MS, () => void this.#saveNow())
   }
 
   async #saveNow(): Promise<void> {
-    this.#saving = undefined
+    this.#cancelSaving = undefined
     // What was matched can be matched again, and what was fetched is found where it is.
     await this.#save().catch(error => this.#ports.onError?.(error))
   }

@@ -2,7 +2,6 @@
  * The devices whose offers are accepted without a question, up to a daily limit.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
-import { steadyNow } from '../timing/timers.ts'
 
 /** For each device. Larger offers wait for an answer. */
 export const DAILY_BYTES = 2e9
@@ -49,7 +48,7 @@ export class AcceptedSenders {
   /** An accepted offer counts against the limit. */
   judge(peer: PeerKey, size: number): 'accept' | 'ask' | 'over-limit' {
     if (!this.#peers.has(peer)) return 'ask'
-    const now = steadyNow(this.#clock)
+    const now = this.#clock.steadyNow()
     const last = this.#days.get(peer)
     const day = last !== undefined && now < last.endsAt ? last : { endsAt: now + DAY_MS, bytes: 0 }
     const bytes = day.bytes + Math.max(size, MIN_OFFER_BYTES)

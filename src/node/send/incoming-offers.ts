@@ -2,7 +2,7 @@
  * What other devices offer to this one. An offer lives in memory, for as long as its sender repeats it or its download runs.
  */
 
-import type { PeerKey, Random } from '../../base/ports.ts'
+import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import { reasonOf } from '../../base/reasons.ts'
 import { formatCode, readCode, topicOf } from '../../send/index.ts'
 import { peersNamed } from '../../typed/peer-name.ts'
@@ -21,6 +21,7 @@ const MAX_OFFERS = 64
 const SILENCE_MS = 30_000
 
 export interface IncomingOffersPorts {
+  clock: Clock
   senders: AcceptedSenders
   receiving: Pick<Receiving, 'getOffered'>
   downloads: Pick<Downloads, 'withCode' | 'watch' | 'cancel'>
@@ -40,7 +41,7 @@ interface Entry {
   reply: Reply
   isOverLimit?: boolean
   /** Undefined once the sender has withdrawn it or fallen silent. */
-  expiry?: NodeJS.Timeout | undefined
+  cancelExpiry?: (() => void) | undefined
   download?: Promise<void> | undefined
 }
 
@@ -107,8 +108,8 @@ export class IncomingOffers implements OffersApi {
     if (known === undefined && (ofPeer.length >= MAX_OFFERS_PER_DEVICE || this.#entries.size >= MAX_OFFERS))
       return { state: 'busy' }
     const entry = known ?? this.#add(peer, message)
-    clearTimeout(entry.expiry)
-    entry.expiry = setTimeout(() => this.#drop(entry), SILENCE_MS).unref()
+    entry.cancelExpiry?.()
+    entry.cancelExpiry = this.#ports.clock.timers.after(SILENCE_MS, () => this.#drop(entry))
     return entry.reply
   }
 
@@ -164,15 +165,15 @@ export class IncomingOffers implements OffersApi {
       })
       .finally(() => {
         entry.download = undefined
-        if (entry.expiry === undefined) this.#drop(entry)
+        if (entry.cancelExpiry === undefined) this.#drop(entry)
       })
     onChange()
     return begun.promise
   }
 
   #drop(entry: Entry): void {
-    clearTimeout(entry.expiry)
-    entry.expiry = undefined
+    entry.cancelExpiry?.()
+    entry.cancelExpiry = undefined
     if (entry.download === undefined) this.#entries.delete(entry)
     if (entry.reply.state === 'pending') this.#ports.onChange()
   }

@@ -2,10 +2,9 @@
  * Offers a send to one device. The offer is repeated until the send ends, so the receiver stores nothing, and may restart.
  */
 import { posix } from 'node:path'
-import { setTimeout as wait } from 'node:timers/promises'
 import { abortable } from '../../base/abort.ts'
 import { backoffMs } from '../../base/backoff.ts'
-import type { PeerKey } from '../../base/ports.ts'
+import type { Clock, PeerKey } from '../../base/ports.ts'
 import { asReason } from '../../base/reasons.ts'
 import { formatCode } from '../../send/index.ts'
 import { peerName } from '../../typed/peer-name.ts'
@@ -13,6 +12,7 @@ import { MAX_OFFER_NAMES } from '../../wire/limits.ts'
 import type { OfferMessage, Reply } from '../../wire/offer-message.ts'
 import { forbidden, NodeError } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
+import { sleep } from '../timing/timers.ts'
 import type { Device } from './recipient.ts'
 import type { Sending } from './sending.ts'
 
@@ -22,6 +22,7 @@ const REPLY_MS = 15_000
 const WITHDRAW_MS = 1_000
 
 export interface OutgoingOfferPorts {
+  clock: Clock
   /** `needs-code`: the peer's version has no offers. */
   request(peer: PeerKey, message: OfferMessage, signal: AbortSignal): Promise<Reply | { state: 'needs-code' }>
   /** Why no files may be exchanged with a peer. */
@@ -45,7 +46,7 @@ export async function keepOffering(sending: Sending, to: Device, ports: Outgoing
   const proposal = { ...item, code: formatCode(sending.code), files: files.length, names }
   for (let attempt = 0; ; attempt++) {
     checkRecipient(to, ports)
-    using limit = timeLimit(REPLY_MS, ended)
+    using limit = timeLimit(ports.clock, REPLY_MS, ended)
     const reply = await ports
       .request(to.peerId, { type: 'propose', ...proposal }, limit.signal)
       .catch(error => void ports.onError(error))
@@ -54,13 +55,13 @@ export async function keepOffering(sending: Sending, to: Device, ports: Outgoing
       throw forbidden(`${peerName(to)} declined ${item.name}`, 'offer-declined')
     if (reply?.state === 'failed') throw notSaved(item.name, to, reply)
     sending.onOfferState(reply?.state ?? 'offline')
-    await wait(backoffMs(attempt, MIN_PAUSE_MS, MAX_PAUSE_MS), undefined, { signal: ended })
+    await sleep(ports.clock, backoffMs(attempt, MIN_PAUSE_MS, MAX_PAUSE_MS), { signal: ended })
   }
 }
 
 /** Never rejects: an offer that is not repeated expires anyway. */
 export async function withdraw({ code }: Sending, to: Device, ports: OutgoingOfferPorts): Promise<void> {
-  using limit = timeLimit(WITHDRAW_MS)
+  using limit = timeLimit(ports.clock, WITHDRAW_MS)
   await ports
     .request(to.peerId, { type: 'withdraw', code: formatCode(code) }, limit.signal)
     .catch(ports.onError)

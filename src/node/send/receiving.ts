@@ -3,7 +3,7 @@
  */
 
 import { join } from 'node:path'
-import type { PeerKey } from '../../base/ports.ts'
+import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { Proposal } from '../../wire/offer-message.ts'
 import type { SentItem } from '../../wire/send-message.ts'
 import type { Content, GetEvent, GetRequest } from '../api/api.ts'
@@ -14,7 +14,6 @@ import type { DownloadRecord, DownloadRequest } from '../download/download-recor
 import type { Downloads } from '../download/downloads.ts'
 import { isInside } from '../share/share-refusals.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { steadyNow } from '../timing/timers.ts'
 import { senderStopped } from './errors.ts'
 import { Receipts, receiptOf } from './receipts.ts'
 import type { SenderLink } from './sender-link.ts'
@@ -111,12 +110,13 @@ export class Receiving {
     const left = new AbortController()
     try {
       yield* withWaitingReason(
+        this.#ports.clock,
         this.#download(request, lease, AbortSignal.any([signal, left.signal, lease.link.failed]))
       )
     } catch (error) {
       signal.throwIfAborted()
       lease.link.reportFailure(error)
-      await acknowledged(lease.link, EXPLANATION_MS, signal)
+      await acknowledged(this.#ports.clock, lease.link, EXPLANATION_MS, signal)
       throw error
     } finally {
       left.abort()
@@ -141,7 +141,7 @@ export class Receiving {
     }
     const confirm = async (): Promise<void> => {
       link.report({ bytes: size, all: true, outcome: 'saved' })
-      await acknowledged(link, timeoutMs, signal)
+      await acknowledged(this.#ports.clock, link, timeoutMs, signal)
     }
     let spooled: Promise<Content> | undefined
     let readBytes = 0
@@ -178,17 +178,17 @@ export class Receiving {
     const { timeoutMs = PATIENCE_MS } = request
     const wanted = { ...request, ...fromSender(item ?? (await link.offer(timeoutMs, signal)), link), code }
     let bytesDone = -1
-    let movedAt = steadyNow(clock)
+    let movedAt = clock.steadyNow()
     for (;;) {
       const before = { bytesDone, outages: link.outages }
       try {
         for await (const event of downloads.get(wanted, { signal })) {
-          if (event.bytesDone > bytesDone) [bytesDone, movedAt] = [event.bytesDone, steadyNow(clock)]
+          if (event.bytesDone > bytesDone) [bytesDone, movedAt] = [event.bytesDone, clock.steadyNow()]
           if (event.type === 'progress') this.#receipts.follow(event.id, lease)
           else {
             // The caller may stop this node as soon as it sees `done`.
             link.report(receiptOf(event, link))
-            await acknowledged(link, timeoutMs, signal)
+            await acknowledged(this.#ports.clock, link, timeoutMs, signal)
             await this.#receipts.settle(event.id, lease)
             signal.throwIfAborted()
           }
@@ -196,7 +196,7 @@ export class Receiving {
         }
         return
       } catch (error) {
-        const leftMs = movedAt + timeoutMs - steadyNow(clock)
+        const leftMs = movedAt + timeoutMs - clock.steadyNow()
         // A sender that was reachable all along and delivered nothing is not asleep.
         const isFutile = bytesDone === before.bytesDone && link.outages === before.outages
         if (signal.aborted || !hasFault(error, 'no-source') || isFutile || leftMs <= 0) throw error
@@ -240,7 +240,12 @@ function fromSender({ cid, name }: SentItem, { peer }: SenderLink): DownloadRequ
   return { target: { cid, name, restricted: true }, sources: { only: peer } }
 }
 
-async function acknowledged(link: SenderLink, withinMs: number, signal: AbortSignal): Promise<void> {
-  using limit = timeLimit(withinMs, signal)
+async function acknowledged(
+  clock: Clock,
+  link: SenderLink,
+  withinMs: number,
+  signal: AbortSignal
+): Promise<void> {
+  using limit = timeLimit(clock, withinMs, signal)
   await link.acknowledged(limit.signal)
 }

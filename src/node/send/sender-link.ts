@@ -2,12 +2,12 @@
  * A receiver's conversation with a sender that has proved the code. It reconnects until the send ends, so a sender that
  * sleeps or changes networks still gets its receipt.
  */
-import { setTimeout as wait } from 'node:timers/promises'
 import { backoffMs } from '../../base/backoff.ts'
-import type { PeerKey } from '../../base/ports.ts'
+import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { Receipt, SendMessage } from '../../wire/send-message.ts'
 import { hasFault, NodeError } from '../api/errors.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
+import { KEEP_ALIVE, scoped, sleep } from '../timing/timers.ts'
 import { FilesChanged, senderStopped } from './errors.ts'
 import type { SendStream } from './send-ports.ts'
 import type { Answer } from './sender-search.ts'
@@ -19,6 +19,7 @@ const MAX_PAUSE_MS = 5_000
 type Offer = Extract<SendMessage, { type: 'offer' }>
 
 export interface SenderLinkPorts {
+  clock: Clock
   /** Proves the code to the same peer again. */
   connect(signal: AbortSignal): Promise<Answer>
   onError(error: unknown): void
@@ -77,7 +78,7 @@ export class SenderLink {
         if (typeof answer !== 'string') await this.#listen(answer, signal)
         else if (answer === 'unreachable' || answer === 'busy') this.#outages++
         else throw senderStopped()
-        await wait(backoffMs(attempt, MIN_PAUSE_MS, MAX_PAUSE_MS), undefined, { signal })
+        await sleep(this.#ports.clock, backoffMs(attempt, MIN_PAUSE_MS, MAX_PAUSE_MS), { signal })
         answer = await this.#ports.connect(signal)
       }
     } catch (error) {
@@ -184,7 +185,13 @@ export class SenderLink {
   async #connected(patienceMs: number, signal: AbortSignal): Promise<void> {
     const late = new AbortController()
     const message = 'the sender is not responding; retry when it is back online'
-    using _ = setTimeout(() => late.abort(new NodeError({ code: 'no-source', message })), patienceMs)
+    using _ = scoped(
+      this.#ports.clock.timers.after(
+        patienceMs,
+        () => late.abort(new NodeError({ code: 'no-source', message })),
+        KEEP_ALIVE
+      )
+    )
     await this.#until(() => this.#stream !== undefined, AbortSignal.any([signal, late.signal]))
   }
 

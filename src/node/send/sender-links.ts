@@ -40,7 +40,7 @@ interface Entry {
   link: SenderLink
   closing: AbortController
   leases: Set<Lease>
-  linger?: NodeJS.Timeout
+  cancelLinger?: () => void
   /** Held for a user who repeats the command after a restart, perhaps only after the download has finished. */
   reserved?: Lease
 }
@@ -128,10 +128,14 @@ export class SenderLinks {
   ): Entry {
     const { onError } = this.#ports
     const search = this.#searchIn(meeting)
-    const link = new SenderLink(peer, { connect: signal => search.ask(peer, code, signal), onError })
+    const link = new SenderLink(peer, {
+      clock: this.#ports.clock,
+      connect: signal => search.ask(peer, code, signal),
+      onError
+    })
     const entry: Entry = { code: formatCode(code), link, closing: new AbortController(), leases: new Set() }
     this.#entries.set(entry.code, entry)
-    const life = timeLimit(CODE_MS, entry.closing.signal, this.#stopping.signal)
+    const life = timeLimit(this.#ports.clock, CODE_MS, entry.closing.signal, this.#stopping.signal)
     const running = link.run(stream, life.signal).finally(async () => {
       life[Symbol.dispose]()
       await meeting?.[Symbol.asyncDispose]().then(undefined, onError)
@@ -153,10 +157,10 @@ export class SenderLinks {
         if (link.isSettled && !link.isComplete && entry.reserved) leases.delete(entry.reserved)
         if (leases.size > 0) return
         if (link.isComplete) this.#close(entry)
-        else entry.linger = setTimeout(() => this.#close(entry), LINGER_MS).unref()
+        else entry.cancelLinger = this.#ports.clock.timers.after(LINGER_MS, () => this.#close(entry))
       }
     }
-    clearTimeout(entry.linger)
+    entry.cancelLinger?.()
     leases.add(lease)
     return lease
   }

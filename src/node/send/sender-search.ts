@@ -10,7 +10,6 @@ import type { SendRefusal } from '../../wire/send-message.ts'
 import { NodeError } from '../api/errors.ts'
 import type { ChangeSignal } from '../timing/change-signal.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { steadyNow } from '../timing/timers.ts'
 import type { SendLinks, SendStream } from './send-ports.ts'
 import { expected, type Sends } from './sends.ts'
 
@@ -66,12 +65,12 @@ export class SenderSearch {
     const own = sends.openOwn(code)
     if (own !== undefined) return { peer: self, stream: own }
     const tried = new Set<PeerKey>()
-    const settlesAt = steadyNow(clock) + OTHERS_MS
+    const settlesAt = clock.steadyNow() + OTHERS_MS
     let refusal: SendRefusal | undefined
-    using limit = timeLimit(timeoutMs, signal)
+    using limit = timeLimit(clock, timeoutMs, signal)
     const over = limit.signal
     const remainingMs = (): number =>
-      refusal === undefined || refusal === 'busy' ? Number.POSITIVE_INFINITY : settlesAt - steadyNow(clock)
+      refusal === undefined || refusal === 'busy' ? Number.POSITIVE_INFINITY : settlesAt - clock.steadyNow()
     try {
       // A node that has no neighbour by then can still ask the DHT.
       if (neighbours() === 0) await this.#nextJoin(joins.count, OTHERS_MS, over)
@@ -131,7 +130,7 @@ export class SenderSearch {
   }
 
   async #nextJoin(seen: number, withinMs: number, signal: AbortSignal): Promise<void> {
-    using pause = timeLimit(withinMs, signal)
+    using pause = timeLimit(this.#ports.clock, withinMs, signal)
     await this.#ports.joins.after(seen, pause.signal)
     signal.throwIfAborted()
   }
@@ -139,7 +138,7 @@ export class SenderSearch {
   /** Those who are said to send something under an address now. */
   async *#claimants(address: string, signal: AbortSignal): AsyncGenerator<PeerKey> {
     const enough = new AbortController()
-    using round = timeLimit(ROUND_MS, signal, enough.signal)
+    using round = timeLimit(this.#ports.clock, ROUND_MS, signal, enough.signal)
     try {
       yield* this.#ports.find(address, round.signal)
     } catch (error) {

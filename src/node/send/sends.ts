@@ -2,7 +2,6 @@
  * What this node sends with codes: answers those who look for a code, and lets who proves it have the files.
  */
 
-import { setTimeout as wait } from 'node:timers/promises'
 import { abortable } from '../../base/abort.ts'
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import {
@@ -20,6 +19,7 @@ import { type Receipt, type SendMessage, stoppedBy } from '../../wire/send-messa
 import type { SendEvent, SendRequest } from '../api/api.ts'
 import { badInput, NodeError, nodeStops } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
+import { sleep } from '../timing/timers.ts'
 import { FilesChanged } from './errors.ts'
 import { checkRecipient, keepOffering, type OutgoingOfferPorts, withdraw } from './outgoing-offer.ts'
 import { type Candidate, type Device, recipientNamed } from './recipient.ts'
@@ -171,8 +171,8 @@ export class Sends {
       const text = JSON.stringify(view)
       if (text !== reported) yield { type: 'progress', ...view }
       reported = text
-      using refresh = timeLimit(REFRESH_MS, sending.ended)
-      await Promise.all([sending.changes.after(seen, refresh.signal), wait(PROGRESS_MS)])
+      using refresh = timeLimit(this.#ports.clock, REFRESH_MS, sending.ended)
+      await Promise.all([sending.changes.after(seen, refresh.signal), sleep(this.#ports.clock, PROGRESS_MS)])
     }
   }
 

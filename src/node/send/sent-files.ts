@@ -2,7 +2,7 @@
  * The files of one send, in the state in which they were selected: hashes them, serves them, and detects changes.
  */
 import { basename } from 'node:path'
-import type { PeerKey } from '../../base/ports.ts'
+import type { Clock, PeerKey } from '../../base/ports.ts'
 import { buildManifest, ContentError } from '../../content/index.ts'
 import type { FileTraits } from '../../wire/file-message.ts'
 import type { SentItem } from '../../wire/send-message.ts'
@@ -28,6 +28,7 @@ const MIN_CACHED_BYTES = 1024 * 1024
 type SelectedFile = Extract<InventoryItem, { kind: 'file' }>
 
 export interface SentFilesPorts {
+  clock: Clock
   self: PeerKey
   scanner: SendScanner
   hasher: FileHasher & { readonly isPaused: boolean }
@@ -46,7 +47,7 @@ export class SentFiles {
   readonly #ended: AbortController
   readonly #files: SelectedFile[]
   readonly #hashed = new Map<SelectedFile, HashedFile>()
-  readonly #meter = new HashMeter(() => performance.now())
+  readonly #meter: HashMeter
   #hashedBytes = 0
   #checking: Promise<void> | undefined
   #rehashing: Promise<void> | undefined
@@ -55,6 +56,7 @@ export class SentFiles {
   constructor(selection: Selection, ports: SentFilesPorts, ended: AbortController) {
     this.selection = selection
     this.#ports = ports
+    this.#meter = new HashMeter(() => ports.clock.timers.uptime())
     this.#ended = ended
     this.#files = selection.items.filter(item => item.kind === 'file')
     this.hasPrivate = selection.items.some(isPrivate)

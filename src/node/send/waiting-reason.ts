@@ -1,24 +1,31 @@
 /**
  * Explains a download by code that stands still.
  */
+
+import type { Clock } from '../../base/ports.ts'
 import type { GetEvent } from '../api/api.ts'
+import { KEEP_ALIVE, scoped } from '../timing/timers.ts'
 
 /** Time without new bytes after which the reason is shown, ms. */
 const STALL_MS = 8_000
 
 /** Sets `waiting` on progress events during a stall, and repeats the last one when none arrives. */
-export async function* withWaitingReason(events: AsyncIterator<GetEvent>): AsyncGenerator<GetEvent> {
+export async function* withWaitingReason(
+  clock: Clock,
+  events: AsyncIterator<GetEvent>
+): AsyncGenerator<GetEvent> {
   let last: GetEvent | undefined
-  let movedAt = performance.now()
+  let movedAt = clock.timers.uptime()
   for (let next = events.next(); ; ) {
     const silence = Promise.withResolvers<undefined>()
-    using _ = setTimeout(() => silence.resolve(undefined), STALL_MS / 4)
+    using _ = scoped(clock.timers.after(STALL_MS / 4, () => silence.resolve(undefined), KEEP_ALIVE))
     const step = await Promise.race([next, silence.promise])
     if (step?.done === true) return
-    if (step !== undefined && hasMoved(last, step.value)) movedAt = performance.now()
+    if (step !== undefined && hasMoved(last, step.value)) movedAt = clock.timers.uptime()
     last = step?.value ?? last
     const isStalled =
-      performance.now() - movedAt >= STALL_MS && (last?.state === 'finding' || last?.state === 'downloading')
+      clock.timers.uptime() - movedAt >= STALL_MS &&
+      (last?.state === 'finding' || last?.state === 'downloading')
     if (isStalled && last?.type === 'progress') yield { ...last, waiting: 'waiting for the sender' }
     else if (step !== undefined) yield step.value
     if (step !== undefined) next = events.next()

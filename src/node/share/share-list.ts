@@ -6,6 +6,7 @@ import { MultiMap } from '../../base/multi-map.ts'
 import type { EntryKey } from '../../wire/entry.ts'
 import type { Audience } from '../api/api.ts'
 import type { HoldTerms } from '../holdings/holdings.ts'
+import { KEEP_ALIVE } from '../timing/timers.ts'
 import { EntryBatches } from './entries/entry-batches.ts'
 import { removeInTurns } from './entries/remove-in-turns.ts'
 import type { EntriesPorts } from './entries/share-entries.ts'
@@ -39,7 +40,7 @@ export class ShareList {
   readonly #removed = new WeakSet<SavedShare>()
   readonly #removals = new Set<Promise<boolean>>()
   readonly #terms = new WeakMap<SavedShare, HoldTerms>()
-  #timer: NodeJS.Timeout | undefined
+  #cancelTimer: (() => void) | undefined
 
   /** @param options.group - the id of this node's group */
   constructor(ports: SharePorts, options: { group?: string | undefined; checkMs?: number | undefined }) {
@@ -75,7 +76,7 @@ export class ShareList {
   async start(): Promise<void> {
     for (const offer of this.all()) await offer.load()
     if (this.all().some(({ saved }) => saved.to === 'lan')) await this.#ports.useLan()
-    this.#timer = setInterval(() => this.#check(), this.#checkMs)
+    this.#cancelTimer = this.#ports.clock.timers.every(this.#checkMs, () => this.#check(), KEEP_ALIVE)
     for (const offer of this.all()) {
       this.#unsure.add(offer)
       offer.changed()
@@ -87,8 +88,8 @@ export class ShareList {
   }
 
   async stop(): Promise<void> {
-    clearInterval(this.#timer)
-    this.#timer = undefined
+    this.#cancelTimer?.()
+    this.#cancelTimer = undefined
     await Promise.all(this.all().map(offer => offer.close()))
     await Promise.allSettled(this.#removals)
     this.batches.flushAll()
@@ -127,7 +128,7 @@ export class ShareList {
   }
 
   portsOf(saved: SavedShare): SharePorts & EntriesPorts & RootPorts & { isStarted(): boolean } {
-    const { clock, allows, uptime = () => performance.now() } = this.#ports
+    const { clock, allows } = this.#ports
     const { to } = saved
     const terms: HoldTerms = {
       audience: to === 'all' ? to : asker => !terms.isOver && allows(to, asker),
@@ -140,8 +141,8 @@ export class ShareList {
       batches: this.batches,
       terms,
       now: () => clock.now(),
-      uptime,
-      isStarted: () => this.#timer !== undefined,
+      uptime: () => clock.timers.uptime(),
+      isStarted: () => this.#cancelTimer !== undefined,
       onError: this.#onError,
       onSaved: () => void this.save([saved]).catch(this.#onError)
     }
@@ -276,7 +277,7 @@ export class ShareList {
     this.#byName.delete(announcedName(offer.saved), offer)
     Object.assign(this.#terms.get(offer.saved) ?? {}, { isOver: true })
     await offer.close()
-    const removal = removeInTurns(offer.entries, offer.entries.files(), () => this.#timer !== undefined)
+    const removal = removeInTurns(offer.entries, offer.entries.files(), () => this.#cancelTimer !== undefined)
     this.#removals.add(removal)
     // After a stop, the next start removes the rest from the catalog.
     if (await removal.finally(() => this.#removals.delete(removal))) offer.entries.removeAll()
@@ -298,13 +299,13 @@ export class ShareList {
 
   /** Withdraws the entries of earlier runs that are known to be gone. */
   #reconcile(): void {
-    if (this.#timer === undefined) return
+    if (this.#cancelTimer === undefined) return
     for (const offer of this.#unsure) if (offer.isKnown) this.#unsure.delete(offer)
     this.batches.flush()
     this.#ports.sink.reconcile?.(entry => !this.#offers(entry, this.#unsure))
     // The hashes of dormant shares are needed in a later run.
     if (this.#unsure.size === 0 && this.#saved.size === this.#active.size)
-      this.batches.forgetLost(() => this.#timer === undefined).catch(this.#onError)
+      this.batches.forgetLost(() => this.#cancelTimer === undefined).catch(this.#onError)
   }
 
   #check(): void {

@@ -274,8 +274,6 @@ export interface SharePorts {
   sink: EntrySink
   clock: Clock
   random: Random
-  /** Ms since some moment, whoever sets the clock. That of this process without it. */
-  uptime?: () => number
   mimeOf(name: string): string
   allows(audience: Audience, peer: PeerKey): boolean
   nicknameOf?(peer: PeerKey): string | undefined

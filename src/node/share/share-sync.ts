@@ -7,7 +7,7 @@
 
 import { dirname } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import type { Timers } from '../../base/ports.ts'
+import type { Clock } from '../../base/ports.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { ListingState } from '../../wire/listing.ts'
 import type { Share, WaitingFile } from '../api/api.ts'
@@ -32,7 +32,7 @@ const MAX_RESCANNED_PATHS = 200
 
 export interface ShareSyncPorts extends ScanPorts, HashingPorts, EntriesPorts {
   tags: TagPorts
-  timers: Timers
+  clock: Clock
   destinations: Destinations
   /** The published paths, if their record is lost. */
   lastShared(): Promise<string[]>

@@ -11,7 +11,6 @@ import type { Audience, Share, SharePreview } from '../api/api.ts'
 import { conflict, NodeError } from '../api/errors.ts'
 import type { Copy } from '../placed/placed-index.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
-import { timersOf } from '../timing/timers.ts'
 import { HashQueue } from './hashing/hash-queue.ts'
 import type { Offer } from './offer.ts'
 import type { PrivateLedger } from './privacy/private-ledger.ts'
@@ -551,7 +550,7 @@ export class Shares {
       ...this.#list.portsOf(saved),
       queue: this.#queue,
       ledger: this.#ledger,
-      timers: timersOf(this.#ports.clock),
+      clock: this.#ports.clock,
       lastShared: () => this.#lastShared(saved)
     })
 }

@@ -1,8 +1,9 @@
+import type { Clock } from '../../base/ports.ts'
 /** Calls `compute` again only when its last result is `maxAgeMs` old. */
-export function brieflyCached<T>(maxAgeMs: number, compute: () => T): () => T {
+export function brieflyCached<T>(clock: Clock, maxAgeMs: number, compute: () => T): () => T {
   let last: { at: number; value: T } | undefined
   return () => {
-    const now = performance.now()
+    const now = clock.timers.uptime()
     if (last === undefined || now - last.at >= maxAgeMs) last = { at: now, value: compute() }
     return last.value
   }

@@ -1,8 +1,7 @@
 /**
  * A task that runs once for many reasons to run it: the first reason starts the clock, the others join in.
  */
-import type { Timers } from '../../base/ports.ts'
-import { systemTimers } from './timers.ts'
+import type { Clock, Timers } from '../../base/ports.ts'
 
 export class DelayedTask {
   readonly #task: () => Promise<void> | void
@@ -12,12 +11,8 @@ export class DelayedTask {
   #dueAt = Infinity
   #running: Promise<void> | undefined
 
-  constructor(
-    task: () => Promise<void> | void,
-    onError: (error: unknown) => void,
-    timers: Timers = systemTimers
-  ) {
-    this.#timers = timers
+  constructor(clock: Clock, task: () => Promise<void> | void, onError: (error: unknown) => void) {
+    this.#timers = clock.timers
     this.#task = task
     this.#onError = onError
   }

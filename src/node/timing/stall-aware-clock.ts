@@ -7,12 +7,12 @@ import type { Clock } from '../../base/ports.ts'
 /** A timer that is late by no more is a busy moment, ms. */
 const USUAL_LATENESS_MS = 100
 
-export class StallAwareClock implements Clock {
-  readonly #clock: Clock
+export class StallAwareClock {
+  readonly #clock: Pick<Clock, 'now'>
   #lostMs = 0
   #dueAt = Number.POSITIVE_INFINITY
 
-  constructor(clock: Clock) {
+  constructor(clock: Pick<Clock, 'now'>) {
     this.#clock = clock
   }
 

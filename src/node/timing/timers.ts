@@ -1,28 +1,38 @@
 /**
- * The system's timers, which stand in wherever a clock brings none of its own.
+ * Waiting on a clock's timers.
  */
-import type { Clock, Timers } from '../../base/ports.ts'
+import type { Clock, TimerOptions } from '../../base/ports.ts'
 
-export const systemTimers: Timers = {
-  uptime: () => performance.now(),
-  after(ms: number, task: () => void): () => void {
-    const timer = setTimeout(task, ms).unref()
-    return () => clearTimeout(timer)
-  },
-  every(ms: number, task: () => void): () => void {
-    const timer = setInterval(task, ms).unref()
-    return () => clearInterval(timer)
+/** For a timer that somebody waits for. */
+export const KEEP_ALIVE: TimerOptions = { keepAlive: true }
+
+/** Lets `using` cancel a timer. */
+export function scoped(cancel: () => void): Disposable {
+  return { [Symbol.dispose]: cancel }
+}
+
+/** Keeps the process alive by default. @throws an `AbortError` caused by the reason of `signal`, as Node's timers do */
+export async function sleep(
+  clock: Clock,
+  ms: number,
+  { signal, keepAlive = true }: TimerOptions & { signal?: AbortSignal | undefined } = {}
+): Promise<void> {
+  if (signal?.aborted) throw abortError(signal.reason)
+  const { promise, resolve, reject } = Promise.withResolvers<void>()
+  const onAbort = (): void => reject(abortError(signal?.reason))
+  const cancelTimer = clock.timers.after(ms, resolve, { keepAlive })
+  signal?.addEventListener('abort', onAbort)
+  try {
+    await promise
+  } finally {
+    cancelTimer()
+    signal?.removeEventListener('abort', onAbort)
   }
 }
 
-export function timersOf(clock: Clock): Timers {
-  return clock.timers ?? systemTimers
-}
-
-/**
- * The time for timeouts, retries and rates, ms. Setting the system clock does not change it, so never store it or compare it with a
- * date. It is far above 0, which can therefore mean "never". A custom clock without timers is used as it is.
- */
-export function steadyNow(clock: Clock): number {
-  return clock.timers === undefined ? clock.now() : Math.floor(performance.timeOrigin + clock.timers.uptime())
+function abortError(cause: unknown): Error {
+  return Object.assign(new Error('The operation was aborted', { cause }), {
+    name: 'AbortError',
+    code: 'ABORT_ERR'
+  })
 }

@@ -8,7 +8,6 @@ import { setMostRecent } from '../../base/set-most-recent.ts'
 import { TokenBucket } from '../../base/token-bucket.ts'
 import { FirstCopies, RateMeter, type SlotAnswer, UploadSlots } from '../../swarm/index.ts'
 import type { Upload } from '../api/api.ts'
-import { steadyNow } from '../timing/timers.ts'
 
 /** An upload that stopped half way leaves the list after this time, ms. */
 const UPLOAD_IDLE_MS = 60_000
@@ -94,14 +93,14 @@ export class Uploads {
     this.#options = options
     this.#clock = options.clock
     this.#slots = new UploadSlots(options.slots)
-    this.#all = byteBucket(options.bytesPerSecond, steadyNow(options.clock))
+    this.#all = byteBucket(options.bytesPerSecond, options.clock.steadyNow())
     this.#limits = peerLimits(options.peerBytesPerSecond)
   }
 
   /** Also for uploads that are running. */
   setRates(bytesPerSecond: number | undefined, peerBytesPerSecond: number | undefined): void {
     this.#options = { ...this.#options, bytesPerSecond, peerBytesPerSecond }
-    this.#all = byteBucket(bytesPerSecond, steadyNow(this.#clock))
+    this.#all = byteBucket(bytesPerSecond, this.#clock.steadyNow())
     this.#limits = peerLimits(peerBytesPerSecond)
   }
 
@@ -124,7 +123,7 @@ export class Uploads {
 
   /** May the peer be sent blocks of `file`? */
   ask(peer: PeerKey, { root, name }: UploadedFile): SlotAnswer {
-    const answer = this.#slots.ask(peer, steadyNow(this.#clock))
+    const answer = this.#slots.ask(peer, this.#clock.steadyNow())
     if (answer.kind === 'go') this.#waiting.delete(peer)
     else this.#waiting.set(peer, { root, name })
     return answer
@@ -140,12 +139,12 @@ export class Uploads {
 
   /** A stream of the peer has got blocks to send, or has sent the last of them: a slot that rests is given away. */
   work(peer: PeerKey, change: 'begins' | 'ends'): void {
-    this.#slots.work(peer, change, steadyNow(this.#clock))
+    this.#slots.work(peer, change, this.#clock.steadyNow())
   }
 
   /** Milliseconds to wait before the next request of the peer, for `files`, is looked at. Takes its cost when that is 0. */
   requestWaitMs(peer: PeerKey, files = 1): number {
-    const now = steadyNow(this.#clock)
+    const now = this.#clock.steadyNow()
     const { requests } = this.#limits.of(peer, now)
     return requests.take(files, now) ? 0 : requests.waitMs(files, now)
   }
@@ -166,19 +165,19 @@ export class Uploads {
 
   /** Milliseconds to wait before `bytes` go to the peer, which are counted now. */
   sendWaitMs(peer: PeerKey, bytes: number): number {
-    const now = steadyNow(this.#clock)
+    const now = this.#clock.steadyNow()
     const own = this.#limits.of(peer, now).bytes
     return Math.max(own?.reserve(bytes, now) ?? 0, this.#all?.reserve(bytes, now) ?? 0)
   }
 
   /** Something is on its way to the peer: its slot does not rest. */
   touch(peer: PeerKey): void {
-    this.#slots.touch(peer, steadyNow(this.#clock))
+    this.#slots.touch(peer, this.#clock.steadyNow())
   }
 
   /** Bytes of a block went out. */
   sent(peer: PeerKey, file: UploadedFile, bytes: number): void {
-    const now = steadyNow(this.#clock)
+    const now = this.#clock.steadyNow()
     this.#slots.touch(peer, now)
     const key = `${peer} ${file.root}`
     const known = this.#lines.get(key)
@@ -205,7 +204,7 @@ export class Uploads {
 
   /** What was sent, what moved last at the end, then who waits for it. */
   list(): Upload[] {
-    const now = steadyNow(this.#clock)
+    const now = this.#clock.steadyNow()
     const sent: Upload[] = []
     for (const [key, line] of this.#lines) {
       const { peerId, cid, name, bytes, meter, movedAt, sentAt } = line

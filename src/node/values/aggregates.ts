@@ -16,6 +16,7 @@ import {
 import { MAX_QUESTION_NAMES } from '../../wire/limits.ts'
 import type { AggregateAnswer, AggregateRequest } from '../api/api.ts'
 import { conflict, type NodeError } from '../api/errors.ts'
+import { KEEP_ALIVE } from '../timing/timers.ts'
 import { type Answered, aggregateAnswer, type CheckedAggregate, checkAggregate } from './aggregate-answer.ts'
 import type { AggregateLinks, Neighbours, StatementSeal } from './ports.ts'
 
@@ -38,8 +39,6 @@ export interface AggregatesOptions {
   figure(name: string): Figure
   clock: Clock
   random: Random
-  /** Calls `task` every `ms` until the returned function is called. */
-  every?: (ms: number, task: () => void) => () => void
 }
 
 /** A question that is out, or about to go: for each name, who waits for it. */
@@ -256,8 +255,10 @@ export class Aggregates {
       this.#stopTicking = undefined
       return
     }
-    this.#stopTicking ??= (this.#options.every ?? every)(TICK_MS, () =>
-      this.#perform(this.#engine.tick(this.#now()))
+    this.#stopTicking ??= this.#options.clock.timers.every(
+      TICK_MS,
+      () => this.#perform(this.#engine.tick(this.#now())),
+      KEEP_ALIVE
     )
   }
 
@@ -276,9 +277,4 @@ export function factFigure(name: string, totals: () => { files: number; bytes: n
 
 function whole(number: number): Figure {
   return figureOf([{ unscaled: BigInt(number), scale: 0 }])
-}
-
-function every(ms: number, task: () => void): () => void {
-  const timer = setInterval(task, ms)
-  return () => clearInterval(timer)
 }

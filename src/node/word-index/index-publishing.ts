@@ -146,7 +146,7 @@ export class IndexPublishing {
   /** Never rejects. */
   async #store({ to, key, words, items, lifeMs }: Command<'store'>): Promise<void> {
     const { publisher, links, nickname, signal, isUsable } = this.#options
-    using limit = timeLimit(STORE_TIMEOUT_MS, signal())
+    using limit = timeLimit(this.#options.clock, STORE_TIMEOUT_MS, signal())
     try {
       const { message } = await links.request(
         to,
@@ -183,7 +183,7 @@ export class IndexPublishing {
     const { links, signal } = this.#options
     this.counts.add('sent-withdraws')
     const entries = items.map(({ cid, path }) => ({ cid, path }))
-    using limit = timeLimit(STORE_TIMEOUT_MS, signal())
+    using limit = timeLimit(this.#options.clock, STORE_TIMEOUT_MS, signal())
     await links
       .request(to, { type: 'withdraw', words: [...words], entries }, { signal: limit.signal })
       .catch(() => undefined)

@@ -1,7 +1,7 @@
 /**
  * Carries out a walk or a lookup in the word index: sends what it wants to ask, hands back what comes.
  */
-import type { PeerKey } from '../../base/ports.ts'
+import type { Clock, PeerKey } from '../../base/ports.ts'
 import {
   COLD_TIMEOUT_MS,
   type LookupAnswer,
@@ -27,6 +27,7 @@ export interface Asking {
 }
 
 export interface RunOptions {
+  clock: Clock
   asking: Asking
   /** Text of the query; empty: only servers are looked for. */
   text: string
@@ -66,7 +67,7 @@ export class IndexRun {
     const { asking, links, table, text, signal, onSent, now } = this.#options
     const askedAt = now()
     try {
-      using limit = timeLimit(REQUEST_TIMEOUT_MS, signal)
+      using limit = timeLimit(this.#options.clock, REQUEST_TIMEOUT_MS, signal)
       const { message, bytes } = await links.request(
         peer,
         { type: 'find', key, text },

@@ -92,7 +92,7 @@ export class IndexSearch implements SearchIndex {
   ): Promise<{ hits: IndexHit[]; bytes: number }> {
     const { links, signal } = this.#options
     const [word = ''] = query.wireWords
-    using limit = timeLimit(ASK_MS, options.signal, signal())
+    using limit = timeLimit(this.#options.clock, ASK_MS, options.signal, signal())
     const request = { type: 'find' as const, key: wordKey([word]), text: query.text }
     const { message, bytes } = await links.request(peer, request, { ...options, signal: limit.signal })
     if (message.type !== 'found') throw new Error(`${peer} declined`)

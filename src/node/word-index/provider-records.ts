@@ -8,7 +8,6 @@ import { Counters } from '../../base/counters.ts'
 import type { Clock } from '../../base/ports.ts'
 import { parseCid } from '../../content/index.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { timersOf } from '../timing/timers.ts'
 import type { ContentRouting } from './ports.ts'
 
 /** One record at a time, and pauses, ms: a record asks some twenty peers. */
@@ -51,7 +50,7 @@ export class ProviderRecords {
   }
 
   start(): void {
-    this.#stopTicks = timersOf(this.#init.clock).every(PAUSE_MS, () => this.#tick())
+    this.#stopTicks = this.#init.clock.timers.every(PAUSE_MS, () => this.#tick())
   }
 
   async stop(): Promise<void> {
@@ -113,7 +112,7 @@ export class ProviderRecords {
     const { routing, clock, onError } = this.#init
     // Also after a failure: it may have reached some.
     this.#records.set(cid, { dueAt: Number.POSITIVE_INFINITY, isTold: true })
-    using limit = timeLimit(PROVIDE_TIMEOUT_MS, this.#stopping.signal)
+    using limit = timeLimit(clock, PROVIDE_TIMEOUT_MS, this.#stopping.signal)
     try {
       await routing.provide(cid, limit.signal)
     } catch (error) {

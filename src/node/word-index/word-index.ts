@@ -27,7 +27,6 @@ import type { Entry, EntryKey } from '../../wire/entry.ts'
 import { partBytes } from '../../wire/index-message.ts'
 import { AnswerCpuBudget } from '../peers/answer-cpu-budget.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { systemTimers } from '../timing/timers.ts'
 import { IndexAnswers } from './index-answers.ts'
 import { IndexPublishing } from './index-publishing.ts'
 import type { RunOptions } from './index-run.ts'
@@ -73,8 +72,6 @@ export interface WordIndexOptions {
   answerBudget?: AnswerCpuBudget | undefined
   clock: Clock
   random: Random
-  /** Calls `task` every `ms` until the returned function is called. */
-  every?: (ms: number, task: () => void) => () => void
 }
 
 export class WordIndex {
@@ -160,7 +157,7 @@ export class WordIndex {
     neighbours.onLeave(peer => this.#onLeft(peer))
     for (const peer of await links.remembered()) this.#table.add(peer, { isProven: false })
     this.#selfWalkAt = clock.now() + FIRST_SELF_WALK_MS
-    this.#stopTicking = this.#every(TICK_MS, () => this.#tick())
+    this.#stopTicking = this.#options.clock.timers.every(TICK_MS, () => this.#tick())
   }
 
   async stop(): Promise<void> {
@@ -174,7 +171,7 @@ export class WordIndex {
   /** Takes back what was published. Nothing is published afterwards. */
   async leave(): Promise<void> {
     this.#stopTicking?.()
-    using limit = timeLimit(GOODBYE_MS)
+    using limit = timeLimit(this.#options.clock, GOODBYE_MS)
     await this.#publishing.goodbye(limit.signal)
   }
 
@@ -237,14 +234,10 @@ export class WordIndex {
       this.#stopWalking = undefined
       return
     }
-    this.#stopWalking ??= this.#every(WALK_TICK_MS, () => {
+    this.#stopWalking ??= this.#options.clock.timers.every(WALK_TICK_MS, () => {
       this.#publishing.tick()
       this.#keepWalking()
     })
-  }
-
-  #every(ms: number, task: () => void): () => void {
-    return (this.#options.every ?? systemTimers.every)(ms, task)
   }
 
   /** Providers or servers of the index, whichever are more. */
@@ -306,7 +299,15 @@ export class WordIndex {
 
   #runOptions(signal: AbortSignal): Omit<RunOptions, 'asking' | 'onDone' | 'text'> {
     const { self, links, isBlocked } = this.#options
-    return { self, links, table: this.#table, now: () => this.#now(), signal, isBlocked }
+    return {
+      self,
+      links,
+      clock: this.#options.clock,
+      table: this.#table,
+      now: () => this.#now(),
+      signal,
+      isBlocked
+    }
   }
 
   #onServer(peer: PeerKey, isServer: boolean): void {

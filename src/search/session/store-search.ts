@@ -35,7 +35,7 @@ export interface StoreSearchOptions {
   livePeers(): ReadonlySet<PeerKey>
   /** Begins one read of the store, and returns a test for whether it may continue. Default: it always may. */
   beginSlice?: (() => () => boolean) | undefined
-  clock: Clock
+  clock: Pick<Clock, 'now'>
 }
 
 export interface LocalHits extends Omit<FoundOffers, 'offers'> {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import type { Arrival, Download, Follow, ReceiveEvent } from '../../../src/node/api/api.ts'
 import { Arrivals, MAX_ARRIVALS, TOGETHER_MS } from '../../../src/node/arrivals.ts'
+import { completeClock } from '../../../src/node/timing/system-clock.ts'
 
 describe('recent arrivals', () => {
   const author = { peerId: 'ben', nickname: 'Ben' }
@@ -17,7 +18,7 @@ describe('recent arrivals', () => {
         }
       },
       follows: () => [{ id: 'f', name: 'Photos', path: '/Photos', author } as Follow],
-      clock: { now: () => now },
+      clock: completeClock({ now: () => now }),
       onChange: () => undefined,
       onError: assert.ifError
     })

@@ -10,6 +10,7 @@ import { ListedRows } from '../../../src/node/search/listed-rows.ts'
 import type { ShareWatcher } from '../../../src/node/share/share-ports.ts'
 import { troublesOf } from '../../../src/node/share/share-summary.ts'
 import { type TargetPorts, Targets } from '../../../src/node/targets.ts'
+import { completeClock } from '../../../src/node/timing/system-clock.ts'
 import { ShareFixture } from '../../disk/share-fixture.ts'
 import { entry } from '../catalog/fixtures.ts'
 
@@ -31,7 +32,7 @@ function nodeWith({ shares }: ShareFixture) {
     self: 'me',
     data: '/data',
     downloadsFolder: '/data/got',
-    clock: { now: () => 0 },
+    clock: completeClock({ now: () => 0 }),
     host: {
       addresses: () => [],
       contacts: () => [],
@@ -127,7 +128,7 @@ describe('The requests of a node', () => {
     const offered = ['b', 'c', 'a'].map(path => entry(path))
     const parts = {
       rows: new ListedRows({ load: async () => [], save: async () => {} }, assert.ifError),
-      clock: { now: () => 0 },
+      clock: completeClock({ now: () => 0 }),
       finder: { name: () => {} },
       host: { contacts: () => [{ peer: 'bob' }] },
       links: { nickname: () => 'bob' },

@@ -13,6 +13,7 @@ import type { FileToAdd, NodeApi, PutRequest, Replica } from '../../../node/api/
 import { badInput } from '../../../node/api/errors.ts'
 import type { Folder } from '../../../node/api/file-shapes.ts'
 import { ResumableUploads } from '../../../node/receive/resumable-uploads.ts'
+import { systemClock } from '../../../node/timing/system-clock.ts'
 import { readdir, stat } from '../../os/user-fs.ts'
 import { checkRole } from '../accounts/rights.ts'
 import type { Answers } from '../answers.ts'
@@ -44,7 +45,7 @@ export function fileHandlers(
   { roleOf, accountOf }: Callers,
   onError: (error: unknown) => void
 ) {
-  const uploads = new ResumableUploads<object>({ clock: Date, signal: answers.closing, onError })
+  const uploads = new ResumableUploads<object>({ clock: systemClock, signal: answers.closing, onError })
   const prune = (): void => uploads.abandonOverdue(since => since + MAX_PAUSE_MS)
   const timer = setInterval(prune, STILL_MS).unref()
   answers.closing.addEventListener('abort', () => clearInterval(timer))

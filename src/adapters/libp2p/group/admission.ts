@@ -11,6 +11,7 @@ import {
 import { byteStream } from '@libp2p/utils'
 import type { PeerKey } from '../../../base/ports.ts'
 import type { Membership, Verdict } from '../../../node/group/membership.ts'
+import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import {
   decodeGroupMessage,
@@ -72,7 +73,7 @@ export class Admission {
     role: 'dialer' | 'listener',
     signal?: AbortSignal
   ): Promise<Secured> {
-    using limit = timeLimit(ADMISSION_MS, ...(signal ? [signal] : []))
+    using limit = timeLimit(systemClock, ADMISSION_MS, ...(signal ? [signal] : []))
     const frames = new AdmissionFrames(secured.connection, limit.signal)
     const peer = secured.remotePeer.toString()
     try {
@@ -169,7 +170,7 @@ class AdmissionFrames {
 
   /** An abort could discard the refusal before the peer has read it. */
   async untilClosed(): Promise<void> {
-    using limit = timeLimit(REFUSAL_MS, this.#signal)
+    using limit = timeLimit(systemClock, REFUSAL_MS, this.#signal)
     if (this.#connection.status !== 'open' || limit.signal.aborted) return
     await new Promise(resolve => {
       this.#connection.addEventListener('close', resolve, { once: true })

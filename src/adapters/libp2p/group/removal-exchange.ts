@@ -5,6 +5,7 @@
 import type { Connection, Libp2p } from '@libp2p/interface'
 import type { PeerKey } from '../../../base/ports.ts'
 import type { Membership } from '../../../node/group/membership.ts'
+import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import {
   decodeGroupMessage,
@@ -84,7 +85,7 @@ export class RemovalExchange extends HostService<RemovalExchangeOptions> {
   async #push(connection: Connection, withinMs: number): Promise<boolean> {
     const { protocols, membership } = this.options
     const { digest, removals } = membership
-    using limit = timeLimit(withinMs, this.stopped)
+    using limit = timeLimit(systemClock, withinMs, this.stopped)
     try {
       await protocols.request(connection, GROUP, { digest, removals }, limit.signal)
       this.#note(connection.remotePeer.toString(), digest)

@@ -9,6 +9,7 @@ import { randomBytes } from 'node:crypto'
 import type { Connection, Libp2p, PrivateKey } from '@libp2p/interface'
 import { PeerBuckets } from '../../../base/peer-buckets.ts'
 import type { PeerKey } from '../../../base/ports.ts'
+import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { WireError } from '../../../wire/errors.ts'
 import {
@@ -122,7 +123,7 @@ export class TwinWatch extends HostService<TwinWatchOptions> {
     message: TwinMessage,
     withinMs = TWIN.timeoutMs
   ): Promise<Uint8Array | undefined> {
-    using limit = timeLimit(withinMs, this.stopped)
+    using limit = timeLimit(systemClock, withinMs, this.stopped)
     try {
       const answer = await this.options.protocols.request(connection, TWIN, message, limit.signal)
       return answer.type === 'answer' ? answer.proof : undefined

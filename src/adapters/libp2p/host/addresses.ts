@@ -8,6 +8,7 @@ import { type Multiaddr, multiaddr, registry } from '@multiformats/multiaddr'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { Reach } from '../../../node/peers/nearness.ts'
 import { brieflyCached } from '../../../node/timing/briefly-cached.ts'
+import { systemClock } from '../../../node/timing/system-clock.ts'
 
 // Suffixes of our own, from the private range of the multicodec table. They mark the remote end of an open connection, and
 // are sent only to that peer, as the address at which it is observed.
@@ -168,7 +169,7 @@ export function isLinkLocal(ip: string): boolean {
 }
 
 /** Addresses of this machine, at most INTERFACES_AGE_MS old. */
-export const interfaces = brieflyCached(INTERFACES_AGE_MS, (): Interface[] =>
+export const interfaces = brieflyCached(systemClock, INTERFACES_AGE_MS, (): Interface[] =>
   Object.entries(networkInterfaces()).flatMap(([name, list = []]) => list.map(i => ({ ...i, name })))
 )
 

@@ -24,7 +24,7 @@ const PROXY_VARIABLES = ['HTTPS_PROXY', 'HTTP_PROXY', 'ALL_PROXY'].flatMap(name 
 interface HostViewOptions {
   host: Host
   contacts: HostContacts
-  clock: Clock
+  clock: Pick<Clock, 'now'>
   /** Addresses that are dialled from the start. */
   bootstrap: readonly string[]
   onDebug?: (error: unknown, what: string) => void

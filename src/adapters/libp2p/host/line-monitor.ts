@@ -5,6 +5,7 @@
 
 import type { Connection, Libp2p } from '@libp2p/interface'
 import { Liveness } from '../../../node/line/liveness.ts'
+import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { HostService } from '../host-service.ts'
 import { type Line, lineOf } from '../line/line.ts'
@@ -61,7 +62,7 @@ export class LineMonitor extends HostService<LineMonitorOptions> {
     this.#redialing.add(stalled)
     const { bytesRead } = line
     try {
-      using limit = timeLimit(REDIAL_MS + 4 * (line.rttMs ?? 0), this.stopped)
+      using limit = timeLimit(systemClock, REDIAL_MS + 4 * (line.rttMs ?? 0), this.stopped)
       await redial(limit.signal)
       if (line.bytesRead === bytesRead) this.#close(stalled, 'replaced after a stall')
     } catch (error) {

@@ -7,6 +7,7 @@ import { connect, isIP, type LookupFunction, type Socket } from 'node:net'
 import { connect as connectTls, createSecureContext, getCACertificates, type SecureContext } from 'node:tls'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import { WebSocket } from 'ws'
+import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { isSecureWebSocket, reachOfIp } from './addresses.ts'
 import { DialObstacle, dialFailure } from './dial-failure.ts'
@@ -28,7 +29,7 @@ export async function openWebSocket(
   isNamed: boolean,
   signal: AbortSignal
 ): Promise<WebSocket> {
-  using limit = timeLimit(OPEN_MS, signal)
+  using limit = timeLimit(systemClock, OPEN_MS, signal)
   const [host, port] = address.getComponents()
   const to = { host: host?.value ?? '', port: Number(port?.value) }
   const proxy = proxyFor(to, process.env)

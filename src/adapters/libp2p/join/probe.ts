@@ -9,6 +9,7 @@ import { tcp } from '@libp2p/tcp'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import { abortable } from '../../../base/abort.ts'
 import type { Membership } from '../../../node/group/membership.ts'
+import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { Admission } from '../group/admission.ts'
 import { type BareHost, createBareHost } from '../host/host.ts'
@@ -38,7 +39,7 @@ export async function probeGroup(options: ProbeOptions): Promise<boolean> {
   })
   const settled = new AbortController()
   membership.onChange(() => membership.view().isRemoved && settled.abort())
-  using limit = timeLimit(PROBE_MS, settled.signal)
+  using limit = timeLimit(systemClock, PROBE_MS, settled.signal)
   const throughDht = probeDht(host, options, settled.signal)
   try {
     // Not `host.dial`, which tries the addresses of one peer in turn.
@@ -64,7 +65,7 @@ async function probeDht(
 ): Promise<void> {
   if (dht === undefined) throw new Error('the invitation names no DHT')
   const admitted = new AbortController()
-  using limit = timeLimit(DHT_PROBE_MS, signal, admitted.signal)
+  using limit = timeLimit(systemClock, DHT_PROBE_MS, signal, admitted.signal)
   await using rendezvous = new Rendezvous({
     nodes: dht.nodes,
     upgrading: host.services.upgrading,

@@ -22,7 +22,7 @@ export interface OwnAddress {
 export interface AddressTestsOptions {
   host: Host
   calls: Pick<Calls, 'ask'>
-  clock: Clock
+  clock: Pick<Clock, 'now'>
   onDebug(error: unknown, what: string): void
 }
 

@@ -7,6 +7,7 @@ import { isIPv4 } from 'node:net'
 import type { Connection, Libp2p } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
+import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { CallLimits } from '../../../reach/call-limits.ts'
 import {
@@ -40,7 +41,7 @@ const CALL: RequestProtocol<CallMessage> = {
 
 export interface CallsOptions {
   host: Pick<Libp2p, 'dial' | 'getConnections'>
-  clock: Clock
+  clock: Pick<Clock, 'now'>
   /** False: this node calls nobody who was not named by its user. */
   dial: boolean
   protocols: Protocols
@@ -67,7 +68,7 @@ export class Calls extends HostService<CallsOptions> {
     own: readonly Multiaddr[],
     signal: AbortSignal
   ): Promise<'called' | CallRefusal> {
-    using limit = timeLimit(ANSWER_MS, signal)
+    using limit = timeLimit(systemClock, ANSWER_MS, signal)
     const addresses = own.slice(0, MAX_CALL_ADDRESSES).map(String)
     const answer = await this.options.protocols.request(
       connection,
@@ -87,7 +88,7 @@ export class Calls extends HostService<CallsOptions> {
     if (verdict !== 'call') return verdict
     const hadDirect = directTo(host, peer) !== undefined
     try {
-      using limit = timeLimit(DIAL_MS)
+      using limit = timeLimit(systemClock, DIAL_MS)
       const targets = addresses.map(address => address.encapsulate(`/p2p/${peer}`))
       const connection = await host.dial(targets, { signal: limit.signal, force: true })
       // It only wanted to know whether it can be called.

@@ -10,9 +10,9 @@ import type { Multiaddr } from '@multiformats/multiaddr'
 import { abortable } from '../../../base/abort.ts'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { reasonOf } from '../../../base/reasons.ts'
+import { systemClock } from '../../../node/timing/system-clock.ts'
 import { TaskLanes } from '../../../node/timing/task-lanes.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
-import { timersOf } from '../../../node/timing/timers.ts'
 import { PathRetries } from '../../../reach/path-retries.ts'
 import { directConnection } from '../connected.ts'
 import { isCircuit, isDialable, isPath, isWebSocket } from '../host/addresses.ts'
@@ -114,7 +114,7 @@ export class PeerDialer {
   /** Our public address may have changed: replaces the direct paths that have died of it. Never rejects. */
   async renewPaths(): Promise<void> {
     const paths = this.#options.host.getConnections().filter(({ remoteAddr }) => isPath(remoteAddr))
-    using limit = timeLimit(CONNECT_MS)
+    using limit = timeLimit(systemClock, CONNECT_MS)
     await Promise.allSettled(
       paths.map(
         async path =>
@@ -164,7 +164,7 @@ export class PeerDialer {
   }
 
   #isRetryDue(relayed: Connection): boolean {
-    return this.#attempts.get(relayed)?.retries.isDue(timersOf(this.#options.clock).uptime()) === true
+    return this.#attempts.get(relayed)?.retries.isDue(this.#options.clock.timers.uptime()) === true
   }
 
   /** Joins an attempt that is under way, or follows it if its circuit has closed, as when a quota runs out. Never rejects. */
@@ -179,7 +179,7 @@ export class PeerDialer {
         if (this.#upgrades.get(peer)?.direct !== direct) return
         this.#upgrades.delete(peer)
         for (const each of host.getConnections(relayed.remotePeer))
-          this.#attempts.get(each)?.retries.onAttempt(timersOf(clock).uptime())
+          this.#attempts.get(each)?.retries.onAttempt(clock.timers.uptime())
       })
     this.#upgrades.set(peer, { relayed, direct })
     return direct
@@ -187,7 +187,7 @@ export class PeerDialer {
 
   async #upgrade(peer: PeerKey, relayed: Connection): Promise<Connection | undefined> {
     const { host, punches, paths, onDebug } = this.#options
-    using limit = timeLimit(UPGRADE_MS)
+    using limit = timeLimit(systemClock, UPGRADE_MS)
     const ways = [
       () => this.#called(peer, relayed, limit.signal),
       () => punches.open(relayed, limit.signal),
@@ -257,7 +257,7 @@ export class PeerDialer {
 
   /** A dial that has begun outlasts an impatient caller: the next attempt joins it, instead of repeating its handshake. */
   async #dialToTheEnd(target: PeerId | Multiaddr[]): Promise<Connection> {
-    using limit = timeLimit(CONNECT_MS)
+    using limit = timeLimit(systemClock, CONNECT_MS)
     return await this.#options.host.dial(target, { signal: limit.signal })
   }
 

@@ -17,8 +17,8 @@ import type {
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { TokenBucket } from '../../../base/token-bucket.ts'
+import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
-import { steadyNow } from '../../../node/timing/timers.ts'
 import { RELAYED_STRANGERS, RESERVATIONS_PER_GUEST } from '../../../reach/limits.ts'
 import { isPath, isPublicPlace, isWebSocket, reachOf } from '../host/addresses.ts'
 import type { Host } from '../host/host.ts'
@@ -163,7 +163,7 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
       if (host === undefined || this.#places.size >= RESERVATIONS_PER_GUEST) return
       const connection = directTo(host, peer)
       const [address] = connection === undefined ? [] : placeOn(connection)
-      if (address === undefined || this.#places.has(peer) || at > steadyNow(this.options.clock)) continue
+      if (address === undefined || this.#places.has(peer) || at > this.options.clock.steadyNow()) continue
       // Its WebSocket peers may be unable to dial even a public node.
       const hasWebSocket = isWebSocket(address) || this.#alternatives.has(connection as Connection)
       if (!this.#isNeeded && !hasWebSocket) continue
@@ -173,7 +173,7 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
 
   /** @returns whether the relay granted the reservation */
   async #request(peer: PeerKey, address: Multiaddr, connection: Connection): Promise<boolean> {
-    using limit = timeLimit(RESERVE_TIMEOUT_MS, this.stopped)
+    using limit = timeLimit(systemClock, RESERVE_TIMEOUT_MS, this.stopped)
     try {
       await reserve(connection, limit.signal)
       this.#places.set(peer, { address, connection, renewedAt: this.options.clock.now() })
@@ -185,7 +185,7 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
       this.#places.delete(peer)
       const at = this.#offers.get(peer)
       if (at !== undefined)
-        this.#offers.set(peer, steadyNow(this.options.clock) + (at === 0 ? FIRST_REFUSED_MS : REFUSED_MS))
+        this.#offers.set(peer, this.options.clock.steadyNow() + (at === 0 ? FIRST_REFUSED_MS : REFUSED_MS))
       if (at === 0) setTimeout(this.#onNews, 2 * FIRST_REFUSED_MS).unref()
       return false
     }

@@ -41,7 +41,7 @@ interface RunningRelay extends CircuitRelayService {
 export interface RelayServerOptions {
   /** Undefined: passes nothing on. */
   quota: RelayQuota | undefined
-  clock: Clock
+  clock: Pick<Clock, 'now'>
   /** It told us that it speaks our protocols. */
   isOurs(peer: PeerKey): boolean
   onDebug?(error: unknown, what: string): void

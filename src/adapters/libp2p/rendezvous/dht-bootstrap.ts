@@ -3,6 +3,7 @@
  */
 import { lookup } from 'node:dns/promises'
 import { aborted } from '../../../base/abort.ts'
+import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { hostPort } from './address-watch.ts'
 import type { Endpoint, HyperDht } from './hyperdht.ts'
@@ -36,9 +37,9 @@ export async function liveNodes(
   const all = Promise.all(
     nodes.map(node => ping(node).catch(error => onDebug(error, `DHT bootstrap node ${hostPort(node)}`)))
   )
-  using silence = timeLimit(SILENCE_MS, signal)
+  using silence = timeLimit(systemClock, SILENCE_MS, signal)
   await Promise.race([all, first.promise, aborted(silence.signal)])
-  using grace = timeLimit(GRACE_MS, silence.signal)
+  using grace = timeLimit(systemClock, GRACE_MS, silence.signal)
   await Promise.race([all, aborted(grace.signal)])
   return [...live]
 }

@@ -5,6 +5,7 @@
 import { setMaxListeners } from 'node:events'
 import { abortable } from '../../../base/abort.ts'
 import { NodeError, RANDOM_PORTS } from '../../../node/api/errors.ts'
+import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { AddressWatch, hostPort } from './address-watch.ts'
 import { DhtListener, type ListenerEvents } from './dht-listener.ts'
@@ -110,7 +111,7 @@ export class DhtSession {
       this.#end(new Error('this node has left the DHT'))
       // The end of the last stream must not interrupt the goodbye.
       this.#streams.clear()
-      using limit = timeLimit(GOODBYE_MS)
+      using limit = timeLimit(systemClock, GOODBYE_MS)
       const goodbye = [this.#listener?.withdraw(), topic && dht.unannounce(topic, dht.defaultKeyPair)]
       await abortable(Promise.all(goodbye), limit.signal).catch(error =>
         this.#options.onDebug(error, 'leaving the DHT')

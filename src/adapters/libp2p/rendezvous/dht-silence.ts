@@ -5,6 +5,7 @@ import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { type NodeError, unreachable } from '../../../node/api/errors.ts'
+import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import type { Endpoint } from './hyperdht.ts'
 
@@ -13,7 +14,7 @@ const PROBE_MS = 1_000
 /** @param dht - its name in messages */
 export async function explainSilence(nodes: readonly Endpoint[], dht: string): Promise<NodeError> {
   const [first = { host: '', port: 0 }] = nodes
-  using limit = timeLimit(PROBE_MS)
+  using limit = timeLimit(systemClock, PROBE_MS)
   const [udp, tcp] = await Promise.all([probeUdp(first, limit.signal), probeTcp(first, limit.signal)])
   const isBlocked = udp === 'EPERM' || (udp === 'ABORT_ERR' && (tcp === undefined || tcp === 'ECONNREFUSED'))
   if (isBlocked) {

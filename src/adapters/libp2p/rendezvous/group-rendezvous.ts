@@ -8,6 +8,7 @@ import type { PeerKey } from '../../../base/ports.ts'
 import { type Problem, reasonOf } from '../../../base/reasons.ts'
 import type { Roster } from '../../../node/group/roster.ts'
 import { MIN_NEIGHBOURS } from '../../../node/peers/supervisor.ts'
+import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { isCircuit, isFromRendezvous, isNear, isPath } from '../host/addresses.ts'
 import type { DhtKey } from './dht-node.ts'
@@ -82,7 +83,7 @@ export class GroupRendezvous implements AsyncDisposable {
     if (first === undefined || this.#triedOnLan.has(first)) return
     if (![first, ...others].every(({ remoteAddr }) => isFromRendezvous(remoteAddr))) return
     this.#triedOnLan.add(first)
-    using limit = timeLimit(LAN_DIAL_MS, this.#rendezvous.closed)
+    using limit = timeLimit(systemClock, LAN_DIAL_MS, this.#rendezvous.closed)
     await host
       .dial(addresses, { force: true, signal: limit.signal })
       .catch(error => onDebug(error, `dialing ${peer} on the LAN`))

@@ -8,6 +8,7 @@ import type { PeerKey } from '../../../base/ports.ts'
 import { type Problem, problemOf } from '../../../base/reasons.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import { ChangeSignal } from '../../../node/timing/change-signal.ts'
+import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import type { Upgrading } from '../host/host.ts'
 import { AnnouncePace, type RoundOutcome, SHORTEST_PAUSE_MS } from './announce-pace.ts'
@@ -72,8 +73,8 @@ export class Rendezvous implements AsyncDisposable {
     const pace = new AnnouncePace()
     while (!this.closed.aborted) {
       const seen = this.#wakes.count
-      using pause = timeLimit(pace.after(await this.#announce(topic, events)), this.closed)
-      using shortest = timeLimit(SHORTEST_PAUSE_MS, this.closed)
+      using pause = timeLimit(systemClock, pace.after(await this.#announce(topic, events)), this.closed)
+      using shortest = timeLimit(systemClock, SHORTEST_PAUSE_MS, this.closed)
       await Promise.all([aborted(shortest.signal), this.#wakes.after(seen, pause.signal)])
       if (this.#wakes.count > seen) pace.restart()
     }
@@ -124,7 +125,7 @@ export class Rendezvous implements AsyncDisposable {
       // Dials that failed during an outage say nothing about their peers.
       if (this.problem !== undefined) this.#failures.clear()
       await this.dht.listen({ onStream: stream => void this.#accept(stream), onObstacle }, this.closed)
-      using limit = timeLimit(QUERY_MS, this.closed)
+      using limit = timeLimit(systemClock, QUERY_MS, this.closed)
       let outcome: RoundOutcome = 'settled'
       for await (const key of this.dht.announce(topic, limit.signal)) if (onKey?.(key)) outcome = 'seeking'
       limit.signal.throwIfAborted()
@@ -138,11 +139,11 @@ export class Rendezvous implements AsyncDisposable {
   }
 
   async #dial(key: DhtKey, peer: PeerKey | undefined): Promise<Connection> {
-    using limit = timeLimit(DIAL_MS, this.closed)
+    using limit = timeLimit(systemClock, DIAL_MS, this.closed)
     let raw: DhtConnection | undefined
     try {
       raw = this.#wrap(await this.dht.connect(key, limit.signal), 'outbound', peer)
-      using handshake = timeLimit(HANDSHAKE_MS, this.closed)
+      using handshake = timeLimit(systemClock, HANDSHAKE_MS, this.closed)
       const connection = await this.#options.upgrading.upgrader.upgradeOutbound(raw, {
         signal: handshake.signal
       })
@@ -161,7 +162,7 @@ export class Rendezvous implements AsyncDisposable {
   async #accept(stream: DhtStream): Promise<void> {
     const raw = this.#wrap(stream, 'inbound')
     try {
-      using limit = timeLimit(HANDSHAKE_MS, this.closed)
+      using limit = timeLimit(systemClock, HANDSHAKE_MS, this.closed)
       await this.#options.upgrading.upgrader.upgradeInbound(raw, { signal: limit.signal })
       this.#failures.delete(stream.remotePublicKey.toString('hex'))
     } catch (error) {

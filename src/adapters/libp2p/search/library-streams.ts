@@ -6,6 +6,7 @@ import type { Connection, Libp2p } from '@libp2p/interface'
 import { Counters } from '../../../base/counters.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import type { LibraryLinks, LibraryServer } from '../../../node/search/ports.ts'
+import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { type FindAnswer, type FindHandlers, Silence } from '../../../search/index.ts'
 import {
@@ -116,7 +117,7 @@ export class LibraryStreams extends HostService<LibraryStreamsInit> implements L
     const { connect, protocols } = this.options
     if (connect === undefined) return undefined
     this.counts.add('dials')
-    using limit = timeLimit(dialMs, signal)
+    using limit = timeLimit(systemClock, dialMs, signal)
     try {
       return await connect(peer, limit.signal)
     } catch (error) {
@@ -142,7 +143,7 @@ export class LibraryStreams extends HostService<LibraryStreamsInit> implements L
       const bytes = encodeLibraryMessage(answer)
       this.counts.add('bytes-out', bytes.length)
       await frames.write(bytes, limit)
-      using closing = timeLimit(6 * LIBRARY.timeoutMs, signal)
+      using closing = timeLimit(systemClock, 6 * LIBRARY.timeoutMs, signal)
       await frames.close({ signal: closing.signal })
     } finally {
       this.#answering.delete(open)

@@ -6,6 +6,7 @@ import type { Libp2p } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import type { PeerKey } from '../../../base/ports.ts'
 import type { SendLinks, SendStream } from '../../../node/send/send-ports.ts'
+import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { MAX_SEND_FRAME_BYTES } from '../../../wire/limits.ts'
 import { decodeSendMessage, encodeSendMessage, type SendMessage } from '../../../wire/send-message.ts'
@@ -61,7 +62,7 @@ export async function openSendStream(
   peer: PeerKey,
   signal: AbortSignal
 ): Promise<SendStream> {
-  using limit = timeLimit(OPEN_TIMEOUT_MS, signal)
+  using limit = timeLimit(systemClock, OPEN_TIMEOUT_MS, signal)
   const stream = await dialer.dialProtocol(peerIdFromString(peer), SEND_PROTOCOL, {
     signal: limit.signal,
     runOnLimitedConnection: true
@@ -86,7 +87,7 @@ class MessageStream implements SendStream {
   }
 
   async close(): Promise<void> {
-    using limit = timeLimit(CLOSE_TIMEOUT_MS)
+    using limit = timeLimit(systemClock, CLOSE_TIMEOUT_MS)
     await this.#frames.close({ signal: limit.signal }).catch(() => this.#frames.abort('it cannot be closed'))
   }
 }

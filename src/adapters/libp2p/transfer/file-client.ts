@@ -20,6 +20,7 @@ import type {
   WatchAnswer,
   WatchOptions
 } from '../../../node/download/download-ports.ts'
+import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { SourceError } from '../../../swarm/index.ts'
 import type { KnownSource } from '../../../wire/file-message.ts'
@@ -138,7 +139,7 @@ class PeerLine {
 
   async watch(root: string, options: WatchOptions): Promise<WatchAnswer> {
     try {
-      using limit = timeLimit(OPEN_TIMEOUT_MS, options.signal)
+      using limit = timeLimit(systemClock, OPEN_TIMEOUT_MS, options.signal)
       return await watchPieces(await this.#dial(HAVE_PROTOCOL, limit.signal), root, options)
     } catch (error) {
       options.signal.throwIfAborted()
@@ -200,7 +201,7 @@ class PeerLine {
     const dialing = new AbortController()
     this.#dialing = dialing
     try {
-      using limit = timeLimit(OPEN_TIMEOUT_MS, dialing.signal)
+      using limit = timeLimit(systemClock, OPEN_TIMEOUT_MS, dialing.signal)
       const frames = await this.#dial(FILE_PROTOCOL, limit.signal)
       const events = {
         onAlive: (bytes: number) => this.#onAlive(bytes),

@@ -6,7 +6,7 @@
 import type { Libp2p } from '@libp2p/interface'
 import { Counters } from '../../../base/counters.ts'
 import type { PeerKey, Timers } from '../../../base/ports.ts'
-import { systemTimers } from '../../../node/timing/timers.ts'
+import { systemClock } from '../../../node/timing/system-clock.ts'
 import type { AggregateLinks as AggregateLinksPort } from '../../../node/values/ports.ts'
 import type { AggregateMessage } from '../../../wire/aggregate-message.ts'
 import { MAX_CONTROL_FRAME_BYTES } from '../../../wire/limits.ts'
@@ -51,7 +51,7 @@ export class AggregateLinks extends HostService<AggregateLinksInit> implements A
 
   constructor(init: AggregateLinksInit) {
     super(init)
-    this.#timers = init.timers ?? systemTimers
+    this.#timers = init.timers ?? systemClock.timers
   }
 
   async start(): Promise<void> {

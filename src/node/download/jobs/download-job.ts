@@ -13,7 +13,7 @@ import { buildManifest, type Manifest } from '../../../content/index.ts'
 import { type ServedFile, type SourceView, Swarm } from '../../../swarm/index.ts'
 import type { FileTraits } from '../../../wire/file-message.ts'
 import { NodeError, noSource } from '../../api/errors.ts'
-import { steadyNow } from '../../timing/timers.ts'
+import { KEEP_ALIVE } from '../../timing/timers.ts'
 import type { BlockAnswer, FileResult, PartFile } from '../download-ports.ts'
 import type { FileTask } from '../download-record.ts'
 import type { JobPorts } from '../job-ports.ts'
@@ -92,7 +92,7 @@ export class DownloadJob implements Job {
     this.#placement = options.folder?.placement
     this.#target = task.target
     this.#bytesDone = task.bytesDone
-    this.#startedAt = steadyNow(ports.clock)
+    this.#startedAt = ports.clock.steadyNow()
     this.#fedAt = this.#startedAt
     this.#fetcher = new BlockFetcher(task.cid, pool, {
       ...ports,
@@ -158,7 +158,7 @@ export class DownloadJob implements Job {
   /** How much longer it has been receiving blocks than it took to get the first one, ms. */
   get gainMs(): number {
     const first = this.#firstBlockAt
-    return first === undefined ? 0 : steadyNow(this.#ports.clock) - first - (first - this.#startedAt)
+    return first === undefined ? 0 : this.#ports.clock.steadyNow() - first - (first - this.#startedAt)
   }
 
   /** Why it has none. */
@@ -207,7 +207,7 @@ export class DownloadJob implements Job {
    * @throws NodeError `no-source`, `bad-content`, `disk`, `conflict`; or the reason of `signal`
    */
   async run(signal: AbortSignal): Promise<FileResult> {
-    const timer = setInterval(() => this.#tick(), TICK_MS)
+    const cancelTimer = this.#ports.clock.timers.every(TICK_MS, () => this.#tick(), KEEP_ALIVE)
     const working = this.#work()
     try {
       const complete = await abortable(this.#complete.promise, signal)
@@ -217,7 +217,7 @@ export class DownloadJob implements Job {
       await this.#placement?.finish()
       return { ...result, updated: this.#placement?.report() }
     } finally {
-      clearInterval(timer)
+      cancelTimer()
       if (this.#options.folder === undefined) this.#log?.close()
       await this.#stop(working)
       await this.#opening?.then(part => part?.close()).catch(() => undefined)
@@ -269,7 +269,7 @@ export class DownloadJob implements Job {
   }
 
   #tick(): void {
-    const now = steadyNow(this.#ports.clock)
+    const now = this.#ports.clock.steadyNow()
     this.pool.retry()
     this.#fetcher.pump()
     // A rate that falls is news, too.
@@ -409,7 +409,7 @@ export class DownloadJob implements Job {
     if (blocks.flags.has(block)) return true
     this.#traits = withTraits(this.#traits, traits)
     if (manifest.blocks === 1) this.#task.size = length
-    const now = steadyNow(this.#ports.clock)
+    const now = this.#ports.clock.steadyNow()
     this.#bytesDone += length
     this.#task.bytesDone = this.#bytesDone
     this.#fedAt = now

@@ -6,7 +6,6 @@ import { Bitset } from '../../../base/bitset.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { blockCount, type Manifest } from '../../../content/index.ts'
 import type { SourceView } from '../../../swarm/index.ts'
-import { steadyNow } from '../../timing/timers.ts'
 import type { FileResult } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import type { JobPorts } from '../job-ports.ts'
@@ -71,7 +70,7 @@ export class FileJobs {
     const mayHaveSome = wanted.isLarge && !isNew
     const onChange = (): void => {
       // A source of a single block counts before it has said whether it has that block.
-      if (wanted.isLarge && job.isFed) this.fedAt = steadyNow(this.#ports.clock)
+      if (wanted.isLarge && job.isFed) this.fedAt = this.#ports.clock.steadyNow()
       this.#ports.onChange()
     }
     const options: JobOptions = {

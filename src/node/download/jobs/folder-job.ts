@@ -6,13 +6,12 @@
  *   finding ──listed and planned──▶ downloading ──last file──▶ finished
  */
 
-import { setTimeout as wait } from 'node:timers/promises'
 import type { PeerKey } from '../../../base/ports.ts'
 import type { ServedFile, SourceView } from '../../../swarm/index.ts'
 import { blockedContent, hasFault, NodeError, noSource } from '../../api/errors.ts'
 import { servedFolder } from '../../holdings/verified-folder.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
-import { steadyNow } from '../../timing/timers.ts'
+import { KEEP_ALIVE, sleep } from '../../timing/timers.ts'
 import type { FolderResult } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import type { JobPorts } from '../job-ports.ts'
@@ -59,7 +58,7 @@ export class FolderJob implements Job {
     this.#record = record
     this.pool = pool
     this.#ports = { ...ports, plan: of => this.#locally(ports.plan(of)) }
-    this.#fedAt = steadyNow(ports.clock)
+    this.#fedAt = ports.clock.steadyNow()
     this.#jobs = new FileJobs(record, pool, ports)
   }
 
@@ -67,7 +66,7 @@ export class FolderJob implements Job {
     if (this.#files === undefined) return 'finding'
     const swarm = this.#groups?.runner?.plan.swarm
     const canProgress = swarm === undefined || (!swarm.isDone && swarm.canProgress)
-    return canProgress || steadyNow(this.#ports.clock) - this.fedAt < STALL_MS ? 'downloading' : 'finding'
+    return canProgress || this.#ports.clock.steadyNow() - this.fedAt < STALL_MS ? 'downloading' : 'finding'
   }
 
   get placement(): Placement | undefined {
@@ -99,7 +98,7 @@ export class FolderJob implements Job {
 
   get fedAt(): number {
     return this.#isLocal || this.#jobs.running.values().some(job => job.isFed)
-      ? steadyNow(this.#ports.clock)
+      ? this.#ports.clock.steadyNow()
       : Math.max(this.#fedAt, this.#jobs.fedAt, this.pool.fedAt, this.#groups?.runner?.fedAt ?? 0)
   }
 
@@ -175,7 +174,7 @@ export class FolderJob implements Job {
     const { files } = this.#ports
     this.#signal = AbortSignal.any([signal, this.#ended.signal])
     this.pool.workFor({ onFault: error => this.#ended.abort(error) })
-    const timer = setInterval(() => this.#tick(), TICK_MS)
+    const cancelTimer = this.#ports.clock.timers.every(TICK_MS, () => this.#tick(), KEEP_ALIVE)
     const isResumed = this.#record.path !== null
     try {
       if (this.#record.update === undefined) files.expectSmall()
@@ -190,7 +189,7 @@ export class FolderJob implements Job {
         await files.removeIn({ id: this.#record.id, folder: plan.path })
       return result
     } finally {
-      clearInterval(timer)
+      cancelTimer()
       this.#files?.small.log.close()
       this.#jobs.closeLogs()
       this.#ended.abort(new Error('the download has ended'))
@@ -213,13 +212,13 @@ export class FolderJob implements Job {
       return await work
     } finally {
       this.#isLocal = false
-      this.#fedAt = steadyNow(this.#ports.clock)
+      this.#fedAt = this.#ports.clock.steadyNow()
     }
   }
 
   async #plan({ skipMissing }: { skipMissing: boolean }): Promise<FolderFiles> {
     const [record, signal] = [this.#record, this.#signal]
-    const startedAt = steadyNow(this.#ports.clock)
+    const startedAt = this.#ports.clock.steadyNow()
     this.#files = new FolderFiles(await planFolder(record, this.pool, this.#ports, { skipMissing, signal }), {
       isUpdate: record.update !== undefined,
       signal,
@@ -229,7 +228,7 @@ export class FolderJob implements Job {
         this.#onProgress()
       }
     })
-    this.#planningMs = steadyNow(this.#ports.clock) - startedAt
+    this.#planningMs = this.#ports.clock.steadyNow() - startedAt
     this.#onProgress()
     return this.#files
   }
@@ -256,7 +255,7 @@ export class FolderJob implements Job {
       })
       left = [...failed].flatMap(([file, error]) => (hasFault(error, 'no-source') ? file : []))
       if (left.length === 0 || plan.placement.copy.follow !== undefined) break
-      await wait(RETRY_PAUSE_MS, undefined, { signal })
+      await sleep(this.#ports.clock, RETRY_PAUSE_MS, { signal })
       for (const file of left) failed.delete(file)
     }
     for (const [{ target }, error] of failed) plan.placement.onFailed(target, error)
@@ -277,7 +276,7 @@ export class FolderJob implements Job {
 
   /** Periodically saves the download's kind, path and approximate progress, for recovery after a crash. */
   #onProgress(): void {
-    const now = steadyNow(this.#ports.clock)
+    const now = this.#ports.clock.steadyNow()
     this.#fedAt = now
     this.#ports.onChange()
     if (now - this.#savedAt < SAVE_EVERY_MS) return

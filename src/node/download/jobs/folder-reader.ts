@@ -2,9 +2,11 @@
  * Reads folders from whoever has them: nodes verified from the cid down, one peer after the other until one gives them.
  */
 
+import type { Clock } from '../../../base/ports.ts'
 import { ContentError, cidText, type DirectoryLink, DirectoryVerifier } from '../../../content/index.ts'
 import { type ServedFile, SourceError } from '../../../swarm/index.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
+import { KEEP_ALIVE } from '../../timing/timers.ts'
 import type { BlockSession } from '../download-ports.ts'
 import { localSession } from '../sources/local-session.ts'
 import { SourceRefused } from '../sources/source-answers.ts'
@@ -39,13 +41,16 @@ export async function readFolder(
   own: (root: string) => Promise<ServedFile | undefined>,
   { signal, isOptional, old }: { signal: AbortSignal; isOptional: boolean; old?: NodeAt | undefined }
 ): Promise<FolderOrFile | undefined> {
+  const { clock } = pool
   const ours = await own(cid)
-  let found = ours && (await ask(cid, localSession(ours), signal).catch(() => undefined))
+  let found = ours && (await ask(clock, cid, localSession(ours), signal).catch(() => undefined))
   let isMissing = false
   while (found === undefined && !isMissing) {
     const isFound = await pool.askInTurn(async (session, onGiven) => {
       try {
-        found = (old && (await askChanged(cid, session, old, signal))) ?? (await ask(cid, session, signal))
+        found =
+          (old && (await askChanged(clock, cid, session, old, signal))) ??
+          (await ask(clock, cid, session, signal))
       } catch (error) {
         if (!isOptional || !(error instanceof SourceRefused) || error.reason === 'busy') throw error
         isMissing = true
@@ -61,12 +66,13 @@ export async function readFolder(
 
 /** Undefined when so much has changed that the whole folder is quicker. @throws as `ask` */
 async function askChanged(
+  clock: Clock,
   cid: string,
   session: BlockSession,
   old: NodeAt,
   signal: AbortSignal
 ): Promise<FolderOrFile | undefined> {
-  const found = await ask(cid, session, signal, [])
+  const found = await ask(clock, cid, session, signal, [])
   // A released peer sends all shards at once.
   if (found.kind !== 'shards') return found
   const { shards } = found
@@ -80,7 +86,7 @@ async function askChanged(
     if (shards.size + wanted.length > MAX_SINGLE_SHARDS) return undefined
     await forEachLimit(wanted, CONCURRENT_SHARDS, async ({ slots, digest }) => {
       const numbers = slots.split('/').map(slot => Number.parseInt(slot, 16))
-      const shard = await ask(cid, session, signal, numbers, cidText('dag-pb', digest))
+      const shard = await ask(clock, cid, session, signal, numbers, cidText('dag-pb', digest))
       if (shard.kind === 'file') throw new SourceError({ code: 'protocol', reason: 'short-manifest' })
       shards.set(slots, (shard.kind === 'folder' ? shard.nodes[0] : shard.shards.get('')) as Uint8Array)
     })
@@ -95,6 +101,7 @@ async function askChanged(
  * @throws SourceError or SourceRefused, or ContentError when what came is wrong
  */
 async function ask(
+  clock: Clock,
   cid: string,
   session: BlockSession,
   signal: AbortSignal,
@@ -104,17 +111,23 @@ async function ask(
   const verifier = new DirectoryVerifier(expected)
   const enough = new AbortController()
   let bytesRead = session.bytesRead()
-  const timer = setTimeout(() => {
+  const checkProgress = (): void => {
     const before = bytesRead
     bytesRead = session.bytesRead()
-    if (bytesRead - before >= MIN_PROGRESS_BYTES) timer.refresh()
+    if (bytesRead - before >= MIN_PROGRESS_BYTES) restartTimer()
     else enough.abort(new SourceError({ code: 'timeout', afterMs: NODE_TIMEOUT_MS }))
-  }, NODE_TIMEOUT_MS)
+  }
+  let cancelTimer: (() => void) | undefined
+  const restartTimer = (): void => {
+    cancelTimer?.()
+    cancelTimer = clock.timers.after(NODE_TIMEOUT_MS, checkProgress, KEEP_ALIVE)
+  }
+  restartTimer()
   const nodes: Uint8Array[] = []
   let isPrivate = false
   let file: Uint8Array | undefined
   const onNode = (bytes: Uint8Array): void => {
-    timer.refresh()
+    restartTimer()
     if (file !== undefined) return
     try {
       verifier.add(bytes)
@@ -136,7 +149,7 @@ async function ask(
   } catch (error) {
     if (file === undefined) throw error
   } finally {
-    clearTimeout(timer)
+    cancelTimer?.()
   }
   return file === undefined
     ? { kind: 'folder', entries: verifier.entries, nodes, isPrivate }

@@ -7,7 +7,6 @@ import { ChangeSignal } from '../../timing/change-signal.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import { TaskLanes } from '../../timing/task-lanes.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
-import { steadyNow } from '../../timing/timers.ts'
 import type { SmallFile } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import type { JobPorts } from '../job-ports.ts'
@@ -82,10 +81,10 @@ export class GroupFetcher {
   async whileSwarmRuns(patienceMs: () => number): Promise<void> {
     const { clock, signal } = this.#ports
     const { swarm } = (this.runner as SwarmRunner).plan
-    for (let fedAt = steadyNow(clock); !swarm.isDone && !swarm.isRefused; ) {
-      if (swarm.canProgress) fedAt = steadyNow(clock)
-      else if (steadyNow(clock) - fedAt >= patienceMs()) return
-      using limit = timeLimit(TICK_MS, signal)
+    for (let fedAt = clock.steadyNow(); !swarm.isDone && !swarm.isRefused; ) {
+      if (swarm.canProgress) fedAt = clock.steadyNow()
+      else if (clock.steadyNow() - fedAt >= patienceMs()) return
+      using limit = timeLimit(clock, TICK_MS, signal)
       await this.#changes.after(this.#changes.count, limit.signal)
       signal.throwIfAborted()
     }

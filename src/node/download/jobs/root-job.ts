@@ -6,6 +6,7 @@ import { abortable } from '../../../base/abort.ts'
 import { cidText, isDirectoryNode, type Manifest, ManifestVerifier, sha256 } from '../../../content/index.ts'
 import { SourceError, type SourceView } from '../../../swarm/index.ts'
 import { type NodeError, noSource } from '../../api/errors.ts'
+import { KEEP_ALIVE, scoped } from '../../timing/timers.ts'
 import type { BlockSession, SourcePorts } from '../download-ports.ts'
 import type { FileTask } from '../download-record.ts'
 import { SourceRefused } from '../sources/source-answers.ts'
@@ -43,7 +44,7 @@ export class RootJob implements Job {
 
   /** Leaves the pool open for the next job. @throws NodeError `bad-content`, or the reason of `signal` */
   async run({ own }: Pick<SourcePorts, 'own'>, signal: AbortSignal): Promise<Root> {
-    using _retries = setInterval(() => this.pool.retry(), RETRY_MS)
+    using _retries = scoped(this.pool.clock.timers.every(RETRY_MS, () => this.pool.retry(), KEEP_ALIVE))
     this.pool.workFor({
       local: () => own(this.#task.cid),
       onFault: this.#root.reject,

@@ -3,7 +3,7 @@
  * the DHT find, side by side.
  */
 
-import type { PeerKey } from '../../../base/ports.ts'
+import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { EntryStore } from '../../../catalog/index.ts'
 import { indexWords } from '../../../search/word-index/index.ts'
@@ -24,6 +24,7 @@ const SEARCH_TIMEOUT_MS = 5_000
 const ROUTING_TIMEOUT_MS = 20_000
 
 export class ProviderFinder implements FindProviders {
+  readonly #clock: Clock
   readonly restricted: RestrictedListings | undefined
   readonly #self: PeerKey
   readonly #store: Pick<EntryStore, 'byCid'>
@@ -34,6 +35,7 @@ export class ProviderFinder implements FindProviders {
   readonly #sought = new Map<string, true>()
 
   constructor(options: {
+    clock: Clock
     self: PeerKey
     store: Pick<EntryStore, 'byCid'>
     searches: Pick<Searches, 'search'>
@@ -41,6 +43,7 @@ export class ProviderFinder implements FindProviders {
     routing?: Pick<ContentRouting, 'find' | 'isReady'> | undefined
     restricted?: RestrictedListings
   }) {
+    this.#clock = options.clock
     this.restricted = options.restricted
     this.#self = options.self
     this.#store = options.store
@@ -92,7 +95,7 @@ export class ProviderFinder implements FindProviders {
 
   async *#routed(cid: string, signal: AbortSignal): AsyncGenerator<PeerKey[]> {
     if (this.#routing?.isReady !== true) return
-    using limit = timeLimit(ROUTING_TIMEOUT_MS, signal)
+    using limit = timeLimit(this.#clock, ROUTING_TIMEOUT_MS, signal)
     try {
       for await (const peer of this.#routing.find(cid, limit.signal)) yield [peer]
     } catch (error) {

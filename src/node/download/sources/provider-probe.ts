@@ -4,8 +4,7 @@
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { SeenTable } from '../../../base/seen-table.ts'
 import type { ProviderCheck } from '../../search/ports.ts'
-import { timeLimitOn } from '../../timing/time-limit.ts'
-import { steadyNow, timersOf } from '../../timing/timers.ts'
+import { timeLimit } from '../../timing/time-limit.ts'
 import type { BlockClient, HaveAnswer } from '../download-ports.ts'
 
 /** For one provider, which may have to be dialled, ms. */
@@ -36,12 +35,15 @@ export class ProviderProbe implements ProviderCheck {
 
   constructor(options: ProviderProbeOptions) {
     this.#options = options
-    this.#located = new SeenTable({ lifetimeMs: LOCATED_MS, capacity: MAX_LOCATED }, steadyNow(options.clock))
+    this.#located = new SeenTable(
+      { lifetimeMs: LOCATED_MS, capacity: MAX_LOCATED },
+      options.clock.steadyNow()
+    )
   }
 
   async has(peer: PeerKey, cid: string, ended: AbortSignal): Promise<boolean | null> {
     const { client, clock } = this.#options
-    using limit = timeLimitOn(timersOf(clock), TIMEOUT_MS, ended)
+    using limit = timeLimit(clock, TIMEOUT_MS, ended)
     const { signal } = limit
     try {
       await this.reach(peer, signal, MAX_LOCATING)
@@ -67,11 +69,11 @@ export class ProviderProbe implements ProviderCheck {
   /** Not again soon. */
   async #locate(peer: PeerKey, signal: AbortSignal, maxLocating: number): Promise<void> {
     const { locate, clock } = this.#options
-    const now = steadyNow(clock)
+    const now = clock.steadyNow()
     const at = this.#located.get(peer) ?? Number.NEGATIVE_INFINITY
     if (locate === undefined || this.#locating.size >= maxLocating || now - at < LOCATED_MS) return
     this.#located.set(peer, now, now)
-    using limit = timeLimitOn(timersOf(clock), LOCATE_MS, signal)
+    using limit = timeLimit(clock, LOCATE_MS, signal)
     const locating = locate(peer, limit.signal).finally(() => this.#locating.delete(peer))
     this.#locating.set(peer, locating)
     await locating

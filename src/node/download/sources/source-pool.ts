@@ -4,7 +4,7 @@
  */
 
 import { abortable } from '../../../base/abort.ts'
-import type { PeerKey } from '../../../base/ports.ts'
+import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { sample } from '../../../base/random.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import { ContentError, isSendersFault } from '../../../content/index.ts'
@@ -12,7 +12,6 @@ import { type ServedFile, SourceError, type SourceView, type Swarm } from '../..
 import type { DownloadSource } from '../../api/api.ts'
 import { NodeError, type SourceTrouble } from '../../api/errors.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
-import { steadyNow } from '../../timing/timers.ts'
 import type { BlockSession, SourcePorts } from '../download-ports.ts'
 import type { FileTask, SourcePolicy } from '../download-record.ts'
 import { localSession } from './local-session.ts'
@@ -131,7 +130,7 @@ export class SourcePool {
     this.#policy = sourcePolicy
     this.#chosen =
       sourcePolicy === undefined ? [] : 'only' in sourcePolicy ? [sourcePolicy.only] : sourcePolicy.first
-    this.#givenAt = steadyNow(ports.clock)
+    this.#givenAt = ports.clock.steadyNow()
     const banned = sources.filter(({ state }) => isBan(state))
     for (const { peerId, state } of banned)
       setMostRecent(this.#gone, peerId, { bytes: 0, state }, MAX_REMEMBERED)
@@ -162,6 +161,10 @@ export class SourcePool {
       hasDenied: peer => this.#isBanned(peer) || this.#retries.hasRefused(peer),
       isFed: () => this.count > 0 && this.#ports.swarm?.()?.isCovered !== false
     })
+  }
+
+  get clock(): Clock {
+    return this.#ports.clock
   }
 
   /** Whether peers that the source policy does not name may be tried now. */
@@ -333,7 +336,7 @@ export class SourcePool {
   async more(signal: AbortSignal): Promise<void> {
     this.#search.wake()
     this.retry()
-    using limit = timeLimit(LOOK_MS, signal)
+    using limit = timeLimit(this.#ports.clock, LOOK_MS, signal)
     await abortable(this.#joined.promise, limit.signal).catch(() => undefined)
     signal.throwIfAborted()
   }
@@ -445,7 +448,7 @@ export class SourcePool {
   }
 
   #now(): number {
-    return steadyNow(this.#ports.clock)
+    return this.#ports.clock.steadyNow()
   }
 
   /** A class that fetches a one-block file would otherwise open a relayed connection between every two of its nodes. */

@@ -2,12 +2,11 @@
  * The search for sources of one download: those that are known again and again, and strangers only when these do not give
  * it. Whoever is asked for a cid learns who wants it.
  */
-import { setTimeout as wait } from 'node:timers/promises'
 import { abortable } from '../../../base/abort.ts'
 import { backoffMs } from '../../../base/backoff.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
-import { steadyNow } from '../../timing/timers.ts'
+import { sleep } from '../../timing/timers.ts'
 import type { SourcePorts } from '../download-ports.ts'
 
 /** Pauses between two looks at who is known: the first and the longest, ms. */
@@ -78,7 +77,7 @@ export class SourceSearch {
 
   #mayAskStrangers(known: readonly PeerKey[]): boolean {
     const { clock, secret, hasDenied, isFed, isOpenToAll } = this.#ports
-    const now = steadyNow(clock)
+    const now = clock.steadyNow()
     if (isFed()) {
       this.#hungrySince = undefined
       this.#strangerRounds = 0
@@ -100,7 +99,7 @@ export class SourceSearch {
     } finally {
       for (const each of [signal, secret]) each.removeEventListener('abort', end)
       this.#strangersAt =
-        steadyNow(clock) + backoffMs(this.#strangerRounds++, MIN_PAUSE_MS, MAX_STRANGERS_PAUSE_MS)
+        clock.steadyNow() + backoffMs(this.#strangerRounds++, MIN_PAUSE_MS, MAX_STRANGERS_PAUSE_MS)
     }
     return isNews
   }
@@ -111,16 +110,16 @@ export class SourceSearch {
     // Nobody says when a source leaves that alone had some of it.
     if (this.#hungrySince === undefined) return STRANGERS_AFTER_MS
     const at = Math.max(this.#hungrySince + STRANGERS_AFTER_MS, this.#strangersAt)
-    return Math.max(MIN_PAUSE_MS, at - steadyNow(this.#ports.clock))
+    return Math.max(MIN_PAUSE_MS, at - this.#ports.clock.steadyNow())
   }
 
   /** True when it was cut short. Even then it takes the shortest pause, so that a source that leaves at once costs little. */
   async #pause(ms: number, signal: AbortSignal): Promise<boolean> {
     const { promise, resolve } = Promise.withResolvers<true>()
     this.#wake = () => resolve(true)
-    using limit = timeLimit(ms, signal)
+    using limit = timeLimit(this.#ports.clock, ms, signal)
     const woken = abortable(promise, limit.signal).catch(() => false)
-    await wait(MIN_PAUSE_MS, undefined, { signal }).catch(() => undefined)
+    await sleep(this.#ports.clock, MIN_PAUSE_MS, { signal }).catch(() => undefined)
     return await woken
   }
 }

@@ -2,13 +2,12 @@
  * Carries out what a swarm decides, for the blocks of a file or the groups of small files of a folder. It follows what each
  * source has, and asks sources for other downloaders.
  */
-import { setTimeout as wait } from 'node:timers/promises'
 import { Bitset } from '../../../base/bitset.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { sample } from '../../../base/random.ts'
 import { type Have, RateMeter, type Swarm } from '../../../swarm/index.ts'
 import type { PieceRun } from '../../../wire/file-message.ts'
-import { steadyNow } from '../../timing/timers.ts'
+import { sleep } from '../../timing/timers.ts'
 import type { BlockSession, PieceOptions, Refused, SourcePorts } from '../download-ports.ts'
 import { SourceRefused } from './source-answers.ts'
 import { DROPPED, type Source, type SourcePool } from './source-pool.ts'
@@ -71,7 +70,7 @@ export class SwarmRunner {
     this.plan = plan
     this.#pool = pool
     this.#ports = ports
-    this.#meter = new RateMeter(steadyNow(ports.clock))
+    this.#meter = new RateMeter(ports.clock.steadyNow())
   }
 
   /** Bytes/s, verified or not: on a slow line one block takes a minute. */
@@ -97,13 +96,13 @@ export class SwarmRunner {
       const finding = isInFolder ? undefined : this.#findOthers(source, session)
       await Promise.all([finding, this.#follow(source, session)])
     } else {
-      const askedAt = performance.now()
+      const askedAt = this.#ports.clock.timers.uptime()
       const have = (await askHave?.(session, source.ended.signal)) ?? 'all'
       const isAsked = askHave !== undefined && pieces > 1
       // Before the first blocks, behind which the answer would wait.
       const finding = isShared ? this.#findOthers(source, session) : undefined
       const following = async (): Promise<void> => {
-        this.#add(source, have, isAsked ? performance.now() - askedAt : undefined)
+        this.#add(source, have, isAsked ? this.#ports.clock.timers.uptime() - askedAt : undefined)
         if (isAsked ? have !== 'all' : askHave === undefined && this.#isPublic)
           await this.#follow(source, session, true)
       }
@@ -159,7 +158,7 @@ export class SwarmRunner {
   }
 
   #now(): number {
-    return steadyNow(this.#ports.clock)
+    return this.#ports.clock.steadyNow()
   }
 
   #add(source: Source, have: Have, roundTripMs?: number): void {
@@ -201,7 +200,7 @@ export class SwarmRunner {
       set(have ?? 'all')
       this.pump()
       if (have === 'all') return
-      await wait(POLL_MS, undefined, { signal })
+      await sleep(this.#ports.clock, POLL_MS, { signal })
       have = undefined
     }
   }
@@ -220,7 +219,9 @@ export class SwarmRunner {
           onError ?? (() => undefined)
         )
       }
-      await wait(SOURCES_PAUSES_MS[turn] ?? SOURCES_PAUSES_MS.at(-1), undefined, { signal })
+      await sleep(this.#ports.clock, SOURCES_PAUSES_MS[turn] ?? (SOURCES_PAUSES_MS.at(-1) as number), {
+        signal
+      })
     }
   }
 

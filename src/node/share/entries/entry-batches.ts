@@ -9,7 +9,7 @@ import { EntrySieve, type ParsedQuery, type RefusedEntry } from '../../../catalo
 import type { Entry, EntryKey } from '../../../wire/entry.ts'
 import type { Share } from '../../api/api.ts'
 import type { Holdings, HoldTerms } from '../../holdings/holdings.ts'
-import { timersOf } from '../../timing/timers.ts'
+import { KEEP_ALIVE } from '../../timing/timers.ts'
 import type { EntrySink, FileFacts, HashCache, HashedFile } from '../share-ports.ts'
 
 /** Between two batches, ms; after a silence news wait for company only this long. */
@@ -68,7 +68,7 @@ export class EntryBatches {
   /** The entries that do not go to the catalog, by the terms of their share. */
   readonly #sieves = new Map<HoldTerms, EntrySieve>()
   readonly #onFlushed: Array<() => void> = []
-  #timer: NodeJS.Timeout | undefined
+  #cancelTimer: (() => void) | undefined
   #nextTurn: NodeJS.Immediate | undefined
   #flushedAt = -Infinity
   /** Some of `#added` are served only once they are flushed. */
@@ -142,7 +142,7 @@ export class EntryBatches {
     if (isPublic(shared) && !this.#refused.delete(entry))
       this.#outdated.set(entry.path, { cid: entry.cid, path: entry.path })
     if (file != null) this.#removeFile(entry, file)
-    this.#cancelWithdrawal ??= timersOf(this.#ports.clock).after(OUTDATED_MS, () => this.#withdrawOutdated())
+    this.#cancelWithdrawal ??= this.#ports.clock.timers.after(OUTDATED_MS, () => this.#withdrawOutdated())
   }
 
   /** Not served from now on, withdrawn with the next batch. */
@@ -218,11 +218,11 @@ export class EntryBatches {
   }
 
   #flushSome(): void {
-    clearTimeout(this.#timer)
+    this.#cancelTimer?.()
     clearImmediate(this.#nextTurn)
-    this.#timer = undefined
+    this.#cancelTimer = undefined
     this.#nextTurn = undefined
-    this.#flushedAt = performance.now()
+    this.#flushedAt = this.#ports.clock.timers.uptime()
     this.#saveHashes()
     const added = this.#takeAdded()
     const removed = [...this.#removed.values()].filter(key => !this.#ports.isOffered(key))
@@ -295,11 +295,14 @@ export class EntryBatches {
 
   #schedule(): void {
     const isFull = this.#added.size >= MAX_BATCH
-    const waitMs = Math.max(FIRST_BATCH_MS, isFull ? 0 : this.#flushedAt + BATCH_MS - performance.now())
+    const waitMs = Math.max(
+      FIRST_BATCH_MS,
+      isFull ? 0 : this.#flushedAt + BATCH_MS - this.#ports.clock.timers.uptime()
+    )
     // Downloaded files are served already. A batch of them in every turn would stall the next download.
     if ((isFull && this.#hasUnserved) || Math.max(this.#removed.size, this.#forgotten.size) >= REMOVAL_BATCH)
       this.#nextTurn ??= setImmediate(() => this.#flushSome())
-    else this.#timer ??= setTimeout(() => this.#flushSome(), waitMs)
+    else this.#cancelTimer ??= this.#ports.clock.timers.after(waitMs, () => this.#flushSome(), KEEP_ALIVE)
   }
 }
 

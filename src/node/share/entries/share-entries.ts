@@ -4,6 +4,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util'
+import type { Clock } from '../../../base/ports.ts'
 import type { RefusedEntry } from '../../../catalog/index.ts'
 import type { Entry } from '../../../wire/entry.ts'
 import type { Share } from '../../api/api.ts'
@@ -21,6 +22,7 @@ import { ShareFolder } from './share-folder.ts'
 export const FOLDER_MIME = 'inode/directory'
 
 export interface EntriesPorts extends FetchedPorts {
+  clock: Clock
   batches: EntryBatches
   /** Folders to announce under their author's cid, in place of the cid that the files yield. The root comes first. */
   originals?(fetched: readonly WholeFolder[]): AnnouncedFolder[]
@@ -50,7 +52,7 @@ export class ShareEntries {
     this.fetched = new FetchedFolders(share, ports)
     const tree = new FolderTree(folders => ports.holdings.hold({ folders }, ports.terms))
     this.listed = { tree, folders: new Map(), fileAt: inside => share.files.get(inside)?.entry }
-    this.folder = new ShareFolder(tree, () => this.announceFolders(), ports.onError)
+    this.folder = new ShareFolder(ports.clock, tree, () => this.announceFolders(), ports.onError)
   }
 
   /** Those of the files, and last that of the folder, when it is one. */

@@ -1,7 +1,10 @@
 /**
  * A share as one folder: builds its tree when all files are hashed, and says when it is another one than before.
  */
+
+import type { Clock } from '../../../base/ports.ts'
 import { runInSlices } from '../../timing/run-in-slices.ts'
+import { KEEP_ALIVE } from '../../timing/timers.ts'
 import type { FolderTree } from './folder-tree.ts'
 
 /** Changes within this time make one new folder, ms; */
@@ -10,19 +13,26 @@ const COALESCE_MS = 50
 const PAUSE_FACTOR = 9
 
 export class ShareFolder {
+  readonly #clock: Clock
   /** What is known of it, while it changes, too. */
   readonly tree: FolderTree
   readonly #onBuilt: (cid: string) => void
   readonly #onError: (error: unknown) => void
   #cid: string | undefined
-  #timer: NodeJS.Timeout | undefined
+  #cancelTimer: (() => void) | undefined
   #building = false
   #closed = false
   #tookMs = 0
   #builtAt = 0
 
   /** @param onBuilt - the folder is complete again and not the one that it was */
-  constructor(tree: FolderTree, onBuilt: (cid: string) => void, onError: (error: unknown) => void) {
+  constructor(
+    clock: Clock,
+    tree: FolderTree,
+    onBuilt: (cid: string) => void,
+    onError: (error: unknown) => void
+  ) {
+    this.#clock = clock
     this.tree = tree
     this.#onBuilt = onBuilt
     this.#onError = onError
@@ -40,16 +50,16 @@ export class ShareFolder {
 
   /** All that is known is hashed: the folder is built soon, if it has changed. The first time at once. */
   settle(): void {
-    if (this.#closed || this.#building || this.isCurrent || this.#timer !== undefined) return
-    const sinceMs = performance.now() - this.#builtAt
+    if (this.#closed || this.#building || this.isCurrent || this.#cancelTimer !== undefined) return
+    const sinceMs = this.#clock.timers.uptime() - this.#builtAt
     const waitMs = this.#cid === undefined ? 0 : Math.max(COALESCE_MS, PAUSE_FACTOR * this.#tookMs - sinceMs)
-    this.#timer = setTimeout(() => void this.#tryBuild(), waitMs)
+    this.#cancelTimer = this.#clock.timers.after(waitMs, () => void this.#tryBuild(), KEEP_ALIVE)
   }
 
   /** More files came that are not hashed: wait for `settle`. */
   unsettle(): void {
-    clearTimeout(this.#timer)
-    this.#timer = undefined
+    this.#cancelTimer?.()
+    this.#cancelTimer = undefined
   }
 
   close(): void {
@@ -58,7 +68,7 @@ export class ShareFolder {
   }
 
   async #tryBuild(): Promise<void> {
-    this.#timer = undefined
+    this.#cancelTimer = undefined
     this.#building = true
     try {
       await this.build()
@@ -70,11 +80,11 @@ export class ShareFolder {
 
   /** Instead of `settle`, for an owner that changes nothing meanwhile. */
   async build(): Promise<void> {
-    const start = performance.now()
+    const start = this.#clock.timers.uptime()
     await runInSlices(this.#steps())
     if (this.#closed) return
     this.#building = false
-    this.#builtAt = performance.now()
+    this.#builtAt = this.#clock.timers.uptime()
     this.#tookMs = this.#builtAt - start
     const { cid } = this.tree
     // It changed while it was built.

@@ -5,6 +5,7 @@
 import type { Clock } from '../../../base/ports.ts'
 import { reasonOf } from '../../../base/reasons.ts'
 import { ContentError } from '../../../content/index.ts'
+import { KEEP_ALIVE } from '../../timing/timers.ts'
 import { isSameState } from '../share-files.ts'
 import type { FileFacts, FileHasher, ShareScanner } from '../share-ports.ts'
 
@@ -41,28 +42,24 @@ export interface HashQueuePorts {
   scanner: Pick<ShareScanner, 'facts'>
   hasher: FileHasher
   clock: Clock
-  /** Ms since some moment, whoever sets the clock. That of this process without it. */
-  uptime?: () => number
   /** Told what should not have happened; the queue goes on. */
   onError?(error: unknown): void
 }
 
 export class HashQueue {
   readonly #ports: HashQueuePorts
-  readonly #uptime: () => number
   /** Those that may still be written, with the time of the next look, by `uptime`. */
   readonly #moving = new Map<HashJob, number>()
   #ready: HashJob[] = []
   /** Where the ones begin that are not taken. */
   #at = 0
   #hashing = 0
-  #timer: NodeJS.Timeout | undefined
+  #cancelTimer: (() => void) | undefined
   #looking = false
   #paused = false
 
   constructor(ports: HashQueuePorts) {
     this.#ports = ports
-    this.#uptime = ports.uptime ?? (() => performance.now())
   }
 
   add(job: HashJob): void {
@@ -87,8 +84,8 @@ export class HashQueue {
   }
 
   stop(): void {
-    clearInterval(this.#timer)
-    this.#timer = undefined
+    this.#cancelTimer?.()
+    this.#cancelTimer = undefined
     this.#moving.clear()
     this.#ready = []
     this.#at = 0
@@ -96,8 +93,12 @@ export class HashQueue {
 
   #wait(job: HashJob): void {
     const waitMs = Math.min(STILL_MS, Math.max(LOOK_MS, STILL_MS - this.#ageMs(job)))
-    this.#moving.set(job, this.#uptime() + waitMs)
-    this.#timer ??= setInterval(() => this.#inBackground(this.#look()), LOOK_MS)
+    this.#moving.set(job, this.#ports.clock.timers.uptime() + waitMs)
+    this.#cancelTimer ??= this.#ports.clock.timers.every(
+      LOOK_MS,
+      () => this.#inBackground(this.#look()),
+      KEEP_ALIVE
+    )
   }
 
   /** Since it was last written. Below 0 when somebody set the clock, or the file lies on another machine. */
@@ -114,12 +115,12 @@ export class HashQueue {
       this.#looking = false
     }
     if (this.#moving.size > 0) return
-    clearInterval(this.#timer)
-    this.#timer = undefined
+    this.#cancelTimer?.()
+    this.#cancelTimer = undefined
   }
 
   async #lookAtAll(): Promise<void> {
-    const now = this.#uptime()
+    const now = this.#ports.clock.timers.uptime()
     const due = [...this.#moving].filter(([, dueAt]) => dueAt <= now).map(([job]) => job)
     for (let i = 0; i < due.length; i += CONCURRENT_LOOKS) {
       await Promise.all(due.slice(i, i + CONCURRENT_LOOKS).map(job => this.#lookAt(job)))

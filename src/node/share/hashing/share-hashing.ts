@@ -2,7 +2,7 @@
  * Hashes the files of one share, and knows how far that is. What is hashed becomes an entry.
  */
 
-import type { Timers } from '../../../base/ports.ts'
+import type { Clock } from '../../../base/ports.ts'
 import { buildManifest } from '../../../content/index.ts'
 import type { HashProgress } from '../../api/api.ts'
 import type { EntryBatches } from '../entries/entry-batches.ts'
@@ -22,7 +22,7 @@ export interface HashingPorts {
   batches: EntryBatches
   /** Ms since some moment, whoever sets the clock. */
   uptime(): number
-  timers: Pick<Timers, 'after'>
+  clock: Clock
 }
 
 export class ShareHashing {
@@ -77,7 +77,7 @@ export class ShareHashing {
   }
 
   #enqueue(known: KnownFile, file: FileFacts, since = this.#ports.uptime()): void {
-    const { queue, uptime, timers } = this.#ports
+    const { queue, uptime, clock } = this.#ports
     const { files, published, signal, onProgress, onChange } = this.#share
     const meter = this.#meter ?? new HashMeter(uptime)
     this.#meter = meter
@@ -87,7 +87,7 @@ export class ShareHashing {
     }
     // The first version of a share is complete, however long that takes.
     const mayPassOver = file.size >= LARGE_BYTES && published.hasPublished
-    const cancelTimer = mayPassOver ? timers.after(PATIENCE_MS, () => passOver('hashing')) : undefined
+    const cancelTimer = mayPassOver ? clock.timers.after(PATIENCE_MS, () => passOver('hashing')) : undefined
     queue.add({
       file,
       signal,

@@ -2,7 +2,7 @@
  * Brings the tags of one share's music into the store, after each file is hashed. A file is shared by name meanwhile.
  */
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
-import type { Timers } from '../../../base/ports.ts'
+import type { Clock } from '../../../base/ports.ts'
 import type { Entry } from '../../../wire/entry.ts'
 import type { ListingState } from '../../../wire/listing.ts'
 import type { Share } from '../../api/api.ts'
@@ -24,7 +24,7 @@ const OTHER_MUSIC = /\.(?:ape|wv|mpc|dsf|dff)$/i
 export interface ShareTagsPorts {
   tags: TagPorts
   queue: { readonly isPaused: boolean }
-  timers: Timers
+  clock: Clock
 }
 
 export class ShareTags {
@@ -40,7 +40,7 @@ export class ShareTags {
   constructor(share: ShareState, ports: ShareTagsPorts) {
     this.#share = share
     this.#ports = ports
-    this.#retry = new DelayedTask(() => this.#retryFailed(), ports.tags.onError, ports.timers)
+    this.#retry = new DelayedTask(ports.clock, () => this.#retryFailed(), ports.tags.onError)
   }
 
   get listing(): ListingState {

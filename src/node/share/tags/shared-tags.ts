@@ -2,7 +2,7 @@
  * The only way from the store of tags to a peer. The store may be out of date, so the current share decides about each track.
  */
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
-import type { PeerKey, Timers } from '../../../base/ports.ts'
+import type { Clock, PeerKey } from '../../../base/ports.ts'
 import {
   type FoundOffers,
   matches,
@@ -25,7 +25,7 @@ const SWEEP_MS = 30 * 60_000
 export interface SharedTagsPorts extends Pick<SharePorts, 'allows'> {
   self: PeerKey
   store: TagStore
-  timers: Timers
+  clock: Clock
   isBlocked(cid: string): boolean
   onError(error: unknown): void
 }
@@ -39,7 +39,7 @@ export class SharedTags {
   constructor(list: ShareList, ports: SharedTagsPorts) {
     this.#list = list
     this.#ports = ports
-    this.#sweeping = new DelayedTask(() => this.#sweep(), ports.onError, ports.timers)
+    this.#sweeping = new DelayedTask(ports.clock, () => this.#sweep(), ports.onError)
   }
 
   start(): void {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { HeadOpener, KnownCatalog } from '../../../../src/catalog/index.ts'
 import { AnnouncementReceiver } from '../../../../src/node/announce/announcement-receiver.ts'
+import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 import { decodeAnnouncement, encodeAnnouncement } from '../../../../src/wire/announcement.ts'
 import { MemoryEntryStore } from '../../../support/memory-entry-store.ts'
 import { entries, fakeSeal, ownCatalog, peer, publishAll } from '../../catalog/fixtures.ts'
@@ -10,7 +11,7 @@ const [SELF, ANA, BOB] = [peer('self'), peer('ana'), peer('bob')]
 
 function receiver() {
   let now = NOW
-  const clock = { now: () => now }
+  const clock = completeClock({ now: () => now })
   const known = new KnownCatalog({ self: SELF, store: new MemoryEntryStore(), now: NOW })
   const verdicts: string[] = []
   const hints: string[] = []

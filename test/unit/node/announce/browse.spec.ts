@@ -7,6 +7,7 @@ import {
 } from '../../../../src/catalog/index.ts'
 import { browse, byPath, type PageReader, readPages } from '../../../../src/node/announce/browse.ts'
 import { CatalogAnswers } from '../../../../src/node/announce/catalog-answers.ts'
+import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 import type { CatalogMessage } from '../../../../src/wire/catalog-message.ts'
 import { encodePage, pageHash } from '../../../../src/wire/page.ts'
 import { MemoryEntryStore } from '../../../support/memory-entry-store.ts'
@@ -22,7 +23,7 @@ async function offering(count: number) {
   own.change(entries(count, 'ana'), [])
   await publishAll(own, now)
   const known = new KnownCatalog({ self: ANA, store: new MemoryEntryStore(), now })
-  const answers = new CatalogAnswers({ self: ANA, own, known, clock: { now: () => now } })
+  const answers = new CatalogAnswers({ self: ANA, own, known, clock: completeClock({ now: () => now }) })
   const requests: CatalogMessage['type'][] = []
   const links: CatalogLinks = {
     neighbours: () => [ANA],
@@ -47,7 +48,7 @@ async function offering(count: number) {
 
 function browsing(links: CatalogLinks): AsyncGenerator<{ path: string }> {
   const opener = new HeadOpener(fakeSeal(SELF))
-  return browse(ANA, { links, opener, clock: { now: () => NOW } }, AbortSignal.timeout(30_000))
+  return browse(ANA, { links, opener, clock: completeClock({ now: () => NOW }) }, AbortSignal.timeout(30_000))
 }
 
 const paths = (count: number): string[] => entries(count, 'ana').map(({ path }) => path)
@@ -121,7 +122,7 @@ describe('readPages', () => {
     readPages(
       ANA,
       reader,
-      { links, opener: new HeadOpener(fakeSeal(SELF)), clock: { now: () => NOW } },
+      { links, opener: new HeadOpener(fakeSeal(SELF)), clock: completeClock({ now: () => NOW }) },
       AbortSignal.timeout(30_000)
     )
 

@@ -10,6 +10,7 @@ import {
 import type { KnownCatalogInit } from '../../../../src/catalog/known-catalog.ts'
 import { CatalogAnswers } from '../../../../src/node/announce/catalog-answers.ts'
 import { CatalogPulls } from '../../../../src/node/announce/catalog-pulls.ts'
+import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 import { eventually } from '../../../../src/testnet/eventually.ts'
 import type { CatalogMessage } from '../../../../src/wire/catalog-message.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
@@ -17,7 +18,7 @@ import { MemoryEntryStore } from '../../../support/memory-entry-store.ts'
 import { entries, fakeSeal, ownCatalog, peer, publishAll } from '../../catalog/fixtures.ts'
 
 const NOW = 1_750_000_000_000
-const clock = { now: () => NOW }
+const clock = completeClock({ now: () => NOW })
 /** Longer than the delay before a pull, shorter than any pause after one. */
 const MOMENT_MS = 200
 const [SELF, ANA, BOB] = [peer('self'), peer('ana'), peer('bob')]
@@ -309,7 +310,7 @@ describe('CatalogAnswers', () => {
     own.change(entries(256), [])
     await publishAll(own, NOW)
     const known = new KnownCatalog({ self: ANA, store: new MemoryEntryStore(), now: NOW })
-    const answers = new CatalogAnswers({ self: ANA, own, known, clock: { now: () => now } })
+    const answers = new CatalogAnswers({ self: ANA, own, known, clock: completeClock({ now: () => now }) })
     const request: CatalogMessage = { type: 'get-pages', provider: ANA, hashes: own.pageList()?.hashes ?? [] }
     const stopping = new AbortController()
     const take = async (from: string) => {

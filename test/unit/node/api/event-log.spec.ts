@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict'
 import type { NumberedEvent } from '../../../../src/node/api/api.ts'
 import { EventLog } from '../../../../src/node/api/event-log.ts'
+import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 
 /** A run of the node that begins at `ms`, and in which `count` peers leave. */
 function run(ms: number, count: number): EventLog {
-  const log = new EventLog({ now: () => ms })
+  const log = new EventLog(completeClock({ now: () => ms }))
   for (let i = 1; i <= count; i++) log.emit({ type: 'neighbour:left', peerId: `${i}`, nickname: '' })
   return log
 }

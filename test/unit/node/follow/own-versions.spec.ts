@@ -3,6 +3,7 @@ import { generateKeyPair } from '@libp2p/crypto/keys'
 import { EnvelopeSeal, FOLDER_VERSION } from '../../../../src/adapters/libp2p/announce/envelope.ts'
 import { OwnVersions } from '../../../../src/node/follow/own-versions.ts'
 import { collapseMarks, pathHash } from '../../../../src/node/placed/marks.ts'
+import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 import {
   decodeFollowMessage,
   decodeVersion,
@@ -29,7 +30,7 @@ describe('the marks of a version', () => {
     history: { record: async () => Array(32).fill({ run: 'ab'.repeat(8), seq: 2 ** 45 }) } as never,
     forwarded: () => undefined,
     safeName: name => name,
-    clock: { now: () => 1 }
+    clock: completeClock({ now: () => 1 })
   })
   async function ask(marks: string[], maxUnreadable?: number) {
     unreadable = marks

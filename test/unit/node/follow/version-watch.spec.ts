@@ -6,6 +6,7 @@ import { EnvelopeSeal, FOLDER_VERSION } from '../../../../src/adapters/libp2p/an
 import type { SavedFollow } from '../../../../src/node/follow/ports.ts'
 import { VersionWatch } from '../../../../src/node/follow/version-watch.ts'
 import { ChangeSignal } from '../../../../src/node/timing/change-signal.ts'
+import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 import { encodeVersion, type Version } from '../../../../src/wire/follow-message.ts'
 import { CID } from '../../../support/api-samples.ts'
 
@@ -41,7 +42,7 @@ async function offered(envelope: Uint8Array, follow: Partial<SavedFollow> = {}) 
     exclusionOf: () => undefined,
     neighbours: () => ['neighbour'],
     peerChanges: new ChangeSignal(),
-    clock: { now: () => 9_000 },
+    clock: completeClock({ now: () => 9_000 }),
     onForged: () => seen.strikes++,
     onError: () => undefined
   })

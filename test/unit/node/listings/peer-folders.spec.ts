@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { PeerFolders } from '../../../../src/node/listings/peer-folders.ts'
+import { systemClock } from '../../../../src/node/timing/system-clock.ts'
 import type { LibraryMessage } from '../../../../src/wire/library-message.ts'
 
 const FILE = { cid: 'cid', name: '', share: '1', size: 1, mime: '', modified: 0, files: 1, entries: [] }
@@ -12,6 +13,7 @@ const page = (more: boolean, ...paths: string[]): LibraryMessage => ({
 
 function browse(...answers: LibraryMessage[]): Promise<string[]> {
   const folders = new PeerFolders({
+    clock: systemClock,
     self: 'self',
     ownPage: () => assert.fail(),
     reach: async () => undefined,

@@ -3,6 +3,7 @@ import type { PeerKey } from '../../../../src/base/ports.ts'
 import { seededRandom } from '../../../../src/base/random.ts'
 import type { Contact, LinkAnswer } from '../../../../src/node/peers/ports.ts'
 import { Supervisor } from '../../../../src/node/peers/supervisor.ts'
+import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 
 /** A small world: peers that answer are connected by dialling, and linked by asking. */
 class World {
@@ -25,7 +26,7 @@ class World {
       self: 'me',
       bootstrap: options.bootstrap ?? [],
       dial: options.dial ?? true,
-      clock: { now: () => this.now },
+      clock: completeClock({ now: () => this.now }),
       random: seededRandom(5),
       peerOf: address => address.split('/p2p/')[1],
       log: () => undefined,

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
+import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 import { eventually } from '../../../../src/testnet/eventually.ts'
+import { ManualClock } from '../../../support/manual-clock.ts'
 import { perTest } from '../../../support/per-test.ts'
 import { Village, type Villager } from './village.ts'
 
@@ -60,6 +62,26 @@ describe('nodes that keep files for one another', () => {
     })
   }
 
+  it('replace each lost holder after an hour, for a day with the default intervals @slow', async () => {
+    const clock = new ManualClock()
+    const passMinutes = (minutes: number): Promise<void> => clock.advanceInSteps(minutes * 60_000, 20_000)
+    const village = test.use(new Village())
+    const join = (): Promise<Villager> => village.add({ clock, options: {} })
+    const [ann] = [await join(), await join(), await join()]
+    const file = await village.order(ann, 2)
+    await passMinutes(10)
+    for (let hour = 0; hour < 24; hour += 4) {
+      await village.holdersOf(file)[0]?.stop()
+      await join()
+      await passMinutes(50)
+      assert.equal(village.holdersOf(file).length, 1, 'a short absence causes no repair')
+      await passMinutes(40)
+      assert.equal(village.holdersOf(file).length, 2)
+      await passMinutes(150)
+      assert.equal((await ann.replicas.view(file)).state, 'safe')
+    }
+  })
+
   it('find a new holder when the author and a holder are gone, and one node does it', async () => {
     const [village, ann, ...others] = await villagers(5)
     const file = await village.order(ann as Villager, 2)
@@ -109,8 +131,8 @@ describe('nodes that keep files for one another', () => {
   it('do not mind a clock that is off by a day', async () => {
     const village = test.use(new Village())
     const ann = await village.add()
-    const early = { now: () => Date.now() - 86_400_000 }
-    const late = { now: () => Date.now() + 86_400_000 }
+    const early = completeClock({ now: () => Date.now() - 86_400_000 })
+    const late = completeClock({ now: () => Date.now() + 86_400_000 })
     const others = [await village.add({ clock: early }), await village.add({ clock: late })]
     const file = await village.order(ann, 2)
     const isChecked = async (): Promise<boolean> =>

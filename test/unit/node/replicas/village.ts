@@ -6,6 +6,7 @@ import { seededRandom } from '../../../../src/base/random.ts'
 import type { CopyFiles } from '../../../../src/node/replicas/copy-files.ts'
 import type { KeptFileStore, OrderSeal, ReplicaServer } from '../../../../src/node/replicas/ports.ts'
 import { Replicas, type ReplicasPorts } from '../../../../src/node/replicas/replicas.ts'
+import { systemClock } from '../../../../src/node/timing/system-clock.ts'
 import { type KeptFile, keyOf } from '../../../../src/replicas/index.ts'
 import { eventually } from '../../../../src/testnet/eventually.ts'
 import { cidFromBytes, peerFromBytes } from '../../../../src/wire/ids.ts'
@@ -83,7 +84,7 @@ export class Village implements AsyncDisposable {
       pledge: { size: 1_000, forAll: false, peers: [] },
       options: TIMES,
       nicknameOf: () => undefined,
-      clock: { now: () => Date.now() },
+      clock: systemClock,
       random: this.#random,
       pathIdOf: () => '00'.repeat(8),
       onUpdated: () => undefined,

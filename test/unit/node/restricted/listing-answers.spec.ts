@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { AnswerCpuBudget } from '../../../../src/node/peers/answer-cpu-budget.ts'
 import { ListingAnswers } from '../../../../src/node/restricted/listing-answers.ts'
+import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 import { entry } from '../../catalog/fixtures.ts'
 
 describe('ListingAnswers', () => {
@@ -10,7 +11,7 @@ describe('ListingAnswers', () => {
       entriesFor: () => [[entry('song 1')], [entry('song 2')]],
       tagsFor: () => undefined,
       budget,
-      clock: { now: () => 0 },
+      clock: completeClock({ now: () => 0 }),
       onError: assert.ifError
     })
     const leaving = new AbortController()

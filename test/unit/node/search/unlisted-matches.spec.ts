@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { parseQuery } from '../../../../src/catalog/index.ts'
 import { STEP_MATCHES, UnlistedMatches } from '../../../../src/node/search/unlisted-matches.ts'
+import { systemClock } from '../../../../src/node/timing/system-clock.ts'
 import { StoreSearch } from '../../../../src/search/index.ts'
 import type { Entry } from '../../../../src/wire/entry.ts'
 import { MemoryEntryStore } from '../../../support/memory-entry-store.ts'
@@ -17,14 +18,14 @@ describe('UnlistedMatches', () => {
       store,
       nicknameOf: () => '',
       livePeers: () => new Set(),
-      clock: Date
+      clock: systemClock
     })
     const disk = Promise.withResolvers<void>()
     async function* groups(): AsyncGenerator<Entry[]> {
       await disk.promise
       yield Array.from({ length: STEP_MATCHES + 5 }, (_, i) => entry(`song ${i}`))
     }
-    const local = new UnlistedMatches(search, groups(), {})
+    const local = new UnlistedMatches(search, groups(), { clock: systemClock })
     await local.start()
     const steps: number[] = []
     let cursor: string | undefined

@@ -11,6 +11,7 @@ import type { Hit, SearchEvent, SearchQuery } from '../../../../src/node/api/api
 import { AnswerCpuBudget, type AnswerKind } from '../../../../src/node/peers/answer-cpu-budget.ts'
 import type { LibraryLinks, LibraryServer, SearchLinks } from '../../../../src/node/search/ports.ts'
 import { type RunOptions, Searches, type SearchesOptions } from '../../../../src/node/search/searches.ts'
+import { systemClock } from '../../../../src/node/timing/system-clock.ts'
 import type { Census, FindAnswer, SearchDone } from '../../../../src/search/index.ts'
 import { EventHeap } from '../../../../src/sim/event-heap.ts'
 import type { Entry } from '../../../../src/wire/entry.ts'
@@ -26,6 +27,7 @@ import {
   encodeSearchMessage,
   type SearchMessage
 } from '../../../../src/wire/search-message.ts'
+import { tickingClock } from '../../../support/manual-clock.ts'
 import { MemoryEntryStore } from '../../../support/memory-entry-store.ts'
 import { type Edge, peerId } from '../../search/flood/virtual-network.ts'
 
@@ -275,10 +277,14 @@ export class VirtualSearches implements AsyncDisposable {
         verify: (provider, payload, signature) => signatureOf(provider, payload).equals(signature)
       },
       answerBudget: node.budget,
-      clock: { now: () => this.now },
+      clock: tickingClock(
+        () => this.now,
+        (ms, task, options) =>
+          // Only the ticks of a running search are simulated, not the upkeep.
+          options?.keepAlive ? this.#every(ms, task) : systemClock.timers.every(ms, task)
+      ),
       random: seededRandom((this.#options.seed ?? 0) * 1_000 + number),
       onError: error => this.#errors.push(error),
-      every: (ms, task) => this.#every(ms, task),
       ...this.#options.optionsOf?.(number)
     })
     void node.searches.start()

@@ -3,6 +3,7 @@ import { seededRandom } from '../../../../src/base/random.ts'
 import type { SendStream } from '../../../../src/node/send/send-ports.ts'
 import { MAX_ANSWERERS, SenderSearch } from '../../../../src/node/send/sender-search.ts'
 import { ChangeSignal } from '../../../../src/node/timing/change-signal.ts'
+import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 import { CodeGuard, EXAMPLE_CODE, readCode } from '../../../../src/send/index.ts'
 import type { SendMessage } from '../../../../src/wire/send-message.ts'
 
@@ -43,7 +44,7 @@ describe('who asks with a code', () => {
       neighbours: () => 1,
       contacts: () => 1,
       unreachedBootstrap: () => [],
-      clock: { now: () => now },
+      clock: completeClock({ now: () => now }),
       random
     })
     await assert.rejects(search.find(readCode(EXAMPLE_CODE), 30_000, never), {

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict'
-import { timersOf } from '../../../../src/node/timing/timers.ts'
+import { completeClock, systemClock } from '../../../../src/node/timing/system-clock.ts'
+import { scoped, sleep } from '../../../../src/node/timing/timers.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
 describe('the timers of a clock', () => {
   it('are those of the system when it has only `now`', async () => {
-    const timers = timersOf({ now: () => 0 })
+    const { timers } = completeClock({ now: () => 0 })
     const fired: string[] = []
     timers.after(1, () => fired.push('cancelled'))()
     const { promise, resolve } = Promise.withResolvers<void>()
@@ -15,7 +16,7 @@ describe('the timers of a clock', () => {
 
   it('fire in order when a manual clock advances, and not when it jumps', async () => {
     const clock = new ManualClock(1_000)
-    const timers = timersOf(clock)
+    const { timers } = completeClock(clock)
     const fired: string[] = []
     const note = (name: string) => () => fired.push(`${name} ${timers.uptime()}`)
     timers.every(20, note('tick'))
@@ -26,5 +27,18 @@ describe('the timers of a clock', () => {
     await clock.advance(50)
     assert.deepEqual(fired, ['tick 20', 'nested 25', 'tick 40'])
     assert.equal(clock.now(), 1_550)
+  })
+})
+
+describe('sleep', () => {
+  it('keeps the process alive, unlike a plain timer, and can be aborted', async () => {
+    const alive = (): number => process.getActiveResourcesInfo().filter(type => type === 'Timeout').length
+    const before = alive()
+    using _plain = scoped(systemClock.timers.after(60_000, assert.fail))
+    const stop = new AbortController()
+    const sleeping = sleep(systemClock, 60_000, { signal: stop.signal })
+    assert.equal(alive(), before + 1)
+    stop.abort('stopped')
+    await assert.rejects(sleeping, { name: 'AbortError', cause: 'stopped' })
   })
 })

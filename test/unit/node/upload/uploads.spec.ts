@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 import { Uploads } from '../../../../src/node/upload/uploads.ts'
 
 const MIB = 1024 * 1024
@@ -6,7 +7,7 @@ const file = { root: 'bafy', name: 'a.txt' }
 
 describe('Uploads', () => {
   let now = 0
-  const clock = { now: () => now }
+  const clock = completeClock({ now: () => now })
 
   beforeEach(() => {
     now = 0

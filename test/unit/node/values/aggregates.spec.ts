@@ -4,6 +4,7 @@ import { parseDecimal } from '../../../../src/base/decimal.ts'
 import { seededRandom } from '../../../../src/base/random.ts'
 import type { AggregateRequest } from '../../../../src/node/api/api.ts'
 import { NodeError } from '../../../../src/node/api/errors.ts'
+import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 import { Aggregates, factFigure, MAX_RUNNING_QUESTIONS } from '../../../../src/node/values/aggregates.ts'
 import type { AggregateLinks } from '../../../../src/node/values/ports.ts'
 import {
@@ -11,6 +12,7 @@ import {
   decodeAggregateMessage,
   encodeAggregateMessage
 } from '../../../../src/wire/aggregate-message.ts'
+import { tickingClock } from '../../../support/manual-clock.ts'
 import { signature } from '../../aggregate/echo-network.ts'
 import { peerId } from '../../search/flood/virtual-network.ts'
 
@@ -61,12 +63,14 @@ class Row {
       figure: name =>
         factFigure(name, () => ({ files: i, bytes: 10 * i })) ??
         figureOf((this.held[i] as string[]).map(text => parseDecimal(text))),
-      clock: { now: () => this.now },
-      random: seededRandom(i + 1),
-      every: (_ms, task) => {
-        this.#tasks.add(task)
-        return () => this.#tasks.delete(task)
-      }
+      clock: tickingClock(
+        () => this.now,
+        (_ms, task) => {
+          this.#tasks.add(task)
+          return () => this.#tasks.delete(task)
+        }
+      ),
+      random: seededRandom(i + 1)
     })
     void node.start()
     this.links.push(links)
@@ -318,7 +322,7 @@ describe('questions of a node', () => {
       links: undefined,
       seal: { sign: () => new Uint8Array(64), verify: async () => true },
       figure: () => figureOf([]),
-      clock: { now: () => 0 },
+      clock: completeClock({ now: () => 0 }),
       random: seededRandom(1)
     })
     await node.start()

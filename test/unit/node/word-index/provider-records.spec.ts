@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { cidText, parseCid, sha256 } from '../../../../src/content/index.ts'
 import { ProviderFinder } from '../../../../src/node/download/sources/provider-finder.ts'
+import { systemClock } from '../../../../src/node/timing/system-clock.ts'
 import type { ContentRouting } from '../../../../src/node/word-index/ports.ts'
 import { ProviderRecords } from '../../../../src/node/word-index/provider-records.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
@@ -125,6 +126,7 @@ describe('ProviderFinder', () => {
   /** Finds nothing by searching, and then only `routed`. */
   const finder = (find: ContentRouting['find']) =>
     new ProviderFinder({
+      clock: systemClock,
       self: 'self',
       store: { byCid: () => [] },
       searches: {
@@ -147,6 +149,7 @@ describe('ProviderFinder', () => {
   it('looks for words of the name in the index, beside the cid: who keeps words knows their cids', async () => {
     const searched: unknown[] = []
     const it = new ProviderFinder({
+      clock: systemClock,
       self: 'self',
       store: { byCid: () => [] },
       searches: {

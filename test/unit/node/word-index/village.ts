@@ -16,6 +16,7 @@ import {
   type IndexHit,
   type IndexMessage
 } from '../../../../src/wire/index-message.ts'
+import { tickingClock } from '../../../support/manual-clock.ts'
 import { MemoryEntryStore } from '../../../support/memory-entry-store.ts'
 import { peerId } from '../../search/flood/virtual-network.ts'
 import { cidOf } from '../../wire/samples.ts'
@@ -58,12 +59,14 @@ export class Village {
       neighbours: { onJoin: () => {}, onLeave: () => {} },
       catalog: () => this.facts,
       answerBudget,
-      clock: { now: () => this.now },
-      random: seededRandom(number + 1),
-      every: (ms, task) => {
-        this.#tasks.set(task, ms)
-        return () => this.#tasks.delete(task)
-      }
+      clock: tickingClock(
+        () => this.now,
+        (ms, task) => {
+          this.#tasks.set(task, ms)
+          return () => this.#tasks.delete(task)
+        }
+      ),
+      random: seededRandom(number + 1)
     })
     this.links.push(links)
     this.stores.push(store)

@@ -9,6 +9,7 @@ import { createRequire } from 'node:module'
 import type { ComponentLogger, Connection, Libp2p, Upgrader } from '@libp2p/interface'
 import { multiaddr } from '@multiformats/multiaddr'
 import type { Clock } from '../../../../base/ports.ts'
+import { systemClock } from '../../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../../node/timing/time-limit.ts'
 import { CallLimits, type Place } from '../../../../reach/call-limits.ts'
 import {
@@ -45,7 +46,7 @@ const DIRECT: RequestProtocol<DirectMessage> = {
 export interface DirectPathsOptions {
   host: Pick<Libp2p, 'getConnections' | 'peerStore'>
   components: { upgrader: Upgrader; logger: ComponentLogger }
-  clock: Clock
+  clock: Pick<Clock, 'now'>
   /** False: this node calls nobody who was not named by its user. */
   dial: boolean
   protocols: Protocols
@@ -93,7 +94,7 @@ export class DirectPaths extends HostService<DirectPathsOptions> {
 
   /** @throws when no path could be found */
   async open(relayed: Connection, signal: AbortSignal): Promise<Connection> {
-    using limit = timeLimit(OPEN_MS, signal)
+    using limit = timeLimit(systemClock, OPEN_MS, signal)
     const near = await this.#near(relayed)
     try {
       const answer = await this.#ask(relayed, await near.offer(limit.signal), limit.signal)
@@ -116,7 +117,7 @@ export class DirectPaths extends HostService<DirectPathsOptions> {
   }
 
   async #serve(frames: FrameStream, relayed: Connection): Promise<void> {
-    using limit = timeLimit(OPEN_MS)
+    using limit = timeLimit(systemClock, OPEN_MS)
     let near: NearEnd | undefined
     try {
       const bytes = await frames.read({ timeoutMs: OPEN_MS })

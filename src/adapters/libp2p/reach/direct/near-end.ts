@@ -3,6 +3,7 @@
  */
 import type { DataChannel, IceServer, PeerConnection } from 'node-datachannel'
 import { abortable } from '../../../../base/abort.ts'
+import { systemClock } from '../../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../../node/timing/time-limit.ts'
 import type { Place } from '../../../../reach/call-limits.ts'
 import type { PathEnd } from '../../../../wire/direct-message.ts'
@@ -78,7 +79,7 @@ export class NearEnd {
   }
 
   async #describe(signal: AbortSignal): Promise<PathEnd> {
-    using limit = timeLimit(LOOK_MS, signal)
+    using limit = timeLimit(systemClock, LOOK_MS, signal)
     await abortable(this.#looked.promise, limit.signal).catch(() => signal.throwIfAborted())
     return endOf(this.#connection.localDescription()?.sdp ?? '')
   }

@@ -41,11 +41,11 @@ export function stunAnswer(question: Uint8Array, address: string, port: number):
 }
 
 export class StunServer {
-  readonly #clock: Clock
+  readonly #clock: Pick<Clock, 'now'>
   readonly #rates = new PeerRates<TokenBucket, string>(now => new TokenBucket(ANSWERS, now), MAX_ADDRESSES)
   #socket: Socket | undefined
 
-  constructor(clock: Clock) {
+  constructor(clock: Pick<Clock, 'now'>) {
     this.#clock = clock
   }
 

@@ -7,6 +7,7 @@ import type { Connection, Libp2p } from '@libp2p/interface'
 import { abortable } from '../../../../base/abort.ts'
 import type { Clock, PeerKey } from '../../../../base/ports.ts'
 import type { RandomPorts } from '../../../../node/reach/reach-view.ts'
+import { systemClock } from '../../../../node/timing/system-clock.ts'
 import { TaskLanes } from '../../../../node/timing/task-lanes.ts'
 import { timeLimit } from '../../../../node/timing/time-limit.ts'
 import { CallLimits, isFreePort, type Place } from '../../../../reach/call-limits.ts'
@@ -46,7 +47,7 @@ export interface TcpPunchesOptions {
   host: Pick<Libp2p, 'getConnections' | 'peerStore'>
   components: PunchComponents
   policy: Pick<DialPolicy, 'isBlocked'>
-  clock: Clock
+  clock: Pick<Clock, 'now'>
   /** False: this node dials only addresses that its user names. */
   dial: boolean
   protocols: Protocols
@@ -78,7 +79,7 @@ export class TcpPunches extends HostService<TcpPunchesOptions> {
   /** @throws when no path was found; after one round trip if the peer does not support the protocol */
   async open(relayed: Connection, signal: AbortSignal): Promise<Connection> {
     if (!this.options.dial) throw new Error('no TCP path: this node dials only named addresses')
-    using limit = timeLimit(4 * STEP_MS, signal, this.stopped)
+    using limit = timeLimit(systemClock, 4 * STEP_MS, signal, this.stopped)
     const { own, answer } = await this.#ask(relayed, limit.signal)
     if (own.hasRandomPorts) throw new Error('no TCP path: our router picks random ports')
     if (answer.type !== 'answer')
@@ -99,7 +100,7 @@ export class TcpPunches extends HostService<TcpPunchesOptions> {
       new FrameStream(stream, PUNCH).abort('no offer')
       throw error
     })
-    using limit = timeLimit(STEP_MS, signal)
+    using limit = timeLimit(systemClock, STEP_MS, signal)
     const opened = { remotePeer: relayed.remotePeer, newStream: async () => stream }
     const offer: PunchMessage = { type: 'offer', end: endOf(own) }
     return { own, answer: await this.options.protocols.request(opened, PUNCH, offer, limit.signal) }
@@ -143,7 +144,7 @@ export class TcpPunches extends HostService<TcpPunchesOptions> {
     const { host, components } = this.options
     const relay = await relayPlaceOf(host, relayed)
     if (relay === undefined) throw new Error('no TCP path: the relay has no public IPv4 address')
-    using limit = timeLimit(STEP_MS, signal)
+    using limit = timeLimit(systemClock, STEP_MS, signal)
     const observing = this.#observations.run('all', () => observePort(components, relay, limit.signal))
     const own = await abortable(observing, limit.signal)
     if (own.hasRandomPorts) this.#obstacles.set(relayed, 'own')
@@ -163,7 +164,7 @@ export class TcpPunches extends HostService<TcpPunchesOptions> {
     const raw = await openSimultaneously(localPort, place, logger, signal)
     // The upgrader requires the PeerId in the address, in both directions, and the muxer takes its role from the direction.
     Object.assign(raw, { direction, remoteAddr: tcpAddress(place).encapsulate(`/punched/p2p/${remotePeer}`) })
-    using limit = timeLimit(STEP_MS, signal)
+    using limit = timeLimit(systemClock, STEP_MS, signal)
     try {
       if (direction === 'outbound') return await upgrader.upgradeOutbound(raw, { signal: limit.signal })
       await upgrader.upgradeInbound(raw, { signal: limit.signal })

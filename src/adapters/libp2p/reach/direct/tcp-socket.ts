@@ -6,6 +6,7 @@ import { setImmediate, setTimeout as wait } from 'node:timers/promises'
 import type { ComponentLogger, MultiaddrConnection } from '@libp2p/interface'
 import { tcp } from '@libp2p/tcp'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
+import { systemClock } from '../../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../../node/timing/time-limit.ts'
 import type { Place } from '../../../../reach/call-limits.ts'
 import { reachOfIp } from '../../host/addresses.ts'
@@ -38,7 +39,7 @@ export async function connectFrom(
   signal: AbortSignal
 ): Promise<SocketConnection> {
   // The socket is destroyed whenever the signal of its dial aborts, so that signal must end with the dial.
-  using limit = timeLimit(CONNECT_MS, signal)
+  using limit = timeLimit(systemClock, CONNECT_MS, signal)
   const upgrader = { upgradeOutbound: async (connection: MultiaddrConnection) => connection }
   // The transport passes options that it does not know to `net.connect`.
   const options = { upgrader, signal: limit.signal, localAddress: '0.0.0.0', localPort }
@@ -52,7 +53,7 @@ export async function openSimultaneously(
   logger: ComponentLogger,
   signal: AbortSignal
 ): Promise<SocketConnection> {
-  using limit = timeLimit(CONNECT_MS, signal)
+  using limit = timeLimit(systemClock, CONNECT_MS, signal)
   for (;;) {
     try {
       return await connectFrom(localPort, to, logger, limit.signal)

@@ -4,6 +4,7 @@
 import { createSocket, type RemoteInfo } from 'node:dgram'
 import { BlockList, isIPv4 } from 'node:net'
 import { abortable } from '../../../../base/abort.ts'
+import { systemClock } from '../../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../../node/timing/time-limit.ts'
 
 /** When a question is asked, ms: RFC 6886, 3.1, begins like this. Most routers answer at once, or never. */
@@ -104,7 +105,7 @@ export async function askRouter<T>(
   })
   socket.on('error', reject)
   const timers: NodeJS.Timeout[] = []
-  using limit = timeLimit(ANSWER_MS, signal)
+  using limit = timeLimit(systemClock, ANSWER_MS, signal)
   const ask = (): void => {
     // What is not sent is not answered.
     const onSent = (): void => undefined

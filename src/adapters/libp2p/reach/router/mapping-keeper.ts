@@ -3,6 +3,7 @@
  */
 import { isIPv4 } from 'node:net'
 import type { RouterObstacle } from '../../../../node/reach/reach-view.ts'
+import { systemClock } from '../../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../../node/timing/time-limit.ts'
 import { reachOfIp } from '../../host/addresses.ts'
 import { type FindRouter, type Home, LEASE_S, NoPublicAddress, RouterRefusal } from './home.ts'
@@ -60,7 +61,7 @@ export class MappingKeeper {
   }
 
   async #request(home: Home, now: number, signal: AbortSignal): Promise<RouterObstacle | undefined> {
-    using limit = timeLimit(REQUEST_TIMEOUT_MS, signal)
+    using limit = timeLimit(systemClock, REQUEST_TIMEOUT_MS, signal)
     let obstacle: RouterObstacle | undefined
     for (const find of this.held === undefined ? this.#protocols : [this.held.find]) {
       try {
@@ -97,7 +98,7 @@ export class MappingKeeper {
   }
 
   async #release(mapping: Mapping): Promise<void> {
-    using limit = timeLimit(RELEASE_TIMEOUT_MS)
+    using limit = timeLimit(systemClock, RELEASE_TIMEOUT_MS)
     await releaseMapping(mapping, limit.signal).catch(error =>
       this.#onDebug(error, 'releasing a port mapping')
     )

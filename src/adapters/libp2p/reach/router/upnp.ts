@@ -5,6 +5,7 @@
  * heard, each URL has to be its own, and what it says has limits of size and time.
  */
 import { isIPv4 } from 'node:net'
+import { systemClock } from '../../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../../node/timing/time-limit.ts'
 import { reachOfIp } from '../../host/addresses.ts'
 import {
@@ -204,7 +205,7 @@ async function call(
 }
 
 async function fetchText(url: URL, options: RequestInit, signal: AbortSignal): Promise<string> {
-  using limit = timeLimit(ANSWER_MS, signal)
+  using limit = timeLimit(systemClock, ANSWER_MS, signal)
   const response = await fetch(url, { ...options, redirect: 'error', signal: limit.signal })
   const parts: Uint8Array[] = []
   let bytes = 0

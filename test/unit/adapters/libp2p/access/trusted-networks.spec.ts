@@ -15,6 +15,7 @@ import { interfaces } from '../../../../../src/adapters/libp2p/host/addresses.ts
 import { Access } from '../../../../../src/node/peers/access.ts'
 import { Blocks } from '../../../../../src/node/peers/blocks.ts'
 import { LanTrust, type SavedTrust } from '../../../../../src/node/peers/lan-trust.ts'
+import { systemClock } from '../../../../../src/node/timing/system-clock.ts'
 import { pretendSystem, replaceBuiltin, stopPretending } from '../../../../support/pretend.ts'
 
 const SUBNET = '192.168.1.0/24'
@@ -89,7 +90,7 @@ class Laptop {
       networks,
       configured,
       hasRun: false,
-      clock: { now: () => Date.now() },
+      clock: systemClock,
       onGranted: () => {},
       onError: assert.ifError
     })

@@ -5,6 +5,7 @@ import { FileServerSession } from '../../../../../src/adapters/libp2p/transfer/f
 import { NodeCache } from '../../../../../src/adapters/libp2p/transfer/node-cache.ts'
 import { Counters } from '../../../../../src/base/counters.ts'
 import { ContentError } from '../../../../../src/content/index.ts'
+import { systemClock } from '../../../../../src/node/timing/system-clock.ts'
 import { Uploads } from '../../../../../src/node/upload/uploads.ts'
 import type { ServedFile } from '../../../../../src/swarm/index.ts'
 import { decodeFileMessage, encodeFileMessage, MAX_SLOT_PATH } from '../../../../../src/wire/file-message.ts'
@@ -41,7 +42,7 @@ async function ask(folder: ServedFile, slots?: number[]): Promise<unknown> {
   const cache = new NodeCache()
   const stop = new AbortController()
   const served = new FileServerSession(frames, peerId(1), {
-    uploads: new Uploads({ clock: Date }),
+    uploads: new Uploads({ clock: systemClock }),
     find: async () => folder,
     innerNodes: file => cache.of(file),
     directoryNode: (file, path) => cache.at(file, path),

@@ -5,6 +5,7 @@ import type { Stream } from '@libp2p/interface'
 import { frame, isMalformed } from '../../../../../src/adapters/libp2p/streams.ts'
 import { FileServerSession } from '../../../../../src/adapters/libp2p/transfer/file-server-session.ts'
 import { Counters } from '../../../../../src/base/counters.ts'
+import { completeClock } from '../../../../../src/node/timing/system-clock.ts'
 import { Uploads } from '../../../../../src/node/upload/uploads.ts'
 import type { ServedFile } from '../../../../../src/swarm/index.ts'
 import { encodeFileMessage } from '../../../../../src/wire/file-message.ts'
@@ -33,7 +34,7 @@ async function session() {
   mock.method(performance, 'now', () => clock.now)
   const drops = new Counters<string>()
   const running = new FileServerSession(frames, peerId(1), {
-    uploads: new Uploads({ clock: { now: () => clock.now } }),
+    uploads: new Uploads({ clock: completeClock({ now: () => clock.now }) }),
     find: async () => file,
     innerNodes: async () => [],
     directoryNode: async () => undefined,

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import type { Hit, SearchEvent } from '../../../../../src/node/api/api.ts'
 import { ProviderFinder } from '../../../../../src/node/download/sources/provider-finder.ts'
+import { systemClock } from '../../../../../src/node/timing/system-clock.ts'
 import { aHit, CID } from '../../../../support/api-samples.ts'
 import { MemoryEntryStore } from '../../../../support/memory-entry-store.ts'
 
@@ -8,6 +9,7 @@ describe('ProviderFinder', () => {
   /** Searches tell `events`. */
   const finderOf = (events: SearchEvent[]): ProviderFinder =>
     new ProviderFinder({
+      clock: systemClock,
       self: 'me',
       store: new MemoryEntryStore(),
       searches: {
@@ -37,6 +39,7 @@ describe('ProviderFinder', () => {
       }
       const restricted = { cids: { get: () => known } } as never
       const finder = new ProviderFinder({
+        clock: systemClock,
         self: 'me',
         store: new MemoryEntryStore(),
         searches: { async *search() {} },

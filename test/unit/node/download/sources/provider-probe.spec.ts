@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import type { BlockSession, HaveAnswer } from '../../../../../src/node/download/download-ports.ts'
 import { ProviderProbe } from '../../../../../src/node/download/sources/provider-probe.ts'
+import { completeClock } from '../../../../../src/node/timing/system-clock.ts'
 import { ManualClock } from '../../../../support/manual-clock.ts'
 
 const NEVER = new AbortController().signal
@@ -22,7 +23,7 @@ function provider(answer: HaveAnswer | Error) {
     canReach: () => true,
     reach: async peer => void state.reached.push(peer),
     locate: async () => assert.fail('it was looked for'),
-    clock: { now: () => 0 }
+    clock: completeClock({ now: () => 0 })
   })
   return { check, state }
 }
@@ -55,7 +56,12 @@ describe('ProviderProbe', () => {
       throw new Error('no way')
     }
     const client = { open: async () => assert.fail('it was opened') }
-    const check = new ProviderProbe({ client, canReach: () => true, reach, clock: { now: () => 0 } })
+    const check = new ProviderProbe({
+      client,
+      canReach: () => true,
+      reach,
+      clock: completeClock({ now: () => 0 })
+    })
     assert.equal(await check.has('peer', 'cid', NEVER), null)
   })
 

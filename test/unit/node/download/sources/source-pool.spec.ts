@@ -4,6 +4,7 @@ import { setImmediate } from 'node:timers/promises'
 import { seededRandom } from '../../../../../src/base/random.ts'
 import type { BlockSession } from '../../../../../src/node/download/download-ports.ts'
 import { type PoolPorts, SourcePool } from '../../../../../src/node/download/sources/source-pool.ts'
+import { completeClock } from '../../../../../src/node/timing/system-clock.ts'
 import { Swarm } from '../../../../../src/swarm/index.ts'
 
 /** A pool in which `ann` is a source. */
@@ -16,7 +17,7 @@ async function poolWithAnn(ports: Partial<PoolPorts> = {}): Promise<SourcePool> 
       finder: { known: async () => [], find: async function* () {} },
       self: 'me',
       random: seededRandom(1),
-      clock: { now: () => 0 },
+      clock: completeClock({ now: () => 0 }),
       secret: new AbortController().signal,
       onRestricted: () => assert.fail('nobody says so'),
       onChange: () => undefined,
@@ -50,7 +51,7 @@ describe('SourcePool', () => {
     let now = 0
     const pool = await poolWithAnn({
       blocks: () => 1,
-      clock: { now: () => now },
+      clock: completeClock({ now: () => now }),
       connectedAt: peer => (peer === 'connected' ? 0 : undefined),
       client: {
         open: async (peer, { signal }) => {
@@ -90,7 +91,7 @@ describe('SourcePool', () => {
 
   it('dials others although sources that never deliver keep coming back', async () => {
     let now = 0
-    const pool = await poolWithAnn({ blocks: () => 1, clock: { now: () => now } })
+    const pool = await poolWithAnn({ blocks: () => 1, clock: completeClock({ now: () => now }) })
     assert.ok(pool.join('ben'))
     for (const peer of ['ann', 'ben']) {
       pool.onHeard(pool.get(peer)!)
@@ -106,7 +107,7 @@ describe('SourcePool', () => {
 
   it('counts a source whose earlier dial has failed, so that an overloaded class does not dial ever more', async () => {
     let now = 0
-    const pool = await poolWithAnn({ blocks: () => 1, clock: { now: () => now } })
+    const pool = await poolWithAnn({ blocks: () => 1, clock: completeClock({ now: () => now }) })
     assert.ok(pool.join('ben'))
     pool.end('ben', 'left: dial-timeout')
     now = 60_000

@@ -4,6 +4,7 @@ import { seededRandom } from '../../../../../src/base/random.ts'
 import type { BlockSession } from '../../../../../src/node/download/download-ports.ts'
 import { SourcePool } from '../../../../../src/node/download/sources/source-pool.ts'
 import { type FetchPlan, SwarmRunner } from '../../../../../src/node/download/sources/swarm-runner.ts'
+import { completeClock } from '../../../../../src/node/timing/system-clock.ts'
 import { Swarm } from '../../../../../src/swarm/index.ts'
 
 /** The size of the pool after its first source has named twenty others. */
@@ -15,7 +16,7 @@ async function sourcesWith(answer: 'busy' | 'piece'): Promise<number> {
   } as unknown as BlockSession
   const ports = {
     random: seededRandom(1),
-    clock: { now: () => 0 },
+    clock: completeClock({ now: () => 0 }),
     secret: new AbortController().signal,
     onChange: () => undefined,
     onFault: assert.ifError

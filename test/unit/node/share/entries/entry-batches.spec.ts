@@ -3,7 +3,6 @@ import { setImmediate as turn } from 'node:timers/promises'
 import { DiskReader } from '../../../../../src/adapters/files/index.ts'
 import { Holdings } from '../../../../../src/node/holdings/holdings.ts'
 import { EntryBatches, type SharedEntry } from '../../../../../src/node/share/entries/entry-batches.ts'
-import { eventually } from '../../../../../src/testnet/eventually.ts'
 import type { Entry } from '../../../../../src/wire/entry.ts'
 import { ManualClock } from '../../../../support/manual-clock.ts'
 import { cidOf, entry } from '../../../catalog/fixtures.ts'
@@ -45,12 +44,12 @@ const some = (count: number): SharedEntry[] =>
 
 describe('EntryBatches', () => {
   it('tells of many entries in batches of 100, a turn of the event loop apart', async () => {
-    const { batches: made, told } = batches()
+    const { batches: made, told, clock } = batches()
     for (const each of some(350)) made.add(each)
     assert.equal(told.length, 0)
     const perTurn: number[] = []
     for (let before = 0; told.length < 3; before = told.length) {
-      await turn()
+      await clock.advance(10)
       perTurn.push(told.length - before)
     }
     assert.ok(
@@ -79,8 +78,8 @@ describe('EntryBatches', () => {
     assert.equal(told.length, 3)
   })
 
-  it('withdraws what has changed together with what takes its place @slow', async () => {
-    const { batches: made, told } = batches()
+  it('withdraws what has changed together with what takes its place', async () => {
+    const { batches: made, told, clock } = batches()
     const [before, after] = ['old', 'new'].map(text => shared(entry('share/note', { cid: cidOf(text) }))) as [
       SharedEntry,
       SharedEntry
@@ -89,9 +88,9 @@ describe('EntryBatches', () => {
     made.flush()
     made.outdate(before)
     made.add(shared(entry('share/other')))
-    await eventually(() => told.length === 2)
+    await clock.advance(100)
     made.add(after)
-    await eventually(() => told.length === 3)
+    await clock.advance(100)
     assert.deepEqual(told, [['share/note'], ['share/other'], ['-share/note', 'share/note']])
   })
 
@@ -102,7 +101,7 @@ describe('EntryBatches', () => {
     made.flush()
     made.outdate(before)
     await clock.advance(2_000)
-    await eventually(() => told.length === 2)
+    await clock.advance(100)
     assert.deepEqual(told[1], [`-${before.entry.path}`])
   })
 })

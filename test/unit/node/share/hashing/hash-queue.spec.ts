@@ -7,10 +7,11 @@ import {
   type HashQueuePorts
 } from '../../../../../src/node/share/hashing/hash-queue.ts'
 import type { FileFacts } from '../../../../../src/node/share/share-ports.ts'
+import { completeClock, systemClock } from '../../../../../src/node/timing/system-clock.ts'
 
 const digests = new Uint8Array(32)
 const hasher: HashQueuePorts['hasher'] = { hash: async () => digests, pause: () => {}, resume: () => {} }
-const clock = { now: () => 1_000_000 }
+const clock = completeClock({ now: () => 1_000_000 })
 const signal = new AbortController().signal
 const old: FileFacts = { absolute: '/s/old', size: 1, mtimeNs: 0n, inode: 1n, birthtimeNs: 0n }
 /** Written this moment. */
@@ -31,7 +32,11 @@ describe('HashQueue', () => {
         mtimeNs: BigInt(now - agoMs) * 1_000_000n
       }))
       const scanner = { facts: async (path: string) => files.find(({ absolute }) => absolute === path) }
-      const queue = new HashQueue({ scanner, hasher, clock: { now: () => now }, uptime: () => now })
+      const queue = new HashQueue({
+        scanner,
+        hasher,
+        clock: completeClock({ now: () => now, timers: { ...systemClock.timers, uptime: () => now } })
+      })
       const hashed: string[] = []
       for (const file of files) void outcomeOf(queue, file).then(() => hashed.push(`${file.absolute} ${now}`))
       for (let look = 0; look < 5; look++) {
