@@ -1,7 +1,6 @@
 /**
  * The node as a LaunchAgent on macOS: launchd.plist(5).
  */
-import { hash } from 'node:crypto'
 import { mkdir, mkdtempDisposable, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
@@ -55,6 +54,7 @@ export async function startSessionAgent(
   isReady: () => Promise<unknown>
 ): Promise<void> {
   const signal = AbortSignal.any([place.signal, AbortSignal.timeout(START_WITHIN_MS)])
+  const { hash } = await import('node:crypto')
   const label = `${LABEL}.${hash('sha256', place.dataFolder).slice(0, 8)}`
   const job = new LaunchdJob({ ...place, signal }, label)
   await using temporary = await mkdtempDisposable(join(tmpdir(), 'p2pnode-agent-'))
