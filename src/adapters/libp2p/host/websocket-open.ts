@@ -4,7 +4,8 @@
 import { lookup } from 'node:dns'
 import { once } from 'node:events'
 import { connect, isIP, type LookupFunction, type Socket } from 'node:net'
-import { connect as connectTls, createSecureContext, getCACertificates, type SecureContext } from 'node:tls'
+// Node 20 lacks `getCACertificates`: a named import would fail before the version check.
+import tls, { type SecureContext } from 'node:tls'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import { WebSocket } from 'ws'
 import { systemClock } from '../../../node/timing/system-clock.ts'
@@ -70,10 +71,10 @@ const publicLookup: LookupFunction = (name, options, done) =>
 
 async function secure(socket: Socket, { host }: Endpoint, signal: AbortSignal): Promise<Socket> {
   // A network that inspects TLS installs its authority in the system's store.
-  secureContext ??= createSecureContext({
-    ca: [...getCACertificates('default'), ...getCACertificates('system')]
+  secureContext ??= tls.createSecureContext({
+    ca: [...tls.getCACertificates('default'), ...tls.getCACertificates('system')]
   })
-  const secured = connectTls({ socket, host, secureContext, ...(isIP(host) === 0 && { servername: host }) })
+  const secured = tls.connect({ socket, host, secureContext, ...(isIP(host) === 0 && { servername: host }) })
   try {
     await once(secured, 'secureConnect', { signal })
     return secured
