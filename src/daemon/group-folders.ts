@@ -52,11 +52,20 @@ export function createGroupFolders(
     onError
   })
   if (members) members.onForgottenFolders = pointers => folders.onForgotten(pointers)
-  const receipts = new InboxReceipts({ clock: context.clock, follows, links, placed: base.placed, onError })
+  const receipts = new InboxReceipts({
+    clock: context.clock,
+    follows,
+    links,
+    placed: base.placed,
+    uncollected: () => folders.uncollected(),
+    onError
+  })
   links.onReceipt = (from, share, stored) => folders.onReceipt(from, share, stored)
   const onEvent = (event: NodeEvent): void => {
     if (event.type === 'group:changed' || event.type === 'share:removed') folders.wake()
     if (event.type === 'follow:updated') receipts.onUpdated(event.follow)
+    if (event.type === 'group-folders:changed') receipts.withdrawForgotten().catch(onError)
+    if (event.type === 'peer:connected') receipts.withdrawForgotten(event.peerId).catch(onError)
   }
   const load = async (): Promise<void> => {
     await folders.load()

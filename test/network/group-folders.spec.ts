@@ -439,6 +439,28 @@ describe('a group folder', function () {
     await shows('waiting poem.txt', 'waiting sheet.txt', 'received week 1/essay.txt')
   })
 
+  for (const age of ['older', 'newer'])
+    it(`withdraws the receipts of a teacher who restores a backup ${age} than the inbox, without its files`, async () => {
+      await using net = await SendNodes.create()
+      const { ana, member } = await family(net)
+      const ben = await member('ben')
+      const shows = (state: string) =>
+        eventually(async () => assert.equal((await folderOf(ben)).handIns?.[0]?.state, state), within)
+      const backup = join(net.folder, 'backup')
+      if (age === 'older') await ana.node.group.backup(backup)
+      const inbox = await ana.node.groupFolders.create('Homework', { inbox: true })
+      await save((await joins(ben)).own?.path, 'essay.txt')
+      await shows('received')
+      if (age === 'newer') await ana.node.group.backup(backup)
+      await ana.stop()
+      await rm(inbox.path!, { recursive: true })
+      const restored = await net.start('new', [], { dial: true })
+      await restored.node.group.restore(backup)
+      await shows('waiting')
+      await holds((await joins(restored)).path, 'ben/essay.txt')
+      await shows('received')
+    })
+
   it('needs a group', async () => {
     await using net = await SendNodes.create()
     const { node } = await net.start('ana')

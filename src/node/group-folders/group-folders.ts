@@ -25,7 +25,7 @@ import { FolderAnnouncements, type KnownFolder } from './folder-announcements.ts
 import { FolderDirectories, subfolderOf } from './folder-directory.ts'
 import type { GroupFolderPorts, SavedGroupFolder } from './folder-ports.ts'
 import { type AnnouncedFolder, folderNamed, nameKey, shortFolderId } from './folder-rules.ts'
-import { handInsOf } from './hand-ins.ts'
+import { type HandInShare, handInsOf } from './hand-ins.ts'
 
 const BATCH_MS = 50
 const RETRY_MS = 10_000
@@ -105,6 +105,18 @@ export class GroupFolders implements GroupFoldersApi {
       }
       onChange()
     })
+  }
+
+  /** The members' shares in this device's forgotten inboxes. */
+  async uncollected(): Promise<HandInShare[]> {
+    const inboxes = this.#saved.filter(
+      ({ isInbox, creator, forgottenShare }) =>
+        isInbox && creator === this.#ports.self && forgottenShare !== undefined
+    )
+    if (inboxes.length === 0) return []
+    return (await this.#known())
+      .filter(({ id }) => inboxes.some(inbox => inbox.id === id))
+      .flatMap(({ shares }) => [...shares].map(([author, share]) => ({ author, share })))
   }
 
   async list(): Promise<GroupFolder[]> {

@@ -3,7 +3,7 @@
  */
 
 import { hash } from 'node:crypto'
-import type { Clock } from '../../base/ports.ts'
+import type { Clock, PeerKey } from '../../base/ports.ts'
 import { STORED_HASH_BYTES } from '../../wire/follow-message.ts'
 import { MAX_STORED_FILES } from '../../wire/limits.ts'
 import type { Follow } from '../api/api.ts'
@@ -18,17 +18,24 @@ import type { GroupFolderPorts, SavedGroupFolder } from './folder-ports.ts'
 const BATCH_MS = 500
 const SEND_MS = 20_000
 
+export interface HandInShare {
+  author: PeerKey
+  share: string
+}
+
 export interface ReceiptPorts {
   clock: Clock
   follows: Pick<Follows, 'ofGroupFolders'>
   placed: Pick<PlacedIndex, 'copies' | 'rows'>
   links: VersionLinks
+  /** What members hand in to inboxes that this device created after its restored backup, and has not joined again. */
+  uncollected(): Promise<HandInShare[]>
   onError(error: unknown): void
 }
 
 export class InboxReceipts {
   readonly #ports: ReceiptPorts
-  /** By follow, so that a slow member delays no other. */
+  /** By follow or member, so that a slow member delays no other. */
   readonly #tasks = new Map<string, DelayedTask>()
   readonly #stopping = new AbortController()
 
@@ -43,27 +50,44 @@ export class InboxReceipts {
 
   /** A follow is also updated whenever its author confirms the version, which repeats a lost receipt. */
   onUpdated({ id, groupFolder, obstacle }: Follow): void {
-    if (groupFolder === undefined || obstacle === 'author-unreachable' || this.#stopping.signal.aborted)
-      return
-    const task =
-      this.#tasks.get(id) ?? new DelayedTask(this.#ports.clock, () => this.#send(id), this.#ports.onError)
-    this.#tasks.set(id, task)
+    if (groupFolder !== undefined && obstacle !== 'author-unreachable') this.#soon(id, () => this.#send(id))
+  }
+
+  /** Withdraws the receipts that a restore has made untrue. Call it when the folders change, and for each peer that connects. */
+  async withdrawForgotten(peer?: PeerKey): Promise<void> {
+    for (const each of await this.#ports.uncollected())
+      if (peer === undefined || peer === each.author)
+        this.#soon(`${each.author} ${each.share}`, () => this.#withdraw(each))
+  }
+
+  #soon(key: string, send: () => Promise<void>): void {
+    if (this.#stopping.signal.aborted) return
+    const task = this.#tasks.get(key) ?? new DelayedTask(this.#ports.clock, send, this.#ports.onError)
+    this.#tasks.set(key, task)
     task.within(BATCH_MS)
   }
 
   async #send(id: string): Promise<void> {
-    const { follows, placed, links } = this.#ports
+    const { follows, placed } = this.#ports
     const follow = follows.ofGroupFolders().find(each => each.id === id)
     if (!follow?.restricted) return void this.#tasks.delete(id)
-    const { author, share, path } = follow
-    const copy = placed.copies({ target: path }).find(each => each.follow?.id === id)
-    if (copy === undefined) return
-    const hashes = Iterator.from(placed.rows(copy.id))
+    const copy = placed.copies({ target: follow.path }).find(each => each.follow?.id === id)
+    const hashes = Iterator.from(copy ? placed.rows(copy.id) : [])
       .filter(row => !isFolderRow(row) && row.state !== 'pending' && row.state !== 'waiting')
       .flatMap(({ source, written }) => (written ? [hashOf(source, written.cid)] : []))
-    const stored = Buffer.from([...hashes.take(MAX_STORED_FILES)].join(''), 'hex')
+    await this.#tell(follow, [...hashes.take(MAX_STORED_FILES)])
+  }
+
+  async #withdraw(handIn: HandInShare): Promise<void> {
+    // The inbox may have been joined meanwhile.
+    const isFollowed = this.#ports.follows.ofGroupFolders().some(({ share }) => share === handIn.share)
+    if (!isFollowed) await this.#tell(handIn, [])
+  }
+
+  async #tell({ author, share }: HandInShare, hashes: readonly string[]): Promise<void> {
+    const stored = Buffer.from(hashes.join(''), 'hex')
     using limit = timeLimit(this.#ports.clock, SEND_MS, this.#stopping.signal)
-    await links.ask(
+    await this.#ports.links.ask(
       author,
       { author, folder: { share, path: '' }, after: Number.MAX_SAFE_INTEGER, wait: false, stored },
       limit.signal
