@@ -68,6 +68,13 @@ export function createSend(base: Base): Feature & { open: OpenSends } {
     onError,
     contacts: () => contacts.list().length,
     unreachedBootstrap: () => unreachedBootstrap(view.facts()),
+    obstacle() {
+      const { obstacle } = network.reach.facts()
+      if (obstacle === undefined) return undefined
+      const check = contacts.list().length === 0 ? '' : '; otherwise check the code'
+      const message = `the sender was not found, and ${obstacle.message}; ${obstacle.advice}${check}`
+      return { reason: 'sender-not-found', message }
+    },
     clock,
     random
   })

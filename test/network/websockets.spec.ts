@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { readFile } from 'node:fs/promises'
+import { createServer as createWebServer } from 'node:http'
 import { type AddressInfo, connect, createServer } from 'node:net'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream'
@@ -19,7 +20,7 @@ import { proxyFor } from '../../src/adapters/libp2p/host/proxy-tunnel.ts'
 import { openWebSocket } from '../../src/adapters/libp2p/host/websocket-open.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { writeTree } from '../support/file-tree.ts'
-import { SendNodes } from './send-nodes.ts'
+import { getSent, SendNodes } from './send-nodes.ts'
 
 const { signal } = new AbortController()
 
@@ -137,6 +138,14 @@ describe('A WebSocket listener', function () {
     socket.write(Buffer.from('82ff000000000100000000000000', 'hex'))
     assert.equal((await once(websocket, 'close'))[0], 1009)
     await Promise.all([once(silent, 'close'), server.stop()])
+  })
+
+  it('names a failing web server as the reason why a code is not found', async () => {
+    await using web = createWebServer((_, response) => response.writeHead(502).end())
+    await once(web.listen(0, '127.0.0.1'), 'listening')
+    const bootstrap = `ws://127.0.0.1:${(web.address() as AddressInfo).port}`
+    const far = await nodes.start('far', [], { listen: '127.0.0.1:0', bootstrap })
+    await eventually(() => assert.rejects(getSent(far, '4821-apricot-fox-violin', 200), /HTTP 502/))
   })
 
   it('is not dialled by a name from a peer that resolves to a private address', async () => {

@@ -38,7 +38,7 @@ export interface SenderSearchPorts {
   contacts(): number
   /** Bootstrap addresses without a connection. */
   unreachedBootstrap(): string[]
-  /** Of an Internet code: why no sender is connected. */
+  /** What keeps this node from reaching a sender, such as a router or a proxy. */
   obstacle?(): Problem | undefined
   clock: Clock
   random: Random
