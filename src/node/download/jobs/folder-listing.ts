@@ -6,7 +6,7 @@ import { posix } from 'node:path'
 import { cidText, type DirectoryLink, fileSizeOf } from '../../../content/index.ts'
 import { MAX_DIRECTORY_ENTRIES, MAX_PATH_DEPTH, MAX_REQUESTS_PER_STREAM } from '../../../wire/limits.ts'
 import { NodeError } from '../../api/errors.ts'
-import type { Row, StoredNode } from '../../placed/placed-index.ts'
+import { pathKey, type Row, type StoredNode } from '../../placed/placed-index.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { PartFiles } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
@@ -256,13 +256,11 @@ function placesOf(
     used.add(name)
     return { name: link.name, link, source, path: (base?.row(source) ?? base?.row(`${source}/`))?.path }
   })
+  const stays = ({ wanted, source }: Row): boolean =>
+    wanted === null ? used.has(posix.basename(source)) : !isGone(posix.basename(source))
+  // The copy of a conflict does not hold its name: it is renumbered.
   const isTaken = (name: string): boolean =>
-    base
-      ?.at(inside(name))
-      .some(
-        ({ wanted, savedAs, source }) =>
-          wanted !== null && savedAs === null && !isGone(posix.basename(source))
-      ) === true
+    base?.at(inside(name)).some(row => pathKey(row.path) === pathKey(inside(name)) && stays(row)) === true
   const fresh = all.filter(each => each.path === undefined)
   for (const { name, link: entry } of named(fresh, names, isTaken)) entry.path = inside(name)
   return all.map(({ name, link, source, path = '' }) => ({

@@ -1,17 +1,18 @@
 import assert from 'node:assert/strict'
 import { numberedName, safeName } from '../../../../../src/adapters/files/index.ts'
 import { parseCid } from '../../../../../src/content/index.ts'
-import { listFolder } from '../../../../../src/node/download/jobs/folder-listing.ts'
+import { type Base, listFolder } from '../../../../../src/node/download/jobs/folder-listing.ts'
+import { newRow } from '../../../../../src/node/placed/placed-index.ts'
 
 const ROOT = 'bafybeihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku'
 const { digest } = parseCid(ROOT)
 
 /** Paths of what is fetched of a folder with files of these names. */
-async function pathsOf(names: string[], only?: string[]): Promise<string[]> {
+async function pathsOf(names: string[], only?: string[], base?: Base): Promise<string[]> {
   const entries = names.map(name => ({ name, codec: 'raw' as const, digest, dagSize: 1 }))
   const read = async () => ({ kind: 'folder' as const, entries, nodes: [] })
   const record = only === undefined ? { cid: ROOT } : { cid: ROOT, only }
-  return (await listFolder(record, read, { safeName, numberedName })).files.map(({ path }) => path)
+  return (await listFolder(record, read, { safeName, numberedName }, base)).files.map(({ path }) => path)
 }
 
 describe('what is fetched of a folder', () => {
@@ -36,6 +37,19 @@ describe('what is fetched of a folder', () => {
   for (const [names, paths] of cases)
     it(`leaves a name to the file that has it: ${names.join(', ')}`, async () => {
       assert.deepEqual(await pathsOf(names), paths)
+    })
+
+  for (const [what, state] of Object.entries({
+    'was recovered after a lost index': { placing: ROOT },
+    'has a conflict': { wanted: { cid: ROOT, size: 1 }, savedAs: 'a (2) (2)' }
+  }))
+    it(`does not number a file to the name of one that ${what}`, async () => {
+      const rows = [{ ...newRow('a (2)', 'a (2)'), ...state }]
+      const base: Base = {
+        row: source => rows.find(row => row.source === source),
+        at: path => rows.filter(row => row.path === path)
+      }
+      assert.deepEqual(await pathsOf(['A', 'a (2)', 'a'], undefined, base), ['A', 'a (2)', 'a (3)'])
     })
 
   it('is found by the name that its provider has, and by that on this disk', async () => {
