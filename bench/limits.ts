@@ -1,6 +1,6 @@
 /**
  * The speed limits that the tests leave out, each figure beside its limit: `npm run bench -- limits [PART...]`. Run it on an idle
- * machine. Exits with 1 when a figure is over its limit. `lan` needs root, and `idle` needs Linux.
+ * machine. Exits with 1 when a figure is over its limit. `lan` and `multicast` need root, and `idle` needs Linux.
  */
 import { randomBytes } from 'node:crypto'
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
@@ -15,14 +15,14 @@ import {
   Testnet,
   whyNoNamespaces
 } from '../src/testnet/index.ts'
-import { findOneAnother, joinedAt, LanNodes } from '../test/network/lan-nodes.ts'
+import { crowdCost, findOneAnother, joinedAt, LanNodes } from '../test/network/lan-nodes.ts'
 import { machine } from './machine.ts'
 
 const PATIENCE = { within: 600_000 }
 const SETTLE_MS = 60_000
 const IDLE_S = 60
 
-const PARTS: Record<string, () => Promise<void>> = { pair, crowd, lan, idle }
+const PARTS: Record<string, () => Promise<void>> = { pair, crowd, lan, multicast, idle }
 
 export async function main(args: string[]): Promise<void> {
   const unknown = args.find(name => !Object.hasOwn(PARTS, name))
@@ -93,16 +93,37 @@ async function lan(): Promise<void> {
   report('first neighbour on a LAN', tookMs / 1_000, 1, 's')
 }
 
+/** The cost of discovery must not grow with the number of nodes on a LAN. */
+async function multicast(): Promise<void> {
+  const why = await whyNoNamespaces()
+  if (why !== undefined) return console.log(`| multicast | skipped: ${why} | | |`)
+  const measure = async (nodes: number): Promise<void> => {
+    const { questions, answers, writes } = await crowdCost(nodes, 600)
+    report(`discovery by each of ${nodes} nodes in ten minutes`, questions + answers, 40, 'packets')
+    report('and its use of the peer store', writes, 100, 'writes')
+  }
+  await Promise.all([5, 20].map(measure))
+}
+
 async function idle(): Promise<void> {
   if (process.platform !== 'linux') return console.log('| idle | skipped: CPU time is read from /proc | | |')
   await using net = await Testnet.start({ nodes: 10, topology: complete, isolation: 'process' })
   for (const node of net.nodes) await shareFiles(node, 1_000)
   await hasEntries(net.nodes, 10_010)
   await sleep(SETTLE_MS)
+  const sentBefore = await sentBytes(net.nodes)
   const before = await cpuTicks(net.nodes as ProcessNode[])
   await sleep(IDLE_S * 1_000)
   const ticks = (await cpuTicks(net.nodes as ProcessNode[])) - before
   report('CPU of each of ten idle nodes', ticks / net.nodes.length / IDLE_S, 1, '%')
+  const sent = (await sentBytes(net.nodes)) - sentBefore
+  report('traffic of each', sent / net.nodes.length / IDLE_S, 1_200, 'bytes/s')
+}
+
+async function sentBytes(nodes: readonly TestNode[]): Promise<number> {
+  let bytes = 0
+  for (const node of nodes) bytes += (await node.stats()).traffic?.['sent wire'] ?? Number.NaN
+  return bytes
 }
 
 /** A tick is 1 % of a second. */

@@ -1,15 +1,16 @@
 import assert from 'node:assert/strict'
 import { complete, Testnet } from '../../src/testnet/index.ts'
 import { sent, sumsAsLinksCome } from '../network/aggregate-sums.ts'
+import { IS_SOAK } from './soak.ts'
 
-const NODES = 60
+const NODES = IS_SOAK ? 60 : 24
 
-describe('a question to 60 nodes', () => {
+describe(`a question to ${NODES} nodes`, () => {
   it('has the exact sum, with two messages a link, in a line, in a ring, and with chords', () =>
     sumsAsLinksCome(NODES, 120_000))
 
-  // The most messages that a network of this size can cause. One process negotiates 3,540 streams within their timeout.
-  it('has the exact sum, with two messages on each of the 1,770 links, when all know all @alone', async () => {
+  // The most messages that a network of this size can cause.
+  it('has the exact sum, with two messages on each link, when all know all @alone', async () => {
     await using net = await Testnet.start({
       nodes: NODES,
       topology: complete,

@@ -1,13 +1,16 @@
 import assert from 'node:assert/strict'
 import { rm } from 'node:fs/promises'
 import { BackupNodes, HOLDER } from '../network/backup-nodes.ts'
+import { IS_SOAK } from './soak.ts'
+
+const PUTS = IS_SOAK ? 1_000 : 300
 
 describe('replicas as a backup', () => {
-  it('gives 1,000 concurrent puts their copies, and restores them from the key alone', async () => {
+  it(`gives ${PUTS} concurrent puts their copies, and restores them from the key alone`, async () => {
     await using net = await BackupNodes.create()
     await net.start('ben', HOLDER)
     const ana = await net.start('ana')
-    const paths = await Promise.all(Array.from({ length: 1_000 }, (_, i) => net.write(`ana/notes/${i}.txt`)))
+    const paths = await Promise.all(Array.from({ length: PUTS }, (_, i) => net.write(`ana/notes/${i}.txt`)))
     const puts = await Promise.all(paths.map(path => ana.put({ path, replicas: 1 })))
     assert.deepEqual(
       puts.filter(({ state }) => state !== 'safe'),

@@ -1,6 +1,7 @@
 /**
  * A whole class behind routers, with one public node.
  */
+
 import assert from 'node:assert/strict'
 import { execFileSync, spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
@@ -17,10 +18,11 @@ import {
   skipWithoutRouters
 } from '../network/home-nodes.ts'
 import type { Classroom } from '../support/classroom.ts'
+import { IS_SOAK } from './soak.ts'
 
 const SCRIPT = join(import.meta.dirname, '../support/classroom.ts')
 const PROCESSES = 4
-const PUPILS = Number(process.env.P2PNODE_PUPILS ?? 100)
+const PUPILS = Number(process.env.P2PNODE_PUPILS ?? (IS_SOAK ? 100 : 40))
 const SIZE = 300_000
 
 function nft(namespace: string, rules: string): void {
@@ -128,25 +130,26 @@ describe(`a class behind routers${ifRouters}`, () => {
     await findsAndFetches(await net.start({ home: 1 }, 'ben', server), ana, SIZE)
   })
 
-  it('leaves room for other addresses, and sends the rest of a crowd to another public node @alone', async () => {
-    await using net = await HomeNodes.create({ homes: ['plain', 'plain', 'random-ports'], servers: 2 })
-    const server = await net.start({ server: 0 }, 'server')
-    await using crowd = await startClass(net, server, MAX_PUBLIC_NEIGHBOURS + 8, false)
-    const alone = async () =>
-      (await crowd.run<PupilStatus>('status')).filter(({ neighbours }) => neighbours === 0)
-    const areRefused = async () =>
-      assert.deepEqual(
-        (await alone()).map(({ warnings }) => /is full/.test(warnings.join())),
-        Array(8).fill(true)
-      )
-    await eventually(areRefused, { within: 120_000 })
+  if (IS_SOAK)
+    it('leaves room for other addresses, and sends the rest of a crowd to another public node @alone', async () => {
+      await using net = await HomeNodes.create({ homes: ['plain', 'plain', 'random-ports'], servers: 2 })
+      const server = await net.start({ server: 0 }, 'server')
+      await using crowd = await startClass(net, server, MAX_PUBLIC_NEIGHBOURS + 8, false)
+      const alone = async () =>
+        (await crowd.run<PupilStatus>('status')).filter(({ neighbours }) => neighbours === 0)
+      const areRefused = async () =>
+        assert.deepEqual(
+          (await alone()).map(({ warnings }) => /is full/.test(warnings.join())),
+          Array(8).fill(true)
+        )
+      await eventually(areRefused, { within: 120_000 })
 
-    const ana = await net.start({ home: 0 }, 'ana', server)
-    const ben = await net.start({ home: 2 }, 'ben', server)
-    await Promise.all([ana, ben].map(isReachable))
-    await findsAndFetches(ben, ana, SIZE)
+      const ana = await net.start({ home: 0 }, 'ana', server)
+      const ben = await net.start({ home: 2 }, 'ben', server)
+      await Promise.all([ana, ben].map(isReachable))
+      await findsAndFetches(ben, ana, SIZE)
 
-    await net.start({ server: 1 }, 'second', server)
-    await eventually(async () => assert.equal((await alone()).length, 0), { within: 120_000 })
-  })
+      await net.start({ server: 1 }, 'second', server)
+      await eventually(async () => assert.equal((await alone()).length, 0), { within: 120_000 })
+    })
 })

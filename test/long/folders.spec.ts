@@ -1,12 +1,16 @@
 /**
  * Folders as large as they get. Minutes; see `npm run test:long`.
  */
+
 import assert from 'node:assert/strict'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { eventually, line, Testnet } from '../../src/testnet/index.ts'
 import { ShareFixture } from '../disk/share-fixture.ts'
+import { IS_SOAK } from './soak.ts'
+
+const FILES = IS_SOAK ? 100_000 : 20_000
 
 async function fill(folder: string, count: number): Promise<void> {
   await mkdir(folder, { recursive: true })
@@ -18,10 +22,10 @@ async function fill(folder: string, count: number): Promise<void> {
   }
 }
 
-describe('A folder of 100,000 files', () => {
+describe(`A folder of ${FILES} files`, () => {
   it('is shared as one, leaves others their turn, and is not hashed again after a restart', async () => {
     const before = await ShareFixture.start()
-    await fill(before.folder.join('s'), 100_000)
+    await fill(before.folder.join('s'), FILES)
     const delay = monitorEventLoopDelay({ resolution: 5 })
     delay.enable()
     const start = performance.now()
@@ -30,9 +34,9 @@ describe('A folder of 100,000 files', () => {
     delay.disable()
     const [share] = before.shares.list()
     console.log(
-      `      100,000 files in ${Math.round(performance.now() - start)} ms, event loop p99 ${Math.round(delay.percentile(99) / 1e6)} ms, max ${Math.round(delay.max / 1e6)} ms`
+      `      ${FILES} files in ${Math.round(performance.now() - start)} ms, event loop p99 ${Math.round(delay.percentile(99) / 1e6)} ms, max ${Math.round(delay.max / 1e6)} ms`
     )
-    assert.deepEqual([share!.files, share!.state, share!.errors], [100_000, 'ready', []])
+    assert.deepEqual([share!.files, share!.state, share!.errors], [FILES, 'ready', []])
     const cid = share!.cid
     assert.ok(cid !== null)
     await before.stop()

@@ -18,7 +18,7 @@ function fill(root: string, from: number, to: number): void {
 }
 
 describe(`A follow of ${FILES} files`, () => {
-  it('is updated, and refuses a version above the limit unless a part is selected', async function () {
+  it(`is updated${IS_SOAK ? ', refuses a version above the limit' : ''}, and can select a part`, async function () {
     if (process.platform === 'win32') this.skip()
     await using net = await Testnet.start({ nodes: 2, isolation: 'process' })
     const [author, follower] = [net.node(0), net.node(1)]
@@ -37,11 +37,13 @@ describe(`A follow of ${FILES} files`, () => {
     await reaches('up-to-date')
     execFileSync('diff', ['-r', '-x', '.p2pnode-trash', original, path])
 
-    // Added in one step, so that the follower does not fetch the versions in between.
-    fill(join(net.folder, 'more'), FILES, MAX_FOLLOWED_FILES + 2)
-    renameSync(join(net.folder, 'more'), join(original, 'more'))
-    await reaches('failed')
-    assert.match((await follower.follows())[0]?.error ?? '', /Archive has more than 250,000 files.*--only/)
+    if (IS_SOAK) {
+      // Added in one step, so that the follower does not fetch the versions in between.
+      fill(join(net.folder, 'more'), FILES, MAX_FOLLOWED_FILES + 2)
+      renameSync(join(net.folder, 'more'), join(original, 'more'))
+      await reaches('failed')
+      assert.match((await follower.follows())[0]?.error ?? '', /Archive has more than 250,000 files.*--only/)
+    }
 
     const part = await follower.follow({ target: link, only: ['7/**'], output: join(net.folder, 'Part') })
     await reaches('up-to-date', 1)

@@ -1,43 +1,59 @@
-/**
- * One node that offers more than the others may keep of it.
- */
 import assert from 'node:assert/strict'
-import { mkdir, writeFile } from 'node:fs/promises'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { complete, eventually, Testnet } from '../../src/testnet/index.ts'
+import { eventually, startProcessNode, type TestNode, Testnet } from '../../src/testnet/index.ts'
 
 const FILES = 100_000
-const FILES_PER_FOLDER = 1_000
 
-describe('a network of three, one of which offers 100,000 files', () => {
-  it('caches none of them, and finds each by asking', async () => {
-    await using net = await Testnet.start({ nodes: 3, topology: complete })
-    const share = join(net.node(0).folder, 'large')
-    for (let i = 0; i < FILES; i += FILES_PER_FOLDER) {
-      const folder = join(share, `part ${i}`)
-      await mkdir(folder, { recursive: true })
-      const numbers = Array.from({ length: FILES_PER_FOLDER }, (_, k) => i + k)
-      await Promise.all(numbers.map(n => writeFile(join(folder, `pebble number${n}.txt`), `${n}`)))
-    }
-    await net.node(0).share(share)
-    const isReady = async () => (await net.node(0).shares())[0]?.state === 'ready'
-    await eventually(isReady, { within: 600_000, what: 'the scan' })
-
-    const asker = net.node(2)
-    await eventually(async () => assert.deepEqual((await asker.search('number0')).done.gaps, []), {
-      within: 300_000
-    })
-    const isUncached = async () =>
+/** The asker caches none of the files, and finds each by asking. */
+async function findsAll(asker: TestNode): Promise<void> {
+  await eventually(
+    async () => {
+      const { gaps, coverage } = (await asker.search('number0')).done
+      assert.deepEqual([gaps, coverage.filesCovered], [[], FILES])
       assert.partialDeepStrictEqual((await asker.status()).catalogue, { entries: 0, partial: 1 })
-    await eventually(isUncached, { within: 300_000 })
-    for (let n = 0; n < FILES; n += 997) {
-      const { hits, done } = await asker.search({ text: `number${n}` })
-      assert.deepEqual(
-        [hits.map(({ name }) => name), done.coverage.filesCovered],
-        [[`pebble number${n}.txt`], FILES]
-      )
+    },
+    { within: 300_000 }
+  )
+  for (let n = 0; n < FILES; n += 997) {
+    const { hits, done } = await asker.search(`number${n}`)
+    assert.deepEqual(
+      [hits.map(({ name }) => name), done.coverage.filesCovered],
+      [[`letter number${n}.txt`], FILES]
+    )
+  }
+  const { hits, done } = await asker.search({ text: 'letter', all: true })
+  assert.deepEqual([hits.length, done.hits, done.gaps], [FILES, FILES, []])
+}
+
+describe('a node whose heap is limited to 256 MB', () => {
+  it('shares 100,000 files, answers searches and serves a download, also after a restart', async () => {
+    await using net = await Testnet.start({ nodes: 1, isolation: 'process', node: { reshare: false } })
+    const [asker, folder] = [net.node(0), join(net.node(0).folder, 'small computer')]
+    const share = join(folder, 'archive')
+    for (let i = 0; i < FILES; i++) {
+      const inside = join(share, `box ${Math.floor(i / 1_000)}`)
+      if (i % 1_000 === 0) mkdirSync(inside, { recursive: true })
+      writeFileSync(join(inside, `letter number${i}.txt`), String(i).padEnd(1_000))
     }
-    const { hits, done } = await asker.search({ text: 'pebble', all: true })
-    assert.deepEqual([hits.length, done.hits, done.gaps], [FILES, FILES, []])
+    for (const number of [99_999, 54_321]) {
+      await using small = await startProcessNode({
+        index: 1,
+        folder,
+        prefix: ['env', 'NODE_OPTIONS=--max-old-space-size=256'],
+        node: { shares: [share], lan: false, listen: ['/ip4/127.0.0.1/tcp/0'] }
+      })
+      await eventually(async () => (await small.shares())[0]?.state === 'ready', { within: 600_000 })
+      await asker.connect(small.address)
+      const hit = await eventually(
+        async () => (await asker.search(`number${number}`)).hits[0] ?? assert.fail(),
+        { within: 300_000 }
+      )
+      const { path } = await asker.get({ target: hit.cid })
+      assert.equal(await readFile(path, 'utf8'), String(number).padEnd(1_000))
+      if (number === 54_321) await findsAll(asker)
+      await small.stop()
+    }
   })
 })

@@ -17,8 +17,9 @@ const BUDGET = { perSecond: 1_024, burst: 262_144 }
 const PATIENCE_MS = 300_000
 const PARTITION_MS = 30_000
 const FILES_EACH = IS_SOAK ? 400 : 100
-const ENTRIES = 50 * (FILES_EACH + 1)
-const FORWARDERS = IS_SOAK ? 200 : 40
+const NODES = IS_SOAK ? 50 : 20
+const ENTRIES = NODES * (FILES_EACH + 1)
+const FORWARDERS = IS_SOAK ? 200 : 20
 
 async function folderOf(node: TestNode, files: number, name: string): Promise<string> {
   const folder = join(node.folder, name)
@@ -42,9 +43,9 @@ async function entriesOf(node: TestNode): Promise<number> {
   return (await node.status()).catalogue.entries
 }
 
-describe('50 nodes', () => {
+describe(`${NODES} nodes`, () => {
   it('forget a removed file everywhere', async () => {
-    await using net = await Testnet.start({ nodes: 50, topology: random(3), seed: 11 })
+    await using net = await Testnet.start({ nodes: NODES, topology: random(3), seed: 11 })
     const folder = await folderOf(net.node(17), 3, 'orchid')
     await everywhere(net.nodes, async node => (await entriesOf(node)) === 4)
     await rm(join(folder, 'orchid 17 1.txt'))
@@ -63,28 +64,28 @@ describe('50 nodes', () => {
       for (let left = seconds; left > 0; left -= 1_500)
         await clock.skip(30_000, (Math.min(left, 1_500) - 30) * 1_000)
     }
-    await using net = await Testnet.start({ nodes: 50, topology: random(3), seed: 15, node: { clock } })
+    await using net = await Testnet.start({ nodes: NODES, topology: random(3), seed: 15, node: { clock } })
     for (const node of net.nodes) await folderOf(node, 1, 'poppy')
-    await everywhere(net.nodes, async node => (await entriesOf(node)) === 100)
-    await net.node(30).kill()
-    const live = net.nodes.filter(({ index }) => index !== 30)
+    await everywhere(net.nodes, async node => (await entriesOf(node)) === 2 * NODES)
+    await net.node(12).kill()
+    const live = net.nodes.filter(({ index }) => index !== 12)
     const found = async (node: TestNode): Promise<number> =>
       (await node.search({ text: 'poppy ext:txt', timeoutMs: 2_000, limit: 100 })).hits.length
-    assert.equal(await found(net.node(0)), 50)
+    assert.equal(await found(net.node(0)), NODES)
 
     // Most of a head's life later those who live have renewed theirs.
     await pass(HEAD_TTL_S - 600)
     for (const node of live)
       await writeFile(join(node.folder, 'poppy', `poppy ${node.index} more.txt`), `more ${node.index}`)
-    await everywhere(live, async node => (await entriesOf(node)) === 149)
+    await everywhere(live, async node => (await entriesOf(node)) === 3 * live.length + 2)
     await pass(700)
-    const tookMs = await everywhere(live, async node => (await entriesOf(node)) === 147)
+    const tookMs = await everywhere(live, async node => (await entriesOf(node)) === 3 * live.length)
     console.log(`      gone everywhere ${Math.round(tookMs)} ms after the expiry`)
-    for (const node of [net.node(0), net.node(49)]) assert.equal(await found(node), 98)
+    for (const node of [net.node(0), net.node(NODES - 1)]) assert.equal(await found(node), 2 * live.length)
   })
 
   it(`tell a late joiner ${ENTRIES} entries`, async () => {
-    await using net = await Testnet.start({ nodes: 50, topology: random(3), seed: 12 })
+    await using net = await Testnet.start({ nodes: NODES, topology: random(3), seed: 12 })
     for (const node of net.nodes) {
       const folder = await folderOf(node, FILES_EACH - 3, 'grain')
       // Changes that the topic brings while neighbours still pull what was there first.
@@ -94,19 +95,18 @@ describe('50 nodes', () => {
       }
     }
     await everywhere(net.nodes, async node => (await entriesOf(node)) === ENTRIES)
-    const late = await net.add([3, 20, 41])
+    const late = await net.add([3, 10, 17])
     const tookMs = await everywhere([late], async node => (await entriesOf(node)) === ENTRIES)
     console.log(`      ${ENTRIES} entries after ${Math.round(tookMs)} ms`)
   })
 
   it('come together after a partition', async () => {
-    const nodes = 50
-    await using net = await Testnet.start({ nodes, topology: random(3), seed: 13 })
-    const crossing = net.edges.filter(([a, b]) => a < nodes / 2 !== b < nodes / 2)
+    await using net = await Testnet.start({ nodes: NODES, topology: random(3), seed: 13 })
+    const crossing = net.edges.filter(([a, b]) => a < NODES / 2 !== b < NODES / 2)
     for (const [a, b] of crossing) await net.node(b).disconnect(net.node(a).peerId)
     await folderOf(net.node(0), 5, 'west')
-    await folderOf(net.node(nodes - 1), 5, 'east')
-    for (const node of [net.node(0), net.node(nodes - 1)])
+    await folderOf(net.node(NODES - 1), 5, 'east')
+    for (const node of [net.node(0), net.node(NODES - 1)])
       await eventually(async () => (await entriesOf(node)) === 6)
     // The partition lasts until gossip has forgotten both announcements, so that only a pull can bring them.
     await sleep(PARTITION_MS)

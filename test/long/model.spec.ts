@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { runSequence, STEP_NAMES, unavailableSteps } from '../network/model/sequences.ts'
 import { itUnprivileged } from '../support/unprivileged.ts'
@@ -14,23 +15,21 @@ describe('random user actions and faults', function () {
     for (const [name, why] of skipped) console.log(`      skipped ${name}: ${why}`)
     const end = performance.now() + MINUTES * 60_000
     let seed = fc.readConfigureGlobal().seed!
-    do {
+    for (; performance.now() < end; seed++)
       await runSequence(seed, 40, { counts, isGroup: seed % 3 === 0, withFaults: true })
-      seed++
-    } while (performance.now() < end)
     // Every step runs at least once. Only a group has all of them.
-    const missing = () => [...STEP_NAMES.difference(skipped).difference(counts)]
-    for (let only = missing(); only.length > 0; only = missing())
-      await runSequence(seed++, 2 * only.length, { counts, only, isGroup: true, withFaults: true })
+    const only = [...STEP_NAMES.difference(skipped).difference(counts)]
+    if (only.length > 0) await runSequence(seed, 'each', { counts, only, isGroup: true, withFaults: true })
+    assert.deepEqual([...STEP_NAMES.difference(skipped).difference(counts)], [])
     console.log(`      ${[...counts].map(([name, count]) => `${count} ${name}`).join(', ')}`)
   })
 })
 
 describe('random changes to followed folders', () => {
   for (const isGroup of [false, true])
-    for (const offset of IS_SOAK ? [0, 1, 2] : [0])
+    for (const offset of IS_SOAK ? [0, 1, 2] : isGroup ? [] : [0])
       it(`reach every follower and lose no edit ${isGroup ? 'in a group' : 'in the open network'}, run ${offset + 1}`, async () => {
-        await runSequence(fc.readConfigureGlobal().seed! + offset, 14, {
+        await runSequence(fc.readConfigureGlobal().seed! + offset, IS_SOAK ? 14 : 8, {
           isGroup,
           onlyFollows: true,
           withFaults: true
@@ -41,6 +40,10 @@ describe('random changes to followed folders', () => {
 describe('random restores, replaced devices and moves', () => {
   for (const isGroup of [false, true])
     it(`keep every file that nobody deleted ${isGroup ? 'in an album' : 'in a followed folder'}`, async () => {
-      await runSequence(fc.readConfigureGlobal().seed!, 12, { isGroup, withFaults: true, only: ['mishap'] })
+      await runSequence(fc.readConfigureGlobal().seed!, IS_SOAK ? 12 : 4, {
+        isGroup,
+        withFaults: true,
+        only: ['mishap']
+      })
     })
 })

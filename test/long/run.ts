@@ -11,31 +11,28 @@ const pathOf = (name: string): string => join('test/long', `${name}.spec.ts`)
 
 /** Longest first. */
 const WAITING = [
-  'steady-memory',
   'internet-homes',
-  'lan-crowd',
-  'idle',
   'campus',
   'punching',
   'replicas',
   'slow-line',
   'reachability',
   'follow-faults',
+  'groups',
+  'homes',
   'lan'
 ].map(pathOf)
 /** The longest of the other files, which start first. */
 const LONGEST = [
   'model',
-  'send',
-  'large-follow',
-  'many-nodes',
   'install',
-  'fuzz',
-  'sim-parity',
-  'torture',
   'release',
-  'receive',
-  'small-heap'
+  'large-share',
+  'sim-parity',
+  'fuzz',
+  'large-follow',
+  'send',
+  'many-nodes'
 ].map(pathOf)
 
 async function passes(files: Iterable<string>, ...flags: string[]): Promise<boolean> {
@@ -53,7 +50,7 @@ async function passes(files: Iterable<string>, ...flags: string[]): Promise<bool
   return code === 0
 }
 
-const all = globSync(pathOf('*')).sort()
+const all = globSync(pathOf('*')).sort().reverse()
 const computing = new Set([...LONGEST, ...all]).difference(new Set(WAITING))
 const alone = all.filter(path => readFileSync(path, 'utf8').includes('@alone'))
 const results = await Promise.all(

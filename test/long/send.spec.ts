@@ -1,11 +1,15 @@
 /**
  * Sends that take minutes: a sleeping sender, many arguments, and archives that need ZIP64.
  */
+
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
-import { readdir, readFile, truncate, writeFile } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { writeSync } from 'node:fs'
+import { mkdtempDisposable, open, readdir, readFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
+import { zipOf } from '../../src/adapters/http/web-send/zip.ts'
 import { EXIT } from '../../src/client/exit-codes.ts'
 import { getSent } from '../network/send-nodes.ts'
 import { codeOf, SOON_MS, sendCommands } from '../support/send-commands.ts'
@@ -38,19 +42,33 @@ describe('a long send', () => {
     assert.deepEqual((await readdir(path)).sort(), names.sort())
     assert.equal((await sending.ended).code, EXIT.done)
   })
+})
 
-  it('gives a browser more than 65,535 files and more than 4 GiB, then exits', async () => {
-    await using commands = await sendCommands()
-    const { nodes, run } = commands
-    const large = await nodes.write('many/5.large', '')
-    await truncate(large, 2 ** 32 + 1)
-    for (let i = 0; i < 66_000; i++) await writeFile(join(dirname(large), `${i}`), `${i}`)
-    const sending = run('ann', ['send', '--json', '--web', dirname(large)])
-    const { url } = await sending.line<{ url: string }>(({ type }) => type === 'web', SOON_MS)
-    const archive = join(nodes.folder, 'many.zip')
-    await writeFile(archive, (await fetch(`${url}/file`)).body ?? '')
+describe('the archive for a browser', () => {
+  it('holds more than 65,535 files and more than 4 GiB', async () => {
+    await using folder = await mkdtempDisposable(join(tmpdir(), 'p2pnode-zip-'))
+    const zeros = Buffer.alloc(2 ** 24)
+    const items = Array.from({ length: 66_000 }, (_, i) => {
+      const size = i === 5 ? 2 ** 32 + 1 : 3
+      async function* read({ start = 0, end = size } = {}) {
+        for (let at = start; at < end; at += zeros.length) yield zeros.subarray(0, end - at)
+      }
+      return {
+        path: `many/${i}`,
+        mode: 0o644,
+        modified: 0,
+        content: { cid: `${i}`, name: `${i}`, size, read }
+      }
+    })
+    const archive = join(folder.path, 'many.zip')
+    await using file = await open(archive, 'w')
+    let at = 0
+    for await (const bytes of (await zipOf(items, 'many', Date.now())).read()) {
+      // The zeros stay a hole in the file.
+      if (bytes.buffer !== zeros.buffer) writeSync(file.fd, bytes, 0, bytes.length, at)
+      at += bytes.length
+    }
     const entries = await zipEntries(archive)
-    assert.deepEqual([Object.keys(entries).length, entries['many/5.large']?.size], [66_001, 2 ** 32 + 1])
-    assert.equal((await sending.ended).code, EXIT.done)
+    assert.deepEqual([Object.keys(entries).length, entries['many/5']?.size], [66_000, 2 ** 32 + 1])
   })
 })

@@ -7,7 +7,7 @@ import { KINDS_WITH_PROCESSES } from '../network/torture-plan.ts'
 import { IS_SOAK } from './soak.ts'
 
 const FIRST_SEED = 1_000
-const RUNS = IS_SOAK ? 200 : 20
+const RUNS = IS_SOAK ? 200 : 6
 
 describe(`${RUNS} tortured transfers`, () => {
   it('end with the right file, or fail clearly and can be taken up again', async () => {

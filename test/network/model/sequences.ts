@@ -181,10 +181,14 @@ interface RunOptions {
   counts?: Map<string, number>
 }
 
-/** Runs one sequence. It is not shrunk: timing makes replays unreliable. */
+/**
+ * Runs one sequence. It is not shrunk: timing makes replays unreliable.
+ *
+ * @param maxCommands - `each`: every kind of step once, in a fixed order
+ */
 export async function runSequence(
   seed: number,
-  maxCommands: number,
+  maxCommands: number | 'each',
   { isGroup = false, onlyFollows = false, withFaults = false, only, counts = new Map() }: RunOptions = {}
 ) {
   const unavailable = withFaults ? await unavailableSteps() : new Map()
@@ -196,9 +200,10 @@ export async function runSequence(
   ].flatMap(({ name, arbitrary }) =>
     unavailable.has(name) || only?.includes(name) === false ? [] : [arbitrary]
   )
-  const sequences = fc
-    .commands(kinds, { maxCommands, size: 'max' })
-    .filter(all => [...all].length > maxCommands / 2)
+  const sequences: fc.Arbitrary<Iterable<fc.AsyncCommand<Model, Run>>> =
+    maxCommands === 'each'
+      ? fc.tuple(...kinds)
+      : fc.commands(kinds, { maxCommands, size: 'max' }).filter(all => [...all].length > maxCommands / 2)
   const property = fc.asyncProperty(fc.tuple(trees, trees), sequences, async (initial, commands) => {
     await using world = await World.start({
       isGroup,
