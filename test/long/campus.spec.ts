@@ -79,7 +79,7 @@ describe(`A network that allows only a proxy${why ? ` (skipped: ${why})` : ''}`,
     assert.equal((await ana.peers()).find(({ peerId }) => peerId === ben.peerId)?.path, 'relayed')
   })
 
-  it('connects forty peers through one proxy', async () => {
+  it('connects forty peers through one proxy @alone', async () => {
     const script = `
       const { createNode } = await import('${new URL('../../src/index.ts', import.meta.url)}')
       const { eventually } = await import('${new URL('../../src/testnet/index.ts', import.meta.url)}')

@@ -42,7 +42,7 @@ describe('a download', () => {
   const start = async () => test.use(await Testnet.start({ nodes: 2 }))
 
   for (const isInShare of [false, true]) {
-    it(`keeps the cid of a folder with renamed files until one is edited, ${isInShare ? 'inside a share' : 'by itself'}`, async function () {
+    it(`keeps the cid of a folder with renamed files, and withdraws an edited one, ${isInShare ? 'inside a share' : 'by itself'}`, async function () {
       requires(this, 'POSIX file names')
       const net = await start()
       const { link, cid } = await shared(net.node(0), 'songs', ODD)
@@ -60,9 +60,13 @@ describe('a download', () => {
       const third = await net.add([1])
       assert.deepEqual(await readTree((await third.get({ target: cid })).path), SAVED)
       if (!isInShare) assert.equal((await getter.link(got.path)).cid, cid)
-      await third.stop()
+      const isOffered = async () =>
+        isInShare
+          ? await announces(getter, cid)
+          : (await third.browse(getter.peerId)).some(({ name }) => name.startsWith('Why'))
+      assert.ok(await isOffered())
       await writeFile(join(got.path, 'Why_.mp3'), 'edited')
-      await eventually(async () => !(await announces(getter, cid)))
+      await eventually(async () => !(await isOffered()))
     })
   }
 
