@@ -121,6 +121,21 @@ describe('Private downloads in a share', () => {
     assert.deepEqual(net.ledger.warnings(), [])
   })
 
+  it('stay withheld in a share that was missing when the owner confirmed', async () => {
+    await share()
+    await receive(join(root, 'passport'), 'passport')
+    await restart(async () => {
+      await rename(root, `${root} away`)
+      await writeTree(`${root} away`, { fresh: 'fresh' })
+      await truncate(net.folder.join('data/private-files.json'), 3)
+    })
+    await net.shares.confirm()
+    await restart(() => rename(`${root} away`, root))
+    assert.deepEqual(await shared(), ['album/own'])
+    await net.shares.confirm()
+    assert.deepEqual(await shared(), ['album/fresh', 'album/own'])
+  })
+
   it('are recognised when they are moved out of an unfinished or cancelled download', async () => {
     const download = { id: 'unfinished', target: net.folder.join('got') }
     await share()

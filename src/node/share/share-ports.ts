@@ -13,6 +13,7 @@ import type { Destinations } from '../destinations.ts'
 import type { Holdings } from '../holdings/holdings.ts'
 import type { FileFacts, FolderStore } from '../holdings/ports.ts'
 import type { PlacedIndex } from '../placed/placed-index.ts'
+import type { Doubt } from './privacy/ports.ts'
 import type { TagPorts } from './tags/ports.ts'
 
 export type { FileFacts }
@@ -215,6 +216,8 @@ export interface SavedShare {
   inode?: string | undefined
   /** Creation time of a shared folder with that inode, ns, because inode numbers are reused. */
   born?: string | undefined
+  /** The ledger's doubt, which was confirmed while this share was missing, so that its files could not be checked. */
+  doubt?: Doubt | undefined
   /** See scan/lacking-paths.ts. */
   isLacking?: true | undefined
   /** Mount points inside that have held files. See scan/inner-disks.ts. */

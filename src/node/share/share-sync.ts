@@ -172,7 +172,8 @@ export class ShareSync implements Offer {
     const hasUnknownMarks = this.published.marks
       .values()
       .some(({ why }) => why === 'withheld' || why === 'disk-missing' || why === 'lacking')
-    const isNeeded = this.#ports.ledger.doubt !== undefined || this.#hasReleased || hasUnknownMarks
+    const isNeeded =
+      this.#ports.ledger.doubtIn(this.saved) !== undefined || this.#hasReleased || hasUnknownMarks
     return setGuard(this.saved, isNeeded)
   }
 
@@ -203,7 +204,8 @@ export class ShareSync implements Offer {
     const { folder } = this.entries
     const isBlocked = ['', ...foldersAbove(path), path].some(each => this.#whyUnavailable(each) !== undefined)
     // Followers may have files that are newer than the backup, and must not take them for deleted.
-    const isUnconfirmed = this.#ports.ledger.doubt === 'restored' && this.#files.awaitsConfirmation
+    const isUnconfirmed =
+      this.#ports.ledger.doubtIn(this.saved) === 'restored' && this.#files.awaitsConfirmation
     const hasVersion = this.#files.hashed > 0 || this.#isEmptied()
     const isWhole = !isUnconfirmed && this.#isSettled() && folder.isCurrent && hasVersion
     return {
@@ -339,7 +341,7 @@ export class ShareSync implements Offer {
   /** The owner has deleted every file. */
   #isEmptied(): boolean {
     const isEmpty = this.#files.size === 0 && this.published.marks.size === 0
-    return isEmpty && this.#scan.root.hasHeldFiles && this.#ports.ledger.doubt !== 'damaged'
+    return isEmpty && this.#scan.root.hasHeldFiles && this.#ports.ledger.doubtIn(this.saved) !== 'damaged'
   }
 
   #holdIfEmptied(): void {

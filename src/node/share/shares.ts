@@ -98,7 +98,7 @@ export class Shares {
     await this.#handPathsToLedger(this.#list.dormant('share'))
     this.#list.activate('share', this.#open)
     await this.#updateIncluding()
-    if (this.#ledger.doubt !== undefined) for (const sync of this.#own()) sync.updateGuard()
+    for (const sync of this.#own()) if (this.#ledger.doubtIn(sync.saved) !== undefined) sync.updateGuard()
   }
 
   async stop(): Promise<void> {
@@ -260,7 +260,8 @@ export class Shares {
 
   /**
    * Publishes what was withheld only because the ledger was damaged or restored. Otherwise, publishes the files that replaced
-   * top folders lack as deleted: confirming a restore must not delete anything.
+   * top folders lack as deleted: confirming a restore must not delete anything. A share that is missing needs another
+   * confirmation when it is back.
    *
    * @param target - a share: only its deletions are published, and nothing that is withheld
    * @throws NodeError `disk`, `not-found`
@@ -271,7 +272,15 @@ export class Shares {
       if (sync instanceof ShareSync) sync.confirmLacking()
       return this.list()
     }
-    if (this.#ledger.doubt === undefined) for (const sync of this.#own()) sync.confirmLacking()
+    const doubtful = this.#own().filter(({ saved }) => this.#ledger.doubtIn(saved) !== undefined)
+    let confirmsWithheld = this.#ledger.doubt !== undefined
+    for (const { saved, isMissing } of doubtful) {
+      const isAway = isMissing || typeof (await this.#ports.scanner.inspect(saved.path)) === 'string'
+      saved.doubt = isAway ? this.#ledger.doubtIn(saved) : undefined
+      confirmsWithheld ||= !isAway
+    }
+    await this.#list.save(doubtful.map(({ saved }) => saved))
+    if (!confirmsWithheld) for (const sync of this.#own()) sync.confirmLacking()
     await this.#ledger.confirm()
     return this.list()
   }
@@ -461,11 +470,14 @@ export class Shares {
       // Backups of version 0.3.0 do not record that a share is a folder.
       if (root.kind === 'folder' ? !sync.isFolder && !sync.isMissing : sync.isFolder)
         throw refusal(`${path} is a ${root.kind}, unlike the share ${sync.real}`, 'different-kind')
-      this.#refuseOverlap(
-        path,
-        root.real,
-        this.#own().filter(other => other !== sync)
-      )
+      const others = this.#own().filter(other => other !== sync)
+      const occupant = others.find(({ real }) => real === root.real)
+      if (occupant !== undefined)
+        throw refusal(
+          `${path} is already shared; first run: p2pnode unshare ${occupant.saved.id}`,
+          'already-shared'
+        )
+      this.#refuseOverlap(path, root.real, others)
       await this.#ledger.copyPaths(sync.real, root.real)
       for (const { real, saved } of this.#list.all('download'))
         if (containsReal(root.real, real)) await this.#list.remove(saved)

@@ -30,6 +30,7 @@ const SHARE = z.object({
   missingSince: z.number().optional(),
   inode: z.string().optional(),
   born: z.string().optional(),
+  doubt: z.enum(['damaged', 'restored']).optional(),
   isLacking: z.literal(true).optional(),
   disks: z.array(z.string()).optional()
 })

@@ -98,6 +98,11 @@ export class PrivateLedger {
     return this.#doubt
   }
 
+  /** As `doubt`, for one share. */
+  doubtIn(share: ShareTerms): Doubt | undefined {
+    return this.#doubt ?? share.doubt
+  }
+
   /** Counts the cids that have become private in this run. */
   get arrivals(): number {
     return this.#arrivals.size
@@ -130,7 +135,7 @@ export class PrivateLedger {
       return 'private'
     }
     if (this.#files.byCid.some(cid, isReleased)) return 'released'
-    const doubt = this.#doubt ?? this.#doubtAbout(file)
+    const doubt = this.doubtIn(share) ?? this.#doubtAbout(file)
     const isExempt = isNamed || (isContribution && doubt === 'restored')
     return doubt === undefined || isExempt || wasPublished('anywhere') ? 'own' : doubt
   }

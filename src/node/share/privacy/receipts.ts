@@ -4,7 +4,7 @@
 import type { SavedShare } from '../share-ports.ts'
 import type { Receipt } from './ports.ts'
 
-export type ShareTerms = Pick<SavedShare, 'id' | 'privateUntil'>
+export type ShareTerms = Pick<SavedShare, 'id' | 'privateUntil' | 'doubt'>
 
 export function isReleasedIn({ id }: ShareTerms, { allowedIn }: Receipt): boolean {
   return allowedIn?.includes(id) === true
