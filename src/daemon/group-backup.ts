@@ -232,13 +232,14 @@ export class GroupBackups {
       if (!backup.shares.some(({ path }) => below(from, path) !== undefined))
         throw badInput(
           'moved',
-          `no share of the backup is in ${from}; its shares are: ${listed(backup.shares.map(({ path }) => path))}`
+          `no share of the backup is in ${from} (give the full path); its shares are: ${listed(backup.shares.map(({ path }) => path))}`
         )
     const data = await this.#realPath(this.#data)
     const shares = new Map(existing.map(share => [share.id, share]))
     const skipped: string[] = []
+    const longestFirst = moved.toSorted((a, b) => b.from.length - a.from.length)
     for (const saved of backup.shares as SavedShare[]) {
-      const move = moved.find(({ from }) => below(from, saved.path) !== undefined)
+      const move = longestFirst.find(({ from }) => below(from, saved.path) !== undefined)
       const known = shares.get(saved.id)
       if (known === undefined ? !addsShares : move === undefined) continue
       const path = await this.#realPath(

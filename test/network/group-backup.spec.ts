@@ -76,6 +76,17 @@ describe('a founder on a new machine', function () {
     )
   })
 
+  it('moves a share by the most specific mapping', async () => {
+    const photos = await sharePhotos()
+    await ana.node.group.backup(file)
+    const to = join(nodes.folder, 'Pictures')
+    const moved = [
+      { from: dirname(photos), to: join(nodes.folder, 'elsewhere') },
+      { from: photos, to }
+    ]
+    assert.equal((await restoreFolder(dataOf('new'), file, { moved }, log)).shares[0]?.path, to)
+  })
+
   it('learns later removals, and removes later members, after an old backup is restored into a running node', async () => {
     const ben = await member('ben')
     await ana.node.group.backup(file)
