@@ -8,7 +8,22 @@ export const SHELLS = ['bash', 'zsh', 'fish', 'powershell'] as const
 export type Shell = (typeof SHELLS)[number]
 
 export function completionScript(shell: Shell, program: Word): string {
-  return { bash, zsh, fish, powershell }[shell](program)
+  return { bash, zsh, fish, powershell }[shell](withCommonWords(program, program))
+}
+
+/** The program's flags are valid after every command, and its commands after `help`. */
+function withCommonWords(word: Word, program: Word): Word {
+  const flags = new Map([...program.flags, ...word.flags].map(flag => [flag.names[0], flag]))
+  const words =
+    program.words.includes(word) && word.names[0] === 'help'
+      ? program.words.map(command => ({ ...command, flags: [], words: [] }))
+      : word.words.map(inner => withCommonWords(inner, program))
+  return { ...word, flags: [...flags.values()], words }
+}
+
+/** A pattern of `case` for the program's flags that take a path. */
+function pathFlags({ flags }: Word): string {
+  return flags.flatMap(({ names, value }) => (value === undefined ? [] : names)).join('|')
 }
 
 function bash(program: Word): string {
@@ -20,6 +35,7 @@ function bash(program: Word): string {
   return `# bash: eval "$(p2pnode completion bash)" in ~/.bashrc
 _p2pnode() {
   local word=\${COMP_WORDS[COMP_CWORD]} place= commands= flags= i
+  case \${COMP_WORDS[COMP_CWORD-1]} in ${pathFlags(program)}) COMPREPLY=(); return ;; esac
   for ((i = 1; i < COMP_CWORD; i++)); do
     case "$place \${COMP_WORDS[i]}" in ${anyOf(places)}) place="$place \${COMP_WORDS[i]}" ;; esac
   done
@@ -47,6 +63,7 @@ function zsh(program: Word): string {
 _p2pnode() {
   local place= word
   local -a commands flags
+  case \${words[CURRENT-1]} in ${pathFlags(program)}) _files; return ;; esac
   for word in \${words[2,CURRENT-1]}; do
     case "$place $word" in ${anyOf(places)}) place="$place $word" ;; esac
   done
@@ -75,8 +92,9 @@ function fish(program: Word): string {
     ...words.flatMap(({ names, description }) =>
       names.map(name => rule(place, `-f -a ${name} -d ${quoted(description)}`))
     ),
-    ...flags.map(flag => rule(place, option(flag)))
+    ...flags.filter(flag => !program.flags.includes(flag)).map(flag => rule(place, option(flag)))
   ])
+  lines.push(...program.flags.map(flag => `complete -c p2pnode ${option(flag)}`))
   return `# fish: p2pnode completion fish > ~/.config/fish/completions/p2pnode.fish\n${lines.join('\n')}\n`
 }
 

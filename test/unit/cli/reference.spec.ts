@@ -33,7 +33,8 @@ const SHELLS = {
   ],
   fish: (source: string, words: string[]) => [
     '-c',
-    `${source}\ncomplete -C "p2pnode $argv" | string split -f1 \\t`,
+    `${source}\ncomplete -C "p2pnode $argv" | cut -f1`,
+    '--',
     ...words
   ]
 }
@@ -51,6 +52,9 @@ describe('completion', () => {
       assert.ok(offers('sha').includes('share'))
       assert.ok(offers('want', '').includes('add'))
       assert.ok(!offers('want', '').includes('share'))
+      assert.ok(offers('help', 'gro').includes('group'))
+      assert.ok(!offers('--data', '').includes('share'))
+      assert.ok(offers('get', '--da').includes('--data'))
       assert.ok(offers('get', '--').includes('--sequential'))
       assert.ok(!offers('get', '--').includes('--strategies'))
     })
