@@ -23,12 +23,16 @@ export const TOPICS: ReadonlyMap<string, string> = new Map([
   ['join', 'to join a group: p2pnode group join LINK\nto connect to a node: p2pnode connect ADDRESS'],
   [
     'invite',
-    'to invite someone to your group: p2pnode group invite NAME\nto create a group first: p2pnode group create NAME'
+    'to invite someone to your group: p2pnode group invite LABEL\nto create a group first: p2pnode group create NAME'
   ],
   ['album', 'to create an album that all group members can add to: p2pnode group folder create NAME'],
   [
     'backup',
-    "to save this node's identity and group: p2pnode group backup FILE\nto keep an encrypted copy of a file on other nodes: p2pnode put --encrypt FILE"
+    [
+      "to save a group member's identity and keys: p2pnode group backup FILE",
+      'outside a group: stop the node, and copy the data folder that p2pnode status shows',
+      'to keep an encrypted copy of a file (or a zipped folder) on other nodes: p2pnode put --encrypt FILE'
+    ].join('\n')
   ],
   [
     'restore',

@@ -123,7 +123,9 @@ async function list({ client, out, world }: Context): Promise<void> {
         )
       )
   if (folders.length === 0)
-    out.note('there are no group folders; a member creates one with: p2pnode group folder create NAME')
+    out.note(
+      'there are no group folders; in a group, any member can create one with: p2pnode group folder create NAME'
+    )
 }
 
 function purposeText({ own, isInbox, creator }: GroupFolder): string {

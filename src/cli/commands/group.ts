@@ -1,6 +1,7 @@
 /**
  * Private groups: group, and group create, internet, invite, join, members, hide, remove, backup, restore, leave.
  */
+
 import type { Command } from 'commander'
 import { dhtName } from '../../base/rendezvous-nodes.ts'
 import { CliError } from '../../client/errors.ts'
@@ -12,7 +13,7 @@ import { peerName } from '../../typed/peer-name.ts'
 import type { Context, Runner } from '../context.ts'
 import { typedPath } from '../input/paths.ts'
 import { collect } from '../input/values.ts'
-import { quoted, withInvocation } from '../invocation.ts'
+import { commandFor, quoted, withInvocation } from '../invocation.ts'
 import { t } from '../language/language.ts'
 import { runningNode } from '../node-process.ts'
 import { rendezvousOf } from '../own-node.ts'
@@ -390,7 +391,7 @@ async function restore(context: Context, typed: string, flags: RestoreFlags): Pr
     t`followers keep your newer files, but those that run version 0.3.0 or older move them to their trash`
   )
   out.note(t`stop the node on the old machine: two nodes must not use the same identity`)
-  if (node === undefined) out.note(t`start this node with: p2pnode start`)
+  if (node === undefined) out.note(t`start this node with: ${commandFor(world, dataFolder, 'start')}`)
   else await notePaused(context)
 }
 

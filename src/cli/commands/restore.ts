@@ -56,6 +56,7 @@ function conclude({ out }: Context, { restored, failed, unlisted }: Of<'done'>):
     )
     return EXIT.nothingFound
   }
+  if (restored > 0) out.note('unencrypted puts are reshared like other downloads; see: p2pnode shares')
   out.note(`restored ${restored} of ${count(restored + failed, 'put')}`)
   return failed > 0 ? EXIT.partlyDone : EXIT.done
 }

@@ -89,6 +89,10 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'cancelled; complete files remain in {}': 'cancelada; los archivos completos permanecen en {}',
   'removed from the list; the file stays where it is': 'quitada de la lista; el archivo permanece donde está',
   'not shared: {}: {}': 'sin compartir: {}: {}',
+  'note: if you moved {}, run: p2pnode share --moved {} PATH':
+    'nota: si moviste {}, ejecuta: p2pnode share --moved {} RUTA',
+  '{} is also called {}, and is still shared; to stop sharing it: p2pnode unshare {}':
+    '{} también se llama {} y se sigue compartiendo; para dejar de compartirlo: p2pnode unshare {}',
   'not shared: {}': 'sin compartir: {}',
   'waiting: {}': 'en espera: {}',
   'waiting: {}: {}': 'en espera: {}: {}',
@@ -410,7 +414,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'the replaced files are kept in {}': 'lo que se sustituyó se conserva en {}',
   'stop the node on the old machine: two nodes must not use the same identity':
     'detén el nodo de la máquina anterior: una identidad no debe ejecutarse dos veces',
-  'start this node with: p2pnode start': 'inicia este nodo con: p2pnode start',
+  'start this node with: {}': 'inicia este nodo con: {}',
   'the terminal is too small for a QR code of this link':
     'el terminal es demasiado pequeño para el código QR de este enlace',
   "this link is a secret: anyone who has it can join as {}. It works for all of that person's devices":

@@ -85,6 +85,23 @@ describe('commands for shares and wants', () => {
     assert.deepEqual([code, out], [9, `no longer shared: ${music}\nno longer shared: ${films}\n`])
   })
 
+  it('unshare warns when the path that it was given is also the name of another share', async () => {
+    Object.assign(await node.share(resolve('/other/music')), { name: 'music' })
+    Object.assign(await node.share(resolve('/here/music')), { name: 'music (2)' })
+    assert.match(
+      (await command('unshare music')).err,
+      /other.music is also called music, and is still shared/
+    )
+    assert.equal((await command('unshare music')).err, '')
+  })
+
+  it('shares says how to continue a share that is missing', async () => {
+    const share = await node.share(resolve('/music'))
+    assert.doesNotMatch((await command('shares')).out, /--moved/)
+    share.errors = [{ path: '', message: 'it does not exist', reason: 'path-missing' }]
+    assert.match((await command('shares')).out, RegExp(`p2pnode share --moved ${share.id} PATH`))
+  })
+
   it('share says that there is more to come than its table shows', async () => {
     const share = node.share.bind(node)
     node.share = async path => Object.assign(await share(path), { files: 0, pending: 0 })
