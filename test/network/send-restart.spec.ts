@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import type { RunningNode } from '../../src/daemon.ts'
+import { Downloads } from '../../src/node/download/downloads.ts'
 import { SenderLink } from '../../src/node/send/sender-link.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { getSent, receiverOf, SendNodes, send } from './send-nodes.ts'
@@ -50,6 +51,22 @@ describe('A restart during a send', function () {
     const sent = await send(ana, [dirname(await nodes.write('both/b', 'b'))])
     await restartWhenSaved(sent.code, ['a'])
     await receiverOf(sent, ({ problem, isThere }) => problem?.includes('did not save every file') && !isThere)
+  })
+
+  it('of the sender fails a download that has not reported any progress yet', async () => {
+    const sent = await send(ana, [await nodes.write('note', 'note')])
+    using undo = new DisposableStack()
+    const { get } = Downloads.prototype
+    undo.defer(() => void Object.assign(Downloads.prototype, { get }))
+    Downloads.prototype.get = async function* (request, options) {
+      await ana.stop()
+      await eventually(() => options.signal.aborted)
+      yield* get.call(this, request, options)
+    }
+    await Promise.all([assert.rejects(getSent(ben, sent.code)), assert.rejects(sent.ended)])
+    await eventually(() =>
+      assert.partialDeepStrictEqual(ben.node.downloads(), [{ state: 'failed', reason: 'sender-stopped' }])
+    )
   })
 
   for (const isAway of [false, true])

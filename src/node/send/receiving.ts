@@ -196,6 +196,10 @@ export class Receiving {
         }
         return
       } catch (error) {
+        // The download continues without its caller, even if it has reported no progress yet.
+        if (signal.aborted && bytesDone < 0)
+          for (const each of downloads.withCode())
+            if (each.code === code) this.#receipts.follow(each.id, lease)
         const leftMs = movedAt + timeoutMs - clock.steadyNow()
         // A sender that was reachable all along and delivered nothing is not asleep.
         const isFutile = bytesDone === before.bytesDone && link.outages === before.outages
