@@ -136,6 +136,21 @@ describe('Private downloads in a share', () => {
     assert.deepEqual(await shared(), ['album/fresh', 'album/own'])
   })
 
+  it('stay withheld when such a share is shared again at its new path', async () => {
+    await share()
+    await writeTree(net.folder.join('moved/album'), { fresh: 'fresh' })
+    await receive(join(root, 'passport'), 'passport')
+    await restart(async () => {
+      await rm(root, { recursive: true })
+      await truncate(net.folder.join('data/private-files.json'), 3)
+    })
+    await net.shares.confirm()
+    await share({}, net.folder.join('moved/album'))
+    assert.ok(!(await shared()).includes('album/fresh'))
+    await net.shares.confirm()
+    assert.ok((await shared()).includes('album/fresh'))
+  })
+
   it('are recognised when they are moved out of an unfinished or cancelled download', async () => {
     const download = { id: 'unfinished', target: net.folder.join('got') }
     await share()

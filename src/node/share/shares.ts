@@ -336,7 +336,12 @@ export class Shares {
       ...this.suspended().filter(each => overlapsReal(each.path, root.real))
     ]
     const secrets = options.secrets === true ? undefined : 'left-out'
+    // It may be the new place of a missing share whose files are unconfirmed.
+    const unconfirmed = this.#own().find(
+      ({ saved }) => saved.doubt && basename(saved.path) === basename(root.real)
+    )
     const terms = {
+      ...(unconfirmed && { doubt: unconfirmed.saved.doubt }),
       ...(options.id && !this.hasId(options.id) && { id: options.id }),
       kind: 'share',
       to: options.to ?? 'all',
