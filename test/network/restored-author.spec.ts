@@ -102,6 +102,7 @@ describe('An album whose member restores a backup', function () {
     ben = await nodes.start('ben')
     ana = await nodes.start('ana', [ben])
     await holds({ film, diary: 'short', 'diary (2)': 'long' }, OWN)
+    await eventually(() => assert.match(ownShare().remarks.join(), /may be incomplete/))
     await eventually(() => assert.deepEqual(kept(), ['note']))
     await eventually(() => assert.equal(ana.node.shares().find(({ path }) => path === at(COPY))?.files, 3))
   })
@@ -225,6 +226,24 @@ describe('An album whose member restores a backup', function () {
     assert.partialDeepStrictEqual(ownShare('notes').errors, [
       { path: 'secret', reason: 'received-privately' }
     ])
+  })
+
+  it('recovers files while another one waits for confirmation', async () => {
+    await writeTree(at('notes'), { old: 'old' })
+    const { id } = await ben.node.share(at('notes'))
+    await eventually(() => ana.node.follows.add({ target: 'ben/notes' }))
+    await ben.node.group.backup(at('group.key'))
+    await writeTree(at('notes'), { lost: 'lost' })
+    await holds({ old: 'old', lost: 'lost' }, 'ana/downloads/notes')
+    await ben.stop()
+    await rename(at('notes'), at('away'))
+    ben = await restore('ben', ana)
+    await eventually(() => assert.ok(ownShare('notes').kept))
+    await writeTree(at('notes'), { old: 'old', draft: 'draft' })
+    await ben.node.recoverShare(id)
+    await holds({ old: 'old', lost: 'lost', draft: 'draft' }, 'notes')
+    await eventually(() => assert.equal(ownShare('notes').kept, undefined))
+    assert.deepEqual(ownShare('notes').remarks, [])
   })
 
   it('applies what another member changed since the backup, without conflicts', async () => {

@@ -16,6 +16,7 @@ import { cancelRecoveries, type Keeper, Recovery, type RecoveryPorts } from './r
 const MAX_KEEPERS = 256
 /** Between two attempts. Versions are published meanwhile. */
 const RETRY_MS = 10_000
+const PARTIAL = 'the recovery may be incomplete: for some files, no reachable follower had an unedited copy'
 
 export interface SavedRecovery {
   share: string
@@ -45,6 +46,8 @@ interface ShareState {
   cancelPause?: (() => void) | undefined
   /** A follower has asked since the last attempt began. */
   hasNews?: boolean
+  /** Of the last recovery in this run. */
+  isPartial?: boolean
 }
 
 export class Recoveries {
@@ -112,10 +115,12 @@ export class Recoveries {
         : `first create it, or name another folder with: p2pnode share --moved ${id} PATH`
       throw conflict(`${path} is missing; ${advice}`, 'path-missing')
     }
-    await shares.scan(id, this.#stopped)
+    const [scanned] = await shares.scan(id, this.#stopped)
     const isMissing = shares.folders.isMissing(id)
+    // Followers count what they keep only after they have received a version.
+    const hasVersion = !isMissing && !scanned?.errors.some(({ reason }) => reason === 'not-in-backup')
     const { saved, keepers } = this.#stateOf(id)
-    if (!isMissing && !saved.wanted && keepers.size > 0 && keepers.values().every(({ kept }) => kept === 0))
+    if (hasVersion && !saved.wanted && keepers.size > 0 && keepers.values().every(({ kept }) => kept === 0))
       throw conflict(
         `no follower has reported files that ${path} lost in a restore; files that you deleted are not recovered`
       )
@@ -186,11 +191,12 @@ export class Recoveries {
       if (saved.wanted === 'folder' && recovery.hasOffers) shares.folders.confirmLacking(share)
       for (const keeper of answered) if (keeper.kept > 0) saved.settled[keyOf(keeper)] = keeper.kept
     }
+    state.isPartial = recovery.isPartial
     saved.wanted = undefined
     await this.#save()
   }
 
-  #show({ saved: { share, wanted, settled }, keepers }: ShareState): void {
+  #show({ saved: { share, wanted, settled }, keepers, isPartial }: ShareState): void {
     const { folders } = this.#ports.shares
     const files = Math.max(
       0,
@@ -200,7 +206,8 @@ export class Recoveries {
     const isElsewhere = folders.isMissing(share) && keepers.values().some(({ hasCopy }) => hasCopy)
     folders.showKept(
       share,
-      files > 0 || isFetching || isElsewhere ? { files: files || null, isFetching } : undefined
+      files > 0 || isFetching || isElsewhere ? { files: files || null, isFetching } : undefined,
+      isPartial ? PARTIAL : undefined
     )
   }
 

@@ -38,6 +38,8 @@ export class Recovery {
   /** The versions of the whole share of which every file is back. */
   readonly complete: Version[] = []
   hasOffers = false
+  /** Some files of a version were not offered. */
+  isPartial = false
   isPaused = false
   /** The user has cancelled its download. */
   isCancelled = false
@@ -99,6 +101,7 @@ export class Recovery {
       for await (const { state } of downloads.watch(id, AbortSignal.any([signal, stall.signal])))
         this.isPaused = state === 'paused'
       const isWhole = downloads.recoveries().some(record => record.id === id && !record.filtered)
+      this.isPartial ||= !isWhole
       if (isWhole && version.path === '' && version.unreadable.length === 0) this.complete.push(version)
     } catch (error) {
       this.isCancelled = !downloads.recoveries().some(record => record.id === id)

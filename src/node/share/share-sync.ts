@@ -59,6 +59,7 @@ export class ShareSync implements Offer {
   /** Serves the empty folder to followers. The tree serves only folders that have files. */
   #heldEmpty: Disposable | undefined
   #kept: Share['kept']
+  #recoveryRemark: string | undefined
   #onIdle: Array<() => void> = []
 
   constructor(saved: SavedShare, ports: ShareSyncPorts) {
@@ -102,8 +103,9 @@ export class ShareSync implements Offer {
     return this.#scan.root.isMissing
   }
 
-  showKept(kept: Share['kept']): void {
-    if (isDeepStrictEqual(kept, this.#kept)) return
+  showKept(kept: Share['kept'], remark: string | undefined): void {
+    if (isDeepStrictEqual(kept, this.#kept) && remark === this.#recoveryRemark) return
+    this.#recoveryRemark = remark
     this.#kept = kept
     this.#onProgress()
   }
@@ -190,6 +192,7 @@ export class ShareSync implements Offer {
     const view = { ...this.#files.view(this.#state()), ...this.#scan.notes, ...this.#waiting() }
     if (this.saved.includeReceived) view.includeReceived = true
     if (this.#kept !== undefined) view.kept = this.#kept
+    if (this.#recoveryRemark !== undefined) view.remarks = [...view.remarks, this.#recoveryRemark]
     if (this.#kept?.isFetching && this.saved.isLacking) view.warning = null
     const single = this.#files.get('')
     if (single !== undefined && this.#ports.ledger.has(single.file, single.entry?.cid ?? ''))

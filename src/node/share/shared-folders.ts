@@ -62,8 +62,8 @@ export class SharedFolders {
     return this.#share(share)?.isMissing === true
   }
 
-  showKept(share: string, kept: Share['kept']): void {
-    this.#share(share)?.showKept(kept)
+  showKept(share: string, kept: Share['kept'], remark: string | undefined): void {
+    this.#share(share)?.showKept(kept, remark)
   }
 
   confirmLacking(share: string): void {
