@@ -232,7 +232,7 @@ export class GroupBackups {
       if (!backup.shares.some(({ path }) => below(from, path) !== undefined))
         throw badInput(
           'moved',
-          `no share of the backup is in ${from} (give the full path); its shares are: ${listed(backup.shares.map(({ path }) => path))}`
+          `no share of the backup is in ${from} (the old path must be absolute); its shares are: ${listed(backup.shares.map(({ path }) => path))}`
         )
     const data = await this.#realPath(this.#data)
     const shares = new Map(existing.map(share => [share.id, share]))

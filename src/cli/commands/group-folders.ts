@@ -2,6 +2,7 @@
  * Folders that every member adds to: group folder ls, create, join, leave and move.
  */
 
+import { existsSync } from 'node:fs'
 import { basename, join as joinPath } from 'node:path'
 import type { Command } from 'commander'
 import type { GroupFolder, GroupFolderPlace, HandIn } from '../../node/api/group-folder-shapes.ts'
@@ -86,6 +87,10 @@ async function leave({ client, out }: Context, id: string): Promise<void> {
   out.result(folder, () => `${safe(`left ${folder.name}; its files stay in ${folder.path}`)}\n`)
   if (folder.own !== null)
     out.warn('files that have not been fetched yet are no longer delivered; the others keep what they have')
+  if (folder.own !== null && !existsSync(folder.own.path))
+    out.warn(
+      'your subfolder is missing, and joining again does not recover it; ask a member to send you its files'
+    )
   for (const { id, path } of (await node.ask('GET /shares')).shares)
     if (folder.members.some(member => member.path === path))
       out.warn(safe(`${path} stays reshared with the group; to stop that: p2pnode unshare ${id}`))

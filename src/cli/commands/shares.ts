@@ -343,7 +343,7 @@ async function unshare(context: Context, targets: string[]) {
         t`the config file still lists ${safe(share.path)}, so it will be public again at the next start`
       )
     const { shares = [] } = (await ifAvailable(node.ask('GET /shares'))) ?? {}
-    for (const other of shares.filter(({ name }) => name === target))
+    for (const other of shares.filter(each => each.name === target || basename(each.path) === target))
       out.warn(
         t`${safe(other.path)} is also called ${safe(target)}, and is still shared; to stop sharing it: p2pnode unshare ${other.id}`
       )
@@ -509,7 +509,7 @@ function shareTable(shares: readonly Share[], screen: Screen, known: Nicknames):
   if (more > 0) told.push(`${t`not shared: ${count(more, 'more file')}`}\n`)
   for (const { id, name, errors, reshared } of shares)
     if (!reshared && errors.some(({ path, reason }) => path === '' && reason === 'path-missing'))
-      told.push(`${t`note: if you moved ${safe(name)}, run: p2pnode share --moved ${id} PATH`}\n`)
+      told.push(`${t`note: if you moved ${safe(name)}, run: p2pnode share --moved ${id} NEW_PATH`}\n`)
   for (const { path, waiting = [], moreWaiting = 0 } of shares) {
     for (const file of waiting) told.push(`${waitingText(path, file, shown(path, file.path))}\n`)
     if (moreWaiting > 0) told.push(`${t`waiting: ${count(moreWaiting, 'more file')}`}\n`)

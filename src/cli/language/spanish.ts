@@ -89,8 +89,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'cancelled; complete files remain in {}': 'cancelada; los archivos completos permanecen en {}',
   'removed from the list; the file stays where it is': 'quitada de la lista; el archivo permanece donde está',
   'not shared: {}: {}': 'sin compartir: {}: {}',
-  'note: if you moved {}, run: p2pnode share --moved {} PATH':
-    'nota: si moviste {}, ejecuta: p2pnode share --moved {} RUTA',
+  'note: if you moved {}, run: p2pnode share --moved {} NEW_PATH':
+    'nota: si moviste {}, ejecuta: p2pnode share --moved {} RUTA_NUEVA',
   '{} is also called {}, and is still shared; to stop sharing it: p2pnode unshare {}':
     '{} también se llama {} y se sigue compartiendo; para dejar de compartirlo: p2pnode unshare {}',
   'not shared: {}': 'sin compartir: {}',

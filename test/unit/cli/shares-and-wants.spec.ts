@@ -85,21 +85,21 @@ describe('commands for shares and wants', () => {
     assert.deepEqual([code, out], [9, `no longer shared: ${music}\nno longer shared: ${films}\n`])
   })
 
-  it('unshare warns when the path that it was given is also the name of another share', async () => {
-    Object.assign(await node.share(resolve('/other/music')), { name: 'music' })
-    Object.assign(await node.share(resolve('/here/music')), { name: 'music (2)' })
+  it('unshare warns of another shared folder with the given name', async () => {
+    Object.assign(await node.share(resolve('/other/music')), { name: 'music (2)' })
+    Object.assign(await node.share(resolve('/here/music')), { name: 'music' })
     assert.match(
       (await command('unshare music')).err,
       /other.music is also called music, and is still shared/
     )
-    assert.equal((await command('unshare music')).err, '')
+    assert.equal((await command('unshare /other/music')).err, '')
   })
 
   it('shares says how to continue a share that is missing', async () => {
     const share = await node.share(resolve('/music'))
     assert.doesNotMatch((await command('shares')).out, /--moved/)
     share.errors = [{ path: '', message: 'it does not exist', reason: 'path-missing' }]
-    assert.match((await command('shares')).out, RegExp(`p2pnode share --moved ${share.id} PATH`))
+    assert.match((await command('shares')).out, RegExp(`p2pnode share --moved ${share.id} NEW_PATH`))
   })
 
   it('share says that there is more to come than its table shows', async () => {
