@@ -136,19 +136,19 @@ describe('Private downloads in a share', () => {
     assert.deepEqual(await shared(), ['album/fresh', 'album/own'])
   })
 
-  it('stay withheld when such a share is shared again at its new path', async () => {
+  it('stay withheld when such a share is shared again under another name', async () => {
     await share()
-    await writeTree(net.folder.join('moved/album'), { fresh: 'fresh' })
+    await writeTree(net.folder.join('renamed'), { fresh: 'fresh' })
     await receive(join(root, 'passport'), 'passport')
     await restart(async () => {
       await rm(root, { recursive: true })
       await truncate(net.folder.join('data/private-files.json'), 3)
     })
     await net.shares.confirm()
-    await share({}, net.folder.join('moved/album'))
-    assert.ok(!(await shared()).includes('album/fresh'))
+    await share({}, net.folder.join('renamed'))
+    assert.ok(!(await shared()).includes('renamed/fresh'))
     await net.shares.confirm()
-    assert.ok((await shared()).includes('album/fresh'))
+    assert.ok((await shared()).includes('renamed/fresh'))
   })
 
   it('are recognised when they are moved out of an unfinished or cancelled download', async () => {

@@ -337,9 +337,7 @@ export class Shares {
     ]
     const secrets = options.secrets === true ? undefined : 'left-out'
     // It may be the new place of a missing share whose files are unconfirmed.
-    const unconfirmed = this.#own().find(
-      ({ saved }) => saved.doubt && basename(saved.path) === basename(root.real)
-    )
+    const unconfirmed = this.#own().find(({ saved }) => saved.doubt !== undefined)
     const terms = {
       ...(unconfirmed && { doubt: unconfirmed.saved.doubt }),
       ...(options.id && !this.hasId(options.id) && { id: options.id }),
