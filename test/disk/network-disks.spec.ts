@@ -51,6 +51,8 @@ describe('Shares on a network disk', () => {
     net.aheadMs += 61_000
     await scanner.checked()
     assert.equal(net.shares.list()[1]?.state, 'ready')
+    // Stopping ends the checks, so the last scan must not wait for one.
+    scanner.pass = async () => {}
     net.aheadMs += 10 * 60_000
     await net.until(() => scanner.looks > looks)
   })
