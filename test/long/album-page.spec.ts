@@ -54,6 +54,13 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
     }
   }
 
+  /** While the dialog still shows an upload in progress, closing it needs a confirmation. */
+  async function closeAfterUpload(page: Page): Promise<void> {
+    await page.locator('.receive [role=status] b').waitFor()
+    await page.keyboard.press('Escape')
+    await page.getByRole('dialog').waitFor({ state: 'detached' })
+  }
+
   /** The quarter of a tile's picture that is bright, counted in reading order. */
   const brightQuarter = (page: Page, name: string): Promise<number> =>
     page.evaluate(`(async () => {
@@ -136,7 +143,7 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
     await upload(await page.locator('.receive .code').innerText(), '21.jpg', photo(21))
     await page.locator('.tiles img').waitFor()
     await look(page, 'add')
-    await page.keyboard.press('Escape')
+    await closeAfterUpload(page)
     for (const day of days.slice(1))
       await writeFiles((day % 2 ? own : atBen.own).path, { [`${day}.jpg`]: photo(day) })
     const authors = (): Promise<string[]> => page.locator('.tile:has(img) .author bdi').allTextContents()
@@ -207,7 +214,7 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
     await using page = await openPage(browser, pupil, faults)
     await page.getByRole('button', { name: 'Show the QR code' }).press('Enter')
     await upload(await page.locator('.receive .code').innerText(), 'sheet.txt', 'sheet')
-    await page.keyboard.press('Escape')
+    await closeAfterUpload(page)
     const { own } = await eventually(
       () => post<{ own: { path: string } }>(pupil, '/group/folders/Essays/join'),
       within
