@@ -145,6 +145,8 @@ describe('Private downloads in a share', () => {
       await truncate(net.folder.join('data/private-files.json'), 3)
     })
     await net.shares.confirm()
+    const preview = net.shares.preview(net.folder.join('renamed'), { signal: AbortSignal.timeout(30_000) })
+    assert.match(JSON.stringify(await Array.fromAsync(preview)), /--confirm/)
     await share({}, net.folder.join('renamed'))
     assert.ok(!(await shared()).includes('renamed/fresh'))
     await net.shares.confirm()

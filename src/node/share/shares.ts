@@ -218,12 +218,12 @@ export class Shares {
     this.#refuseOverlap(path, root.real, others)
     const shared = this.#own().find(({ real }) => real === root.real)
     const leaveOutSecrets = !(secrets ?? (shared !== undefined && shared.saved.secrets === undefined))
+    const terms = { id: '', ...this.#inheritedDoubt() }
     const judge = ({ path, file }: FoundFile): Verdict => {
       if (path === '' || withPrivate === true) return 'own'
       const cid = this.#list.batches.recall(file) ?? ''
       return (
-        shared?.judge(path, file, cid) ??
-        this.#ledger.judge({ id: '' }, { file, cid, wasPublished: () => false })
+        shared?.judge(path, file, cid) ?? this.#ledger.judge(terms, { file, cid, wasPublished: () => false })
       )
     }
     await this.#ledger.refresh()
@@ -336,10 +336,8 @@ export class Shares {
       ...this.suspended().filter(each => overlapsReal(each.path, root.real))
     ]
     const secrets = options.secrets === true ? undefined : 'left-out'
-    // It may be the new place of a missing share whose files are unconfirmed.
-    const unconfirmed = this.#own().find(({ saved }) => saved.doubt !== undefined)
     const terms = {
-      ...(unconfirmed && { doubt: unconfirmed.saved.doubt }),
+      ...this.#inheritedDoubt(),
       ...(options.id && !this.hasId(options.id) && { id: options.id }),
       kind: 'share',
       to: options.to ?? 'all',
@@ -357,6 +355,12 @@ export class Shares {
     if (options.includeReceived) await this.#updateIncluding()
     sync.changed()
     return { ...sync.view(), ...(isPrivate && { remarks: [RECEIVED_PRIVATELY] }) }
+  }
+
+  /** A new share may be the new place of a missing share whose files are unconfirmed. */
+  #inheritedDoubt(): Pick<SavedShare, 'doubt'> {
+    const doubt = this.#own().find(({ saved }) => saved.doubt !== undefined)?.saved.doubt
+    return doubt === undefined ? {} : { doubt }
   }
 
   /** The share around a path, if the options change what it does with private downloads or tags, and nothing else. */
