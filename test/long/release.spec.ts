@@ -91,6 +91,7 @@ describe(`the archive${missing.length > 0 ? ` (skipped: needs ${missing})` : ''}
         /app\/node(\.exe)?$/,
         /classic-level/,
         /datachannel/,
+        /fs-native-extensions/,
         /udx-native/,
         /sodium-native/
       ])

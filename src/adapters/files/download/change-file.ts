@@ -9,6 +9,7 @@ import { numberedName } from '../../../content/safe-name.ts'
 import { conflict } from '../../../node/api/errors.ts'
 import type { ExpectedFile, MoveOptions, OldFile, Placed } from '../../../node/download/download-ports.ts'
 import { syncFolderSync } from '../../os/atomic-write.ts'
+import { type Exchange, exchangeIn } from '../../os/exchange.ts'
 import { renameFileSync, retryWhileOpen } from '../../os/rename.ts'
 import { isMissing } from '../common/disk-error.ts'
 import { tryLink } from './place-file.ts'
@@ -29,21 +30,61 @@ export function applyChange(change: keyof Changes, args: readonly unknown[]): Pr
  *   nothing was changed
  */
 export function replace(from: string, target: string, old: OldFile): string | undefined {
+  const exchange = exchangeIn(dirname(from))
   const before = statsIfExpected(target, old)
   if (before === undefined) return undefined
-  // With a second link, the old file keeps its name until the new one takes it.
-  const isLinked = tryLink(target, old.trashed) === 'linked'
-  if (!isLinked) renameSync(target, old.trashed)
+  const how = putInTrash(target, old)
+  if (how === 'changed') return undefined
+  const isLinked = how === 'linked'
   let isReplaced = false
+  let displaced: string | undefined
   try {
     if (isLinked ? !isReadyToReplace(target, before, old) : statsAt(target) !== undefined) return undefined
-    renameSync(from, target)
+    if (isLinked && exchange) displaced = swapIn(from, target, old.trashed, exchange)
+    else renameSync(from, target)
     isReplaced = true
   } finally {
     if (!isReplaced && isLinked) unlinkSync(old.trashed)
     else if (!isReplaced) renameIfFree(old.trashed, target)
   }
+  if (displaced !== undefined) {
+    const wasSaved = lstatSync(displaced).ino !== lstatSync(old.trashed).ino
+    if (wasSaved) return restore(displaced, target)
+    unlinkSync(displaced)
+  }
   return wasEdited(old.trashed, before, old) ? restore(old.trashed, target) : target
+}
+
+/** With a second link, the old file keeps its name until the new one takes it. */
+function putInTrash(target: string, old: OldFile): 'linked' | 'moved' | 'changed' {
+  try {
+    if (tryLink(target, old.trashed) === 'linked') return 'linked'
+    renameSync(target, old.trashed)
+    return 'moved'
+  } catch (error) {
+    // `link` also fails like this when another file is renamed over `target` during the call.
+    if (isMissing(error) && statsAt(dirname(old.trashed)) !== undefined) return 'changed'
+    throw error
+  }
+}
+
+/**
+ * Like a rename, but keeps whatever is at `target`, which may have been saved since the last check. The swap happens from the
+ * trash, so that a crash cannot leave the wrong content at `from`.
+ *
+ * @returns the path of the displaced file; undefined if only a rename was possible
+ */
+function swapIn(from: string, target: string, trashed: string, exchange: Exchange): string | undefined {
+  const staged = temporaryBeside(trashed)
+  renameSync(from, staged)
+  if (exchange(staged, target)) return staged
+  try {
+    renameSync(staged, target)
+    return undefined
+  } catch (error) {
+    putBack(staged, from)
+    throw error
+  }
 }
 
 /** The last check of a file that has its link in the trash. Everything that may wait for the disk comes before it. */

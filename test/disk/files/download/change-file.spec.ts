@@ -3,11 +3,13 @@ import { hash } from 'node:crypto'
 import fs from 'node:fs'
 import { move, remove, replace } from '../../../../src/adapters/files/download/change-file.ts'
 import { stampOf } from '../../../../src/adapters/files/download/stamp.ts'
+import { exchangeIn } from '../../../../src/adapters/os/exchange.ts'
 import type { OldFile } from '../../../../src/node/download/download-ports.ts'
 import { replaceBuiltin, stopPretending } from '../../../support/pretend.ts'
 import { SAVES, save } from '../../../support/saves.ts'
 import { type TemporaryFolder, temporaryFolder } from '../temporary.ts'
 
+const NFS = 0x6969
 const CHANGES: Record<string, (path: string, old: OldFile) => unknown> = {
   replaced: (path, old) => replace(`${path}.new`, path, old),
   'replaced by a moved file': (path, replaces) => move(`${path}.new`, path, { replaces }),
@@ -24,16 +26,26 @@ async function examined(folder: TemporaryFolder): Promise<[string, OldFile]> {
   return [path, { stamp: stampOf(fs.lstatSync(path)), size: 3, digests, trashed: folder.join('trashed') }]
 }
 
+const contents = (folder: TemporaryFolder) =>
+  Object.fromEntries(
+    fs.readdirSync(folder.path).map(name => [name, fs.readFileSync(folder.join(name), 'utf8')])
+  )
+
 describe('A file that is saved before any one system call of an update', () => {
   afterEach(stopPretending)
 
-  for (const hasLinks of [true, false])
+  for (const [disk, hasLinks, isLocal] of [
+    ['on the local disk', true, true],
+    ['on a network disk', true, false],
+    ['without hard links', false, false]
+  ] as const)
     for (const [what, change] of Object.entries(CHANGES))
-      it(`keeps its name and text when it is ${what}, ${hasLinks ? 'with' : 'without'} hard links`, async () => {
+      it(`keeps its name and text when it is ${what}, ${disk}`, async () => {
         for (const how of SAVES)
           for (let moment = 0; ; moment++) {
             await using folder = await temporaryFolder()
             const [path, old] = await examined(folder)
+            if (!isLocal) replaceBuiltin(fs, 'statfsSync', () => ({ type: NFS }))
             let calls = 0
             for (const name of ['lstatSync', 'linkSync', 'renameSync', 'unlinkSync'] as const) {
               const call = fs[name]
@@ -56,11 +68,39 @@ describe('A file that is saved before any one system call of an update', () => {
           }
       })
 
+  it('survives although it is renamed into place after the last check', async function () {
+    await using folder = await temporaryFolder()
+    if (exchangeIn(folder.path) === undefined) {
+      this.test!.title += ' [skipped: this disk cannot swap files]'
+      this.skip()
+    }
+    const [path, old] = await examined(folder)
+    const { renameSync } = fs
+    replaceBuiltin(fs, 'renameSync', (from: string, to: string) => {
+      if (from === `${path}.new`) save(path, 'own', 'by rename, keeping the date')
+      renameSync(from, to)
+    })
+    assert.equal(replace(`${path}.new`, path, old), `${path} (2)`)
+    assert.deepEqual(contents(folder), { a: 'own', 'a (2)': 'new', trashed: 'old' })
+  })
+
+  it('is no error if its editor has just moved the old file away', async () => {
+    await using folder = await temporaryFolder()
+    const [path, old] = await examined(folder)
+    const { linkSync } = fs
+    replaceBuiltin(fs, 'linkSync', (from: string, to: string) => {
+      fs.renameSync(path, `${path}~`)
+      linkSync(from, to)
+    })
+    assert.equal(replace(`${path}.new`, path, old), undefined)
+    assert.deepEqual(contents(folder), { 'a~': 'old', 'a.new': 'new' })
+  })
+
   it('is no conflict if it only has a new date', async () => {
     await using folder = await temporaryFolder()
     const [path, old] = await examined(folder)
     fs.utimesSync(path, 2e9, 2e9)
     assert.equal(replace(`${path}.new`, path, old), path)
-    assert.equal(fs.readFileSync(old.trashed, 'utf8'), 'old')
+    assert.deepEqual(contents(folder), { a: 'new', trashed: 'old' })
   })
 })
