@@ -240,6 +240,37 @@ describe('Published paths that are absent', () => {
     assert.deepEqual(marks(), [])
   })
 
+  it('keeps withholding the files of a disk that was unmounted when the owner confirmed', async () => {
+    disks = ['usb']
+    await share({ 'usb/one': '1', kept: 'b' })
+    const [mount, elsewhere] = [join(root, 'usb'), net.folder.join('usb')]
+    await restart(async () => {
+      disks = []
+      await writeTree(mount, { passport: 'passport' })
+      await rename(mount, elsewhere)
+      await net.folder.write('data/private-files.damaged', '')
+    })
+    await net.shares.confirm()
+    const { remarks } = only(net)
+    disks = ['usb']
+    await rename(elsewhere, mount)
+    await net.scan()
+    assert.equal(net.paths.length, 2)
+    assert.match(remarks.join(), /disk.*--confirm/)
+    await net.shares.confirm()
+    await net.scan()
+    assert.deepEqual([net.paths.length, only(net).remarks], [3, []])
+  })
+
+  it('says that an empty directory has replaced the top folder', async () => {
+    await share({ one: '1' })
+    await restart(async () => {
+      await rename(root, `${root} away`)
+      await mkdir(root)
+    })
+    assert.match(only(net).errors[0]!.message, /empty directory/)
+  })
+
   it('stores a change without rewriting the other paths', async () => {
     const file = net.folder.join('other/published.db')
     const store = new SqlitePublishedStore(file)

@@ -216,7 +216,7 @@ export interface SavedShare {
   inode?: string | undefined
   /** Creation time of a shared folder with that inode, ns, because inode numbers are reused. */
   born?: string | undefined
-  /** The ledger's doubt, which was confirmed while this share was missing, so that its files could not be checked. */
+  /** The ledger's doubt, which was confirmed while this share or a disk in it was missing, so that its files could not be checked. */
   doubt?: Doubt | undefined
   /** See scan/lacking-paths.ts. */
   isLacking?: true | undefined

@@ -16,7 +16,13 @@ import { type EntriesPorts, ShareEntries } from './entries/share-entries.ts'
 import { type HashingPorts, ShareHashing } from './hashing/share-hashing.ts'
 import type { Arrival, Offer } from './offer.ts'
 import { setGuard } from './privacy/released-records.ts'
-import { isWithheld, RECEIVED_PRIVATELY, type Verdict, WITHHELD } from './privacy/verdicts.ts'
+import {
+  CONFIRM_WITH_DISK,
+  isWithheld,
+  RECEIVED_PRIVATELY,
+  type Verdict,
+  WITHHELD
+} from './privacy/verdicts.ts'
 import { foldersAbove, PublishedPaths, type WaitReason } from './published-paths.ts'
 import { type ScanPorts, ShareScan } from './scan/share-scan.ts'
 import { isSameState, type KnownFile, ShareFiles } from './share-files.ts'
@@ -101,6 +107,10 @@ export class ShareSync implements Offer {
 
   get isMissing(): boolean {
     return this.#scan.root.isMissing
+  }
+
+  get lacksDisk(): boolean {
+    return this.#scan.disks.missing.size > 0
   }
 
   showKept(kept: Share['kept'], remark: string | undefined): void {
@@ -193,6 +203,7 @@ export class ShareSync implements Offer {
     if (this.saved.includeReceived) view.includeReceived = true
     if (this.#kept !== undefined) view.kept = this.#kept
     if (this.#recoveryRemark !== undefined) view.remarks = [...view.remarks, this.#recoveryRemark]
+    if (this.saved.doubt !== undefined && this.lacksDisk) view.remarks = [...view.remarks, CONFIRM_WITH_DISK]
     if (this.#kept?.isFetching && this.saved.isLacking) view.warning = null
     const single = this.#files.get('')
     if (single !== undefined && this.#ports.ledger.has(single.file, single.entry?.cid ?? ''))

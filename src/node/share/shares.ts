@@ -260,8 +260,8 @@ export class Shares {
 
   /**
    * Publishes what was withheld only because the ledger was damaged or restored. Otherwise, publishes the files that replaced
-   * top folders lack as deleted: confirming a restore must not delete anything. A share that is missing needs another
-   * confirmation when it is back.
+   * top folders lack as deleted: confirming a restore must not delete anything. A share that is missing, or has an unmounted
+   * disk, needs another confirmation when that is back.
    *
    * @param target - a share: only its deletions are published, and nothing that is withheld
    * @throws NodeError `disk`, `not-found`
@@ -274,9 +274,9 @@ export class Shares {
     }
     const doubtful = this.#own().filter(({ saved }) => this.#ledger.doubtIn(saved) !== undefined)
     let confirmsWithheld = this.#ledger.doubt !== undefined
-    for (const { saved, isMissing } of doubtful) {
+    for (const { saved, isMissing, lacksDisk } of doubtful) {
       const isAway = isMissing || typeof (await this.#ports.scanner.inspect(saved.path)) === 'string'
-      saved.doubt = isAway ? this.#ledger.doubtIn(saved) : undefined
+      saved.doubt = isAway || lacksDisk ? this.#ledger.doubtIn(saved) : undefined
       confirmsWithheld ||= !isAway
     }
     await this.#list.save(doubtful.map(({ saved }) => saved))

@@ -9,6 +9,9 @@ export type Verdict = 'own' | 'released' | 'private' | Doubt
 
 export const RECEIVED_PRIVATELY = 'it was received privately'
 
+export const CONFIRM_WITH_DISK =
+  'its new files stay withheld while a disk inside it is missing; mount or forget the disk, then run: p2pnode shares --confirm'
+
 const CONFIRM = 'check them with `p2pnode shares`, then run: p2pnode shares --confirm'
 
 export const WITHHELD = {

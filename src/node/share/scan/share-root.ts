@@ -21,7 +21,15 @@ export interface RootPorts {
   onSaved(): void
 }
 
-export function missingRoot(how: 'missing' | 'unreadable' | 'special'): ShareError {
+export type Absence = 'missing' | 'replaced' | 'unreadable' | 'special'
+
+export function missingRoot(how: Absence): ShareError {
+  if (how === 'replaced')
+    return {
+      path: '',
+      message: 'an empty directory has replaced it; its disk may be unmounted',
+      reason: 'path-missing'
+    }
   return how === 'missing'
     ? { path: '', message: 'it does not exist', reason: 'path-missing' }
     : { path: '', message: 'it cannot be read' }

@@ -23,7 +23,7 @@ import type {
 import { pathInside } from '../share-refusals.ts'
 import { InnerDisks } from './inner-disks.ts'
 import { LackingPaths } from './lacking-paths.ts'
-import { missingRoot, type RootPorts, ShareRoot } from './share-root.ts'
+import { type Absence, missingRoot, type RootPorts, ShareRoot } from './share-root.ts'
 import { ShareWatching } from './share-watching.ts'
 
 /** Each path takes several turns of the event loop, and on a busy node each turn is long. */
@@ -49,6 +49,8 @@ export class ShareScan {
   readonly #watching: ShareWatching
   /** Of the last look at everything. */
   #remarks: string[] = []
+  /** Why the root was last found missing. */
+  #absence: Absence | undefined
   #number = 0
   /** What to look at next: paths inside, or everything. */
   #dirty = new Set<string>()
@@ -157,9 +159,11 @@ export class ShareScan {
   }
 
   /** A folder may be a drive that is away; a file that its folder has lost was deleted. */
-  async #onMissing(how: 'missing' | 'unreadable' | 'special'): Promise<void> {
+  async #onMissing(how: Absence): Promise<void> {
     const { files, onChange } = this.#share
-    if (this.root.onMissing()) {
+    const isNews = this.root.onMissing() || how !== this.#absence
+    this.#absence = how
+    if (isNews) {
       files.clearErrors()
       files.addError(missingRoot(how))
       onChange()
@@ -168,7 +172,11 @@ export class ShareScan {
       await this.#remove([...files.values()])
       this.#entries.removeAll()
     }
-    if (how === 'missing' && this.root.kind === 'file' && (await this.root.isDeleted()))
+    if (
+      (how === 'missing' || how === 'replaced') &&
+      this.root.kind === 'file' &&
+      (await this.root.isDeleted())
+    )
       this.#entries.removeAll()
   }
 
@@ -193,7 +201,7 @@ export class ShareScan {
       isEmpty = false
       this.#take(found, scan)
     }
-    if (isEmpty && isReplaced) return await this.#onMissing('missing')
+    if (isEmpty && isReplaced) return await this.#onMissing('replaced')
     if (published !== undefined)
       this.lacking.compare(published, path => files.get(path)?.scan === scan || files.hasError(path))
     if (!cleared) files.clearErrors()
