@@ -24,7 +24,7 @@ import { TRASH_FOLDER } from './trash-rules.ts'
 const BATCH_ROWS = 500
 const CONCURRENT_FILES = 64
 /** Part files of downloads, and what file managers leave in any folder. */
-const NOT_THE_USERS = /\.[\da-f]{12}_\w{4}\.part$|^(\.DS_Store|Thumbs\.db|desktop\.ini)$/i
+const NOT_THE_USERS = /\.[\da-f]{8,12}_\w{4}\.part$|^(\.DS_Store|Thumbs\.db|desktop\.ini)$/i
 
 export type CheckPorts = Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | 'onError'>
 

@@ -1,0 +1,74 @@
+import assert from 'node:assert/strict'
+import fs from 'node:fs'
+import { join } from 'node:path'
+import { partPath } from '../../src/adapters/files/download/part-file.ts'
+import type { DownloadRecord } from '../../src/node/download/download-record.ts'
+import { EarlierFiles } from '../../src/node/download/placing/earlier-files.ts'
+import { unknownFiles } from '../../src/node/download/placing/local-changes.ts'
+import { Placement } from '../../src/node/download/placing/placement.ts'
+import { Planner } from '../../src/node/download/placing/plan.ts'
+import { newRow } from '../../src/node/placed/placed-index.ts'
+import { systemClock } from '../../src/node/timing/system-clock.ts'
+import { cidOf, ShareFixture } from './share-fixture.ts'
+
+describe('The update after one that was killed', () => {
+  const { signal } = new AbortController()
+  const content = (text: string) => ({ cid: cidOf(text), size: text.length, stamp: null, digests: null })
+  let net: ShareFixture
+  let root: string
+  beforeEach(async () => {
+    net = await ShareFixture.start()
+    root = net.folder.join('copy')
+    fs.mkdirSync(root)
+    net.placed.create({ id: 'copy', target: root, root, isFolder: true })
+  })
+  afterEach(() => net[Symbol.asyncDispose]())
+
+  /** The killed update was replacing `v1` of the file `a` with `v2`. */
+  function leave(files: Record<string, string>, savedAs: string | null = null): void {
+    for (const [name, text] of Object.entries(files)) fs.writeFileSync(join(root, name), text)
+    const versions = { written: content('v1'), wanted: content('v2'), placing: cidOf('v2') }
+    net.placed.write('copy', { rows: [{ ...newRow('a', 'a'), ...versions, savedAs, state: 'pending' }] })
+  }
+
+  function nextRun() {
+    const record = { id: 'run', copy: 'copy', target: root, update: { isConfirmed: true } } as DownloadRecord
+    const base = { files: net.files, placed: net.placed, holdings: net.served, clock: systemClock }
+    const earlier = new EarlierFiles(record, { ...base, replaceable: new Set() }, signal)
+    const row = { ...net.placed.row('copy', 'a')!, wanted: content('v3') }
+    return { record, copy: net.placed.copy('copy')!, ports: { ...base, earlier }, row }
+  }
+
+  async function assertWritesTo(name: string): Promise<void> {
+    const { record, copy, ports, row } = nextRun()
+    const placement = new Placement(record, copy, ports, signal)
+    await placement.begin({ rows: [row] })
+    assert.equal(placement.missing()[0]?.target, join(root, name))
+  }
+
+  it('replaces the conflict copy that was placed but not recorded', async () => {
+    leave({ a: 'edited', 'a (2)': 'unrelated', 'a (3)': 'v2' })
+    await assertWritesTo('a (3)')
+  })
+
+  it("does not mistake another of the author's files for that copy", async () => {
+    leave({ a: 'edited', 'a (2)': 'v2' })
+    net.placed.write('copy', { rows: [{ ...newRow('a (2)', 'a (2)'), written: content('v2') }] })
+    await assertWritesTo('a (3)')
+  })
+
+  it('recognises a conflict copy that has taken over the original name', async () => {
+    leave({ 'a (2)': 'v2' }, 'a (2)')
+    const { record, copy, ports, row } = nextRun()
+    const killedAfterPlanning = new Planner(record, copy, { ...ports, oldFile: () => assert.fail() }, signal)
+    await killedAfterPlanning.examine([{ row, action: 'add', found: undefined }])
+    assert.deepEqual(fs.readdirSync(root), ['a'])
+    await assertWritesTo('a')
+  })
+
+  it("does not list part files as the user's", async () => {
+    leave({ a: 'v1', [partPath('a', '0123456789ab_Jz5d')]: 'v', 'own.part': 'own' })
+    const { copy, ports } = nextRun()
+    assert.deepEqual(await Array.fromAsync(unknownFiles(copy, '', ports)), ['own.part'])
+  })
+})
