@@ -252,6 +252,7 @@ describe('Published paths that are absent', () => {
     })
     await net.shares.confirm()
     const { remarks } = only(net)
+    assert.ok(net.shares.warnings()[0]?.message.startsWith(root))
     disks = ['usb']
     await rename(elsewhere, mount)
     await net.scan()

@@ -93,6 +93,9 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'nota: si moviste {}, ejecuta: p2pnode share --moved {} RUTA_NUEVA',
   '{} is also called {}, and is still shared; to stop sharing it: p2pnode unshare {}':
     '{} también se llama {} y se sigue compartiendo; para dejar de compartirlo: p2pnode unshare {}',
+  'to list them: p2pnode share --dry-run "{}"': 'para verlos: p2pnode share --dry-run "{}"',
+  'note: confirmed files may be listed as withheld until the scan ends':
+    'nota: los archivos confirmados pueden figurar como retenidos hasta que termine la exploración',
   'not shared: {}': 'sin compartir: {}',
   'waiting: {}': 'en espera: {}',
   'waiting: {}: {}': 'en espera: {}: {}',

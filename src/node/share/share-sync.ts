@@ -203,7 +203,8 @@ export class ShareSync implements Offer {
     if (this.saved.includeReceived) view.includeReceived = true
     if (this.#kept !== undefined) view.kept = this.#kept
     if (this.#recoveryRemark !== undefined) view.remarks = [...view.remarks, this.#recoveryRemark]
-    if (this.saved.doubt !== undefined && this.lacksDisk) view.remarks = [...view.remarks, CONFIRM_WITH_DISK]
+    if (this.#ports.ledger.doubtIn(this.saved) !== undefined && this.lacksDisk)
+      view.remarks = [...view.remarks, CONFIRM_WITH_DISK]
     if (this.#kept?.isFetching && this.saved.isLacking) view.warning = null
     const single = this.#files.get('')
     if (single !== undefined && this.#ports.ledger.has(single.file, single.entry?.cid ?? ''))

@@ -15,7 +15,7 @@ import { HashQueue } from './hashing/hash-queue.ts'
 import type { Offer } from './offer.ts'
 import type { PrivateLedger } from './privacy/private-ledger.ts'
 import { listingPaths } from './privacy/released-records.ts'
-import { RECEIVED_PRIVATELY, type Verdict } from './privacy/verdicts.ts'
+import { RECEIVED_PRIVATELY, type Verdict, WITHHELD } from './privacy/verdicts.ts'
 import { ShareFiles } from './share-files.ts'
 import type { ShareList } from './share-list.ts'
 import {
@@ -158,10 +158,16 @@ export class Shares {
   }
 
   warnings(): Problem[] {
-    return this.suspended().map(({ path, network }) => ({
-      reason: 'share-suspended',
-      message: `${path} was ${network === this.#list.network ? 'unshared or given another audience after this list of shares was saved' : 'shared in another network'}, so it is not offered. To offer it: p2pnode share PATH; to forget it: p2pnode unshare PATH`
-    }))
+    const unconfirmed = this.#own().flatMap(({ saved: { path, doubt } }): Problem[] =>
+      doubt === undefined ? [] : [{ ...WITHHELD[doubt], message: `${path}: ${WITHHELD[doubt].message}` }]
+    )
+    const suspended = this.suspended().map(
+      ({ path, network }): Problem => ({
+        reason: 'share-suspended',
+        message: `${path} was ${network === this.#list.network ? 'unshared or given another audience after this list of shares was saved' : 'shared in another network'}, so it is not offered. To offer it: p2pnode share PATH; to forget it: p2pnode unshare PATH`
+      })
+    )
+    return [...unconfirmed, ...suspended]
   }
 
   /** The user's shares that were made for another network, or that an old list has brought back. */

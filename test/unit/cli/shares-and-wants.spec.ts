@@ -102,6 +102,12 @@ describe('commands for shares and wants', () => {
     assert.match((await command('shares')).out, RegExp(`p2pnode share --moved ${share.id} NEW_PATH`))
   })
 
+  it('shares --confirm says that its list may be out of date during a scan', async () => {
+    const share = await node.share(resolve('/music'))
+    share.state = 'scanning'
+    assert.match((await command('shares --confirm')).err, /until the scan ends/)
+  })
+
   it('share says that there is more to come than its table shows', async () => {
     const share = node.share.bind(node)
     node.share = async path => Object.assign(await share(path), { files: 0, pending: 0 })
@@ -225,7 +231,10 @@ describe('commands for shares and wants', () => {
     const share = await node.share('/music')
     Object.assign(share, { errors: [{ path: 'a', message: 'permission denied' }], moreErrors: 1_200 })
     const { out } = await command('shares')
-    assert.ok(out.endsWith('not shared: a: permission denied\nnot shared: 1,200 more files\n'), out)
+    assert.match(
+      out,
+      /not shared: a: permission denied\nnot shared: 1,200 more files\n.*share --dry-run ".+"\n$/
+    )
   })
 
   it('shares prints full paths in its notes when it lists several shares', async () => {

@@ -27,7 +27,7 @@ export function missingRoot(how: Absence): ShareError {
   if (how === 'replaced')
     return {
       path: '',
-      message: 'an empty directory has replaced it; its disk may be unmounted',
+      message: 'the folder was replaced by an empty directory; check that its disk is mounted',
       reason: 'path-missing'
     }
   return how === 'missing'
