@@ -5,6 +5,7 @@ import { partPath } from '../../src/adapters/files/download/part-file.ts'
 import type { DownloadRecord } from '../../src/node/download/download-record.ts'
 import { EarlierFiles } from '../../src/node/download/placing/earlier-files.ts'
 import { unknownFiles } from '../../src/node/download/placing/local-changes.ts'
+import { manifestOf } from '../../src/node/download/placing/on-disk.ts'
 import { Placement } from '../../src/node/download/placing/placement.ts'
 import { Planner } from '../../src/node/download/placing/plan.ts'
 import { newRow } from '../../src/node/placed/placed-index.ts'
@@ -46,14 +47,21 @@ describe('The update after one that was killed', () => {
     assert.equal(placement.missing()[0]?.target, join(root, name))
   }
 
-  it('replaces the conflict copy that was placed but not recorded', async () => {
-    leave({ a: 'edited', 'a (2)': 'unrelated', 'a (3)': 'v2' })
-    await assertWritesTo('a (3)')
+  it('replaces the copy that was placed beside a concurrent save', async () => {
+    leave({ a: 'v1' })
+    const { record, copy, ports, row } = nextRun()
+    const killed = new Placement(record, copy, ports, signal)
+    await killed.begin({ rows: [{ ...row, wanted: content('v2') }] })
+    const [target, path] = [join(root, 'a'), join(root, 'a (2)')]
+    killed.announce([target])
+    fs.writeFileSync(target, 'edited')
+    fs.writeFileSync(path, 'v2')
+    killed.onPlaced(target, { path, manifest: manifestOf(content('v2')), outcome: 'written' })
+    await assertWritesTo('a (2)')
   })
 
-  it("does not mistake another of the author's files for that copy", async () => {
+  it("leaves the user's own numbered copy alone", async () => {
     leave({ a: 'edited', 'a (2)': 'v2' })
-    net.placed.write('copy', { rows: [{ ...newRow('a (2)', 'a (2)'), written: content('v2') }] })
     await assertWritesTo('a (3)')
   })
 

@@ -201,7 +201,7 @@ export class Placement {
     const step = this.#wanted.get(target) as Settled
     this.#touch(path)
     if (outcome === 'skipped') return void Object.assign(step, { action: 'skipped' })
-    if (path !== target) step.row.savedAs = this.#inside(path)
+    if (path !== target) this.#onSavedBeside(step.row, path)
     if (step.action === 'replace' && path === target) this.#report.replaced.push(target)
     else if (step.row.savedAs === null) this.#report.added++
     step.file = { path: step.row.path, placed: path, manifest, placedAt: this.#ports.clock.now(), stamp }
@@ -315,6 +315,16 @@ export class Placement {
     }
   }
 
+  /** An update records the unplanned name at once: after an interruption, the file would count as the user's. */
+  #onSavedBeside(row: Row, path: string): void {
+    row.savedAs = this.#inside(path)
+    try {
+      if (this.#record.update) this.#ports.placed.write(this.copy.id, { rows: [row] })
+    } catch (error) {
+      this.#ports.onError?.(error)
+    }
+  }
+
   /** Removed files whose content is wanted under another name, by cid. */
   #donorsFor(wanted: readonly Step[]): Map<string, Step[]> {
     const spare = this.#gone.filter(({ action }) => action === 'remove' || action === 'kept')
@@ -420,7 +430,7 @@ export class Placement {
     const manifest: Manifest = manifestOf(content as NonNullable<typeof content>)
     const { origin } = donor.row
     if (trashed !== undefined) this.#report.removed.splice(this.#report.removed.lastIndexOf(from), 1)
-    if (moved.path !== to) step.row.savedAs = this.#inside(moved.path)
+    if (moved.path !== to) this.#onSavedBeside(step.row, moved.path)
     else if (step.action === 'replace') this.#report.replaced.push(to)
     if (from !== to) this.#moved.push({ from, to })
     donor.action = donor.row.savedAs === null ? 'forget' : 'orphan'
@@ -479,7 +489,7 @@ export class Placement {
           return this.#touch(to)
         }
         file.placed = await files.trash.restore(trashed, path)
-        if (file.placed !== path) row.savedAs = this.#inside(file.placed)
+        if (file.placed !== path) this.#onSavedBeside(row, file.placed)
       }
     )
   }

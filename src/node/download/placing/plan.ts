@@ -212,7 +212,6 @@ export class Planner {
     const { row } = step
     const isProtected = await this.isProtected(row.path)
     const isReachable = !(await this.isBlocked(posix.dirname(row.path)))
-    if (isReachable && !isProtected) await this.#findUnrecordedCopy(row)
     if (isReachable && row.savedAs !== null) await this.#settle(row)
     step.found = isReachable ? await this.#look(row, placeOf(row)) : undefined
     // An interrupted update may have replaced the file with a folder already.
@@ -244,26 +243,9 @@ export class Planner {
     )
   }
 
-  /** If the user saved a file while it was being replaced, the author's got a number, which an interrupted run has not recorded. */
-  async #findUnrecordedCopy(row: Row): Promise<void> {
-    const { files, placed } = this.#ports
-    if (row.state !== 'pending' || row.placing === null) return
-    const place = placeOf(row)
-    for (let number = 2; ; number++) {
-      const path = posix.join(posix.dirname(place), files.numberedName(posix.basename(place), number))
-      if ((await files.lstat(this.#absolute(path))) === undefined) return
-      if (number === 2 && this.#whose(row, place, await this.#look(row, place)).whose === 'ours') return
-      const isTaken = this.#reserved.has(pathKey(path)) || placed.at(this.#copy.id, path).length > 0
-      if (isTaken || cidOf(await this.#look(row, path)) !== row.placing) continue
-      row.savedAs = path
-      this.#reserved.add(pathKey(path))
-      return
-    }
-  }
-
   /** Ends a conflict if one of its two files is gone, or they no longer differ. */
   async #settle(row: Row): Promise<void> {
-    const { files, placed, oldFile } = this.#ports
+    const { files, oldFile } = this.#ports
     const [path, beside] = [this.#absolute(row.path), this.#absolute(placeOf(row))]
     const [local, copy] = [await this.#look(row, row.path), await this.#look(row, placeOf(row))]
     const hasCopy = this.#whose(row, placeOf(row), copy).whose === 'ours'
@@ -274,9 +256,7 @@ export class Planner {
       await files.trash.add(this.#copy.root, beside, await oldFile(beside, copy as FoundFile))
     else if (hasCopy) {
       const replaces = whose === 'earlier' ? await oldFile(path, local as FoundFile) : undefined
-      // `placing` identifies a file only at the row's place, so the index has to know the new one first.
-      const stored = isIntact(copy, row.written) ? undefined : placed.row(this.#copy.id, row.source)
-      if (stored) placed.write(this.#copy.id, { rows: [{ ...stored, savedAs: null, state: 'pending' }] })
+      if (!isIntact(copy, row.written)) this.#recordWritten(row, copy as FoundFile)
       const now = (await files.move(beside, path, { replaces }))?.path ?? beside
       row.savedAs = this.#inside(row, now)
       if (now !== path) return
@@ -284,6 +264,14 @@ export class Planner {
     // What was never placed beside the local file says nothing about that file.
     if (!hasCopy) row.placing = null
     row.savedAs = null
+  }
+
+  /** `placing` identifies a file only at the row's place, so it would not after a move and a crash. */
+  #recordWritten({ source }: Row, { content }: FoundFile): void {
+    const { placed } = this.#ports
+    const stored = placed.row(this.#copy.id, source)
+    if (stored)
+      placed.write(this.#copy.id, { rows: [{ ...stored, written: content ?? null, origin: 'local' }] })
   }
 
   async #look(row: Row, inside: string): Promise<Found> {
