@@ -39,9 +39,14 @@ export function replace(from: string, target: string, old: OldFile): string | un
   let isReplaced = false
   let displaced: string | undefined
   try {
-    if (isLinked ? !isReadyToReplace(target, before, old) : statsAt(target) !== undefined) return undefined
-    if (isLinked && exchange) displaced = swapIn(from, target, old.trashed, exchange)
-    else renameSync(from, target)
+    if (isLinked && exchange) {
+      if (!isReadyToReplace(target, before, old)) return undefined
+      displaced = swapIn(from, target, old.trashed, exchange)
+    }
+    if (displaced === undefined) {
+      if (isLinked ? !isReadyToReplace(target, before, old) : statsAt(target) !== undefined) return undefined
+      renameSync(from, target)
+    }
     isReplaced = true
   } finally {
     if (!isReplaced && isLinked) unlinkSync(old.trashed)
@@ -72,19 +77,14 @@ function putInTrash(target: string, old: OldFile): 'linked' | 'moved' | 'changed
  * Like a rename, but keeps whatever is at `target`, which may have been saved since the last check. The swap happens from the
  * trash, so that a crash cannot leave the wrong content at `from`.
  *
- * @returns the path of the displaced file; undefined if only a rename was possible
+ * @returns the path of the displaced file; undefined if the swap failed, and nothing has changed
  */
 function swapIn(from: string, target: string, trashed: string, exchange: Exchange): string | undefined {
   const staged = temporaryBeside(trashed)
   renameSync(from, staged)
   if (exchange(staged, target)) return staged
-  try {
-    renameSync(staged, target)
-    return undefined
-  } catch (error) {
-    putBack(staged, from)
-    throw error
-  }
+  putBack(staged, from)
+  return undefined
 }
 
 /** The last check of a file that has its link in the trash. Everything that may wait for the disk comes before it. */
@@ -123,7 +123,8 @@ export function move(from: string, to: string, { expected, replaces }: MoveOptio
   if (path === undefined) return undefined
   const stamp = stampAfterRename(path, before)
   if (expected === undefined || !wasEdited(path, before, expected)) return { path, placed: true, stamp }
-  putBack(path, from)
+  // The save may have been made under either name, so it keeps both where possible.
+  if (tryLink(path, from) !== 'linked') putBack(path, from)
   return undefined
 }
 

@@ -68,20 +68,47 @@ describe('A file that is saved before any one system call of an update', () => {
           }
       })
 
-  it('survives although it is renamed into place after the last check', async function () {
-    await using folder = await temporaryFolder()
-    if (exchangeIn(folder.path) === undefined) {
-      this.test!.title += ' [skipped: this disk cannot swap files]'
-      this.skip()
-    }
-    const [path, old] = await examined(folder)
-    const { renameSync } = fs
-    replaceBuiltin(fs, 'renameSync', (from: string, to: string) => {
-      if (from === `${path}.new`) save(path, 'own', 'by rename, keeping the date')
-      renameSync(from, to)
+  for (const [what, edit, expected] of [
+    [
+      'survives although it is renamed into place',
+      (path: string) => save(path, 'own', 'by rename, keeping the date'),
+      { a: 'own', 'a (2)': 'new', trashed: 'old' }
+    ],
+    [
+      'keeps its name free if it is moved away',
+      (path: string) => fs.renameSync(path, `${path}~`),
+      { 'a~': 'old', 'a.new': 'new' }
+    ]
+  ] as const)
+    it(`${what} after the last check`, async function () {
+      await using folder = await temporaryFolder()
+      if (exchangeIn(folder.path) === undefined) {
+        this.test!.title += ' [skipped: this disk cannot swap files]'
+        this.skip()
+      }
+      const [path, old] = await examined(folder)
+      const { renameSync } = fs
+      replaceBuiltin(fs, 'renameSync', (from: string, to: string) => {
+        if (from === `${path}.new`) edit(path)
+        renameSync(from, to)
+      })
+      assert.equal(replace(`${path}.new`, path, old), 'a' in expected ? `${path} (2)` : undefined)
+      assert.deepEqual(contents(folder), expected)
     })
-    assert.equal(replace(`${path}.new`, path, old), `${path} (2)`)
-    assert.deepEqual(contents(folder), { a: 'own', 'a (2)': 'new', trashed: 'old' })
+
+  it('keeps its name if another file has just been moved there', async () => {
+    for (const how of SAVES) {
+      await using folder = await temporaryFolder()
+      const [path, expected] = await examined(folder)
+      const { unlinkSync } = fs
+      replaceBuiltin(fs, 'unlinkSync', (aside: string) => {
+        stopPretending()
+        save(`${path}.moved`, 'own', how)
+        unlinkSync(aside)
+      })
+      assert.equal(move(path, `${path}.moved`, { expected }), undefined)
+      assert.equal(contents(folder)['a.moved'], 'own', how)
+    }
   })
 
   it('is no error if its editor has just moved the old file away', async () => {
