@@ -263,6 +263,15 @@ describe('Published paths that are absent', () => {
     assert.deepEqual([net.paths.length, only(net).remarks], [3, []])
   })
 
+  it('does not confirm a share whose disk was unmounted since its last scan', async () => {
+    disks = ['usb']
+    await share({ 'usb/one': '1' })
+    await restart(() => net.folder.write('data/private-files.damaged', ''))
+    disks = []
+    await net.shares.confirm()
+    assert.equal(net.shares.warnings().length, 1)
+  })
+
   it('says that an empty directory has replaced the top folder', async () => {
     await share({ one: '1' })
     await restart(async () => {

@@ -387,7 +387,7 @@ async function shares({ client, out, world, dataFolder }: Context, flags: Shares
   ]
   out.result({ ...list, ...served }, () => withInvocation(tables().filter(Boolean).join('\n'), world))
   if (flags.confirm === true && list.shares.some(({ state }) => state === 'scanning'))
-    out.note(t`note: confirmed files may be listed as withheld until the scan ends`)
+    out.note(t`note: confirmed files may still be listed as "not shared" until the scan finishes`)
   if ((await readApiFile(dataFolder))?.temporary) out.note(`note: ${TEMPORARY_NOTICE}`)
   else if (list.shares.length + Object.keys(served).length === 0)
     out.note('nothing is shared; share a folder with: p2pnode share PATH')
@@ -511,7 +511,7 @@ function shareTable(shares: readonly Share[], screen: Screen, known: Nicknames):
   if (more > 0) told.push(`${t`not shared: ${count(more, 'more file')}`}\n`)
   for (const { path, moreErrors, reshared } of shares)
     if (moreErrors > 0 && !reshared)
-      told.push(`  ${t`to list them: p2pnode share --dry-run "${safe(path)}"`}\n`)
+      told.push(`  ${t`to list all files of ${safe(path)}, run: p2pnode share --dry-run PATH`}\n`)
   for (const { id, name, errors, reshared } of shares)
     if (!reshared && errors.some(({ path, reason }) => path === '' && reason === 'path-missing'))
       told.push(`${t`note: if you moved ${safe(name)}, run: p2pnode share --moved ${id} NEW_PATH`}\n`)

@@ -93,9 +93,10 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'nota: si moviste {}, ejecuta: p2pnode share --moved {} RUTA_NUEVA',
   '{} is also called {}, and is still shared; to stop sharing it: p2pnode unshare {}':
     '{} también se llama {} y se sigue compartiendo; para dejar de compartirlo: p2pnode unshare {}',
-  'to list them: p2pnode share --dry-run "{}"': 'para verlos: p2pnode share --dry-run "{}"',
-  'note: confirmed files may be listed as withheld until the scan ends':
-    'nota: los archivos confirmados pueden figurar como retenidos hasta que termine la exploración',
+  'to list all files of {}, run: p2pnode share --dry-run PATH':
+    'para ver todos los archivos de {}, ejecuta: p2pnode share --dry-run RUTA',
+  'note: confirmed files may still be listed as "not shared" until the scan finishes':
+    'nota: los archivos confirmados pueden seguir apareciendo como «sin compartir» hasta que termine el escaneo',
   'not shared: {}': 'sin compartir: {}',
   'waiting: {}': 'en espera: {}',
   'waiting: {}: {}': 'en espera: {}: {}',

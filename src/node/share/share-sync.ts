@@ -109,8 +109,11 @@ export class ShareSync implements Offer {
     return this.#scan.root.isMissing
   }
 
-  get lacksDisk(): boolean {
-    return this.#scan.disks.missing.size > 0
+  /** Whether its root and all disks inside are there, both now and as of the last scan. */
+  async isPresent(): Promise<boolean> {
+    const { root, disks } = this.#scan
+    if (root.isMissing || typeof (await root.inspect()) === 'string') return false
+    return !(await disks.hasChanged(root.real)) && disks.missing.size === 0
   }
 
   showKept(kept: Share['kept'], remark: string | undefined): void {
@@ -203,7 +206,7 @@ export class ShareSync implements Offer {
     if (this.saved.includeReceived) view.includeReceived = true
     if (this.#kept !== undefined) view.kept = this.#kept
     if (this.#recoveryRemark !== undefined) view.remarks = [...view.remarks, this.#recoveryRemark]
-    if (this.#ports.ledger.doubtIn(this.saved) !== undefined && this.lacksDisk)
+    if (this.#ports.ledger.doubtIn(this.saved) !== undefined && this.#scan.disks.missing.size > 0)
       view.remarks = [...view.remarks, CONFIRM_WITH_DISK]
     if (this.#kept?.isFetching && this.saved.isLacking) view.warning = null
     const single = this.#files.get('')

@@ -280,10 +280,10 @@ export class Shares {
     }
     const doubtful = this.#own().filter(({ saved }) => this.#ledger.doubtIn(saved) !== undefined)
     let confirmsWithheld = this.#ledger.doubt !== undefined
-    for (const { saved, isMissing, lacksDisk } of doubtful) {
-      const isAway = isMissing || typeof (await this.#ports.scanner.inspect(saved.path)) === 'string'
-      saved.doubt = isAway || lacksDisk ? this.#ledger.doubtIn(saved) : undefined
-      confirmsWithheld ||= !isAway
+    for (const sync of doubtful) {
+      const isPresent = await sync.isPresent()
+      sync.saved.doubt = isPresent ? undefined : this.#ledger.doubtIn(sync.saved)
+      confirmsWithheld ||= isPresent
     }
     await this.#list.save(doubtful.map(({ saved }) => saved))
     if (!confirmsWithheld) for (const sync of this.#own()) sync.confirmLacking()

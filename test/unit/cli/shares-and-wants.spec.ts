@@ -105,7 +105,7 @@ describe('commands for shares and wants', () => {
   it('shares --confirm says that its list may be out of date during a scan', async () => {
     const share = await node.share(resolve('/music'))
     share.state = 'scanning'
-    assert.match((await command('shares --confirm')).err, /until the scan ends/)
+    assert.match((await command('shares --confirm')).err, /until the scan finishes/)
   })
 
   it('share says that there is more to come than its table shows', async () => {
@@ -233,7 +233,7 @@ describe('commands for shares and wants', () => {
     const { out } = await command('shares')
     assert.match(
       out,
-      /not shared: a: permission denied\nnot shared: 1,200 more files\n.*share --dry-run ".+"\n$/
+      /not shared: a: permission denied\nnot shared: 1,200 more files\n.*share --dry-run PATH\n$/
     )
   })
 

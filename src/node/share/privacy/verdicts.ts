@@ -10,7 +10,7 @@ export type Verdict = 'own' | 'released' | 'private' | Doubt
 export const RECEIVED_PRIVATELY = 'it was received privately'
 
 export const CONFIRM_WITH_DISK =
-  'new files are withheld because a disk inside this folder is not mounted; mount the disk, check the withheld files, then run: p2pnode shares --confirm'
+  'this share cannot be confirmed while a disk inside it is unmounted; mount the disk, check the withheld files, then run: p2pnode shares --confirm'
 
 const CONFIRM = 'check them with `p2pnode shares`, then run: p2pnode shares --confirm'
 
