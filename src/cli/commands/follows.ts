@@ -5,6 +5,7 @@
 import { existsSync } from 'node:fs'
 import { type Command, Option } from 'commander'
 import { formatBytes } from '../../base/format-bytes.ts'
+import { quotable } from '../../base/quotable.ts'
 import type { Follow } from '../../node/api/api.ts'
 import { badInput } from '../../node/api/errors.ts'
 import { peerName } from '../../typed/peer-name.ts'
@@ -157,7 +158,7 @@ export function followDetails(follow: Follow): string[] {
     ...some(kept.map(path => `kept, because the author may have lost it in a restore: ${path}`)),
     ...(kept.length > 0
       ? [
-          `to discard the ${count(kept.length + (follow.moreKept ?? 0), 'kept file')}: p2pnode follows --resolve "${follow.path}" --keep theirs`
+          `to discard the ${count(kept.length + (follow.moreKept ?? 0), 'kept file')}: p2pnode follows --resolve "${quotable(follow.path, 'PATH')}" --keep theirs`
         ]
       : []),
     ...some(extra.map(path => `not in the author's folder: ${path}`)),

@@ -8,6 +8,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Command } from 'commander'
 import { readApiFile } from '../../adapters/http/api-file.ts'
 import { formatBytes } from '../../base/format-bytes.ts'
+import { quotable } from '../../base/quotable.ts'
 import { type ApiClient, nicknames } from '../../client/client.ts'
 import { CliError, errorReport } from '../../client/errors.ts'
 import { EXIT, exitCodeOf } from '../../client/exit-codes.ts'
@@ -482,7 +483,7 @@ function waitingText(root: string, { path, why, wasPublished }: WaitingFile, sho
     ? t`waiting: ${safe(shown)}: ${cause}; followers keep their copy`
     : t`waiting: ${safe(shown)}: ${cause}`
   if (why !== 'disk-missing') return line
-  return `${line}\n  ${t`if the disk is gone for good: p2pnode shares --forget-disk "${safe(join(root, path))}"`}`
+  return `${line}\n  ${t`if the disk is gone for good: p2pnode shares --forget-disk "${quotable(safe(join(root, path)), 'PATH')}"`}`
 }
 
 function shareTable(shares: readonly Share[], screen: Screen, known: Nicknames): string {
@@ -529,7 +530,7 @@ function shareTable(shares: readonly Share[], screen: Screen, known: Nicknames):
       told.push(`${t`note: ${safe(path)}: ${t('its music is searchable by artist, album and title')}`}\n`)
     if (suggestsTags)
       told.push(
-        `${t`note: this share is mostly music; to let peers find it by artist, album and title: p2pnode share --tags "${safe(path)}"`}\n`
+        `${t`note: this share is mostly music; to let peers find it by artist, album and title: p2pnode share --tags "${quotable(safe(path), 'PATH')}"`}\n`
       )
   }
   for (const { id, path, kept } of shares)

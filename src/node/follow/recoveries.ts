@@ -1,8 +1,10 @@
 /**
  * Tracks which followers keep files that this node has lost, and retries each requested recovery until it has finished.
  */
+
 import { dirname } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
+import { quotable } from '../../base/quotable.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import type { VersionRequest } from '../../wire/follow-message.ts'
 import type { Share } from '../api/api.ts'
@@ -111,7 +113,7 @@ export class Recoveries {
     if (facts === undefined) {
       const groupFolder = destinations.groupFolderName(dirname(path))
       const advice = groupFolder
-        ? `get it back with: p2pnode group folder join "${groupFolder}"`
+        ? `get it back with: p2pnode group folder join "${quotable(groupFolder, 'NAME')}"`
         : `first create it, or name another folder with: p2pnode share --moved ${id} PATH`
       throw conflict(`${path} is missing; ${advice}`, 'path-missing')
     }

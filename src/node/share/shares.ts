@@ -4,6 +4,7 @@
 
 import { basename, dirname, join, resolve, sep } from 'node:path'
 import { abortable } from '../../base/abort.ts'
+import { quotable } from '../../base/quotable.ts'
 import type { Problem } from '../../base/reasons.ts'
 import { reasonOf } from '../../base/reasons.ts'
 import type { Entry } from '../../wire/entry.ts'
@@ -466,7 +467,7 @@ export class Shares {
     const groupFolder = destinations.groupFolderName(old) ?? destinations.groupFolderName(dirname(old))
     if (groupFolder !== undefined)
       throw conflict(
-        `${old} belongs to a group folder; move its whole directory, and run: p2pnode group folder join "${groupFolder}" -o DIRECTORY`,
+        `${old} belongs to a group folder; move its whole directory, and run: p2pnode group folder join "${quotable(groupFolder, 'NAME')}" -o DIRECTORY`,
         'group-folder-place'
       )
     const share = await this.setPath((await this.#find(target)).saved.id, path)

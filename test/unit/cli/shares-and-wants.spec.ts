@@ -108,6 +108,17 @@ describe('commands for shares and wants', () => {
     assert.match((await command('shares --confirm')).err, /until the scan finishes/)
   })
 
+  it('shares suggests no command in which a shell would interpret a name', async () => {
+    const share = await node.share(resolve('/music'))
+    const hint = async (path: string): Promise<string> => {
+      share.waiting = [{ path, why: 'disk-missing', wasPublished: true }]
+      return (await command('shares')).out
+    }
+    assert.match(await hint("Ana's disk"), /--forget-disk ".*Ana's disk"/)
+    for (const path of ['$(id)', '`id`', 'a"b', '%HOME%'])
+      assert.match(await hint(path), /--forget-disk "PATH"/)
+  })
+
   it('share says that there is more to come than its table shows', async () => {
     const share = node.share.bind(node)
     node.share = async path => Object.assign(await share(path), { files: 0, pending: 0 })
