@@ -9,7 +9,7 @@ import { CliError } from '../client/errors.ts'
 import type { Parsed } from '../node/api/operations.ts'
 import type { Context } from './context.ts'
 import { nextLine } from './input/next-line.ts'
-import { suggestedPath, withInvocation } from './invocation.ts'
+import { quoted, withInvocation } from './invocation.ts'
 import { t } from './language/language.ts'
 import { safe } from './render/safe-text.ts'
 import { count } from './render/units.ts'
@@ -31,7 +31,7 @@ export async function askAboutHome(
   const path = safe(body.path)
   const size = await sizeOf(node, body)
   const what = t`${path} contains your entire home folder (${size})`
-  const list = `p2pnode share --dry-run ${suggestedPath(path, context.world)}`
+  const list = `p2pnode share --dry-run ${quoted(path, context.world)}`
   const refusal = t`${what}. To share it, add --yes. To list the files, run: ${list}`
   await confirm(
     context,

@@ -55,11 +55,6 @@ export function withInvocation(text: string, place: Place): string {
   return text.replace(SUGGESTED_COMMAND, () => invocation(place))
 }
 
-/** A path as an argument of a suggested command: quoted on Windows, where spaces in paths are common. */
-export function suggestedPath(path: string, place: Place): string {
-  return place.platform === 'win32' ? quoted(path, place) : path
-}
-
 /** A command for the node of a data folder, which is named unless it is the usual one. */
 export function commandFor(world: Place, dataFolder: string, words: string): string {
   const { env, home } = world

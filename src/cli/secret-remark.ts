@@ -7,7 +7,7 @@ import { holdsCredentials, secretIn } from '../adapters/files/share/secrets.ts'
 import { stat } from '../adapters/os/user-fs.ts'
 import { realOrGiven } from '../adapters/system/home-folder.ts'
 import type { Context } from './context.ts'
-import { suggestedPath } from './invocation.ts'
+import { quoted } from './invocation.ts'
 import { t } from './language/language.ts'
 import { safe } from './render/safe-text.ts'
 
@@ -30,7 +30,7 @@ export async function remarkOnSecret({ out, world }: Context, path: string): Pro
   const secret = await secretAt(path)
   if (secret !== undefined)
     out.note(
-      t`${safe(path)} looks like ${secret}; to stop sharing it: p2pnode unshare ${suggestedPath(safe(path), world)}`
+      t`${safe(path)} looks like ${secret}; to stop sharing it: p2pnode unshare ${quoted(safe(path), world)}`
     )
 }
 

@@ -10,6 +10,7 @@ import { type ApiAccess, readApiFile } from '../adapters/http/api-file.ts'
 import { TERMINAL_HEADER } from '../adapters/http/terminal.ts'
 import { EventParser } from '../base/event-parser.ts'
 import { operationUrl, splitOperation, type UrlParts } from '../base/operation-url.ts'
+import { quotable } from '../base/quotable.ts'
 import { asReason } from '../base/reasons.ts'
 import type { Arguments, EventOf, Input, Output, With } from '../node/api/operations.ts'
 import { CliError, type ErrorReport } from './errors.ts'
@@ -185,7 +186,7 @@ export async function openClient(
   dataFolder: string,
   signal: AbortSignal,
   terminal?: string,
-  start = `p2pnode start --data ${dataFolder}`
+  start = `p2pnode start --data "${quotable(dataFolder, 'PATH')}"`
 ): Promise<ApiClient> {
   const advice = `no node is running with the data folder ${dataFolder}\nstart one with: ${start}`
   const access = await readApiFile(dataFolder).catch(cause => {

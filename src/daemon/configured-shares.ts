@@ -9,6 +9,7 @@ import {
   JsonConfiguredShareStore
 } from '../adapters/files/share/configured-share-store.ts'
 import { holdsHome, homeNotShared, realOrGiven } from '../adapters/system/home-folder.ts'
+import { quotable } from '../base/quotable.ts'
 import { problemOf, reasonOf, type Warning } from '../base/reasons.ts'
 import { isInside } from '../node/share/share-refusals.ts'
 import type { Shares } from '../node/share/shares.ts'
@@ -101,7 +102,7 @@ export class ConfiguredShares {
       return
     if (await this.#isWithheld(path, real))
       return this.#warn(
-        `${path} is not shared, because this node has left a group since it was last shared. To share it in this network: p2pnode share ${path}`
+        `${path} is not shared, because this node has left a group since it was last shared. To share it in this network: p2pnode share "${quotable(path, 'PATH')}"`
       )
     await this.#shares.share(path).catch((error: Error) => {
       if (reasonOf(error) !== 'already-shared') this.#warn(error)

@@ -14,7 +14,7 @@ import type { Context, Runner } from '../context.ts'
 import { confirmHome } from '../home-question.ts'
 import { typedPath } from '../input/paths.ts'
 import { parseWhole } from '../input/values.ts'
-import { suggestedPath } from '../invocation.ts'
+import { quoted } from '../invocation.ts'
 import { leftOutLines } from '../render/left-out.ts'
 import { commandProgress, type Described } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
@@ -59,7 +59,7 @@ async function put(
   const secret = flags.encrypt === true ? undefined : await secretAt(path)
   if (secret !== undefined)
     out.warn(
-      `${safe(path)} looks like ${secret}, and its copies will be public; to withdraw it: p2pnode replicas --drop CID, then p2pnode unshare ${suggestedPath(safe(path), world)}`
+      `${safe(path)} looks like ${secret}, and its copies will be public; to withdraw it: p2pnode replicas --drop CID, then p2pnode unshare ${quoted(safe(path), world)}`
     )
   if (flags.encrypt !== true)
     out.warn(

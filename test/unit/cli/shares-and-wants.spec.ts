@@ -194,6 +194,15 @@ describe('commands for shares and wants', () => {
     assert.doesNotMatch((await command(`share ${key} --with-secrets`)).err, /private key/)
   })
 
+  for (const name of ['my keys', '$(id)'])
+    it(`share quotes a path with ${name} in the command that unshares a key`, async () => {
+      const key = join(data, name, 'id_rsa')
+      await mkdir(join(data, name), { recursive: true })
+      await writeFile(key, 'x')
+      const { err } = await command('share id_rsa', { cwd: join(data, name) })
+      assert.ok(err.includes(`p2pnode unshare '${key}'\n`), err)
+    })
+
   const typed = (text: string) => Object.assign(Readable.from([text]), { isTTY: true })
   for (const path of ['/home/ana', '/home', '/'].map(each => resolve(each))) {
     it(`share ${path} asks first, as the home folder is in it, and says how much it is`, async () => {
