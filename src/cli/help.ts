@@ -1,7 +1,7 @@
 /**
  * The help of the program as a whole: one screen by default, and every command with `help --all`.
  */
-import type { Command } from 'commander'
+import { Command } from 'commander'
 
 const EVERYDAY: ReadonlyArray<[usage: string, summary: string]> = [
   ['start', 'run a node (default); --bootstrap ADDR connects to a peer'],
@@ -69,7 +69,12 @@ function topicText(word = ''): string | undefined {
 function subcommand(parent: Command, name: string): Command {
   if (parent.commands.length === 0) return parent
   const found = parent.commands.find(each => [each.name(), ...each.aliases()].includes(name))
-  return found ?? parent.error(`unknown command '${name}'`)
+  if (found !== undefined) return found
+  // Commander suggests a spelling only while it parses, and parsing `parent` would run its default command.
+  const names = new Command().configureOutput({ outputError: text => parent.error(text.trim()) })
+  for (const each of parent.createHelp().visibleCommands(parent)) names.command(each.name())
+  names.helpCommand(false).helpOption(false).parse(['--', name], { from: 'user' })
+  return parent
 }
 
 function overview(program: Command): string {

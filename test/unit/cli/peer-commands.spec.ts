@@ -28,7 +28,8 @@ describe('commands for peers and the node', () => {
   for (const [line, message] of [
     ['status extra', "unexpected argument 'extra'"],
     ['value 12', "unknown command '12'\n(Did you mean value add 12?)"],
-    ['help serach', "unknown command 'serach'"],
+    ['help serach', "unknown command 'serach'\n(Did you mean search?)"],
+    ['help group invte', "unknown command 'invte'\n(Did you mean invite?)"],
     ['help ls', "unknown command 'ls'\n(Did you mean shares?)"]
   ] as const) {
     it(`${line} says which word is wrong`, async () => {
