@@ -93,7 +93,10 @@ describe('a new version of a download', () => {
     await net.write('ben/downloads/album/a.txt', 'A!')
     await net.write('ben/downloads/album/b.txt', 'B!')
     const next = await publish('album', { 'a.txt': 'a2' })
-    assert.match((await update(next)).err, /conflict: kept .*a\.txt.*\nconflict: kept .*b\.txt/)
+    assert.match(
+      (await update(next)).err,
+      /conflict: kept .*a\.txt.*\nconflict: kept .*b\.txt.*\n.* removed, 2 in conflict\n/
+    )
     await update(next)
     assert.deepEqual(await saved(), { files: { 'a.txt': 'A!', 'a (2).txt': 'a2', 'b.txt': 'B!' }, trash: [] })
   })
@@ -224,7 +227,8 @@ describe('a new version of a download', () => {
     await update(await publish('album', { disk: changed, 'photo.jpg': photo }))
     assert.equal((await sentBy(ana)) - before, MIB)
     before = await sentBy(ana)
-    await update(await publish('album', { 'moved/disk': changed, 'renamed.jpg': photo }))
+    const { err } = await update(await publish('album', { 'moved/disk': changed, 'renamed.jpg': photo }))
+    assert.match(err, /0 removed, 2 moved\n/)
     assert.equal(await sentBy(ana), before)
     assert.deepEqual(Object.keys((await saved()).files).sort(), ['moved/disk', 'renamed.jpg'])
     assert.ok((await readFile(net.path('ben/downloads/album/moved/disk'))).equals(changed))

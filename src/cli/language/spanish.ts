@@ -322,6 +322,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'conflicto: se conserva el archivo local {}; la versión nueva ya no lo tiene',
   'already up to date': 'ya está al día',
   '{} added, {} replaced, {} removed': '{} añadidos, {} reemplazados, {} eliminados',
+  '{} moved': '{} movidos',
+  '{} in conflict': '{} en conflicto',
   'old files are kept in {} for up to 30 days': 'los archivos anteriores se guardan en {} hasta 30 días',
   'there was nothing to update, so this is a new download':
     'no había nada que actualizar, así que es una descarga nueva',

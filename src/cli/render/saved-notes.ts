@@ -55,7 +55,10 @@ function updateNotes(
     )
   ]
   if (lines.length === 0 && added === 0) return [t`already up to date`]
-  lines.push(t`${added} added, ${replaced.length} replaced, ${removed.length} removed`)
+  const counts = [t`${added} added, ${replaced.length} replaced, ${removed.length} removed`]
+  if (moved.length > 0) counts.push(t`${moved.length} moved`)
+  if (conflicts.length > 0) counts.push(t`${conflicts.length} in conflict`)
+  lines.push(counts.join(', '))
   return replaced.length + removed.length === 0
     ? lines
     : [...lines, t`old files are kept in ${safe(trash)} for up to 30 days`]
