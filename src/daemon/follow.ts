@@ -127,6 +127,7 @@ export function createFollows(
     links,
     recoveries,
     api: { follows, recoverShare: target => recoveries.recover(target) },
+    warnings: () => follows.warnings(),
     on: { event: onEvent, access: onAccess, group: onExclusions },
     services: {
       load: [{ start: () => follows.load() }],

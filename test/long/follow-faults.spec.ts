@@ -77,6 +77,9 @@ describe(`a followed folder in trouble${mayMount ? '' : ' (skipped: needs Linux 
     await writeTree(original, { 'a.txt': randomBytes(5e6) })
     await reaches({ state: 'paused' })
     assert.equal(execFileSync('cat', [join(copy, 'a.txt')]).toString(), 'changed')
+    await eventually(async () =>
+      assert.match((await net.node(1).status()).warnings.join(), /Photos is not being updated: /)
+    )
     await rm(join(usb.path, 'filler'))
     await converges(original, copy)
   })

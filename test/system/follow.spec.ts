@@ -127,8 +127,10 @@ describe('A followed folder', function () {
     await rename(join(original, 'old'), join(nodes.folder, 'old'))
     await reaches(ben, { state: 'needs-confirmation' })
     assert.equal(Object.keys(await filesIn(copy)).length, 31)
+    assert.match(ben.node.status().warnings.join(), /Photos is not being updated: .*p2pnode follows/)
     await ben.node.follows.confirm('Photos')
     await becomes({ 'stays.txt': 's' })
+    assert.doesNotMatch(ben.node.status().warnings.join(), /not being updated/)
   })
 
   it('loses nothing when the share is missing or withdrawn', async () => {

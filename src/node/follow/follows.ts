@@ -4,6 +4,7 @@
 
 import { basename, isAbsolute, join, resolve } from 'node:path'
 import type { PeerKey, Random } from '../../base/ports.ts'
+import { type Problem, withReason } from '../../base/reasons.ts'
 import { parseCid } from '../../content/index.ts'
 import type { KeptPage, VersionAnswer, VersionRequest } from '../../wire/follow-message.ts'
 import type { AskOptions, Follow, FollowRequest, FollowsApi } from '../api/api.ts'
@@ -82,6 +83,17 @@ export class Follows implements FollowsApi {
 
   list(): Follow[] {
     return [...this.#followers.values()].map(follower => follower.view())
+  }
+
+  /** Names the first follow that cannot continue until the user acts. */
+  warnings(): Problem[] {
+    const [first, ...others] = this.list().filter(
+      ({ state, error }) => error !== null && (state === 'paused' || state === 'needs-confirmation')
+    )
+    if (first === undefined) return []
+    const more = others.length === 0 ? '' : ` (${others.length + 1} followed folders need attention)`
+    const message = `${first.path} is not being updated: ${first.error}${more}; see: p2pnode follows`
+    return [{ message, ...withReason(first.reason) }]
   }
 
   /** Paused follows count too, so that a loop stays paused. Only a version proves that a folder is not restricted. */
