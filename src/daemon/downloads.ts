@@ -92,7 +92,7 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
       searches: search.searches,
       own: holdings,
       peerOf,
-      uniqueName: (...share) => peerFolders.uniqueName(...share).catch(error => void onError(error)),
+      uniqueName: (...share) => peerFolders.uniqueName(...share),
       resolveFolder: (...folder) => listings.resolve(...folder)
     },
     search.rows

@@ -77,7 +77,8 @@ export function createListings(base: Omit<Base, 'fetching'>): Listed {
     wholeList: (peer, options) => catalog.sync.browse(peer, options),
     restrictedCids: base.restricted.listings.cids,
     isBlocked: cid => access.isBlocked(cid),
-    nameOf
+    nameOf,
+    onError: err => base.context.log.debug({ err }, 'cannot look up the name of a share')
   })
   const listings = new Listings({
     self,

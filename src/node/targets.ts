@@ -48,7 +48,6 @@ interface Nicknames {
 
 export interface TargetPorts {
   resolveFolder: Listings['resolve']
-  /** Never rejects. */
   uniqueName?: PeerFolders['uniqueName']
   self: PeerKey
   ownNickname?: string
@@ -180,14 +179,17 @@ export class Targets {
     const typed = checkedTarget(text)
     switch (typed.kind) {
       case 'row': {
-        const { cid, name, restricted, from } = await this.#row(typed.text, options)
+        const row = await this.#row(typed.text, options)
+        const { cid, name, restricted, from } = row
         if (cid.includes('/')) return await this.#resolve(cid, options)
         if (from !== undefined) this.#ports.finder.name(cid, [from])
         // The paths of restricted hits are not stored.
         const isShare = restricted
           ? parseCid(cid).codec !== 'raw'
           : this.entriesOf(cid).some(({ path, mime }) => path === name && mime === FOLDER_MIME)
-        const unique = isShare && from && (await this.#ports.uniqueName?.(from, { name, cid }, options))
+        const hasNamesake = isShare && (await (options.rows ?? this.#rows).hasNamesake(row, options.terminal))
+        const unique =
+          isShare && from && (await this.#ports.uniqueName?.(from, { name, cid, hasNamesake }, options))
         return unique ? await this.#atPeer(from, unique, options) : { cid, name, restricted, from }
       }
       case 'peer':

@@ -45,6 +45,7 @@ export interface PeerFoldersPorts {
   restrictedCids: Pick<RestrictedCids, 'add'>
   isBlocked(cid: string): boolean
   nameOf(peer: PeerKey): string
+  onError(error: unknown): void
 }
 
 /** Versions up to 0.3.0 send only their whole list. */
@@ -111,18 +112,29 @@ export class PeerFolders {
     if (!isFound) throw pathMissing(path, summary.incomplete)
   }
 
-  /** Of the share with a name and cid; undefined if no other share has that name. @throws as `pages` */
+  /**
+   * Of the share with a name and cid; undefined if no other share has that name, or if the peer does not say.
+   *
+   * @throws as `pages`, only with `hasNamesake`: without an answer, two shares could be saved into one folder
+   */
   async uniqueName(
     peer: PeerKey,
-    { name, cid }: Pick<ListedEntry, 'name' | 'cid'>,
+    { name, cid, hasNamesake }: Pick<ListedEntry, 'name' | 'cid'> & { hasNamesake: boolean },
     options: Partial<AskOptions>
   ): Promise<string | undefined> {
-    using limit = timeLimit(this.#ports.clock, NAME_MS, options.signal ?? new AbortController().signal)
-    for await (const { items } of this.pages(peer, name, 'item', { ...options, signal: limit.signal }))
-      return items
-        .filter(isFolder)
-        .map(entryOf)
-        .find(entry => entry.cid === cid)?.uniquePath
+    const given = options.signal ?? new AbortController().signal
+    using limit = timeLimit(this.#ports.clock, NAME_MS, given)
+    const signal = hasNamesake ? given : limit.signal
+    try {
+      for await (const { items } of this.pages(peer, name, 'item', { ...options, signal }))
+        return items
+          .filter(isFolder)
+          .map(entryOf)
+          .find(entry => entry.cid === cid)?.uniquePath
+    } catch (error) {
+      if (hasNamesake && !(error instanceof ListUnsupported)) throw error
+      this.#ports.onError(error)
+    }
     return undefined
   }
 

@@ -24,7 +24,8 @@ function browse(...answers: LibraryMessage[]): Promise<string[]> {
     },
     restrictedCids: { add: async () => {} },
     isBlocked: () => false,
-    nameOf: String
+    nameOf: String,
+    onError: assert.ifError
   })
   return Array.fromAsync(folders.entries('ana', 'Music', new AbortController()), ({ path }) => path)
 }

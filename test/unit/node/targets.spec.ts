@@ -1,0 +1,64 @@
+import assert from 'node:assert/strict'
+import { PeerFolders } from '../../../src/node/listings/peer-folders.ts'
+import { ListedRows } from '../../../src/node/search/listed-rows.ts'
+import { FOLDER_MIME } from '../../../src/node/share/entries/share-entries.ts'
+import { type TargetPorts, Targets } from '../../../src/node/targets.ts'
+import { sleep } from '../../../src/node/timing/timers.ts'
+import type { LibraryMessage } from '../../../src/wire/library-message.ts'
+import { ManualClock } from '../../support/manual-clock.ts'
+
+const NOTES = { name: 'Notes', path: 'Notes', size: 1, mime: FOLDER_MIME, modified: 0, files: 1, entries: [] }
+const LISTED: LibraryMessage = {
+  type: 'listed',
+  more: false,
+  listing: 'whole',
+  items: ['x', 'y'].map(cid => ({ ...NOTES, cid, share: cid, hasNamesake: true }))
+}
+
+/** The name that the first of these rows is saved under, if their peer answers after `delayMs`. */
+async function savedName(cids: string[], delayMs: number, answer = LISTED) {
+  const clock = new ManualClock()
+  const rows = new ListedRows({ load: async () => [], save: async () => {} }, assert.ifError)
+  const list = rows.begin()
+  for (const [i, cid] of cids.entries()) list.set(i + 1, { ...NOTES, cid, from: 'ana' })
+  const folders = new PeerFolders({
+    clock,
+    self: 'self',
+    ownPage: () => assert.fail(),
+    wholeList: () => assert.fail(),
+    reach: async () => undefined,
+    list: (_peer, _request, signal) => sleep(clock, delayMs, { signal }).then(() => answer),
+    restrictedCids: { add: async () => {} },
+    isBlocked: () => false,
+    nameOf: String,
+    onError: () => {}
+  })
+  const ports = {
+    uniqueName: folders.uniqueName.bind(folders),
+    resolveFolder: async (_peer: string, name: string) => ({ cid: 'x', name }),
+    store: { byCid: () => [{ provider: 'ana', entry: NOTES }] },
+    finder: { name: () => {} },
+    peerOf: () => 'ana'
+  }
+  const targets = new Targets(ports as unknown as TargetPorts, rows)
+  const [{ name }] = await Promise.all([targets.resolve('1'), clock.advance(delayMs)])
+  return name
+}
+
+describe('A search row for a share', () => {
+  it('waits for a slow peer if another row has the same name', async () => {
+    assert.equal(await savedName(['x', 'y'], 10_000), 'Notes~x')
+  })
+
+  it('is refused if another row has the same name and the peer does not answer', async () => {
+    await assert.rejects(savedName(['x', 'y'], 60_000), /ana cannot be reached/)
+  })
+
+  it('does not depend on the peer otherwise', async () => {
+    assert.equal(await savedName(['x'], 60_000), 'Notes')
+  })
+
+  it('keeps its name if the peer cannot list folders', async () => {
+    assert.equal(await savedName(['x', 'y'], 0, { type: 'unsupported' }), 'Notes')
+  })
+})
