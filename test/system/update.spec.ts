@@ -101,6 +101,18 @@ describe('a new version of a download', () => {
     assert.deepEqual(await saved(), { files: { 'a.txt': 'A!', 'a (2).txt': 'a2', 'b.txt': 'B!' }, trash: [] })
   })
 
+  it('reports an edited file that the author deleted when a failed update is repeated', async () => {
+    await ben.get({ target: await publish('album', { a: 'a1', b: 'b1' }) })
+    await net.write('ben/downloads/album/b', 'B!')
+    const next = await publish('album', { a: 'a2' })
+    await net.write('ben/downloads/album/.p2pnode-trash', 'not a folder')
+    assert.notEqual((await update(next)).code, 0)
+    await rm(net.path('ben/downloads/album/.p2pnode-trash'))
+    assert.match((await update(next)).err, /conflict: kept the local .*b; the new version no longer has it/)
+    assert.deepEqual((await saved()).files, { a: 'a2', b: 'B!' })
+    assert.match((await update(next)).err, /already up to date/)
+  })
+
   it('tidies up after a plain get has saved the new version beside the old one', async () => {
     await ben.get({ target: await publish('album', { 'a.txt': 'a1' }) })
     const next = await publish('album', { 'a.txt': 'a2' })

@@ -261,8 +261,10 @@ export class Placement {
 
   /** Writes the outcome of every step. Durable when it resolves. @throws NodeError `disk` */
   async record(): Promise<void> {
+    // A failed run has no report, so its retry has to list the orphans.
+    const keepsOrphans = this.copy.follow !== undefined || this.failures().length > 0
     const isDropped = ({ action }: Step): boolean =>
-      action === 'forget' || action === 'remove' || (action === 'orphan' && this.copy.follow === undefined)
+      action === 'forget' || action === 'remove' || (action === 'orphan' && !keepsOrphans)
     const steps = [...this.#wanted.values(), ...this.#gone.filter(step => !isDropped(step))]
     const [kept, gone] = [
       this.#folders.filter(({ wanted }) => wanted),
