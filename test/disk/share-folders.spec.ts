@@ -201,7 +201,7 @@ describe('Shares as folders', () => {
       ignored: 2,
       refused: 0
     })
-    await assert.rejects(preview('s/sub'), /is already shared, as a part of/)
+    await assert.rejects(preview('s/sub'), /is inside .*, which is already shared/)
   })
 })
 

@@ -245,7 +245,7 @@ describe('Shares', () => {
       { name: 'what contains the data folder', path: '', message: /contains the data folder/ },
       { name: 'what is shared already', path: 'out/s', message: /already shared/ },
       { name: 'the same through a link', path: 'link', message: /already shared/ },
-      { name: 'what lies in a share', path: 'out/s/a', message: /is already shared, as a part of/ },
+      { name: 'what lies in a share', path: 'out/s/a', message: /is inside .*, which is already shared/ },
       { name: 'what contains a share', path: 'out', message: /contains the share .*; unshare .* first/ }
     ]
     for (const { name, path, message } of refused) {

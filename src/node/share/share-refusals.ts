@@ -47,14 +47,15 @@ export function refuseOverlap(
   for (const other of shares) {
     const { saved } = other
     if (containsReal(other.real, real)) {
-      const part = other.real === real ? '' : `, as a part of ${saved.path}`
+      // The share may leave this path out.
+      const subject = other.real === real ? path : `${path} is inside ${saved.path}, which`
       const who = audienceName(saved.to, nicknameOf)
       const advice = `To change that, first run: p2pnode unshare ${saved.id}`
       if (to === undefined && saved.to !== 'all')
-        throw refusal(`${path} is already shared with ${who} only${part}. ${advice}`, 'already-shared')
+        throw refusal(`${subject} is already shared with ${who} only. ${advice}`, 'already-shared')
       const isSame = to === undefined || String(to) === String(saved.to)
       throw refusal(
-        `${path} is already shared${part}${isSame ? '' : `; it remains shared with ${who}. ${advice}`}`,
+        `${subject} is already shared${isSame ? '' : `; it remains shared with ${who}. ${advice}`}`,
         'already-shared'
       )
     }
