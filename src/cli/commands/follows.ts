@@ -8,6 +8,7 @@ import { formatBytes } from '../../base/format-bytes.ts'
 import { quotable } from '../../base/quotable.ts'
 import type { Follow } from '../../node/api/api.ts'
 import { badInput } from '../../node/api/errors.ts'
+import { MAX_LISTED_DIFFERENCES } from '../../node/api/limits.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import type { Context, Runner } from '../context.ts'
 import { typedOutput, typedPath } from '../input/paths.ts'
@@ -74,7 +75,7 @@ async function follow(
     added,
     () => `following ${safe(added.name)} from ${safe(peerName(added.author))} in ${safe(added.path)}\n`
   )
-  out.note('this copy is read-only: your changes are not sent to the author')
+  out.note('updates are one-way: your changes are not sent to the author')
   out.note('the node updates it in the background; see: p2pnode follows')
 }
 
@@ -133,10 +134,13 @@ function followText(follow: Follow): string {
 export function followDetails(follow: Follow): string[] {
   const { author, obstacle, conflicts, skipped, renamed } = follow
   const { edited = [], waiting = [], unavailable = [], extra = [], kept = [] } = follow
-  const some = (lines: string[]): string[] =>
-    lines.length > MAX_SHOWN_PATHS
-      ? [...lines.slice(0, MAX_SHOWN_PATHS), `and ${lines.length - MAX_SHOWN_PATHS} more`]
+  const some = (lines: string[], unlisted = 0): string[] => {
+    const more = lines.length + unlisted - MAX_SHOWN_PATHS
+    const isCapped = unlisted === 0 && lines.length >= MAX_LISTED_DIFFERENCES
+    return more > 0
+      ? [...lines.slice(0, MAX_SHOWN_PATHS), `and ${isCapped ? 'at least ' : ''}${more} more`]
       : lines
+  }
   return [
     stateText(follow),
     ...(follow.pending?.stalled ? ['no peer is sending the remaining files; retrying'] : []),
@@ -150,12 +154,15 @@ export function followDetails(follow: Follow): string[] {
       )
     ),
     ...(conflicts.length > 0
-      ? ['to resolve a conflict: p2pnode follows --resolve PATH --keep mine|theirs']
+      ? ['to resolve a conflict: p2pnode follows --resolve PATH --keep mine (or --keep theirs)']
       : []),
     ...some(edited.map(path => `edited here: ${path}`)),
     ...some(waiting.map(({ path, message }) => `waiting: ${path}: ${message}`)),
     ...some(unavailable.map(path => `kept, because it is temporarily unavailable from the author: ${path}`)),
-    ...some(kept.map(path => `kept, because the author may have lost it in a restore: ${path}`)),
+    ...some(
+      kept.map(path => `kept, because the author may have lost it in a restore: ${path}`),
+      follow.moreKept
+    ),
     ...(kept.length > 0
       ? [
           `to discard the ${count(kept.length + (follow.moreKept ?? 0), 'kept file')}: p2pnode follows --resolve "${quotable(follow.path, 'PATH')}" --keep theirs`

@@ -24,3 +24,5 @@ export const MAX_AUDIENCE = 256
 export const MAX_SENT_PATHS = 200_000
 /** Body with paths to send, bytes. */
 export const MAX_SEND_BODY_BYTES = 64 * 1024 * 1024
+/** Files of each kind that a follow lists: edited, waiting, in conflict and so on. */
+export const MAX_LISTED_DIFFERENCES = 1_000

@@ -6,6 +6,7 @@ import { isAbsolute, join, relative, sep } from 'node:path'
 import { abortable } from '../../base/abort.ts'
 import type { Follow } from '../api/api.ts'
 import { badInput, NodeError } from '../api/errors.ts'
+import { MAX_LISTED_DIFFERENCES } from '../api/limits.ts'
 import type { Destinations } from '../destinations.ts'
 import type { OldFile } from '../download/download-ports.ts'
 import { renamedIn } from '../download/finished-result.ts'
@@ -28,8 +29,6 @@ import type { SignedVersion } from './version-rules.ts'
 /** All files are checked at most this often, and for at most 1 % of the time. */
 const MIN_CHECK_PAUSE_MS = 20_000
 const PAUSE_FACTOR = 100
-/** Paths in each list. */
-const MAX_LISTED = 1_000
 
 export interface CopyPorts extends ClaimPorts, BackupPorts {
   monitors: CopyMonitors
@@ -113,7 +112,7 @@ export class FollowedCopy implements CopyObserver {
     this.#needsRun = false
     this.#noteAbandonedCopies(copy)
     this.#conflictCopies = placed
-      .withState(copy.id, ['conflict', 'pending', 'waiting'], MAX_LISTED)
+      .withState(copy.id, ['conflict', 'pending', 'waiting'], MAX_LISTED_DIFFERENCES)
       .flatMap(({ savedAs }) => savedAs ?? [])
     await this.#joinMonitor()
     return copy.id
@@ -132,19 +131,19 @@ export class FollowedCopy implements CopyObserver {
     await abortable(monitor.check(startedAt >= this.checkAt && !this.#changed.has('') ? [''] : []), signal)
     this.#noteAbandonedCopies(copy)
     const isFull = this.#changed.has('')
-    const paths = isFull || this.#changed.size > MAX_LISTED ? [''] : [...this.#changed]
+    const paths = isFull || this.#changed.size > MAX_LISTED_DIFFERENCES ? [''] : [...this.#changed]
     this.#changed = new Set()
     if (paths.length === 0) return
     const isAffected = (path: string): boolean =>
       paths.some(at => at === '' || path === at || path.startsWith(`${at}/`))
-    const skipped = placed.withState(copy.id, ['skipped'], MAX_LISTED)
+    const skipped = placed.withState(copy.id, ['skipped'], MAX_LISTED_DIFFERENCES)
     if (!isThere || ((!isFull || !this.isChecked) && skipped.some(({ path }) => isAffected(path))))
       this.#needsRun = true
     for (const path of this.#extra) if (isAffected(path)) this.#extra.delete(path)
     for (const inside of isThere ? paths : [])
       for await (const path of unknownFiles(copy, inside, this.#ports)) {
         signal.throwIfAborted()
-        if (this.#extra.size >= MAX_LISTED) break
+        if (this.#extra.size >= MAX_LISTED_DIFFERENCES) break
         this.#extra.add(path)
       }
     if (isFull) {
@@ -162,7 +161,7 @@ export class FollowedCopy implements CopyObserver {
     const copy = this.#copy()
     if (copy === undefined) return
     const rows = (...states: RowState[]): Row[] =>
-      placed.withState(copy.id, states, MAX_LISTED).filter(row => !isFolderRow(row))
+      placed.withState(copy.id, states, MAX_LISTED_DIFFERENCES).filter(row => !isFolderRow(row))
     const pathOf = ({ path }: Pick<Row, 'path'>): string => join(copy.root, path)
     const conflicts = rows('conflict', 'orphan')
     for (const path of this.#extra)
@@ -177,21 +176,21 @@ export class FollowedCopy implements CopyObserver {
         savedAs: row.savedAs && join(copy.root, row.savedAs)
       })),
       skipped: rows('skipped').map(pathOf),
-      renamed: renamedIn(copy, placed, MAX_LISTED).map(({ name, path }) => ({ name, path }))
+      renamed: renamedIn(copy, placed, MAX_LISTED_DIFFERENCES).map(({ name, path }) => ({ name, path }))
     })
     // In a group folder, `extra` is offered to the user as their own files.
     const kept = this.#saved.groupFolder === undefined ? rows('kept').filter(row => !isRescued(row)) : []
     const rescued = (this.#saved.forgotten ? placed.withState(copy.id, ['kept']) : rows('kept')).filter(
       isRescued
     )
-    this.moreKept = Math.max(0, rescued.length - MAX_LISTED)
+    this.moreKept = Math.max(0, rescued.length - MAX_LISTED_DIFFERENCES)
     this.differences = {
       edited: rows('edited').map(pathOf),
       waiting: rows('waiting').map(row => ({
         path: pathOf(row),
         ...JSON.parse(row.note ?? '{"message":""}')
       })),
-      kept: rescued.slice(0, MAX_LISTED).map(pathOf),
+      kept: rescued.slice(0, MAX_LISTED_DIFFERENCES).map(pathOf),
       unavailable: rows('unavailable').map(pathOf),
       extra: [...[...this.#extra].sort().map(path => ({ path })), ...kept].map(pathOf)
     }
