@@ -307,7 +307,7 @@ export const en = {
     },
     where: (author: string, path: string) => `From ${author}, in ${path}`,
     only: (patterns: string) => `Only ${patterns}`,
-    readOnly: 'This copy is read-only: your changes are not sent to the author.',
+    readOnly: 'Updates are one-way: your changes are not sent to the author.',
     keepsDeleted: 'Files that the author deletes are kept.',
     edited: (path: string) => `Edited here: ${path}`,
     waiting: (path: string) => `Waiting: ${path}`,

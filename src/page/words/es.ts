@@ -310,7 +310,7 @@ export const es: Words = {
     },
     where: (author, path) => `De ${author}, en ${path}`,
     only: patterns => `Solo ${patterns}`,
-    readOnly: 'Esta copia es de solo lectura: tus cambios no se envían al autor.',
+    readOnly: 'Las actualizaciones van en un solo sentido: tus cambios no se envían al autor.',
     keepsDeleted: 'Se conservan los archivos que borra el autor.',
     edited: path => `Editado aquí: ${path}`,
     waiting: path => `En espera: ${path}`,
