@@ -32,6 +32,8 @@ const MIN_RETRY_MS = 10
 const MAX_ITEMS = 3_000_000
 /** A download can start without this answer, from other sources. */
 const NAME_MS = 2_000
+/** The same where the answer is required. `get` with several rows shows no progress meanwhile. */
+const NAMESAKE_MS = 8_000
 
 export interface PeerFoldersPorts {
   clock: Clock
@@ -115,7 +117,7 @@ export class PeerFolders {
   /**
    * Of the share with a name and cid; undefined if no other share has that name, or if the peer does not say.
    *
-   * @throws as `pages`, only with `hasNamesake`: without an answer, two shares could be saved into one folder
+   * @throws NodeError `unreachable`, only with `hasNamesake`: without an answer, two shares could be saved into one folder
    */
   async uniqueName(
     peer: PeerKey,
@@ -123,16 +125,19 @@ export class PeerFolders {
     options: Partial<AskOptions>
   ): Promise<string | undefined> {
     const given = options.signal ?? new AbortController().signal
-    using limit = timeLimit(this.#ports.clock, NAME_MS, given)
-    const signal = hasNamesake ? given : limit.signal
+    using limit = timeLimit(this.#ports.clock, hasNamesake ? NAMESAKE_MS : NAME_MS, given)
     try {
-      for await (const { items } of this.pages(peer, name, 'item', { ...options, signal }))
+      for await (const { items } of this.pages(peer, name, 'item', { ...options, signal: limit.signal }))
         return items
           .filter(isFolder)
           .map(entryOf)
           .find(entry => entry.cid === cid)?.uniquePath
     } catch (error) {
-      if (hasNamesake && !(error instanceof ListUnsupported)) throw error
+      given.throwIfAborted()
+      if (hasNamesake && !(error instanceof ListUnsupported)) {
+        const message = `${this.#ports.nameOf(peer)} did not answer, and has several items named ${name}; to save this one separately, run: p2pnode get ${cid} -o DIRECTORY/`
+        throw new NodeError({ code: 'unreachable', reason: 'peer-unreachable', message }, { cause: error })
+      }
       this.#ports.onError(error)
     }
     return undefined

@@ -136,10 +136,12 @@ export class ListedRows {
     throw new NodeError({ code: 'bad-input', field: 'target', message: refusal(number, rows) })
   }
 
-  /** Whether the list has other content with the name and the peer of this row. */
+  /** Whether the list has other content with the name and the peer of this row. A `PEER/PATH` row may be the same folder. */
   async hasNamesake({ cid, name, from }: SavedRow, terminal = ''): Promise<boolean> {
     const rows = (await this.#of(terminal)) ?? []
-    return rows.some(other => other?.name === name && other.from === from && other.cid !== cid)
+    return rows.some(
+      other => other?.name === name && other.from === from && other.cid !== cid && !other.cid.includes('/')
+    )
   }
 
   /** A search must not wait for a disk that a download keeps busy. A list that is replaced before its turn is skipped, and one that lacks its first page is not kept. */

@@ -47,15 +47,16 @@ async function savedName(cids: string[], delayMs: number, answer = LISTED) {
 
 describe('A search row for a share', () => {
   it('waits for a slow peer if another row has the same name', async () => {
-    assert.equal(await savedName(['x', 'y'], 10_000), 'Notes~x')
+    assert.equal(await savedName(['x', 'y'], 7_000), 'Notes~x')
   })
 
   it('is refused if another row has the same name and the peer does not answer', async () => {
-    await assert.rejects(savedName(['x', 'y'], 60_000), /ana cannot be reached/)
+    await assert.rejects(savedName(['x', 'y'], 10_000), /ana did not answer.*: p2pnode get x -o DIRECTORY\/$/)
   })
 
   it('does not depend on the peer otherwise', async () => {
     assert.equal(await savedName(['x'], 60_000), 'Notes')
+    assert.equal(await savedName(['x', 'ana/Notes'], 60_000), 'Notes')
   })
 
   it('keeps its name if the peer cannot list folders', async () => {
