@@ -71,7 +71,7 @@ export class Line implements LineFacts {
     muxer.handlePingResponse = id =>
       id === this.#answers && id < this.#pings ? this.#onAnswer() : refuse(id)
     const newStream = muxer._newStream.bind(muxer)
-    muxer._newStream = (...args) => this.#pace(withFewerUpdates(newStream(...args)))
+    muxer._newStream = (...args) => this.#pace(this.#withFewerUpdates(newStream(...args)))
     // The upgrade of the connection is not complete before the next turn.
     setImmediate(() => this.ping())
   }
@@ -91,13 +91,32 @@ export class Line implements LineFacts {
 
   /** Does nothing on a connection that is closing. */
   ping(): void {
-    if (this.#transport.writeStatus !== 'writable') return
-    this.#window.onProbe(performance.now())
-    try {
+    this.#sendControlFrame(() => {
+      this.#window.onProbe(performance.now())
       this.#muxer.sendPing(this.#pings++)
+    })
+  }
+
+  /** Pings and window updates are sent from timers and microtasks, where nothing would catch an error. */
+  #sendControlFrame(send: () => void): void {
+    if (this.#transport.writeStatus !== 'writable') return
+    try {
+      send()
     } catch (error) {
       this.#transport.abort(error as Error)
     }
+  }
+
+  #withFewerUpdates(stream: YamuxStream): YamuxStream {
+    const update = stream.sendWindowUpdate.bind(stream)
+    // The first update opens or acknowledges the stream.
+    let isFirst = true
+    stream.sendWindowUpdate = () => {
+      if (isFirst || stream.recvWindow - stream.recvWindowCapacity > UNREPORTED_BYTES)
+        this.#sendControlFrame(update)
+      isFirst = false
+    }
+    return stream
   }
 
   #pace(stream: YamuxStream): YamuxStream {
@@ -133,15 +152,4 @@ export class Line implements LineFacts {
     // The first one to wake may take all the room, so they take turns at being first.
     for (const i of waiting.keys()) waiting[(i + 1) % waiting.length]?.onMuxerDrain()
   }
-}
-
-function withFewerUpdates(stream: YamuxStream): YamuxStream {
-  const update = stream.sendWindowUpdate.bind(stream)
-  // The first update opens or acknowledges the stream.
-  let isFirst = true
-  stream.sendWindowUpdate = () => {
-    if (isFirst || stream.recvWindow - stream.recvWindowCapacity > UNREPORTED_BYTES) update()
-    isFirst = false
-  }
-  return stream
 }

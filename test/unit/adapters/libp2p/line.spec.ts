@@ -5,16 +5,28 @@ import { multiaddrConnectionPair } from '@libp2p/utils'
 import { yamux } from '@libp2p/yamux'
 import { lineOf, withLines } from '../../../../src/adapters/libp2p/line/line.ts'
 import { FrameStream } from '../../../../src/adapters/libp2p/streams.ts'
+import { eventually } from '../../../../src/testnet/index.ts'
 
 const YAMUX_HEADER_BYTES = 12
 
+function connected() {
+  const [here, there] = multiaddrConnectionPair({ delay: 0 }) as [MultiaddrConnection, MultiaddrConnection]
+  const muxers = withLines(yamux({ enableKeepAlive: false }))()
+  return {
+    here,
+    there,
+    client: muxers.createStreamMuxer(here),
+    server: muxers.createStreamMuxer(there),
+    [Symbol.dispose]() {
+      for (const end of [here, there]) end.abort(new Error('the test is over'))
+    }
+  }
+}
+
 describe('a line', () => {
   it('answers small frames with few window updates, and never runs out of window', async () => {
-    const [here, there] = multiaddrConnectionPair({ delay: 0 }) as [MultiaddrConnection, MultiaddrConnection]
-    using stack = new DisposableStack()
-    for (const end of [here, there]) stack.defer(() => end.abort(new Error('the test is over')))
-    const muxers = withLines(yamux({ enableKeepAlive: false }))()
-    const [client, server] = [muxers.createStreamMuxer(here), muxers.createStreamMuxer(there)]
+    using ends = connected()
+    const { client, server } = ends
     const accepted = once(server as unknown as EventTarget, 'stream') as Promise<[CustomEvent<Stream>]>
     const sender = new FrameStream((await client.createStream()) as Stream, { maxFrameBytes: 1_000 })
     const receiver = new FrameStream((await accepted)[0].detail, { maxFrameBytes: 1_000 })
@@ -26,5 +38,31 @@ describe('a line', () => {
     }
     const answers = lineOf(sender.stream)!.bytesRead / YAMUX_HEADER_BYTES
     assert.ok(answers < frames / 2, `${answers} answers`)
+  })
+
+  it('fails a new stream when the connection closes before the stream is announced', async () => {
+    using ends = connected()
+    const opening = ends.client.createStream()
+    await ends.here.close()
+    const stream = await opening
+    assert.throws(() => stream.send(Uint8Array.of(1)), { name: 'StreamStateError' })
+  })
+
+  it('delivers what a paused stream received while the connection closes', async () => {
+    using ends = connected()
+    const accepted = once(ends.server as unknown as EventTarget, 'stream') as Promise<[CustomEvent<Stream>]>
+    const sender = await ends.client.createStream()
+    const receiver = (await accepted)[0].detail
+    let received = 0
+    receiver.addEventListener('message', ({ data }) => {
+      received += data.byteLength
+    })
+    receiver.pause()
+    sender.send(new Uint8Array(8_000))
+    await eventually(() => assert.equal(receiver.readBufferLength, 8_000))
+    const closing = ends.there.close()
+    receiver.resume()
+    await closing
+    assert.equal(received, 8_000)
   })
 })
