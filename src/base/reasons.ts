@@ -89,6 +89,7 @@ export const REASONS = [
   'group-folder-name',
   'group-folder-place',
   'follow-loop',
+  'follow-stalled',
   'existing-files',
   'own-subfolder-unshared',
   'inbox-closed',

@@ -171,7 +171,7 @@ function Notices() {
   const isNeeded = ({ message, reason }: Problem): boolean => {
     if (reason === 'not-in-backup')
       return faulty(reason).length > 0 || shares.value.some(({ moreErrors }) => moreErrors > 0)
-    // Home asks where a group folder went, and the question below replaces the other warning.
+    // Home asks where a group folder went.
     if (reason === 'path-missing') {
       const missing = faulty(reason)
       return (
@@ -179,7 +179,8 @@ function Notices() {
         missing.some(({ path }) => !groupSubfolders.value.has(path))
       )
     }
-    return reason !== 'internet-consent'
+    // Each followed folder shows its own problem, and the question below asks for consent.
+    return reason !== 'follow-stalled' && reason !== 'internet-consent'
   }
   const warnings =
     status.value?.warningDetails.filter(each => isNeeded(each) && !read.includes(each.message)) ?? []

@@ -78,6 +78,13 @@ describe(`a new laptop${chromium === undefined ? ' [skipped: no chromium in PATH
     await see(page, w.moved.missing)
     const { peerId, nickname } = laptop.node.status()
     assert.deepEqual([peerId, nickname], [ana.peerId, 'Ana'])
+    // Home explains the missing folder, so the page does not repeat the node's warnings about it.
+    await eventually(
+      () => assert.match(laptop.node.status().warnings.join(), /Ben is not being updated/),
+      SOON
+    )
+    await page.reload()
+    await see(page, w.moved.missing)
     await page.locator('.notices p').waitFor({ state: 'detached' })
     await look(page, '6-restored')
 

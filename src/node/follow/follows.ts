@@ -4,7 +4,7 @@
 
 import { basename, isAbsolute, join, resolve } from 'node:path'
 import type { PeerKey, Random } from '../../base/ports.ts'
-import { type Problem, withReason } from '../../base/reasons.ts'
+import type { Problem } from '../../base/reasons.ts'
 import { parseCid } from '../../content/index.ts'
 import type { KeptPage, VersionAnswer, VersionRequest } from '../../wire/follow-message.ts'
 import type { AskOptions, Follow, FollowRequest, FollowsApi } from '../api/api.ts'
@@ -93,7 +93,7 @@ export class Follows implements FollowsApi {
     if (first === undefined) return []
     const more = others.length === 0 ? '' : ` (${others.length + 1} followed folders need attention)`
     const message = `${first.path} is not being updated: ${first.error}${more}; see: p2pnode follows`
-    return [{ message, ...withReason(first.reason) }]
+    return [{ message, reason: 'follow-stalled' }]
   }
 
   /** Paused follows count too, so that a loop stays paused. Only a version proves that a folder is not restricted. */
