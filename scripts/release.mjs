@@ -73,9 +73,16 @@ function npmNode(target, work) {
   return { version: lockedNode(target), binary, licence: join(withLicence, 'LICENSE') }
 }
 
-/** npm checks every package against the lock file. */
-function install({ os, cpu }, work) {
-  for (const file of ['package.json', 'package-lock.json']) fs.cpSync(join(ROOT, file), join(work, file))
+/** Installs what is not bundled. npm checks every package against the lock file. */
+function install({ os, cpu, node }, work) {
+  const manifest = readJson(join(ROOT, 'package.json'))
+  const needed = [...ADDONS, node]
+  for (const kind of ['dependencies', 'optionalDependencies', 'devDependencies'])
+    manifest[kind] = Object.fromEntries(
+      Object.entries(manifest[kind]).filter(([name]) => needed.includes(name))
+    )
+  fs.writeFileSync(join(work, 'package.json'), JSON.stringify(manifest))
+  fs.cpSync(join(ROOT, 'package-lock.json'), join(work, 'package-lock.json'))
   const flags = [`--os=${os}`, `--cpu=${cpu}`, '--libc=glibc', '--omit=dev', '--include=optional']
   const quick = ['--ignore-scripts', '--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error']
   execFileSync('npm', ['ci', `--prefix=${work}`, ...flags, ...quick], { stdio: ['ignore', 2, 2] })
