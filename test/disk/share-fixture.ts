@@ -47,7 +47,7 @@ import { type TemporaryFolder, temporaryFolder } from './files/temporary.ts'
 interface FixtureOptions {
   reshare?: boolean
   group?: string
-  /** How often roots are looked at, ms. */
+  /** The clock fires its intervals this often, ms. */
   checkMs?: number
   ports?: Partial<SharePorts>
 }
@@ -103,7 +103,11 @@ export class ShareFixture implements AsyncDisposable {
       sink: { changed: (added, removed) => this.#onChanged(added, removed) },
       clock: completeClock({
         now: () => Date.now() + this.aheadMs + this.clockAheadMs,
-        timers: { ...systemClock.timers, uptime: () => performance.now() + this.aheadMs }
+        timers: {
+          ...systemClock.timers,
+          every: (ms, ...rest) => systemClock.timers.every(options.checkMs ?? ms, ...rest),
+          uptime: () => performance.now() + this.aheadMs
+        }
       }),
       random: seededRandom(Math.floor(performance.now() * 1000)),
       mimeOf: mimeType,

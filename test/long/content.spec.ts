@@ -11,6 +11,7 @@ import { BlockGate, content, type Getter, served, startGetter, startSeed } from 
 import { ManualClock } from '../support/manual-clock.ts'
 
 const MIB = 1024 * 1024
+const IDLE_READER_MS = 10_000
 
 /** Opens what `target` names at the getter, which shares `own`. */
 async function open(
@@ -109,10 +110,11 @@ describe('reading content', () => {
     const file = content(24 * MIB)
     const gate = new BlockGate(4)
     await using seed = await startSeed([gate.guard(served(file))])
-    await using getter = await startGetter([seed], { idleReaderMs: 100 })
+    await using getter = await startGetter([seed])
     const reading = await open(getter, file.manifest.root)
     await bytesOf(reading, 0, 2 * MIB)
     reading.leave()
+    await getter.clock.expire(IDLE_READER_MS)
     await eventually(() => assert.equal(only(getter).state, 'paused'))
     const { bytesDone } = only(getter)
     assert.ok(bytesDone < 24 * MIB, `${bytesDone}`)
@@ -128,9 +130,10 @@ describe('reading content', () => {
   it('leaves nothing behind when nothing came', async () => {
     const file = content(4 * MIB)
     await using seed = await startSeed([served(file, { read: () => new Promise(() => undefined) })])
-    await using getter = await startGetter([seed], { idleReaderMs: 50 })
+    await using getter = await startGetter([seed])
     const reading = await open(getter, file.manifest.root)
     reading.leave()
+    await getter.clock.expire(IDLE_READER_MS)
     const left = async (): Promise<void> => {
       assert.deepEqual(getter.downloads.list(), [])
       assert.deepEqual(await readdir(join(getter.folder, 'files')), [])
@@ -142,7 +145,7 @@ describe('reading content', () => {
   it('does not end a download that was asked for when its reader leaves', async () => {
     const file = content(12 * MIB)
     await using seed = await startSeed([served(file, { has: block => block !== 11 })])
-    await using getter = await startGetter([seed], { idleReaderMs: 1 })
+    await using getter = await startGetter([seed])
     const target = file.manifest.root
     const got = Array.fromAsync(
       getter.downloads.get({ target: readPasted(target) }, { signal: AbortSignal.timeout(30_000) })
@@ -151,6 +154,7 @@ describe('reading content', () => {
     const reading = await open(getter, target)
     assert.ok((await bytesOf(reading, 5 * MIB, 6 * MIB)).equals(file.bytes.subarray(5 * MIB, 6 * MIB)))
     reading.leave()
+    await getter.clock.expire(IDLE_READER_MS)
     await using complete = await startSeed([served(file)])
     getter.sources.push(complete)
     assert.equal((await got).at(-1)?.type, 'done')
@@ -159,7 +163,7 @@ describe('reading content', () => {
   it('leaves a download that was paused on the list, and pauses it again', async () => {
     const file = content(2 * MIB)
     await using seed = await startSeed([served(file, { read: () => new Promise(() => undefined) })])
-    await using getter = await startGetter([seed], { idleReaderMs: 1 })
+    await using getter = await startGetter([seed])
     const target = file.manifest.root
     const got = Array.fromAsync(
       getter.downloads.get({ target: readPasted(target) }, { signal: AbortSignal.timeout(30_000) })
@@ -170,6 +174,7 @@ describe('reading content', () => {
     const reading = await open(getter, target)
     assert.notEqual(only(getter).state, 'paused')
     reading.leave()
+    await getter.clock.expire(IDLE_READER_MS)
     await eventually(() => only(getter).state === 'paused')
   })
 
@@ -204,12 +209,13 @@ describe('reading content', () => {
     const last = files[8]!
     await using stuckSeed = await startSeed(stuck)
     await using seed = await startSeed([served(last)])
-    await using getter = await startGetter([stuckSeed, seed], { idleReaderMs: 1 })
+    await using getter = await startGetter([stuckSeed, seed])
     const readings = await Promise.all(stuck.map(({ root }) => open(getter, root)))
     const { root } = last.manifest
     assert.equal(await fault(open(getter, root, { timeoutMs: 300 })), 'busy')
     const waiting = open(getter, root)
     readings[0]?.leave()
+    await getter.clock.expire(IDLE_READER_MS)
     assert.ok((await bytesOf(await waiting, 0, MIB + 1)).equals(last.bytes))
   })
 

@@ -28,7 +28,9 @@ import { Downloads } from '../../src/node/download/downloads.ts'
 import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { Uploads } from '../../src/node/upload/uploads.ts'
 import type { ServedFile } from '../../src/swarm/index.ts'
+import { eventually } from '../../src/testnet/index.ts'
 import { BLOCK_BYTES, MAX_CONTROL_FRAME_BYTES } from '../../src/wire/limits.ts'
+import { SkippingClock } from '../support/manual-clock.ts'
 import { openProtocols } from '../support/open-protocols.ts'
 
 const clock = systemClock
@@ -168,6 +170,7 @@ export async function startHostile(answer: (frames: FrameStream, stream: Stream)
 }
 
 export interface Getter extends AsyncDisposable {
+  clock: SkippingClock
   host: Libp2p
   client: FileClient
   downloads: Downloads
@@ -195,7 +198,8 @@ export async function startGetter(
     async *find() {}
   }
   const placed = new SqlitePlacedIndex(join(data, 'placed.db'))
-  const time = options.clock ?? clock
+  const skipping = new SkippingClock()
+  const time = options.clock ?? { now: () => skipping.now(), steadyNow: () => skipping.now() }
   const downloads = new Downloads({
     placed,
     client,
@@ -214,13 +218,14 @@ export async function startGetter(
     },
     ...options,
     // The transfer is real, so it ticks in real time. A given clock decides when pauses and patience end.
-    clock: { now: () => time.now(), steadyNow: () => time.steadyNow(), timers: systemClock.timers }
+    clock: { now: () => time.now(), steadyNow: () => time.steadyNow(), timers: skipping.timers }
   })
   await downloads.start(new AbortController().signal)
   return {
     host,
     client,
     downloads,
+    clock: skipping,
     folder: data,
     sources,
     finished,
@@ -232,4 +237,18 @@ export async function startGetter(
       if (options.data === undefined) await rm(data, { recursive: true })
     }
   }
+}
+
+/** Skips a minute whenever the first download is paused, until `isReached`. */
+export async function skipPauses(
+  { clock, downloads }: Getter,
+  isReached = () => downloads.list()[0]?.state === 'done'
+): Promise<void> {
+  await eventually(
+    async () => {
+      if (downloads.list()[0]?.state === 'paused') await clock.skip(60_000)
+      return isReached()
+    },
+    { within: 30_000 }
+  )
 }

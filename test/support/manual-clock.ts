@@ -72,9 +72,24 @@ export class ManualClock implements Clock {
 /** For whole nodes: runs in real time, but `skip` moves the date and fires each interval that fits once. It fires no timeouts. */
 export class SkippingClock implements PartialClock {
   readonly #intervals = new Set<{ ms: number; task: () => void }>()
+  readonly #timeouts = new Set<{ ms: number; fire: () => void }>()
   #skippedMs = 0
   readonly timers: Timers = {
     ...systemClock.timers,
+    after: (ms, task, options) => {
+      const cancel = () => {
+        cancelReal()
+        this.#timeouts.delete(timeout)
+      }
+      const fire = () => {
+        cancel()
+        task()
+      }
+      const timeout = { ms, fire }
+      const cancelReal = systemClock.timers.after(ms, fire, options)
+      this.#timeouts.add(timeout)
+      return cancel
+    },
     every: (ms, task, options) => {
       const cancelReal = systemClock.timers.every(ms, task, options)
       const interval = { ms, task }
@@ -88,6 +103,14 @@ export class SkippingClock implements PartialClock {
 
   now(): number {
     return Date.now() + this.#skippedMs
+  }
+
+  /** Fires the pending timeouts of exactly this length. Others keep running, because they guard real work. */
+  async expire(ms: number): Promise<void> {
+    await turn()
+    for (const timeout of [...this.#timeouts])
+      if (timeout.ms === ms && this.#timeouts.has(timeout)) timeout.fire()
+    await turn()
   }
 
   /** @param asleepMs - more time, which passes first and fires nothing */

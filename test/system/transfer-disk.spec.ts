@@ -8,7 +8,14 @@ import type { Download } from '../../src/node/api/api.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
 import type { PartFile, PartFiles } from '../../src/node/download/download-ports.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { content, type Getter, served, startGetter, startSeed } from '../network/transfer-hosts.ts'
+import {
+  content,
+  type Getter,
+  served,
+  skipPauses,
+  startGetter,
+  startSeed
+} from '../network/transfer-hosts.ts'
 
 const MIB = 1024 * 1024
 const FULL = new NodeError({ code: 'disk', message: 'the disk is full' })
@@ -58,8 +65,6 @@ describe('a download whose disk is full', () => {
   const file = content(12 * MIB + 5)
   const target = file.manifest.root
   let disk: SickDisk
-  const tried = (times: number) =>
-    eventually(() => disk.opened >= times, { what: `it is tried ${times} times` })
 
   beforeEach(() => {
     disk = new SickDisk()
@@ -75,7 +80,7 @@ describe('a download whose disk is full', () => {
       ...(await files.open(options)),
       write: () => Promise.reject(tooLarge)
     })
-    await using getter = await startGetter([seed], { files: { ...files, open }, diskRetryMs: 50 })
+    await using getter = await startGetter([seed], { files: { ...files, open } })
     await assert.rejects(begin(getter, target), {
       message: 'cannot write /film: the file system does not allow files of this size'
     })
@@ -84,31 +89,32 @@ describe('a download whose disk is full', () => {
 
   it('goes on by itself when there is room', async () => {
     await using seed = await startSeed([served(file)])
-    await using getter = await startGetter([seed], { files: disk.files, diskRetryMs: 50 })
+    await using getter = await startGetter([seed], { files: disk.files })
     const done = begin(getter, target)
-    await tried(4)
+    await skipPauses(getter, () => disk.opened >= 4)
     const { state, error, bytesDone } = getter.downloads.list()[0] as Download
     assert.ok(state !== 'failed' && (error === null || error === FULL.message), `${state}: ${error}`)
     assert.ok(bytesDone >= 3 * MIB, `${bytesDone}`)
     disk.room = Number.POSITIVE_INFINITY
+    await skipPauses(getter)
     assert.ok((await readFile((await done)?.path as string)).equals(file.bytes))
   })
 
   it('says so at once when it was full before the first byte, waits, and goes on when there is room', async () => {
     disk.room = 0
     await using seed = await startSeed([served(file)])
-    await using getter = await startGetter([seed], { files: disk.files, diskRetryMs: 50 })
+    await using getter = await startGetter([seed], { files: disk.files })
     await assert.rejects(begin(getter, target), { message: FULL.message })
     const isDone = () => getter.downloads.list()[0]?.state === 'done'
-    await tried(3)
+    await skipPauses(getter, () => disk.opened >= 3)
     assert.ok(!isDone())
     disk.room = Number.POSITIVE_INFINITY
-    await eventually(isDone, { what: 'it is there' })
+    await skipPauses(getter, isDone)
   })
 
   it('hashes again what somebody has written to meanwhile', async () => {
     await using seed = await startSeed([served(file)])
-    await using getter = await startGetter([seed], { files: disk.files, diskRetryMs: 1_000 })
+    await using getter = await startGetter([seed], { files: disk.files })
     const done = begin(getter, target)
     const isWaiting = () => getter.downloads.list()[0]?.state === 'paused'
     await eventually(isWaiting, { what: 'it waits for the disk' })
@@ -119,6 +125,7 @@ describe('a download whose disk is full', () => {
     await handle.close()
     assert.ok(isWaiting())
     disk.room = Number.POSITIVE_INFINITY
+    await skipPauses(getter)
     assert.ok((await readFile((await done)?.path as string)).equals(file.bytes))
     assert.ok(disk.blocksRead >= 4, `${disk.blocksRead}`)
   })
@@ -126,7 +133,7 @@ describe('a download whose disk is full', () => {
   it('goes on at once when the disk has taken another download', async () => {
     const other = content(1_000, 2)
     await using seed = await startSeed([served(file), served(other)])
-    await using getter = await startGetter([seed], { files: disk.files, diskRetryMs: 60_000 })
+    await using getter = await startGetter([seed], { files: disk.files })
     const done = begin(getter, target)
     const isWaiting = () => getter.downloads.list()[0]?.state === 'paused'
     await eventually(isWaiting, { what: 'it waits for the disk' })

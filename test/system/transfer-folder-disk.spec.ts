@@ -8,7 +8,7 @@ import type { Placed, SmallFile } from '../../src/node/download/download-ports.t
 import { eventually } from '../../src/testnet/index.ts'
 import { MAX_BLOCKS_PER_REQUEST } from '../../src/wire/limits.ts'
 import { assertSame, begun, fetched, folderOf, numbered, servedFolder } from '../network/transfer-folders.ts'
-import { BlockGate, served, startGetter, startSeed } from '../network/transfer-hosts.ts'
+import { BlockGate, served, skipPauses, startGetter, startSeed } from '../network/transfer-hosts.ts'
 
 describe('a folder that is fetched, on the disk', () => {
   it('writes nothing any more when the disk takes nothing', async () => {
@@ -57,13 +57,11 @@ describe('a folder that is fetched, on the disk', () => {
       tries++
       return await disk.openFolder(path)
     }
-    await using getter = await startGetter([seed], {
-      files: { ...disk, place, openFolder },
-      diskRetryMs: 50
-    })
+    await using getter = await startGetter([seed], { files: { ...disk, place, openFolder } })
     const getting = fetched(getter, folder.cid)
-    await eventually(() => tries >= 4, { what: 'it is tried again' })
+    await skipPauses(getter, () => tries >= 4)
     isFull = false
+    await skipPauses(getter)
     await assertSame((await getting).path, files)
     await disk.stop()
   })

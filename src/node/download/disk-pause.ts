@@ -23,23 +23,22 @@ export class DiskPause {
    */
   constructor(
     { disk, bytes, faults }: { disk: Disk | undefined; bytes: number; faults: number },
-    now: number,
-    checkMs: number
+    now: number
   ) {
     this.#disk = disk
     this.#bytes = bytes
-    this.#until = now + checkMs * (PAUSES[Math.min(faults, PAUSES.length) - 1] as number)
+    this.#until = now + DISK_CHECK_MS * (PAUSES[Math.min(faults, PAUSES.length) - 1] as number)
   }
 
   /** @param faults - as above */
   static async begin(
     { target, size, bytesDone }: DownloadRecord,
     faults: number,
-    { files, clock, diskRetryMs = DISK_CHECK_MS }: Pick<DownloadsOptions, 'files' | 'clock' | 'diskRetryMs'>
+    { files, clock }: Pick<DownloadsOptions, 'files' | 'clock'>
   ): Promise<DiskPause> {
     const disk = await files.diskOf(target).catch(() => undefined)
     const bytes = size === null ? BLOCK_BYTES : size - bytesDone
-    return new DiskPause({ disk, bytes, faults }, clock.steadyNow(), diskRetryMs)
+    return new DiskPause({ disk, bytes, faults }, clock.steadyNow())
   }
 
   /** @param wasWritten - another download was written to `disk` just now */

@@ -412,10 +412,6 @@ export interface DownloadsOptions extends TransferPorts {
   limit?: DownloadLimit | undefined
   /** Folder for results without a path of their own. */
   folder: string
-  /** How long a download for readers goes on without one, ms. */
-  idleReaderMs?: number
-  /** How often disks are looked at that ended a download, ms. */
-  diskRetryMs?: number
   reshares?: {
     add(download: Reshared, signal: AbortSignal): Promise<void>
     uses(copy: Copy): boolean

@@ -48,7 +48,7 @@ export class DownloadRunner {
     // Also starts the next download when one has lost its sources.
     this.every(LOOK_MS, () => this.#retryMounts())
     this.every(LOOK_MS, () => this.#lookUpSources())
-    this.every(this.#options.diskRetryMs ?? DISK_CHECK_MS, () => this.#retryDisks())
+    this.every(DISK_CHECK_MS, () => this.#retryDisks())
     // For throttled progress, and for states that depend on the queue.
     this.every(LOOK_MS, async () => {
       for (const item of this.#list.items()) this.#reportProgress(item)

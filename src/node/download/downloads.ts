@@ -46,7 +46,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
     this.#list = new DownloadList(options)
     this.#runner = new DownloadRunner(this.#list, options)
     this.#requests = new DownloadRequests(this.#list, this.#runner, options)
-    this.#idleReaders = new IdleReaderTimeout(options.clock, options.idleReaderMs, item =>
+    this.#idleReaders = new IdleReaderTimeout(options.clock, item =>
       this.#runner.track(this.#endUnread(item))
     )
   }

@@ -11,14 +11,12 @@ const IDLE_READER_MS = 10_000
 
 export class IdleReaderTimeout {
   readonly #clock: Clock
-  readonly #idleReaderMs: number
   readonly #onEnd: (item: DownloadItem) => void
   readonly #timers = new Map<DownloadItem, () => void>()
 
   /** @param onEnd - nobody came back */
-  constructor(clock: Clock, idleReaderMs: number | undefined, onEnd: (item: DownloadItem) => void) {
+  constructor(clock: Clock, onEnd: (item: DownloadItem) => void) {
     this.#clock = clock
-    this.#idleReaderMs = idleReaderMs ?? IDLE_READER_MS
     this.#onEnd = onEnd
   }
 
@@ -30,7 +28,7 @@ export class IdleReaderTimeout {
       this.#timers.delete(item)
       if (!item.isRead && item.record.owner === 'reader' && item.record.state !== 'done') this.#onEnd(item)
     }
-    this.#timers.set(item, this.#clock.timers.after(this.#idleReaderMs, end))
+    this.#timers.set(item, this.#clock.timers.after(IDLE_READER_MS, end))
   }
 
   onBack(item: DownloadItem): void {

@@ -28,7 +28,6 @@ export class ShareList {
   readonly network: string
   readonly batches: EntryBatches
   readonly #ports: SharePorts
-  readonly #checkMs: number
   readonly #saved = new Map<string, SavedShare>()
   /** Those that are offered in this run. */
   readonly #active = new Map<string, { offer: Offer; open: Open }>()
@@ -43,10 +42,9 @@ export class ShareList {
   #cancelTimer: (() => void) | undefined
 
   /** @param options.group - the id of this node's group */
-  constructor(ports: SharePorts, options: { group?: string | undefined; checkMs?: number | undefined }) {
+  constructor(ports: SharePorts, options: { group?: string | undefined }) {
     this.#ports = ports
     this.network = options.group ?? OPEN_NETWORK
-    this.#checkMs = options.checkMs ?? CHECK_MS
     this.batches = new EntryBatches({
       ...ports,
       isOffered: entry => this.#offers(entry),
@@ -76,7 +74,7 @@ export class ShareList {
   async start(): Promise<void> {
     for (const offer of this.all()) await offer.load()
     if (this.all().some(({ saved }) => saved.to === 'lan')) await this.#ports.useLan()
-    this.#cancelTimer = this.#ports.clock.timers.every(this.#checkMs, () => this.#check(), KEEP_ALIVE)
+    this.#cancelTimer = this.#ports.clock.timers.every(CHECK_MS, () => this.#check(), KEEP_ALIVE)
     for (const offer of this.all()) {
       this.#unsure.add(offer)
       offer.changed()

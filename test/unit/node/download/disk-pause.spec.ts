@@ -5,15 +5,15 @@ const FULL = { id: 1, freeBytes: 99 }
 const ROOMY = { id: 1, freeBytes: 100 }
 
 function pause(disk: typeof FULL | undefined, faults = 1): DiskPause {
-  return new DiskPause({ disk, bytes: 100, faults }, 0, 60)
+  return new DiskPause({ disk, bytes: 100, faults }, 0)
 }
 
 describe('DiskPause', () => {
   it('grows while a disk that has room ends one run after the other', () => {
     const lengths = [1, 2, 3, 4].map(faults => {
       let now = 0
-      while (!pause(ROOMY, faults).isOver(ROOMY, now, false)) now++
-      return now
+      while (!pause(ROOMY, faults).isOver(ROOMY, now, false)) now += 1_000
+      return now / 1_000
     })
     assert.deepEqual(lengths, [60, 300, 900, 900])
   })
