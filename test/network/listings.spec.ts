@@ -260,7 +260,10 @@ describe('Folders of a peer', function () {
       it(`are refused for the ambiguous path ${path}`, async () => {
         await eventually(async () => {
           const { err } = await ben.command('get', `ana/${path}`)
-          assert.match(err, /several (shares|files) are named .*choose one: \w+~\w{8}.*, \w+~\w{8}/)
+          assert.match(
+            err,
+            /several (shares|files) are named .*PEER\/PATH with one of these paths: \w+~\w{8}.*, \w+~\w{8}/
+          )
         })
       })
 
@@ -292,7 +295,7 @@ describe('Folders of a peer', function () {
         await get(hits.flatMap(({ path, row }) => (path === 'Notes' ? row : [])).join())
         assert.deepEqual((await readdir(join(folder, `got-${outputs}`))).sort(), [x, y].sort())
       })
-      await assert.rejects(ben.node.follows.add({ target: 'ana/Docs/equal' }), /choose one/)
+      await assert.rejects(ben.node.follows.add({ target: 'ana/Docs/equal' }), /one of these paths/)
       const { id, path } = await ben.node.follows.add({ target: `ana/${y}/split` })
       await eventually(async () => assert.deepEqual(await readdir(path), ['y.txt']))
       await ben.node.follows.remove(id)

@@ -59,9 +59,10 @@ export async function readWhole(entries: AsyncIterable<TreeEntry> | Iterable<Tre
 export function ambiguous(items: readonly Item[]): NodeError {
   const [{ path }] = items as [Item]
   const choices = items.map(item => `${uniquePath(item)} (${formatBytes(item.size)})`)
+  const advice = 'use PEER/PATH with one of these paths'
   return items.some(isFolder)
-    ? ambiguousPath('shares', path.replace(/\/.*/s, ''), 'choose one', choices)
-    : ambiguousPath('files', path, 'choose one', choices)
+    ? ambiguousPath('shares', path.replace(/\/.*/s, ''), advice, choices)
+    : ambiguousPath('files', path, advice, choices)
 }
 
 function checkedCount(count: number): number {

@@ -54,10 +54,14 @@ export function refuseOverlap(
       if (to === undefined && saved.to !== 'all')
         throw refusal(`${subject} is already shared with ${who} only. ${advice}`, 'already-shared')
       const isSame = to === undefined || String(to) === String(saved.to)
-      throw refusal(
-        `${subject} is already shared${isSame ? '' : `; it remains shared with ${who}. ${advice}`}`,
-        'already-shared'
-      )
+      const remains = isSame
+        ? ''
+        : `; ${other.real === real ? 'it' : 'that folder'} remains shared with ${who}. ${advice}`
+      const excluded =
+        isSame && other.real !== real
+          ? ', apart from the paths that it excludes; shares cannot be nested'
+          : ''
+      throw refusal(`${subject} is already shared${excluded}${remains}`, 'already-shared')
     }
     if (containsReal(real, other.real))
       throw refusal(
