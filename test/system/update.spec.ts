@@ -9,6 +9,7 @@ import { eventually } from '../../src/testnet/index.ts'
 import { type BackupNode, BackupNodes, WITHIN } from '../network/backup-nodes.ts'
 import { perTest } from '../support/per-test.ts'
 import { requires } from '../support/platform.ts'
+import { itUnprivileged } from '../support/unprivileged.ts'
 
 const MIB = 1024 * 1024
 
@@ -111,6 +112,16 @@ describe('a new version of a download', () => {
     assert.match((await update(next)).err, /conflict: kept the local .*b; the new version no longer has it/)
     assert.deepEqual((await saved()).files, { a: 'a2', b: 'B!' })
     assert.match((await update(next)).err, /already up to date/)
+  })
+
+  itUnprivileged('reports what a failed update has already replaced and removed', async () => {
+    await ben.get({ target: await publish('album', { a: 'a1', b: 'b1', 'locked/c': 'c1' }) })
+    const next = await publish('album', { a: 'a2', 'locked/c': 'c2' })
+    await chmod(net.path('ben/downloads/album/locked'), 0o555)
+    const { code, err } = await update(next)
+    await chmod(net.path('ben/downloads/album/locked'), 0o755)
+    assert.notEqual(code, 0)
+    assert.match(err, /so far: 1 replaced, 1 removed; the old files are in .*\.p2pnode-trash/)
   })
 
   it('tidies up after a plain get has saved the new version beside the old one', async () => {

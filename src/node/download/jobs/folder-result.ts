@@ -4,6 +4,7 @@
 
 import { basename, join, posix } from 'node:path'
 import { reasonOf } from '../../../base/reasons.ts'
+import type { UpdateReport } from '../../api/api.ts'
 import { NodeError } from '../../api/errors.ts'
 import type { FolderResult } from '../download-ports.ts'
 import { renamedIn } from '../finished-result.ts'
@@ -39,8 +40,20 @@ export async function resultOf(
     renamed: [...new Map(renamed.map(each => [each.name, each])).values()],
     skipped: placement.skipped(),
     updated: placement.report(),
-    failure: failureOf(plan)
+    failure: withTrashed(failureOf(plan), copy.follow ? undefined : placement.report())
   }
+}
+
+/** A failed update prints no report, and that of its retry lacks what was already done. */
+function withTrashed(
+  failure: NodeError | undefined,
+  report: UpdateReport | undefined
+): NodeError | undefined {
+  if (failure === undefined || report === undefined) return failure
+  const { replaced, removed, trash } = report
+  if (replaced.length + removed.length === 0) return failure
+  const message = `${failure.message} (so far: ${replaced.length} replaced, ${removed.length} removed; the old files are in ${trash})`
+  return new NodeError({ ...failure.fault, message }, { cause: failure })
 }
 
 /** A disk that is full or away pauses the download, which then resumes by itself. Any other fault of a single file fails it. */
