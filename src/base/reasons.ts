@@ -89,7 +89,7 @@ export const REASONS = [
   'group-folder-name',
   'group-folder-place',
   'follow-loop',
-  'follow-stalled',
+  'follow-needs-attention',
   'existing-files',
   'own-subfolder-unshared',
   'inbox-closed',

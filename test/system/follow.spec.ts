@@ -133,6 +133,24 @@ describe('A followed folder', function () {
     assert.doesNotMatch(ben.node.status().warnings.join(), /not being updated/)
   })
 
+  for (const answer of ['confirm', 'decline'] as const)
+    it(`counts the deletions of successive versions together, across a restart, until ${answer}`, async () => {
+      await follow(Object.fromEntries(Array.from({ length: 30 }, (_, i) => [`part${i % 3}/${i}`, `${i}`])))
+      await rename(join(original, 'part0'), join(nodes.folder, 'part0'))
+      await becomes()
+      await ben.node.restart()
+      await rename(join(original, 'part1'), join(nodes.folder, 'part1'))
+      await reaches(ben, { state: 'needs-confirmation' })
+      assert.match(stateOf(ben).error!, /would remove 10 of 20 files .*recently had 30/)
+      assert.equal(Object.keys(await filesIn(copy)).length, 20)
+      await ben.node.follows[answer]('Photos')
+      await reaches(ben, { state: 'up-to-date' })
+      const { 'part2/2': _, ...rest } = await filesIn(copy)
+      assert.equal(Object.keys(rest).length, answer === 'confirm' ? 9 : 19)
+      await rm(join(original, 'part2/2'))
+      await becomes(rest)
+    })
+
   it('loses nothing when the share is missing or withdrawn', async () => {
     await follow({ 'a.txt': 'a' })
     await rename(original, `${original}-away`)
@@ -144,6 +162,7 @@ describe('A followed folder', function () {
     await reaches(ben, { obstacle: null })
     await ana.node.unshare(original)
     await reaches(ben, { obstacle: 'not-shared' })
+    assert.match(ben.node.status().warnings.join(), /Photos is not being updated: the author does not share/)
     assert.deepEqual(await filesIn(copy), { 'a.txt': 'a' })
   })
 

@@ -85,15 +85,20 @@ export class Follows implements FollowsApi {
     return [...this.#followers.values()].map(follower => follower.view())
   }
 
-  /** Names the first follow that cannot continue until the user acts. */
+  /** Names the first follow that has failed or cannot continue. */
   warnings(): Problem[] {
-    const [first, ...others] = this.list().filter(
-      ({ state, error }) => error !== null && (state === 'paused' || state === 'needs-confirmation')
-    )
+    const [first, ...others] = this.list().flatMap(({ path, state, error, obstacle, groupFolder }) => {
+      // Members may leave a group folder, and the others have nothing to do about it.
+      if (obstacle === 'not-shared' && groupFolder === undefined)
+        return { path, error: 'the author does not share it with you' }
+      return error !== null && ['paused', 'needs-confirmation', 'failed'].includes(state)
+        ? { path, error }
+        : []
+    })
     if (first === undefined) return []
     const more = others.length === 0 ? '' : ` (${others.length + 1} followed folders need attention)`
     const message = `${first.path} is not being updated: ${first.error}${more}; see: p2pnode follows`
-    return [{ message, reason: 'follow-stalled' }]
+    return [{ message, reason: 'follow-needs-attention' }]
   }
 
   /** Paused follows count too, so that a loop stays paused. Only a version proves that a folder is not restricted. */

@@ -23,12 +23,21 @@ export interface Copy {
   identity?: string | undefined
   /** It is or was a follow's. */
   follow?: FollowTerms | undefined
+  shrinking?: Shrinking | undefined
   /** The share or reshare that offers its files, and `root` without symlinks. It stays after `unshare`, so that no update makes a new one. */
   share?: { id: string; real: string } | undefined
 }
 
 /** The share of a copy whose record was lost. It may have been unshared, so only a reshare that is still listed offers it. */
 export const UNKNOWN_SHARE = 'unknown'
+
+/** A series of updates that remove files from a followed folder. One deletion by its author may arrive as many versions. */
+export interface Shrinking {
+  /** The largest number of files during the series. */
+  from: number
+  /** When the series ends unless more files are removed, ms since the epoch. Null while it needs confirmation. */
+  until: number | null
+}
 
 export interface FollowTerms {
   /** Of the follow. */

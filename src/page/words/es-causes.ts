@@ -90,7 +90,7 @@ const CAUSES: Readonly<Record<Reason, string>> = {
   'group-folder-name': 'El grupo ya tiene una carpeta con ese nombre',
   'group-folder-place':
     'Esa ubicación pertenece a otra carpeta del grupo, a una carpeta seguida o a las descargas',
-  'follow-stalled': 'Una carpeta que sigues no se está actualizando',
+  'follow-needs-attention': 'Una carpeta que sigues no se está actualizando',
   'follow-loop':
     'Seguir esta carpeta aquí forma un bucle: su autor también recibe archivos de ella, y las copias se multiplicarían. Deja de seguir una de las carpetas. Para intercambiar archivos en ambos sentidos, usa una carpeta del grupo',
   'existing-files': 'Tu subcarpeta ya contiene archivos, que se compartirían',

@@ -3,6 +3,10 @@
  * nobody has edited since, are replaced or removed. Pure.
  */
 
+import type { Shrinking } from '../../placed/placed-index.ts'
+
+/** Deletions in a followed folder count together when they are less than this far apart. */
+const SERIES_GAP_MS = 10 * 60_000
 /** An update that removes more than half of a folder with more files than this needs confirmation. */
 const GUARDED_FILES = 20
 
@@ -73,4 +77,21 @@ export function decide(facts: PathFacts, { equalFiles, keepsDeleted }: Terms): A
 /** @param deleted - files that are removed, and do not reappear under another name */
 export function isMassDeletion(deleted: number, total: number): boolean {
   return total > GUARDED_FILES && 2 * deleted > total
+}
+
+/**
+ * The series of deletions after an update. It measures the net loss, so files that come and go do not add up.
+ *
+ * @param update.total - files before the update
+ * @param update.lost - files that it removes, less those that it adds
+ */
+export function shrinkingAfter(
+  earlier: Shrinking | undefined,
+  { total, lost }: { total: number; lost: number },
+  now: number
+): Shrinking | undefined {
+  const series = earlier !== undefined && (earlier.until ?? now) >= now ? earlier : undefined
+  if (lost <= 0) return series && { ...series, until: series.until ?? now + SERIES_GAP_MS }
+  const from = Math.max(total, series?.from ?? 0)
+  return { from, until: isMassDeletion(from - total + lost, from) ? null : now + SERIES_GAP_MS }
 }

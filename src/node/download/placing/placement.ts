@@ -33,7 +33,7 @@ import type {
   TargetFacts
 } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
-import { isMassDeletion } from './decide.ts'
+import { isMassDeletion, shrinkingAfter } from './decide.ts'
 import type { EarlierFiles } from './earlier-files.ts'
 import {
   cidOf,
@@ -341,7 +341,9 @@ export class Placement {
 
   async #confirm(wanted: readonly Step[], donors: ReadonlySet<Step>): Promise<void> {
     const { files, placed } = this.#ports
-    const { id, root } = this.copy
+    const { id, root, follow, shrinking: earlier } = this.copy
+    const isAnswered = this.#record.update?.isConfirmed === true || follow?.keepsDeleted === true
+    if (earlier && isAnswered) placed.write(id, { copy: { shrinking: undefined } })
     if (this.#record.update?.isConfirmed !== false) return
     const removed = this.#gone.filter(step => step.action === 'remove' && !donors.has(step))
     const isPart = this.#record.only !== undefined && this.copy.follow === undefined
@@ -349,8 +351,15 @@ export class Placement {
     const total = isPart
       ? this.#gone.length + wanted.filter(({ row }) => row.written).length
       : placed.totals(id).written + unrecorded.length
-    if (isMassDeletion(removed.length, total))
-      throw new NeedsConfirmation(`would remove ${removed.length} of ${total} files from ${root}`)
+    const removal = `would remove ${removed.length} of ${total} files from ${root}`
+    if (isMassDeletion(removed.length, total)) throw new NeedsConfirmation(removal)
+    if (follow !== undefined && !isAnswered) {
+      const added = Math.max(0, wanted.filter(({ action }) => action === 'add').length - donors.size)
+      const shrinking = shrinkingAfter(earlier, { total, lost: removed.length - added }, this.#startedAt)
+      if (shrinking ?? earlier) placed.write(id, { copy: { shrinking } })
+      if (shrinking?.until === null)
+        throw new NeedsConfirmation(`${removal}, which recently had ${shrinking.from}`)
+    }
     const old = [...removed, ...wanted.filter(({ action }) => action === 'replace')]
     if (old.length === 0) return
     const trashed = await files.trash.prune(root, this.#startedAt, this.#startedAt)

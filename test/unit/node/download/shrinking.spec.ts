@@ -1,0 +1,37 @@
+import assert from 'node:assert/strict'
+import { shrinkingAfter } from '../../../../src/node/download/placing/decide.ts'
+import type { Shrinking } from '../../../../src/node/placed/placed-index.ts'
+
+const MINUTE_MS = 60_000
+
+/** The index of the first update of a folder of 100 files that needs confirmation, or -1. */
+function firstQuestion(losses: number[], gapMs: number): number {
+  let series: Shrinking | undefined
+  let total = 100
+  return losses.findIndex((lost, i) => {
+    series = shrinkingAfter(series, { total, lost }, i * gapMs)
+    total -= lost
+    return series?.until === null
+  })
+}
+
+describe('a series of deletions', () => {
+  it('needs confirmation before more than half of the files are gone', () => {
+    assert.equal(firstQuestion([20, 20, 10, 1], 9 * MINUTE_MS), 3)
+    assert.equal(firstQuestion([30, 0, -1, 30], MINUTE_MS), 3)
+  })
+
+  it('ends after ten minutes without a deletion', () => {
+    assert.equal(firstQuestion([20, 20, 10, 1], 11 * MINUTE_MS), -1)
+    assert.equal(firstQuestion([30, 0, 0, 30], 4 * MINUTE_MS), -1)
+  })
+
+  it('does not add up files that come and go', () => {
+    assert.equal(firstQuestion([30, -30, 30, -30, 30], MINUTE_MS), -1)
+  })
+
+  it('does not expire while it needs confirmation', () => {
+    const asked = { from: 100, until: null }
+    assert.deepEqual(shrinkingAfter(asked, { total: 60, lost: 20 }, 1e12), asked)
+  })
+})
