@@ -150,7 +150,7 @@ describe('A copy of a folder', () => {
     await eventually(() => assert.deepEqual(offered(), [3]))
   })
 
-  it('keeps the files of a declined deletion, and applies later ones', async () => {
+  it('keeps the files of a declined deletion when a later one is confirmed', async () => {
     await writeTree(folder, Object.fromEntries(Array.from({ length: 30 }, (_, i) => [`old/${i}`, `${i}`])))
     await ana.node.scan(undefined, never)
     await follow()
@@ -158,8 +158,9 @@ describe('A copy of a folder', () => {
     await eventually(() => ben.node.follows.decline('Docs'))
     await arrives('first')
     await rm(join(folder, 'sub/map'))
-    await update('second')
+    await eventually(() => ben.node.follows.confirm('Docs'), { within: 30_000 })
     await eventually(() => assert.rejects(readFile(join(copy, 'sub/map'))))
+    await update('second')
     assert.equal((await readdir(join(copy, 'old'))).length, 30)
     assert.deepEqual(offered(), [2])
   })

@@ -16,6 +16,7 @@ import {
 } from 'node:fs/promises'
 import { join, relative } from 'node:path'
 import { mock } from 'node:test'
+import { setImmediate } from 'node:timers/promises'
 import { ShardTree } from '../../src/content/shard-tree.ts'
 import type { RunningNode } from '../../src/daemon.ts'
 import type { Audience, Follow } from '../../src/node/api/api.ts'
@@ -141,15 +142,33 @@ describe('A followed folder', function () {
       await ben.node.restart()
       await rename(join(original, 'part1'), join(nodes.folder, 'part1'))
       await reaches(ben, { state: 'needs-confirmation' })
-      assert.match(stateOf(ben).error!, /would remove 10 of 20 files .*recently had 30/)
+      assert.match(stateOf(ben).error!, /would remove 10 of 20 files .*had 30 files before/)
       assert.equal(Object.keys(await filesIn(copy)).length, 20)
       await ben.node.follows[answer]('Photos')
       await reaches(ben, { state: 'up-to-date' })
       const { 'part2/2': _, ...rest } = await filesIn(copy)
       assert.equal(Object.keys(rest).length, answer === 'confirm' ? 9 : 19)
       await rm(join(original, 'part2/2'))
+      // It may be the rest of the declined deletion.
+      if (answer === 'decline') await eventually(() => ben.node.follows.confirm('Photos'), SOON)
       await becomes(rest)
     })
+
+  it('can be declined while it examines a newer version', async () => {
+    await follow(
+      Object.fromEntries(Array.from({ length: 32 }, (_, i) => [i < 2 ? `${i}` : `old/${i}`, `${i}`]))
+    )
+    await rename(join(original, 'old'), join(nodes.folder, 'old'))
+    await reaches(ben, { state: 'needs-confirmation' })
+    await rm(join(original, '0'))
+    const limit = AbortSignal.timeout(SOON.within)
+    while (stateOf(ben).pending === null) await setImmediate(undefined, { signal: limit })
+    assert.equal(stateOf(ben).state, 'needs-confirmation')
+    await assert.rejects(ben.node.follows.confirm('Photos'), /has changed Photos again/)
+    await ben.node.follows.decline('Photos')
+    await reaches(ben, { state: 'up-to-date' })
+    assert.equal(Object.keys(await filesIn(copy)).length, 32)
+  })
 
   it('loses nothing when the share is missing or withdrawn', async () => {
     await follow({ 'a.txt': 'a' })

@@ -124,6 +124,14 @@ describe('a new version of a download', () => {
     assert.match(err, /so far: 1 replaced, 1 removed; the old files are in .*\.p2pnode-trash/)
   })
 
+  it('measures a deletion against the files that are on disk', async () => {
+    const files = Array.from({ length: 50 }, (_, i) => [`part${Math.floor(i / 20)}/${i}`, `${i}`] as const)
+    await ben.get({ target: await publish('album', Object.fromEntries(files)) })
+    await rm(net.path('ben/downloads/album/part0'), { recursive: true })
+    const { err } = await update(await publish('album', Object.fromEntries(files.slice(40))))
+    assert.match(err, /would remove 20 of 30 files/)
+  })
+
   it('tidies up after a plain get has saved the new version beside the old one', async () => {
     await ben.get({ target: await publish('album', { 'a.txt': 'a1' }) })
     const next = await publish('album', { 'a.txt': 'a2' })

@@ -292,6 +292,11 @@ export class FollowedCopy implements CopyObserver {
     for (const path of paths) this.#changed.add(path)
   }
 
+  /** The last version that was examined would remove too many files. */
+  get isDeletionPending(): boolean {
+    return this.#copy()?.shrinking?.until === null
+  }
+
   #copy(): Copy | undefined {
     return this.#ports.placed
       .copies({ target: this.#saved.path })

@@ -55,8 +55,10 @@ export class Follower {
   #isStalled = false
   /** Why the update to `root` has not happened. */
   #failure: { root: string; error: Error } | undefined
-  /** The user's answer to the question about an update. */
-  #answer: { root: string; choice: Choice } | undefined
+  /** An unanswered question stays open while a newer version is examined. */
+  #earlierQuestion: NeedsConfirmation | undefined
+  /** The user's answer to the question about an update. Without `root`, it applies to the next update. */
+  #answer: { root?: string | undefined; choice: Choice } | undefined
   #running: { stop: AbortController; ended: Promise<unknown> } | undefined
   /** Ends the wait for the update in progress. */
   #outdated: AbortController | undefined
@@ -92,11 +94,16 @@ export class Follower {
     await this.copy.close()
   }
 
-  /** Applies only to the version that the user was asked about. @throws NodeError `conflict` */
+  /** A confirmation applies only to the version that the user was asked about. @throws NodeError `conflict` */
   answer(choice: Choice): void {
-    if (!(this.#failure?.error instanceof NeedsConfirmation))
+    if (this.#question() === undefined)
       throw new NodeError({ code: 'conflict', message: `no update of ${this.saved.name} needs confirmation` })
-    this.#answer = { root: this.#failure.root, choice }
+    if (choice === 'confirm' && this.#failure === undefined) {
+      const message = `the author has changed ${this.saved.name} again; confirm once the changes have stopped`
+      throw new NodeError({ code: 'conflict', message })
+    }
+    this.#answer = { root: choice === 'confirm' ? this.#failure?.root : undefined, choice }
+    this.#earlierQuestion = undefined
     this.#failure = undefined
     this.#news.notify()
   }
@@ -145,10 +152,10 @@ export class Follower {
   #state(): Follow['state'] {
     if (this.#isSuspended()) return 'paused'
     if (this.watch.obstacle === 'other-network' || this.#download?.state === 'paused') return 'paused'
+    if (this.#question() !== undefined) return 'needs-confirmation'
     if (this.#download !== undefined) return 'updating'
     if (isDiskPause(this.#failure?.error)) return 'paused'
-    if (this.#failure !== undefined)
-      return this.#failure.error instanceof NeedsConfirmation ? 'needs-confirmation' : 'failed'
+    if (this.#failure !== undefined) return 'failed'
     const { latest } = this.watch
     if (latest === undefined) return 'waiting'
     // A temporary node only reports what was stored.
@@ -161,8 +168,16 @@ export class Follower {
     return this.watch.exclusion !== undefined || this.saved.loop !== undefined
   }
 
+  #question(): NeedsConfirmation | undefined {
+    const error = this.#failure?.error
+    if (error !== undefined) return error instanceof NeedsConfirmation ? error : undefined
+    return this.#earlierQuestion && this.copy.isDeletionPending ? this.#earlierQuestion : undefined
+  }
+
   #problem(): Error | undefined {
-    return this.saved.loop === undefined ? this.#failure?.error : followLoop(this.saved.name)
+    return this.saved.loop === undefined
+      ? (this.#failure?.error ?? this.#question())
+      : followLoop(this.saved.name)
   }
 
   #error(): string | null {
@@ -177,7 +192,10 @@ export class Follower {
     for (let failures = 0, retryAt = 0; !signal.aborted; ) {
       const seen = this.#news.count
       const { latest } = this.watch
-      if (this.#failure !== undefined && this.#failure.root !== latest?.root) this.#failure = undefined
+      if (this.#failure !== undefined && this.#failure.root !== latest?.root) {
+        this.#earlierQuestion = this.#question()
+        this.#failure = undefined
+      }
       // What failed while the author was away may succeed now.
       if (obstacle !== null && this.watch.obstacle === null) retryAt = 0
       obstacle = this.watch.obstacle
@@ -188,6 +206,7 @@ export class Follower {
           await this.#loopGuard.check(latest, signal)
         if (this.#isSuspended()) {
           this.#failure = undefined
+          this.#earlierQuestion = undefined
           this.#reached = undefined
           await this.#ports.downloads.cancelUnfinished(this.saved.path, { exceptPaused: true })
         } else if (latest !== undefined && (this.#failure === undefined || mayRetry)) {
@@ -202,6 +221,8 @@ export class Follower {
         if (signal.aborted) return
         this.#ports.onError(error)
         this.#reached = undefined
+        // The user declined while this version was examined.
+        if (error instanceof NeedsConfirmation && this.#answer && this.#answer.root === undefined) continue
         this.#failure = { root: latest?.root ?? '', error: error as Error }
         const isAway = error instanceof NodeError && 'isAway' in error.fault
         // A watch does not survive its disk, and files may change while that is elsewhere.
@@ -249,6 +270,8 @@ export class Follower {
       await this.copy.check(signal)
     }
     this.#failure = undefined
+    this.#earlierQuestion = undefined
+    this.#answer = undefined
     // Something changed here during the update.
     if (!this.copy.has(version) || !this.copy.isChecked)
       return void this.#ports.clock.timers.after(STALL_CHECK_MS, () => this.#news.notify())
@@ -284,6 +307,7 @@ export class Follower {
     if (this.watch.exclusion !== undefined) return false
     const outdated = new AbortController()
     this.#outdated = outdated
+    if (this.#answer !== undefined) this.#answer.root ??= root
     const choice = this.#answer?.root === root ? this.#answer.choice : undefined
     const copy = await this.copy.prepare(version, choice === 'decline', signal)
     saved.isNew = undefined

@@ -37,6 +37,8 @@ export interface Shrinking {
   from: number
   /** When the series ends unless more files are removed, ms since the epoch. Null while it needs confirmation. */
   until: number | null
+  /** The user has declined a part of it, so every further deletion needs confirmation. */
+  isDeclined?: boolean | undefined
 }
 
 export interface FollowTerms {

@@ -58,9 +58,7 @@ export function refuseOverlap(
         ? ''
         : `; ${other.real === real ? 'it' : 'that folder'} remains shared with ${who}. ${advice}`
       const excluded =
-        isSame && other.real !== real
-          ? ', apart from the paths that it excludes; shares cannot be nested'
-          : ''
+        isSame && other.real !== real ? ', except for excluded paths; shares cannot be nested' : ''
       throw refusal(`${subject} is already shared${excluded}${remains}`, 'already-shared')
     }
     if (containsReal(real, other.real))

@@ -75,23 +75,35 @@ export function decide(facts: PathFacts, { equalFiles, keepsDeleted }: Terms): A
 }
 
 /** @param deleted - files that are removed, and do not reappear under another name */
-export function isMassDeletion(deleted: number, total: number): boolean {
+function isMassDeletion(deleted: number, total: number): boolean {
   return total > GUARDED_FILES && 2 * deleted > total
 }
 
-/**
- * The series of deletions after an update. It measures the net loss, so files that come and go do not add up.
- *
- * @param update.total - files before the update
- * @param update.lost - files that it removes, less those that it adds
- */
+/** What an update does to the number of files. Moved files are neither removed nor added. */
+export interface FileCounts {
+  /** Before the update, according to the index. */
+  recorded: number
+  /** Those of them that are not known to be missing from the disk. */
+  present: number
+  removed: number
+  added: number
+}
+
+export function removesMost({ recorded, present, removed }: FileCounts): boolean {
+  return isMassDeletion(removed, recorded) || isMassDeletion(removed, present)
+}
+
+/** The series of deletions after an update. It measures the net loss, so files that come and go do not add up. */
 export function shrinkingAfter(
   earlier: Shrinking | undefined,
-  { total, lost }: { total: number; lost: number },
+  update: FileCounts & { keepsDeleted: boolean },
   now: number
 ): Shrinking | undefined {
+  const { present, removed, added, keepsDeleted } = update
   const series = earlier !== undefined && (earlier.until ?? now) >= now ? earlier : undefined
-  if (lost <= 0) return series && { ...series, until: series.until ?? now + SERIES_GAP_MS }
-  const from = Math.max(total, series?.from ?? 0)
-  return { from, until: isMassDeletion(from - total + lost, from) ? null : now + SERIES_GAP_MS }
+  const until = now + SERIES_GAP_MS
+  if (removed === 0) return series?.until === null ? { ...series, until, isDeclined: keepsDeleted } : series
+  const from = Math.max(present, series?.from ?? 0)
+  const hasHalved = removed > added && isMassDeletion(from - present + removed - added, from)
+  return { ...series, from, until: series?.isDeclined || hasHalved || removesMost(update) ? null : until }
 }

@@ -33,7 +33,7 @@ import type {
   TargetFacts
 } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
-import { isMassDeletion, shrinkingAfter } from './decide.ts'
+import { type FileCounts, removesMost, shrinkingAfter } from './decide.ts'
 import type { EarlierFiles } from './earlier-files.ts'
 import {
   cidOf,
@@ -339,26 +339,34 @@ export class Placement {
     return donors
   }
 
+  #countFiles(wanted: readonly Step[]): Pick<FileCounts, 'recorded' | 'present'> {
+    const isPart = this.#record.only !== undefined && this.copy.follow === undefined
+    const known = isPart
+      ? [...this.#gone, ...wanted.filter(({ row }) => row.written)]
+      : [...this.#gone, ...wanted].filter(({ row }) => row.written || row.placing !== null)
+    const recorded = isPart
+      ? known.length
+      : this.#ports.placed.totals(this.copy.id).written + known.filter(({ row }) => !row.written).length
+    return { recorded, present: recorded - known.filter(({ found }) => found === undefined).length }
+  }
+
   async #confirm(wanted: readonly Step[], donors: ReadonlySet<Step>): Promise<void> {
     const { files, placed } = this.#ports
     const { id, root, follow, shrinking: earlier } = this.copy
-    const isAnswered = this.#record.update?.isConfirmed === true || follow?.keepsDeleted === true
-    if (earlier && isAnswered) placed.write(id, { copy: { shrinking: undefined } })
+    if (earlier && this.#record.update?.isConfirmed) placed.write(id, { copy: { shrinking: undefined } })
     if (this.#record.update?.isConfirmed !== false) return
     const removed = this.#gone.filter(step => step.action === 'remove' && !donors.has(step))
-    const isPart = this.#record.only !== undefined && this.copy.follow === undefined
-    const unrecorded = [...wanted, ...this.#gone].filter(({ row }) => !row.written && row.placing !== null)
-    const total = isPart
-      ? this.#gone.length + wanted.filter(({ row }) => row.written).length
-      : placed.totals(id).written + unrecorded.length
-    const removal = `would remove ${removed.length} of ${total} files from ${root}`
-    if (isMassDeletion(removed.length, total)) throw new NeedsConfirmation(removal)
-    if (follow !== undefined && !isAnswered) {
-      const added = Math.max(0, wanted.filter(({ action }) => action === 'add').length - donors.size)
-      const shrinking = shrinkingAfter(earlier, { total, lost: removed.length - added }, this.#startedAt)
-      if (shrinking ?? earlier) placed.write(id, { copy: { shrinking } })
-      if (shrinking?.until === null)
-        throw new NeedsConfirmation(`${removal}, which recently had ${shrinking.from}`)
+    const added = Math.max(0, wanted.filter(({ action }) => action === 'add').length - donors.size)
+    const counts = { ...this.#countFiles(wanted), removed: removed.length, added }
+    const shrinking =
+      follow && shrinkingAfter(earlier, { ...counts, keepsDeleted: follow.keepsDeleted }, this.#startedAt)
+    if (shrinking !== earlier) placed.write(id, { copy: { shrinking } })
+    if (removesMost(counts) || shrinking?.until === null) {
+      const from = shrinking?.from ?? 0
+      const before = from > counts.present ? `, which had ${from} files before recent deletions` : ''
+      throw new NeedsConfirmation(
+        `would remove ${removed.length} of ${counts.present} files from ${root}${before}`
+      )
     }
     const old = [...removed, ...wanted.filter(({ action }) => action === 'replace')]
     if (old.length === 0) return

@@ -4,12 +4,20 @@ import type { Shrinking } from '../../../../src/node/placed/placed-index.ts'
 
 const MINUTE_MS = 60_000
 
+const update = (total: number, lost: number) => ({
+  recorded: total,
+  present: total,
+  removed: Math.max(0, lost),
+  added: Math.max(0, -lost),
+  keepsDeleted: false
+})
+
 /** The index of the first update of a folder of 100 files that needs confirmation, or -1. */
 function firstQuestion(losses: number[], gapMs: number): number {
   let series: Shrinking | undefined
   let total = 100
   return losses.findIndex((lost, i) => {
-    series = shrinkingAfter(series, { total, lost }, i * gapMs)
+    series = shrinkingAfter(series, update(total, lost), i * gapMs)
     total -= lost
     return series?.until === null
   })
@@ -32,6 +40,12 @@ describe('a series of deletions', () => {
 
   it('does not expire while it needs confirmation', () => {
     const asked = { from: 100, until: null }
-    assert.deepEqual(shrinkingAfter(asked, { total: 60, lost: 20 }, 1e12), asked)
+    assert.deepEqual(shrinkingAfter(asked, update(60, 20), 1e12), asked)
+  })
+
+  it('needs confirmation for any deletion in the ten minutes after a decline', () => {
+    const declined = shrinkingAfter({ from: 100, until: null }, { ...update(100, 0), keepsDeleted: true }, 0)
+    assert.equal(shrinkingAfter(declined, update(100, 1), 9 * MINUTE_MS)?.until, null)
+    assert.equal(shrinkingAfter(declined, update(100, 1), 11 * MINUTE_MS)?.until, 21 * MINUTE_MS)
   })
 })
