@@ -223,9 +223,15 @@ describe('An album whose member restores a backup', function () {
     await ben.node.recoverShare(id)
     await holds({ open: 'open', secret: 'secret' }, 'notes')
     await eventually(() => assert.equal(ownShare('notes').kept, undefined))
-    assert.partialDeepStrictEqual(ownShare('notes').errors, [
-      { path: 'secret', reason: 'received-privately' }
-    ])
+    // A rescan lists no reason for a file until it has checked it again.
+    const isPublished = () => ben.node.entries().some(({ name }) => name === 'secret')
+    assert.ok(!isPublished())
+    await eventually(() =>
+      assert.partialDeepStrictEqual(ownShare('notes').errors, [
+        { path: 'secret', reason: 'received-privately' }
+      ])
+    )
+    assert.ok(!isPublished())
   })
 
   it('recovers files while another one waits for confirmation', async () => {
