@@ -325,7 +325,7 @@ export const en = {
     confirm: 'Confirm',
     confirmNamed: (name: string) => `Update ${name}?`,
     confirmHelp:
-      'This update removes most of the folder, or exceeds the size of the trash. Removed files stay in the trash for up to 30 days.',
+      'This update removes most of the folder, continues a large deletion, or exceeds the size of the trash. Removed files stay in the trash for up to 30 days.',
     confirmNow: 'Apply the update',
     decline: 'Keep the files',
     stop: 'Stop following',

@@ -326,7 +326,7 @@ export const es: Words = {
     confirm: 'Confirmar',
     confirmNamed: name => `¿Actualizar ${name}?`,
     confirmHelp:
-      'Esta actualización quita la mayor parte de la carpeta o supera el tamaño de la papelera. Los archivos quitados quedan en la papelera hasta 30 días.',
+      'Esta actualización quita la mayor parte de la carpeta, continúa una eliminación masiva o supera el tamaño de la papelera. Los archivos quitados quedan en la papelera hasta 30 días.',
     confirmNow: 'Aplicar la actualización',
     decline: 'Conservar los archivos',
     stop: 'Dejar de seguir',
