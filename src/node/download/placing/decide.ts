@@ -99,11 +99,13 @@ export function shrinkingAfter(
   update: FileCounts & { keepsDeleted: boolean },
   now: number
 ): Shrinking | undefined {
-  const { present, removed, added, keepsDeleted } = update
+  const { present, removed, keepsDeleted } = update
   const series = earlier !== undefined && (earlier.until ?? now) >= now ? earlier : undefined
   const until = now + SERIES_GAP_MS
   if (removed === 0) return series?.until === null ? { ...series, until, isDeclined: keepsDeleted } : series
   const from = Math.max(present, series?.from ?? 0)
+  // New files do not answer an open question.
+  const added = series?.until === null ? 0 : update.added
   const hasHalved = removed > added && isMassDeletion(from - present + removed - added, from)
   return { ...series, from, until: series?.isDeclined || hasHalved || removesMost(update) ? null : until }
 }

@@ -43,6 +43,11 @@ describe('a series of deletions', () => {
     assert.deepEqual(shrinkingAfter(asked, update(60, 20), 1e12), asked)
   })
 
+  it('still needs confirmation after the author has added other files', () => {
+    const asked = { from: 100, until: null }
+    assert.deepEqual(shrinkingAfter(asked, { ...update(60, 20), added: 30 }, 0), asked)
+  })
+
   it('needs confirmation for any deletion in the ten minutes after a decline', () => {
     const declined = shrinkingAfter({ from: 100, until: null }, { ...update(100, 0), keepsDeleted: true }, 0)
     assert.equal(shrinkingAfter(declined, update(100, 1), 9 * MINUTE_MS)?.until, null)
