@@ -1,13 +1,19 @@
 /**
- * Finds the network disk that a path leads to. Local disks have no gate.
+ * What the mount table says about disks: the network disk that a path leads to (local disks have no gate), and which file
+ * attributes last from one mount to the next.
  */
-import { readFileSync } from 'node:fs'
+import { type BigIntStats, readFileSync, type Stats } from 'node:fs'
 import { readlink } from 'node:fs/promises'
 import { basename, dirname, join, resolve } from 'node:path'
 import { DiskGate } from './disk-gate.ts'
 
 const MOUNT_TABLE = '/proc/self/mountinfo'
 const NETWORK_TYPES = /^(nfs4?|cifs|smb3|9p|afs|autofs|ceph|coda|drvfs|lustre|virtiofs|vboxsf|fuse(\..+)?)$/
+/** These drivers number files in the order of their use. FUSE drivers may, and SMB does without the option `serverino`. */
+const RENUMBERING_TYPES = /^(vfat|msdos|exfat|vboxsf|fuse(blk)?(\..+)?)$/
+const SMB_TYPES = /^(cifs|smb3)$/
+/** These keep the ctime only in memory. */
+const FAT_TYPES = /^(vfat|msdos|exfat)$/
 /** Without a mount table, every volume but the system's may be on the network. */
 const VOLUME = /^(\/Volumes\/[^/]+|[ABD-Z]:\\|\\\\[^\\]+\\[^\\]+)/i
 const TABLE_MS = 1_000
@@ -19,7 +25,29 @@ const gates = new Map<string, DiskGate>()
 const realFolders = new Map<string, Promise<string>>()
 /** The longest path first. Each ends with a slash. */
 let mounts: Array<{ prefix: string; gate: DiskGate }> | undefined
+/** By device number. */
+let devices = new Map<number, Lasting>()
 let tableReadAt = -Infinity
+
+/** Which attributes of a file are the same after its disk is mounted again. */
+export interface Lasting {
+  readonly inode: boolean
+  readonly ctime: boolean
+}
+
+const ALL_LAST: Lasting = { inode: true, ctime: true }
+
+/** Without a birth time, an inode number identifies nothing: a new file can get that of a deleted one. */
+export function lastingOf({ dev, birthtimeMs }: Pick<Stats | BigIntStats, 'dev' | 'birthtimeMs'>): Lasting {
+  const device = Number(dev)
+  // It may have been mounted since the table was read.
+  if (!devices.has(device)) tableReadAt = -Infinity
+  networkMounts()
+  // A Btrfs subvolume has a device number that is not in the table.
+  const lasting = devices.get(device) ?? ALL_LAST
+  devices.set(device, lasting)
+  return birthtimeMs ? lasting : { ...lasting, inode: false }
+}
 
 /** Runs one file system call through the gate of its disk. @param followsLink - false for a call such as `lstat` */
 export function onDisk<T>(path: string, call: () => Promise<T>, followsLink = true): Promise<T> {
@@ -80,18 +108,23 @@ function networkMounts(): typeof mounts {
   if (performance.now() - tableReadAt < TABLE_MS) return mounts
   tableReadAt = performance.now()
   const topmost = new Map<string, string | undefined>()
+  const listed = new Map<number, Lasting>()
   try {
     for (const line of readFileSync(MOUNT_TABLE, 'utf8').split('\n')) {
-      const [, , device, , escaped = '/', ...rest] = line.split(' ')
+      const [, , device = '', , escaped = '/', ...rest] = line.split(' ')
       const path = escaped.replace(/\\([0-7]{3})/g, (_, octal) =>
         String.fromCharCode(Number.parseInt(octal, 8))
       )
-      topmost.set(path, NETWORK_TYPES.test(rest[rest.indexOf('-') + 1] ?? '') ? device : undefined)
+      const [type = '', , options = ''] = rest.slice(rest.indexOf('-') + 1)
+      topmost.set(path, NETWORK_TYPES.test(type) ? device : undefined)
+      listed.set(deviceNumber(device), lastingOn(type, options))
     }
   } catch {
     // There is no table, or no free descriptor just now.
     return mounts
   }
+  // Unlisted devices stay known, so that each causes only one extra read.
+  devices = new Map([...[...devices].filter(([, lasting]) => lasting === ALL_LAST), ...listed])
   const inUse = new Map<string, DiskGate>()
   mounts = []
   for (const [path, device] of topmost) {
@@ -102,6 +135,20 @@ function networkMounts(): typeof mounts {
     mounts.push({ prefix: `${path}/`, gate })
   }
   return mounts.sort((a, b) => b.prefix.length - a.prefix.length)
+}
+
+/** @param options - of the superblock */
+export function lastingOn(type: string, options: string): Lasting {
+  const renumbers = SMB_TYPES.test(type)
+    ? !options.split(',').includes('serverino')
+    : RENUMBERING_TYPES.test(type)
+  return { inode: !renumbers, ctime: !FAT_TYPES.test(type) }
+}
+
+/** Converts `major:minor` as makedev(3) does. */
+function deviceNumber(text: string): number {
+  const [major = 0, minor = 0] = text.split(':').map(Number)
+  return major * 2 ** 8 + (minor % 256) + Math.floor(minor / 256) * 2 ** 20
 }
 
 function gateFor(key: string, mount: string): DiskGate {

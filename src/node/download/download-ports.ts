@@ -197,7 +197,10 @@ export interface TargetFacts {
   isFolder: boolean
   kind: 'file' | 'folder' | 'other'
   traits?: FileTraits
-  /** Inode, size, and the times of the last modification and status change. Any write changes it. */
+  /**
+   * Inode, size, and the times of the last modification and status change. Any write changes it. An inode number or ctime
+   * that does not last from one mount to the next is 0.
+   */
   stamp: string
 }
 

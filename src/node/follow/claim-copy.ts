@@ -102,8 +102,13 @@ export async function movedCopy(
     copy.identity === identity || (isFormerFollow(copy, identity) && basename(copy.root) === name)
   for (const copy of identity === undefined ? [] : placed.copies().filter(isMeant)) {
     const stamped = Iterator.from(placed.rows(copy.id)).filter(({ written }) => written?.stamp)
-    for (const { path: inside, written } of stamped.take(SAMPLED_FILES))
-      if ((await files.lstat(join(path, inside)).catch(onError))?.stamp === written?.stamp) return copy
+    for (const { path: inside, written } of stamped.take(SAMPLED_FILES)) {
+      const isIn = async (root: string): Promise<boolean> =>
+        (await files.lstat(join(root, inside)).catch(onError))?.stamp === written?.stamp
+      // Without an inode number, a duplicate can have the stamp of its original.
+      const mayBeDuplicate = written?.stamp?.startsWith('0 ') === true
+      if ((await isIn(path)) && !(mayBeDuplicate && (await isIn(copy.root)))) return copy
+    }
   }
   return undefined
 }

@@ -15,7 +15,10 @@ export interface FileFacts {
   size: number
   /** Time of the last change, ns since the epoch, as far as no program set another one. */
   mtimeNs: bigint
+  /** Unsigned. */
   inode: bigint
+  /** Its disk assigns other inode numbers at each mount, so `inode` does not identify it. */
+  isRenumbered?: true
   /** When it was made, whatever it was called then; 0 where the file system does not say. */
   birthtimeNs: bigint
   /**
@@ -43,6 +46,9 @@ export interface BlockPlace {
   block: number
 }
 
+/** @param cause - `content` if a block differs from its digest although the file's stamp is unchanged */
+export type OnStale = (absolute: string, cause?: 'content') => void
+
 export interface FileReader {
   /** Some places of a block, by its sha2-256. They may be out of date. */
   locate?(digest: Uint8Array): BlockPlace[]
@@ -51,7 +57,7 @@ export interface FileReader {
    *
    * @param onStale - called when that is detected, now or during a later read
    */
-  open(held: HeldFile, onStale?: (absolute: string) => void): Promise<ServedFile | undefined>
+  open(held: HeldFile, onStale?: OnStale): Promise<ServedFile | undefined>
   /** Closes any cached handle of a file. */
   release(absolute: string): void
 }

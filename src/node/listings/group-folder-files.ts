@@ -5,6 +5,7 @@
 import { basename, join } from 'node:path'
 import { mayHaveRecordedDate, recordedDate } from '../../base/recorded-date.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
+import { cidText, sha256 } from '../../content/index.ts'
 import { BLOCK_BYTES } from '../../wire/limits.ts'
 import type { Content } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
@@ -194,6 +195,7 @@ export class GroupFolderFiles {
 }
 
 /** Stands in for a cid, which would take reading the whole file. */
-function versionOf({ size, mtimeNs, inode }: FileFacts): string {
-  return `${size}-${mtimeNs / 1_000_000n}-${Number(inode)}`
+function versionOf({ absolute, size, mtimeNs, inode, isRenumbered }: FileFacts): string {
+  const identity = isRenumbered ? cidText('raw', sha256(new TextEncoder().encode(absolute))) : Number(inode)
+  return `${size}-${mtimeNs / 1_000_000n}-${identity}`
 }

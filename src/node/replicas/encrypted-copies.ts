@@ -1,12 +1,14 @@
 /**
  * Makes the encrypted copies that `put --encrypt` shares in place of the originals.
  */
+
 import { basename } from 'node:path'
 import type { Random } from '../../base/ports.ts'
 import { ctrFrom, KEY_BYTES } from '../../encryption/index.ts'
 import { BLOCK_BYTES } from '../../wire/limits.ts'
 import { badInput, conflict } from '../api/errors.ts'
 import type { PartFiles } from '../download/download-ports.ts'
+import { stampOf } from '../holdings/stamp.ts'
 import type { IncomingFiles } from '../receive/incoming-files.ts'
 import type { FileFacts, ShareScanner } from '../share/share-ports.ts'
 
@@ -78,16 +80,14 @@ export class EncryptedCopies {
     return facts
   }
 
-  async *#encrypt(
-    { absolute, size, mtimeNs, inode }: FileFacts,
-    key: Uint8Array
-  ): AsyncGenerator<Uint8Array> {
+  async *#encrypt(file: FileFacts, key: Uint8Array): AsyncGenerator<Uint8Array> {
     const { files, scanner } = this.#ports
+    const { absolute, size } = file
     const cipher = ctrFrom(key)
     for (let block = 0; block * BLOCK_BYTES < size; block++) {
       const bytes = await files.readBlock(absolute, block)
       const now = await scanner.facts(absolute)
-      if (now?.size !== size || now.mtimeNs !== mtimeNs || now.inode !== inode)
+      if (now === undefined || stampOf(now) !== stampOf(file))
         throw conflict(`${absolute} changed while it was encrypted: put it again`)
       yield cipher(bytes)
     }

@@ -2,17 +2,36 @@
  * Whether a file is still the one that an update has examined. Synchronous, for the write worker.
  */
 import { hash } from 'node:crypto'
-import { closeSync, lstatSync, openSync, readSync, type Stats } from 'node:fs'
+import { type BigIntStats, closeSync, lstatSync, openSync, readSync, type Stats } from 'node:fs'
 import type { ExpectedFile, TargetFacts } from '../../../node/download/download-ports.ts'
 import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
+import { lastingOf } from '../../os/disks.ts'
 import { isMissing } from '../common/disk-error.ts'
 import { traitsOf } from './file-traits.ts'
 
 /** A larger file is not read again after a rename. */
 const MAX_REREAD_BYTES = 4 * BLOCK_BYTES
 
-export function stampOf({ ino, size, mtimeMs, ctimeMs }: Stats): string {
-  return [ino, size, mtimeMs, ctimeMs].join(' ')
+/** See `TargetFacts.stamp`. Both kinds of stats give the same stamp. */
+export function stampOf(stats: Stats | BigIntStats): string {
+  const lasting = lastingOf(stats)
+  const [inode, mtimeMs, ctimeMs] =
+    'mtimeNs' in stats
+      ? [Number(inodeOf(stats)), msOf(stats.mtimeNs), msOf(stats.ctimeNs)]
+      : [stats.ino, stats.mtimeMs, stats.ctimeMs]
+  return [lasting.inode ? inode : 0, stats.size, mtimeMs, lasting.ctime ? ctimeMs : 0].join(' ')
+}
+
+/** Node reports a number of 2^63 or more as negative in `BigIntStats`, and as positive in `Stats`. */
+export function inodeOf({ ino }: BigIntStats): bigint {
+  return BigInt.asUintN(64, ino)
+}
+
+/** Rounded exactly as in `Stats`. */
+function msOf(ns: bigint): number {
+  const second = 1_000_000_000n
+  const rest = ((ns % second) + second) % second
+  return Number((ns - rest) / second) * 1e3 + Number(rest) / 1e6
 }
 
 export function targetFacts(stats: Stats): TargetFacts {

@@ -3,6 +3,8 @@
  */
 import { type BigIntStats, constants, openSync, readSync } from 'node:fs'
 import type { FileFacts } from '../../../node/share/share-ports.ts'
+import { lastingOf } from '../../os/disks.ts'
+import { inodeOf, stampOf } from '../download/stamp.ts'
 
 /** What a scan needs of `BigIntStats`. An array is the cheapest to pass between threads. */
 export type PackedStats = [
@@ -12,19 +14,34 @@ export type PackedStats = [
   mtimeNs: bigint,
   inode: bigint,
   birthtimeNs: bigint,
-  status: string
+  status: string,
+  isRenumbered: boolean
 ]
 
 export function packStats(stats: BigIntStats): PackedStats {
-  const { size, mtimeMs, mtimeNs, ino, birthtimeNs, ctimeNs, mode, nlink, uid, gid } = stats
+  const { size, mtimeMs, mtimeNs, birthtimeNs, ctimeNs, mode, nlink, uid, gid } = stats
   // Joined, because a concatenation would keep all its parts in memory.
   const status = [ctimeNs, `${mode}-${nlink}-${uid}-${gid}`].join(' ')
-  return [Number(mode), Number(mtimeMs), Number(size), mtimeNs, ino, birthtimeNs, status]
+  const isRenumbered = !lastingOf(stats).inode
+  return [
+    Number(mode),
+    Number(mtimeMs),
+    Number(size),
+    mtimeNs,
+    inodeOf(stats),
+    birthtimeNs,
+    status,
+    isRenumbered
+  ]
 }
 
 export function factsOf(absolute: string, stats: BigIntStats | PackedStats): FileFacts {
-  const [, , size, mtimeNs, inode, birthtimeNs, status] = Array.isArray(stats) ? stats : packStats(stats)
-  return { absolute, size, mtimeNs, inode, birthtimeNs, status }
+  const [, , size, mtimeNs, inode, birthtimeNs, status, isRenumbered] = Array.isArray(stats)
+    ? stats
+    : packStats(stats)
+  const file: FileFacts = { absolute, size, mtimeNs, inode, birthtimeNs, status }
+  if (isRenumbered) file.isRenumbered = true
+  return file
 }
 
 /** Permission bits, and the modification time in ms since the epoch. */
@@ -34,25 +51,13 @@ export function metadataOf({ mode, mtimeMs }: BigIntStats): { mode: number; modi
 
 /** Whether `stats` are those of `file`, as far as can be told without reading it. */
 export function isUnchanged(file: FileFacts, stats: BigIntStats): boolean {
-  if (file.written !== undefined)
-    return (
-      file.written.stamp ===
-      [Number(stats.ino), stats.size, msOf(stats.mtimeNs), msOf(stats.ctimeNs)].join(' ')
-    )
+  if (file.written !== undefined) return file.written.stamp === stampOf(stats)
   return (
     stats.isFile() &&
-    stats.ino === file.inode &&
     stats.mtimeNs === file.mtimeNs &&
-    stats.birthtimeNs === file.birthtimeNs &&
-    Number(stats.size) === file.size
+    Number(stats.size) === file.size &&
+    (file.isRenumbered === true || (inodeOf(stats) === file.inode && stats.birthtimeNs === file.birthtimeNs))
   )
-}
-
-/** Rounded exactly as in `Stats`, from which stamps are made. */
-function msOf(ns: bigint): number {
-  const second = 1_000_000_000n
-  const rest = ((ns % second) + second) % second
-  return Number((ns - rest) / second) * 1e3 + Number(rest) / 1e6
 }
 
 /** To open a file with: what is none any more, such as a pipe that nobody writes to, is not waited for. */

@@ -121,6 +121,7 @@ export function factsOf(absolute: string, { cid, size, digests }: Written, stamp
     absolute,
     size,
     inode,
+    ...(inode === 0n && { isRenumbered: true }),
     mtimeNs: mtimeMs * 1_000_000n,
     birthtimeNs: 0n,
     written: { cid, stamp, digests }

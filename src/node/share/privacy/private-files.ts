@@ -1,8 +1,10 @@
 /**
  * Recognises private downloads under any name: by inode, which survives moves and edits, and by cid, which survives copying.
  */
+
 import { MultiMap } from '../../../base/multi-map.ts'
 import type { FileFacts } from '../../holdings/ports.ts'
+import { storedInode } from '../../holdings/stamp.ts'
 import type { PrivateFile, Receipt, RecordList } from './ports.ts'
 
 /** Of a file that is edited in place, the received content and the latest edits are kept. */
@@ -30,10 +32,11 @@ export class PrivateFiles {
   }
 
   /** Inode numbers are reused, so without a creation time these may be the records of an earlier file. */
-  of({ inode, birthtimeNs, mtimeNs }: FileFacts): PrivateFile[] {
+  of({ inode: number, birthtimeNs, mtimeNs }: FileFacts): PrivateFile[] {
+    const inode = storedInode(number)
     if (birthtimeNs) return this.#byIdentity.get(`${inode}:${birthtimeNs}`)
     // Earlier versions did not mark such records.
-    return [...this.#byIdentity.get(`${inode}:${mtimeNs}`), ...this.#byIdentity.get(String(inode))]
+    return [...this.#byIdentity.get(`${inode}:${mtimeNs}`), ...this.#byIdentity.get(inode)]
   }
 
   /** Whether `add` would learn anything. */
@@ -118,7 +121,7 @@ type Identity = Pick<PrivateFile, 'inode' | 'born' | 'isUndated'>
 /** Without the device number, which may change with each mount of a network disk. */
 function identityOf({ inode, birthtimeNs, mtimeNs }: FileFacts): Identity {
   return {
-    inode: String(inode),
+    inode: storedInode(inode),
     born: String(birthtimeNs || mtimeNs),
     ...(!birthtimeNs && { isUndated: true })
   }
