@@ -50,7 +50,7 @@ import type { NodeApi } from './node/api/api.ts'
 import type { NodeError } from './node/api/errors.ts'
 import { EventLog } from './node/api/event-log.ts'
 import { withoutSecrets } from './node/secrets.ts'
-import { completeClock, systemClock } from './node/timing/system-clock.ts'
+import { nodeClock } from './node/timing/system-clock.ts'
 
 export type { NodeOptions } from './daemon/library-options.ts'
 export type { DaemonOptions, Log, RunningDaemon, RunningNode } from './daemon/options.ts'
@@ -230,7 +230,7 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
   starting.defer(async () => await folder.close())
   await joinAtStart(folder, given, given.log ?? pino({ level: 'silent' }))
   const settings = await SavedSettings.open(given)
-  const clock = given.clock === undefined ? systemClock : completeClock(given.clock)
+  const clock = nodeClock(given.clock)
   const events = new EventLog(clock)
   const stopSoon = (): void => void stop().catch(err => given.log?.error({ err }, 'stopping'))
   const restart: Lasting['restart'] = async between => {

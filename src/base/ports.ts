@@ -21,8 +21,10 @@ export interface Clock {
 export interface PartialClock {
   /** Milliseconds since the epoch. */
   now(): number
-  /** They drive every delay and timeout above the connection layer. Default: the system's timers. */
+  /** A delay or timeout above the connection layer ends when these timers fire, or when it has passed in real time. */
   readonly timers?: Timers | undefined
+  /** Ignore real time, so that hashing, searches and downloads wait until this clock advances. Default: false. */
+  readonly exclusive?: boolean | undefined
 }
 
 export interface TimerOptions {

@@ -12,6 +12,7 @@ interface Timer {
 }
 
 export class ManualClock implements Clock {
+  readonly exclusive = true
   /** In the order in which they were set. */
   readonly #pending = new Set<Timer>()
   #startedAt: number
@@ -71,6 +72,7 @@ export class ManualClock implements Clock {
 
 /** For whole nodes: runs in real time, but `skip` moves the date and fires each interval that fits once. It fires no timeouts. */
 export class SkippingClock implements PartialClock {
+  readonly exclusive = true
   readonly #intervals = new Set<{ ms: number; task: () => void }>()
   readonly #timeouts = new Set<{ ms: number; fire: () => void }>()
   #skippedMs = 0
@@ -124,6 +126,6 @@ export class SkippingClock implements PartialClock {
 }
 
 /** For simulations that keep their own time and drive the intervals. Timeouts run in real time. */
-export function tickingClock(now: () => number, every: Timers['every']): Clock {
-  return { now, steadyNow: now, timers: { ...systemClock.timers, every } }
+export function tickingClock(now: () => number, every: Timers['every']): Clock & PartialClock {
+  return { exclusive: true, now, steadyNow: now, timers: { ...systemClock.timers, every } }
 }

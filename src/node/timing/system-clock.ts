@@ -3,6 +3,9 @@
  */
 import type { Clock, PartialClock, TimerOptions, Timers } from '../../base/ports.ts'
 
+/** A supplied clock that gains less than this on real time has only been rounded. */
+const MIN_JUMP_MS = 20
+
 const systemTimers: Timers = {
   uptime: () => performance.now(),
   after(ms: number, task: () => void, options?: TimerOptions): () => void {
@@ -25,4 +28,61 @@ export function completeClock(given: PartialClock): Clock {
   const now = (): number => given.now()
   if (timers === undefined) return { now, steadyNow: now, timers: systemTimers }
   return { now, steadyNow: () => Math.floor(performance.timeOrigin + timers.uptime()), timers }
+}
+
+/** The clock of a node. A supplied clock sets the date and can make time pass faster, but only an `exclusive` one can stop it. */
+export function nodeClock(given: PartialClock | undefined): Clock {
+  if (given === undefined) return systemClock
+  if (given.exclusive === true) return completeClock(given)
+  const { timers } = given
+  const now = (): number => given.now()
+  const uptime = realTimeWithJumps(timers === undefined ? now : () => timers.uptime())
+  return completeClock({ now, timers: { ...(timers ? withFallback(timers) : systemTimers), uptime } })
+}
+
+/** The real uptime, plus every amount by which `supplied` has jumped ahead. */
+function realTimeWithJumps(supplied: () => number): () => number {
+  let lowestLead = supplied() - performance.now()
+  let jumpedMs = 0
+  return () => {
+    const real = performance.now()
+    const lead = supplied() - real
+    const gainMs = lead - lowestLead
+    if (gainMs >= MIN_JUMP_MS) jumpedMs += gainMs
+    if (gainMs >= MIN_JUMP_MS || gainMs < 0) lowestLead = lead
+    return real + jumpedMs
+  }
+}
+
+/** Runs each task on `timers`, or on the system's if those are late. */
+function withFallback(timers: Timers): Omit<Timers, 'uptime'> {
+  return {
+    after(ms: number, task: () => void, options?: TimerOptions): () => void {
+      const both = new DisposableStack()
+      const fire = (): void => {
+        if (both.disposed) return
+        both.dispose()
+        task()
+      }
+      both.defer(systemTimers.after(ms, fire, options))
+      const cancel = timers.after(ms, fire, options)
+      if (!both.disposed) both.defer(cancel)
+      return () => both.dispose()
+    },
+    every(ms: number, task: () => void, options?: TimerOptions): () => void {
+      let hasFired = false
+      const onSupplied = (): void => {
+        hasFired = true
+        task()
+      }
+      const onReal = (): void => {
+        if (!hasFired) task()
+        hasFired = false
+      }
+      const both = new DisposableStack()
+      both.defer(timers.every(ms, onSupplied, options))
+      both.defer(systemTimers.every(ms, onReal, options))
+      return () => both.dispose()
+    }
+  }
 }

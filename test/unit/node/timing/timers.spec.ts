@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { completeClock, systemClock } from '../../../../src/node/timing/system-clock.ts'
+import { completeClock, nodeClock, systemClock } from '../../../../src/node/timing/system-clock.ts'
 import { scoped, sleep } from '../../../../src/node/timing/timers.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
@@ -27,6 +27,46 @@ describe('the timers of a clock', () => {
     await clock.advance(50)
     assert.deepEqual(fired, ['tick 20', 'nested 25', 'tick 40'])
     assert.equal(clock.now(), 1_550)
+  })
+})
+
+describe('the clock of a node', () => {
+  const supplying = (manual: ManualClock) => nodeClock({ now: () => manual.now(), timers: manual.timers })
+
+  it('fires each timeout once, in real time or when the supplied clock advances', async () => {
+    const manual = new ManualClock(1_000)
+    const clock = supplying(manual)
+    const fired: string[] = []
+    clock.timers.after(1, () => fired.push('real'))
+    clock.timers.after(1, () => fired.push('cancelled'))()
+    clock.timers.after(3_600_000, () => fired.push('advanced'))
+    await sleep(clock, 2)
+    assert.deepEqual([fired, clock.now()], [['real'], 1_000])
+    const before = clock.steadyNow()
+    await manual.advance(3_700_000)
+    assert.deepEqual(fired, ['real', 'advanced'])
+    assert.ok(clock.steadyNow() - before >= 3_600_000)
+  })
+
+  it('does not repeat an interval that the supplied timers run in real time', async () => {
+    let [supplied, fired] = [0, 0]
+    const every: typeof systemClock.timers.every = (ms, task) =>
+      systemClock.timers.every(ms, () => {
+        supplied++
+        task()
+      })
+    const clock = nodeClock({ now: Date.now, timers: { ...systemClock.timers, every } })
+    using _ticks = scoped(clock.timers.every(10, () => fired++))
+    while (supplied < 10) await sleep(systemClock, 10)
+    assert.ok(fired < supplied * 1.5, `${fired} for ${supplied}`)
+  })
+
+  it('stands still with an exclusive clock', async () => {
+    const clock = nodeClock(new ManualClock())
+    const before = clock.steadyNow()
+    clock.timers.after(1, assert.fail)
+    await sleep(systemClock, 5)
+    assert.equal(clock.steadyNow(), before)
   })
 })
 
