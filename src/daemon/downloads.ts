@@ -58,6 +58,7 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
     neighbours: network.neighbours,
     nicknameOf: peer => network.links.nickname(peer) ?? catalog.sync.nickname(peer),
     folder: options.downloads,
+    dataFolder: context.dataFolder,
     reshares,
     destinations,
     emit: event => events.emit(event),

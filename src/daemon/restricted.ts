@@ -36,6 +36,7 @@ export function createRestricted(
     store: new SqliteRestrictedCidStore(inData('restricted.db'), context.onCorrupt),
     released: releasedCidList(inData('restricted.json'), context),
     catalog: catalog.store,
+    clock: context.clock,
     onError: err => log.warn({ err }, 'the list of restricted cids was not saved')
   })
   const listings = new RestrictedListings({

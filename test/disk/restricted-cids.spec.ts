@@ -3,6 +3,7 @@ import { mkdir, readdir, rmdir } from 'node:fs/promises'
 import { releasedCidList } from '../../src/adapters/files/download/restricted-cid-store.ts'
 import { SqliteRestrictedCidStore } from '../../src/adapters/sqlite/restricted-cid-store.ts'
 import { RestrictedCids } from '../../src/node/restricted/restricted-cids.ts'
+import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { unpackFixture } from '../support/old-data.ts'
 import { type TemporaryFolder, temporaryFolder } from './files/temporary.ts'
 import { cidOf } from './share-fixture.ts'
@@ -14,6 +15,7 @@ async function open(
   const cids = new RestrictedCids({
     store: new SqliteRestrictedCidStore(folder.join('ben/restricted.db'), path => errors.push(path)),
     released: releasedCidList(folder.join('ben/restricted.json')),
+    clock: systemClock,
     catalog: { byCid: () => [] },
     onError: error => errors.push(error)
   })

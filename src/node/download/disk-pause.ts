@@ -7,38 +7,45 @@ import type { Disk, DownloadsOptions } from './download-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
 
 /** How often disks are looked at, ms. */
-export const DISK_CHECK_MS = 60_000
-/** Pauses until the first tries where nothing changes, as multiples of it; the last one repeats. */
+export const DISK_CHECK_MS = 5_000
+/** Minutes until the next try if nothing changes. The last one repeats. */
 const PAUSES = [1, 5, 15]
+/** Space that must be freed on the data folder's disk to justify a try. */
+const FREED_BYTES = 1024 * 1024
+
+interface Circumstances {
+  /** Of the download. Undefined if it did not answer. */
+  disk: Disk | undefined
+  /** Of the data folder, which holds the download's records. */
+  dataDisk?: Disk | undefined
+  /** Still to be written. */
+  bytes: number
+  /** Consecutive runs that a disk has ended. */
+  faults: number
+}
 
 export class DiskPause {
   readonly #disk: Disk | undefined
+  readonly #dataDisk: Disk | undefined
   readonly #bytes: number
   readonly #until: number
 
-  /**
-   * @param ended.disk - as it was then; undefined: it did not answer
-   * @param ended.bytes - what is still to be written
-   * @param ended.faults - runs that the disk ended one after the other
-   */
-  constructor(
-    { disk, bytes, faults }: { disk: Disk | undefined; bytes: number; faults: number },
-    now: number
-  ) {
+  constructor({ disk, dataDisk, bytes, faults }: Circumstances, now: number) {
+    this.#dataDisk = dataDisk
     this.#disk = disk
     this.#bytes = bytes
-    this.#until = now + DISK_CHECK_MS * (PAUSES[Math.min(faults, PAUSES.length) - 1] as number)
+    this.#until = now + 60_000 * (PAUSES[Math.min(faults, PAUSES.length) - 1] as number)
   }
 
-  /** @param faults - as above */
   static async begin(
     { target, size, bytesDone }: DownloadRecord,
     faults: number,
-    { files, clock }: Pick<DownloadsOptions, 'files' | 'clock'>
+    ports: DiskPorts
   ): Promise<DiskPause> {
-    const disk = await files.diskOf(target).catch(() => undefined)
+    const disk = await diskAt(target, ports)
+    const dataDisk = await diskAt(ports.dataFolder, ports)
     const bytes = size === null ? BLOCK_BYTES : size - bytesDone
-    return new DiskPause({ disk, bytes, faults }, clock.steadyNow())
+    return new DiskPause({ disk, dataDisk, bytes, faults }, ports.clock.steadyNow())
   }
 
   /** @param wasWritten - another download was written to `disk` just now */
@@ -50,4 +57,21 @@ export class DiskPause {
     const hadRoom = isSame && (this.#disk as Disk).freeBytes >= this.#bytes
     return wasWritten || !hadRoom
   }
+
+  /** Whether the data folder is on another disk, which was full and has gained space since. */
+  isDataDiskFreed(dataDisk: Disk | undefined): boolean {
+    const before = this.#dataDisk
+    if (before === undefined || before.id === this.#disk?.id || before.freeBytes > 0) return false
+    return dataDisk !== undefined && dataDisk.freeBytes >= before.freeBytes + FREED_BYTES
+  }
+}
+
+type DiskPorts = Pick<DownloadsOptions, 'files' | 'clock' | 'dataFolder' | 'onError'>
+
+/** Undefined if the disk does not answer. */
+export async function diskAt(
+  path: string | undefined,
+  { files, onError }: DiskPorts
+): Promise<Disk | undefined> {
+  return path === undefined ? undefined : await files.diskOf(path).catch(error => void onError?.(error))
 }

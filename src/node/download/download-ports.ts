@@ -415,6 +415,8 @@ export interface DownloadsOptions extends TransferPorts {
   limit?: DownloadLimit | undefined
   /** Folder for results without a path of their own. */
   folder: string
+  /** Downloads also pause while its disk is full. */
+  dataFolder?: string
   reshares?: {
     add(download: Reshared, signal: AbortSignal): Promise<void>
     uses(copy: Copy): boolean

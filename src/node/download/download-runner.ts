@@ -5,7 +5,7 @@
 import { dirname, join } from 'node:path'
 import { problemOf } from '../../base/reasons.ts'
 import { isDiskPause, NodeError, nodeStops } from '../api/errors.ts'
-import { DISK_CHECK_MS, DiskPause } from './disk-pause.ts'
+import { DISK_CHECK_MS, DiskPause, diskAt } from './disk-pause.ts'
 import type { DownloadItem } from './download-item.ts'
 import type { DownloadList } from './download-list.ts'
 import type { DownloadsOptions } from './download-ports.ts'
@@ -190,14 +190,16 @@ export class DownloadRunner {
 
   /** Goes on with those whose disk may take something by now. `written`: path of a download that its disk took just now. */
   async #retryDisks(written?: string): Promise<void> {
-    const { files, clock } = this.#options
+    const { clock, dataFolder } = this.#options
+    let dataDisk: ReturnType<typeof diskAt> | undefined
     for (const item of this.#list.items()) {
       const { diskPause } = item
       if (diskPause === undefined || item.isDiskAway) continue
-      const disk = await files
-        .diskOf(written ?? item.record.target)
-        .catch(error => void this.#options.onError?.(error))
-      const isOver = diskPause.isOver(disk, clock.steadyNow(), written !== undefined)
+      const disk = await diskAt(written ?? item.record.target, this.#options)
+      dataDisk ??= diskAt(dataFolder, this.#options)
+      const isOver =
+        diskPause.isOver(disk, clock.steadyNow(), written !== undefined) ||
+        diskPause.isDataDiskFreed(await dataDisk)
       if (isOver && item.diskPause === diskPause) item.reopen()
     }
     this.startWaiting()

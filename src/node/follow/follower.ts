@@ -211,6 +211,8 @@ export class Follower {
           await this.#ports.downloads.cancelUnfinished(this.saved.path, { exceptPaused: true })
         } else if (latest !== undefined && (this.#failure === undefined || mayRetry)) {
           await this.#reach(latest, signal)
+          // The failure may have been that of a save.
+          if (failures > 0) await this.#ports.save()
           failures = 0
         }
         if (savedVersion !== this.saved.version) {

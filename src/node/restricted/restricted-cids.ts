@@ -2,19 +2,22 @@
  * Remembers which cids came from restricted shares of other nodes, so that a later request by cid alone asks no strangers.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import type { PeerKey } from '../../base/ports.ts'
+import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { EntryStore } from '../../catalog/index.ts'
+import { DelayedTask } from '../timing/delayed-task.ts'
 import type { ReleasedCidList, RestrictedCid, RestrictedCidStore } from './ports.ts'
 
 /** Cids in one transaction. */
 const SAVED_AT_ONCE = 2_000
 /** Providers of one cid: as many as a link can name. */
 const MAX_PEERS = 16
+const RETRY_MS = 10_000
 
 export interface RestrictedCidsPorts {
   store: RestrictedCidStore
   released: ReleasedCidList
   catalog: Pick<EntryStore, 'byCid'>
+  clock: Clock
   onError(error: unknown): void
 }
 
@@ -22,10 +25,13 @@ export class RestrictedCids {
   readonly #ports: RestrictedCidsPorts
   /** On a full disk, they stay here until a later write succeeds. */
   readonly #unsaved = new Map<string, RestrictedCid>()
+  readonly #retry: DelayedTask
   #saving: Promise<void> | undefined
+  #isFailing = false
 
   constructor(ports: RestrictedCidsPorts) {
     this.#ports = ports
+    this.#retry = new DelayedTask(ports.clock, () => this.#save(), ports.onError)
   }
 
   async start(): Promise<void> {
@@ -38,6 +44,7 @@ export class RestrictedCids {
 
   async stop(): Promise<void> {
     await this.#save()
+    await this.#retry.cancel()
     this.#ports.store.close()
   }
 
@@ -88,8 +95,11 @@ export class RestrictedCids {
         this.#ports.store.put(some)
         for (const { cid } of some) this.#unsaved.delete(cid)
       }
+      this.#isFailing = false
     } catch (error) {
-      this.#ports.onError(error)
+      if (!this.#isFailing) this.#ports.onError(error)
+      this.#isFailing = true
+      this.#retry.within(RETRY_MS)
     }
     this.#saving = undefined
   }

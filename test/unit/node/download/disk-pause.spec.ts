@@ -28,6 +28,18 @@ describe('DiskPause', () => {
   for (const { name, before, after, ends } of cases)
     it(name, () => assert.equal(pause(before, 3).isOver(after, 1, false), ends))
 
+  it('ends when space is freed on the full disk of the data folder, if that is another one', () => {
+    const isFreed = (id: number, before: number, after: number): boolean =>
+      new DiskPause(
+        { disk: ROOMY, dataDisk: { id, freeBytes: before }, bytes: 100, faults: 3 },
+        0
+      ).isDataDiskFreed({ id, freeBytes: after })
+    assert.ok(isFreed(2, -16e6, -10e6))
+    assert.ok(!isFreed(2, -16e6, -16e6 + 4_096), 'too little')
+    assert.ok(!isFreed(2, 1e9, 2e9), 'it was not full')
+    assert.ok(!isFreed(ROOMY.id, -16e6, -10e6), 'the download needs room on that disk too')
+  })
+
   it('ends when the disk took another download, and has room for this one', () => {
     assert.ok(pause(ROOMY, 3).isOver(ROOMY, 1, true))
     assert.ok(!pause(ROOMY, 3).isOver(FULL, 1, true))
