@@ -16,6 +16,9 @@ import {
 } from './database.ts'
 
 const BUSY_MS = 2_000
+/** Only an exclusive connection can read an existing log without shared memory. */
+const ROLLBACK_JOURNAL =
+  'pragma locking_mode = exclusive; pragma journal_mode = truncate; pragma locking_mode = normal'
 
 export type Migration = string | ((connection: DatabaseSync) => void)
 
@@ -26,6 +29,10 @@ export interface DatabaseOptions {
   synchronous: 'full' | 'normal' | 'off'
   /** Other connections may use the file. This needs shared memory, which a network disk or a full disk may lack. */
   isShared?: boolean | undefined
+  /** With `isShared`: uses a rollback journal instead of the write-ahead log, which needs shared memory. */
+  lacksSharedMemory?: boolean | undefined
+  /** How long a write waits for another connection, ms. */
+  busyMs?: number | undefined
   /** Runs on each new connection, after the migrations. */
   onOpen?: ((connection: DatabaseSync) => void) | undefined
   /** Receives the path to which a damaged file was moved. The database is empty afterwards. */
@@ -95,10 +102,12 @@ export class DatabaseFile implements Disposable {
     return this.#connection === undefined ? isUnusable(error) : isDamage(error)
   }
 
-  setAside(error: unknown): void {
+  /** @returns the new path of the file */
+  setAside(error: unknown): string {
     this.close()
     const aside = setDatabaseAside(this.path)
     this.#options.onCorrupt?.(aside, error)
+    return aside
   }
 
   /** Continues on a copy in memory, or on an empty database if the file cannot be opened. @throws if an open file cannot be read */
@@ -156,12 +165,14 @@ export class DatabaseFile implements Disposable {
   }
 
   #open(path: string): DatabaseSync {
-    const { migrations, synchronous, isShared, onOpen } = this.#options
+    const { migrations, synchronous, isShared, lacksSharedMemory, busyMs = BUSY_MS, onOpen } = this.#options
     makeFile(path)
     using opening = new DisposableStack()
-    const connection = opening.use(connect(path, { timeout: BUSY_MS }))
+    const connection = opening.use(connect(path, { timeout: busyMs }))
     if (!isShared) connection.exec('pragma locking_mode = exclusive')
-    connection.exec(`pragma journal_mode = wal; pragma synchronous = ${synchronous}`)
+    connection.exec(
+      `${lacksSharedMemory ? ROLLBACK_JOURNAL : 'pragma journal_mode = wal'}; pragma synchronous = ${synchronous}`
+    )
     const version = connection.prepare('pragma user_version').get()?.user_version as number
     for (const [from, migration] of migrations.entries().drop(version))
       inTransaction(connection, () => {

@@ -7,7 +7,7 @@
  *   disk trouble ──▶ a copy in memory ──room again──▶ on disk        damaged ──▶ set aside, empty, `onCorrupt`
  */
 
-import { randomBytes, randomUUID } from 'node:crypto'
+import { randomBytes } from 'node:crypto'
 import { rmSync } from 'node:fs'
 import type { DatabaseSync } from 'node:sqlite'
 import type { PeerKey } from '../../base/ports.ts'
@@ -24,22 +24,14 @@ import {
   stepSearch,
   wordsOf
 } from '../../catalog/index.ts'
+import { NodeError } from '../../node/api/errors.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { cidToBytes } from '../../wire/ids.ts'
 import { MAX_CID_BYTES } from '../../wire/limits.ts'
-import { renameFileSync } from '../os/rename.ts'
 import { candidates, rowsOf } from './candidates.ts'
-import { connect } from './connection.ts'
-import {
-  cannotOpen,
-  deleteDatabase,
-  isDamage,
-  isDiskTrouble,
-  isUnusable,
-  type OpenOptions,
-  openDatabase,
-  setDatabaseAside
-} from './database.ts'
+import { deleteDatabase, isDamage, isDiskTrouble, isUnusable } from './database.ts'
+import type { DatabaseFile } from './database-file.ts'
+import { entryDatabase } from './entry-database.ts'
 import { idsOf, Maintenance } from './maintenance.ts'
 import { MaintenanceSchedule } from './maintenance-thread.ts'
 import { PageIndex, readPages } from './page-index.ts'
@@ -48,7 +40,6 @@ import { type EntryRow, entryOf, type LocatedRow, prepareStatements, type Statem
 
 /** How long a disk that made trouble is left alone, ms. */
 const RETRY_MS = 60_000
-const COPY = 'vacuum into ?'
 
 export interface SqliteEntryStoreOptions {
   /** False: begun anew at every start, and not made to survive a power cut. */
@@ -70,8 +61,7 @@ type Change =
   | { kind: 'drop'; provider: PeerKey; hash: string }
 
 export class SqliteEntryStore implements EntryStore {
-  readonly #path: string
-  readonly #opening: OpenOptions
+  readonly #file: DatabaseFile
   readonly #options: SqliteEntryStoreOptions
   readonly #schedule: MaintenanceSchedule | undefined
   /** Of a copy in memory, which no other thread can open. */
@@ -92,43 +82,39 @@ export class SqliteEntryStore implements EntryStore {
 
   /** For a few entries that need not outlast the process. */
   static inMemory(): SqliteEntryStore {
-    return new SqliteEntryStore(memoryAddress(), { tidy: false })
+    return new SqliteEntryStore(undefined)
   }
 
   /** Opens the database, or makes it. @throws NodeError `disk` when it is neither damaged nor can be opened */
-  constructor(path: string, options: SqliteEntryStoreOptions = {}) {
-    this.#path = path
-    this.#options = options
-    this.#opening = {
-      durable: options.durable ?? true,
-      onNetwork: options.onNetwork ?? false,
-      busyMs: options.busyMs
-    }
-    if (options.tidy !== false) {
-      this.#schedule = new MaintenanceSchedule({
-        path,
-        opening: this.#opening,
-        onSwept: page => this.#gone.delete(page)
-      })
-    }
-    // Of a node that ended while it wrote one.
-    if (!path.startsWith('file:')) rmSync(this.#draft, { force: true })
-    if (!this.#opening.durable) deleteDatabase(path)
+  constructor(path: string | undefined, options: SqliteEntryStoreOptions = {}) {
+    const { durable = true, onNetwork, busyMs } = options
+    const opening = { durable, onNetwork, busyMs }
+    this.#options = { ...options, durable }
+    this.#file = entryDatabase(path, opening, connection => this.#load(connection))
+    if (path !== undefined && options.tidy !== false)
+      this.#schedule = new MaintenanceSchedule({ path, opening, onSwept: page => this.#gone.delete(page) })
+    // Left by a node that ended while it returned to the disk.
+    if (!this.#file.path.startsWith('file:')) rmSync(`${path}-draft`, { force: true })
+    if (!durable) deleteDatabase(this.#file.path)
     try {
-      this.#load(path)
-    } catch (error) {
-      if (isDiskTrouble(error)) throw cannotOpen(path, error as Error)
-      if (!isUnusable(error)) throw error
-      this.#beginAnew(error)
+      this.#database = this.#file.connection
+    } catch (cause) {
+      if (isDiskTrouble(cause))
+        throw new NodeError(
+          { code: 'disk', message: `cannot open ${path}: ${(cause as Error).message}` },
+          { cause }
+        )
+      if (!isUnusable(cause)) throw cause
+      this.#beginAnew(cause)
     }
   }
 
   async close(): Promise<void> {
     await this.#schedule?.stop()
     if (!this.#database.isOpen) return
-    if (this.#retryAt !== undefined && this.#opening.durable) this.#returnToDisk()
-    this.#database.close()
-    if (!this.#opening.durable) deleteDatabase(this.#path)
+    if (this.#file.isInMemory && this.#options.durable) this.#returnToDisk()
+    this.#file.close()
+    if (!this.#options.durable) deleteDatabase(this.#file.path)
   }
 
   putPage(provider: PeerKey, hash: string, entries: readonly Entry[]): void {
@@ -285,21 +271,14 @@ export class SqliteEntryStore implements EntryStore {
 
   /** Goes on with a copy in memory. */
   #leaveDisk(error: unknown): void {
-    const disk = this.#database
-    if (disk.isTransaction) disk.exec('rollback')
     void this.#schedule?.stop()
-    const memory = memoryAddress()
     try {
-      // A database in memory is there for as long as somebody has it open.
-      using _copy = connect(memory)
-      disk.prepare(COPY).run(memory)
-      this.#load(memory)
+      this.#file.moveToMemory()
     } catch (cause) {
       // What cannot be read is as good as damaged.
       this.#beginAnew(cause)
       return
     }
-    disk.close()
     this.#retryAt = performance.now() + RETRY_MS
     this.#maintenance = new Maintenance(this.#database, page => this.#gone.delete(page))
     this.#redo()
@@ -308,21 +287,12 @@ export class SqliteEntryStore implements EntryStore {
 
   /** Writes what is in memory, if the disk takes it by now. */
   #returnToDisk(): void {
-    const memory = this.#database
     try {
-      memory.prepare(COPY).run(this.#draft)
-      deleteDatabase(this.#path)
-      renameFileSync(this.#draft, this.#path)
-      this.#load(this.#path)
-      memory.close()
-    } catch {
-      rmSync(this.#draft, { force: true })
+      this.#file.returnToDisk()
+    } catch (error) {
+      this.#trouble = error as Error
       this.#retryAt = performance.now() + RETRY_MS
     }
-  }
-
-  get #draft(): string {
-    return `${this.#path}-draft`
   }
 
   /** What the open batch has done so far is not in this database. */
@@ -352,9 +322,7 @@ export class SqliteEntryStore implements EntryStore {
     }
   }
 
-  #load(path: string): void {
-    using opened = new DisposableStack()
-    const database = opened.use(openDatabase(path, this.#opening))
+  #load(database: DatabaseSync): void {
     const sql = prepareStatements(database)
     const pages = readPages(sql)
     this.#writer = new PageWriter(sql, pages, (page, entries) => this.#gone.set(page, entries))
@@ -368,19 +336,13 @@ export class SqliteEntryStore implements EntryStore {
     this.#gone.clear()
     const earlier = sql.goneEntries.get()?.n as number
     if (earlier > 0) this.#gone.set('earlier', earlier)
-    opened.move()
   }
 
   #beginAnew(error: unknown): void {
-    if (this.#database?.isOpen) this.#database.close()
     void this.#schedule?.stop()
-    const aside = setDatabaseAside(this.#path)
-    this.#load(this.#path)
+    const aside = this.#file.setAside(error)
+    this.#database = this.#file.connection
     this.#redo()
     this.#options.onCorrupt?.(aside, error)
   }
-}
-
-function memoryAddress(): string {
-  return `file:${randomUUID()}?mode=memory&cache=shared`
 }

@@ -5,7 +5,7 @@
  */
 import type { Worker } from 'node:worker_threads'
 import { startWorker, workerScript } from '../os/workers.ts'
-import type { OpenOptions } from './database.ts'
+import type { OpenOptions } from './entry-database.ts'
 import type { FromWorker, ToWorker } from './maintenance-worker.ts'
 
 /** Writes after which the thread is asked to look, and how long fewer wait, ms. */

@@ -3,7 +3,8 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parentPort } from 'node:worker_threads'
-import { isBusy, isDiskTrouble, type OpenOptions, openDatabase } from './database.ts'
+import { isBusy, isDiskTrouble } from './database.ts'
+import { entryDatabase, type OpenOptions } from './entry-database.ts'
 import { Maintenance } from './maintenance.ts'
 
 export type ToWorker =
@@ -55,8 +56,8 @@ function send(message: FromWorker): void {
 /** Undefined for one that cannot be opened now. Damage is for the other thread to find: it knows what to do about it. */
 function openForWork(path: string, opening: OpenOptions): OpenDatabase | undefined {
   try {
-    const database = openDatabase(path, opening)
-    const maintenance = new Maintenance(database, page => send({ kind: 'swept', path, page }))
+    const database = entryDatabase(path, opening)
+    const maintenance = new Maintenance(database.connection, page => send({ kind: 'swept', path, page }))
     const opened = { path, maintenance, slices: 0, close: () => database.close() }
     open.set(path, opened)
     return opened

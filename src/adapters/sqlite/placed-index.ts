@@ -2,8 +2,7 @@
  * `placed.db`. It is created by the first write, and set aside when it is damaged.
  */
 
-import { existsSync } from 'node:fs'
-import type { DatabaseSync, SQLInputValue, SQLOutputValue, StatementSync } from 'node:sqlite'
+import type { DatabaseSync, SQLInputValue, SQLOutputValue } from 'node:sqlite'
 import { cidText, sha256 } from '../../content/index.ts'
 import { conflict, NodeError, nodeStops } from '../../node/api/errors.ts'
 import type { FolderNodes } from '../../node/holdings/ports.ts'
@@ -19,8 +18,8 @@ import {
   type RowBlock,
   type RowState
 } from '../../node/placed/placed-index.ts'
-import { connect } from './connection.ts'
-import { inTransaction, isDamage, isDiskFull, isUnusable, makeFile, setDatabaseAside } from './database.ts'
+import { inTransaction, isDamage, isDiskFull } from './database.ts'
+import { DatabaseFile } from './database-file.ts'
 import { RowBlocks } from './row-blocks.ts'
 
 /** Rows that are read at once. No statement stays open while a caller waits or writes. */
@@ -28,14 +27,7 @@ const PAGE_ROWS = 500
 /** Sorts after every character. */
 const LAST = '\u{10ffff}'
 
-/** Only this node opens the file, and an exclusive log needs no shared memory, which network disks may lack. */
-const SETTINGS = `
-  pragma locking_mode = exclusive;
-  pragma journal_mode = wal;
-  pragma synchronous = normal;
-  pragma journal_size_limit = 0;
-  pragma cache_size = -4000;
-`
+const SETTINGS = 'pragma journal_size_limit = 0; pragma cache_size = -4000'
 
 const counting = (row: 'old' | 'new', sign: '+' | '-'): string => `
   update copies set
@@ -70,7 +62,6 @@ const SCHEMA = `
     copy integer not null, folder text not null, slots text not null, bytes blob not null,
     unique (copy, folder, slots)
   ) strict;
-  pragma user_version = 1;
 `
 
 const COLUMNS = `path, key, is_folder, is_renamed, saved_as, wanted, wanted_size, cid, size, stamp, digests, placing, origin,
@@ -81,8 +72,6 @@ const PUT = `insert into files (copy, source, ${COLUMNS}) values (${'?, '.repeat
 type Stored = Record<string, SQLOutputValue>
 
 interface Open {
-  database: DatabaseSync
-  statements: Map<string, StatementSync>
   copies: Map<string, { number: number; copy: Copy }>
   blocks?: RowBlocks
   /** Ids by target and by share; built on demand. */
@@ -90,20 +79,26 @@ interface Open {
 }
 
 export class SqlitePlacedIndex implements PlacedIndex {
-  readonly #path: string
-  readonly #onCorrupt: ((path: string, error: unknown) => void) | undefined
+  readonly #file: DatabaseFile
   #open: Open | undefined
   #isClosed = false
 
   /** @param onCorrupt - `path` is where the damaged file is now */
   constructor(path: string, onCorrupt?: (path: string, error: unknown) => void) {
-    this.#path = path
-    this.#onCorrupt = onCorrupt
+    this.#file = new DatabaseFile(path, {
+      migrations: [SCHEMA],
+      synchronous: 'normal',
+      onOpen: connection => {
+        connection.exec(SETTINGS)
+        this.#open = { copies: readCopies(connection) }
+      },
+      onCorrupt
+    })
   }
 
   close(): void {
     this.#isClosed = true
-    this.#open?.database.close()
+    this.#file.close()
     this.#open = undefined
   }
 
@@ -125,7 +120,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
   create(copy: Copy): void {
     const open = this.#opened()
     const { lastInsertRowid } = this.#guarded(() =>
-      statement(open, 'insert into copies (json) values (?)').run(JSON.stringify(copy))
+      this.#file.sql('insert into copies (json) values (?)').run(JSON.stringify(copy))
     )
     open.copies.set(copy.id, { number: Number(lastInsertRowid), copy })
     if (open.groups !== undefined) addToGroups(open.groups, copy)
@@ -137,13 +132,13 @@ export class SqlitePlacedIndex implements PlacedIndex {
     if (entry === undefined) throw conflict('the record of the downloaded files was lost; try again')
     const { number } = entry
     const run = (sql: string, ...values: SQLInputValue[]): unknown =>
-      statement(open, sql).run(number, ...values)
+      this.#file.sql(sql).run(number, ...values)
     const next = { ...entry.copy, ...change.copy }
     this.#guarded(() => {
-      open.database.exec(`pragma synchronous = ${change.isDurable ? 'full' : 'normal'}`)
-      inTransaction(open.database, () => {
+      this.#file.connection.exec(`pragma synchronous = ${change.isDurable ? 'full' : 'normal'}`)
+      inTransaction(this.#file.connection, () => {
         if (change.copy || change.isDurable)
-          statement(open, 'update copies set json = ? where number = ?').run(JSON.stringify(next), number)
+          this.#file.sql('update copies set json = ? where number = ?').run(JSON.stringify(next), number)
         for (const source of change.dropped ?? [])
           run('delete from files where copy = ? and source = ?', source)
         for (const row of change.rows ?? []) run(PUT, ...valuesOf(row))
@@ -170,9 +165,9 @@ export class SqlitePlacedIndex implements PlacedIndex {
     const { number } = open?.copies.get(id) ?? {}
     if (open === undefined || number === undefined) return
     this.#guarded(() =>
-      inTransaction(open.database, () => {
+      inTransaction(this.#file.connection, () => {
         for (const from of ['copies where number', 'files where copy', 'nodes where copy'])
-          statement(open, `delete from ${from} = ?`).run(number)
+          this.#file.sql(`delete from ${from} = ?`).run(number)
       })
     )
     open.copies.delete(id)
@@ -222,7 +217,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
     const { number } = open?.copies.get(id) ?? {}
     if (open === undefined || number === undefined) return []
     return this.#guarded(() => {
-      open.blocks ??= new RowBlocks(open.database)
+      open.blocks ??= new RowBlocks(this.#file.connection)
       return open.blocks.of(number)
     })
   }
@@ -276,25 +271,17 @@ export class SqlitePlacedIndex implements PlacedIndex {
     const open = this.#existing()
     const { number } = open?.copies.get(id) ?? {}
     if (open === undefined || number === undefined) return []
-    return this.#guarded(() => statement(open, sql).all(number, ...values))
+    return this.#guarded(() => this.#file.sql(sql).all(number, ...values))
   }
 
   #existing(): Open | undefined {
-    return this.#open ?? (existsSync(this.#path) ? this.#opened() : undefined)
+    return this.#open ?? (this.#file.exists ? this.#opened() : undefined)
   }
 
   #opened(): Open {
     if (this.#isClosed) throw nodeStops()
-    this.#open ??= this.#guarded(() => {
-      try {
-        return openIndex(this.#path)
-      } catch (error) {
-        if (!isUnusable(error) && !(error instanceof SyntaxError)) throw error
-        this.#setAside(error)
-        return openIndex(this.#path)
-      }
-    })
-    return this.#open
+    if (this.#open === undefined) this.#guarded(() => this.#file.use(() => this.#file.connection))
+    return this.#open as Open
   }
 
   #guarded<T>(work: () => T): T {
@@ -303,48 +290,29 @@ export class SqlitePlacedIndex implements PlacedIndex {
     } catch (cause) {
       if (cause instanceof NodeError) throw cause
       const isLost = isDamage(cause) && this.#open !== undefined
-      if (isLost) this.#setAside(cause)
-      const message = `cannot use ${this.#path}: ${(cause as Error).message}`
+      if (isLost) {
+        this.#open = undefined
+        this.#file.setAside(cause)
+      }
+      const message = `cannot use ${this.#file.path}: ${(cause as Error).message}`
       const why = isLost
         ? { isLasting: true as const }
         : isDiskFull(cause) && { reason: 'disk-full' as const }
       throw new NodeError({ code: 'disk', message, ...why }, { cause })
     }
   }
-
-  #setAside(error: unknown): void {
-    this.#open?.database.close()
-    this.#open = undefined
-    const aside = setDatabaseAside(this.#path)
-    this.#onCorrupt?.(aside, error)
-  }
 }
 
-function openIndex(path: string): Open {
-  makeFile(path)
-  const database = connect(path)
-  try {
-    database.exec(SETTINGS)
-    if (database.prepare('pragma user_version').get()?.user_version === 0)
-      inTransaction(database, () => database.exec(SCHEMA))
-    const copies: Open['copies'] = new Map()
-    for (const { number, json } of database
-      .prepare('select number, json from copies order by number')
-      .all()) {
-      const copy: Copy = JSON.parse(json as string)
-      copies.set(copy.id, { number: number as number, copy })
-    }
-    return { database, statements: new Map(), copies }
-  } catch (error) {
-    database.close()
-    throw error
+function readCopies(connection: DatabaseSync): Open['copies'] {
+  const copies: Open['copies'] = new Map()
+  // `json` makes malformed text an SQLite error, which counts as damage.
+  for (const { number, json } of connection
+    .prepare('select number, json(json) as json from copies order by number')
+    .all()) {
+    const copy: Copy = JSON.parse(json as string)
+    copies.set(copy.id, { number: number as number, copy })
   }
-}
-
-function statement({ database, statements }: Open, sql: string): StatementSync {
-  const prepared = statements.get(sql) ?? database.prepare(sql)
-  statements.set(sql, prepared)
-  return prepared
+  return copies
 }
 
 function addToGroups(groups: Map<string, Copy[]>, copy: Copy): void {

@@ -16,7 +16,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { mock } from 'node:test'
-import { openDatabase } from '../../../src/adapters/sqlite/database.ts'
+import { entryDatabase } from '../../../src/adapters/sqlite/entry-database.ts'
 import { SqliteEntryStore, type SqliteEntryStoreOptions } from '../../../src/adapters/sqlite/index.ts'
 import { Maintenance } from '../../../src/adapters/sqlite/maintenance.ts'
 import { prepareStatements } from '../../../src/adapters/sqlite/statements.ts'
@@ -166,7 +166,7 @@ describe('SqliteEntryStore', () => {
     store.dropPage('ana', '01')
     assert.equal(rows('select count(*) as n from entry'), 201)
     assert.equal(rows('select sum(count) as n from page where gone = 1'), 200)
-    const database = openDatabase(path, { durable: true })
+    const database = entryDatabase(path, { durable: true }).connection
     const swept: number[] = []
     const maintenance = new Maintenance(database, page => swept.push(page))
     while (maintenance.sweep() || maintenance.merge()) {
@@ -272,7 +272,7 @@ describe('SqliteEntryStore', () => {
 
   it('looks at the candidates of a query one by one, never at all entries', () => {
     open()
-    const database = openDatabase(path, { durable: true })
+    const database = entryDatabase(path, { durable: true }).connection
     const { ids, idsByCid, idsByWords, fitting } = prepareStatements(database)
     const lookups = [ids, idsByCid, idsByWords, fitting].map(({ sourceSQL }) =>
       database

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { openDatabase } from '../../../src/adapters/sqlite/database.ts'
+import { entryDatabase } from '../../../src/adapters/sqlite/entry-database.ts'
 import { SqliteEntryStore } from '../../../src/adapters/sqlite/index.ts'
 import { cheapPrefixes, MAX_OCCURRENCES } from '../../../src/adapters/sqlite/prefixes.ts'
 import { prepareStatements } from '../../../src/adapters/sqlite/statements.ts'
@@ -19,7 +19,7 @@ describe('Prefix queries in SQLite', function () {
     const store = new SqliteEntryStore(ADDRESS, { tidy: false })
     await using _ = { [Symbol.asyncDispose]: () => store.close() }
     store.putPage('ana', 'page', all)
-    using database = openDatabase(ADDRESS, { durable: false })
+    using database = entryDatabase(ADDRESS, { durable: false }).connection
     assert.deepEqual(
       Object.fromEntries(cheapPrefixes(prepareStatements(database), ['trav*', 'tra*', 'img*'])),
       {
