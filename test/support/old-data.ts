@@ -3,10 +3,11 @@
  */
 import { execFile } from 'node:child_process'
 import { readdir, readFile, stat, writeFile } from 'node:fs/promises'
-import { basename, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
+import { markOriginal } from '../../src/adapters/files/common/copy-witness.ts'
 
 /** Times after which sessions and copies expire. */
 const EXPIRING = /(?<="(?:endsAt|authorHeardAt|leaseUntil)": ?)\d+/g
@@ -19,7 +20,7 @@ export async function unpackOldData(folder: string): Promise<string> {
 
 /** Unpacks a fixture as if it had just been written in `folder`. */
 export async function unpackFixture(
-  fixture: `data-${1 | 2 | 3 | 4}` | 'restricted-list',
+  fixture: `data-${1 | 2 | 3 | 4 | 5}` | 'restricted-list',
   folder: string
 ): Promise<void> {
   const archive = fileURLToPath(new URL(`../fixtures/${fixture}/data.tar.gz`, import.meta.url))
@@ -31,6 +32,7 @@ export async function unpackFixture(
       using placed = new DatabaseSync(path)
       placed.prepare('update copies set json = replace(json, ?, ?)').run(origin, folder)
     }
+    if (name.endsWith(join('witnesses', 'original'))) markOriginal(dirname(dirname(path)))
     if (!name.endsWith('.json')) continue
     const ageMs = Math.round(Date.now() - (await stat(path)).mtimeMs)
     const text = (await readFile(path, 'utf8'))
