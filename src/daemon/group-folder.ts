@@ -102,7 +102,6 @@ export class GroupFolder {
     const saved = await this.file.load()
     if (saved === undefined) {
       if (await this.isInGroup()) throw this.file.unusable('is missing')
-      await data.useStoreOf('open')
       return undefined
     }
     const { isEntering, ...state } = saved
@@ -111,7 +110,6 @@ export class GroupFolder {
     // The file may have been copied into a folder of the open network.
     const wasOpen = hasKey && !(await isGroupIdentity(this.#in('key')))
     await markIdentity(this.#in('key'), 'group')
-    await data.useStoreOf('group')
     if (isEntering || wasOpen) {
       await this.#forgetNetwork(data.datastore, 'enter', files)
       await this.#moveShares(state.id, files)
@@ -130,15 +128,13 @@ export class GroupFolder {
       for await (const key of datastore.queryKeys({})) batch.delete(key)
       await batch.commit()
     }
-    // `datastore` is whichever of the two stores is open; the other is discarded.
     const edits: Record<NameIn<'edited'>, () => Promise<void>> = {
-      datastore: clearPeers,
-      'group-datastore': clearPeers,
+      peers: clearPeers,
       downloads: () => this.#pauseDownloads(move, files),
       'placed.db': async () => (move === 'leave' ? this.#keepPlacedPrivate(files) : undefined),
       'wants.json': () => this.#forgetMatches(files)
     }
-    for (const edit of new Set(Object.values(edits))) await edit()
+    for (const edit of Object.values(edits)) await edit()
     for (const name of namesIn('learned')) await this.#delete(name)
   }
 

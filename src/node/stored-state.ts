@@ -30,6 +30,8 @@ export const STATE = {
   'blocks.json': { scope: 'own', durable: true, restricts: true },
   'networks.json': { scope: 'own', durable: true, restricts: true },
   'settings.json': { scope: 'own', durable: true, restricts: true },
+  datastore: { scope: 'own', durable: false },
+  'group-datastore': { scope: 'own', durable: false },
   witnesses: { scope: 'own', durable: false },
   'api.json': { scope: 'own', durable: false },
   'sessions.json': { scope: 'own', durable: false },
@@ -40,7 +42,6 @@ export const STATE = {
   'group-folders.json': { scope: 'own', durable: true },
   'members.json': { scope: 'learned', durable: false },
   'accepted-senders.json': { scope: 'learned', durable: true },
-  'group-datastore': { scope: 'edited', durable: false },
   'group-leaving.json': { scope: 'own', durable: true },
   'left-groups': { scope: 'own', durable: true },
   'withheld-shares.json': { scope: 'own', durable: true, restricts: true },
@@ -84,7 +85,7 @@ export const STATE = {
   // Served only for a share or a replica that refers to it.
   folders: { scope: 'own', durable: true },
 
-  datastore: { scope: 'edited', durable: false },
+  peers: { scope: 'edited', durable: false },
   'node.log': { scope: 'own', durable: false }
 } as const satisfies Record<string, Entry>
 

@@ -34,27 +34,21 @@ async function inWorker(code: string): Promise<string> {
 }
 
 describe('The lock on a data folder', () => {
-  for (const [network, store] of [
-    ['open', 'datastore'],
-    ['group', 'group-datastore']
-  ] as const)
-    it(`survives refused attempts from the same process (${store})`, async () => {
-      await using folder = await temporaryFolder()
-      const data = folder.join('data')
-      const first = await openDataFolder(data)
-      await first.useStoreOf(network)
-      await symlink(data, folder.join('link'), 'junction')
-      const copy: { openDataFolder: typeof openDataFolder } = await import(`${MODULE}?copy`)
-      await assert.rejects(openDataFolder(data), REFUSED)
-      await assert.rejects(openDataFolder(folder.join('link')), REFUSED)
-      await assert.rejects(copy.openDataFolder(data), REFUSED)
-      assert.match(await inWorker(opening(data)), REFUSED)
-      // Earlier releases know only the lock of LevelDB.
-      const level = `new (require('classic-level').ClassicLevel)(${JSON.stringify(join(data, store))})`
-      assert.equal(await inOtherProcess(`${level}.open().catch(e => e.cause.code)`), 'LEVEL_LOCKED')
-      await first.close()
-      await (await openDataFolder(folder.join('link'))).close()
-    })
+  it('survives refused attempts from the same process', async () => {
+    await using folder = await temporaryFolder()
+    const data = folder.join('data')
+    const first = await openDataFolder(data)
+    await symlink(data, folder.join('link'), 'junction')
+    const copy: { openDataFolder: typeof openDataFolder } = await import(`${MODULE}?copy`)
+    await assert.rejects(openDataFolder(data), REFUSED)
+    await assert.rejects(openDataFolder(folder.join('link')), REFUSED)
+    await assert.rejects(copy.openDataFolder(data), REFUSED)
+    assert.match(await inWorker(opening(data)), REFUSED)
+    const level = `new (require('classic-level').ClassicLevel)(${JSON.stringify(join(data, 'peers'))})`
+    assert.equal(await inOtherProcess(`${level}.open().catch(e => e.cause.code)`), 'LEVEL_LOCKED')
+    await first.close()
+    await (await openDataFolder(folder.join('link'))).close()
+  })
 
   it('goes to one of two simultaneous attempts', async () => {
     await using folder = await temporaryFolder()
@@ -89,7 +83,7 @@ describe('The lock on a data folder', () => {
 
   it('works when its files are damaged', async () => {
     await using folder = await temporaryFolder()
-    for (const name of ['GUARD', 'OWNER']) await folder.write(`datastore/${name}`, 'x'.repeat(4_096))
+    for (const name of ['GUARD', 'OWNER']) await folder.write(`peers/${name}`, 'x'.repeat(4_096))
     const first = await openDataFolder(folder.path)
     await assert.rejects(openDataFolder(folder.path), REFUSED)
     await first.close()

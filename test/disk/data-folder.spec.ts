@@ -21,7 +21,7 @@ async function filled(folder: TemporaryFolder): Promise<string> {
     await datastore.put(KEY, new Uint8Array(1_000))
     await close()
   }
-  return folder.join('datastore')
+  return folder.join('peers')
 }
 
 describe('A data folder', () => {
@@ -62,7 +62,7 @@ describe('A data folder', () => {
     await using folder = await temporaryFolder()
     const first = await openDataFolder(folder.path)
     await assert.rejects(openDataFolder(folder.path), /another node uses the data folder/)
-    assert.deepEqual(await readdir(folder.path), ['datastore', 'format.json'])
+    assert.deepEqual(await readdir(folder.path), ['datastore', 'format.json', 'group-datastore', 'peers'])
     await first.close()
   })
 
@@ -74,7 +74,7 @@ describe('A data folder', () => {
     // On Windows, LevelDB reports every failure to open its lock file as a held lock.
     const reason = IS_WINDOWS ? /another node uses/ : /cannot be used: .*LOCK: Is a directory/
     await assert.rejects(openDataFolder(folder.path), reason)
-    assert.deepEqual(await readdir(folder.path), ['datastore', 'format.json'])
+    assert.deepEqual(await readdir(folder.path), ['datastore', 'format.json', 'group-datastore', 'peers'])
   })
 
   it('on Windows on ARM is refused with the advice to use Node for x64', async () => {

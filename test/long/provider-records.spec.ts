@@ -13,7 +13,7 @@ const provided = async (ann: TestNode): Promise<number> =>
 
 /** Hashes of the cids that a node which is off would say again, in base32. */
 async function ownRecords({ folder, peerId }: TestNode): Promise<string[]> {
-  const datastore = new LevelDatastore(join(folder, 'data', 'datastore'))
+  const datastore = new LevelDatastore(join(folder, 'data', 'peers'))
   await datastore.open()
   try {
     const keys = await Array.fromAsync(datastore.queryKeys({ prefix: '/dht/provider' }))

@@ -35,7 +35,7 @@ describe('on a desktop', function () {
     const [url] = /http:[^"]+/.exec(await readFile(await desktop.nextTab(), 'utf8'))!
     assert.match(await (await fetch(url)).text(), /<title>p2pnode/)
     assert.equal((await p2pnode('stop')).code, 0)
-    assert.equal(await readFile(join(desktop.data, 'format.json'), 'utf8'), '{"format":4}\n')
+    assert.equal(await readFile(join(desktop.data, 'format.json'), 'utf8'), '{"format":5}\n')
   })
 
   it('a data folder of a newer format is left unchanged, and the browser shows why', async () => {

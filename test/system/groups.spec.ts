@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
-import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setImmediate as turn } from 'node:timers/promises'
 import { privateKeyFromProtobuf } from '@libp2p/crypto/keys'
-import { LevelDatastore } from 'datastore-level'
 import { openDataFolder } from '../../src/adapters/system/data-folder.ts'
 import { GroupFolder } from '../../src/daemon/group-folder.ts'
 import { createNode } from '../../src/index.ts'
@@ -301,27 +300,13 @@ describe('groups', () => {
     await eventually(() => readFile(join(path, 'two.txt')))
   })
 
-  it('stays locked through a switch, and refuses earlier releases even without its key', async () => {
+  it('stays locked through a switch', async () => {
     await using net = await startGroup(1, 0)
     const data = join(net.node(0).folder, 'data')
-    /** The first step of every earlier release, before it reads the key. */
-    const openAsReleased = async (): Promise<void> => {
-      const { db } = new LevelDatastore(join(data, 'datastore'))
-      await db.open({ createIfMissing: true })
-      await db.close()
-    }
     await assert.rejects(openDataFolder(data), /another node/)
     await net.node(0).stop()
-    // Not a LevelDB error, which they would treat as damage and repair.
-    await assert.rejects(openAsReleased, ({ cause }: Error) => /^EEXIST/.test((cause as Error).message))
     await (await net.restart(0)).group.leave()
     await assert.rejects(openDataFolder(data), /another node/)
-    await net.node(0).stop()
-    await openAsReleased()
-    assert.deepEqual(
-      (await readdir(data)).filter(name => name.includes('datastore')),
-      ['datastore']
-    )
   })
 
   it('does not start with a damaged or missing group file, and completes an interrupted switch', async () => {

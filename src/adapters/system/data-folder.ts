@@ -4,13 +4,14 @@
  * The locks are those of the store inside, LevelDB's and its guard: the operating system drops them with the process, however that ends.
  */
 
-import { existsSync, readFileSync, statSync } from 'node:fs'
-import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { mkdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
+import { debuglog } from 'node:util'
 import type { LevelDatastore } from 'datastore-level'
 import { conflict, NodeError } from '../../node/api/errors.ts'
 import { inData } from '../../node/stored-state.ts'
-import { setAside } from '../os/atomic-write.ts'
+import { setAside, syncFolder, TEMPORARY_SUFFIX } from '../os/atomic-write.ts'
 import { HeldFolder } from '../os/held-folder.ts'
 import { renameFile } from '../os/rename.ts'
 import { checkFormat, storeFormat } from './data-format.ts'
@@ -28,21 +29,21 @@ const DAMAGE = /: No such file or directory$|\.(ldb|sst): Invalid argument$/
 /** Why a lock cannot be had though nobody has it: ENOLCK, ENOSYS, EOPNOTSUPP. Some network disks have none. */
 const NO_LOCKS = /No locks available|Function not implemented|Operation not supported/
 
-const STORES = { open: 'datastore', group: 'group-datastore' } as const
-type NetworkKind = keyof typeof STORES
+/** Where releases up to 0.4.0 keep their peer store: in a group, and in the open network. The first that exists is in use. */
+const OLD_STORES = ['group-datastore', 'datastore'] as const
 
-/** In a group, a file with this text replaces `datastore/`. Earlier releases fail on it before they read anything else. */
-const BARRIER = `This data folder belongs to a private group, and needs a newer p2pnode.
-Do not delete this file: it keeps version 0.1.0 from publishing the group's files.
+/** A file with this text replaces each old store. Versions up to 0.2.0 ignore `format.json`, but fail on such a file. */
+const BARRIER = `This data folder needs p2pnode 0.5.0 or newer.
+Do not delete this file: it keeps older versions from publishing private files.
 `
+
+const debug = debuglog('p2pnode')
 
 export interface DataFolder {
   path: string
   datastore: LevelDatastore
   /** The store of peers was damaged: it lies at `path` now, and `datastore` began anew. */
   damage?: { path: string; error: unknown }
-  /** Replaces `datastore` with that of this kind of network, if it differs. The folder stays locked. @throws NodeError */
-  useStoreOf(network: NetworkKind): Promise<void>
   /** Set once the folder has disappeared. Nothing is written to it after that. */
   loss(): NodeError | undefined
   close(): Promise<void>
@@ -60,38 +61,19 @@ export async function openDataFolder(path: string, onError?: (error: unknown) =>
     const message = `the data folder ${path} cannot be created: ${(cause as Error).message}`
     throw new NodeError({ code: 'disk', message }, { cause })
   }
-  const isInGroup = existsSync(inData(path, STORES.group)) || hasBarrier(path)
-  let current: NetworkKind = isInGroup ? 'group' : 'open'
-  let store = await openCurrent(path, current)
+  const damage = await retireOldStores(path).catch(async error => {
+    throw error instanceof NodeError ? error : await explained(path, error)
+  })
+  const store = await openOrRecreate(path, inData(path, 'peers'))
   if (!hasFormat) await storeFormat(path).catch(error => onError?.(error))
   const held = new HeldFolder(path, [inData(path, 'format.json'), inData(path, 'key')], folderLost(path))
-  const folder: DataFolder = {
+  return {
     path,
+    ...(damage && { damage }),
     ...store.contents,
-    async useStoreOf(network) {
-      HeldFolder.checkWritable(path)
-      try {
-        if (network !== current) {
-          if (network === 'open' && hasBarrier(path)) await rm(inData(path, STORES.open))
-          const previous = store
-          store = await openOrRecreate(path, network)
-          Object.assign(folder, store.contents)
-          current = network
-          await previous.close()
-          if (network === 'open') await discard(inData(path, STORES.group))
-        }
-        if (network === 'group' && !hasBarrier(path)) {
-          await discard(inData(path, STORES.open))
-          await writeFile(inData(path, STORES.open), BARRIER, { flush: true })
-        }
-      } catch (error) {
-        throw error instanceof NodeError ? error : await explained(path, error as Error)
-      }
-    },
     loss: () => (held.isLost() ? folderLost(path) : undefined),
     close: () => store.close().finally(() => held[Symbol.dispose]())
   }
-  return folder
 }
 
 /** A `conflict`, because systemd does not restart the node after its exit code. */
@@ -105,33 +87,54 @@ interface Store {
   close(): Promise<void>
 }
 
-/** Both stores exist while a node changes its network, and it may hold only the open one. */
-async function openCurrent(path: string, network: NetworkKind): Promise<Store> {
-  const other = inData(path, STORES.open)
+/**
+ * Moves the peer store of an earlier release to `peers`, and replaces both old stores with files. Opening a store takes the
+ * locks of every release, so this fails while one of them runs. Each step can be repeated.
+ */
+async function retireOldStores(path: string): Promise<DataFolder['damage']> {
+  const stores = OLD_STORES.map(name => inData(path, name))
+  const folders = stores.filter(isFolder)
+  let damage: DataFolder['damage']
+  {
+    await using locks = new AsyncDisposableStack()
+    for (const folder of folders) {
+      const { contents, close } = await openOrRecreate(path, folder)
+      locks.defer(close)
+      damage ??= contents.damage
+    }
+    // Windows renames no folder with open files, which also protects a node that takes the lock now.
+    if (process.platform === 'win32') await locks.disposeAsync()
+    const peers = inData(path, 'peers')
+    for (const store of stores) {
+      if (folders.includes(store)) {
+        await rm(store + TEMPORARY_SUFFIX, { recursive: true, force: true })
+        await renameFile(store, existsSync(peers) ? store + TEMPORARY_SUFFIX : peers)
+      }
+      placeBarrier(store)
+    }
+  }
+  if (folders.length > 0) await syncFolder(path)
+  for (const store of stores) await rm(store + TEMPORARY_SUFFIX, { recursive: true, force: true })
+  return damage
+}
+
+function placeBarrier(path: string): void {
   try {
-    using _guard =
-      network === 'group' && existsSync(other) && !hasBarrier(path) ? guardStore(other) : undefined
-    return await openOrRecreate(path, network)
+    writeFileSync(path, BARRIER, { flag: 'wx' })
   } catch (error) {
-    throw error instanceof NodeError ? error : await explained(path, error as Error)
+    // Another node has just created its store there.
+    if (isFolder(path)) throw new StoreInUse(undefined)
+    if (!existsSync(path)) throw error
+    // On a full disk, an empty file is enough.
+    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') debug('cannot write %s: %s', path, error)
   }
 }
 
-function hasBarrier(path: string): boolean {
-  const store = inData(path, STORES.open)
-  return existsSync(store) && statSync(store).isFile()
+function isFolder(path: string): boolean {
+  return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true
 }
 
-/** Renames first, so that a crash leaves no partial store. */
-async function discard(store: string): Promise<void> {
-  const temporary = `${store}.tmp`
-  await rm(temporary, { recursive: true, force: true })
-  if (existsSync(store)) await renameFile(store, temporary)
-  await rm(temporary, { recursive: true, force: true })
-}
-
-async function openOrRecreate(path: string, network: NetworkKind): Promise<Store> {
-  const store = inData(path, STORES[network])
+async function openOrRecreate(path: string, store: string): Promise<Store> {
   try {
     return await openStore(store)
   } catch (error) {

@@ -8,7 +8,7 @@ import { writeAtomically } from '../os/atomic-write.ts'
 import { packageVersion } from './version.ts'
 
 /** Increment it when an earlier program would misread the folder: docs/reference/data-folder.md. */
-export const DATA_FORMAT = 4
+export const DATA_FORMAT = 5
 
 /**
  * @returns whether the current number is stored. Releases up to 0.2.0 stored none.

@@ -55,7 +55,7 @@ const RENAMES: Record<string, (folder: TemporaryFolder) => Promise<unknown>> = {
     cache.close()
   },
   'setting the peer store aside': async folder => {
-    await folder.write('datastore/CURRENT', '')
+    await folder.write('peers/CURRENT', '')
     await (await openDataFolder(folder.path)).close()
   },
   'replacing a download': async folder =>

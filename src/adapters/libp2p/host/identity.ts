@@ -7,7 +7,7 @@ import type { PrivateKey } from '@libp2p/interface'
 import { NodeError } from '../../../node/api/errors.ts'
 import { writeAtomically } from '../../os/atomic-write.ts'
 
-/** Precedes the key in a group's folder. Earlier releases cannot parse it, so they do not start in the open network. */
+/** Precedes the key in a group's folder. It keeps the node out of the open network if `group.json` is lost. */
 const GROUP_MARK = Buffer.from('\x07p2pnode data folder format 4: this node is in a group\n')
 
 /**
