@@ -252,7 +252,7 @@ describe('A followed folder', function () {
     assert.deepEqual(await readdir(copy), ['new'])
   })
 
-  it('keeps deleted files with keepDeleted, and is stored in a format that version 0.2.0 skips', async () => {
+  it('keeps deleted files with keepDeleted', async () => {
     const target = await share({ 'a.txt': 'a', 'b.txt': 'b' })
     copy = (await ben.node.follows.add({ target, keepDeleted: true })).path
     await becomes()
@@ -260,7 +260,6 @@ describe('A followed folder', function () {
     await rm(join(original, 'b.txt'))
     await reaches(ben, { state: 'up-to-date', extra: [join(copy, 'b.txt')] })
     assert.deepEqual(await filesIn(copy), { 'a.txt': 'a', 'b.txt': 'b' })
-    assert.equal(JSON.parse(await readFile(join(nodes.folder, 'ben/data/follows.json'), 'utf8'))[0].format, 2)
   })
 
   for (const order of ['before', 'after'])

@@ -43,13 +43,12 @@ export const FOLLOW = z.object({
 
 export class JsonFollowStore extends JsonList<SavedFollow> implements FollowStore {
   constructor(path: string, options?: StateFileOptions) {
-    // Version 0.2.0 would remove the files that `keepDeleted` keeps, and needs a cid.
     super(
       path,
       {
         schema: FOLLOW,
         keyOf: ({ id }) => id,
-        formats: { newest: 2, of: ({ keepDeleted, groupFolder }) => (keepDeleted || groupFolder ? 2 : 1) }
+        formats: { newest: 2, of: () => 2 }
       },
       options
     )

@@ -14,9 +14,10 @@ import type {
 import type { DownloadRecord } from '../../../node/download/download-record.ts'
 import { TaskLanes } from '../../../node/timing/task-lanes.ts'
 import { setAside, TEMPORARY_SUFFIX, writeAtomically } from '../../os/atomic-write.ts'
+import { renameFile } from '../../os/rename.ts'
 import { diskError, isMissing } from '../common/disk-error.ts'
 import { makeFolder } from '../common/sync-folder.ts'
-import { decodeRecord, encodeRecord, RECORD_SUFFIXES, recordSuffix } from './saved-record.ts'
+import { decodeRecord, encodeRecord } from './saved-record.ts'
 
 const DATA: readonly DownloadData[] = ['have', 'hashes', 'files', 'fetched', 'inherited', 'nodes']
 
@@ -40,9 +41,16 @@ export class DownloadStore implements DownloadStorePort {
 
   /** All downloads, in no order. For the start, before anything is saved. */
   async load(): Promise<SavedDownload[]> {
+    // Versions up to 0.4.0 used this suffix for replicas and decryptions.
+    for (const name of (await this.#names()).filter(name => name.endsWith('.json2'))) {
+      const path = join(this.#folder, name)
+      await renameFile(path, path.slice(0, -1)).catch(error => {
+        throw diskError(error, 'rename', path)
+      })
+    }
     const names = await this.#names()
     const downloads: SavedDownload[] = []
-    for (const name of names.filter(name => RECORD_SUFFIXES.some(suffix => name.endsWith(suffix)))) {
+    for (const name of names.filter(name => name.endsWith('.json'))) {
       const record = await this.#read(name)
       if (record != null) downloads.push({ record, have: await this.loadData(record.id, 'have') })
     }
@@ -58,7 +66,7 @@ export class DownloadStore implements DownloadStorePort {
   async save(record: DownloadRecord): Promise<void> {
     if (record.owner === 'preview') return
     const text = encodeRecord(record)
-    await this.#inTurn(record.id, () => this.#write(record.id + recordSuffix(record), text, true))
+    await this.#inTurn(record.id, () => this.#write(`${record.id}.json`, text, true))
   }
 
   async saveData(id: string, kind: DownloadData, bytes: Uint8Array): Promise<void> {
@@ -89,7 +97,7 @@ export class DownloadStore implements DownloadStorePort {
   /** Safe to call for what is not there. */
   async remove(id: string): Promise<void> {
     await this.#inTurn(id, async () => {
-      for (const suffix of RECORD_SUFFIXES) await this.#delete(id + suffix)
+      await this.#delete(`${id}.json`)
       for (const kind of DATA) await this.#delete(`${id}.${kind}`)
     })
   }
@@ -113,7 +121,7 @@ export class DownloadStore implements DownloadStorePort {
     }
     try {
       const record = decodeRecord(text)
-      const id = name.slice(0, -recordSuffix(record).length)
+      const id = name.slice(0, -'.json'.length)
       if (record.id !== id || !VALID_ID.test(id)) throw new Error(`its id is ${JSON.stringify(record.id)}`)
       return record
     } catch (error) {

@@ -3,7 +3,6 @@
  */
 import * as z from 'zod'
 import type { DownloadRecord } from '../../../node/download/download-record.ts'
-import { isInternetCode } from '../../../typed/code-text.ts'
 
 const PATHS = z.array(z.string())
 const SOURCE = z.object({ peerId: z.string(), bytes: z.number(), rate: z.number(), state: z.string() })
@@ -30,7 +29,7 @@ const SCHEMA = z.looseObject({
   code: z.string().optional(),
   codeAt: z.number().optional(),
   offer: z.object({ from: z.string(), size: z.number() }).optional(),
-  /** Released versions cannot start with it in `code`. */
+  /** Versions 0.3.0 and 0.4.0 stored an Internet code here. */
   internetCode: z.string().optional(),
   rendezvous: z.array(z.string()).optional(),
   restricted: z.boolean().optional(),
@@ -81,7 +80,7 @@ export function decodeRecord(text: string): DownloadRecord {
   }
 }
 
-/** Uses the field names that released versions read. A preference for some sources lasts only for one run of the node. */
+/** A preference for some sources lasts only for one run of the node. */
 export function encodeRecord({
   owner,
   finish,
@@ -92,7 +91,6 @@ export function encodeRecord({
 }: DownloadRecord): string {
   return JSON.stringify({
     ...rest,
-    ...(isInternetCode(rest.code ?? '') && { code: undefined, internetCode: rest.code }),
     forReaders: owner === 'reader' || undefined,
     isReplica: owner === 'replica' || undefined,
     restricted: finish === 'keep-private' || undefined,
@@ -100,11 +98,4 @@ export function encodeRecord({
     from: sourcePolicy !== undefined && 'only' in sourcePolicy ? sourcePolicy.only : undefined,
     key: key && Buffer.from(key).toString('base64')
   })
-}
-
-export const RECORD_SUFFIXES = ['.json', '.json2'] as const
-
-/** Released versions would treat a replica or a decryption as an ordinary download. They read only `.json` files. */
-export function recordSuffix({ owner, finish }: DownloadRecord): string {
-  return RECORD_SUFFIXES[owner === 'replica' || finish === 'decrypt' ? 1 : 0]
 }
