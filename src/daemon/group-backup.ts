@@ -18,7 +18,6 @@ import { makeFolder } from '../adapters/files/common/sync-folder.ts'
 import {
   BlockFile,
   isOnNetworkDisk,
-  JsonLedgerStore,
   JsonReplicaStore,
   JsonShareStore,
   PutKeyFiles,
@@ -29,7 +28,7 @@ import { GROUP_SEALS } from '../adapters/libp2p/group/group-seals.ts'
 import { hasZone } from '../adapters/libp2p/host/addresses.ts'
 import { isGroupIdentity, loadIdentity } from '../adapters/libp2p/host/identity.ts'
 import { writeAtomically } from '../adapters/os/atomic-write.ts'
-import { SqlitePublishedStore } from '../adapters/sqlite/index.ts'
+import { type SqliteLedgerStore, SqlitePublishedStore } from '../adapters/sqlite/index.ts'
 import type { PeerKey } from '../base/ports.ts'
 import { badInput, conflict, listed, NodeError } from '../node/api/errors.ts'
 import type { GroupBackup, RestoredGroup, RestoreOptions } from '../node/api/group-shapes.ts'
@@ -45,6 +44,7 @@ import type { PublishedStore, SavedShare } from '../node/share/share-ports.ts'
 import { isInside } from '../node/share/share-refusals.ts'
 import { inData, type StateName, withCompanions } from '../node/stored-state.ts'
 import { GroupFolder } from './group-folder.ts'
+import { ledgerStoreIn } from './ledger-store.ts'
 import type { Log } from './options.ts'
 
 /** A restored node dials these members, because they know only its former address. */
@@ -74,13 +74,13 @@ export class GroupBackups {
     this.#folder = new GroupFolder(data)
   }
 
-  /** @param live - of the running node, which may have locked its database @throws NodeError */
+  /** @param live - of the running node, which may have locked its databases @throws NodeError */
   async write(
     path: string,
     group: Membership,
     peers: PeerStore,
     replace: boolean,
-    live?: PublishedStore
+    live?: { published: PublishedStore; ledgerStore: SqliteLedgerStore }
   ): Promise<GroupBackup> {
     const { id } = group.state
     const shares = (await this.#shareStore().load()).filter(
@@ -93,16 +93,16 @@ export class GroupBackups {
     const key = await loadIdentity(this.#in('key'))
     const self = peerIdFromPrivateKey(key).toString()
     const addresses = [...new Set([...group.state.addresses, ...(await memberAddresses(group, self, peers))])]
-    const ledger = new JsonLedgerStore(this.#data, { ...this.#files, isReader: true })
-    const paths = [...shares.flatMap(pathsListedIn), ...(await ledger.paths.load())]
+    const ledger = live?.ledgerStore.records() ?? (await this.#withLedger(store => store.records()))
+    const paths = [...shares.flatMap(pathsListedIn), ...ledger.paths]
     using stored = this.#published()
     const backup: Backup = {
       createdAt: Date.now(),
       key: privateKeyToProtobuf(key),
       group: { ...group.state, addresses, format: 1 },
       shares: shares.map(share => ({ ...listingPaths(share, paths), kind: 'share' })),
-      published: Object.fromEntries(shares.map(({ id }) => [id, [...(live ?? stored).load(id)]])),
-      privateFiles: (await ledger.files.load()).map(file => ({ ...file })),
+      published: Object.fromEntries(shares.map(({ id }) => [id, [...(live?.published ?? stored).load(id)]])),
+      privateFiles: ledger.files.map(file => ({ ...file })),
       blocks: await new BlockFile(this.#in('blocks.json')).load(),
       versionSeq: await this.#seqFile().load(),
       groupFolders: (await this.#folderFile().load()).filter(
@@ -144,6 +144,10 @@ export class GroupBackups {
     await this.#refuseShared(path, shares, 'move it')
     const apply = async (): Promise<RestoredGroup> => {
       const replaced = !isSelf || current === undefined ? await this.#archive(isSelf) : undefined
+      await this.#withLedger(ledger => {
+        ledger.adopt({ files: backup.privateFiles, paths: [] })
+        if (!hasNewerState) ledger.setDoubt('restored')
+      })
       await this.#addRecords(backup)
       await new HistoryFile(this.#data).save(NO_HISTORY)
       if (!hasNewerState) this.#limitToPublished(backup, shares, existing)
@@ -306,16 +310,13 @@ export class GroupBackups {
     return archive
   }
 
-  async #addRecords({ putKeys, blocks, privateFiles, versionSeq }: Backup): Promise<void> {
+  async #addRecords({ putKeys, blocks, versionSeq }: Backup): Promise<void> {
     const keys = new PutKeyFiles(this.#in('put-keys'), this.#files)
     for (const { copy, ...key } of putKeys)
       if ((await keys.find(copy)) === undefined) await keys.save(copy, key)
     const blockFile = new BlockFile(this.#in('blocks.json'))
     const blocked = [...blocks, ...(await blockFile.load())]
     await blockFile.save([...new Map(blocked.map(block => [block.target, block])).values()])
-    const { files } = this.#ledger()
-    await files.load()
-    await files.change(privateFiles, [])
     await this.#seqFile().save(Math.max(versionSeq, await this.#seqFile().load()))
   }
 
@@ -325,8 +326,6 @@ export class GroupBackups {
     shares: readonly SavedShare[],
     existing: readonly SavedShare[]
   ): void {
-    const ledger = this.#ledger()
-    ledger.setDoubt(ledger.doubt() ?? 'restored')
     using store = this.#published()
     for (const { id, path } of shares) {
       const here = store.load(existing.find(share => share.path === path)?.id ?? id)
@@ -423,8 +422,13 @@ export class GroupBackups {
     return new JsonShareStore(this.#in('shares.json'), this.#files)
   }
 
-  #ledger(): JsonLedgerStore {
-    return new JsonLedgerStore(this.#data, this.#files)
+  /** The node must be stopped. Changes are durable when it resolves. */
+  async #withLedger<Result>(use: (store: SqliteLedgerStore) => Result): Promise<Result> {
+    const store = ledgerStoreIn(this.#data, this.#files.onCorrupt)
+    await using opened = new AsyncDisposableStack()
+    opened.defer(() => store.close())
+    await store.open()
+    return use(store)
   }
 
   #published(): SqlitePublishedStore {

@@ -134,7 +134,7 @@ export async function restoreFolder(
 }
 
 export function createGroup(base: Base): Feature & { isChanging(): boolean } {
-  const { context, network, catalog, published, targets } = base
+  const { context, network, catalog, published, ledgerStore, targets } = base
   const { members } = network
   const { self, nickname, group: membership, privateKey, options, events, log } = context
   const { node, settings, restart } = context
@@ -218,7 +218,8 @@ export function createGroup(base: Base): Feature & { isChanging(): boolean } {
       })
       events.emit({ type: 'group:changed', group: node().group.current() })
     },
-    backup: (path, group, replace) => backups.write(path, group, host.peerStore, replace, published),
+    backup: (path, group, replace) =>
+      backups.write(path, group, host.peerStore, replace, { published, ledgerStore }),
     planRestore: async (path, restoring) => {
       await backups.plan(path, restoring)
       return async () => {

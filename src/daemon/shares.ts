@@ -2,7 +2,6 @@ import {
   diskPartFiles,
   isOnNetworkDisk,
   JsonFolderStore,
-  JsonLedgerStore,
   JsonShareStore,
   MountedDisks,
   mimeType,
@@ -12,7 +11,12 @@ import {
 } from '../adapters/files/index.ts'
 import { onDiskReturned } from '../adapters/os/disk-gate.ts'
 import { gateOfReal } from '../adapters/os/disks.ts'
-import { SqlitePlacedIndex, SqlitePublishedStore, SqliteTagStore } from '../adapters/sqlite/index.ts'
+import {
+  type SqliteLedgerStore,
+  SqlitePlacedIndex,
+  SqlitePublishedStore,
+  SqliteTagStore
+} from '../adapters/sqlite/index.ts'
 import { apiOf } from '../node/api/methods.ts'
 import { Destinations } from '../node/destinations.ts'
 import { withoutReplicas } from '../node/replicas/replica-entries.ts'
@@ -28,6 +32,7 @@ import { Shares } from '../node/share/shares.ts'
 import { SharedTags } from '../node/share/tags/shared-tags.ts'
 import type { Core } from './core.ts'
 import type { Feature } from './feature.ts'
+import { ledgerStoreIn } from './ledger-store.ts'
 
 export interface Sharing extends Feature {
   shares: Shares
@@ -37,6 +42,7 @@ export interface Sharing extends Feature {
   disks: MountedDisks
   files: ReturnType<typeof diskPartFiles>
   ledger: PrivateLedger
+  ledgerStore: SqliteLedgerStore
   published: SqlitePublishedStore
   placed: SqlitePlacedIndex
   folders: JsonFolderStore
@@ -63,8 +69,9 @@ export function createShares({ context, network, catalog, transfer, offers }: Co
     onCorrupt,
     onError: err => log.debug({ err }, 'index of published content')
   })
+  const ledgerStore = ledgerStoreIn(dataFolder, onCorrupt)
   const ledger = new PrivateLedger({
-    store: new JsonLedgerStore(dataFolder, { onCorrupt }),
+    store: ledgerStore,
     scanner,
     cache: hashCache,
     holdings,
@@ -138,6 +145,7 @@ export function createShares({ context, network, catalog, transfer, offers }: Co
     disks,
     files,
     ledger,
+    ledgerStore,
     published,
     placed,
     folders,

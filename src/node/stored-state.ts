@@ -51,6 +51,7 @@ export const STATE = {
   'revoked-shares.json': { scope: 'own', durable: true },
   'configured-shares.json': { scope: 'own', durable: true },
   'published.db': { scope: 'own', durable: true },
+  'private.db': { scope: 'own', durable: true, restricts: true },
   'private-files.json': { scope: 'own', durable: true, restricts: true },
   'private-paths.json': { scope: 'own', durable: true, restricts: true },
   'private-files.damaged': { scope: 'own', durable: true },

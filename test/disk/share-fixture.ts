@@ -10,7 +10,6 @@ import {
   diskPartFiles,
   HashPool,
   JsonFolderStore,
-  JsonLedgerStore,
   JsonShareStore,
   mimeType,
   Scanner,
@@ -26,6 +25,7 @@ import {
 import { seededRandom } from '../../src/base/random.ts'
 import type { Manifest } from '../../src/content/index.ts'
 import { cidText, sha256 } from '../../src/content/index.ts'
+import { ledgerStoreIn } from '../../src/daemon/ledger-store.ts'
 import type { NodeEvent, Share } from '../../src/node/api/api.ts'
 import { Destinations } from '../../src/node/destinations.ts'
 import { writtenOf } from '../../src/node/download/placing/on-disk.ts'
@@ -119,7 +119,7 @@ export class ShareFixture implements AsyncDisposable {
     }
     this.ledger = new PrivateLedger({
       ...ports,
-      store: new JsonLedgerStore(folder.join('data')),
+      store: ledgerStoreIn(folder.join('data'), () => {}),
       onError: error => ports.onError?.(error)
     })
     this.destinations.follows.has = path => path.endsWith('followed')

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { appendFile, copyFile, readFile, rename, rm, stat, truncate, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { JsonLedgerStore, JsonShareStore, Scanner } from '../../src/adapters/files/index.ts'
+import { JsonShareStore, Scanner } from '../../src/adapters/files/index.ts'
 import type { ShareOptions } from '../../src/node/share/shares.ts'
 import { writeTree } from '../support/file-tree.ts'
 import { cidOf, only, ShareFixture } from './share-fixture.ts'
@@ -10,9 +10,6 @@ describe('Private downloads in a share', () => {
   let net: ShareFixture
   let root: string
   const stored = async (name: string) => JSON.parse(await readFile(net.folder.join('data', name), 'utf8'))
-  /** Version 0.2.0 withholds everything at or below the path of an unfinished download. */
-  const stopsOldVersion = async (): Promise<boolean> =>
-    (await stored('shares.json'))[0].incoming?.some(({ path }: { path: string }) => path === '') === true
   async function shared(): Promise<string[]> {
     await net.scan()
     const { content } = net.shares
@@ -71,7 +68,7 @@ describe('Private downloads in a share', () => {
     await share({ withPrivate: true }, join(root, 'sub'))
     await receive(join(root, 'sub/later'), 'later')
     await assert.rejects(share({ withPrivate: true, to: 'all' }), /already shared/)
-    await restart(async () => assert.ok(await stopsOldVersion()))
+    await restart()
     assert.deepEqual([await shared(), only(net).to], [['album/a', 'album/own', 'album/sub/b'], ['friend']])
     await writeTree(net.folder.join('other'), { own: 'other' })
     await copyFile(join(root, 'a'), net.folder.join('other/a'))
@@ -109,15 +106,15 @@ describe('Private downloads in a share', () => {
     await writeFile(join(root, 'upload.part'), 'passport')
     await net.ledger.keep(join(root, 'upload.part'), cidOf('passport'))
     await rename(join(root, 'upload.part'), join(root, 'passport'))
-    const list = net.folder.join('data/private-files.json')
+    const list = net.folder.join('data/private.db')
     await restart(async () => truncate(list, (await stat(list)).size - 3))
     await writeTree(root, { fresh: 'fresh' })
-    await restart(async () => assert.ok(await stopsOldVersion()))
+    await restart()
     assert.deepEqual([await shared(), net.ledger.warnings().length], [['album/own'], 1])
     await rm(join(root, 'passport'))
     await net.shares.confirm()
     assert.deepEqual(await shared(), ['album/fresh', 'album/own'])
-    await restart(async () => assert.ok(!(await stopsOldVersion())))
+    await restart()
     assert.deepEqual(net.ledger.warnings(), [])
   })
 
@@ -127,11 +124,12 @@ describe('Private downloads in a share', () => {
     await restart(async () => {
       await rename(root, `${root} away`)
       await writeTree(`${root} away`, { fresh: 'fresh' })
-      await truncate(net.folder.join('data/private-files.json'), 3)
+      await truncate(net.folder.join('data/private.db'), 3)
     })
     await net.shares.confirm()
     await restart(() => rename(`${root} away`, root))
     assert.deepEqual(await shared(), ['album/own'])
+    await rm(join(root, 'passport'))
     await net.shares.confirm()
     assert.deepEqual(await shared(), ['album/fresh', 'album/own'])
   })
@@ -142,7 +140,7 @@ describe('Private downloads in a share', () => {
     await receive(join(root, 'passport'), 'passport')
     await restart(async () => {
       await rm(root, { recursive: true })
-      await truncate(net.folder.join('data/private-files.json'), 3)
+      await truncate(net.folder.join('data/private.db'), 3)
     })
     await net.shares.confirm()
     const preview = net.shares.preview(net.folder.join('renamed'), { signal: AbortSignal.timeout(30_000) })
@@ -189,29 +187,49 @@ describe('Private downloads in a share', () => {
     assert.equal(net.ledger.judge({ id: 'album' }, { ...edited, cid: cidOf('next, edited') }), 'private')
   })
 
-  for (const [how, lose] of Object.entries({ lost: rm, truncated: (path: string) => truncate(path, 5) }))
-    it(`are in doubt when their journal is ${how}`, async () => {
-      const { files } = new JsonLedgerStore(net.folder.join('other'))
-      await files.change(
-        Array.from({ length: 1_000 }, (_, i) => ({ inode: String(i), born: '1', at: 1 })),
-        []
-      )
-      await files.change([{ inode: 'last', born: '1', at: 1 }], [])
-      const again = new JsonLedgerStore(net.folder.join('other'))
-      assert.deepEqual([(await again.files.load()).length, again.doubt()], [1_001, undefined])
-      await lose(net.folder.join('other/private-files.json.journal'))
-      assert.deepEqual([(await again.files.load()).length, again.doubt()], [1_000, 'damaged'])
-    })
-
-  it('pass to and from earlier versions in the record of their share', async () => {
+  it('are imported once from the record of their share', async () => {
     await share()
-    await receive(join(root, 'note'), 'received')
     await restart(async () => {
-      assert.deepEqual((await stored('shares.json'))[0].withheld, ['note'])
-      for (const name of ['private-files.json', 'private-paths.json', 'witnesses'])
-        await rm(net.folder.join('data', name), { recursive: true })
+      const [saved] = await stored('shares.json')
+      const incoming = [{ id: 'needs-newer-version', path: '', shared: [] }]
+      await net.folder.write('data/shares.json', JSON.stringify([{ ...saved, withheld: ['note'], incoming }]))
+      await writeTree(root, { note: 'received', fresh: 'fresh' })
     })
-    assert.deepEqual([await shared(), net.ledger.doubt], [['album/own'], undefined])
+    await restart(async () =>
+      assert.doesNotMatch(JSON.stringify(await stored('shares.json')), /note|incoming/)
+    )
+    assert.deepEqual([await shared(), net.ledger.doubt], [['album/fresh', 'album/own'], undefined])
+  })
+
+  it('have a revision that only a change alters', async () => {
+    const seen = new Set([net.ledger.revision])
+    const assertNew = (): void => {
+      assert.ok(!seen.has(net.ledger.revision))
+      seen.add(net.ledger.revision)
+    }
+    const assertLasts = async (): Promise<void> => {
+      await shared()
+      const { revision } = net.ledger
+      await restart()
+      await shared()
+      assert.equal(net.ledger.revision, revision)
+    }
+    await share()
+    await assertLasts()
+    await receive(join(root, 'note'), 'received')
+    await receive(join(root, 'followed/a'), 'a', join(root, 'followed'))
+    assertNew()
+    await assertLasts()
+    await restart(() => copyFile(net.folder.join('data/private.db'), net.folder.join('older')))
+    await net.ledger.begin({ id: 'next', target: net.folder.join('next') }, [cidOf('next')])
+    assertNew()
+    await restart(() => copyFile(net.folder.join('older'), net.folder.join('data/private.db')))
+    assertNew()
+    await assertLasts()
+    await net.shares.confirm()
+    assertNew()
+    await restart(() => net.folder.write('data/witnesses/original', '1'), { downloadsFolder: root })
+    assertNew()
   })
 
   it('leave no record of a path at which nothing is left', async () => {

@@ -92,21 +92,28 @@ describe('Files never reach an unintended audience', () => {
     assert.deepEqual(await offered(), ['menu.txt'])
   })
 
-  for (const name of ['private-files.json', 'private-paths.json'])
-    it(`when ${name} is lost`, async () => {
+  for (const names of [['private.db'], ['private.db', 'format.json'], ['private.db', 'witnesses']])
+    it(`after the loss of ${names.join(' and ')}`, async () => {
       const path = await receive()
       await restart(() =>
-        Promise.all([rm(inData(name), { force: true }), copyFile(path, join(papers, 'copy.txt'))])
+        Promise.all([
+          ...names.map(name => rm(inData(name), { recursive: true })),
+          copyFile(path, join(papers, 'copy.txt'))
+        ])
       )
       assert.deepEqual(await offered(), ['menu.txt'])
       assert.match(warnings(), /shares --confirm/)
     })
 
   it('when an older list of private downloads is put back', async () => {
-    await restart(() => writeFile(inData('private-files.json'), '[]'))
+    await getSent(
+      ana,
+      (await send(await nodes.start('cy', [ana]), [await nodes.write('first', 'first')])).code
+    )
+    await restart(() => copyFile(inData('private.db'), inData('older')))
     const path = await receive()
     await restart(() =>
-      Promise.all([writeFile(inData('private-files.json'), '[]'), copyFile(path, join(papers, 'copy.txt'))])
+      Promise.all([copyFile(inData('older'), inData('private.db')), copyFile(path, join(papers, 'copy.txt'))])
     )
     assert.deepEqual(await offered(), ['menu.txt'])
     await ana.node.confirmShares()

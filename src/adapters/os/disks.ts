@@ -4,7 +4,7 @@
  */
 import { type BigIntStats, readFileSync, type Stats } from 'node:fs'
 import { readlink } from 'node:fs/promises'
-import { basename, dirname, join, resolve } from 'node:path'
+import { basename, dirname, join, parse, resolve } from 'node:path'
 import { DiskGate } from './disk-gate.ts'
 
 const MOUNT_TABLE = '/proc/self/mountinfo'
@@ -25,6 +25,8 @@ const gates = new Map<string, DiskGate>()
 const realFolders = new Map<string, Promise<string>>()
 /** The longest path first. Each ends with a slash. */
 let mounts: Array<{ prefix: string; gate: DiskGate }> | undefined
+/** Of all disks, the longest first. */
+let mountPoints: string[] = []
 /** By device number. */
 let devices = new Map<number, Lasting>()
 let tableReadAt = -Infinity
@@ -68,6 +70,14 @@ export function gateOfReal(real: string): DiskGate | undefined {
   if (listed !== undefined) return listed.find(({ prefix }) => `${real}/`.startsWith(prefix))?.gate
   const volume = VOLUME.exec(real)?.[0]
   return volume === undefined ? undefined : gateFor(volume.toLowerCase(), volume)
+}
+
+/** The mount point or volume of a path without symlinks. */
+export function mountOf(real: string): string {
+  networkMounts()
+  return (
+    mountPoints.find(path => `${real}/`.startsWith(`${path}/`)) ?? VOLUME.exec(real)?.[0] ?? parse(real).root
+  )
 }
 
 export function hungDisks(): Error[] {
@@ -125,6 +135,7 @@ function networkMounts(): typeof mounts {
   }
   // Unlisted devices stay known, so that each causes only one extra read.
   devices = new Map([...[...devices].filter(([, lasting]) => lasting === ALL_LAST), ...listed])
+  mountPoints = [...topmost.keys()].sort((a, b) => b.length - a.length)
   const inUse = new Map<string, DiskGate>()
   mounts = []
   for (const [path, device] of topmost) {

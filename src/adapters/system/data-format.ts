@@ -15,12 +15,7 @@ export const DATA_FORMAT = 5
  * @throws NodeError `conflict` for a newer format; `disk` if the number cannot be read
  */
 export async function checkFormat(folder: string): Promise<boolean> {
-  const path = inData(folder, 'format.json')
-  const text = await readFile(path, 'utf8').catch((cause: NodeJS.ErrnoException) => {
-    if (cause.code === 'ENOENT' || cause.code === 'ENOTDIR') return ''
-    const message = `the data folder ${folder} cannot be used: cannot read ${path}: ${cause.message}`
-    throw new NodeError({ code: 'disk', message }, { cause })
-  })
+  const text = await readFormat(folder)
   const format = Number(/"format"\s*:\s*(\d+)/.exec(text)?.[1] ?? 0)
   if (format <= DATA_FORMAT) return format === DATA_FORMAT
   const message =
@@ -29,8 +24,22 @@ export async function checkFormat(folder: string): Promise<boolean> {
   throw conflict(message)
 }
 
-/** Call it while the folder is locked. */
-export function storeFormat(folder: string): Promise<void> {
-  const text = `${JSON.stringify({ format: DATA_FORMAT })}\n`
+/** Call it while the folder is locked. @param hasLedger - `private.db` exists, so its absence will be a loss */
+export function storeFormat(folder: string, hasLedger?: true): Promise<void> {
+  const text = `${JSON.stringify({ format: DATA_FORMAT, hasLedger })}\n`
   return writeAtomically(inData(folder, 'format.json'), text, { durable: true })
+}
+
+/** Unlike a witness, this is also part of a backup of only the JSON files. @throws NodeError `disk` */
+export async function hadLedger(folder: string): Promise<boolean> {
+  return (await readFormat(folder)).includes('"hasLedger"')
+}
+
+function readFormat(folder: string): Promise<string> {
+  const path = inData(folder, 'format.json')
+  return readFile(path, 'utf8').catch((cause: NodeJS.ErrnoException) => {
+    if (cause.code === 'ENOENT' || cause.code === 'ENOTDIR') return ''
+    const message = `the data folder ${folder} cannot be used: cannot read ${path}: ${cause.message}`
+    throw new NodeError({ code: 'disk', message }, { cause })
+  })
 }

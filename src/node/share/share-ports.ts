@@ -192,7 +192,7 @@ export interface SavedShare {
   /** Of a download: the paths and cids that released versions offer. Empty once they are in the index; a single file has no `only`. */
   only?: string[] | undefined
   cids?: Array<string | null> | undefined
-  /** Private downloads in it, for earlier versions and backups. See privacy/released-records.ts. */
+  /** Private downloads in it, as earlier versions and backups list them. See privacy/released-records.ts. */
   withheld?: string[] | undefined
   incoming?: Array<{ id: string; path: string; shared: string[] }> | undefined
   /** Private downloads that were recorded up to this time, ms, are shared on purpose. */

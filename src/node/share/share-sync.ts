@@ -15,7 +15,6 @@ import type { Destinations } from '../destinations.ts'
 import { type EntriesPorts, ShareEntries } from './entries/share-entries.ts'
 import { type HashingPorts, ShareHashing } from './hashing/share-hashing.ts'
 import type { Arrival, Offer } from './offer.ts'
-import { setGuard } from './privacy/released-records.ts'
 import {
   CONFIRM_WITH_DISK,
   isWithheld,
@@ -60,8 +59,6 @@ export class ShareSync implements Offer {
   readonly #scan: ShareScan
   /** Of the folders inside, as of the version with this cid. */
   #folderNames: { cid: string | undefined; names: Set<string> } | undefined
-  /** A private download was published because the owner has allowed it. */
-  #hasReleased = false
   /** Serves the empty folder to followers. The tree serves only folders that have files. */
   #heldEmpty: Disposable | undefined
   #kept: Share['kept']
@@ -159,7 +156,6 @@ export class ShareSync implements Offer {
   #onHashed(known: KnownFile, file: FileFacts, cid: string): void {
     const foundAfter = isSameState(known.file, file) ? known.foundAfter : undefined
     const verdict = this.judge(known.path, file, cid, foundAfter)
-    this.#hasReleased ||= verdict === 'released'
     if (isWithheld(verdict)) this.#files.withhold(known, { file, cid }, WITHHELD[verdict])
     else this.entries.add(known, file, cid)
     this.tags.onHashed(known)
@@ -180,16 +176,6 @@ export class ShareSync implements Offer {
     const files = [...this.#files.withheldAt(inside)]
     await this.#ports.ledger.release(this.saved.id, files)
     if (files.length > 0) this.changed()
-  }
-
-  /** Keeps version 0.2.0 from a share in which it would publish private files, or delete files at the followers. */
-  updateGuard(): boolean {
-    const hasUnknownMarks = this.published.marks
-      .values()
-      .some(({ why }) => why === 'withheld' || why === 'disk-missing' || why === 'lacking')
-    const isNeeded =
-      this.#ports.ledger.doubtIn(this.saved) !== undefined || this.#hasReleased || hasUnknownMarks
-    return setGuard(this.saved, isNeeded)
   }
 
   /** Whether a path inside is left out entirely because it was received privately. */
@@ -413,10 +399,7 @@ export class ShareSync implements Offer {
     if (pending > late.size) this.entries.folder.unsettle()
     else if (this.#isSettled()) {
       // After a failed scan, nothing is known to be deleted.
-      if (this.#whyUnavailable('') === undefined) {
-        this.published.settle(path => this.#whyUnavailable(path))
-        if (this.updateGuard()) this.#ports.onSaved()
-      }
+      if (this.#whyUnavailable('') === undefined) this.published.settle(path => this.#whyUnavailable(path))
       this.entries.folder.settle()
     }
     if (this.#isIdle()) this.#wakeIdle()

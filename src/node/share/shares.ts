@@ -15,7 +15,6 @@ import { TaskLanes } from '../timing/task-lanes.ts'
 import { HashQueue } from './hashing/hash-queue.ts'
 import type { Offer } from './offer.ts'
 import type { PrivateLedger } from './privacy/private-ledger.ts'
-import { listingPaths } from './privacy/released-records.ts'
 import { RECEIVED_PRIVATELY, type Verdict, WITHHELD } from './privacy/verdicts.ts'
 import { ShareFiles } from './share-files.ts'
 import type { ShareList } from './share-list.ts'
@@ -99,13 +98,11 @@ export class Shares {
     await this.#handPathsToLedger(this.#list.dormant('share'))
     this.#list.activate('share', this.#open)
     await this.#updateIncluding()
-    for (const sync of this.#own()) if (this.#ledger.doubtIn(sync.saved) !== undefined) sync.updateGuard()
   }
 
   async stop(): Promise<void> {
     this.#queue.stop()
     await this.#list.stop()
-    await this.#listPrivatePaths().catch(error => this.#ports.onError?.(error))
     await this.#list.compact()
     this.#ports.published.close()
   }
@@ -113,19 +110,10 @@ export class Shares {
   async #handPathsToLedger(shares: readonly SavedShare[]): Promise<void> {
     try {
       await this.#ledger.import(shares)
-      for (const share of shares) Object.assign(share, listingPaths(share, []))
+      for (const share of shares) Object.assign(share, { withheld: undefined, incoming: undefined })
     } catch (error) {
       this.#ports.onError?.(error)
     }
-  }
-
-  /** An earlier version may open the data folder next. */
-  async #listPrivatePaths(): Promise<void> {
-    const listing = this.#own().flatMap(({ saved }) => {
-      const paths = this.#ledger.pathsWithin(saved.path)
-      return paths.length === 0 ? [] : [Object.assign(saved, listingPaths(saved, paths))]
-    })
-    await this.#list.save(listing)
   }
 
   /** The paths of a share that the hash cache lists as shared. It also lists withheld files, which must not be marked. */
@@ -233,7 +221,7 @@ export class Shares {
         shared?.judge(path, file, cid) ?? this.#ledger.judge(terms, { file, cid, wasPublished: () => false })
       )
     }
-    await this.#ledger.refresh()
+    await this.#ledger.refresh(root.real, signal)
     yield* previewOf(root.real, this.#ports.scanner, { signal, leaveOutSecrets }, judge)
   }
 

@@ -21,8 +21,6 @@ import { Witness } from './witness.ts'
 export interface StateFileOptions {
   /** Told where a damaged file was moved. */
   onCorrupt?: (path: string, error: unknown) => void
-  /** The file was replaced by an older copy, which is loaded anyway. */
-  onOutdated?: () => void
 }
 
 interface FileKind<Value> {
@@ -38,7 +36,6 @@ export class JsonFile<Value> {
   readonly #kind: FileKind<Value>
   readonly #durable: boolean
   readonly #witness: Witness | undefined
-  readonly #versions: Witness | undefined
   readonly #options: StateFileOptions
   #last: Promise<void> = Promise.resolve()
 
@@ -47,7 +44,6 @@ export class JsonFile<Value> {
     this.#kind = kind
     this.#durable = isDurable(path)
     this.#witness = Witness.of(path)
-    this.#versions = options.onOutdated && Witness.of(path, '.versions')
     this.#options = options
   }
 
@@ -57,11 +53,9 @@ export class JsonFile<Value> {
       throw diskError(error, 'read', this.#path)
     })
     if (text === undefined) return this.#kind.empty
-    if (this.#versions?.isSuperseded(text)) this.#options.onOutdated?.()
     try {
       const value = this.#kind.schema.parse(JSON.parse(text))
       await this.#witness?.expect(1)
-      await this.#versions?.noteVersion(text)
       return value
     } catch (error) {
       await this.#witness?.release()
@@ -90,9 +84,7 @@ export class JsonFile<Value> {
       HeldFolder.checkWritable(this.#path)
       try {
         await mkdir(dirname(this.#path), { recursive: true })
-        await this.#versions?.forgetVersion(text)
         await writeAtomically(this.#path, text, { durable: this.#durable })
-        await this.#versions?.noteVersion(text)
         await this.#witness?.expect(1)
       } catch (error) {
         throw diskError(error, 'write', this.#path)

@@ -1,6 +1,6 @@
 /**
  * Detects the loss of a stored file that restricts access, which would otherwise read as "no restrictions". A small file in
- * `witnesses/` states the least size that it must have, or lists its recent versions.
+ * `witnesses/` states the least size, or number of changes, that it must have.
  */
 import { hash } from 'node:crypto'
 import { readFileSync, rmSync } from 'node:fs'
@@ -11,16 +11,13 @@ import { writeAtomically } from '../../os/atomic-write.ts'
 import { isMissing } from './disk-error.ts'
 import { makeFolder, syncFolder } from './sync-folder.ts'
 
-/** An older copy is not recognised. */
-const MAX_VERSIONS = 1_000
-
 const debug = debuglog('p2pnode')
 
 export class Witness {
-  readonly #path: string
+  readonly path: string
 
   private constructor(path: string) {
-    this.#path = path
+    this.path = path
   }
 
   /** Undefined for a file whose loss widens no access. */
@@ -40,46 +37,34 @@ export class Witness {
     await this.#write(String(bytes))
   }
 
-  /** Whether the file had this content earlier, and other content since. */
+  /** Whether the file had this content earlier, and other content since. Version 0.4.0 listed the versions of some files. */
   isSuperseded(text: string): boolean {
     return this.#read().split(' ').indexOf(digestOf(text)) > 0
   }
 
-  /** Call it before the file gets this content again, so that a crash does not make it look old. */
-  async forgetVersion(text: string): Promise<void> {
-    if (this.isSuperseded(text)) await this.#write(this.#read().replace(` ${digestOf(text)}`, ''), true)
-  }
-
-  /** Call it once the file is durable. */
-  async noteVersion(text: string): Promise<void> {
-    await this.#write(
-      [...new Set([digestOf(text), ...this.#read().split(' ')])].slice(0, MAX_VERSIONS).join(' ')
-    )
-  }
-
   /** Call it before the file is removed on purpose. */
   async release(): Promise<void> {
-    rmSync(this.#path, { force: true })
-    await syncFolder(dirname(this.#path))
+    rmSync(this.path, { force: true })
+    await syncFolder(dirname(this.path))
   }
 
   #read(): string {
     try {
-      return readFileSync(this.#path, 'utf8')
+      return readFileSync(this.path, 'utf8')
     } catch (error) {
-      if (!isMissing(error)) debug('cannot read %s: %s', this.#path, error)
+      if (!isMissing(error)) debug('cannot read %s: %s', this.path, error)
       return ''
     }
   }
 
   /** Never rejects: the file itself matters more. */
-  async #write(text: string, durable = false): Promise<void> {
+  async #write(text: string): Promise<void> {
     if (this.#read() === text) return
     try {
-      await makeFolder(dirname(this.#path))
-      await writeAtomically(this.#path, text, { durable })
+      await makeFolder(dirname(this.path))
+      await writeAtomically(this.path, text, { durable: false })
     } catch (error) {
-      debug('cannot write %s: %s', this.#path, error)
+      debug('cannot write %s: %s', this.path, error)
     }
   }
 }

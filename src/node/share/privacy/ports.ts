@@ -12,7 +12,7 @@ export interface Receipt {
 
 /** A private download, by identity and content. */
 export interface PrivateFile extends Receipt {
-  /** Empty once the number belongs to another file. */
+  /** Empty once the number belongs to another file. On a disk that renumbers its files, the `id` of a `Place`. */
   inode: string
   /** Creation time, or modification time if `isUndated`; ns since the epoch. */
   born: string
@@ -36,31 +36,116 @@ export interface PrivatePath extends Receipt {
   download?: string | undefined
   /** Cids that were there before. */
   shared?: string[] | undefined
-  /** Cids that an unfinished download is fetching. */
-  expected?: string[] | undefined
 }
 
-export interface RecordList<Item> {
-  load(): Promise<Item[]>
-  /** Durable when it resolves. */
-  change(added: readonly Item[], removed: readonly Item[]): Promise<void>
-  /** Merges the journal into the list. */
-  compact(): Promise<void>
+/** Where a private file was last seen on a disk that renumbers its files. */
+export interface Place {
+  /** Real path. */
+  path: string
+  /** Stands for the inode number in the file's records. Empty until the file has been examined. */
+  id: string
+  /** The inode number and creation time that it had there. Empty if the disk has been renumbered since. */
+  number: string
+  /** Its modification time there, ns since the epoch. */
+  modified: string
+  /** When it was received, ms since the epoch. */
+  at: number
+  /** It is no longer at `path`. */
+  isLost?: true | undefined
+  /** The file name under which a lost file is still recognised. */
+  name?: string | undefined
 }
 
-/** Why the ledger may lack records: its files were damaged or lost, or they come from a backup. */
+/** Why the ledger may lack records: its file was damaged or lost, or it comes from a backup. */
 export type Doubt = 'damaged' | 'restored'
 
+export interface LedgerRecords {
+  files: readonly PrivateFile[]
+  /** With the cids that an unfinished download is fetching. */
+  paths: ReadonlyArray<PrivatePath & { expected?: string[] | undefined }>
+  places?: readonly Place[]
+}
+
+/** The files in which versions up to 0.4.0 keep their ledger. */
+export interface ReleasedLedger {
+  /** Changes with its files. Empty if there are none. */
+  stamp(): string
+  /** All readable records. @throws NodeError `disk` */
+  read(): LedgerRecords & { doubt: Doubt | undefined; hasPaths: boolean }
+  /** Sets damaged files aside. Whatever a crash leaves reads as undamaged. */
+  remove(onCorrupt: (path: string, error: unknown) => void): Promise<void>
+}
+
+/** What the other files of a data folder say about its ledger. */
+export interface LedgerEvidence {
+  /** The least number of commits that the database must have. */
+  expectedCommits(): Promise<number>
+  /** Call it once they are durable. */
+  expect(commits: number): Promise<void>
+  isCopied(): boolean
+  markOriginal(): void
+  releasedIn(data: string): ReleasedLedger
+}
+
+/** A change is effective at once, even on a full disk, and durable after `flush`. Every method may throw NodeError `disk`. */
 export interface LedgerStore {
-  files: RecordList<PrivateFile>
-  paths: RecordList<PrivatePath>
-  /** False in a data folder that only earlier versions have used. */
-  hasPaths(): boolean
-  /** Call it after the lists are loaded. */
-  doubt(): Doubt | undefined
+  /** Changes with every record. It is stored with them. */
+  readonly revision: string
+  readonly doubt: Doubt | undefined
+  /** No earlier version's downloads are left to import from the placed index. */
+  readonly hasPaths: boolean
+  /** The number that the next arrival gets. */
+  readonly arrivals: number
+
+  open(): Promise<void>
+  flush(): Promise<void>
+  close(): Promise<void>
   /** The data folder may be an old copy, which lacks the latest downloads. */
   isCopied(): Promise<boolean>
   confirm(): Promise<void>
-  /** The records of the node behind `get --outside`; undefined if they are unchanged since the last call. */
-  outside(): Promise<{ files: PrivateFile[]; paths: PrivatePath[] } | undefined>
+  markPathsImported(): void
+  /** Adds the records that are missing, and an unexamined place for each new file path. */
+  adopt(records: LedgerRecords): void
+  /** Adopts the records of the node behind `get --outside`, if they have changed. */
+  adoptOutside(signal: AbortSignal): Promise<void>
+
+  /** Whether any record has this inode, cid or file path. It takes one query, and none while the ledger is empty. */
+  mentions(inode: string, cid: string, path: string): boolean
+  /** Oldest first. */
+  filesAt(inode: string): PrivateFile[]
+  /** One for each different set of shares that may publish the content, with the earliest time. */
+  receiptsOf(cid: string): Receipt[]
+  putFile(record: PrivateFile): void
+  deleteFile(record: PrivateFile): void
+
+  filePath(path: string): PrivatePath | undefined
+  /** At and below a real path. */
+  filePathsWithin(folder: string): PrivatePath[]
+  /** The records of follows and unfinished downloads. */
+  writers(): PrivatePath[]
+  putPath(record: PrivatePath): void
+  deletePath(record: PrivatePath): void
+
+  /** Ids of the unfinished downloads that are fetching a cid. */
+  downloadsOf(cid: string): string[]
+  expectedBy(download: string): string[]
+  expect(download: string, cids: readonly string[]): void
+  forgetExpected(download: string): void
+
+  arrivalOf(cid: string): number | undefined
+  /** Gives these cids the next number. */
+  addArrivals(cids: readonly string[]): void
+
+  /** The mount point of a real path. */
+  diskOf(path: string): string
+  /** The disks that have places. */
+  disks(): string[]
+  hasUnexamined(disk: string): boolean
+  placeAt(path: string): Place | undefined
+  /** Those with this path or number, or lost with this name. */
+  findPlaces(path: string, number: string, name: string): Place[]
+  /** Those that are not lost come first, by descending number. */
+  placesOn(disk: string, limit?: number): Place[]
+  putPlace(place: Place): void
+  deletePlace(path: string): void
 }

@@ -4,25 +4,29 @@
  */
 
 import { basename, dirname, join, relative } from 'node:path'
+import { abortable } from '../../../base/abort.ts'
 import type { Clock } from '../../../base/ports.ts'
 import type { Problem } from '../../../base/reasons.ts'
 import { NodeError } from '../../api/errors.ts'
 import type { Destinations } from '../../destinations.ts'
 import type { Holdings } from '../../holdings/holdings.ts'
 import type { FileFacts } from '../../holdings/ports.ts'
+import { storedInode } from '../../holdings/stamp.ts'
 import type { PlacedIndex } from '../../placed/placed-index.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import { futureRealPath } from '../share-lookup.ts'
 import type { HashCache, SavedShare, ShareScanner } from '../share-ports.ts'
 import { containsReal } from '../share-refusals.ts'
-import type { Doubt, LedgerStore, PrivatePath, Receipt } from './ports.ts'
-import { type HashedAs, PrivateFiles } from './private-files.ts'
+import { Places } from './places.ts'
+import type { Doubt, LedgerStore, PrivateFile, PrivatePath, Receipt } from './ports.ts'
+import { type HashedAs, isDated, PrivateFiles } from './private-files.ts'
 import { PrivatePaths } from './private-paths.ts'
 import { isAllowedIn, isReleasedIn, type ShareTerms } from './receipts.ts'
 import { pathsListedIn, pathsPlacedIn } from './released-records.ts'
 import { type Verdict, WITHHELD } from './verdicts.ts'
 
 const CONCURRENT_STATS = 32
+const NOTHING: Known = { records: [], copies: [], expected: [], path: undefined }
 
 export interface LedgerPorts {
   store: LedgerStore
@@ -53,27 +57,36 @@ export interface Candidate {
   wasPublished(where: 'here' | 'anywhere'): boolean
 }
 
+/** The records that concern one file. */
+interface Known {
+  /** By its identity. */
+  records: PrivateFile[]
+  /** By its cid: of finished downloads, and of unfinished ones. */
+  copies: Receipt[]
+  expected: Receipt[]
+  path: PrivatePath | undefined
+}
+
 export class PrivateLedger {
   /** Ids of the shares that publish what is received now. */
   includedIn: readonly string[] = []
   readonly #ports: LedgerPorts
   readonly #files: PrivateFiles
   readonly #paths: PrivatePaths
-  /** The order in which cids became private in this run. */
-  readonly #arrivals = new Map<string, number>()
+  readonly #places: Places
+  readonly #stopping = new AbortController()
   /** Destinations of the follows and downloads that have run since the start. They stay private even while they are missing. */
   readonly #active = new Set<string>()
   readonly #listeners = new Set<(path: string | undefined) => void>()
-  #doubt: Doubt | undefined
   /** In a copied data folder: earlier files in the downloads folder may be private without a record. */
   #unrecorded: { folder: string; beforeMs: number } | undefined
-  #isUpgraded = false
-  #refreshing: Promise<void> = Promise.resolve()
+  #adopting: Promise<void> = Promise.resolve()
 
   constructor(ports: LedgerPorts) {
     this.#ports = ports
-    this.#files = new PrivateFiles(ports.store.files, cid => ports.holdings.isPublic(cid))
-    this.#paths = new PrivatePaths(ports.store.paths)
+    this.#paths = new PrivatePaths(ports.store)
+    this.#places = new Places(ports, this.#paths, this.#stopping.signal)
+    this.#files = new PrivateFiles(ports.store, this.#places, cid => ports.holdings.isPublic(cid))
   }
 
   /** @throws NodeError `disk` */
@@ -81,35 +94,43 @@ export class PrivateLedger {
     const { store, scanner, clock, downloadsFolder, onError } = this.#ports
     if (downloadsFolder !== undefined && (await store.isCopied().catch(onError)))
       this.#unrecorded = { folder: await futureRealPath(downloadsFolder, scanner), beforeMs: clock.now() }
-    await this.#files.load()
-    await this.#paths.load()
-    this.#doubt = store.doubt()
-    this.#isUpgraded = !store.hasPaths()
+    await store.open()
+    this.#paths.load()
+    await this.#adoptOutside()
+    this.#places.start()
   }
 
   async stop(): Promise<void> {
-    const { store, onError } = this.#ports
-    await this.#refreshing
-    for (const list of [store.files, store.paths]) await list.compact().catch(onError)
+    this.#stopping.abort()
+    await this.#adopting
+    await this.#ports.store.close().catch(this.#ports.onError)
+  }
+
+  /**
+   * Differs whenever a record has changed, and when the ledger was replaced, restored, damaged or copied. It is the same after a
+   * restart in which nothing changed.
+   */
+  get revision(): string {
+    return [this.#ports.store.revision, this.doubt, this.#unrecorded?.beforeMs].join(':')
   }
 
   /** While it is set, any file may be private, and shares publish only what they have published before. */
   get doubt(): Doubt | undefined {
-    return this.#doubt
+    return this.#ports.store.doubt
   }
 
   /** As `doubt`, for one share. */
   doubtIn(share: ShareTerms): Doubt | undefined {
-    return this.#doubt ?? share.doubt
+    return this.doubt ?? share.doubt
   }
 
-  /** Counts the cids that have become private in this run. */
+  /** Grows whenever cids become private, also across restarts. */
   get arrivals(): number {
-    return this.#arrivals.size
+    return this.#ports.store.arrivals
   }
 
   warnings(): Problem[] {
-    return this.#doubt === undefined ? [] : [WITHHELD[this.#doubt]]
+    return this.doubt === undefined ? [] : [WITHHELD[this.doubt]]
   }
 
   /** @param listener - withheld files at or beside this real path, or anywhere, should be judged again */
@@ -120,24 +141,36 @@ export class PrivateLedger {
   /** A file that turns out to be private is recorded, so that it is still recognised after a move. */
   judge(share: ShareTerms, candidate: Candidate): Verdict {
     const { file, cid, isNamed, isContribution, wasPublished } = candidate
-    const records = this.#files.of(file)
-    const certain = file.birthtimeNs ? records : records.filter(record => record.cid === cid)
+    const known = this.#known(file, cid)
+    const certain = isDated(file) ? known.records : known.records.filter(record => record.cid === cid)
     const isReleased = (receipt: Receipt): boolean => isReleasedIn(share, receipt)
-    const isCopy = !isNamed && this.#isCopy(share, candidate)
+    const isCopy = !isNamed && this.#isCopy(share, candidate, known)
     if (!isCopy && certain.some(isReleased)) return 'released'
     const isAllowed = certain.some(record => isAllowedIn(share, record))
-    if (isCopy || (!isAllowed && this.#isDownload(share, candidate))) {
+    if (isCopy || (!isAllowed && this.#isDownload(share, candidate, known))) {
       this.#track(candidate)
       return 'private'
     }
-    if (!isAllowed && this.#mayBeIncoming(share, candidate)) {
+    if (!isAllowed && this.#mayBeIncoming(share, candidate, known)) {
       if (this.#isInRestrictedFollow(file)) this.#track(candidate)
       return 'private'
     }
-    if (this.#files.byCid.some(cid, isReleased)) return 'released'
+    if (known.copies.some(isReleased)) return 'released'
     const doubt = this.doubtIn(share) ?? this.#doubtAbout(file)
     const isExempt = isNamed || (isContribution && doubt === 'restored')
     return doubt === undefined || isExempt || wasPublished('anywhere') ? 'own' : doubt
+  }
+
+  #known(file: FileFacts, cid: string): Known {
+    const { store } = this.#ports
+    const mayHavePlace = file.isRenumbered && store.disks().length > 0
+    if (!mayHavePlace && !store.mentions(storedInode(file.inode), cid, file.absolute)) return NOTHING
+    return {
+      records: this.#files.of(file),
+      copies: store.receiptsOf(cid),
+      expected: this.#paths.expecting(cid),
+      path: store.filePath(file.absolute)
+    }
   }
 
   #doubtAbout({ absolute, birthtimeNs }: FileFacts): Doubt | undefined {
@@ -148,11 +181,8 @@ export class PrivateLedger {
 
   /** Whether a file is a private download or a copy of one, whatever the shares allow. */
   has(file: FileFacts, cid = this.#recall(file)): boolean {
-    return (
-      this.#files.of(file).length > 0 ||
-      this.#files.byCid.has(cid) ||
-      this.#paths.get({ kind: 'file', path: file.absolute }) !== undefined
-    )
+    const { records, copies, path } = this.#known(file, cid)
+    return records.length > 0 || copies.length > 0 || path !== undefined
   }
 
   /** As `has`, for a path. */
@@ -162,7 +192,7 @@ export class PrivateLedger {
   }
 
   hasContent(cid: string): boolean {
-    return this.#files.byCid.has(cid)
+    return this.#files.hasContent(cid)
   }
 
   /**
@@ -175,7 +205,7 @@ export class PrivateLedger {
     { id, target }: { id: string; target: string },
     expected: readonly string[] = []
   ): Promise<void> {
-    const { scanner, holdings, destinations } = this.#ports
+    const { store, scanner, holdings, destinations } = this.#ports
     const path = await futureRealPath(target, scanner)
     const file = await scanner.facts(path)
     const receipt = this.#receiptAt(target, path)
@@ -183,13 +213,11 @@ export class PrivateLedger {
     const record = this.#paths.get(key) ?? { ...key, ...receipt, shared: file && [this.#recall(file)] }
     const secrets = expected.filter(cid => !holdings.isPublic(cid))
     this.#noteArrivals(secrets)
-    const added: PrivatePath[] = [
-      { ...record, expected: [...new Set([...(record.expected ?? []), ...secrets])] }
-    ]
-    if (destinations.follows.has(target))
-      added.push(this.#paths.get({ kind: 'follow', path }) ?? { kind: 'follow', path, ...receipt })
+    this.#paths.put(record)
+    store.expect(id, secrets)
+    if (destinations.follows.has(target)) this.#paths.addMissing([{ kind: 'follow', path, ...receipt }])
     this.#active.add(path)
-    await this.#paths.change(added)
+    await store.flush()
   }
 
   /** A private download has ended or was cancelled: only the files that it wrote stay private. @throws NodeError `disk` */
@@ -197,7 +225,7 @@ export class PrivateLedger {
     { id = '', target }: { id?: string; target: string },
     written: ReadonlyArray<{ path: string; cid: string }>
   ): Promise<void> {
-    const { scanner, holdings } = this.#ports
+    const { store, scanner, holdings } = this.#ports
     const real = await futureRealPath(target, scanner)
     const receipt = this.#receiptAt(target, real)
     const files: HashedAs[] = []
@@ -210,15 +238,18 @@ export class PrivateLedger {
         files.push({ file, cid })
     })
     this.#noteArrivals(files.map(({ cid }) => cid))
-    await this.#files.add(files, receipt, true)
+    this.#files.add(files, receipt, true)
     const begun = this.#paths.byDownload.get(id)
     // These may have been moved away meanwhile.
-    const absent = begun.flatMap(({ expected = [] }) => expected.filter(cid => !this.#files.byCid.has(cid)))
-    await this.#files.addContent(absent, receipt)
+    for (const cid of store.expectedBy(id))
+      if (!this.hasContent(cid)) store.putFile({ inode: '', born: '0', cid, ...receipt })
+    for (const record of begun) this.#paths.delete(record)
     const isFollow = this.#paths.get({ kind: 'follow', path: real }) !== undefined
-    const paths = files.map(({ file }): PrivatePath => ({ kind: 'file', path: file.absolute, ...receipt }))
-    if (!isFollow) this.#active.delete(real)
-    await this.#paths.change(isFollow ? [] : paths, begun)
+    if (!isFollow) {
+      for (const { file } of files) this.#paths.put({ kind: 'file', path: file.absolute, ...receipt })
+      this.#active.delete(real)
+    }
+    await store.flush()
     if (begun.length > 0 && !isFollow) this.#relax(real)
   }
 
@@ -228,20 +259,21 @@ export class PrivateLedger {
     if (file === undefined)
       throw new NodeError({ code: 'disk', reason: 'path-missing', message: `${path} has disappeared` })
     this.#noteArrivals([cid])
-    await this.#files.add([{ file, cid }], this.#receiptAt(path), true)
+    this.#files.add([{ file, cid }], this.#receiptAt(path), true)
+    await this.#ports.store.flush()
   }
 
   /** Lets one share publish these files. @throws NodeError `disk` */
   async release(share: string, files: readonly HashedAs[]): Promise<void> {
-    await this.#files.add(files, { at: this.#ports.clock.now(), allowedIn: [share] })
+    this.#files.add(files, { at: this.#ports.clock.now(), allowedIn: [share] })
     const paths = files.flatMap(({ file }) => this.#paths.get({ kind: 'file', path: file.absolute }) ?? [])
-    await this.#paths.change(paths.map(each => ({ ...each, allowedIn: [...(each.allowedIn ?? []), share] })))
+    for (const each of paths) this.#paths.put({ ...each, allowedIn: [...(each.allowedIn ?? []), share] })
+    await this.#ports.store.flush()
   }
 
   /** The owner has checked the files that were withheld out of doubt. @throws NodeError `disk` */
   async confirm(): Promise<void> {
     await this.#ports.store.confirm()
-    this.#doubt = undefined
     this.#unrecorded = undefined
     this.#relax(undefined)
   }
@@ -252,67 +284,78 @@ export class PrivateLedger {
   }
 
   /** A folder was moved or copied: its private paths are private there too. @throws NodeError `disk` */
-  copyPaths(from: string, to: string): Promise<void> {
-    return this.#addMissing(
+  async copyPaths(from: string, to: string): Promise<void> {
+    this.#paths.addMissing(
       this.pathsWithin(from).map(record => ({ ...record, path: join(to, relative(from, record.path)) }))
     )
+    await this.#ports.store.flush()
   }
 
   /** The records at some paths of a share, or in all of it, that end when nothing is left there. */
   expiringAt(root: string, inside: Iterable<string> | undefined): PrivatePath[] {
+    const isFetching = ({ download }: PrivatePath): boolean =>
+      download !== undefined && this.#ports.store.expectedBy(download).length > 0
     return inside === undefined
-      ? this.#paths.within(root).filter(({ expected = [] }) => expected.length === 0)
+      ? this.#paths.within(root).filter(record => !isFetching(record))
       : [...inside].flatMap(path => this.#paths.get({ kind: 'file', path: join(root, path) }) ?? [])
   }
 
   /** @param unpublished - files that an interrupted download may have written */
   expire(records: readonly PrivatePath[], unpublished: readonly FileFacts[]): void {
     const used = new Set(unpublished.flatMap(({ absolute }) => this.#paths.writersAt(absolute)))
-    const unused = records.filter(
-      each => this.#paths.get(each) === each && !this.#active.has(each.path) && !used.has(each)
-    )
-    this.#paths.change([], unused).catch(this.#ports.onError)
+    for (const record of records) {
+      if (this.#active.has(record.path) || used.has(record)) continue
+      // It may have been recorded again meanwhile.
+      if (JSON.stringify(this.#paths.get(record)) !== JSON.stringify(record)) continue
+      this.#paths.delete(record)
+      this.#places.expire(record.path)
+    }
+    this.#ports.store.flush().catch(this.#ports.onError)
   }
 
-  /** Learns what `get --outside` has received. Call it before a scan. */
-  refresh(): Promise<void> {
-    const adopt = async (): Promise<void> => {
-      const outside = await this.#ports.store.outside()
-      if (outside === undefined) return
-      await Promise.all([
-        this.#files.adopt(outside.files),
-        this.#addMissing(outside.paths.filter(({ kind }) => kind === 'file'))
-      ])
-    }
-    this.#refreshing = this.#refreshing.then(adopt).catch(this.#ports.onError)
-    return this.#refreshing
+  /**
+   * Learns what `get --outside` has received, and the present inode numbers on disks that renumber their files. Call it before a scan.
+   *
+   * @param root - the real path to be scanned: other disks are not waited for
+   * @throws only the reason of `signal`
+   */
+  async refresh(root: string, signal: AbortSignal): Promise<void> {
+    const refreshed = this.#adoptOutside().then(() => this.#places.refresh(root))
+    await abortable(refreshed.catch(this.#ports.onError), signal)
+  }
+
+  #adoptOutside(): Promise<void> {
+    const { store, onError } = this.#ports
+    const { signal } = this.#stopping
+    this.#adopting = this.#adopting.then(() => store.adoptOutside(signal)).catch(onError)
+    return this.#adopting
   }
 
   /** Takes over the paths that earlier versions and backups list in each share. Effective even if it throws NodeError `disk`. */
   async import(shares: readonly SavedShare[]): Promise<void> {
+    const { store } = this.#ports
     const placed: PrivatePath[] = []
     const realPath = this.#realPaths()
-    for (const record of this.#isUpgraded ? [...pathsPlacedIn(this.#ports.placed)] : []) {
+    for (const record of store.hasPaths ? [] : [...pathsPlacedIn(this.#ports.placed)]) {
       const path = await realPath(record.path)
       const isInShare = shares.some(share => containsReal(share.path, path))
       if (record.kind === 'follow' || !isInShare) placed.push({ ...record, path })
     }
-    await this.#addMissing([...placed, ...shares.flatMap(pathsListedIn)])
-  }
-
-  #addMissing(records: readonly PrivatePath[]): Promise<void> {
-    return this.#paths.change(records.filter(record => this.#paths.get(record) === undefined))
+    this.#paths.addMissing([...placed, ...shares.flatMap(pathsListedIn)])
+    store.markPathsImported()
+    await store.flush()
   }
 
   /** Records the present identity, content and path of a private file. */
   #track({ file, cid }: HashedAs): void {
-    const { clock, onError } = this.#ports
+    const { store, clock, onError } = this.#ports
+    const { revision } = store
     const receipt = { at: clock.now() }
-    if (cid !== '' && this.#files.isNews({ file, cid }))
-      this.#files.add([{ file, cid }], receipt).catch(onError)
+    if (cid !== '' && this.#files.isNews({ file, cid })) this.#files.add([{ file, cid }], receipt)
+    else if (this.#places.find(file) !== undefined) this.#places.note(file, receipt.at)
     const path = { kind: 'file', path: file.absolute, ...receipt } as const
-    if (this.#paths.get(path) === undefined && !this.#isInRestrictedFollow(file))
-      this.#paths.change([path]).catch(onError)
+    if (this.#paths.get(path) === undefined && !this.#isInRestrictedFollow(file)) this.#paths.put(path)
+    if (store.revision !== revision) store.flush().catch(onError)
   }
 
   #isInRestrictedFollow({ absolute }: FileFacts): boolean {
@@ -320,25 +363,28 @@ export class PrivateLedger {
   }
 
   /** By its path or its inode. */
-  #isDownload(share: ShareTerms, { file, cid, isNamed, wasPublished }: Candidate): boolean {
-    const path = this.#paths.get({ kind: 'file', path: file.absolute })
+  #isDownload(share: ShareTerms, { file, cid, isNamed, wasPublished }: Candidate, known: Known): boolean {
+    const { path } = known
     if (path !== undefined && !isAllowedIn(share, path)) return true
-    const records = isNamed ? [] : this.#files.of(file)
+    const records = isNamed ? [] : known.records
     if (records.length === 0 || records.some(record => isAllowedIn(share, record))) return false
-    // Some network disks assign other inode numbers with each mount.
-    return Boolean(file.birthtimeNs) || records.some(record => record.cid === cid) || !wasPublished('here')
+    // Without a lasting identity, the records may be those of another file.
+    return isDated(file) || records.some(record => record.cid === cid) || !wasPublished('here')
   }
 
-  #isCopy(share: ShareTerms, { cid, foundAfter = Infinity, wasPublished }: Candidate): boolean {
-    const indexes = [this.#files.byCid, this.#paths.byExpectedCid]
-    if (!indexes.some(index => index.has(cid))) return false
-    if (indexes.some(index => index.some(cid, receipt => isAllowedIn(share, receipt)))) return false
-    const wasHereFirst = foundAfter <= (this.#arrivals.get(cid) ?? -1)
+  #isCopy(share: ShareTerms, { cid, foundAfter = Infinity, wasPublished }: Candidate, known: Known): boolean {
+    const receipts = [...known.copies, ...known.expected]
+    if (receipts.length === 0 || receipts.some(receipt => isAllowedIn(share, receipt))) return false
+    const wasHereFirst = foundAfter <= (this.#ports.store.arrivalOf(cid) ?? -1)
     return !wasHereFirst && !wasPublished('anywhere')
   }
 
-  #mayBeIncoming(share: ShareTerms, { file, cid, isFirstScan, wasPublished }: Candidate): boolean {
-    const mayBeOwn = isFirstScan && !this.#paths.byExpectedCid.has(cid) && this.#files.of(file).length === 0
+  #mayBeIncoming(
+    share: ShareTerms,
+    { file, cid, isFirstScan, wasPublished }: Candidate,
+    known: Known
+  ): boolean {
+    const mayBeOwn = isFirstScan && known.expected.length === 0 && known.records.length === 0
     const isWaived = (writer: PrivatePath): boolean =>
       writer.shared?.includes(cid) === true || (mayBeOwn ? isAllowedIn : isReleasedIn)(share, writer)
     return !this.#paths.writersAt(file.absolute).every(isWaived) && !wasPublished('here')
@@ -353,9 +399,8 @@ export class PrivateLedger {
   }
 
   #noteArrivals(cids: readonly string[]): void {
-    for (const cid of cids)
-      if (!this.#arrivals.has(cid) && !this.#files.byCid.has(cid) && !this.#paths.byExpectedCid.has(cid))
-        this.#arrivals.set(cid, this.#arrivals.size)
+    const isNew = (cid: string): boolean => !this.hasContent(cid) && this.#paths.expecting(cid).length === 0
+    this.#ports.store.addArrivals(cids.filter(isNew))
   }
 
   /** Resolves each folder only once. */

@@ -4,31 +4,36 @@
 import { dirname } from 'node:path'
 import { MultiMap } from '../../../base/multi-map.ts'
 import { containsReal } from '../share-refusals.ts'
-import type { PrivatePath, RecordList } from './ports.ts'
+import type { LedgerStore, PrivatePath, Receipt } from './ports.ts'
 
 /** The suffix of a download that is saved beside an existing name. */
 const NUMBER = / \(\d+\)/g
 
+/** Follows and unfinished downloads are few, and are also kept in memory. */
 export class PrivatePaths {
   readonly byDownload = new MultiMap<string, PrivatePath>()
-  readonly byExpectedCid = new MultiMap<string, PrivatePath>()
   /** Of unfinished downloads, without numbers. */
   readonly #byDestination = new MultiMap<string, PrivatePath>()
   readonly #follows = new MultiMap<string, PrivatePath>()
-  readonly #all = new Map<string, PrivatePath>()
-  readonly #store: RecordList<PrivatePath>
+  readonly #writers = new Map<string, PrivatePath>()
+  readonly #store: LedgerStore
 
-  constructor(store: RecordList<PrivatePath>) {
+  constructor(store: LedgerStore) {
     this.#store = store
   }
 
-  /** @throws NodeError `disk` */
-  async load(): Promise<void> {
-    for (const record of await this.#store.load()) this.#index('add', record)
+  load(): void {
+    for (const record of this.#store.writers()) this.#index('add', record)
   }
 
   get(key: PathKey): PrivatePath | undefined {
-    return this.#all.size === 0 ? undefined : this.#all.get(privatePathKey(key))
+    return key.kind === 'file' ? this.#store.filePath(key.path) : this.#writers.get(privatePathKey(key))
+  }
+
+  /** Of the unfinished downloads that are fetching a cid. */
+  expecting(cid: string): Receipt[] {
+    if (this.byDownload.size === 0) return []
+    return this.#store.downloadsOf(cid).flatMap(download => this.byDownload.get(download))
   }
 
   /** The follows and unfinished downloads that may write at a real path. */
@@ -47,33 +52,42 @@ export class PrivatePaths {
 
   /** The records at and below a real path. */
   within(folder: string): PrivatePath[] {
-    return [...this.#all.values().filter(({ path }) => containsReal(folder, path))]
+    const writers = this.#writers.values().filter(({ path }) => containsReal(folder, path))
+    return [...writers, ...this.#store.filePathsWithin(folder)]
   }
 
-  /** Effective at once, and durable when it resolves. @throws NodeError `disk` */
-  async change(added: readonly PrivatePath[], removed: readonly PrivatePath[] = []): Promise<void> {
-    for (const record of removed) this.#delete(record)
-    for (const record of added) {
-      this.#delete(record)
-      this.#index('add', record)
-    }
-    await this.#store.change(added, removed)
+  put(record: PrivatePath): void {
+    this.#store.putPath(record)
+    this.#unindex(record)
+    if (record.kind !== 'file') this.#index('add', record)
   }
 
-  #delete(key: PathKey): void {
-    const record = this.get(key)
+  delete(record: PrivatePath): void {
+    const { kind, download = '' } = record
+    this.#store.deletePath(record)
+    this.#unindex(record)
+    if (kind === 'download' && !this.byDownload.has(download)) this.#store.forgetExpected(download)
+  }
+
+  addMissing(records: readonly PrivatePath[]): void {
+    this.#store.adopt({ files: [], paths: records })
+    for (const record of records)
+      if (record.kind !== 'file' && this.get(record) === undefined) this.#index('add', record)
+  }
+
+  #unindex(key: PathKey): void {
+    const record = this.#writers.get(privatePathKey(key))
     if (record !== undefined) this.#index('delete', record)
   }
 
   #index(how: 'add' | 'delete', record: PrivatePath): void {
-    const { kind, path, download = '', expected = [] } = record
-    if (how === 'add') this.#all.set(privatePathKey(record), record)
-    else this.#all.delete(privatePathKey(record))
+    const { kind, path, download = '' } = record
+    if (how === 'add') this.#writers.set(privatePathKey(record), record)
+    else this.#writers.delete(privatePathKey(record))
     if (kind === 'follow') this.#follows[how](path.normalize(), record)
     if (kind !== 'download') return
     this.byDownload[how](download, record)
     this.#byDestination[how](path.normalize().replace(NUMBER, ''), record)
-    for (const cid of expected) this.byExpectedCid[how](cid, record)
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * Converts between the ledger's paths and the records of versions up to 0.3.0, which kept them in each share.
+ * Converts between the ledger's paths and the lists in each share that group backups and earlier versions contain.
  */
 import { join } from 'node:path'
 import { isFolderRow, type PlacedIndex, placeOf } from '../../placed/placed-index.ts'
@@ -8,17 +8,9 @@ import { containsReal, pathInside } from '../share-refusals.ts'
 import type { PrivatePath } from './ports.ts'
 import { isAllowedIn } from './receipts.ts'
 
-/** An `incoming` entry that only version 0.2.0 heeds: it then publishes nothing of a share whose state it would misread. */
-const GUARD = { id: 'needs-newer-version', path: '', shared: [] }
+/** The id of an `incoming` entry that names no download. Versions 0.3.0 and 0.4.0 wrote it. */
+const GUARD = 'needs-newer-version'
 const FOLLOW = 'follow:'
-
-/** @returns whether `share` changed */
-export function setGuard(share: SavedShare, isNeeded: boolean): boolean {
-  const { incoming = [] } = share
-  if (isNeeded === incoming.some(({ id }) => id === GUARD.id)) return false
-  share.incoming = isNeeded ? [...incoming, GUARD] : incoming.filter(({ id }) => id !== GUARD.id)
-  return true
-}
 
 /** The paths that a share's own record lists. */
 export function pathsListedIn({
@@ -31,7 +23,7 @@ export function pathsListedIn({
   return [
     ...withheld.map((path): PrivatePath => ({ kind: 'file', path: join(root, path), at })),
     ...incoming
-      .filter(({ id }) => id !== GUARD.id)
+      .filter(({ id }) => id !== GUARD)
       .map(
         ({ id, path, shared }): PrivatePath => ({
           ...(id.startsWith(FOLLOW) ? { kind: 'follow' } : { kind: 'download', download: id }),
@@ -46,7 +38,7 @@ export function pathsListedIn({
 /** A share's record that lists those of `paths` that it must withhold, and no others. */
 export function listingPaths(share: SavedShare, paths: readonly PrivatePath[]): SavedShare {
   const withheld: string[] = []
-  const incoming = share.incoming?.filter(({ id }) => id === GUARD.id) ?? []
+  const incoming: NonNullable<SavedShare['incoming']> = []
   for (const record of paths) {
     if (!containsReal(share.path, record.path) || (record.kind !== 'follow' && isAllowedIn(share, record)))
       continue

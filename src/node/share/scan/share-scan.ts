@@ -143,7 +143,7 @@ export class ShareScan {
     if (typeof root === 'string') return await this.#onMissing(root)
     const isSame = this.root.isSame(root)
     if (isSame && paths?.size === 0) return
-    await this.#ports.ledger.refresh()
+    await this.#ports.ledger.refresh(root.real, this.#share.signal)
     if (await this.disks.update(root.real)) this.#isWatchStale = true
     if (isSame && paths != null && root.kind === 'folder' && !this.#isWatchStale)
       await this.#scanPaths(root, paths)

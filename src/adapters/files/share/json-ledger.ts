@@ -1,0 +1,133 @@
+/**
+ * The private ledger of versions up to 0.4.0: `private-files.json`, `private-paths.json`, their journals and witnesses, and the
+ * marker of missing records. Reading it changes nothing.
+ */
+import { existsSync, readFileSync, rmSync, statSync } from 'node:fs'
+import * as z from 'zod'
+import type { PrivateFile, ReleasedLedger } from '../../../node/share/privacy/ports.ts'
+import { privatePathKey } from '../../../node/share/privacy/private-paths.ts'
+import { inData } from '../../../node/stored-state.ts'
+import { setAside, syncFolder } from '../../os/atomic-write.ts'
+import { diskError, isMissing } from '../common/disk-error.ts'
+import { Witness } from '../common/witness.ts'
+
+const STRINGS = z.array(z.string()).optional()
+const RECEIPT = z.object({ at: z.number(), allowedIn: STRINGS })
+const PRIVATE_FILE = RECEIPT.extend({
+  inode: z.string(),
+  born: z.string().regex(/^-?\d+$/),
+  isUndated: z.literal(true).optional(),
+  cid: z.string().optional()
+})
+const PRIVATE_PATH = RECEIPT.extend({
+  kind: z.enum(['file', 'follow', 'download']),
+  path: z.string().min(1),
+  download: z.string().optional(),
+  shared: STRINGS,
+  expected: STRINGS
+})
+const LIST = z.array(z.unknown())
+/** New values by key; null removes. */
+const JOURNAL_LINE = z.array(z.tuple([z.string(), z.unknown()]))
+
+export class JsonLedger implements ReleasedLedger {
+  readonly #data: string
+  readonly #files: string
+  readonly #paths: string
+  readonly #marker: string
+  /** The first error of each damaged file. */
+  readonly #damage = new Map<string, unknown>()
+
+  constructor(data: string) {
+    this.#data = data
+    this.#files = inData(data, 'private-files.json')
+    this.#paths = inData(data, 'private-paths.json')
+    this.#marker = inData(data, 'private-files.damaged')
+  }
+
+  stamp(): string {
+    return [...this.#witnesses().map(({ path }) => path), ...this.#parts()]
+      .flatMap(path => statSync(path, { throwIfNoEntry: false }) ?? [])
+      .map(({ size, mtimeMs }) => `${size}-${mtimeMs}`)
+      .join(' ')
+  }
+
+  read(): ReturnType<ReleasedLedger['read']> {
+    const keyOf = ({ inode, born, cid = '' }: PrivateFile): string => `${inode}:${born}:${cid}`
+    // A download writes its paths last.
+    const paths = this.#list(this.#paths, PRIVATE_PATH, privatePathKey)
+    const files = this.#list<PrivateFile>(this.#files, PRIVATE_FILE, keyOf)
+    const marker = readIfPresent(this.#marker)?.toString()
+    const marked = marker === undefined || marker === 'restored' ? marker : 'damaged'
+    return {
+      files,
+      paths,
+      doubt: this.#damage.size > 0 ? 'damaged' : marked,
+      hasPaths: existsSync(this.#paths)
+    }
+  }
+
+  async remove(onCorrupt: (path: string, error: unknown) => void): Promise<void> {
+    for (const witness of this.#witnesses()) await witness.release()
+    for (const [path, error] of this.#damage) if (existsSync(path)) onCorrupt(setAside(path), error)
+    for (const path of this.#parts()) rmSync(path, { force: true })
+    await syncFolder(this.#data)
+  }
+
+  /** A list comes before its journal: alone, it would bring removed records back. */
+  #parts(): string[] {
+    return [...[this.#files, this.#paths].flatMap(list => [list, `${list}.journal`]), this.#marker]
+  }
+
+  #witnesses(): Witness[] {
+    return [this.#files, this.#paths].flatMap(list =>
+      ['', '.journal', '.versions'].flatMap(suffix => Witness.of(list, suffix) ?? [])
+    )
+  }
+
+  #list<Item>(path: string, schema: z.ZodType<Item>, keyOf: (item: Item) => string): Item[] {
+    const items = new Map<string, Item>()
+    const text = readIfPresent(path)?.toString()
+    if (
+      text === undefined
+        ? Witness.of(path)?.expectedBytes()
+        : Witness.of(path, '.versions')?.isSuperseded(text)
+    )
+      this.#damage.set(path, new Error(`${path} is missing, or is an old copy`))
+    for (const element of this.#attempt(path, () => LIST.parse(JSON.parse(text ?? '[]'))) ?? []) {
+      const item = this.#attempt(path, () => schema.parse(element))
+      if (item !== undefined) items.set(keyOf(item), item)
+    }
+    const journal = `${path}.journal`
+    const bytes = readIfPresent(journal) ?? Buffer.alloc(0)
+    // A line without its end was never confirmed.
+    if (bytes.lastIndexOf('\n') + 1 < (Witness.of(path, '.journal')?.expectedBytes() ?? 0))
+      this.#damage.set(journal, new Error(`${journal} is missing or truncated`))
+    for (const line of bytes.toString().split('\n').slice(0, -1))
+      this.#attempt(journal, () => {
+        for (const [key, value] of JOURNAL_LINE.parse(JSON.parse(line))) {
+          if (value === null) items.delete(key)
+          else items.set(key, schema.parse(value))
+        }
+      })
+    return [...items.values()]
+  }
+
+  #attempt<Result>(path: string, parse: () => Result): Result | undefined {
+    try {
+      return parse()
+    } catch (error) {
+      if (!this.#damage.has(path)) this.#damage.set(path, error)
+      return undefined
+    }
+  }
+}
+
+function readIfPresent(path: string): Buffer | undefined {
+  try {
+    return readFileSync(path)
+  } catch (error) {
+    if (isMissing(error)) return undefined
+    throw diskError(error, 'read', path)
+  }
+}

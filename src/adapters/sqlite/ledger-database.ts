@@ -1,0 +1,215 @@
+/**
+ * `private.db`: its schema, and changes that are effective at once and durable later.
+ *
+ * Changes collect in an open transaction. If the disk refuses it, they are repeated on a copy in memory, which replaces the file
+ * when there is room again.
+ */
+import { randomUUID } from 'node:crypto'
+import { existsSync, statSync } from 'node:fs'
+import { dirname } from 'node:path'
+import type { SQLInputValue } from 'node:sqlite'
+import { debuglog } from 'node:util'
+import { NodeError } from '../../node/api/errors.ts'
+import type { Doubt } from '../../node/share/privacy/ports.ts'
+import { inData } from '../../node/stored-state.ts'
+import { syncFolderSync } from '../os/atomic-write.ts'
+import { HeldFolder } from '../os/held-folder.ts'
+import { renameFileSync } from '../os/rename.ts'
+import { deleteDatabase, isDiskFull, isDiskTrouble } from './database.ts'
+import { DatabaseFile } from './database-file.ts'
+
+const PAGE_BYTES = 4_096
+
+/** `json` has the fields that no query needs. In `paths`, `key` is the path in NFC, and `owner` a download's id or the kind. */
+const SCHEMA = `
+  create table state (id integer primary key, json text not null);
+  create table files (inode text not null, born text not null, cid text not null, at real not null, allowed text, is_undated integer not null);
+  create unique index files_by_inode on files (inode, born, cid);
+  create index files_by_cid on files (cid) where cid <> '';
+  create table paths (key text, owner text, json text not null, primary key (key, owner)) without rowid;
+  create index writers on paths (owner) where owner <> 'file';
+  create table expected (cid text, download text, primary key (cid, download)) without rowid;
+  create index expected_by_download on expected (download);
+  create table arrivals (cid text primary key, number integer not null) without rowid;
+  create table places (path text primary key, disk text not null, id text not null, number text not null, modified text not null, at real not null, is_lost integer not null, name text);
+  create index places_by_disk on places (disk, is_lost, cast(number as integer) desc);
+  create index places_by_number on places (number);
+  create index places_by_name on places (name) where name is not null;
+  create index unexamined on places (disk) where id = '';
+`
+
+const debug = debuglog('p2pnode')
+
+export interface LedgerState {
+  /** Counts the commits, so that an older copy can be recognised. */
+  commits: number
+  revision: string
+  arrivals: number
+  hasRecords: boolean
+  hasPaths: boolean
+  doubt?: Doubt | undefined
+  /** What was adopted last from the outside node. */
+  outside?: [jsonStamp: string, revision: string] | undefined
+}
+
+export class LedgerDatabase {
+  /** Stored with the next commit. */
+  state: LedgerState = { commits: 0, revision: '', arrivals: 0, hasRecords: false, hasPaths: false }
+  readonly #file: DatabaseFile
+  /** The file is locked only while it is used: in the outside node, whose ledger the main node reads, and after `close`. */
+  #locksBriefly: boolean
+  readonly #run = randomUUID()
+  #changes = 0
+  /** The statements of the open transaction. */
+  #pending: Array<[string, SQLInputValue[]]> = []
+  #isChanged = false
+  #releasing: NodeJS.Immediate | undefined
+
+  constructor(data: string, onCorrupt: (path: string, error: unknown) => void) {
+    this.#locksBriefly = inData(dirname(data), 'outside') === data
+    this.#file = new DatabaseFile(inData(data, 'private.db'), {
+      migrations: [SCHEMA],
+      synchronous: 'full',
+      // Only a commit writes to the disk, so only a commit can find it full.
+      onOpen: connection => connection.exec('pragma cache_spill = off'),
+      onCorrupt: (path, error) => {
+        this.change({ doubt: 'damaged' })
+        onCorrupt(path, error)
+      }
+    })
+  }
+
+  get path(): string {
+    return this.#file.path
+  }
+
+  /** Something is not durable yet. */
+  get isDirty(): boolean {
+    return this.#isChanged || this.#file.isInMemory
+  }
+
+  /** Loads the state. It creates no file. @throws NodeError `disk` */
+  open(): void {
+    const { path } = this
+    this.#explaining('read', () => {
+      // The node was killed while a complete copy from memory replaced the file.
+      if (!existsSync(path) && existsSync(`${path}-draft`)) {
+        deleteDatabase(path)
+        renameFileSync(`${path}-draft`, path)
+      }
+      if (!this.#file.exists) return
+      // SQLite would read the missing end of a page as zeros.
+      if (statSync(path).size % PAGE_BYTES !== 0 && !existsSync(`${path}-wal`))
+        return this.#file.setAside(new Error(`${path} is truncated`))
+      try {
+        const [json] = this.#use(() => this.#file.rows('select json from state').all()).flat()
+        if (json !== undefined) this.state = JSON.parse(json as unknown as string)
+      } catch (error) {
+        if (error instanceof SyntaxError) this.#file.setAside(error)
+        // Opening writes only to a file that has no tables yet.
+        else if (!isDiskFull(error)) throw error
+      }
+    })
+  }
+
+  /** Empty, without a query, until a record has been written. @throws NodeError `disk` */
+  read<Row extends unknown[]>(sql: string, ...values: SQLInputValue[]): Row[] {
+    if (!this.state.hasRecords) return []
+    return this.#explaining('read', () =>
+      this.#use(() => this.#file.rows(sql).all(...values) as unknown as Row[])
+    )
+  }
+
+  /** Changes the state, and the revision. */
+  change(fields: Partial<LedgerState> = {}): void {
+    Object.assign(this.state, fields).revision = `${this.#run}-${++this.#changes}`
+    this.#isChanged = true
+  }
+
+  /** @param isRecord - false if the revision stays @returns whether a row has changed @throws NodeError `disk` */
+  write(sql: string, values: SQLInputValue[], isRecord = true): boolean {
+    const hasChanged = this.#explaining('write', () => this.#orInMemory(() => this.#execute(sql, values)))
+    if (!hasChanged) {
+      if (this.#pending.length === 0) this.#file.connection.exec('rollback')
+      return false
+    }
+    this.#pending.push([sql, values])
+    this.state.hasRecords = true
+    this.#isChanged = true
+    if (isRecord) this.change()
+    return true
+  }
+
+  /** @throws NodeError `disk`; the changes stay effective */
+  commit(): void {
+    this.#explaining('write', () => {
+      if (this.#isChanged) {
+        this.state.commits++
+        this.#orInMemory(() => {
+          this.#execute('replace into state values (1, ?)', [JSON.stringify(this.state)])
+          this.#file.connection.exec('commit')
+        })
+        this.#pending = []
+        this.#isChanged = false
+      }
+      HeldFolder.checkWritable(this.path)
+      if (!this.#file.isInMemory) return
+      this.#file.returnToDisk()
+      syncFolderSync(dirname(this.path))
+    })
+  }
+
+  /** Drops what is not committed. */
+  close(): void {
+    this.#locksBriefly = true
+    this.#file.close()
+  }
+
+  #execute(sql: string, values: SQLInputValue[]): boolean {
+    const { connection } = this.#file
+    if (!connection.isTransaction) connection.exec('begin immediate')
+    return this.#file.sql(sql).run(...values).changes > 0
+  }
+
+  #orInMemory<Result>(run: () => Result): Result {
+    let isOpen = false
+    try {
+      return this.#use(() => {
+        isOpen = this.#file.connection.isOpen
+        return run()
+      })
+    } catch (error) {
+      // A file that cannot be opened may have records, which the copy would lack.
+      const isCopyWhole = isOpen || isDiskFull(error) || !this.#file.exists
+      if (!isDiskTrouble(error) || !isCopyWhole) throw error
+      debug('cannot write %s: %s', this.path, error)
+      this.#file.moveToMemory()
+      return this.#use(run)
+    }
+  }
+
+  /** Repeats the pending statements if an error has ended their transaction. */
+  #use<Result>(run: () => Result): Result {
+    if (this.#locksBriefly) this.#releasing ??= setImmediate(() => this.#release())
+    return this.#file.use(() => {
+      if (this.#pending.length > 0 && !this.#file.connection.isTransaction)
+        for (const [sql, values] of this.#pending) this.#execute(sql, values)
+      return run()
+    })
+  }
+
+  #release(): void {
+    this.#releasing = undefined
+    if (!this.isDirty) this.#file.close()
+  }
+
+  #explaining<Result>(doing: string, run: () => Result): Result {
+    try {
+      return run()
+    } catch (cause) {
+      if (cause instanceof NodeError) throw cause
+      const why = isDiskFull(cause) ? 'the disk is full' : (cause as Error).message
+      throw new NodeError({ code: 'disk', message: `cannot ${doing} ${this.path}: ${why}` }, { cause })
+    }
+  }
+}

@@ -1,0 +1,407 @@
+/**
+ * The records of the private ledger, and the detection of their loss.
+ */
+import { existsSync } from 'node:fs'
+import { sep } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { debuglog } from 'node:util'
+import type {
+  Doubt,
+  LedgerEvidence,
+  LedgerRecords,
+  LedgerStore,
+  Place,
+  PrivateFile,
+  PrivatePath,
+  Receipt,
+  ReleasedLedger
+} from '../../node/share/privacy/ports.ts'
+import { containsReal } from '../../node/share/share-refusals.ts'
+import { inData } from '../../node/stored-state.ts'
+import { mountOf } from '../os/disks.ts'
+import { connect } from './connection.ts'
+import { isBusy, isDamage } from './database.ts'
+import { LedgerDatabase, type LedgerState } from './ledger-database.ts'
+
+/** The outside node locks its ledger while it records a download. */
+const OUTSIDE_BUSY = { attempts: 1_200, ms: 50 }
+
+const FILES = 'select inode, born, cid, at, allowed, is_undated from files'
+const PATHS = 'select key, json from paths'
+const PLACES = 'select path, id, number, modified, at, is_lost, name from places'
+
+type FileRow = [
+  inode: string,
+  born: string,
+  cid: string,
+  at: number,
+  allowed: string | null,
+  isUndated: number
+]
+type PathRow = [key: string, json: string]
+type PlaceRow = [
+  path: string,
+  id: string,
+  number: string,
+  modified: string,
+  at: number,
+  isLost: number,
+  name: string | null
+]
+type Read = <Row extends unknown[]>(sql: string) => Row[]
+
+const debug = debuglog('p2pnode')
+
+export class SqliteLedgerStore implements LedgerStore {
+  readonly #data: string
+  readonly #database: LedgerDatabase
+  readonly #evidence: LedgerEvidence
+  readonly #onCorrupt: (path: string, error: unknown) => void
+  /** Imported, but not yet durably. */
+  #imported: ReleasedLedger | undefined
+  #disks: string[] | undefined
+  /** Collects the changes of one turn of the event loop. */
+  #next: Promise<void> | undefined
+  #last: Promise<unknown> = Promise.resolve()
+
+  constructor(data: string, evidence: LedgerEvidence, onCorrupt: (path: string, error: unknown) => void) {
+    this.#data = data
+    this.#onCorrupt = onCorrupt
+    this.#database = new LedgerDatabase(data, onCorrupt)
+    this.#evidence = evidence
+  }
+
+  get revision(): string {
+    return this.#database.state.revision
+  }
+
+  get doubt(): Doubt | undefined {
+    return this.#database.state.doubt
+  }
+
+  get hasPaths(): boolean {
+    return this.#database.state.hasPaths
+  }
+
+  get arrivals(): number {
+    return this.#database.state.arrivals
+  }
+
+  async open(): Promise<void> {
+    const database = this.#database
+    const commits = await this.#evidence.expectedCommits()
+    database.open()
+    if (database.state.commits < commits) database.change({ commits, doubt: 'damaged' })
+    const json = this.#evidence.releasedIn(this.#data)
+    if (json.stamp() !== '') {
+      const { doubt, hasPaths, ...records } = json.read()
+      this.adopt(records)
+      if (doubt !== undefined) this.setDoubt(doubt)
+      database.change({ hasPaths: hasPaths || this.hasPaths })
+      this.#imported = json
+    }
+    // Without room, the next start finds the same again.
+    await this.flush().catch(error => debug('cannot store the private ledger: %s', error))
+  }
+
+  flush(): Promise<void> {
+    this.#next ??= this.#last.then(async () => {
+      this.#next = undefined
+      const { isDirty } = this.#database
+      this.#database.commit()
+      if (isDirty) await this.#onDurable()
+    })
+    // The caller gets the error.
+    this.#last = Promise.allSettled([this.#next])
+    return this.#next
+  }
+
+  async #onDurable(): Promise<void> {
+    try {
+      await this.#evidence.expect(this.#database.state.commits)
+      await this.#imported?.remove(this.#onCorrupt)
+      this.#imported = undefined
+    } catch (error) {
+      debug('cannot update the files beside the private ledger: %s', error)
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.flush().finally(() => this.#database.close())
+  }
+
+  async isCopied(): Promise<boolean> {
+    return this.#evidence.isCopied()
+  }
+
+  /** A restore does not hide damage. */
+  setDoubt(doubt: Doubt): void {
+    if (this.doubt !== 'damaged') this.#database.change({ doubt })
+  }
+
+  async confirm(): Promise<void> {
+    const { doubt } = this
+    try {
+      if (doubt !== undefined) this.#database.change({ doubt: undefined })
+      await this.flush()
+      this.#evidence.markOriginal()
+    } catch (error) {
+      if (doubt !== undefined) this.setDoubt(doubt)
+      throw error
+    }
+  }
+
+  markPathsImported(): void {
+    const { state } = this.#database
+    if (!state.hasPaths && state.revision !== '') this.#database.change()
+    state.hasPaths = true
+  }
+
+  /** All of them, for a backup. */
+  records(): LedgerRecords {
+    return recordsIn(sql => this.#database.read(sql))
+  }
+
+  adopt({ files, paths, places = [] }: LedgerRecords): void {
+    for (const record of files) this.#writeFile('insert or ignore', record)
+    for (const place of places) this.#writePlace(place, false)
+    for (const { expected = [], ...record } of paths) {
+      const { kind, path, at, download = '' } = record
+      const isNew = this.#database.write('insert or ignore into paths values (?, ?, ?)', pathRow(record))
+      if (isNew && kind === 'file') this.#writePlace({ path, id: '', number: '', modified: '', at }, false)
+      this.expect(download, expected)
+    }
+  }
+
+  async adoptOutside(signal: AbortSignal): Promise<void> {
+    const folder = inData(this.#data, 'outside')
+    if (!existsSync(folder)) return
+    for (let attempt = 1; !signal.aborted; attempt++) {
+      try {
+        this.#adoptFrom(folder)
+        return this.#database.isDirty ? await this.flush() : undefined
+      } catch (error) {
+        if (!isBusy(error) || attempt === OUTSIDE_BUSY.attempts) throw error
+        await sleep(OUTSIDE_BUSY.ms)
+      }
+    }
+  }
+
+  /** That node imports its own JSON files at its next start, and removes them only afterwards, so they are read first. */
+  #adoptFrom(folder: string): void {
+    const [jsonStamp = '', revision = ''] = this.#database.state.outside ?? []
+    const adopt = ({ paths, ...records }: LedgerRecords): void =>
+      this.adopt({ ...records, paths: paths.filter(({ kind }) => kind === 'file') })
+    const json = this.#evidence.releasedIn(folder)
+    const seen: [string, string] = [json.stamp(), '']
+    if (seen[0] !== jsonStamp) adopt(json.read())
+    const path = inData(folder, 'private.db')
+    try {
+      if (existsSync(path)) {
+        using connection = connect(path)
+        // This needs no shared memory.
+        connection.exec('pragma locking_mode = exclusive')
+        const read: Read = sql => connection.prepare(sql, { returnArrays: true }).all() as never
+        const [[state] = []] = read<[number]>('pragma user_version')[0]?.[0]
+          ? read<[string]>('select json from state')
+          : []
+        seen[1] = state === undefined ? '' : (JSON.parse(state) as LedgerState).revision
+        if (seen[1] !== '' && seen[1] !== revision) adopt(recordsIn(read))
+      }
+    } catch (error) {
+      if (!isDamage(error)) throw error
+      debug('cannot read %s: %s', path, error)
+      seen[1] = 'damaged'
+      if (revision !== 'damaged') this.setDoubt('damaged')
+    }
+    if (seen[0] !== jsonStamp || seen[1] !== revision) this.#database.change({ outside: seen })
+  }
+
+  mentions(inode: string, cid: string, path: string): boolean {
+    if (!this.#database.state.hasRecords) return false
+    const sql = `select 1 from files where inode = ?1
+      union all select 1 from files where cid = ?2 and cid <> ''
+      union all select 1 from expected where cid = ?2
+      union all select 1 from paths where key = ?3 limit 1`
+    return this.#database.read(sql, inode, cid, path.normalize()).length > 0
+  }
+
+  filesAt(inode: string): PrivateFile[] {
+    return this.#database.read<FileRow>(`${FILES} where inode = ? order by rowid`, inode).map(fileOf)
+  }
+
+  receiptsOf(cid: string): Receipt[] {
+    const sql = `select min(at), allowed from files where cid = ? and cid <> '' group by allowed`
+    return this.#database.read<[number, string | null]>(sql, cid).map(row => receiptOf(...row))
+  }
+
+  putFile(record: PrivateFile): void {
+    this.#writeFile('replace', record)
+  }
+
+  #writeFile(verb: string, { inode, born, cid = '', at, allowedIn, isUndated }: PrivateFile): void {
+    const values = [inode, born, cid, at, allowedIn ? JSON.stringify(allowedIn) : null, isUndated ? 1 : 0]
+    this.#database.write(`${verb} into files values (?, ?, ?, ?, ?, ?)`, values)
+  }
+
+  deleteFile({ inode, born, cid = '' }: PrivateFile): void {
+    this.#database.write('delete from files where inode = ? and born = ? and cid = ?', [inode, born, cid])
+  }
+
+  filePath(path: string): PrivatePath | undefined {
+    return this.#database
+      .read<PathRow>(`${PATHS} where key = ? and owner = 'file'`, path.normalize())
+      .map(pathOf)[0]
+  }
+
+  filePathsWithin(folder: string): PrivatePath[] {
+    const key = folder.normalize()
+    const end = (key.endsWith(sep) ? key.slice(0, -1) : key) + String.fromCharCode(sep.charCodeAt(0) + 1)
+    return this.#database
+      .read<PathRow>(`${PATHS} where key >= ? and key < ? and owner = 'file'`, key, end)
+      .map(pathOf)
+      .filter(({ path }) => containsReal(folder, path))
+  }
+
+  writers(): PrivatePath[] {
+    return this.#database.read<PathRow>(`${PATHS} indexed by writers where owner <> 'file'`).map(pathOf)
+  }
+
+  putPath(record: PrivatePath): void {
+    const sql = 'insert into paths values (?1, ?2, ?3) on conflict do update set json = ?3 where json <> ?3'
+    this.#database.write(sql, pathRow(record))
+  }
+
+  deletePath(record: PrivatePath): void {
+    this.#database.write('delete from paths where key = ? and owner = ?', pathRow(record).slice(0, 2))
+  }
+
+  downloadsOf(cid: string): string[] {
+    return this.#database.read<[string]>('select download from expected where cid = ?', cid).flat()
+  }
+
+  expectedBy(download: string): string[] {
+    return this.#database.read<[string]>('select cid from expected where download = ?', download).flat()
+  }
+
+  expect(download: string, cids: readonly string[]): void {
+    for (const cid of cids)
+      this.#database.write('insert or ignore into expected values (?, ?)', [cid, download])
+  }
+
+  forgetExpected(download: string): void {
+    this.#database.write('delete from expected where download = ?', [download])
+  }
+
+  arrivalOf(cid: string): number | undefined {
+    return this.#database.read<[number]>('select number from arrivals where cid = ?', cid)[0]?.[0]
+  }
+
+  addArrivals(cids: readonly string[]): void {
+    const { arrivals } = this
+    for (const cid of cids) this.#database.write('replace into arrivals values (?, ?)', [cid, arrivals])
+    if (cids.length > 0) this.#database.change({ arrivals: arrivals + 1 })
+  }
+
+  diskOf(path: string): string {
+    return mountOf(path)
+  }
+
+  disks(): string[] {
+    // Skips from one disk to the next in the index.
+    const sql = `with recursive found(name) as (
+        select min(disk) from places
+        union all select (select min(disk) from places where disk > name) from found where name is not null
+      ) select name from found where name is not null`
+    this.#disks ??= this.#database.read<[string]>(sql).flat()
+    return this.#disks
+  }
+
+  hasUnexamined(disk: string): boolean {
+    const sql = `select 1 from places indexed by unexamined where disk = ? and id = '' limit 1`
+    return this.#database.read(sql, disk).length > 0
+  }
+
+  placeAt(path: string): Place | undefined {
+    return this.#database.read<PlaceRow>(`${PLACES} where path = ?`, path).map(placeOf)[0]
+  }
+
+  findPlaces(path: string, number: string, name: string): Place[] {
+    return this.#database
+      .read<PlaceRow>(`${PLACES} where path = ? or number = ? or name = ?`, path, number, name)
+      .map(placeOf)
+  }
+
+  placesOn(disk: string, limit = -1): Place[] {
+    const sql = `${PLACES} where disk = ? order by is_lost, cast(number as integer) desc limit ?`
+    return this.#database.read<PlaceRow>(sql, disk, limit).map(placeOf)
+  }
+
+  putPlace(place: Place): void {
+    this.#writePlace(place, true)
+  }
+
+  /** A lost place stays with its disk, which may be unmounted. */
+  #writePlace({ path, id, number, modified, at, isLost, name }: Place, replaces: boolean): void {
+    const update = `update set disk = iif(?7, disk, ?2), id = ?3, number = ?4, modified = ?5, at = ?6, is_lost = ?7, name = ?8
+      where (disk, id, number, modified, is_lost, name) is not (iif(?7, disk, ?2), ?3, ?4, ?5, ?7, ?8)`
+    const sql = `insert into places values (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8) on conflict do ${replaces ? update : 'nothing'}`
+    const values = [path, mountOf(path), id, number, modified, at, isLost ? 1 : 0, name ?? null]
+    if (this.#database.write(sql, values, false)) this.#disks = undefined
+  }
+
+  deletePlace(path: string): void {
+    if (this.#database.write('delete from places where path = ?', [path], false)) this.#disks = undefined
+  }
+}
+
+function recordsIn(read: Read): LedgerRecords {
+  return {
+    files: read<FileRow>(`${FILES} order by rowid`).map(fileOf),
+    paths: read<PathRow>(PATHS).map(pathOf),
+    places: read<PlaceRow>(PLACES).map(placeOf)
+  }
+}
+
+function receiptOf(at: number, allowed: string | null): Receipt {
+  return allowed === null ? { at } : { at, allowedIn: JSON.parse(allowed) }
+}
+
+function fileOf([inode, born, cid, at, allowed, isUndated]: FileRow): PrivateFile {
+  return {
+    inode,
+    born,
+    ...(isUndated === 1 && { isUndated: true }),
+    ...(cid !== '' && { cid }),
+    ...receiptOf(at, allowed)
+  }
+}
+
+function pathRow({ kind, path, download, shared, at, allowedIn }: PrivatePath): string[] {
+  const key = path.normalize()
+  const json = JSON.stringify({
+    kind,
+    path: path === key ? undefined : path,
+    download,
+    shared,
+    at,
+    allowedIn
+  })
+  return [key, download ?? kind, json]
+}
+
+function pathOf([key, json]: PathRow): PrivatePath {
+  return { path: key, ...JSON.parse(json) }
+}
+
+function placeOf([path, id, number, modified, at, isLost, name]: PlaceRow): Place {
+  return {
+    path,
+    id,
+    number,
+    modified,
+    at,
+    ...(isLost === 1 && { isLost: true }),
+    ...(name !== null && { name })
+  }
+}

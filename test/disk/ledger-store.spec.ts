@@ -1,0 +1,255 @@
+/**
+ * `private.db` and the upgrade of a data folder to it: on a full disk, after a kill, and beside another node.
+ */
+import assert from 'node:assert/strict'
+import { spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, statSync } from 'node:fs'
+import { open, readdir, readFile, rename, rm, truncate, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { LevelDatastore } from 'datastore-level'
+import { Key } from 'interface-datastore'
+import type { SqliteLedgerStore } from '../../src/adapters/sqlite/index.ts'
+import { openDataFolder } from '../../src/adapters/system/data-folder.ts'
+import { ledgerStoreIn } from '../../src/daemon/ledger-store.ts'
+import type { PrivateFile } from '../../src/node/share/privacy/ports.ts'
+import { SmallDisk, whyNoDisks } from '../network/torture-disk.ts'
+import { writeTree } from '../support/file-tree.ts'
+import { type TemporaryFolder, temporaryFolder } from './files/temporary.ts'
+
+const STORE = import.meta.resolve('../../src/daemon/ledger-store.ts')
+const FOLDER = import.meta.resolve('../../src/adapters/system/data-folder.ts')
+const KEY = new Key('/peers/ann')
+
+const file = (cid: string): PrivateFile => ({ inode: '1', born: '1', cid, at: 1 })
+const JOURNAL = `${JSON.stringify([
+  ['1:1:removed', null],
+  ['1:1:journaled', file('journaled')]
+])}\n`
+/** As version 0.4.0 leaves it after a crash. */
+const JSON_LEDGER = {
+  'private-files.json': JSON.stringify([file('listed'), file('removed')]),
+  'private-files.json.journal': JOURNAL,
+  'private-paths.json': JSON.stringify([
+    { kind: 'download', download: 'd', path: '/got', expected: ['coming'], at: 1 }
+  ]),
+  'witnesses/private-files.json': '1',
+  'witnesses/private-files.json.journal': String(JOURNAL.length),
+  'witnesses/private-paths.json': '1'
+}
+
+describe('The database of the private ledger', () => {
+  let folder: TemporaryFolder
+  let data: string
+  let store: SqliteLedgerStore
+  let asides: string[]
+  const cids = (): unknown[] => store.records().files.map(({ cid }) => cid)
+  const jsonFiles = async (): Promise<string[]> =>
+    (await readdir(data, { recursive: true })).filter(name => name.includes('private-')).sort()
+  async function reopen(meanwhile?: () => Promise<unknown>): Promise<void> {
+    await store.close()
+    await meanwhile?.()
+    store = ledgerStoreIn(data, path => asides.push(path))
+    await store.open()
+  }
+  function assertImported(): void {
+    assert.deepEqual([cids(), store.downloadsOf('coming')], [['listed', 'journaled'], ['d']])
+  }
+
+  beforeEach(async () => {
+    folder = await temporaryFolder()
+    data = folder.join('data')
+    asides = []
+    store = ledgerStoreIn(data, () => {})
+  })
+  afterEach(async () => {
+    await store.close()
+    await folder[Symbol.asyncDispose]()
+  })
+
+  it('is created only for the first record', async () => {
+    await reopen()
+    store.markPathsImported()
+    assert.equal(store.mentions('1', 'a', '/a'), false)
+    await reopen()
+    assert.deepEqual([existsSync(join(data, 'private.db')), store.doubt], [false, undefined])
+  })
+
+  it('replaces the JSON files, with their journal and their doubt', async () => {
+    await reopen(() => writeTree(data, { ...JSON_LEDGER, 'private-files.damaged': 'restored' }))
+    assert.deepEqual(await jsonFiles(), [])
+    await reopen()
+    assertImported()
+    assert.deepEqual([store.doubt, store.hasPaths, asides], ['restored', true, []])
+  })
+
+  const harms: Record<string, () => Promise<unknown>> = {
+    'list is lost': () => rm(join(data, 'private-paths.json')),
+    'list is truncated': () => truncate(join(data, 'private-paths.json'), 5),
+    'list is an old copy': () =>
+      writeTree(data, {
+        'private-paths.json': '[]',
+        'witnesses/private-paths.json.versions': 'later 4f53cda18c2baa0c'
+      }),
+    'journal is lost': () => rm(join(data, 'private-files.json.journal')),
+    'journal is truncated': () => truncate(join(data, 'private-files.json.journal'), 5)
+  }
+  for (const [what, harm] of Object.entries(harms))
+    it(`imports the rest, and is in doubt, when a JSON ${what}`, async () => {
+      await reopen(() => writeTree(data, JSON_LEDGER).then(harm))
+      await reopen()
+      assert.deepEqual(
+        [cids()[0], store.doubt, asides.length],
+        ['listed', 'damaged', what.endsWith('lost') ? 0 : 1]
+      )
+    })
+
+  it('is in doubt from the query that finds a damaged page', async () => {
+    await reopen(() => writeTree(data, JSON_LEDGER))
+    await reopen(async () => {
+      await using database = await open(join(data, 'private.db'), 'r+')
+      await database.write('x'.repeat(3 * 4_096), 2 * 4_096)
+    })
+    const { revision, doubt } = store
+    assert.deepEqual([doubt, store.filesAt('1'), store.doubt], [undefined, [], 'damaged'])
+    assert.notEqual(store.revision, revision)
+    await reopen()
+    assert.deepEqual([store.doubt, asides.length], ['damaged', 1])
+  })
+
+  it('survives a kill while its copy from memory replaces it', async () => {
+    await reopen(() => writeTree(data, JSON_LEDGER))
+    await reopen(() => rename(join(data, 'private.db'), join(data, 'private.db-draft')))
+    assertImported()
+    assert.equal(store.doubt, undefined)
+  })
+
+  it('imports into memory on a full disk, and keeps changes until there is room', async function () {
+    if (await whyNoDisks()) this.skip()
+    await using disk = await SmallDisk.mount(data, 0)
+    await using _closed = { [Symbol.asyncDispose]: () => store.close() }
+    await writeTree(data, JSON_LEDGER)
+    const before = await jsonFiles()
+    await disk.fill()
+    await reopen()
+    assertImported()
+    assert.deepEqual(await jsonFiles(), before)
+    for (const cid of ['first', 'second']) {
+      await disk.fill()
+      // More than the log has room for.
+      for (let i = 0; i < 1_000; i++) store.expect(cid, [String(i)])
+      store.putFile(file(cid))
+      await assert.rejects(store.flush(), { reason: 'disk-full' })
+      assert.equal(cids().at(-1), cid)
+      await rm(join(data, 'ballast'))
+      await store.flush()
+    }
+    await reopen()
+    assert.deepEqual([cids(), store.doubt], [['listed', 'journaled', 'first', 'second'], undefined])
+    assert.deepEqual(await jsonFiles(), [])
+  })
+
+  it('adopts the JSON files of the outside node once, and leaves them to it', async () => {
+    await reopen(() => writeTree(join(data, 'outside'), JSON_LEDGER))
+    await store.adoptOutside(AbortSignal.timeout(30_000))
+    const { revision } = store
+    await reopen()
+    await store.adoptOutside(AbortSignal.timeout(30_000))
+    assert.deepEqual([cids(), store.revision], [['listed', 'journaled'], revision])
+    assert.equal((await jsonFiles()).length, 6)
+  })
+
+  it('adopts the records of an outside node that is running and writing', async () => {
+    const program = `
+      const store = (await import('${STORE}')).ledgerStoreIn(process.argv[1], () => {})
+      await store.open()
+      for (let i = 0; i < 50; i++) {
+        store.putFile({ inode: '1', born: '1', cid: String(i), at: 1 })
+        await store.flush()
+        console.log(i)
+        await new Promise(resolve => setTimeout(resolve, 5))
+      }
+      process.stdin.resume()`
+    await reopen()
+    const outside = spawn(process.execPath, ['--input-type=module', '-e', program, join(data, 'outside')])
+    const ended = once(outside, 'exit')
+    await using running = new AsyncDisposableStack()
+    running.defer(async () => {
+      outside.kill()
+      await ended
+    })
+    for await (const text of outside.stdout) {
+      const last = String(text).trim().split('\n').at(-1)
+      await store.adoptOutside(AbortSignal.timeout(30_000))
+      assert.ok(cids().includes(last))
+      if (last === '49') break
+    }
+    assert.equal(cids().length, 50)
+  })
+
+  it('completes an upgrade that was killed at any step', async function () {
+    this.timeout(300_000)
+    const program = `
+      import fs from 'node:fs'
+      import { syncBuiltinESMExports } from 'node:module'
+      import { DatabaseSync } from 'node:sqlite'
+      const [{ openDataFolder }, { ledgerStoreIn }] = [await import('${FOLDER}'), await import('${STORE}')]
+      let left = Number(process.argv[2])
+      const steps = [[fs, 'rmSync'], [fs, 'writeFileSync'], [fs.promises, 'rename'], [DatabaseSync.prototype, 'exec']]
+      for (const [object, name] of steps) {
+        const original = object[name]
+        object[name] = function (...values) {
+          const isChange = name === 'exec' ? values[0] === 'commit' : name !== 'rmSync' || fs.existsSync(values[0])
+          if (isChange && left-- === 0) process.kill(process.pid, 'SIGKILL')
+          return original.apply(this, values)
+        }
+      }
+      syncBuiltinESMExports()
+      await openDataFolder(process.argv[1])
+      await ledgerStoreIn(process.argv[1], () => {}).open()`
+    for (let step = 0, status: number | null = null; status !== 0; step++) {
+      await store.close()
+      data = folder.join(`data-${step}`)
+      await writeTree(data, JSON_LEDGER)
+      const old = new LevelDatastore(join(data, 'datastore'))
+      await old.open()
+      await old.put(KEY, new Uint8Array(1))
+      await old.close()
+      const run = spawnSync(process.execPath, ['--input-type=module', '-e', program, data, String(step)])
+      assert.equal(String(run.stderr).replace(/.*(ExperimentalWarning|trace-warnings).*\n/g, ''), '')
+      status = run.status
+      assert.ok(status !== 0 || step > 10)
+      // Old versions read only the JSON files.
+      if (existsSync(join(data, 'private.db'))) assert.ok(statSync(join(data, 'datastore')).isFile())
+      const upgraded = await openDataFolder(data)
+      assert.ok(await upgraded.datastore.has(KEY).finally(upgraded.close))
+      await reopen()
+      assertImported()
+      assert.deepEqual([store.doubt, await jsonFiles()], [undefined, []], `step ${step}`)
+    }
+  })
+})
+
+describe('A data folder of format 4', () => {
+  for (const name of ['datastore', 'group-datastore'])
+    it(`is upgraded only when no old node holds ${name}, and then keeps old versions out`, async () => {
+      await using folder = await temporaryFolder()
+      await folder.write('format.json', '{"format":4}')
+      if (name === 'group-datastore') await writeFile(folder.join('datastore'), '')
+      const old = new LevelDatastore(folder.join(name))
+      await old.open()
+      await old.put(KEY, new Uint8Array(1))
+      await assert.rejects(openDataFolder(folder.path), /another node/)
+      assert.deepEqual(await readdir(folder.path), [...new Set(['datastore', 'format.json', name])])
+      await old.close()
+
+      const upgraded = await openDataFolder(folder.path)
+      assert.ok(await upgraded.datastore.has(KEY).finally(upgraded.close))
+      assert.equal(await readFile(folder.join('format.json'), 'utf8'), '{"format":5}\n')
+      // Not a LevelDB error, which old versions would treat as damage and repair.
+      for (const store of ['datastore', 'group-datastore'])
+        await assert.rejects(new LevelDatastore(folder.join(store)).db.open(), ({ cause }: Error) =>
+          /^EEXIST/.test((cause as Error).message)
+        )
+    })
+})
