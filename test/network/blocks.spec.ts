@@ -153,7 +153,7 @@ describe('blocking and withdrawing', () => {
     await share(ana, 'tax.txt')
     const { code, err } = await ana.cli('share', net.path('tax.txt'), '--to', 'lan')
     assert.equal(code, 2)
-    assert.match(err, /already shared; it remains shared with everyone/)
+    assert.match(err, /access ends for: everyone else. Nothing was changed/)
   })
 
   it('refuses unknown targets, and does not start with a damaged list', async () => {

@@ -208,7 +208,7 @@ describe('Publishing from the command line', function () {
     assert.doesNotMatch(twin + narrowed, /can find and download it/)
     assert.match(
       await output('share', put),
-      /already shared with other~\w{4} only. To change that, first run/
+      /already shared with other~\w{4} only. To change that, run: .* share .* --to WHO/
     )
     const encrypted = await output('put', listed, '--encrypt')
     assert.match(encrypted, /public share .*downloads[/\\]shared; /)

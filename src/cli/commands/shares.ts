@@ -9,6 +9,7 @@ import type { Command } from 'commander'
 import { readApiFile } from '../../adapters/http/api-file.ts'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { quotable } from '../../base/quotable.ts'
+import { reasonOf } from '../../base/reasons.ts'
 import { type ApiClient, nicknames } from '../../client/client.ts'
 import { CliError, errorReport } from '../../client/errors.ts'
 import { EXIT, exitCodeOf } from '../../client/exit-codes.ts'
@@ -18,6 +19,7 @@ import { badValue } from '../../node/api/errors.ts'
 import { PEER_ID } from '../../node/api/typed-values.ts'
 import { ALSO_PUBLIC, DOWNLOADS_UNSHARED } from '../../node/share/share-summary.ts'
 import { peerName, peersNamed } from '../../typed/peer-name.ts'
+import { changeAudience } from '../audience-change.ts'
 import type { Context, Runner } from '../context.ts'
 import { askAboutHome, holdsHome } from '../home-question.ts'
 import { typedPath } from '../input/paths.ts'
@@ -86,7 +88,7 @@ export function addShareCommands(program: Command, run: Runner): void {
     .option('--tags', 'let peers find music by artist, album and title, in a new or existing share')
     .option('--no-tags', 'stop sharing tags')
     .option('--wait', 'wait until all files are hashed, so that others can find them')
-    .option('--yes', 'allow your entire home folder without asking')
+    .option('--yes', 'allow your entire home folder, or a new audience for a share, without asking')
     .action(run(share, { stream: false }))
   program
     .command('unshare <share...>')
@@ -194,7 +196,10 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
         ...((isHome || flags.yes) && { yes: true })
       }
       requested.push(path)
-      const share = await node.ask('POST /shares', { body })
+      const share = await node.ask('POST /shares', { body }).catch(async error => {
+        if (to === undefined || reasonOf(error) !== 'already-shared') throw error
+        return (await changeAudience(context, node, { path, to, known, flags })) ?? Promise.reject(error)
+      })
       shared.push(flags.wait === true ? await hashed(context, node, share) : share)
       if (flags.withSecrets !== true) await remarkOnSecret(context, path)
     })

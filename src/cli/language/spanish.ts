@@ -159,6 +159,13 @@ export const SPANISH: Readonly<Record<string, string>> = {
   '{}. To share it, add --yes. To list the files, run: {}':
     '{}. Para compartirla, añade --yes. Para ver los archivos, ejecuta: {}',
   'more than {}': 'más de {}',
+  'new audience of {}; access is granted to: {}; access ends for: {}':
+    'nuevo público de {}; se da acceso a: {}; se retira el acceso a: {}',
+  nobody: 'nadie',
+  'everyone else': 'todos los demás',
+  '{}. Nothing was changed; to confirm, add --yes': '{}. No se ha cambiado nada; para confirmar, añade --yes',
+  'the audience was not changed': 'no se ha cambiado el público',
+  '--with-secrets has no effect on an existing share': '--with-secrets no afecta a lo que ya se comparte',
 
   // Codes
   'a node is already running, so --listen, --no-lan and --relay have no effect':

@@ -3,6 +3,7 @@
  */
 
 import { isAbsolute, relative, sep } from 'node:path'
+import { quotable } from '../../base/quotable.ts'
 import type { Reason } from '../../base/reasons.ts'
 import type { Audience } from '../api/api.ts'
 import { badInput, type NodeError } from '../api/errors.ts'
@@ -50,7 +51,7 @@ export function refuseOverlap(
       // The share may leave this path out.
       const subject = other.real === real ? path : `${path} is inside ${saved.path}, which`
       const who = audienceName(saved.to, nicknameOf)
-      const advice = `To change that, first run: p2pnode unshare ${saved.id}`
+      const advice = `To change that, run: p2pnode share "${quotable(saved.path, 'PATH')}" --to WHO`
       if (to === undefined && saved.to !== 'all')
         throw refusal(`${subject} is already shared with ${who} only. ${advice}`, 'already-shared')
       const isSame = to === undefined || String(to) === String(saved.to)

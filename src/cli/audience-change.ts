@@ -1,0 +1,76 @@
+/**
+ * `share --to` for a path that is already a share: asks, and then replaces its audience.
+ */
+import { realpath } from 'node:fs/promises'
+import { isMissing } from '../adapters/files/common/disk-error.ts'
+import type { ApiClient } from '../client/client.ts'
+import { CliError } from '../client/errors.ts'
+import type { Audience, Share } from '../node/api/api.ts'
+import { peerName } from '../typed/peer-name.ts'
+import type { Context } from './context.ts'
+import { nextLine } from './input/next-line.ts'
+import { t } from './language/language.ts'
+import { safe } from './render/safe-text.ts'
+
+interface AudienceChange {
+  path: string
+  to: Audience
+  /** Nicknames by PeerId. */
+  known: ReadonlyMap<string, string | null>
+  flags: {
+    yes?: boolean
+    withSecrets?: boolean
+    withPrivate?: boolean
+    includeReceived?: boolean
+    tags?: boolean
+  }
+}
+
+/**
+ * @returns undefined if `path` is not the root of a share, or already has this audience
+ * @throws CliError `bad-input` without a confirmation
+ */
+export async function changeAudience(
+  context: Context,
+  node: ApiClient,
+  { path, to, known, flags }: AudienceChange
+): Promise<Share | undefined> {
+  const real = await realpath(path).catch(error => (isMissing(error) ? path : Promise.reject(error)))
+  const share = (await node.ask('GET /shares')).shares.find(each => each.path === real && !each.reshared)
+  if (share === undefined) return undefined
+  const [gaining, losing] = [onlyIn(to, share.to, known), onlyIn(share.to, to, known)]
+  if (gaining === '' && losing === '') return undefined
+  const summary = t`new audience of ${safe(real)}; access is granted to: ${gaining || t('nobody')}; access ends for: ${losing || t('nobody')}`
+  if (flags.yes === true) context.out.note(summary)
+  else await confirm(context, summary)
+  if (flags.withSecrets === true) context.out.warn(t`--with-secrets has no effect on an existing share`)
+
+  // Neither audience may see more than was chosen for it: withhold first, and publish last.
+  const { withPrivate, includeReceived, tags } = flags
+  const apply = async (value: boolean): Promise<Share | undefined> => {
+    const options = Object.entries({ withPrivate, includeReceived, tags }).filter(([, is]) => is === value)
+    if (options.length === 0) return undefined
+    return await node.ask('POST /shares', { body: { path, yes: true, ...Object.fromEntries(options) } })
+  }
+  await apply(false)
+  const changed = await node.ask('PATCH /shares/:id', { params: { id: share.id }, body: { to } })
+  return (await apply(true)) ?? changed
+}
+
+/** Names those whom `audience` includes and `other` may not. */
+function onlyIn(audience: Audience, other: Audience, known: AudienceChange['known']): string {
+  if (other === 'all' || audience === other) return ''
+  if (audience === 'all') return t('everyone else')
+  if (audience === 'lan') return t('peers on trusted LANs')
+  const peers = [...new Set(audience)].filter(peerId => other === 'lan' || !other.includes(peerId))
+  return safe(peers.map(peerId => peerName({ peerId, nickname: known.get(peerId) ?? null })).join(', '))
+}
+
+async function confirm({ world, out }: Context, summary: string): Promise<void> {
+  const refusal = (message: string): CliError =>
+    new CliError('bad-input', message, { field: 'path', reason: 'already-shared' })
+  if (world.stdin.isTTY !== true || out.json)
+    throw refusal(t`${summary}. Nothing was changed; to confirm, add --yes`)
+  world.stderr.write(`${summary}\nchange the audience? [y/N] `)
+  if (!/^y(es)?$/i.test((await nextLine(world)).trim())) throw refusal(t`the audience was not changed`)
+}

@@ -1,0 +1,98 @@
+import assert from 'node:assert/strict'
+import { existsSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { Readable } from 'node:stream'
+import { run } from '../../src/cli/main.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import { aWorld } from '../support/cli-world.ts'
+import { type Daemon, startDaemon } from '../support/running-daemon.ts'
+import { SendNodes } from './send-nodes.ts'
+
+const SOON = { within: 30_000 }
+
+describe('share --to for an existing share', () => {
+  let nodes: SendNodes
+  let ana: Daemon
+  let notes: string
+  let [ben, eva] = ['', '']
+  const current = async () => (await ana.client.ask('GET /shares')).shares[0]!
+
+  beforeEach(async () => {
+    nodes = await SendNodes.create()
+    ana = await startDaemon(join(nodes.folder, 'ana'))
+    ben = (await nodes.start('ben')).peerId
+    eva = (await nodes.start('eva')).peerId
+    notes = dirname(await nodes.write('Notes/page.txt', 'page'))
+    await nodes.write('Notes/old/page.txt', 'old page')
+    assert.equal((await ana.command('share', notes, '--to', ben, '--wait')).code, 0)
+  })
+  afterEach(async () => {
+    await ana.stop()
+    await nodes[Symbol.asyncDispose]()
+  })
+
+  it('says who gains and loses access, and changes nothing without --yes', async () => {
+    const cases = [
+      [eva, `granted to: ~${eva.slice(-4)}; access ends for: ~${ben.slice(-4)}.`],
+      [`${ben},${eva}`, `granted to: ~${eva.slice(-4)}; access ends for: nobody.`],
+      ['all', 'granted to: everyone else; access ends for: nobody.']
+    ]
+    for (const [to, summary] of cases) {
+      const { code, err } = await ana.command('share', notes, '--to', to!, '--tags')
+      assert.equal(code, 2)
+      assert.ok(err.includes(summary!), err)
+    }
+    assert.deepEqual([(await current()).to, (await current()).tags], [[ben], undefined])
+  })
+
+  it('asks in a terminal', async () => {
+    const answering = async (answer: string) => {
+      const world = aWorld({ stdin: Object.assign(Readable.from([`${answer}\n`]), { isTTY: true }) })
+      const code = await run(['--data', ana.data, 'share', notes, '--to', 'all'], world)
+      assert.match(world.printed.err, /everyone else.*\nchange the audience\? \[y\/N\]/)
+      return [code, (await current()).to]
+    }
+    assert.deepEqual(await answering(''), [2, [ben]])
+    assert.deepEqual(await answering('y'), [0, 'all'])
+  })
+
+  it('keeps the share and its followers, and applies the other flags', async () => {
+    const { id } = await current()
+    const follower = await nodes.start('cy', [], {
+      listen: ['127.0.0.1:0'],
+      bootstrap: [ana.address],
+      dial: true
+    })
+    assert.equal((await ana.command('share', notes, '--to', follower.peerId, '--yes', '--wait')).code, 0)
+    const { link } = JSON.parse((await ana.command('link', notes, '--json')).out)
+    const { path } = await follower.node.follows.add({ target: link })
+    await eventually(() => existsSync(join(path, 'page.txt')), SOON)
+
+    const { code, out } = await ana.command(
+      'share',
+      notes,
+      '--to',
+      follower.peerId,
+      '--to',
+      eva,
+      '--tags',
+      '--yes',
+      '--json'
+    )
+    const [share] = JSON.parse(out).shares
+    assert.deepEqual([code, share.id, share.to, share.tags], [0, id, [follower.peerId, eva], true])
+    await nodes.write('Notes/next.txt', 'next')
+    await eventually(() => existsSync(join(path, 'next.txt')), SOON)
+  })
+
+  it('is refused for a subfolder, without --to, for the same audience and by POST /shares', async () => {
+    for (const words of [[join(notes, 'old'), '--to', 'all'], [notes], [notes, '--to', ben]]) {
+      const { code, err } = await ana.command('share', ...words, '--yes')
+      assert.equal(code, 2)
+      assert.match(err, /already shared/)
+      assert.doesNotMatch(err, /unshare/)
+    }
+    assert.equal((await ana.request('POST', '/shares', { path: notes, to: 'all', yes: true })).status, 400)
+    assert.deepEqual((await current()).to, [ben])
+  })
+})
