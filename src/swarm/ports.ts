@@ -30,6 +30,8 @@ export interface ServedFile extends FileTraits {
    * @throws ContentError `changed` when the file is not what was hashed any more
    */
   read(block: number, into?: Uint8Array): Promise<Uint8Array>
+  /** Hashes one leaf again, and reports the file to its holder if that differs. @throws as `read` */
+  verify?(block: number): Promise<void>
 }
 
 /** Finds what this node can serve: shares, and downloads while they run. */

@@ -47,6 +47,12 @@ export interface PieceRun {
   count: number
 }
 
+/** A block whose bytes did not match its cid. */
+export interface RejectedBlock {
+  root: string
+  block: number
+}
+
 export type FileRequest =
   /**
    * Inner nodes of `root` from the root down, breadth first. Answer: `node` for each, then `end`.
@@ -70,7 +76,7 @@ export type FileRequest =
   /** Peers that hold or fetch `root`. Answer: `sources`. */
   | { type: 'get-sources'; id: number; root: string }
   /** What has not begun of request `id` need not come. No answer of its own. */
-  | { type: 'cancel'; id: number }
+  | { type: 'cancel'; id: number; rejected?: RejectedBlock | undefined }
 
 export type FileAnswer =
   /** `length` raw bytes of an inner node follow the frame. `restricted`: the server offers it to some peers only. */
@@ -135,6 +141,7 @@ const bits = form.same((window: Uint8Array) => {
   return new Uint8Array(window)
 })
 const RUN = form.record<PieceRun, pb.Run>({ first: form.uint32, count: form.uint32 })
+const REJECTED = form.record<RejectedBlock, pb.Rejected>({ root, block })
 
 const MESSAGE = form.oneOf<FileMessage, pb.FileMessage>({
   'get-manifest': form.record({
@@ -152,7 +159,7 @@ const MESSAGE = form.oneOf<FileMessage, pb.FileMessage>({
   }),
   watch: form.record({ id, root }),
   'get-sources': form.record({ id, root }),
-  cancel: form.record({ id }),
+  cancel: form.record({ id, rejected: form.optional(REJECTED) }),
   packed: form.record(
     { id, length: form.uint32, unpacked: form.whole(1, MAX_UNPACKED_BYTES) },
     ({ length, unpacked }) => whole(length, 'length', 1, unpacked)

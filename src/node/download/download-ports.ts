@@ -5,7 +5,13 @@
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import type { Manifest } from '../../content/index.ts'
 import type { ServedFile } from '../../swarm/index.ts'
-import type { FileRefusal, FileTraits, KnownSource, PieceRun } from '../../wire/file-message.ts'
+import type {
+  FileRefusal,
+  FileTraits,
+  KnownSource,
+  PieceRun,
+  RejectedBlock
+} from '../../wire/file-message.ts'
 import type { NodeEvent, OnExists, RenamedFile, UpdateReport } from '../api/api.ts'
 import type { NodeError } from '../api/errors.ts'
 import type { Destinations } from '../destinations.ts'
@@ -89,6 +95,8 @@ export interface BlockSession {
   leaves(roots: readonly string[], expected: number, options: PieceOptions): Promise<BlockAnswer[]>
   /** Follows which pieces of `root` the peer has. Rejects only when it breaks the protocol, or when `signal` aborts. */
   watch(root: string, options: WatchOptions): Promise<WatchAnswer>
+  /** Tells the source that these blocks were wrong, within a fixed time. Also works after `close`. */
+  reject?(blocks: readonly RejectedBlock[]): Promise<void>
   /** Bytes of all answers from this peer so far. */
   bytesRead(): number
   /** Other peers that may have `root`. */

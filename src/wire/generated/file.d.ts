@@ -80,6 +80,14 @@ export declare namespace FileMessage {
         field: '$.cancel.id';
         value: number;
     }
+    interface FileMessageCancelRejectedRootFieldEvent {
+        field: '$.cancel.rejected.root';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface FileMessageCancelRejectedBlockFieldEvent {
+        field: '$.cancel.rejected.block';
+        value: number;
+    }
     interface FileMessageGetLeavesIdFieldEvent {
         field: '$.getLeaves.id';
         value: number;
@@ -235,7 +243,7 @@ export declare namespace FileMessage {
     }
     function encode(obj: Partial<FileMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<FileMessage>): FileMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<FileMessage>): Generator<FileMessageGetManifestIdFieldEvent | FileMessageGetManifestRootFieldEvent | FileMessageGetManifestSlotsFieldEvent | FileMessageGetHaveIdFieldEvent | FileMessageGetHaveRootFieldEvent | FileMessageGetHaveFirstFieldEvent | FileMessageGetBlocksIdFieldEvent | FileMessageGetBlocksRootFieldEvent | FileMessageGetBlocksBlocksFieldEvent | FileMessageGetBlocksZstdFieldEvent | FileMessageGetBlocksCrowdFieldEvent | FileMessageGetBlocksSkipFieldEvent | FileMessageGetSourcesIdFieldEvent | FileMessageGetSourcesRootFieldEvent | FileMessageCancelIdFieldEvent | FileMessageGetLeavesIdFieldEvent | FileMessageGetLeavesRootsFieldEvent | FileMessageGetLeavesZstdFieldEvent | FileMessageGetLeavesCrowdFieldEvent | FileMessageWatchIdFieldEvent | FileMessageWatchRootFieldEvent | FileMessageNodeIdFieldEvent | FileMessageNodeLengthFieldEvent | FileMessageNodeRestrictedFieldEvent | FileMessageNodePrivateFieldEvent | FileMessageBlockIdFieldEvent | FileMessageBlockBlockFieldEvent | FileMessageBlockLengthFieldEvent | FileMessageBlockRestrictedFieldEvent | FileMessageBlockModifiedFieldEvent | FileMessageBlockExecutableFieldEvent | FileMessageBlockPrivateFieldEvent | FileMessageBlockSkipFieldEvent | FileMessageHaveIdFieldEvent | FileMessageHaveFirstFieldEvent | FileMessageHaveBitsFieldEvent | FileMessageHaveTotalFieldEvent | FileMessageSourcesIdFieldEvent | FileMessageSourcesSourcesPeerFieldEvent | FileMessageSourcesSourcesAddressesFieldEvent | FileMessageEndIdFieldEvent | FileMessageRefusedIdFieldEvent | FileMessageRefusedReasonFieldEvent | FileMessageRefusedBlockFieldEvent | FileMessageRefusedPositionFieldEvent | FileMessagePiecesIdFieldEvent | FileMessagePiecesTotalFieldEvent | FileMessagePiecesRunsFirstFieldEvent | FileMessagePiecesRunsCountFieldEvent | FileMessagePackedIdFieldEvent | FileMessagePackedLengthFieldEvent | FileMessagePackedUnpackedFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<FileMessage>): Generator<FileMessageGetManifestIdFieldEvent | FileMessageGetManifestRootFieldEvent | FileMessageGetManifestSlotsFieldEvent | FileMessageGetHaveIdFieldEvent | FileMessageGetHaveRootFieldEvent | FileMessageGetHaveFirstFieldEvent | FileMessageGetBlocksIdFieldEvent | FileMessageGetBlocksRootFieldEvent | FileMessageGetBlocksBlocksFieldEvent | FileMessageGetBlocksZstdFieldEvent | FileMessageGetBlocksCrowdFieldEvent | FileMessageGetBlocksSkipFieldEvent | FileMessageGetSourcesIdFieldEvent | FileMessageGetSourcesRootFieldEvent | FileMessageCancelIdFieldEvent | FileMessageCancelRejectedRootFieldEvent | FileMessageCancelRejectedBlockFieldEvent | FileMessageGetLeavesIdFieldEvent | FileMessageGetLeavesRootsFieldEvent | FileMessageGetLeavesZstdFieldEvent | FileMessageGetLeavesCrowdFieldEvent | FileMessageWatchIdFieldEvent | FileMessageWatchRootFieldEvent | FileMessageNodeIdFieldEvent | FileMessageNodeLengthFieldEvent | FileMessageNodeRestrictedFieldEvent | FileMessageNodePrivateFieldEvent | FileMessageBlockIdFieldEvent | FileMessageBlockBlockFieldEvent | FileMessageBlockLengthFieldEvent | FileMessageBlockRestrictedFieldEvent | FileMessageBlockModifiedFieldEvent | FileMessageBlockExecutableFieldEvent | FileMessageBlockPrivateFieldEvent | FileMessageBlockSkipFieldEvent | FileMessageHaveIdFieldEvent | FileMessageHaveFirstFieldEvent | FileMessageHaveBitsFieldEvent | FileMessageHaveTotalFieldEvent | FileMessageSourcesIdFieldEvent | FileMessageSourcesSourcesPeerFieldEvent | FileMessageSourcesSourcesAddressesFieldEvent | FileMessageEndIdFieldEvent | FileMessageRefusedIdFieldEvent | FileMessageRefusedReasonFieldEvent | FileMessageRefusedBlockFieldEvent | FileMessageRefusedPositionFieldEvent | FileMessagePiecesIdFieldEvent | FileMessagePiecesTotalFieldEvent | FileMessagePiecesRunsFirstFieldEvent | FileMessagePiecesRunsCountFieldEvent | FileMessagePackedIdFieldEvent | FileMessagePackedLengthFieldEvent | FileMessagePackedUnpackedFieldEvent>;
 }
 export interface GetManifest {
     id: number;
@@ -389,6 +397,7 @@ export declare namespace Watch {
 }
 export interface Cancel {
     id: number;
+    rejected?: Rejected;
 }
 export declare namespace Cancel {
     const codec: () => Codec<Cancel>;
@@ -396,9 +405,35 @@ export declare namespace Cancel {
         field: '$.id';
         value: number;
     }
+    interface CancelRejectedRootFieldEvent {
+        field: '$.rejected.root';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface CancelRejectedBlockFieldEvent {
+        field: '$.rejected.block';
+        value: number;
+    }
     function encode(obj: Partial<Cancel>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Cancel>): Cancel;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Cancel>): Generator<CancelIdFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Cancel>): Generator<CancelIdFieldEvent | CancelRejectedRootFieldEvent | CancelRejectedBlockFieldEvent>;
+}
+export interface Rejected {
+    root: Uint8Array<ArrayBuffer>;
+    block: number;
+}
+export declare namespace Rejected {
+    const codec: () => Codec<Rejected>;
+    interface RejectedRootFieldEvent {
+        field: '$.root';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface RejectedBlockFieldEvent {
+        field: '$.block';
+        value: number;
+    }
+    function encode(obj: Partial<Rejected>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Rejected>): Rejected;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Rejected>): Generator<RejectedRootFieldEvent | RejectedBlockFieldEvent>;
 }
 export interface Node {
     id: number;

@@ -1451,6 +1451,10 @@ export var Cancel;
                     w.uint32(8);
                     w.uint32(obj.id);
                 }
+                if (obj.rejected != null) {
+                    w.uint32(18);
+                    Rejected.codec().encode(obj.rejected, w);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -1464,6 +1468,12 @@ export var Cancel;
                     switch (tag >>> 3) {
                         case 1: {
                             obj.id = reader.uint32();
+                            break;
+                        }
+                        case 2: {
+                            obj.rejected = Rejected.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.rejected
+                            });
                             break;
                         }
                         default: {
@@ -1483,6 +1493,12 @@ export var Cancel;
                                 field: `${prefix}.id`,
                                 value: reader.uint32()
                             };
+                            break;
+                        }
+                        case 2: {
+                            yield* Rejected.codec().stream(reader, reader.uint32(), `${prefix}.rejected`, {
+                                limits: opts.limits?.rejected
+                            });
                             break;
                         }
                         default: {
@@ -1508,6 +1524,92 @@ export var Cancel;
     }
     Cancel.stream = stream;
 })(Cancel || (Cancel = {}));
+export var Rejected;
+(function (Rejected) {
+    let _codec;
+    Rejected.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.root != null && obj.root.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.root);
+                }
+                if ((obj.block != null && obj.block !== 0)) {
+                    w.uint32(16);
+                    w.uint32(obj.block);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    root: uint8ArrayAlloc(0),
+                    block: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.root = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.block = reader.uint32();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.root`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.block`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Rejected.codec());
+    }
+    Rejected.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Rejected.codec(), opts);
+    }
+    Rejected.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Rejected.codec(), opts);
+    }
+    Rejected.stream = stream;
+})(Rejected || (Rejected = {}));
 export var Node;
 (function (Node) {
     let _codec;

@@ -10,13 +10,14 @@ import {
   ContentError,
   cidText,
   innerNodesInSteps,
+  parseCid,
   sha256
 } from '../../../content/index.ts'
 import { NodeError } from '../../../node/api/errors.ts'
-import type { FileFacts, FileReader, HeldFile } from '../../../node/holdings/ports.ts'
+import type { FileFacts, FileReader, HeldFile, OnStale } from '../../../node/holdings/ports.ts'
 import { runInSlices } from '../../../node/timing/run-in-slices.ts'
 import type { ServedFile } from '../../../swarm/ports.ts'
-import { BLOCK_BYTES } from '../../../wire/limits.ts'
+import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
 import { isHungDisk } from '../../os/disk-gate.ts'
 import { stat } from '../../os/user-fs.ts'
 import { isMissing, meaning } from '../common/disk-error.ts'
@@ -41,7 +42,7 @@ export class DiskReader implements FileReader, OpenFiles {
     this.#digests = digests
   }
 
-  async open(held: HeldFile, onStale?: (absolute: string) => void): Promise<ServedFile | undefined> {
+  async open(held: HeldFile, onStale?: OnStale): Promise<ServedFile | undefined> {
     const stats = await this.#statsOf(held.file)
     if (stats === 'unknown') return undefined
     if (stats !== undefined) return { ...this.#serve(held, onStale), ...traitsOf(stats), ...held.traits }
@@ -73,7 +74,7 @@ export class DiskReader implements FileReader, OpenFiles {
     }
   }
 
-  #serve(held: HeldFile, onStale?: (absolute: string) => void): ServedFile {
+  #serve(held: HeldFile, onStale?: OnStale): ServedFile {
     const { cid: root, file } = held
     const name = basename(file.absolute).normalize('NFC')
     let checkedAt = performance.now()
@@ -82,6 +83,16 @@ export class DiskReader implements FileReader, OpenFiles {
       this.#check(file, name, await stat(file.absolute, { bigint: true }))
       checkedAt = performance.now()
     }
+    const read = async (block: number, into?: Uint8Array): Promise<Uint8Array> => {
+      try {
+        await checkPath()
+        return await this.#read(file, name, block, into)
+      } catch (error) {
+        const failure = readError(error, name)
+        if (failure instanceof ContentError) onStale?.(file.absolute)
+        throw failure
+      }
+    }
     return {
       root,
       name,
@@ -89,23 +100,24 @@ export class DiskReader implements FileReader, OpenFiles {
       blocks: blockCount(file.size),
       has: block => block >= 0 && block < blockCount(file.size),
       innerNodes: () => this.#innerNodes(held, name),
-      read: async (block, into) => {
-        try {
-          await checkPath()
-          return await this.#read(file, name, block, into)
-        } catch (error) {
-          const failure = readError(error, name)
-          if (failure instanceof ContentError) onStale?.(file.absolute)
-          throw failure
-        }
+      read,
+      verify: async block => {
+        const digests = file.size <= BLOCK_BYTES ? parseCid(root).digest : await this.#digestsOf(held)
+        const expected = digests?.subarray(block * HASH_BYTES, (block + 1) * HASH_BYTES)
+        if (expected !== undefined && Buffer.compare(sha256(await read(block)), expected) !== 0)
+          onStale?.(file.absolute, 'content')
       }
     }
+  }
+
+  async #digestsOf({ digests, file }: HeldFile): Promise<Uint8Array | undefined> {
+    return digests ?? file.written?.digests ?? (await this.#digests(file))
   }
 
   async #innerNodes(held: HeldFile, name: string): Promise<Uint8Array[]> {
     const { cid: root, file } = held
     if (file.size <= BLOCK_BYTES) return []
-    const digests = held.digests ?? file.written?.digests ?? (await this.#digests(file))
+    const digests = await this.#digestsOf(held)
     const nodes = digests == null ? [] : await runInSlices(innerNodesInSteps(digests, file.size))
     // Digests of another state of the file are as good as none.
     const top = nodes[0]

@@ -21,19 +21,21 @@ import type {
   WatchOptions
 } from '../../../node/download/download-ports.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
+import { TaskLanes } from '../../../node/timing/task-lanes.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { SourceError } from '../../../swarm/index.ts'
-import type { KnownSource } from '../../../wire/file-message.ts'
+import { encodeFileMessage, type KnownSource, type RejectedBlock } from '../../../wire/file-message.ts'
 import { MAX_CONTROL_FRAME_BYTES } from '../../../wire/limits.ts'
 import { NoWayError } from '../reach/no-way.ts'
 import { FrameStream, isMalformed } from '../streams.ts'
 import { type ChannelOptions, costOf, FileChannel } from './file-channel.ts'
 import { FILE_PROTOCOL } from './file-server.ts'
 import { HAVE_PROTOCOL, watchPieces } from './have-streams.ts'
-import { sourceError } from './source-errors.ts'
+import { protocolFault, sourceError } from './source-errors.ts'
 
 const MAX_CHANNELS = 2
 const OPEN_TIMEOUT_MS = 10_000
+const REPORT_TIMEOUT_MS = 5_000
 /** Interrupted blocks that are kept for resuming, of all peers. */
 const MAX_BEGUN_BLOCKS = 8
 /** Streams without a session are closed after this time, ms. */
@@ -98,6 +100,8 @@ class PeerLine {
   #opening: Promise<void> | undefined
   #dialing: AbortController | undefined
   readonly #waiting = new Set<() => void>()
+  /** One at a time, because a server accepts few streams. */
+  readonly #reports = new TaskLanes<'all'>(1)
   #aliveAt = 0
   #idleTimer: NodeJS.Timeout | undefined
 
@@ -148,6 +152,25 @@ class PeerLine {
       if (fault.fault.code === 'protocol') throw fault
       return { kind: 'ended', cause: fault }
     }
+  }
+
+  /** Uses a separate stream, because hanging up on the source may reset the others. */
+  async reject(blocks: readonly RejectedBlock[]): Promise<void> {
+    using limit = timeLimit(systemClock, REPORT_TIMEOUT_MS)
+    const { signal } = limit
+    await this.#reports.run('all', async () => {
+      const frames = await this.#dial(FILE_PROTOCOL, signal)
+      try {
+        for (const rejected of blocks)
+          await frames.write(encodeFileMessage({ type: 'cancel', id: 0, rejected }), { signal })
+        await frames.close({ signal })
+        // The server closes its side when it has read them.
+        if ((await frames.read({ signal })) !== undefined) throw protocolFault('unasked')
+      } catch (error) {
+        frames.abort('failed')
+        throw error
+      }
+    })
   }
 
   leave(session: Session): void {
@@ -294,6 +317,10 @@ class Session implements BlockSession {
 
   watch(root: string, options: WatchOptions): Promise<WatchAnswer> {
     return this.#line.watch(root, options)
+  }
+
+  reject(blocks: readonly RejectedBlock[]): Promise<void> {
+    return this.#line.reject(blocks)
   }
 
   bytesRead(): number {

@@ -19,7 +19,8 @@ import {
   type FileMessage,
   type FileRefusal,
   type FileRequest,
-  type KnownSource
+  type KnownSource,
+  type RejectedBlock
 } from '../../../wire/file-message.ts'
 import { HAVE_WINDOW_BLOCKS, MAX_REQUESTS_PER_STREAM, MAX_STREAM_BYTES } from '../../../wire/limits.ts'
 import { type FrameStream, frame, StreamError } from '../streams.ts'
@@ -37,6 +38,7 @@ export interface SessionPorts {
   innerNodes(file: ServedFile): Promise<Uint8Array[]>
   directoryNode(folder: ServedFile, slots: readonly number[]): Promise<Uint8Array | undefined>
   knownSources(root: string): Promise<KnownSource[]>
+  onRejected(block: RejectedBlock): void
   /** Why streams were reset. */
   drops: Counters
   onFailure(error: unknown): void
@@ -143,6 +145,7 @@ export class FileServerSession {
     if (message.type === 'cancel') {
       this.#memory.cancel(message.id)
       this.#queue.cancel(message.id)
+      if (message.rejected !== undefined) this.#ports.onRejected(message.rejected)
       return
     }
     if (!isRequest(message)) throw new WireError({ code: 'unknown-message', field: 'frame' })

@@ -14,6 +14,7 @@ import type { FrameStream } from '../streams.ts'
 import { FileServerSession } from './file-server-session.ts'
 import { HAVE, reportPieces } from './have-streams.ts'
 import { NodeCache } from './node-cache.ts'
+import { RejectedBlocks } from './rejected-blocks.ts'
 
 export const FILE_PROTOCOL = '/p2pnode/file/1.0.0'
 /** Streams of one connection: two of a session, and two more while old ones are still ending. */
@@ -42,6 +43,14 @@ export class FileServer {
   readonly #options: FileServerOptions
   readonly #sessions = new Set<FileServerSession>()
   readonly #nodes = new NodeCache()
+  readonly #rejected = new RejectedBlocks({
+    verify: async ({ root, block }, peer) => {
+      const file = await this.#find(root, peer)
+      if (file?.has(block)) await file.verify?.(block)
+    },
+    onDropped: () => this.drops.add('too-many-rejections'),
+    onError: (error, peer) => this.#options.protocols.report(FILE, peer, error)
+  })
   #recheck: NodeJS.Immediate | undefined
   #ended = new AbortController()
   /** Why streams were reset. */
@@ -87,6 +96,7 @@ export class FileServer {
       innerNodes: file => this.#nodes.of(file),
       directoryNode: (folder, slots) => this.#nodes.at(folder, slots),
       knownSources: async root => (await knownSources?.(root, peer))?.slice(0, MAX_SOURCES) ?? [],
+      onRejected: block => this.#rejected.add(peer, block, this.#ended.signal),
       drops: this.drops,
       onFailure: error => protocols.report(FILE, peer, error)
     })

@@ -5,6 +5,7 @@
 import { Bitset } from '../../../base/bitset.ts'
 import { buildManifest, type Manifest, sha256 } from '../../../content/index.ts'
 import { Swarm } from '../../../swarm/index.ts'
+import type { RejectedBlock } from '../../../wire/file-message.ts'
 import { BLOCK_BYTES, GROUP_BYTES, MAX_BLOCKS_PER_REQUEST } from '../../../wire/limits.ts'
 import type { BlockSession, PieceOptions, Refused, SmallFile, SourcePorts } from '../download-ports.ts'
 import { PieceLog } from '../sources/piece-log.ts'
@@ -82,19 +83,19 @@ async function fetchGroup(
   const answers = files.length === 0 ? [] : await session.leaves(roots, bytesOf(files), options)
   if (answers[0]?.kind === 'refused' && answers.every(({ kind }) => kind === 'refused')) return answers[0]
   const leaves = new Map<LeafFile, Leaf>()
-  let isWrong = false
+  const wrong: RejectedBlock[] = []
   for (const [i, answer] of answers.entries()) {
     if (answer.kind === 'refused') continue
     const leaf = leafOf(answer)
     if (leaf.manifest.root === roots[i]) leaves.set(files[i] as LeafFile, leaf)
-    else isWrong = true
+    else wrong.push({ root: roots[i] as string, block: 0 })
   }
   return {
     kind: 'piece',
     bytes: leaves.values().reduce((sum, { bytes }) => sum + bytes.length, 0),
     async keep() {
       await place(leaves)
-      return isWrong ? 'wrong' : leaves.size === files.length ? 'whole' : 'partial'
+      return wrong.length > 0 ? { wrong } : leaves.size === files.length ? 'whole' : 'partial'
     }
   }
 }

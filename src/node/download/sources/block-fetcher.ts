@@ -8,7 +8,7 @@ import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import type { BlockAnswer, BlockSession, SourcePorts } from '../download-ports.ts'
 import { askHave, askManifest } from './source-answers.ts'
 import type { Source, SourcePool } from './source-pool.ts'
-import { SwarmRunner } from './swarm-runner.ts'
+import { type FetchedPiece, SwarmRunner } from './swarm-runner.ts'
 
 export interface FetcherPorts extends Omit<SourcePorts, 'files' | 'store'> {
   isInFolder: boolean
@@ -81,8 +81,8 @@ export class BlockFetcher {
         async fetch(session, block, options) {
           const answer = await session.block(cid, block, { ...options, length: lengthOf(block) })
           if (answer.kind === 'refused') return answer
-          const write = async (): Promise<'whole' | 'wrong'> =>
-            (await keep(block, answer)) ? 'whole' : 'wrong'
+          const write: FetchedPiece['keep'] = async () =>
+            (await keep(block, answer)) ? 'whole' : { wrong: [{ root: cid, block }] }
           return { kind: 'piece', bytes: answer.bytes.length, keep: write }
         }
       },

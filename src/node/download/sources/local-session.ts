@@ -38,6 +38,9 @@ export function localSession(file: ServedFile): BlockSession {
     // Small files of a folder are asked for one by one here.
     leaves: async roots => roots.map(() => ({ kind: 'refused', reason: 'not-found' })),
     watch: async () => ({ kind: 'complete' }),
+    async reject(blocks) {
+      for (const { block } of blocks) await file.verify?.(block)
+    },
     bytesRead: () => 0,
     async sources() {
       return []

@@ -6,7 +6,7 @@ import { Bitset } from '../../../base/bitset.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { sample } from '../../../base/random.ts'
 import { type Have, RateMeter, type Swarm } from '../../../swarm/index.ts'
-import type { PieceRun } from '../../../wire/file-message.ts'
+import type { PieceRun, RejectedBlock } from '../../../wire/file-message.ts'
 import { sleep } from '../../timing/timers.ts'
 import type { BlockSession, PieceOptions, Refused, SourcePorts } from '../download-ports.ts'
 import { SourceRefused } from './source-answers.ts'
@@ -26,7 +26,7 @@ const ENOUGH_SOURCES = 6
 export interface FetchedPiece {
   kind: 'piece'
   bytes: number
-  keep(): Promise<'whole' | 'partial' | 'wrong'>
+  keep(): Promise<'whole' | 'partial' | { wrong: RejectedBlock[] }>
 }
 
 export interface FetchPlan {
@@ -248,7 +248,7 @@ export class SwarmRunner {
       if (answer.kind === 'piece') {
         swarm.onReceived(peer, piece, this.#now())
         this.pump()
-        await this.#keep(source, piece, answer)
+        await this.#keep(source, session, piece, answer)
       } else if (answer.reason === 'not-found' && source.isGuest) {
         // It reported the piece, so it has just finished or stopped. It is retried shortly.
         throw new SourceRefused(answer)
@@ -265,7 +265,12 @@ export class SwarmRunner {
     this.pump()
   }
 
-  async #keep(source: Source, piece: number, { bytes, keep }: FetchedPiece): Promise<void> {
+  async #keep(
+    source: Source,
+    session: BlockSession,
+    piece: number,
+    { bytes, keep }: FetchedPiece
+  ): Promise<void> {
     const { swarm } = this.plan
     const { peer } = source
     try {
@@ -277,7 +282,9 @@ export class SwarmRunner {
         this.#pool.onGiven(source, bytes)
       } else {
         swarm.onBadBlock(peer, piece, this.#now())
+        const report = session.reject?.(outcome.wrong).catch(error => this.#ports.onError?.(error))
         this.#pool.end(peer, 'banned: bad-block')
+        if (report !== undefined) this.#pool.track(report)
       }
     } catch (error) {
       swarm.onLost(peer, piece, this.#now())

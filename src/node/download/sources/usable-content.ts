@@ -49,6 +49,7 @@ export function publicOnly(client: BlockClient): BlockClient {
         leaves: async (...request) => (await session.leaves(...request)).map(checked),
         have: (...request) => session.have(...request),
         watch: (...request) => session.watch(...request),
+        reject: async blocks => await session.reject?.(blocks),
         bytesRead: () => session.bytesRead(),
         sources: (...request) => session.sources(...request),
         close: () => session.close()

@@ -47,6 +47,7 @@ async function ask(folder: ServedFile, slots?: number[]): Promise<unknown> {
     innerNodes: file => cache.of(file),
     directoryNode: (file, path) => cache.at(file, path),
     knownSources: async () => [],
+    onRejected: () => assert.fail(),
     drops: new Counters(),
     onFailure: error => assert.ifError(error)
   }).run(stop.signal)

@@ -39,6 +39,7 @@ async function session() {
     innerNodes: async () => [],
     directoryNode: async () => undefined,
     knownSources: async () => [],
+    onRejected: () => assert.fail(),
     drops,
     onFailure: error => assert.ok(!isMalformed(error))
   })

@@ -1,0 +1,54 @@
+/**
+ * Blocks that peers claim to have received with wrong content. Each is verified locally at a bounded rate, with peers taking
+ * turns, so that false claims cost little and cannot displace true ones.
+ */
+import { setTimeout as wait } from 'node:timers/promises'
+import type { PeerKey } from '../../../base/ports.ts'
+import type { RejectedBlock } from '../../../wire/file-message.ts'
+import { MAX_BLOCKS_PER_REQUEST } from '../../../wire/limits.ts'
+
+/** After each check, which reads at most 1 MiB. */
+const PAUSE_MS = 250
+const MAX_PEERS = 64
+
+export interface RejectedBlocksPorts {
+  verify(block: RejectedBlock, peer: PeerKey): Promise<void>
+  onDropped(): void
+  onError(error: unknown, peer: PeerKey): void
+}
+
+export class RejectedBlocks {
+  readonly #ports: RejectedBlocksPorts
+  /** The first peer is next. */
+  readonly #waiting = new Map<PeerKey, RejectedBlock[]>()
+  #isRunning = false
+
+  constructor(ports: RejectedBlocksPorts) {
+    this.#ports = ports
+  }
+
+  /** @param stopped - discards all waiting blocks */
+  add(peer: PeerKey, rejected: RejectedBlock, stopped: AbortSignal): void {
+    const blocks = this.#waiting.get(peer) ?? []
+    if (blocks.some(({ root, block }) => root === rejected.root && block === rejected.block)) return
+    const isFull =
+      blocks.length === 0 ? this.#waiting.size >= MAX_PEERS : blocks.length >= MAX_BLOCKS_PER_REQUEST
+    if (isFull) return void this.#ports.onDropped()
+    this.#waiting.set(peer, [...blocks, rejected])
+    if (!this.#isRunning) void this.#run(stopped)
+  }
+
+  /** Never rejects. */
+  async #run(stopped: AbortSignal): Promise<void> {
+    this.#isRunning = true
+    for (const [peer, [first, ...rest]] of this.#waiting) {
+      this.#waiting.delete(peer)
+      if (stopped.aborted) continue
+      if (rest.length > 0) this.#waiting.set(peer, rest)
+      // Not awaited, so that a hung disk does not hold up checks on other disks.
+      this.#ports.verify(first as RejectedBlock, peer).catch(error => this.#ports.onError(error, peer))
+      await wait(PAUSE_MS, undefined, { ref: false })
+    }
+    this.#isRunning = false
+  }
+}
