@@ -19,6 +19,9 @@ const FEATURES = {
   Linux: () => process.platform === 'linux',
   // On macOS, this command is LibreSSL, which has other options.
   openssl: () => String(spawnSync('openssl', ['version']).stdout).startsWith('OpenSSL'),
+  'root and exfat-fuse': () =>
+    canMount('mkfs.exfat', 'mount.exfat-fuse', 'losetup') && existsSync('/dev/loop-control'),
+  'root and mergerfs': () => canMount('mergerfs'),
   'symbolic links': () => probe(canLink),
   'file names that are not UTF-8': () => !IS_WINDOWS && probe(acceptsAnyBytes),
   'distinct NFC and NFD names': () => probe(distinguishes('\u00e9', 'e\u0301')),
@@ -36,6 +39,17 @@ export function requires(scope: Mocha.Context | Mocha.Suite, feature: keyof type
   target.title += ` [skipped: needs ${feature}]`
   if (target === scope) target.pending = true
   else (scope as Mocha.Context).skip()
+}
+
+function canMount(...programs: string[]): boolean {
+  const isInstalled = (program: string): boolean =>
+    spawnSync('sh', ['-c', `command -v ${program}`]).status === 0
+  return (
+    process.platform === 'linux' &&
+    process.getuid?.() === 0 &&
+    existsSync('/dev/fuse') &&
+    programs.every(isInstalled)
+  )
 }
 
 /** Tries a feature in an empty folder on the disk that the tests use. */

@@ -1,0 +1,30 @@
+import assert from 'node:assert/strict'
+import { lastingOn } from '../../../src/adapters/os/disks.ts'
+import { stampOf } from '../../../src/node/holdings/stamp.ts'
+
+const FILE = { absolute: '/a', size: 5, mtimeNs: 6n, inode: 7n, birthtimeNs: 8n }
+
+describe('The stamp of a file', () => {
+  it('has the stored format, with a signed inode number', () => {
+    assert.equal(stampOf(FILE), '5-6-7-8')
+    assert.equal(stampOf({ ...FILE, inode: 2n ** 64n - 3n }), '5-6--3-8')
+  })
+
+  it('has only the size and date on a renumbered disk', () => {
+    assert.equal(stampOf({ ...FILE, isRenumbered: true }), '5-6')
+  })
+
+  const DISKS = [
+    ['ext4', 'rw', true, true],
+    ['ntfs3', 'rw', true, true],
+    ['cifs', 'rw,serverino,mapposix', true, true],
+    ['cifs', 'rw,mapposix', false, true],
+    ['fuseblk', 'rw', false, true],
+    ['fuse.sshfs', 'rw', false, true],
+    ['vfat', 'rw', false, false],
+    ['exfat', 'rw', false, false]
+  ] as const
+  for (const [type, options, inode, ctime] of DISKS)
+    it(`uses only attributes that last on ${type} (${options})`, () =>
+      assert.deepEqual(lastingOn(type, options), { inode, ctime }))
+})
