@@ -30,6 +30,7 @@ let mountPoints: string[] = []
 /** By device number. */
 let devices = new Map<number, Lasting>()
 let tableReadAt = -Infinity
+let isTableFresh = false
 
 /** Which attributes of a file are the same after its disk is mounted again. */
 export interface Lasting {
@@ -74,6 +75,14 @@ export function gateOfReal(real: string): DiskGate | undefined {
 
 /** The mount point or volume of a path without symlinks. */
 export function mountOf(real: string): string {
+  // The answer may be stored, so only consecutive calls share a reading of the table.
+  if (!isTableFresh) {
+    tableReadAt = -Infinity
+    isTableFresh = true
+    setImmediate(() => {
+      isTableFresh = false
+    })
+  }
   networkMounts()
   return (
     mountPoints.find(path => `${real}/`.startsWith(`${path}/`)) ?? VOLUME.exec(real)?.[0] ?? parse(real).root

@@ -26,6 +26,7 @@ const SCHEMA = `
   create table files (inode text not null, born text not null, cid text not null, at real not null, allowed text, is_undated integer not null);
   create unique index files_by_inode on files (inode, born, cid);
   create index files_by_cid on files (cid) where cid <> '';
+  create index numbered_files on files (born) where is_undated and length(inode) between 1 and 20;
   create table paths (key text, owner text, json text not null, primary key (key, owner)) without rowid;
   create index writers on paths (owner) where owner <> 'file';
   create table expected (cid text, download text, primary key (cid, download)) without rowid;

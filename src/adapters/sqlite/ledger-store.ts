@@ -248,6 +248,17 @@ export class SqliteLedgerStore implements LedgerStore {
     this.#database.write('delete from files where inode = ? and born = ? and cid = ?', [inode, born, cid])
   }
 
+  retireNumber(inode: string, born: string): void {
+    const retire = (where: string, ...values: string[]): boolean =>
+      this.#database.write(
+        `update or replace files set inode = '' where rowid = (select rowid from files where ${where} limit 1)`,
+        values
+      )
+    // The id of a place is longer than any number.
+    if (!retire('inode = ? and born = ?', inode, born))
+      retire('born = ? and is_undated and length(inode) between 1 and 20', born)
+  }
+
   filePath(path: string): PrivatePath | undefined {
     return this.#database
       .read<PathRow>(`${PATHS} where key = ? and owner = 'file'`, path.normalize())

@@ -17,3 +17,16 @@ export async function runInSlices<T>(steps: Iterator<void, T>): Promise<T> {
     slice = workTime()
   }
 }
+
+const BATCH_ITEMS = 256
+
+/** Works through a list in slices. The first batch runs at once. */
+export function inBatches<Item>(items: readonly Item[], work: (batch: Item[]) => void): Promise<void> {
+  function* batches(): Generator<void, void> {
+    for (let at = 0; at < items.length; at += BATCH_ITEMS) {
+      if (at > 0) yield
+      work(items.slice(at, at + BATCH_ITEMS))
+    }
+  }
+  return runInSlices(batches())
+}

@@ -8,7 +8,9 @@ import { randomUUID } from 'node:crypto'
 import { basename } from 'node:path'
 import type { Clock } from '../../../base/ports.ts'
 import type { FileFacts } from '../../holdings/ports.ts'
+import { storedInode } from '../../holdings/stamp.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
+import { inBatches } from '../../timing/run-in-slices.ts'
 import type { ShareScanner } from '../share-ports.ts'
 import { containsReal } from '../share-refusals.ts'
 import type { LedgerStore, Place } from './ports.ts'
@@ -131,24 +133,18 @@ export class Places {
   }
 
   async #check(disk: string): Promise<void> {
-    const { store, scanner } = this.#ports
-    const top = await scanner.inspect(disk)
-    this.#signal.throwIfAborted()
-    if (top === 'unreadable') return
-    const root = typeof top === 'string' ? top : `${top.inode}:${top.birthtimeNs}`
+    const { store } = this.#ports
+    const root = await this.#rootOf(disk)
+    if (root === 'unreadable') return
     const lastRoot = this.#roots.get(disk)
     let seen = await this.#examine(store.placesOn(disk, SAMPLED_FILES))
-    const isCurrent =
-      root === lastRoot &&
-      seen.every(({ place, file }) => file === undefined || numberOf(file) === place.number) &&
-      seen.some(({ file }) => file !== undefined)
-    if (
-      root === lastRoot &&
-      seen.every(sighting => this.#isAsRecorded(sighting)) &&
-      !store.hasUnexamined(disk)
-    )
-      return
-    if (!isCurrent || store.hasUnexamined(disk)) seen = await this.#examine(store.placesOn(disk))
+    const isKnown = root === lastRoot && !store.hasUnexamined(disk)
+    if (isKnown && seen.every(sighting => this.#isAsRecorded(sighting))) return
+    const present = seen.filter(({ file }) => file !== undefined)
+    const areOnlyMissing =
+      isKnown && present.length > 0 && present.every(sighting => this.#isAsRecorded(sighting))
+    if (!areOnlyMissing) seen = await this.#examine(store.placesOn(disk))
+    if ((await this.#rootOf(disk)) !== root) return await this.#check(disk)
     // An editor also gives a file another number, but not without changing its date.
     const isRenumbered =
       (lastRoot !== undefined && root !== lastRoot) ||
@@ -157,11 +153,21 @@ export class Places {
           file && place.number && numberOf(file) !== place.number && String(file.mtimeNs) === place.modified
       )
     // A download or a share may have recorded a later state meanwhile.
-    for (const { place, file } of seen)
-      if (JSON.stringify(store.placeAt(place.path)) === JSON.stringify(place))
-        this.#update(place, file, isRenumbered)
+    await inBatches(seen, batch => {
+      this.#signal.throwIfAborted()
+      for (const { place, file } of batch)
+        if (JSON.stringify(store.placeAt(place.path)) === JSON.stringify(place))
+          this.#update(place, file, isRenumbered)
+    })
     this.#roots.set(disk, root)
     await store.flush()
+  }
+
+  /** Differs between a mounted disk and its empty mount point. */
+  async #rootOf(disk: string): Promise<string> {
+    const top = await this.#ports.scanner.inspect(disk)
+    this.#signal.throwIfAborted()
+    return typeof top === 'string' ? top : `${top.inode}:${top.birthtimeNs}`
   }
 
   async #examine(places: readonly Place[]): Promise<Sighting[]> {
@@ -186,8 +192,16 @@ export class Places {
       const id = place.id || randomUUID()
       const modified = String(file.mtimeNs)
       store.putPlace({ path, id, number: numberOf(file), modified, at })
-      const { allowedIn } = store.filePath(path) ?? {}
-      if (place.id === '') store.putFile({ inode: id, born: modified, isUndated: true, at, allowedIn })
+      if (place.id !== '') return
+      // An earlier version has recorded the file by its number.
+      store.retireNumber(storedInode(file.inode), modified)
+      store.putFile({
+        inode: id,
+        born: modified,
+        isUndated: true,
+        at,
+        allowedIn: store.filePath(path)?.allowedIn
+      })
     } else {
       const name = place.isLost ? place.name : basename(path).normalize()
       this.#lose({ ...place, name, number: isRenumbered ? '' : place.number })

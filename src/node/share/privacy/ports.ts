@@ -117,6 +117,8 @@ export interface LedgerStore {
   receiptsOf(cid: string): Receipt[]
   putFile(record: PrivateFile): void
   deleteFile(record: PrivateFile): void
+  /** Removes the inode number from one undated record with this time, preferably one with this number. */
+  retireNumber(inode: string, born: string): void
 
   filePath(path: string): PrivatePath | undefined
   /** At and below a real path. */

@@ -14,6 +14,7 @@ import type { FileFacts } from '../../holdings/ports.ts'
 import { storedInode } from '../../holdings/stamp.ts'
 import type { PlacedIndex } from '../../placed/placed-index.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
+import { inBatches } from '../../timing/run-in-slices.ts'
 import { futureRealPath } from '../share-lookup.ts'
 import type { HashCache, SavedShare, ShareScanner } from '../share-ports.ts'
 import { containsReal } from '../share-refusals.ts'
@@ -212,11 +213,13 @@ export class PrivateLedger {
     const key = { kind: 'download', download: id, path } as const
     const record = this.#paths.get(key) ?? { ...key, ...receipt, shared: file && [this.#recall(file)] }
     const secrets = expected.filter(cid => !holdings.isPublic(cid))
-    this.#noteArrivals(secrets)
     this.#paths.put(record)
-    store.expect(id, secrets)
     if (destinations.follows.has(target)) this.#paths.addMissing([{ kind: 'follow', path, ...receipt }])
     this.#active.add(path)
+    await inBatches(secrets, cids => {
+      this.#noteArrivals(cids)
+      store.expect(id, cids)
+    })
     await store.flush()
   }
 
@@ -237,18 +240,21 @@ export class PrivateLedger {
       if (receipt.allowedIn !== undefined || !holdings.isSharedAt(cid, file.absolute))
         files.push({ file, cid })
     })
-    this.#noteArrivals(files.map(({ cid }) => cid))
-    this.#files.add(files, receipt, true)
-    const begun = this.#paths.byDownload.get(id)
-    // These may have been moved away meanwhile.
-    for (const cid of store.expectedBy(id))
-      if (!this.hasContent(cid)) store.putFile({ inode: '', born: '0', cid, ...receipt })
-    for (const record of begun) this.#paths.delete(record)
     const isFollow = this.#paths.get({ kind: 'follow', path: real }) !== undefined
-    if (!isFollow) {
-      for (const { file } of files) this.#paths.put({ kind: 'file', path: file.absolute, ...receipt })
-      this.#active.delete(real)
-    }
+    await inBatches(files, batch => {
+      this.#noteArrivals(batch.map(({ cid }) => cid))
+      this.#files.add(batch, receipt, true)
+      for (const { file } of isFollow ? [] : batch)
+        this.#paths.put({ kind: 'file', path: file.absolute, ...receipt })
+    })
+    await inBatches(store.expectedBy(id), cids => {
+      // These may have been moved away meanwhile.
+      for (const cid of cids)
+        if (!this.hasContent(cid)) store.putFile({ inode: '', born: '0', cid, ...receipt })
+    })
+    const begun = this.#paths.byDownload.get(id)
+    for (const record of begun) this.#paths.delete(record)
+    if (!isFollow) this.#active.delete(real)
     await store.flush()
     if (begun.length > 0 && !isFollow) this.#relax(real)
   }

@@ -1,0 +1,129 @@
+import assert from 'node:assert/strict'
+import { appendFile, rename, rm, stat, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { Scanner } from '../../src/adapters/files/index.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import { writeTree } from '../support/file-tree.ts'
+import { mountExfat } from '../support/fuse-disks.ts'
+import { requires } from '../support/platform.ts'
+import { cidOf, ShareFixture } from './share-fixture.ts'
+
+describe('A private download on an exFAT disk', function () {
+  requires(this, 'root and exfat-fuse')
+  this.timeout(60_000)
+  let resources: AsyncDisposableStack
+  let net: ShareFixture
+  let disk: Awaited<ReturnType<typeof mountExfat>>
+  const at = (path: string): string => join(disk.path, path)
+  const numberOf = async (path: string): Promise<number> => (await stat(at(path))).ino
+  async function shared(): Promise<string[]> {
+    await net.scan()
+    return net.paths
+  }
+  async function receive(name: string): Promise<void> {
+    await writeTree(at('got'), { [name]: name })
+    const path = at(`got/${name}`)
+    await net.ledger.finish({ target: path }, [{ path, cid: cidOf(name) }])
+  }
+  async function editAndMove(to: string): Promise<void> {
+    await appendFile(at('got/salary'), ' and a note')
+    await rename(at('got/salary'), at(`public/${to}`))
+  }
+  /** Afterwards, a new file in the share has the number that the download had. */
+  async function remount(): Promise<void> {
+    const number = await numberOf('got/salary')
+    await disk.replug([])
+    for (let i = 0; ; i++) {
+      await writeFile(at(`public/own ${i}`), `own ${i}`)
+      const taken = await numberOf(`public/own ${i}`)
+      assert.ok(taken <= number)
+      if (taken === number) return await rename(at(`public/own ${i}`), at('public/heir'))
+      await rm(at(`public/own ${i}`))
+    }
+  }
+  async function restart(meanwhile: () => Promise<unknown>, more = {}): Promise<void> {
+    await net.stop()
+    await meanwhile()
+    net = await ShareFixture.start({ folder: net.folder, ...more })
+  }
+
+  beforeEach(async () => {
+    resources = new AsyncDisposableStack()
+    disk = await mountExfat(resources)
+    net = await ShareFixture.start()
+    resources.defer(() => net[Symbol.asyncDispose]())
+    await writeTree(disk.path, { 'public/menu': 'menu', 'other/a': 'a', 'other/b': 'b' })
+    await receive('salary')
+    await net.shares.share(at('public'))
+    await net.scan()
+  })
+  afterEach(() => resources.disposeAsync())
+
+  it('stays withheld when it is edited, renamed and moved after a remount and a start, unlike the heir of its number', async () => {
+    const { revision } = net.ledger
+    await restart(remount)
+    assert.deepEqual([await shared(), net.ledger.revision], [['public/heir', 'public/menu'], revision])
+    await editAndMove('renamed')
+    assert.deepEqual(await shared(), ['public/heir', 'public/menu'])
+    await restart(() => disk.replug([]))
+    await appendFile(at('public/renamed'), ' and another')
+    assert.deepEqual(await shared(), ['public/heir', 'public/menu'])
+    await net.shares.share(at('public/renamed'), { withPrivate: true })
+    await restart(() => disk.replug([]))
+    assert.deepEqual(await shared(), ['public/heir', 'public/menu', 'public/renamed'])
+  })
+
+  it('gets its new number after a remount, without a scan', async () => {
+    await net.shares.unshare(at('public'))
+    await restart(async () => {}, { checkMs: 5 })
+    await net.ledger.refresh(disk.path, AbortSignal.timeout(30_000))
+    await disk.replug([])
+    const file = { ...(await new Scanner().facts(at('got/salary')))!, absolute: at('public/renamed') }
+    await eventually(() => net.ledger.has(file, ''))
+    await editAndMove('renamed')
+    await net.shares.share(at('public'))
+    assert.deepEqual(await shared(), ['public/menu'])
+  })
+
+  it('is recognised by its name when it was moved before its new number was known', async () => {
+    await receive('stays')
+    await restart(async () => {
+      await remount()
+      await editAndMove('salary')
+    })
+    assert.deepEqual(await shared(), ['public/heir', 'public/menu'])
+  })
+
+  it('keeps its number across a start without a remount', async () => {
+    await restart(() => editAndMove('renamed'))
+    assert.deepEqual(await shared(), ['public/menu'])
+  })
+
+  it('is found from its path when an earlier version has recorded it', async () => {
+    await restart(async () => {
+      const { ino, mtimeNs } = await stat(at('got/salary'), { bigint: true })
+      const record = { inode: String(ino), born: String(mtimeNs), isUndated: true, at: Date.now() }
+      for (const name of ['private.db', 'format.json', 'witnesses'])
+        await rm(net.folder.join('data', name), { recursive: true })
+      await net.folder.write('data/private-files.json', JSON.stringify([record]))
+      const path = { kind: 'file', path: at('got/salary'), at: record.at }
+      await net.folder.write('data/private-paths.json', JSON.stringify([path]))
+      await remount()
+    })
+    assert.deepEqual(await shared(), ['public/heir', 'public/menu'])
+    await editAndMove('renamed')
+    assert.deepEqual(await shared(), ['public/heir', 'public/menu'])
+  })
+
+  it('holds up neither a start, nor a share on another disk, nor a stop, when its disk does not answer', async () => {
+    await net.shares.unshare(at('public'))
+    const scanner = new (class extends Scanner {
+      override facts(path: string): ReturnType<Scanner['facts']> {
+        return path.startsWith(disk.path) ? new Promise(() => {}) : super.facts(path)
+      }
+    })()
+    await restart(async () => {}, { ports: { scanner } })
+    await net.shares.share(await writeTree(net.folder.join('local'), { a: 'a' }))
+    assert.deepEqual(await shared(), ['local/a'])
+  })
+})
