@@ -1,0 +1,147 @@
+/**
+ * The first start on the data folder of each release. `offered.json` in each fixture is what that release itself offers.
+ */
+import assert from 'node:assert/strict'
+import { readFileSync, watch } from 'node:fs'
+import { cp, mkdtemp, readFile, realpath, rm, stat, truncate } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { eventually, type ProgramRun, type TestApi } from '../../src/testnet/index.ts'
+import { remoteApi } from '../../src/testnet/process-node.ts'
+import { SmallDisk, whyNoDisks } from '../network/torture-disk.ts'
+import { type Offered, offeredBy, startAlone } from '../support/offered.ts'
+import { unpackFixture } from '../support/old-data.ts'
+import { requires } from '../support/platform.ts'
+
+const WITHIN = { within: 30_000 }
+/** The first node of each has the most downloads. */
+const RELEASES = [
+  ['0.1.0', 'data-1', ['bob']],
+  ['commit b33fc4f', 'data-2', ['author', 'holder']],
+  ['0.2.0', 'data-3', ['follower', 'author', 'founder', 'member']],
+  ['0.3.0', 'data-4', ['ben', 'ana']],
+  ['0.4.0', 'data-5', ['ben', 'ana']]
+] as const
+/** Each start continues the work of the previous one, and is killed after so many changes in the data folder. */
+const KILLED_AFTER = [1, 4, 8, 16, 32]
+/** Free space is added in these steps, KiB, until the node starts. */
+const ROOM_STEPS = [0, 32, 64, 128, 256, 512, 1_024, 2_048]
+
+for (const [release, fixture, names] of RELEASES)
+  describe(`A data folder of ${release}`, function () {
+    requires(this, 'POSIX paths')
+    this.timeout(180_000)
+    const expected: Record<string, Offered> = JSON.parse(
+      readFileSync(new URL(`../fixtures/${fixture}/offered.json`, import.meta.url), 'utf8')
+    )
+    const [first] = names
+    let resources: AsyncDisposableStack
+    let folder: string
+
+    beforeEach(async () => {
+      resources = new AsyncDisposableStack()
+      folder = await realpath(await mkdtemp(join(tmpdir(), 'p2pnode-old-')))
+      resources.defer(() => rm(folder, { recursive: true, force: true, maxRetries: 5 }))
+      await unpackFixture(fixture, folder)
+    })
+    afterEach(() => resources.disposeAsync())
+
+    function start(name: string, data = join(folder, name)): ProgramRun {
+      return resources.use(startAlone(data, join(folder, name === 'bob' ? 'downloads' : `${name}-downloads`)))
+    }
+
+    /** Also fails if anything else is offered for a moment. */
+    async function startSame(name: string, data = join(folder, name)): Promise<ProgramRun> {
+      const run = start(name, data)
+      await run.line(({ type }) => type === 'ready', WITHIN.within)
+      const seen = new Set<string>()
+      await eventually(async () => {
+        const offered = await offeredBy(data)
+        for (const cid of Object.values(offered.files)) seen.add(cid)
+        assert.deepEqual(offered, expected[name])
+      }, WITHIN)
+      assert.deepEqual(seen, new Set(Object.values(expected[name]?.files ?? {})))
+      return run
+    }
+
+    async function assertUndamaged(run: ProgramRun, data: string): Promise<TestApi> {
+      const api = await remoteApi(run, data)
+      assert.doesNotMatch((await api.status()).warnings.join('\n'), /damaged|--confirm/)
+      return api
+    }
+
+    it('offers and withholds the same files, with the same cids', async () => {
+      for (const name of names) {
+        const run = await startSame(name)
+        await assertUndamaged(run, join(folder, name))
+        await run.end('SIGTERM')
+      }
+      await assertUndamaged(await startSame(first), join(folder, first))
+    })
+
+    it('does so after starts that were killed', async () => {
+      const data = join(folder, first)
+      for (let changes of KILLED_AFTER) {
+        const { promise: isDue, resolve } = Promise.withResolvers<void>()
+        const watcher = watch(data, () => --changes <= 0 && resolve())
+        const run = start(first)
+        await Promise.race([isDue, run.line(({ type }) => type === 'ready', WITHIN.within)]).finally(() =>
+          watcher.close()
+        )
+        await run.end('SIGKILL')
+      }
+      await assertUndamaged(await startSame(first), data)
+    })
+
+    it('offers nothing else while the disk is too full, and the same once there is room', async function () {
+      const why = await whyNoDisks()
+      if (why !== undefined) {
+        ;(this.test as Mocha.Test).title += ` [skipped: ${why}]`
+        this.skip()
+      }
+      const disk = resources.use(await SmallDisk.mount(join(folder, 'disk'), 0))
+      const [data, ballast] = [join(folder, 'disk/data'), join(folder, 'disk/ballast')]
+      await cp(join(folder, first), data, { recursive: true })
+      await disk.fill()
+      for (const kib of ROOM_STEPS) {
+        await truncate(ballast, (await stat(ballast)).size - kib * 1_024)
+        const run = start(first, data)
+        const [ready] = await Promise.allSettled([run.line(({ type }) => type === 'ready', WITHIN.within)])
+        if (ready.status === 'fulfilled') {
+          const { files } = await eventually(() => offeredBy(data), WITHIN)
+          assert.partialDeepStrictEqual(expected[first]?.files, files)
+          await run.end('SIGKILL')
+          break
+        }
+        assert.equal((await run.ended).code, 6)
+      }
+      await rm(ballast)
+      await assertUndamaged(await startSame(first, data), data)
+    })
+
+    if (fixture === 'data-5')
+      it('keeps its tags, its follow and its reshares, and gives a stranger no private download', async () => {
+        const startApi = async (name: string) => await remoteApi(await startSame(name), join(folder, name))
+        const ben = await startApi('ben')
+        const run = start('stranger')
+        await run.line(({ type }) => type === 'ready', WITHIN.within)
+        const stranger = await remoteApi(run, join(folder, 'stranger'))
+        const { addresses, peerId } = await ben.status()
+        await stranger.connect(addresses[0] as string)
+        const files = (await stranger.browse(peerId)).filter(({ mime }) => mime !== 'inode/directory')
+        assert.deepEqual(Object.fromEntries(files.map(({ path, cid }) => [path, cid])), expected.ben?.files)
+        const { path } = await stranger.get({ target: expected.ben?.files['river.bin'] as string })
+        assert.ok((await readFile(path)).equals(await readFile(join(folder, 'films/river.bin'))))
+
+        await (await startApi('ana')).connect(addresses[0] as string)
+        await cp(join(folder, 'maps/north.txt'), join(folder, 'album/north.txt'))
+        await eventually(async () => {
+          const { hits } = await ben.search('herons')
+          assert.deepEqual(hits.flatMap(({ name }) => name.match(/.*\.mp3/) ?? []).sort(), [
+            '01.mp3',
+            '02.mp3'
+          ])
+          assert.equal(await readFile(join(folder, 'ben-downloads/album/north.txt'), 'utf8'), 'the north\n')
+        }, WITHIN)
+      })
+  })

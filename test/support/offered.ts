@@ -1,0 +1,42 @@
+/**
+ * What a data folder offers and withholds, read through the API that every release has.
+ */
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { Share } from '../../src/node/api/api.ts'
+import { ProgramRun } from '../../src/testnet/index.ts'
+
+/** By name: a share's audience, its cid and its numbers of offered and withheld files. By path: the cid of each public file. */
+export interface Offered {
+  shares: Record<string, string>
+  files: Record<string, string>
+}
+
+/** Starts a node that is alone on loopback. @param program - of another release */
+export function startAlone(data: string, downloads: string, program?: string): ProgramRun {
+  const own = ['--data', data, '--downloads', downloads, '--listen', '/ip4/127.0.0.1/tcp/0']
+  const alone = ['--api', '127.0.0.1:0', '--no-lan', '--no-dht', '--no-dial']
+  return new ProgramRun(['start', '--json', ...own, ...alone], { program })
+}
+
+/** @throws while a share is being scanned */
+export async function offeredBy(data: string): Promise<Offered> {
+  const { url, token } = JSON.parse(await readFile(join(data, 'api.json'), 'utf8'))
+  async function get<Answer>(route: string): Promise<Answer> {
+    const headers = { authorization: `Bearer ${token}` }
+    return (await (
+      await fetch(`${url}/api/v1${route}`, { headers, signal: AbortSignal.timeout(30_000) })
+    ).json()) as Answer
+  }
+  const { shares } = await get<{ shares: Share[] }>('/shares')
+  const { entries } = await get<{ entries: Array<{ path: string; cid: string; mime: string }> }>('/entries')
+  if (shares.some(({ state }) => state !== 'ready')) throw new Error(`not ready: ${JSON.stringify(shares)}`)
+  return {
+    shares: Object.fromEntries(
+      shares.map(({ name, to, cid, hashed, errors }) => [name, `${to} ${cid} ${hashed} ${errors.length}`])
+    ),
+    files: Object.fromEntries(
+      entries.flatMap(({ path, cid, mime }) => (mime === 'inode/directory' ? [] : [[path, cid]]))
+    )
+  }
+}
