@@ -19,7 +19,7 @@ COPY --from=build /app/bin ./bin
 RUN mkdir -p /data /downloads && chown node:node /data /downloads
 # P2PNODE_IMAGE: the node prints commands for people, and they go through Docker.
 ENV NODE_ENV=production P2PNODE_DATA=/data P2PNODE_DOWNLOADS=/downloads P2PNODE_IMAGE=p2pnode
-ENV NODE_OPTIONS=--max-semi-space-size=8
+ENV NODE_OPTIONS=--max-semi-space-size=8 MALLOC_ARENA_MAX=2
 USER node
 VOLUME ["/data", "/downloads"]
 EXPOSE 4801 4801/udp

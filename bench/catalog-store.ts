@@ -1,12 +1,15 @@
 /**
- * A process that fills a store with own entries as the node does, reopens it, and asks it: one line of JSON.
+ * A process that fills a file index with invented rows, reopens it, and asks it: one line of JSON.
  */
+
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { performance } from 'node:perf_hooks'
-import { setImmediate as turn } from 'node:timers/promises'
-import { SqliteEntryStore } from '../src/adapters/sqlite/index.ts'
-import { OwnCatalog, parseQuery } from '../src/catalog/index.ts'
+import { SqliteFileIndex } from '../src/adapters/sqlite/index.ts'
+import { parseQuery } from '../src/catalog/index.ts'
+import { Announced } from '../src/node/library/announced.ts'
+import { Library } from '../src/node/library/library.ts'
+import type { NewRow } from '../src/node/library/ports.ts'
 import { StoreSearch } from '../src/search/index.ts'
 import { Names, wordNumber } from './names.ts'
 import { Times } from './times.ts'
@@ -18,48 +21,50 @@ interface QueryFigures {
   hits: number
 }
 
-const BATCH = 250
+const BATCH = 5_000
 const QUERIES = 200
 
 const [folder = '', count = '100000'] = process.argv.slice(2)
 const entries = Number(count)
-const path = join(folder, `catalogue-${entries}.db`)
+const path = join(folder, `files-${entries}.db`)
 const self = '12D3KooWBench'
-const seal = { seal: async (payload: Uint8Array) => payload, open: async () => undefined }
-const open = () => {
-  const store = new SqliteEntryStore(path)
-  return { store, own: new OwnCatalog({ self, nickname: 'bench', store, seal, ttlS: 60, lastSeq: 0 }) }
+const section = { id: 'bench', name: 'share', root: '/share' }
+const onError = (error: unknown): never => {
+  throw error
+}
+const open = (): SqliteFileIndex => new SqliteFileIndex(path, { now: Date.now, onError, onCorrupt: onError })
+
+const names = new Names(1)
+function rowAt(i: number): NewRow {
+  const { path, cid, mime, size, modified } = names.entry(i)
+  const file = {
+    absolute: `/${path}`,
+    size,
+    mtimeNs: BigInt(modified) * 1_000_000n,
+    inode: BigInt(i),
+    birthtimeNs: 0n
+  }
+  return { path: path.slice(path.indexOf('/') + 1), cid, mime, file, since: null, isMusic: false }
 }
 
 const filling = open()
-const names = new Names(1)
-const steps = new Times()
-const step = async (run: () => void): Promise<void> => {
-  steps.measure(run)
-  await turn()
-}
 const began = performance.now()
-for (let i = 0; i < entries; ) {
-  // As while a large share is hashed: changes come, and go into pages now and then, the less often the more there are.
-  const until = Math.min(entries, i + Math.max(200 * BATCH, i / 2))
-  while (i < until) {
-    const some = Array.from({ length: Math.min(BATCH, entries - i) }, (_, k) => names.entry(i + k))
-    i += some.length
-    await step(() => void filling.own.change(some, []))
-  }
-  let more = true
-  const settle = (): void => {
-    more = filling.own.settle()
-  }
-  while (more) await step(settle)
-}
+for (let i = 0; i < entries; i += BATCH)
+  await filling.write(
+    section,
+    Array.from({ length: Math.min(BATCH, entries - i) }, (_, k) => rowAt(i + k)),
+    []
+  )
+await filling.updatePages({ sections: [section.id], blocked: [], keep: [] })
 const fillMs = performance.now() - began
-await filling.store.close()
+await filling.close()
 
 const reopening = performance.now()
-const { store, own } = open()
+const index = open()
 const reopenMs = performance.now() - reopening
-if (own.files !== entries) throw new Error(`${own.files} entries came back instead of ${entries}`)
+const library = new Library({ self, index, isBlocked: () => false, onError })
+const store = new Announced({ self, library, index, blockedCids: () => [], onChanged: () => {} })
+library.add({ id: section.id, terms: { audience: 'all' }, isShown: true, listing: 'whole', listed: () => [] })
 
 const queries = {
   rare: (i: number) => wordNumber(20_000 + 97 * i),
@@ -96,15 +101,10 @@ console.log(
   JSON.stringify({
     entries,
     perSecond: Math.round((entries / fillMs) * 1_000),
-    workingS: steps.cpuSum / 1_000,
-    stepP99: steps.wall(0.99),
-    stepMax: steps.wall(1),
-    stepCpuP99: steps.cpu(0.99),
-    stepCpuMax: steps.cpu(1),
     reopenMs,
     times,
     megabytes: statSync(path).size / 1e6,
     rss: process.memoryUsage.rss() / 1e6
   })
 )
-await store.close()
+await index.close()

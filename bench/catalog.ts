@@ -15,11 +15,6 @@ const FILES_PER_FOLDER = 1_000
 interface StoreFigures {
   entries: number
   perSecond: number
-  workingS: number
-  stepP99: number
-  stepMax: number
-  stepCpuP99: number
-  stepCpuMax: number
   reopenMs: number
   times: Record<string, { p50: number; p99: number; cpuP99: number; hits: number }>
   megabytes: number
@@ -61,11 +56,9 @@ export async function main(args: string[]): Promise<void> {
 }
 
 function printStore(figures: StoreFigures): void {
-  const { entries, perSecond, workingS, reopenMs, times, megabytes, rss } = figures
+  const { entries, perSecond, reopenMs, times, megabytes, rss } = figures
   console.log(`| ${entries.toLocaleString('en')} own entries | |\n| --- | --- |`)
-  row('put, settled into pages', `${perSecond.toLocaleString('en')}/s, ${workingS.toFixed(1)} s of CPU`)
-  row('steps, p99 / max', `${ms(figures.stepP99)} / ${ms(figures.stepMax)}`)
-  row('steps in CPU time, p99 / max', `${ms(figures.stepCpuP99)} / ${ms(figures.stepCpuMax)}`)
+  row('put, settled into pages', `${perSecond.toLocaleString('en')}/s`)
   row('opened again', ms(reopenMs))
   for (const [kind, { p50, p99, cpuP99, hits }] of Object.entries(times)) {
     row(

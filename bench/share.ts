@@ -11,7 +11,7 @@ import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { openClient } from '../src/client/client.ts'
-import { Lan, type ProcessNode } from '../src/testnet/index.ts'
+import { eventually, Lan, type ProcessNode } from '../src/testnet/index.ts'
 import { printTable, scratch } from './lines/lab.ts'
 import { machine } from './machine.ts'
 import { type Cost, costOf, Meter } from './meter.ts'
@@ -24,6 +24,7 @@ import { quietNode } from './transfer/nodes.ts'
 const POLL_MS = 100
 /** Between two searches, so that no rate limit applies. */
 const PAUSE_MS = 1_000
+const FIRST_FETCH_MS = 600_000
 const STARTS = ['first start', 'restart']
 const QUERIES = {
   'a rare word': RARE_WORD,
@@ -112,7 +113,8 @@ async function measureNode(
         `p50 / p99 / longest: API ${api}, search by a peer ${searches}`
       )
     }
-    await measure(start, settled(owner), () => costOf(owner.pid))
+    const fetching = start === 'restart' && measureFirstFetch(asker, owner, report)
+    await Promise.all([measure(start, settled(owner), () => costOf(owner.pid)), fetching])
     const [{ hashed = 0, errors = [] } = {}] = await owner.shares()
     if (hashed !== files || errors.length > 0)
       throw new Error(`${hashed} files are shared: ${errors[0]?.message}`)
@@ -144,6 +146,24 @@ async function timesDuring(
   do times.push((await timed(ask))[0])
   while (!(await Promise.race([ended, wait(pauseMs, false)])))
   return `${both(times)} / ${ms(Math.max(...times))}`
+}
+
+async function measureFirstFetch(asker: ProcessNode, owner: ProcessNode, report: Report): Promise<void> {
+  const [tookMs] = await timed(() =>
+    eventually(
+      async () => {
+        const [hit] = (await asker.search({ text: RARE_WORD })).hits
+        return hit !== undefined && (await asker.get({ target: hit.cid }))
+      },
+      { within: FIRST_FETCH_MS }
+    )
+  )
+  report(
+    'find and fetch after the restart',
+    tookMs,
+    undefined,
+    `the share is ${(await owner.shares())[0]?.state}`
+  )
 }
 
 async function measureRequests(asker: ProcessNode, owner: ProcessNode, report: Report): Promise<void> {

@@ -1,7 +1,6 @@
 export { AllEntries } from './all-entries.ts'
 export { AnnounceBudget } from './announce-budget.ts'
 export { bytesOf, CACHE_LIMITS, type CacheLimits, PAGE_BYTES } from './cache-size.ts'
-export { EntrySieve } from './entry-sieve.ts'
 export { QueryError } from './errors.ts'
 export {
   type HeadVerdict,
@@ -11,7 +10,7 @@ export {
   withTaggedUncached
 } from './known-catalog.ts'
 export { matchingOffers } from './matching-offers.ts'
-export { OwnCatalog, type PageList, type Published } from './own-catalog.ts'
+export { fitsPage, OwnCatalog, type PageList, type Published } from './own-catalog.ts'
 export type {
   AnnounceTopic,
   CatalogLinks,
@@ -20,7 +19,9 @@ export type {
   FoundOffers,
   HeadSeal,
   Offer,
+  OwnPages,
   PageFacts,
+  PageSet,
   SearchRange,
   TopicVerdict
 } from './ports.ts'
@@ -41,8 +42,6 @@ export {
 export { rank } from './ranking.ts'
 export { type IdRange, stepSearch } from './search-cursor.ts'
 export { HeadOpener } from './signed-head.ts'
-export { searchWithTags, type TagSearch } from './tag-search.ts'
-export type { RefusedEntry } from './waiting-changes.ts'
 export { wireWordsOf } from './wire-words.ts'
 export { BLOCK_ENTRIES, filterOf, filterTest, type WordFilter } from './word-filter.ts'
 export { plainText, queryWordsOf, wordsOf } from './words.ts'

@@ -109,17 +109,6 @@ export class PageTree {
     return countTouched(this.#root, lastOfEach([...keyed]), 0)
   }
 
-  /** How many of these changes, which are sorted by key, belong to the same page as the first. */
-  countInFirstPage(sorted: readonly KeyedChange[]): number {
-    let items = sorted
-    for (let node = this.#root, depth = 0; node.kind === 'split' && items.length > 0; depth++) {
-      const middle = splitAt(items, depth)
-      if (middle > 0) items = items.slice(0, middle)
-      node = middle > 0 ? node.left : node.right
-    }
-    return items.length
-  }
-
   /** Pages in order of their keys. */
   get pages(): readonly PageRef[] {
     return this.#pages

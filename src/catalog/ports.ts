@@ -42,7 +42,7 @@ export interface PageFacts {
 }
 
 /**
- * Entries of this node and of others, kept in pages: the unit in which they come, go and are paid for.
+ * Entries of other providers, kept in pages: the unit in which they come, go and are paid for.
  * The same page hash under two providers is two pages. Page hashes are hex.
  *
  * An entry that comes with a second page of its provider - the same object, or one that `page` gave - moves there: it is
@@ -57,8 +57,6 @@ export interface EntryStore {
   facts(provider: PeerKey): PageFacts[]
   /** Entries of one page in the order they were put, or undefined. */
   page(provider: PeerKey, hash: string): readonly Entry[] | undefined
-  /** Hash of the page that an equal entry of `provider` was put with last, or undefined. */
-  locate(provider: PeerKey, entries: readonly Entry[]): Array<string | undefined>
   /** The matches among a bounded number of candidates, those stored last first; at the end, those stored since the search began. An entry keeps its position while it is stored. */
   search(query: ParsedQuery, range: SearchRange): FoundOffers
   /** Offers of one cid. If there are thousands, some may be left out, but no provider. */
@@ -67,6 +65,16 @@ export interface EntryStore {
   count(provider?: PeerKey): number
   /** What `run` puts and drops is written together, which is quicker, and survives a crash together or not at all. */
   batch<Result>(run: () => Result): Result
+}
+
+/** Pages in the order of their keys. `files`: all entries; `folders`: those that are folders; `bytes`: the sum of their sizes. */
+export type PageSet = ReadonlyArray<{ hash: string; files: number; bytes: number; folders: number }>
+
+/** This node's public entries, in pages. */
+export interface OwnPages {
+  /** Builds the pages that have changed. @param keep - hashes of earlier pages that must stay readable */
+  update(keep: string[]): Promise<PageSet>
+  page(hash: string): Uint8Array | undefined
 }
 
 /** Signs and checks heads. The adapter uses libp2p's signed envelopes. */

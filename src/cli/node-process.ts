@@ -7,7 +7,7 @@ import { dirname } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { readApiFile } from '../adapters/http/api-file.ts'
 import { freeBytes } from '../adapters/os/free-space.ts'
-import { HEAP_FLAG, spawn } from '../adapters/os/programs.ts'
+import { ALLOCATOR, HEAP_FLAG, spawn } from '../adapters/os/programs.ts'
 import type { ApiClient } from '../client/client.ts'
 import { CliError } from '../client/errors.ts'
 import { EXIT } from '../client/exit-codes.ts'
@@ -42,7 +42,7 @@ export async function spawnNode(
   const node = spawn(process.execPath, [HEAP_FLAG, PROGRAM, 'start', `--log-file=${path}`, ...args], {
     cwd: dataFolder,
     detached: true,
-    env: { ...process.env, ...variables },
+    env: { ...ALLOCATOR, ...process.env, ...variables },
     // What ends the program itself, such as a lack of memory, is in the log, too.
     stdio: ['ignore', 'ignore', log.fd],
     windowsHide: true,

@@ -78,6 +78,10 @@ export class ShardTree {
   }
 }
 
+export function slotAt(name: string, level: number): number {
+  return hashAt(name, level, undefined)[level % HASH_LEVELS] as number
+}
+
 function emptyShard(): Shard {
   return { slots: '', children: [], digest: undefined, dagSize: 0 }
 }

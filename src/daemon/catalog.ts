@@ -1,5 +1,5 @@
 /**
- * The catalog: where entries are kept, and how it is kept in step with the neighbours.
+ * The file index, the library that reads it, and the catalog that is kept in step with the neighbours.
  */
 
 import { isOnNetworkDisk, SeqFile } from '../adapters/files/index.ts'
@@ -7,20 +7,23 @@ import { GossipAnnounceTopic } from '../adapters/libp2p/announce/announce-topic.
 import { CatalogExchange } from '../adapters/libp2p/announce/catalog-exchange.ts'
 import { EnvelopeSeal } from '../adapters/libp2p/announce/envelope.ts'
 import { ipOf } from '../adapters/libp2p/host/addresses.ts'
-import { SqliteEntryStore } from '../adapters/sqlite/index.ts'
+import { SqliteEntryStore, SqliteFileIndex } from '../adapters/sqlite/index.ts'
 import { reasonOf, type Warning } from '../base/reasons.ts'
 import { AllEntries } from '../catalog/index.ts'
 import { CatalogSync, type CatalogSyncInit } from '../node/announce/catalog-sync.ts'
+import { Announced } from '../node/library/announced.ts'
+import { Library } from '../node/library/library.ts'
 import { AccessRequests } from '../node/peers/access-requests.ts'
 import { authorOf } from '../node/replicas/replica-name.ts'
 import type { Feature } from './feature.ts'
 import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
-import type { Offers } from './offers.ts'
 
 const UNSAVED = 'the catalog cannot be saved, and is kept in memory'
 
 export interface CatalogParts extends Feature {
+  index: SqliteFileIndex
+  library: Library
   store: AllEntries
   sync: CatalogSync
 }
@@ -28,55 +31,46 @@ export interface CatalogParts extends Feature {
 export async function openCatalog(
   context: NodeContext,
   network: Network,
-  offers: Offers,
   browseRestricted: CatalogSyncInit['browseRestricted']
 ): Promise<CatalogParts> {
   const { self, nickname, privateKey, inData, events, clock, log, closing } = context
   const { host, links, access, protocols } = network
   const isBlocked = (id: string): boolean => access.isBlocked(id)
   const onTrouble = (err: unknown): void => log.warn({ err }, UNSAVED)
-  let isOpen = false
-  const onLost =
-    (refill: () => void | Promise<void>) =>
-    (path: string, err: unknown): void => {
-      context.onCorrupt(path, err)
-      if (!isOpen) return
-      // Not at once: it may be found out in the middle of a change.
-      setImmediate(async () => {
-        try {
-          await refill()
-        } catch (err) {
-          log.error({ err }, 'catalog')
-        }
-      })
-    }
+  const onError = (err: unknown): void => log.warn({ err }, 'file index')
   const onNetwork = isOnNetworkDisk(context.dataFolder)
-  // A temporary node must not announce the entries of earlier runs.
   const { temporary = false, cachedEntries } = context.options
-  const own = temporary
-    ? SqliteEntryStore.inMemory()
-    : new SqliteEntryStore(inData('catalogue.db'), {
-        onNetwork,
-        onCorrupt: onLost(() => catalog.rebuild(offers.all(offer => offer.announced?.()))),
-        onTrouble
-      })
-  closing.defer(async () => await own.close())
+  const index = new SqliteFileIndex(inData('files.db'), {
+    onNetwork,
+    now: () => clock.now(),
+    onCorrupt: context.onCorrupt,
+    onError
+  })
+  closing.defer(async () => await index.close())
+  await index.importFrom(context.dataFolder)
+  const library = new Library({ self, index, isBlocked, onError })
+  const own: Announced = new Announced({
+    self,
+    library,
+    index,
+    blockedCids: () => access.blocks.list().flatMap(({ kind, target }) => (kind === 'cid' ? target : [])),
+    onChanged(count, isWithdrawal) {
+      catalog.onChanged(count, isWithdrawal)
+      context.notify(on => on.ownEntries?.())
+    }
+  })
   const others = new SqliteEntryStore(inData('others.db'), {
     durable: false,
     onNetwork,
-    onCorrupt: onLost(() => catalog.restock()),
+    onCorrupt(path, err) {
+      context.onCorrupt(path, err)
+      // Not at once: it may be found out in the middle of a change.
+      setImmediate(() => catalog.restock())
+    },
     onTrouble
   })
   closing.defer(async () => await others.close())
-  isOpen = true
-  const store: AllEntries = new AllEntries({
-    self,
-    own,
-    others,
-    isBlocked,
-    isWithdrawn: entry => catalog.isWithdrawn(entry),
-    tags: () => offers.all(offer => offer.publicTags?.())[0]
-  })
+  const store = new AllEntries({ self, own, others, isBlocked })
 
   const seqFile = new SeqFile(inData('seq.json'), { onCorrupt: context.onCorrupt })
   const exchange = new CatalogExchange({
@@ -85,7 +79,7 @@ export async function openCatalog(
     hasLibrary: peer => links.factsOf(peer)?.hasLibrary === true,
     protocols
   })
-  const catalog = new CatalogSync({
+  const catalog: CatalogSync = new CatalogSync({
     self,
     nickname,
     own,
@@ -106,8 +100,9 @@ export async function openCatalog(
       context.notify(on => on.entries?.(provider, shown))
     },
     onHints: (provider, entries) => context.notify(on => on.hints?.(provider, entries)),
-    listing: () => offers.all(offer => offer.listing?.()).find(state => state !== 'whole') ?? 'whole',
-    taggedShares: () => offers.all(offer => offer.taggedShares?.()),
+    listing: () => own.listing(),
+    taggedShares: () => own.taggedShares(),
+    isUndecided: () => own.isUndecided(),
     browseRestricted,
     onError: err => log.debug({ err }, 'catalog')
   })
@@ -123,23 +118,27 @@ export async function openCatalog(
     nicknameOf: peer => links.nickname(peer) ?? catalog.nickname(peer) ?? network.members?.nicknameOf(peer)
   })
   return {
+    index,
+    library,
     store,
     sync: catalog,
     api: {
       access: requests,
-      entries: () => catalog.entries().filter(entry => authorOf(entry) === undefined)
+      entries: () => own.entries().filter(entry => authorOf(entry) === undefined)
     },
     on: {
       event(event) {
         if (event.type === 'neighbour:joined') catalog.onNeighbourJoined(event.peerId)
         if (event.type === 'neighbour:left') catalog.onNeighbourLeft(event.peerId)
       },
-      access: block =>
-        block && catalog.onBlocksChanged(block.kind === 'peer' ? [block.target] : (block.peers ?? []))
+      access(block) {
+        if (block?.kind === 'cid') own.onBlocksChanged()
+        if (block) catalog.onBlocksChanged(block.kind === 'peer' ? [block.target] : (block.peers ?? []))
+      }
     },
     services: { protocols: [exchange], work: [catalog] },
     stats: () => ({ exchange: exchange.counts.toJSON(), catalogue: catalog.stats() }),
-    warnings: () => [...catalog.warnings(), ...diskWarnings(own.trouble ?? others.trouble)]
+    warnings: () => [...catalog.warnings(), ...diskWarnings(index.trouble ?? others.trouble)]
   }
 }
 

@@ -40,7 +40,7 @@ export async function createCore(lasting: Lasting, run: Run): Promise<Core> {
   // Discover
   const { context, network } = await openNetwork(lasting, run)
   // Announce
-  const catalog = await openCatalog(context, network, offers, (peer, signal) =>
+  const catalog = await openCatalog(context, network, (peer, signal) =>
     restricted.listings.browse(peer, signal)
   )
   const restricted: Restricted = createRestricted(context, network, catalog)

@@ -30,6 +30,8 @@ interface Reactions {
   /** Blocks, trust or members have changed. @param block - the one that was added, removed or extended */
   access(block?: Block): void
   group(change: MembershipChange): void
+  /** This node's public entries have changed. */
+  ownEntries(): void
   /** Entries of others were learned. */
   entries(provider: PeerKey, entries: readonly Entry[]): void
   /** Unsigned entries of a provider that is not cached. */

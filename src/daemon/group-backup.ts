@@ -5,7 +5,7 @@
  */
 
 import { existsSync } from 'node:fs'
-import { readdir, readFile, rm } from 'node:fs/promises'
+import { readdir, readFile } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
 import { privateKeyFromProtobuf, privateKeyToProtobuf } from '@libp2p/crypto/keys'
 import type { PeerStore } from '@libp2p/interface'
@@ -42,7 +42,7 @@ import { listingPaths, pathsListedIn } from '../node/share/privacy/released-reco
 import { futureRealPath } from '../node/share/share-lookup.ts'
 import type { PublishedStore, SavedShare } from '../node/share/share-ports.ts'
 import { isInside } from '../node/share/share-refusals.ts'
-import { inData, type StateName, withCompanions } from '../node/stored-state.ts'
+import { inData, type StateName } from '../node/stored-state.ts'
 import { GroupFolder } from './group-folder.ts'
 import { ledgerStoreIn } from './ledger-store.ts'
 import type { Log } from './options.ts'
@@ -395,7 +395,6 @@ export class GroupBackups {
   }
 
   async #replaceIdentity(key: Uint8Array): Promise<void> {
-    await forgetOwnCatalog(this.#data)
     await writeAtomically(this.#in('key'), key, { durable: true })
   }
 
@@ -449,11 +448,6 @@ export class GroupBackups {
   #in(name: StateName): string {
     return inData(this.#data, name)
   }
-}
-
-/** Before the identity changes: the entries are filed under the former PeerId. The shares fill it again. */
-export async function forgetOwnCatalog(data: string): Promise<void> {
-  for (const path of withCompanions(inData(data, 'catalogue.db'))) await rm(path, { force: true })
 }
 
 async function memberAddresses(group: Membership, self: PeerKey, peers: PeerStore): Promise<string[]> {

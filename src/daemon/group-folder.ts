@@ -195,7 +195,6 @@ export class GroupFolder {
     await withheld.save([
       ...new Set([...(await withheld.load()), ...configured, ...shares.map(({ path }) => path)])
     ])
-    for (const name of namesIn('announced')) await this.#delete(name)
     for (const path of namesIn('served').flatMap(name => withCompanions(this.#in(name)))) {
       if (!existsSync(path)) continue
       const archived = join(archive, basename(path))

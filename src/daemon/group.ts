@@ -2,7 +2,6 @@
  * Wires groups.
  */
 
-import { existsSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
 import type { PrivateKey } from '@libp2p/interface'
 import { peerIdFromPrivateKey, peerIdFromString } from '@libp2p/peer-id'
@@ -36,7 +35,7 @@ import { GroupTrash } from '../node/group-folders/group-trash.ts'
 import { inData } from '../node/stored-state.ts'
 import type { Base } from './downloads.ts'
 import type { Feature } from './feature.ts'
-import { forgetOwnCatalog, GroupBackups } from './group-backup.ts'
+import { GroupBackups } from './group-backup.ts'
 import { GroupFolder } from './group-folder.ts'
 import { dhtNodes } from './members.ts'
 import { type Network, peerOf } from './network.ts'
@@ -58,7 +57,6 @@ export async function openIdentity(
   log: Log
 ): Promise<{ privateKey: PrivateKey; group: Membership | undefined }> {
   const folder = new GroupFolder(data.path)
-  if (!existsSync(inData(data.path, 'key'))) await forgetOwnCatalog(data.path)
   const saved = await folder.settle(data, configuredShares, log)
   const privateKey = await loadIdentity(inData(data.path, 'key'))
   if (saved === undefined) return { privateKey, group: undefined }

@@ -12,7 +12,6 @@ import { DownloadedFiles } from '../node/listings/downloaded-files.ts'
 import { GroupFolderFiles } from '../node/listings/group-folder-files.ts'
 import { Listings } from '../node/listings/listings.ts'
 import { PeerFolders } from '../node/listings/peer-folders.ts'
-import { folderPage } from '../node/share/entries/folder-pages.ts'
 import type { SourceError } from '../swarm/index.ts'
 import type { Base } from './downloads.ts'
 import type { Feature } from './feature.ts'
@@ -67,11 +66,7 @@ export function createListings(base: Omit<Base, 'fetching'>): Listed {
   const peerFolders = new PeerFolders({
     clock,
     self,
-    ownPage: request =>
-      folderPage(
-        base.offers.all(offer => offer.listedTo?.()),
-        request
-      ),
+    ownPage: request => catalog.library.list(request.publicOnly ? 'account' : 'owner', request),
     reach,
     list: (...request) => library.list(...request),
     wholeList: (peer, options) => catalog.sync.browse(peer, options),

@@ -36,7 +36,7 @@ export function createReplicas(base: Base, added: IncomingFiles): Feature {
   const onDebug = (err: unknown, what: string): void => log.debug({ err }, `replicas: ${what}`)
   const scanner = new Scanner()
   const proofs = new BlockProofs({ clock, client: search.client, own, self, random, onDebug })
-  const entries = new ReplicaEntries(transfer.entries, mimeType)
+  const entries = new ReplicaEntries(catalog.index, mimeType, onError)
   const copies = new HeldCopies({
     disk: new DiskCopyFolders(inData('replicas'), self),
     reserveMs: options.replicaTimes?.reserveMs ?? REPLICA_DEFAULTS.reserveMs,
@@ -44,7 +44,7 @@ export function createReplicas(base: Base, added: IncomingFiles): Feature {
     holdings: own,
     folders: base.folders,
     hasher: transfer.hashPool,
-    cache: transfer.hashCache,
+    cache: catalog.index,
     scanner,
     entries,
     onError
@@ -106,7 +106,7 @@ export function createReplicas(base: Base, added: IncomingFiles): Feature {
     encrypted: new EncryptedCopies({ added, files, scanner, keys, random }),
     linkTo: async cid => (await targets.link(cid)).plainLink
   })
-  base.offers.add({ announced: () => entries.all(), listedTo: peer => (peer ? entries.listed() : []) })
+  catalog.library.add(entries)
   for (const peer of options.pledge?.peers ?? []) access.named.add(peer)
   const serve = async (): Promise<void> => {
     await replicas.serve()

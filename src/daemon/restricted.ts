@@ -56,24 +56,15 @@ export function serveRestricted({
   restricted: { streams },
   shares,
   search,
-  offers
+  catalog: { library }
 }: Base): Feature {
   const { events, clock, log } = context
   const { host, access } = network
   const onError = (err: unknown): void => log.debug({ err }, 'restricted shares')
-  const answers = new ListingAnswers({
-    entriesFor: (peer, query) =>
-      Iterator.from(shares.content.restrictedFor(peer, query)).map(group =>
-        group.filter(({ cid }) => !access.isBlocked(cid))
-      ),
-    tagsFor: peer => offers.all(offer => offer.restrictedTags?.(peer))[0],
-    budget: search.answerBudget,
-    clock,
-    onError
-  })
+  const answers = new ListingAnswers({ library, budget: search.answerBudget, clock })
   streams.serve(
     (...request) => answers.answer(...request),
-    peer => shares.content.listing(peer)
+    peer => library.listing({ peer }, true)
   )
   const notices = new AudienceNotices({
     clock,

@@ -13,7 +13,6 @@ import { ProviderProbe } from '../node/download/sources/provider-probe.ts'
 import { AnswerCpuBudget } from '../node/peers/answer-cpu-budget.ts'
 import { ListedRows } from '../node/search/listed-rows.ts'
 import { Searches } from '../node/search/searches.ts'
-import { folderPage } from '../node/share/entries/folder-pages.ts'
 import { ProviderRecords } from '../node/word-index/provider-records.ts'
 import { WordIndex } from '../node/word-index/word-index.ts'
 import type { CatalogParts } from './catalog.ts'
@@ -40,7 +39,7 @@ export interface Search extends Feature {
 export function createSearch(
   context: NodeContext,
   network: Network,
-  { store, sync: catalog }: CatalogParts,
+  { store, sync: catalog, library: own }: CatalogParts,
   { listings: restricted }: Restricted,
   offers: Offers
 ): Search {
@@ -112,15 +111,9 @@ export function createSearch(
     links,
     library,
     seal: receiptSeal(context.privateKey),
-    subfolder: cid =>
-      network.access.isBlocked(cid) ? undefined : offers.all(offer => offer.publicSubfolder?.(cid))[0],
-    unlisted: query => offers.values().flatMap(offer => offer.unlisted?.(query) ?? []),
-    folderPage: (peer, request) =>
-      folderPage(
-        offers.all(offer => offer.listedTo?.(peer)),
-        request,
-        cid => network.access.isBlocked(cid)
-      ),
+    subfolder: cid => own.subfolder('public', cid),
+    unlisted: (viewer, query) => own.matching(viewer, query, { usesTags: true, isUnannounced: true }),
+    folderPage: (peer, request) => own.list({ peer }, request),
     knownNodes: () => index.peersKnown,
     joiningMs: () => network.supervisor.joiningMs(),
     index: index.search,
@@ -169,6 +162,7 @@ export function createSearch(
     finder,
     records,
     api: {},
+    on: { ownEntries: () => index.onEntriesChanged() },
     services: {
       protocols: [library],
       work: [{ stop: () => rows.flush() }, indexExchange, index, records, searches, client, probeClient]

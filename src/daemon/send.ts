@@ -24,7 +24,7 @@ import { OutsideSends } from './outside-sends.ts'
 export function createSend(base: Base): Feature & { open: OpenSends } {
   const { context, network, search, transfer, downloads, fetching, offers } = base
   const { finder } = search
-  const { hashCache, hashPool, holdings } = transfer
+  const { hashPool, holdings } = transfer
   const { view, dialer, contacts, links, protocols } = network
   const internet = new InternetCodes(context, network, () => context.settings.options().rendezvous ?? [])
   const outside = new OutsideSends(context, network)
@@ -45,7 +45,7 @@ export function createSend(base: Base): Feature & { open: OpenSends } {
     isLocalOnly: () => isLocalOnly(network.reach.facts()),
     scanner: new Scanner(),
     hasher: hashPool,
-    cache: hashCache,
+    cache: base.catalog.index,
     holdings,
     dataFolders: [dataFolder, options.mainData ?? dataFolder],
     onError,

@@ -11,25 +11,18 @@ import {
 } from '../adapters/files/index.ts'
 import { onDiskReturned } from '../adapters/os/disk-gate.ts'
 import { gateOfReal } from '../adapters/os/disks.ts'
-import {
-  type SqliteLedgerStore,
-  SqlitePlacedIndex,
-  SqlitePublishedStore,
-  SqliteTagStore
-} from '../adapters/sqlite/index.ts'
+import { deleteDatabase } from '../adapters/sqlite/database.ts'
+import { type SqliteLedgerStore, SqlitePlacedIndex, SqlitePublishedStore } from '../adapters/sqlite/index.ts'
 import { apiOf } from '../node/api/methods.ts'
 import { Destinations } from '../node/destinations.ts'
-import { withoutReplicas } from '../node/replicas/replica-entries.ts'
 import { CopyMonitors } from '../node/reshare/copy-monitor.ts'
 import { Reshares } from '../node/reshare/reshares.ts'
-import { listedShares } from '../node/share/listed-shares.ts'
 import { PrivateLedger } from '../node/share/privacy/private-ledger.ts'
 import { ShareList } from '../node/share/share-list.ts'
 import type { SharePorts } from '../node/share/share-ports.ts'
 import { containsReal } from '../node/share/share-refusals.ts'
 import { sumsOf, troublesOf } from '../node/share/share-summary.ts'
 import { Shares } from '../node/share/shares.ts'
-import { SharedTags } from '../node/share/tags/shared-tags.ts'
 import type { Core } from './core.ts'
 import type { Feature } from './feature.ts'
 import { ledgerStoreIn } from './ledger-store.ts'
@@ -48,9 +41,10 @@ export interface Sharing extends Feature {
   folders: JsonFolderStore
 }
 
-export function createShares({ context, network, catalog, transfer, offers }: Core): Sharing {
+export function createShares({ context, network, catalog, search, transfer, offers }: Core): Sharing {
   const { dataFolder, options, inData, events, clock, random, log, onCorrupt } = context
-  const { holdings, hashCache, hashPool, entries } = transfer
+  const { holdings, hashPool } = transfer
+  const { index, library } = catalog
   const { access } = network
   const { reshare = true } = options
   const onError = (err: unknown): void => log.debug({ err }, 'downloaded files')
@@ -73,7 +67,7 @@ export function createShares({ context, network, catalog, transfer, offers }: Co
   const ledger = new PrivateLedger({
     store: ledgerStore,
     scanner,
-    cache: hashCache,
+    cache: index,
     holdings,
     placed,
     clock,
@@ -83,27 +77,20 @@ export function createShares({ context, network, catalog, transfer, offers }: Co
   })
   const tagPorts = {
     reader: new TagThread((path, problem) => log.debug({ path, problem }, 'tags were not read')),
-    store: new SqliteTagStore(inData('tags.db'), {
-      onNetwork: isOnNetworkDisk(dataFolder),
-      onCorrupt(path, error): void {
-        onCorrupt(path, error)
-        tags.onStoreLost()
-      }
-    }),
     onError: (err: unknown) => log.warn({ err }, 'tags')
   }
   const ports: SharePorts = {
     tags: tagPorts,
     scanner,
     hasher: hashPool,
-    cache: hashCache,
+    index,
+    library,
     watcher: new Watcher(),
     store: new JsonShareStore(inData('shares.json'), { onCorrupt }),
     published,
     holdings,
     folders,
     placed,
-    sink: withoutReplicas(entries),
     clock,
     random,
     mimeOf: mimeType,
@@ -114,28 +101,24 @@ export function createShares({ context, network, catalog, transfer, offers }: Co
     emit: event => {
       events.emit(event)
       catalog.sync.onSharesChanged()
-      tags.onSharesChanged()
     },
+    onScanned: () => search.records?.reconciled(),
     onCacheError: err => log.warn({ err }, 'the cache of hashes'),
     onError: err => log.error({ err }, 'shares')
   }
   const list = new ShareList(ports, { group: context.group?.view().id })
   const shares = new Shares(list, { ...ports, ledger }, { dataFolder, downloadsFolder: options.downloads })
-  const tags = new SharedTags(list, {
-    ...tagPorts,
-    self: context.self,
-    clock,
-    allows: ports.allows,
-    isBlocked: cid => access.isBlocked(cid)
-  })
   const monitors = new CopyMonitors({ ...ports, files, onError })
   const reshares = new Reshares(list, { ...ports, files, monitors }, reshare)
-  const listed = { listedTo: (peer?: string) => listedShares(list, ports.allows, peer) }
 
   const rescan = (mount: string, signal: AbortSignal): void => {
     for (const { id, path } of shares.list())
       if (gateOfReal(path)?.mount === mount || containsReal(path, mount))
         shares.scan(id, { signal }).catch(err => log.debug({ err }, 'scan of a disk that has returned'))
+  }
+  /** The catalog of a release is the sign that the node has run before, so it stays until that is no longer needed. */
+  const endUpgrade = async (): Promise<void> => {
+    if (await access.lan.endUpgrade()) deleteDatabase(inData('catalogue.db'))
   }
   return {
     shares,
@@ -159,20 +142,18 @@ export function createShares({ context, network, catalog, transfer, offers }: Co
     services: {
       load: [
         { stop: () => placed.close() },
-        { stop: () => tagPorts.store.close() },
         tagPorts.reader,
         ledger,
         { start: () => list.load([shares, reshares]), stop: () => shares.stop() }
       ],
-      protocols: [shares.content, reshares, listed, tags].map(offer => ({
+      protocols: [shares.content, reshares].map(offer => ({
         start: () => void offers.add(offer)
       })),
       work: [
         { start: () => list.start(), stop: () => shares.stop() },
-        tags,
         { start: signal => onDiskReturned(mount => rescan(mount, signal), signal) }
       ],
-      peers: [{ start: () => access.lan.endUpgrade() }]
+      peers: [{ start: endUpgrade }]
     },
     stats: () => ({ shares: sumsOf(shares.list()), tags: tagPorts.reader.counts.toJSON() }),
     warnings: () => [...ledger.warnings(), ...shares.warnings(), ...troublesOf(shares.list())]

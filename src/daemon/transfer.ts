@@ -1,14 +1,11 @@
-import { DiskReader, HashPool, isOnNetworkDisk } from '../adapters/files/index.ts'
+import { DiskReader, HashPool } from '../adapters/files/index.ts'
 import { FileServer } from '../adapters/libp2p/transfer/file-server.ts'
 import { hungDisks } from '../adapters/os/disks.ts'
-import { SqliteHashCache } from '../adapters/sqlite/index.ts'
 import { problemOf } from '../base/reasons.ts'
-import { OwnEntries } from '../node/announce/own-entries.ts'
 import type { TransferRates } from '../node/api/api.ts'
 import { DownloadLimit } from '../node/download/sources/download-limit.ts'
 import { BlockDigests } from '../node/holdings/block-digests.ts'
 import { Holdings } from '../node/holdings/holdings.ts'
-import type { EntrySink } from '../node/share/share-ports.ts'
 import { knownSources } from '../node/upload/known-sources.ts'
 import { Uploads } from '../node/upload/uploads.ts'
 import type { Core } from './core.ts'
@@ -20,10 +17,7 @@ const NO_LIMITS: TransferRates = { upload: null, peerUpload: null, download: nul
 export interface Transfer extends Feature {
   holdings: Holdings
   reader: DiskReader
-  hashCache: SqliteHashCache
   hashPool: HashPool
-  /** Tells others what this node has for them. */
-  entries: EntrySink
   rates: TransferRates
   limit: DownloadLimit
   setRates(rates: Partial<TransferRates>): void
@@ -36,33 +30,22 @@ export function createTransfer({
   search,
   offers
 }: Omit<Core, 'restricted' | 'transfer' | 'jobs'>): Transfer {
-  const { self, dataFolder, options, inData, events, clock, log, onCorrupt } = context
+  const { self, options, events, clock, log } = context
   const { contacts, protocols, access } = network
-  const { index, records } = search
+  const { index, library } = catalog
   const isBlocked = (cid: string): boolean => access.isBlocked(cid)
-  const hashCache = new SqliteHashCache(inData('hashes.db'), {
-    onNetwork: isOnNetworkDisk(dataFolder),
-    onCorrupt
-  })
   const hashPool = new HashPool()
-  const entries = new OwnEntries({
-    catalog: catalog.sync,
-    index,
-    records,
-    isBlocked,
-    onError: err => log.error({ err }, 'catalog')
-  })
   const digests = new BlockDigests({
     clock,
-    cache: hashCache,
+    cache: index,
     hasher: hashPool,
     onError: err => log.debug({ err }, 'block digests')
   })
   const reader = new DiskReader(
     file => digests.of(file),
-    digest => hashCache.locate(digest)
+    digest => index.locate(digest)
   )
-  const holdings = new Holdings(self, reader, () => server.recheck())
+  const holdings = new Holdings(self, reader, library, () => server.recheck())
   const rates = { ...NO_LIMITS, ...options.rates }
   const limit = new DownloadLimit(rates.download, clock)
   const uploads = new Uploads({
@@ -95,18 +78,11 @@ export function createTransfer({
     isBlocked
   })
   access.onChange(() => server.recheck())
-  access.blocks.onChange(({ kind, target }) => {
-    if (kind !== 'cid') return
-    const own = offers.all(offer => offer.announced?.()).filter(({ cid }) => cid === target)
-    if (!isBlocked(target)) return void entries.changed(own, [])
-    entries.changed([], own)
-  })
+  library.onRefresh(() => server.recheck())
   return {
     holdings,
     reader,
-    hashCache,
     hashPool,
-    entries,
     rates,
     limit,
     setRates: next => {
@@ -116,7 +92,6 @@ export function createTransfer({
     },
     api: { uploads: () => uploads.list() },
     services: {
-      load: [{ stop: () => hashCache.close() }],
       protocols: [server],
       work: [hashPool, digests, reader]
     },

@@ -9,10 +9,9 @@ import { basename, join } from 'node:path'
  * - `own`: it stays, because it is neither served nor learned from peers
  * - `learned`: it is deleted, because it describes the old network
  * - `served`: it is offered to the members on joining, and moved to the archive on leaving
- * - `announced`: it is derived from what is served, and deleted on leaving
  * - `edited`: it is partly each, and has its own step in the change
  */
-export type Scope = 'own' | 'learned' | 'served' | 'announced' | 'edited'
+export type Scope = 'own' | 'learned' | 'served' | 'edited'
 
 interface Entry {
   scope: Scope
@@ -61,10 +60,12 @@ export const STATE = {
   'wants.json': { scope: 'edited', durable: false },
   'last-search.json': { scope: 'learned', durable: false },
   'seq.json': { scope: 'own', durable: false },
-  'catalogue.db': { scope: 'announced', durable: false },
   'others.db': { scope: 'learned', durable: false },
   'hashes.db': { scope: 'own', durable: false },
   'tags.db': { scope: 'own', durable: false },
+  'catalogue.db': { scope: 'own', durable: false },
+  // Only the rows of listed shares are offered, and the others are deleted at the next start.
+  'files.db': { scope: 'own', durable: false },
 
   downloads: { scope: 'edited', durable: true },
   'placed.db': { scope: 'edited', durable: true },

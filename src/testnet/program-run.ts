@@ -3,7 +3,7 @@
  */
 
 import { fileURLToPath } from 'node:url'
-import { type ChildProcess, HEAP_FLAG, spawn } from '../adapters/os/programs.ts'
+import { ALLOCATOR, type ChildProcess, HEAP_FLAG, spawn } from '../adapters/os/programs.ts'
 
 export const BIN = fileURLToPath(new URL('../../bin/p2pnode', import.meta.url))
 
@@ -52,7 +52,7 @@ export class ProgramRun implements AsyncDisposable {
       // bin/p2pnode ends when the channel breaks: a node goes on without its reader, and must not without this process.
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       windowsHide: true,
-      env: { ...process.env, P2PNODE_TAKEN_OVER: 'child', ...env },
+      env: { ...(flags.length > 0 && ALLOCATOR), ...process.env, P2PNODE_TAKEN_OVER: 'child', ...env },
       ...(cwd === undefined ? {} : { cwd })
     })
     this.#child = child

@@ -302,16 +302,6 @@ export function entryStoreContract(
       assert.deepEqual([store.hasPage('ana', '01'), store.hasPage('ana', '02')], [true, false])
     })
 
-    it('tells in which page an equal entry is', () => {
-      const store = open()
-      const apple = entry('apple')
-      store.putPage('ana', '01', [entry('pear'), apple])
-      assert.deepEqual(store.locate('ana', [{ ...apple, modified: 3 }, { ...apple }]), [undefined, '01'])
-      assert.deepEqual(store.locate('bob', [apple]), [undefined])
-      store.dropPage('ana', '01')
-      assert.deepEqual(store.locate('ana', [apple]), [undefined])
-    })
-
     it('does in a batch what it does without', () => {
       const store = open()
       const apple = entry('apple')
@@ -394,7 +384,6 @@ entryStoreContract('AllEntries', () => {
     hasPage: (provider, hash) => storeOf(provider).hasPage(provider, hash),
     facts: provider => storeOf(provider).facts(provider),
     page: (provider, hash) => storeOf(provider).page(provider, hash),
-    locate: (provider, entries) => storeOf(provider).locate(provider, entries),
     batch: run => run(),
     search: (...query) => all.search(...query),
     byCid: cid => all.byCid(cid),

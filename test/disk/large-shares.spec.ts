@@ -4,7 +4,7 @@ import { rename } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { LONG_SCAN_FILES, ScanCalls } from '../../src/adapters/files/share/scan-calls.ts'
 import { Scanner } from '../../src/adapters/files/share/scanner.ts'
-import { REMOVAL_BATCH } from '../../src/node/share/entries/entry-batches.ts'
+import { eventually } from '../../src/testnet/eventually.ts'
 import { only, ShareFixture } from './share-fixture.ts'
 
 const { signal } = new AbortController()
@@ -42,19 +42,28 @@ describe('A large share', function () {
     await assert.rejects(calls.lstat(net.folder.join('absent')), { code: 'ENOENT' })
   })
 
-  it('is withdrawn in batches', async () => {
-    const batches: number[] = []
-    await using net = await ShareFixture.start({
-      ports: { sink: { changed: (_, removed) => void batches.push(removed.length) } }
-    })
-    writeAlbums(net, 3 * REMOVAL_BATCH)
+  it('is withdrawn at once, and leaves no rows behind', async () => {
+    await using net = await ShareFixture.start()
+    writeAlbums(net, 600)
     const { id } = await net.shares.share(net.folder.join('s'))
     await net.scan()
+    const before = net.batches
     await net.shares.unshare(id)
-    assert.deepEqual(
-      batches.filter(size => size > 0),
-      [REMOVAL_BATCH, REMOVAL_BATCH, REMOVAL_BATCH + 1]
-    )
+    assert.deepEqual([net.entries(), net.batches - before], [[], 1])
+    await eventually(() => assert.deepEqual(net.index.sections(), []))
+  })
+
+  it('hashes more files than the hasher takes at once, except those that are deleted meanwhile', async () => {
+    await using net = await ShareFixture.start()
+    writeAlbums(net, 4_400)
+    net.shares.pauseHashing()
+    await net.shares.share(net.folder.join('s'))
+    await net.scan()
+    assert.deepEqual([only(net).pending, only(net).hashed], [4_400, 0])
+    rmSync(net.folder.join('s/album 9'), { recursive: true })
+    net.shares.resumeHashing()
+    await net.until(() => only(net).state === 'ready')
+    assert.deepEqual([only(net).files, net.paths.length, only(net).errors], [4_290, 4_290, []])
   })
 
   it('names what exceeds the maximum, and adds it when there is room', async () => {
@@ -62,7 +71,7 @@ describe('A large share', function () {
     for (const path of ['a/1', 'a/2', 'b/3', 'b/4', 'c']) await net.folder.write(`s/${path}`, path)
     await net.shares.share(net.folder.join('s'))
     await net.scan()
-    assert.deepEqual([net.paths, net.shares.content.listing()], [['s/a/1', 's/a/2'], 'partial'])
+    assert.deepEqual([net.paths, net.library.listing('public')], [['s/a/1', 's/a/2'], 'partial'])
     assert.deepEqual(only(net).errors, [
       { path: 'b', message: 'files in this folder are left out: a share holds at most 2 files' },
       { path: 'c', message: 'it is left out: a share holds at most 2 files' }
@@ -70,23 +79,7 @@ describe('A large share', function () {
     for (const path of ['s/a', 's/c']) rmSync(net.folder.join(path), { recursive: true })
     await net.until(() => String(net.paths) === 's/b/3,s/b/4')
     await net.scan()
-    assert.deepEqual([only(net).errors, net.shares.content.listing()], [[], 'whole'])
-  })
-
-  it('offers a file again that a full catalog has refused', async () => {
-    let isFull = true
-    await using net = await ShareFixture.start({
-      ports: {
-        sink: { changed: added => (isFull ? added.map(entry => ({ entry, reason: 'too-many' })) : []) }
-      }
-    })
-    await net.folder.write('s/a', 'a')
-    await net.shares.share(net.folder.join('s'))
-    await net.scan()
-    assert.match(only(net).errors[0]?.message ?? '', /at most a million/)
-    isFull = false
-    await net.scan()
-    assert.deepEqual(only(net).errors, [])
+    assert.deepEqual([only(net).errors, net.library.listing('public')], [[], 'whole'])
   })
 
   it('is complete after the long scan of a disk that was away for hours', async () => {

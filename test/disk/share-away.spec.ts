@@ -12,6 +12,7 @@ import { cidOf, only, ShareFixture } from './share-fixture.ts'
 class FailingScanner extends Scanner {
   onFound: (() => Promise<void>) | undefined
   isBroken = false
+  readonly found = new Set<string>()
 
   override async *scan(...[root, options]: Parameters<Scanner['scan']>): ReturnType<Scanner['scan']> {
     if (this.isBroken) {
@@ -19,6 +20,7 @@ class FailingScanner extends Scanner {
       return
     }
     for await (const found of super.scan(root, options)) {
+      if (found.kind === 'file') this.found.add(`s/${found.path}`)
       yield found
       await this.onFound?.()
       this.onFound = undefined
@@ -42,10 +44,11 @@ describe('Shares whose disk goes or fails', () => {
       const files = await Promise.all(paths.map(path => net.folder.write(path)))
       await net.shares.share(here)
       await net.scan()
+      scanner.found.clear()
       scanner.onFound = () => rename(here, away)
       await look(net, files)
       await net.until(() => net.shares.list()[0]?.state === 'paused')
-      const isKept = (path: string): boolean => path === 's/1' || net.announced.has(path)
+      const isKept = (path: string): boolean => scanner.found.has(path) || net.announced.has(path)
       assert.ok(paths.every(isKept), net.paths.join())
       await rename(away, here)
       await net.scan()
@@ -183,6 +186,7 @@ describe('Shares whose disk goes or fails', () => {
     const broken: ShareScanner = {
       inspect: path => scanner.inspect(path),
       ignoredIn: root => scanner.ignoredIn(root),
+      ignoreDigests: (...all) => scanner.ignoreDigests(...all),
       facts: path => scanner.facts(path),
       mountPoints: (root, folders) => scanner.mountPoints(root, folders),
       preview: (root, options) => scanner.preview(root, options),

@@ -16,12 +16,7 @@ import {
   TagThread,
   Watcher
 } from '../../src/adapters/files/index.ts'
-import {
-  SqliteHashCache,
-  SqlitePlacedIndex,
-  SqlitePublishedStore,
-  SqliteTagStore
-} from '../../src/adapters/sqlite/index.ts'
+import { SqliteFileIndex, SqlitePlacedIndex, SqlitePublishedStore } from '../../src/adapters/sqlite/index.ts'
 import { seededRandom } from '../../src/base/random.ts'
 import type { Manifest } from '../../src/content/index.ts'
 import { cidText, sha256 } from '../../src/content/index.ts'
@@ -30,6 +25,9 @@ import type { NodeEvent, Share } from '../../src/node/api/api.ts'
 import { Destinations } from '../../src/node/destinations.ts'
 import { writtenOf } from '../../src/node/download/placing/on-disk.ts'
 import { Holdings } from '../../src/node/holdings/holdings.ts'
+import type { Viewer } from '../../src/node/holdings/ports.ts'
+import { Announced } from '../../src/node/library/announced.ts'
+import { EVERYTHING, Library } from '../../src/node/library/library.ts'
 import { allows } from '../../src/node/peers/access.ts'
 import { newRow } from '../../src/node/placed/placed-index.ts'
 import { CopyMonitors } from '../../src/node/reshare/copy-monitor.ts'
@@ -60,14 +58,17 @@ export class ShareFixture implements AsyncDisposable {
   readonly #list: ShareList
   readonly files = diskPartFiles()
   readonly ledger: PrivateLedger
-  readonly #reader = new DiskReader(file => this.#cache.digests(file))
-  readonly served = new Holdings('me', this.#reader)
+  readonly index: SqliteFileIndex
+  readonly library: Library
+  readonly blocked = new Set<string>()
+  readonly #reader = new DiskReader(file => this.index.digests(file))
+  readonly served: Holdings
   readonly pool = new HashPool({ threads: 2 })
   /** Files that were announced and not withdrawn, by path. */
   readonly announced = new Map<string, Entry>()
   /** The same for folders: the roots of shares. */
   readonly folders = new Map<string, Entry>()
-  /** Number of batches that the catalogue got. */
+  /** Number of changes that the catalog was told of. */
   batches = 0
   /** Withdrawn, in order. */
   readonly withdrawn: string[] = []
@@ -77,22 +78,35 @@ export class ShareFixture implements AsyncDisposable {
   /** By how much somebody set the clock, ms. */
   clockAheadMs = 0
   readonly placed: SqlitePlacedIndex
-  readonly #cache: SqliteHashCache
+  readonly #public: Announced
   #wake: Array<() => void> = []
 
   constructor(folder: TemporaryFolder, options: FixtureOptions = {}) {
     this.folder = folder
-    this.#cache = new SqliteHashCache(folder.join('data/hashes.db'))
+    const onError = (error: unknown): void => options.ports?.onError?.(error)
+    const now = (): number => Date.now() + this.aheadMs
+    const index = new SqliteFileIndex(folder.join('data/files.db'), { now, onError, onCorrupt: () => {} })
+    this.index = index
+    this.library = new Library({ self: 'me', index, isBlocked: cid => this.blocked.has(cid), onError })
+    this.served = new Holdings('me', this.#reader, this.library)
+    const onChanged = (): void => this.#onChanged()
+    this.#public = new Announced({
+      self: 'me',
+      library: this.library,
+      index,
+      blockedCids: () => [],
+      onChanged
+    })
     this.placed = new SqlitePlacedIndex(folder.join('data/placed.db'))
     const ports: SharePorts = {
       destinations: this.destinations,
       placed: this.placed,
       scanner: new Scanner(),
       hasher: this.pool,
-      cache: this.#cache,
+      index,
+      library: this.library,
       tags: {
         reader: new TagThread(() => {}),
-        store: new SqliteTagStore(folder.join('data/tags.db')),
         onError: () => {}
       },
       watcher: new Watcher(),
@@ -100,7 +114,6 @@ export class ShareFixture implements AsyncDisposable {
       published: new SqlitePublishedStore(folder.join('data/published.db')),
       holdings: this.served,
       folders: new JsonFolderStore(folder.join('data/folders')),
-      sink: { changed: (added, removed) => this.#onChanged(added, removed) },
       clock: completeClock({
         now: () => Date.now() + this.aheadMs + this.clockAheadMs,
         timers: {
@@ -119,6 +132,7 @@ export class ShareFixture implements AsyncDisposable {
     }
     this.ledger = new PrivateLedger({
       ...ports,
+      cache: index,
       store: ledgerStoreIn(folder.join('data'), () => {}),
       onError: error => ports.onError?.(error)
     })
@@ -168,6 +182,7 @@ export class ShareFixture implements AsyncDisposable {
   /** Shares are started. `folder`: that of an earlier fixture, for a restart. */
   static async start(options: FixtureOptions & { folder?: TemporaryFolder } = {}): Promise<ShareFixture> {
     const fixture = new ShareFixture(options.folder ?? (await temporaryFolder()), options)
+    await fixture.index.importFrom(fixture.folder.join('data'))
     await fixture.ledger.start()
     await fixture.#list.load([fixture.shares, fixture.reshares])
     await fixture.#list.start()
@@ -194,7 +209,7 @@ export class ShareFixture implements AsyncDisposable {
     await this.ledger.stop()
     await this.pool.stop()
     await this.#reader.stop()
-    this.#cache.close()
+    await this.index.close()
     this.placed.close()
   }
 
@@ -203,17 +218,24 @@ export class ShareFixture implements AsyncDisposable {
     await this.folder[Symbol.asyncDispose]()
   }
 
-  #onChanged(added: Entry[], removed: Array<{ path: string; cid: string }>): void {
+  /** What a viewer finds that is not announced. */
+  unannounced(viewer: Viewer): Entry[] {
+    return [...this.library.matching(viewer, EVERYTHING, { isUnannounced: true })].flat()
+  }
+
+  /** Files first. */
+  entries(): Entry[] {
+    return [...this.announced.values(), ...this.folders.values()]
+  }
+
+  #onChanged(): void {
     this.batches++
-    for (const { path, cid } of removed) {
-      if (this.folders.get(path)?.cid === cid && this.folders.delete(path)) continue
-      this.withdrawn.push(path)
-      if (this.announced.get(path)?.cid === cid) this.announced.delete(path)
-    }
-    for (const entry of added) {
-      if (entry.mime === 'inode/directory') this.folders.set(entry.path, entry)
-      else this.announced.set(entry.path, entry)
-    }
+    const before = new Map(this.announced)
+    this.announced.clear()
+    this.folders.clear()
+    for (const entry of this.#public.entries().reverse())
+      (entry.mime === 'inode/directory' ? this.folders : this.announced).set(entry.path, entry)
+    for (const [path, { cid }] of before) if (this.announced.get(path)?.cid !== cid) this.withdrawn.push(path)
     this.#wakeAll()
   }
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { appendFile, rename, unlink } from 'node:fs/promises'
 import { HashPool, Scanner } from '../../src/adapters/files/index.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
-import type { FileFacts, FileHasher, HashCache } from '../../src/node/share/share-ports.ts'
+import type { FileFacts, FileHasher } from '../../src/node/share/share-ports.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { zeroManifest } from '../unit/content/files.ts'
 import { cidOf, only, ShareFixture } from './share-fixture.ts'
@@ -10,9 +10,9 @@ import { cidOf, only, ShareFixture } from './share-fixture.ts'
 const unpaused = { pause: () => {}, resume: () => {} }
 
 describe('Shares, while files are hashed', () => {
-  it('hashes nothing after a rename, of a file or of a folder', async () => {
+  it('hashes only the ends of a renamed file, and nothing in a renamed folder', async () => {
     await using net = await ShareFixture.start()
-    await net.folder.write('s/a', 'file')
+    await net.folder.write('s/a', Buffer.alloc(8 * BLOCK_BYTES, 1))
     await net.folder.write('s/one/big', Buffer.alloc(BLOCK_BYTES + 1))
     await net.shares.share(net.folder.join('s'))
     await net.scan()
@@ -20,7 +20,7 @@ describe('Shares, while files are hashed', () => {
     await rename(net.folder.join('s/a'), net.folder.join('s/b'))
     await rename(net.folder.join('s/one'), net.folder.join('s/two'))
     await net.until(() => net.paths.join() === 's/b,s/two/big')
-    assert.equal(net.pool.bytesHashed, hashed)
+    assert.ok(net.pool.bytesHashed <= hashed + 2 * BLOCK_BYTES)
     const served = await net.served.find(zeroManifest(BLOCK_BYTES + 1).root, 'ann')
     assert.equal((await served!.innerNodes()).length, 1)
   })
@@ -140,19 +140,12 @@ describe('Shares, while files are hashed', () => {
   })
 
   it('hashes what the cache cannot tell', async () => {
-    const cache: HashCache = {
-      find: () => {
-        throw new Error('the disk is full')
-      },
-      lastAt: () => undefined,
-      digests: () => undefined,
-      put: () => undefined,
-      sharedAfter: () => [],
-      forget: () => undefined
-    }
     const errors: unknown[] = []
     const onCacheError = (error: unknown): void => void errors.push(error)
-    await using net = await ShareFixture.start({ ports: { cache, onCacheError } })
+    await using net = await ShareFixture.start({ ports: { onCacheError } })
+    net.index.recall = () => {
+      throw new Error('the disk fails')
+    }
     for (const name of ['a', 'b', 'c']) await net.folder.write(`s/${name}`, 'x')
     await net.shares.share(net.folder.join('s'))
     await net.scan()

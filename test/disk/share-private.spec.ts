@@ -12,9 +12,7 @@ describe('Private downloads in a share', () => {
   const stored = async (name: string) => JSON.parse(await readFile(net.folder.join('data', name), 'utf8'))
   async function shared(): Promise<string[]> {
     await net.scan()
-    const { content } = net.shares
-    return [content.announced(), ...content.restrictedFor('friend')]
-      .flat()
+    return [...net.entries(), ...net.unannounced({ peer: 'friend' })]
       .flatMap(({ path, mime }) => (mime === 'inode/directory' ? [] : path))
       .sort()
   }

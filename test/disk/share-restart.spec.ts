@@ -1,14 +1,51 @@
 import assert from 'node:assert/strict'
-import { mkdir, rename, rm } from 'node:fs/promises'
-import { SqliteHashCache } from '../../src/adapters/sqlite/index.ts'
+import { mkdir, rename, rm, writeFile } from 'node:fs/promises'
+import { Scanner } from '../../src/adapters/files/index.ts'
 import { MISSING_GRACE_MS } from '../../src/node/share/scan/share-root.ts'
-import type { SharePorts } from '../../src/node/share/share-ports.ts'
+import type { ScanOptions } from '../../src/node/share/share-ports.ts'
 import { completeClock } from '../../src/node/timing/system-clock.ts'
-import { eventually } from '../../src/testnet/eventually.ts'
-import type { Entry } from '../../src/wire/entry.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
-import { temporaryFolder } from './files/temporary.ts'
+import type { TemporaryFolder } from './files/temporary.ts'
 import { cidOf, only, ShareFixture } from './share-fixture.ts'
+
+/** Its scans wait until `release` is called. */
+class SlowScanner extends Scanner {
+  readonly #gate = Promise.withResolvers<void>()
+  readonly #begun = Promise.withResolvers<void>()
+  readonly begun = this.#begun.promise
+  readonly release = this.#gate.resolve
+
+  override async *scan(root: string, options: ScanOptions) {
+    this.#begun.resolve()
+    await this.#gate.promise
+    yield* super.scan(root, options)
+  }
+}
+
+/** A stopped node that shares `s`. The content of each file is its path. */
+async function stoppedWith(...paths: string[]): Promise<TemporaryFolder> {
+  const first = await ShareFixture.start()
+  for (const path of paths) await first.folder.write(path, path)
+  await first.shares.share(first.folder.join('s'))
+  await first.scan()
+  await first.stop()
+  return first.folder
+}
+
+/** What a node offers before its scan has looked at any file, and afterwards. */
+async function offeredAroundScan(folder: TemporaryFolder, path: string) {
+  const scanner = new SlowScanner()
+  await using net = await ShareFixture.start({ folder, ports: { scanner } })
+  const offered = async () => ({
+    paths: net.paths,
+    isServed: (await net.served.find(cidOf(path), 'ann')) !== undefined
+  })
+  await scanner.begun
+  const before = await offered()
+  scanner.release()
+  await net.scan()
+  return [before, await offered()]
+}
 
 describe('Shares after a restart', () => {
   it('hash nothing', async () => {
@@ -25,109 +62,79 @@ describe('Shares after a restart', () => {
     assert.equal(net.pool.bytesHashed, 0)
   })
 
-  it('have the cache forget what was deleted before, and nothing else', async () => {
-    await using folder = await temporaryFolder()
-    await folder.write('s/kept')
-    await folder.write('s/deleted')
-    const first = await ShareFixture.start({ folder })
-    await first.shares.share(folder.join('s'))
-    await first.scan()
-    await first.stop()
+  it('offer their files before the scan, which then removes the deleted ones', async () => {
+    const folder = await stoppedWith('s/a/kept', 's/deleted')
     await rm(folder.join('s/deleted'))
-    const net = await ShareFixture.start({ folder })
-    const cache = new SqliteHashCache(folder.join('data/hashes.db'))
-    const known = (): string[] => cache.sharedAfter('').map(({ absolute }) => absolute)
-    await eventually(() => known().length === 1)
-    assert.deepEqual(known(), [folder.join('s/kept')])
-    cache.close()
-    await net.stop()
+    assert.deepEqual(await offeredAroundScan(folder, 's/a/kept'), [
+      { paths: ['s/a/kept', 's/deleted'], isServed: true },
+      { paths: ['s/a/kept'], isServed: true }
+    ])
+  })
+
+  it('never serve a file that has changed under its old cid', async () => {
+    const folder = await stoppedWith('s/a')
+    await writeFile(folder.join('s/a'), 's/b')
+    assert.deepEqual(
+      (await offeredAroundScan(folder, 's/a')).map(({ isServed }) => isServed),
+      [false, false]
+    )
+  })
+
+  for (const rules of ['s/.p2pignore', 's/a/.p2pignore'])
+    it(`never offer a file that ${rules} has excluded meanwhile`, async () => {
+      const folder = await stoppedWith('s/a/diary', 's/b')
+      await folder.write(rules, 'diary')
+      assert.deepEqual(await offeredAroundScan(folder, 's/a/diary'), [
+        { paths: [], isServed: false },
+        { paths: ['s/b'], isServed: false }
+      ])
+    })
+
+  it('offer nothing before the scan if the private ledger is damaged', async () => {
+    const folder = await stoppedWith('s/a')
+    await folder.write('data/private.db', 'this is no database'.repeat(300))
+    assert.deepEqual((await offeredAroundScan(folder, 's/a'))[0], { paths: [], isServed: false })
+  })
+
+  it('have the same cid when the index was lost', async () => {
+    const folder = await stoppedWith('s/a', 's/b/c')
+    const before = await ShareFixture.start({ folder })
+    await before.scan()
+    const { cid } = only(before)
+    await before.stop()
+    await folder.write('data/files.db', 'this is no database'.repeat(300))
+    await using net = await ShareFixture.start({ folder })
+    await net.scan()
+    assert.deepEqual([only(net).cid, net.paths], [cid, ['s/a', 's/b/c']])
   })
 
   it('know that an empty folder stands where their drive was', async () => {
-    await using folder = await temporaryFolder()
-    await folder.write('s/a', 'x')
-    const first = await ShareFixture.start({ folder })
-    await first.shares.share(folder.join('s'))
-    await first.scan()
-    await first.stop()
+    const folder = await stoppedWith('s/a')
     await rename(folder.join('s'), folder.join('away'))
     await mkdir(folder.join('s'))
-    const entry = { cid: cidOf('x'), path: 's/a', name: 'a', size: 1, mime: '', modified: 0 }
-    const gone: boolean[] = []
-    const sink = {
-      changed: () => {},
-      reconcile: (isGone: (known: typeof entry) => boolean) => void gone.push(isGone(entry))
-    }
-    const net = await ShareFixture.start({ folder, ports: { sink } })
+    await using net = await ShareFixture.start({ folder })
     await net.scan()
-    assert.deepEqual([only(net).state, gone.at(-1)], ['paused', false])
-    await net.stop()
+    assert.equal(only(net).state, 'paused')
+    assert.ok(net.index.row(only(net).id, 'a'))
   })
 
-  it('tell which entries are no more, though others come, go and change meanwhile', async () => {
-    await using folder = await temporaryFolder()
-    await folder.write('s/a', 'x')
-    await folder.write('away/b', 'x')
-    const first = await ShareFixture.start({ folder })
-    await first.shares.share(folder.join('s'))
-    await first.shares.share(folder.join('away'))
-    await first.scan()
-    await first.stop()
-    await rename(folder.join('away'), folder.join('elsewhere'))
-    const entryAt = (path: string) => ({ cid: cidOf('x'), path, name: '', size: 1, mime: '', modified: 0 })
-    let isGone = (_entry: Entry): boolean => false
-    const sink: SharePorts['sink'] = {
-      changed: () => {},
-      reconcile: asked => {
-        isGone = asked
-      }
+  it('keep counting the hour of a missing one, and start again when it was back meanwhile', async () => {
+    await using folder = await stoppedWith('s/a')
+    const isListedAt = async (minutes: number): Promise<boolean> => {
+      const clock = completeClock({ now: () => Date.now() + (minutes * MISSING_GRACE_MS) / 60 })
+      const net = await ShareFixture.start({ folder, ports: { clock } })
+      await net.scan()
+      await net.stop()
+      return net.paths.length > 0
     }
-    const net = await ShareFixture.start({ folder, ports: { sink } })
-    await net.scan()
-    assert.deepEqual(['s/a', 's/old', 'away/b'].map(entryAt).map(isGone), [false, true, false])
-    await folder.write('t/c', 'x')
-    await net.shares.share(folder.join('t'))
-    await net.scan()
-    net.shares.pauseHashing()
-    await folder.write('s/new', 'y')
-    await net.until(() => net.shares.list().some(({ pending }) => pending > 0))
-    assert.deepEqual(['s/a', 's/old', 't/c'].map(entryAt).map(isGone), [false, true, false])
-    isGone = () => false
-    await net.shares.unshare(folder.join('away'))
-    assert.equal(isGone(entryAt('away/b')), true)
-    await net.stop()
-  })
-
-  it('go on counting the hour of a missing one, and begin anew when it was back meanwhile', async () => {
-    const gone: boolean[] = []
-    const entry = { cid: cidOf('x'), path: 's/a', name: 'a', size: 1, mime: '', modified: 0 }
-    const sink = {
-      changed: () => {},
-      reconcile: (isGone: (known: typeof entry) => boolean) => void gone.push(isGone(entry))
-    }
-    await using folder = await temporaryFolder()
-    await folder.write('s/a', 'x')
-    const run = async (atMs: number, share = false): Promise<boolean | undefined> => {
-      const clock = completeClock({ now: () => Date.now() + atMs })
-      const net = await ShareFixture.start({ folder, ports: { sink, clock } })
-      try {
-        if (share) await net.shares.share(folder.join('s'))
-        await net.scan()
-        return gone.at(-1)
-      } finally {
-        await net.stop()
-      }
-    }
-    const minute = MISSING_GRACE_MS / 60
-    await run(0, true)
     await rename(folder.join('s'), folder.join('away'))
-    assert.equal(await run(0), false)
-    assert.equal(await run(40 * minute), false)
+    assert.deepEqual([await isListedAt(0), await isListedAt(40)], [true, true])
     await rename(folder.join('away'), folder.join('s'))
-    assert.equal(await run(45 * minute), false)
+    assert.equal(await isListedAt(45), true)
     await rename(folder.join('s'), folder.join('away'))
-    assert.equal(await run(50 * minute), false)
-    assert.equal(await run(100 * minute), false)
-    assert.equal(await run(111 * minute), true)
+    assert.deepEqual(
+      [await isListedAt(50), await isListedAt(100), await isListedAt(111)],
+      [true, true, false]
+    )
   })
 })

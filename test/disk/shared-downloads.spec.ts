@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { appendFile, mkdir, readFile, rename, rm, symlink, unlink, writeFile } from 'node:fs/promises'
 import { Scanner } from '../../src/adapters/files/index.ts'
-import { SqliteHashCache } from '../../src/adapters/sqlite/index.ts'
+import { SqliteFileIndex } from '../../src/adapters/sqlite/index.ts'
 import type { GroupFolder } from '../../src/node/api/group-folder-shapes.ts'
 import { GroupFolderFiles } from '../../src/node/listings/group-folder-files.ts'
 import { cacheHashes, type PlacedFile } from '../../src/node/share/hashing/cache-hashes.ts'
@@ -39,7 +39,7 @@ describe('Shares with a finished download', () => {
     await before.downloaded(second, manifest, { target: first })
     await before.downloaded(other, zeroManifest(6), { target: first })
     await before.scan()
-    assert.deepEqual([...new Set(before.shares.content.announced().map(({ path }) => path))], ['beach.jpg'])
+    assert.deepEqual([...new Set(before.entries().map(({ path }) => path))], ['beach.jpg'])
     assert.equal((await before.shares.locate(other)).name, 'beach.jpg')
     await before.stop()
     await using net = await ShareFixture.start({ folder: before.folder })
@@ -50,7 +50,7 @@ describe('Shares with a finished download', () => {
     await unlink(first)
     await net.until(() => net.shares.list().length === 1)
     assert.deepEqual(
-      net.shares.content.announced().map(({ cid }) => cid),
+      net.entries().map(({ cid }) => cid),
       [manifest.root]
     )
     await unlink(second)
@@ -231,9 +231,13 @@ describe('Shares with a finished download', () => {
     await before.downloaded(folder.join('f'), [c, d])
     await before.scan()
     await before.stop()
-    const cache = new SqliteHashCache(folder.join('data/hashes.db'))
+    const cache = new SqliteFileIndex(folder.join('data/files.db'), {
+      now: Date.now,
+      onError: assert.ifError,
+      onCorrupt: assert.fail
+    })
     await cacheHashes([a, b, c, d], { cache, scanner: new Scanner() })
-    cache.close()
+    await cache.close()
     const saved = JSON.parse(await readFile(folder.join('data/shares.json'), 'utf8')) as SavedShare[]
     for (const share of saved) Object.assign(share, { cids: undefined, only: share.only && ['c', 'd'] })
     await rm(folder.join('data/placed.db'))
@@ -246,7 +250,7 @@ describe('Shares with a finished download', () => {
       await net.stop()
     }
     // Without the hashes of that version nobody knows better.
-    for (const name of ['hashes.db', 'placed.db']) await rm(folder.join('data', name))
+    for (const name of ['files.db', 'placed.db']) await rm(folder.join('data', name))
     await writeFile(folder.join('data/shares.json'), JSON.stringify(saved))
     await using net = await ShareFixture.start({ folder })
     await net.scan()

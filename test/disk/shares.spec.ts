@@ -3,8 +3,7 @@ import { appendFile, chmod, link, mkdir, rename, rm, symlink, unlink } from 'nod
 import { Scanner } from '../../src/adapters/files/index.ts'
 import { ManifestVerifier } from '../../src/content/index.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
-import { FOLDER_MIME } from '../../src/node/share/entries/share-entries.ts'
-import type { SavedShare, ScanOptions, SharePorts, ShareStore } from '../../src/node/share/share-ports.ts'
+import type { SavedShare, ScanOptions, ShareStore } from '../../src/node/share/share-ports.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { requires } from '../support/platform.ts'
 import { itUnprivileged } from '../support/unprivileged.ts'
@@ -34,7 +33,7 @@ describe('Shares', () => {
     assert.deepEqual([files, bytes, hashed, pending, errors, state], [2, 3, 2, 0, [], 'ready'])
     assert.equal(path, net.folder.join('music'))
     // The two files and the folder.
-    assert.equal(net.shares.content.announced().length, 3)
+    assert.equal(net.entries().length, 3)
   })
 
   it('shares one file under its name, with its cid', async () => {
@@ -203,11 +202,10 @@ describe('Shares', () => {
   })
 
   it('says of a file that peers would not take why it is not announced, and how many more there are', async () => {
-    const changed: SharePorts['sink']['changed'] = added =>
-      added.filter(({ mime }) => mime !== FOLDER_MIME).map(entry => ({ entry, reason: 'too-long' }))
-    await using net = await ShareFixture.start({ ports: { sink: { changed } } })
-    const tooLong = 'others cannot find it: its path is too long'
-    for (let i = 0; i < 103; i++) await net.folder.write(`s/${i}`)
+    await using net = await ShareFixture.start()
+    const deep = `s/${`${'x'.repeat(240)}/`.repeat(4)}`
+    const tooLong = 'searches may miss it: its path is too long to be announced'
+    for (let i = 0; i < 103; i++) await net.folder.write(deep + i)
     await net.shares.share(net.folder.join('s'))
     await net.scan()
     await net.until(() => only(net).moreErrors === 3)
@@ -217,10 +215,10 @@ describe('Shares', () => {
     // Still true when nothing has changed since.
     await net.scan()
     assert.deepEqual([only(net).errors.length, only(net).moreErrors], [100, 3])
-    await unlink(net.folder.join('s/0'))
+    await unlink(net.folder.join(`${deep}0`))
     await net.until(() => only(net).moreErrors === 2)
     await rm(net.folder.join('s'), { recursive: true })
-    await net.folder.write('s/0')
+    await net.folder.write(`${deep}0`)
     await net.scan()
     await net.until(() => only(net).errors.length === 1 && only(net).moreErrors === 0)
   })
@@ -274,21 +272,15 @@ describe('Shares', () => {
     })
   })
 
-  it('goes on and tells of it when a look at the root, or the catalogue, throws', async () => {
-    const errors: string[] = []
+  it('continues, and reports the error, when a check of the root throws', async () => {
     const told = Promise.withResolvers<void>()
-    const onError = (error: unknown): void => {
-      errors.push((error as Error).message)
-      if (errors.includes('root') && errors.includes('catalogue') && errors.includes('reconcile'))
-        told.resolve()
-    }
+    const onError = (): void => told.resolve()
     const throws = (message: string) => (): never => {
       throw new Error(message)
     }
     const scanner = new Scanner()
     const inspect = scanner.inspect.bind(scanner)
-    const sink = { changed: throws('catalogue'), reconcile: throws('reconcile') }
-    await using net = await ShareFixture.start({ checkMs: 10, ports: { sink, scanner, onError } })
+    await using net = await ShareFixture.start({ checkMs: 10, ports: { scanner, onError } })
     await net.folder.write('s/a', 'x')
     await net.shares.share(net.folder.join('s'))
     await net.scan()
@@ -352,10 +344,7 @@ describe('Shares', () => {
     await net.shares.share(net.folder.join('friends'), { to: ['ann'] })
     await net.shares.share(net.folder.join('home'), { to: 'lan' })
     await net.scan()
-    assert.deepEqual(
-      [net.paths, net.folders.size, [...net.shares.content.restrictedFor('lan-peer')].flat().length],
-      [[], 0, 2]
-    )
+    assert.deepEqual([net.paths, net.folders.size, net.unannounced({ peer: 'lan-peer' }).length], [[], 0, 2])
     const sees = async (text: string, peer: string): Promise<boolean> =>
       (await net.served.find(cidOf(text), peer)) != null
     assert.deepEqual(

@@ -114,10 +114,12 @@ describe('A data folder that version 0.1.0 left when it was killed', function ()
     assert.equal(await readFile(path, 'utf8'), 'a unicorn\n')
   })
 
-  it('finds what it offers to all', async () => {
+  it('finds its own files, also the restricted ones', async () => {
     const { hits } = await bob.search('txt -row')
     assert.deepEqual(hits.map(({ name }) => name).sort(), [
       'january.txt',
+      'key.txt',
+      'office.txt',
       'one.txt',
       'shopping.txt',
       'two.txt',

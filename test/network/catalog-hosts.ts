@@ -22,6 +22,7 @@ import { CatalogSync } from '../../src/node/announce/catalog-sync.ts'
 import { systemClock } from '../../src/node/timing/system-clock.ts'
 import { offersOf } from '../contract/entry-store.ts'
 import { MemoryEntryStore } from '../support/memory-entry-store.ts'
+import { MemoryPages } from '../support/memory-pages.ts'
 import { openProtocols } from '../support/open-protocols.ts'
 
 export interface CatalogNode extends AsyncDisposable {
@@ -30,7 +31,9 @@ export interface CatalogNode extends AsyncDisposable {
   id: string
   sync: CatalogSync
   exchange: CatalogExchange
+  /** The entries of others. */
   store: MemoryEntryStore
+  pages: MemoryPages
   strikes: string[]
   /** `provider/path` of what a query finds here. */
   find(text: string): string[]
@@ -64,6 +67,7 @@ export async function startCatalogNode(
   const host = await startBareHost(privateKey)
   const id = host.peerId.toString()
   const store = new MemoryEntryStore()
+  const pages = new MemoryPages()
   const strikes: string[] = []
   const exchange = new CatalogExchange({
     host,
@@ -74,7 +78,7 @@ export async function startCatalogNode(
   const sync = new CatalogSync({
     self: id,
     nickname,
-    own: store,
+    own: pages,
     others: store,
     store,
     seal: new EnvelopeSeal(privateKey),
@@ -84,6 +88,7 @@ export async function startCatalogNode(
     lastSeq: 0,
     limits
   })
+  pages.onChanged = count => sync.onChanged(count)
   host.addEventListener('peer:connect', ({ detail }) => sync.onNeighbourJoined(detail.toString()))
   host.addEventListener('peer:disconnect', ({ detail }) => sync.onNeighbourLeft(detail.toString()))
   await exchange.start()
@@ -95,6 +100,7 @@ export async function startCatalogNode(
     sync,
     exchange,
     store,
+    pages,
     strikes,
     find: text => offersOf(store, text).map(({ provider, entry }) => `${provider}/${entry.path}`),
     async [Symbol.asyncDispose]() {

@@ -19,9 +19,9 @@ describe('catalogues of real nodes', () => {
     await connect(ana, bob)
     await eventually(() => hearEachOther(ana, bob))
 
-    ana.sync.change([entry('docs/red apple.txt'), entry('docs/pear.txt')], [])
+    ana.pages.change([entry('docs/red apple.txt'), entry('docs/pear.txt')], [])
     await eventually(() => assert.deepEqual(bob.find('apple'), [`${ana.id}/docs/red apple.txt`]))
-    ana.sync.change([], [entry('docs/red apple.txt')])
+    ana.pages.change([], [entry('docs/red apple.txt')])
     await eventually(() => assert.deepEqual(bob.find('apple'), []))
     assert.deepEqual(bob.find('pear'), [`${ana.id}/docs/pear.txt`])
     await ana.sync.leave()
@@ -34,9 +34,9 @@ describe('catalogues of real nodes', () => {
     await using bob = await startCatalogNode('bob')
     await using cleo = await startCatalogNode('cleo')
     await connect(ana, bob)
-    ana.sync.change(entries(2_000, 'ana/file'), [])
-    bob.sync.change(entries(300, 'bob/file'), [])
-    await eventually(() => assert.equal(bob.store.count(), 2_300))
+    ana.pages.change(entries(2_000, 'ana/file'), [])
+    bob.pages.change(entries(300, 'bob/file'), [])
+    await eventually(() => assert.equal(bob.store.count(), 2_000))
 
     await connect(cleo, bob)
     await eventually(() => assert.equal(cleo.store.count(), 2_300))
@@ -45,7 +45,7 @@ describe('catalogues of real nodes', () => {
     assert.equal(cleo.find('999').length, 1)
 
     const gone = entry('ana/file 999.txt')
-    ana.sync.change([], [gone])
+    ana.pages.change([], [gone])
     await eventually(() => assert.deepEqual(cleo.find('999'), []))
     await eventually(() =>
       assert.deepEqual(bob.store.pagesOf(ana.id).sort(), cleo.store.pagesOf(ana.id).sort())
@@ -57,7 +57,7 @@ describe('catalogues of real nodes', () => {
     await using bob = await startCatalogNode('bob', { maxProviderEntries: 10 })
     await using cleo = await startCatalogNode('cleo')
     await connect(ana, bob)
-    ana.sync.change(entries(11, 'ana/file'), [])
+    ana.pages.change(entries(11, 'ana/file'), [])
     await eventually(() => assert.equal(bob.sync.filesOf(ana.id), 11))
 
     await connect(cleo, bob)
@@ -79,7 +79,7 @@ describe('catalogues of real nodes', () => {
     await using ana = await startCatalogNode('ana')
     await using bob = await startCatalogNode('bob')
     const all = entries(600, 'ana/file')
-    ana.sync.change(all, [])
+    ana.pages.change(all, [])
     await connect(bob, ana)
     const signal = AbortSignal.timeout(30_000)
     await eventually(() => bob.sync.filesOf(ana.id) === 600)
@@ -138,7 +138,7 @@ describe('catalogues of real nodes', () => {
     })
 
     await connect(ana, bob)
-    ana.sync.change([entry('apple')], [])
+    ana.pages.change([entry('apple')], [])
     await eventually(() => assert.equal(bob.find('apple').length, 1))
     await evil.stop()
   })

@@ -233,7 +233,8 @@ describe('Folders of a peer', function () {
 
     const narrowing = ana.node.setAudience(id, [ana.peerId])
     await setImmediate()
-    await assert.rejects(ana.node.list({ place: 'shares', path: 'Many' }, options), /not found/)
+    await assert.rejects(Array.fromAsync(ben.node.browse('ana/Many', options)), /not found/)
+    assert.ok(await ana.node.list({ place: 'shares', path: 'Many' }, options))
     await narrowing
     await ana.node.unshare(id)
   })

@@ -9,41 +9,35 @@ import { getSent, SendNodes } from './send-nodes.ts'
 
 const SOON = { within: 20_000 }
 const { signal } = new AbortController()
-const FAULTS = {
-  'rejects writes': "create trigger full before insert on file begin select raise(abort, 'disk full'); end",
-  'loses its rows': 'create trigger lost after insert on file_status begin delete from file; end'
-}
-
-/** Ana adds a file of several blocks to her share after `fault` has hit her hash cache. */
-async function shareFilm(nodes: SendNodes, fault: string) {
+/** Ana adds a file of several blocks to her share and her index loses its block digests. */
+async function shareFilm(nodes: SendNodes) {
   const ana = await nodes.start('ana')
   const clock = { skippedMs: 0, now: (): number => Date.now() + clock.skippedMs }
   const ben = await nodes.start('ben', [ana], { clock })
   const note = await nodes.write('Trip/note', 'note')
   await ana.node.share(dirname(note))
   await ana.node.scan(undefined, { signal })
-  using database = new DatabaseSync(join(nodes.folder, 'ana/data/hashes.db'))
-  database.exec(fault)
   const bytes = randomBytes(3e6)
   const film = await nodes.write('Trip/film', bytes)
   await ana.node.scan(undefined, { signal })
+  using database = new DatabaseSync(join(nodes.folder, 'ana/data/files.db'), { timeout: 5_000 })
+  database.exec('delete from content')
   const linkOf = async (path: string) => (await ana.node.link(path)).plainLink
   return { ana, ben, clock, bytes, film: await linkOf(film), folder: await linkOf(dirname(film)) }
 }
 
-describe('A shared file whose hashes were not stored', () => {
-  for (const [name, fault] of Object.entries(FAULTS))
-    it(`reaches a follower when the cache ${name}`, async () => {
-      await using nodes = await SendNodes.create()
-      const { ben, bytes, folder } = await shareFilm(nodes, fault)
-      const { path } = await ben.node.follows.add({ target: folder })
-      await eventually(() => assert.equal(ben.node.follows.list()[0]!.state, 'up-to-date'), SOON)
-      assert.ok(bytes.equals(await readFile(join(path, 'film'))))
-    })
+describe('A shared file whose block digests were lost', () => {
+  it('reaches a follower', async () => {
+    await using nodes = await SendNodes.create()
+    const { ben, bytes, folder } = await shareFilm(nodes)
+    const { path } = await ben.node.follows.add({ target: folder })
+    await eventually(() => assert.equal(ben.node.follows.list()[0]!.state, 'up-to-date'), SOON)
+    assert.ok(bytes.equals(await readFile(join(path, 'film'))))
+  })
 
   it('makes a follow report a stall until it is served', async () => {
     await using nodes = await SendNodes.create()
-    const { ana, ben, clock, folder } = await shareFilm(nodes, FAULTS['rejects writes'])
+    const { ana, ben, clock, folder } = await shareFilm(nodes)
     ana.node.pauseHashing()
     await ben.node.follows.add({ target: folder })
     const shows = (expected: RegExp) => () => {
@@ -57,7 +51,7 @@ describe('A shared file whose hashes were not stored', () => {
 
   it('is refused during a slow rehash, which runs only once, and is served afterwards', async () => {
     await using nodes = await SendNodes.create()
-    const { ana, ben, bytes, film } = await shareFilm(nodes, FAULTS['rejects writes'])
+    const { ana, ben, bytes, film } = await shareFilm(nodes)
     const hashed = async () => (await ana.node.stats()).hashing!.bytes!
     const before = await hashed()
     ana.node.pauseHashing()

@@ -82,18 +82,18 @@ describe('a node that starts again', function () {
     assert.deepEqual(files(again), ALL)
   })
 
-  it('sets a damaged catalogue aside, says so, and has all entries again', async () => {
+  it('sets a damaged file index aside, says so, and has all entries again', async () => {
     const first = await start()
     await offers(first, ALL)
     await first.stop()
     const id = first.peerId
-    const catalogue = join(folder, 'data', 'catalogue.db')
+    const catalogue = join(folder, 'data', 'files.db')
     await writeFile(catalogue, 'no database '.repeat(1_000))
     await using again = await start()
     await offers(again, ALL)
     assert.equal(again.peerId, id)
     assert.ok(existsSync(`${catalogue}.corrupt-1`))
-    assert.ok(again.node.status().warnings.some(warning => warning.includes('catalogue.db.corrupt-1')))
+    assert.ok(again.node.status().warnings.some(warning => warning.includes('files.db.corrupt-1')))
   })
 
   it('refuses calls on the stopped node, which would overwrite the state of its successor', async () => {

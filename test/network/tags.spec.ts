@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { existsSync } from 'node:fs'
 import { rename } from 'node:fs/promises'
 import { eventually } from '../../src/testnet/index.ts'
 import { taggedMp3 } from '../support/tagged-mp3.ts'
@@ -33,7 +32,7 @@ describe('Tags of music', function () {
     for (const title of 'abcd') await net.write(`Music/${title}.mp3`, taggedMp3({ title }))
     assert.match((await ana.cli('share', '--wait', music)).out, /mostly music.*share --tags/)
     await finds(cy, 'track', { 'Music/Track 03.mp3': undefined })
-    assert.ok(!existsSync(net.path('ana/data/tags.db')))
+    assert.deepEqual((await ana.stats()).tags, {})
     await cy.addWant('joga')
 
     await ana.cli('share', '--tags', '--wait', music)
@@ -97,7 +96,7 @@ describe('Tags of music', function () {
     assert.deepEqual((await ana.stats()).tags, {})
 
     await ana.kill()
-    await net.write('ana/data/tags.db', 'damaged'.repeat(1_000))
+    await net.write('ana/data/files.db', 'damaged'.repeat(1_000))
     ana = await net.start('ana')
     await finds(ana, 'bjork', { 'Music/moved.mp3': TAGS })
     await net.write('Music/moved.mp3', taggedMp3({ artist: 'Cher' }))

@@ -156,8 +156,8 @@ export async function sourceLies(test: PerTest, size: number): Promise<void> {
 
 /** As on a file system whose ctime shows nothing. */
 function forgetCtimes({ data }: ProcessNode): void {
-  using database = new DatabaseSync(join(data, 'hashes.db'))
-  database.exec('delete from file_status')
+  using database = new DatabaseSync(join(data, 'files.db'))
+  database.exec('update file set status = null')
 }
 
 /** Changes a byte of every block, and keeps the size and the mtime. */

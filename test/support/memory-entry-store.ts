@@ -91,19 +91,6 @@ export class MemoryEntryStore implements EntryStore {
     return this.#shelves.get(provider)?.pages.get(hash)
   }
 
-  locate(provider: PeerKey, entries: readonly Entry[]): Array<string | undefined> {
-    return entries.map(entry => this.#locate(provider, entry))
-  }
-
-  #locate(provider: PeerKey, entry: Entry): string | undefined {
-    const held = this.#shelves.get(provider)?.held
-    if (held == null) return undefined
-    const equal = this.byCid(entry.cid).filter(
-      offer => offer.provider === provider && isEqual(offer.entry, entry)
-    )
-    return equal.map(offer => held.get(offer.entry)?.page).at(-1)
-  }
-
   batch<Result>(run: () => Result): Result {
     return run()
   }
@@ -207,16 +194,6 @@ export class MemoryEntryStore implements EntryStore {
     posting.ids = posting.ids.filter(id => this.#offers.has(id))
     posting.dead = 0
   }
-}
-
-function isEqual(a: Entry, b: Entry): boolean {
-  return (
-    a.cid === b.cid &&
-    a.path === b.path &&
-    a.size === b.size &&
-    a.mime === b.mime &&
-    a.modified === b.modified
-  )
 }
 
 function append(index: Map<string, Posting>, key: string, id: number): void {

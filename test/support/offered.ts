@@ -30,7 +30,8 @@ export async function offeredBy(data: string): Promise<Offered> {
   }
   const { shares } = await get<{ shares: Share[] }>('/shares')
   const { entries } = await get<{ entries: Array<{ path: string; cid: string; mime: string }> }>('/entries')
-  if (shares.some(({ state }) => state !== 'ready')) throw new Error(`not ready: ${JSON.stringify(shares)}`)
+  if (shares.some(({ state }) => state === 'scanning'))
+    throw new Error(`not ready: ${JSON.stringify(shares)}`)
   return {
     shares: Object.fromEntries(
       shares.map(({ name, to, cid, hashed, errors }) => [name, `${to} ${cid} ${hashed} ${errors.length}`])

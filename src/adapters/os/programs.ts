@@ -83,6 +83,9 @@ function isExecutable(path: string): boolean {
 /** For each process that runs a node: without it, V8's young generation grows to 128 MiB (decision 19). */
 export const HEAP_FLAG = '--max-semi-space-size=8'
 
+/** For the same processes: otherwise glibc keeps free memory for each thread. */
+export const ALLOCATOR = { MALLOC_ARENA_MAX: '2' }
+
 /** Replaces this program with one that exits, which ends all threads without waiting for them. Not on Windows. */
 export function exitByReplacement(code: number): void {
   process.execve?.('/bin/sh', ['sh', '-c', `exit ${code}`], {})

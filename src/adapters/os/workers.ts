@@ -3,6 +3,9 @@
  */
 import { Worker } from 'node:worker_threads'
 
+/** Workers keep little between two requests. The default would let each of them grow by tens of megabytes. */
+const YOUNG_HEAP_MB = 6
+
 /** The script of a worker beside the module `from`: in a checkout both are .ts, in dist .js. */
 export function workerScript(name: string, from: ImportMeta): URL {
   return new URL(`${name}${from.url.slice(-3)}`, from.url)
@@ -16,6 +19,7 @@ export function startWorker(script: URL): Worker {
   const env = Object.entries(process.env).filter(([name]) => name.toUpperCase() !== 'NODE_OPTIONS')
   return new Worker(script, {
     execArgv: ['--disable-warning=ExperimentalWarning'],
+    resourceLimits: { maxYoungGenerationSizeMb: YOUNG_HEAP_MB },
     env: Object.fromEntries(env)
   })
 }

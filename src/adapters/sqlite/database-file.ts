@@ -10,6 +10,7 @@ import {
   deleteDatabase,
   inTransaction,
   isDamage,
+  isSharedMemoryError,
   isUnusable,
   makeFile,
   setDatabaseAside
@@ -58,6 +59,10 @@ export class DatabaseFile implements Disposable {
   /** False until something is written. A full disk may leave an empty file, which it cannot initialize. */
   get exists(): boolean {
     return this.#connection !== undefined || Boolean(statSync(this.path, { throwIfNoEntry: false })?.size)
+  }
+
+  get isOpen(): boolean {
+    return this.#connection !== undefined
   }
 
   /** Between `moveToMemory` and `returnToDisk`. */
@@ -165,7 +170,16 @@ export class DatabaseFile implements Disposable {
   }
 
   #open(path: string): DatabaseSync {
-    const { migrations, synchronous, isShared, lacksSharedMemory, busyMs = BUSY_MS, onOpen } = this.#options
+    try {
+      return this.#openWith(path, this.#options)
+    } catch (error) {
+      if (!isSharedMemoryError(error)) throw error
+      return this.#openWith(path, { ...this.#options, lacksSharedMemory: true })
+    }
+  }
+
+  #openWith(path: string, options: DatabaseOptions): DatabaseSync {
+    const { migrations, synchronous, isShared, lacksSharedMemory, busyMs = BUSY_MS, onOpen } = options
     makeFile(path)
     using opening = new DisposableStack()
     const connection = opening.use(connect(path, { timeout: busyMs }))

@@ -65,6 +65,11 @@ export function isDiskTrouble(error: unknown): boolean {
   return [5, 6, 8, 10, 13, 14].includes(codeOf(error))
 }
 
+/** SQLITE_IOERR_SHMOPEN, _SHMSIZE, _SHMMAP: the write-ahead log cannot get its shared memory, as on a full disk. */
+export function isSharedMemoryError(error: unknown): boolean {
+  return [4_618, 4_874, 5_386].includes((error as { errcode?: number } | undefined)?.errcode ?? 0)
+}
+
 /** SQLITE_FULL. */
 export function isDiskFull(error: unknown): boolean {
   return codeOf(error) === 13

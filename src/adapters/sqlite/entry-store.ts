@@ -26,8 +26,6 @@ import {
 } from '../../catalog/index.ts'
 import { NodeError } from '../../node/api/errors.ts'
 import type { Entry } from '../../wire/entry.ts'
-import { cidToBytes } from '../../wire/ids.ts'
-import { MAX_CID_BYTES } from '../../wire/limits.ts'
 import { candidates, rowsOf } from './candidates.ts'
 import { deleteDatabase, isDamage, isDiskTrouble, isUnusable } from './database.ts'
 import type { DatabaseFile } from './database-file.ts'
@@ -36,7 +34,7 @@ import { idsOf, Maintenance } from './maintenance.ts'
 import { MaintenanceSchedule } from './maintenance-thread.ts'
 import { PageIndex, readPages } from './page-index.ts'
 import { PageWriter } from './page-writer.ts'
-import { type EntryRow, entryOf, type LocatedRow, prepareStatements, type Statements } from './statements.ts'
+import { type EntryRow, entryOf, prepareStatements, type Statements } from './statements.ts'
 
 /** How long a disk that made trouble is left alone, ms. */
 const RETRY_MS = 60_000
@@ -153,23 +151,6 @@ export class SqliteEntryStore implements EntryStore {
         return entry
       })
     })
-  }
-
-  locate(provider: PeerKey, entries: readonly Entry[]): Array<string | undefined> {
-    const cids = Buffer.alloc(entries.length * MAX_CID_BYTES)
-    const wanted = entries.map(({ cid, path }, i) => {
-      const bytes = cidToBytes(cid)
-      cids.set(bytes, i * MAX_CID_BYTES)
-      return [bytes.length, path]
-    })
-    const rows = this.#read(sql => sql.withKeys.all(JSON.stringify(wanted), cids)) ?? []
-    const hashes = entries.map((): string | undefined => undefined)
-    for (const [at, id, size, mime, modified] of rows as unknown as LocatedRow[]) {
-      const [entry, page] = [entries[at] as Entry, this.#pages.byId(id)]
-      const isEqual = size === entry.size && mime === entry.mime && modified === entry.modified
-      if (isEqual && page?.provider === provider) hashes[at] = page.hash
-    }
-    return hashes
   }
 
   search(query: ParsedQuery, { limit, provider, cursor }: SearchRange): FoundOffers {

@@ -1,9 +1,8 @@
 /**
- * What is kept in SQLite: the entries of the catalog, and what files were hashed to.
+ * What is kept in SQLite: the index of this node's files, the entries of peers, and what was downloaded and published.
  */
 export { SqliteEntryStore, type SqliteEntryStoreOptions } from './entry-store.ts'
-export { SqliteHashCache } from './hash-cache.ts'
+export { SqliteFileIndex } from './files/file-index.ts'
 export { SqliteLedgerStore } from './ledger-store.ts'
 export { SqlitePlacedIndex } from './placed-index.ts'
 export { SqlitePublishedStore } from './published-store.ts'
-export { SqliteTagStore } from './tag-store.ts'

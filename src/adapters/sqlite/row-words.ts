@@ -7,8 +7,9 @@ import type { Entry } from '../../wire/entry.ts'
 const MIME = /^[\w.+-]+(\/[\w.+-]+)*$/
 
 /** What the index keeps of an entry. */
-export function rowWords({ path, mime }: Pick<Entry, 'path' | 'mime'>, provider: number): string {
-  return [...new Set(wordsOf(path)), ...mimeWords(mime), providerWord(provider)].join(' ')
+export function rowWords({ path, mime }: Pick<Entry, 'path' | 'mime'>, provider?: number): string {
+  const words = [...new Set(wordsOf(path)), ...mimeWords(mime)].join(' ')
+  return provider === undefined ? words : `${words} ${providerWord(provider)}`
 }
 
 /**

@@ -4,13 +4,9 @@
 import type { DatabaseSync, StatementSync } from 'node:sqlite'
 import type { Entry } from '../../wire/entry.ts'
 import { cidFromBytes } from '../../wire/ids.ts'
-import { MAX_CID_BYTES } from '../../wire/limits.ts'
 
 /** id, page, cid, path, size, mime, modified. An array: a row as an object takes twice the time. */
 export type EntryRow = [number, number, Uint8Array, string, number, string, number]
-
-/** The place of a key among those asked for, then page, size, mime and modified. */
-export type LocatedRow = [number, number, number, string, number]
 
 const ENTRY = 'e.id, e.page, e.cid, e.path, e.size, e.mime, e.modified'
 
@@ -54,11 +50,6 @@ export function prepareStatements(database: DatabaseSync) {
       `select ${ENTRY} from entry e where e.id in (
          select min(c.id) from entry c cross join page p on p.id = c.page where c.cid = ? and p.gone = 0 group by p.provider
        )`
-    ),
-    // ?1: the length of each cid, and the path. ?2: the cids, at equal distances. The rows of one key come oldest first.
-    withKeys: rows(
-      `select n.key, e.page, e.size, e.mime, e.modified from json_each(?1) n cross join entry e
-       on e.cid = substr(?2, n.key * ${MAX_CID_BYTES} + 1, n.value ->> 0) and e.path = n.value ->> 1`
     ),
     ids: rows('select id from entry where id < ? order by id desc limit +?'),
     idsByCid: rows('select id from entry where cid = ? and +id < ? order by +id desc limit +?'),

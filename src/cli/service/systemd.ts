@@ -3,7 +3,7 @@
  */
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { HEAP_FLAG, run } from '../../adapters/os/programs.ts'
+import { ALLOCATOR, HEAP_FLAG, run } from '../../adapters/os/programs.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
 import { archiveCommand, commandFor, invocation, PROGRAM, shellFolders } from '../invocation.ts'
@@ -93,6 +93,7 @@ Description=p2pnode: share, find and fetch files with nobody in the middle
 [Service]
 Environment=${quoted(`PATH=${path}`)}
 Environment=NODE_OPTIONS=${HEAP_FLAG}
+Environment=MALLOC_ARENA_MAX=${ALLOCATOR.MALLOC_ARENA_MAX}
 ExecStart=/usr/bin/env ${command.join(' ')}
 Restart=on-failure
 RestartSec=10

@@ -4,7 +4,6 @@
  *     change ─150 to 500 ms▶ head + delta ─▶ topic, neighbours        heads, announcements ─▶ known catalog ─▶ pulls
  */
 
-import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import { Counters } from '../../base/counters.ts'
 import type { Clock, PeerKey, Timers } from '../../base/ports.ts'
 import type { Problem } from '../../base/reasons.ts'
@@ -19,17 +18,16 @@ import {
   type HeadVerdict,
   KnownCatalog,
   OwnCatalog,
-  type Published,
-  type RefusedEntry
+  type OwnPages,
+  type Published
 } from '../../catalog/index.ts'
 import type { Census } from '../../search/index.ts'
-import type { Entry, EntryKey, ListedEntry } from '../../wire/entry.ts'
+import type { Entry, ListedEntry } from '../../wire/entry.ts'
 import { MAX_CLOCK_AHEAD_MS } from '../../wire/limits.ts'
 import type { ListingState } from '../../wire/listing.ts'
 import type { Status } from '../api/api.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { workTime } from '../timing/work-time.ts'
 import { AnnouncementReceiver } from './announcement-receiver.ts'
 import { browse, type PageReader, readPages } from './browse.ts'
 import { CatalogAnswers } from './catalog-answers.ts'
@@ -48,12 +46,10 @@ const SCAN_NOTICE_MS = 300
 const QUIET_MS = 1_000
 /** but at last after this, ms, unless SETTLE_PAUSE asks for more: each round may rewrite every page. */
 const LONGEST_WAIT_MS = 60_000
-/** With more entries than this still queued, a change counts as wide from its first part. */
-const MANY_QUEUED = 200
+/** A part of a change with more entries than this is likely to be followed by others, so the change counts as wide. */
+const MANY_ENTRIES = 300
 /** Pause before more changes are put into pages, in times of what that took before: a tenth of a core at most. */
 const SETTLE_PAUSE = 10
-/** Entries put back in one go when the store was lost. */
-const REBUILD_ENTRIES = 500
 /** A head is renewed this often, ms. */
 export const REFRESH_MS = 30 * 60_000
 /** Life of our heads, s: two renewals can get lost. */
@@ -66,8 +62,13 @@ const CLOCK_STEP_MS = REFRESH_MS
 const CLOCK_BACK_MS = 60_000
 /** A head without files clears what others know of us, so a start waits so long for the shares to say what there is, ms. */
 const START_GRACE_MS = 1_000
+/** The same for shares that are still checking their rows from an earlier run. */
+const CHECK_GRACE_MS = 10_000
 /** For goodbye to reach the neighbours, ms: stopping must not hang on a dead link. */
 const GOODBYE_MS = 2_000
+
+const TOO_MANY =
+  'this node announces only a million of its files; peers with version 0.3.0 or earlier cannot find or browse the others'
 
 const MAX_ASKED_FOR_HEAD = 12
 const HEAD_REQUEST_MS = 10_000
@@ -76,7 +77,7 @@ export interface CatalogSyncInit {
   self: PeerKey
   /** At most MAX_NICKNAME_BYTES. */
   nickname: string
-  own: EntryStore
+  own: OwnPages & { count(): number; folders(): number }
   others: EntryStore
   /** Both together. */
   store: Pick<EntryStore, 'count'>
@@ -92,6 +93,8 @@ export interface CatalogSyncInit {
   listing?(): ListingState
   /** Ids of the public shares that have tags. */
   taggedShares?(): string[]
+  /** Some public share is about to decide whether it offers what it had in an earlier run. */
+  isUndecided?(): boolean
   limits?: Partial<CacheLimits> | undefined
   /** A head was published: its `seq` is the next start's `lastSeq`. */
   onSeq?(seq: number): void
@@ -119,10 +122,9 @@ export class CatalogSync {
   readonly #pushes: HeadPushes
   readonly #receiver: AnnouncementReceiver
   readonly #publishing: DelayedTask
-  readonly #settling: DelayedTask
   readonly #checkingListing: DelayedTask
   readonly #firstExchange = new FirstExchange()
-  readonly #counts = new Counters<'published' | 'publish-failed' | 'announced-bytes' | 'refused-entries'>()
+  readonly #counts = new Counters<'published' | 'publish-failed' | 'announced-bytes'>()
   #startedAt = 0
   #changedAt = 0
   #publishedAt = 0
@@ -132,7 +134,6 @@ export class CatalogSync {
   #lookedOn = 0
   /** How long it took to put what waited into pages the last time. */
   #settleMs = 0
-  #settled: Promise<void> | undefined
   /** What the neighbours are told of by the push that is planned. */
   #toldVersion = 0
   #stopping: AbortController | undefined
@@ -141,7 +142,6 @@ export class CatalogSync {
   /** `taggedShares` at the last head. */
   #toldTagged = ''
   #left = false
-  #isRebuilding = false
   /** A wide change has begun, and may not be over. */
   #isMidChange = false
 
@@ -153,7 +153,7 @@ export class CatalogSync {
     this.#limits = { ...CACHE_LIMITS, ...init.limits }
     this.#timers = clock.timers
     this.#opener = new HeadOpener(seal)
-    this.#own = new OwnCatalog({ self, nickname, store: own, seal, ttlS: HEAD_TTL_S, lastSeq })
+    this.#own = new OwnCatalog({ self, nickname, pages: own, seal, ttlS: HEAD_TTL_S, lastSeq })
     this.#known = new KnownCatalog({
       self,
       store: others,
@@ -181,7 +181,6 @@ export class CatalogSync {
       onVerdict: (...about) => this.#onVerdict(...about)
     })
     this.#publishing = new DelayedTask(clock, () => this.#publish(), onError)
-    this.#settling = new DelayedTask(clock, () => this.#settle(), onError)
     this.#checkingListing = new DelayedTask(clock, () => this.#checkListing(), onError)
   }
 
@@ -202,7 +201,7 @@ export class CatalogSync {
     this.#pulls.start(this.#running)
     this.#lookedOn = this.#init.clock.now()
     this.#stopExpiry = this.#timers.every(EXPIRE_MS, () => this.#expire())
-    this.#publishing.within(this.#own.dirty ? 0 : START_GRACE_MS)
+    this.#publishing.within(START_GRACE_MS)
     this.#startedAt = this.#timers.uptime()
     this.onSharesChanged()
   }
@@ -215,7 +214,6 @@ export class CatalogSync {
     this.#stopping?.abort()
     await Promise.all([
       this.#publishing.cancel(),
-      this.#settling.cancel(),
       this.#checkingListing.cancel(),
       this.#pushes.stop(),
       this.#pulls.stop()
@@ -223,26 +221,19 @@ export class CatalogSync {
   }
 
   /**
-   * Adds and removes own entries. What is added can be found here at once, and elsewhere after the next announcement: that
-   * waits while a large share is still coming in. Takes about 10 ms for a thousand entries, so bring many in parts.
+   * About `count` own entries have changed. Others find them after the next announcement, which waits while a large share is
+   * still coming in.
    *
-   * @param queued - how many entries will follow in later parts
-   * @returns entries that peers would refuse, and that were left out
+   * @param isWithdrawal - the announcement does not wait
    */
-  change(added: Iterable<Entry>, removed: Iterable<EntryKey>, queued = 0): RefusedEntry[] {
-    const gone = [...removed]
-    const refused = this.#own.change(added, gone)
-    this.#counts.add('refused-entries', refused.length)
+  onChanged(count: number, isWithdrawal = false): void {
+    this.#own.onChanged(count, isWithdrawal)
     this.#changedAt = this.#timers.uptime()
-    if (queued > MANY_QUEUED && this.#own.dirty) this.#isMidChange = true
+    if (count > MANY_ENTRIES && !isWithdrawal) this.#isMidChange = true
     if (this.#isWide() || this.#toldListing() === 'scanning') this.onSharesChanged()
-    if (this.#own.dirty && !this.#running.aborted && !this.#left) {
-      // Additions wait for the announcement: each round may rewrite every page.
-      if (gone.length > 0) this.#settling.within(SETTLE_PAUSE * this.#settleMs)
-      const earliest = this.#publishedAt + ANNOUNCE_DELAY_MS - this.#changedAt
-      this.#publishing.within(Math.max(FIRST_DELAY_MS, earliest))
-    }
-    return refused
+    if (this.#running.aborted || this.#left) return
+    const earliest = this.#publishedAt + ANNOUNCE_DELAY_MS - this.#changedAt
+    this.#publishing.within(Math.max(FIRST_DELAY_MS, earliest))
   }
 
   /** `listing` may have changed. */
@@ -250,34 +241,12 @@ export class CatalogSync {
     if (!this.#running.aborted) this.#checkingListing.within(SCAN_NOTICE_MS)
   }
 
-  /** Removes entries of an earlier run that are not true any more. Leaves others a turn after each page. */
-  async reconcile(isGone: (entry: Entry) => boolean): Promise<void> {
-    for (const keys of this.#own.outdated(isGone)) {
-      if (this.#running.aborted || this.#left) return
-      if (keys.length > 0) this.change([], keys)
-      await yieldToOthers()
-    }
-  }
-
-  /** The store of own entries was lost: puts them into it again. */
-  async rebuild(entries: readonly Entry[]): Promise<void> {
-    this.#own.reset()
-    this.#isRebuilding = true
-    try {
-      for (let i = 0; i < entries.length && !this.#running.aborted; i += REBUILD_ENTRIES) {
-        this.change(entries.slice(i, i + REBUILD_ENTRIES), [])
-        await yieldToOthers()
-      }
-    } finally {
-      this.#isRebuilding = false
-    }
-  }
-
   /** Withdraws everything, and tells all who can be reached within 2 s. Nothing is published afterwards. */
   async leave(): Promise<void> {
     if (this.#left || this.#running.aborted) return
     this.#left = true
-    await Promise.all([this.#publishing.cancel(), this.#checkingListing.cancel()])
+    // `stop` waits for pages that are being built.
+    for (const task of [this.#publishing, this.#checkingListing]) void task.cancel()
     const { clock } = this.#init
     if (this.#own.current === undefined && !this.#own.needsHead) return
     using limit = timeLimit(clock, GOODBYE_MS)
@@ -327,12 +296,7 @@ export class CatalogSync {
 
   /** What this node says of its own public files in an answer. */
   own(): Census['own'] {
-    const { self, own } = this.#init
-    const isScanning = this.#isRebuilding || !this.#own.isSearchable
-    return {
-      files: Math.max(0, own.count(self) - this.#own.folders),
-      listing: isScanning ? 'scanning' : this.#listing()
-    }
+    return { files: Math.max(0, this.#init.own.count() - this.#init.own.folders()), listing: this.#listing() }
   }
 
   /** Everybody whom a search must cover. */
@@ -373,16 +337,6 @@ export class CatalogSync {
     }
   }
 
-  /** Whether an own entry was removed, although the store may still hold it. */
-  isWithdrawn(entry: EntryKey): boolean {
-    return this.#own.isWithdrawn(entry)
-  }
-
-  /** Own entries. */
-  entries(): Entry[] {
-    return [...this.#own.entries()]
-  }
-
   /** Nickname in a provider's newest head. */
   nickname(provider: PeerKey): string | undefined {
     return provider === this.#init.self ? this.#init.nickname : this.#known.head(provider)?.head.nickname
@@ -403,9 +357,11 @@ export class CatalogSync {
   warnings(): Problem[] {
     const differenceMs = this.#known.clocks.differenceMs(this.#init.links.neighbours())
     const minutes = Math.round(differenceMs / 60_000)
-    if (minutes === 0) return []
+    const cut = this.#own.isCut ? [{ message: TOO_MANY }] : []
+    if (minutes === 0) return cut
     const where = `${Math.abs(minutes)} minutes ${minutes > 0 ? 'behind' : 'ahead of'}`
     return [
+      ...cut,
       {
         reason: 'wrong-clock',
         message: `the clock of this machine is ${where} those of other nodes: they cannot find new files until you correct it`
@@ -430,26 +386,22 @@ export class CatalogSync {
   async #publish(): Promise<void> {
     if (this.#left || this.#running.aborted) return
     const now = this.#timers.uptime()
+    if (this.#isStarting()) return this.#publishing.within(FIRST_DELAY_MS)
     const longestMs = Math.min(REFRESH_MS, Math.max(LONGEST_WAIT_MS, SETTLE_PAUSE * this.#settleMs))
-    if (this.#isWide() && now - this.#changedAt < QUIET_MS && now - this.#publishedAt < longestMs) {
-      this.#publishing.within(QUIET_MS)
-      return
-    }
-    if (this.#postpones(this.#publishing)) {
-      // Only the head has to wait: searches need the entries now.
-      if (!this.#own.isSearchable) this.#settling.within(0)
-      return
+    const isQuiet = now - this.#changedAt >= QUIET_MS || now - this.#publishedAt >= longestMs
+    if (!this.#own.isWithdrawing) {
+      if (this.#isWide() && !isQuiet) return this.#publishing.within(QUIET_MS - (now - this.#changedAt))
+      if (this.#postpones(this.#publishing)) return
     }
     this.#publishing.within(REFRESH_MS)
-    // Whoever offers nothing keeps silent: most of what a network would gossip about is nodes without files.
-    if (!this.#own.needsHead && this.#listing() === 'whole' && this.#toldListing() === 'whole') {
-      this.#isMidChange = false
-      return
-    }
     try {
-      await this.#settle()
+      await this.#own.settle()
+      this.#settleMs = this.#timers.uptime() - now
       this.#isMidChange = false
-      await this.#publishPages(this.#isRebuilding || this.#own.waiting > 0 ? 'scanning' : this.#listing())
+      // Whoever offers nothing keeps silent: most of what a network would gossip about is nodes without files.
+      const isSilent = !this.#own.needsHead && this.#listing() === 'whole' && this.#toldListing() === 'whole'
+      if (isSilent || this.#left || this.#running.aborted) return
+      await this.#publishPages(this.#own.waiting > 0 ? 'scanning' : this.#listing())
       this.#tellChange(this.#init.self)
     } catch (error) {
       this.#counts.add('publish-failed')
@@ -473,21 +425,27 @@ export class CatalogSync {
   /** The entries of a long scan are announced late, so its start is announced immediately. */
   async #checkListing(): Promise<void> {
     if (this.#left || this.#running.aborted) return
-    const listing = this.#listing() === 'whole' && this.#isWide() ? 'scanning' : this.#listing()
+    const complete = this.#own.isCut ? 'partial' : 'whole'
+    const listing = this.#listing() !== 'whole' ? this.#listing() : this.#isWide() ? 'scanning' : complete
     if (listing === 'scanning') this.onSharesChanged()
-    // Entries of an earlier run may be about to be withdrawn.
-    if (
-      this.#own.files > 0 &&
-      this.#own.current === undefined &&
-      this.#timers.uptime() < this.#startedAt + START_GRACE_MS
-    )
-      return
+    if (this.#isStarting()) return
     if (listing === this.#toldListing() && this.#tagged() === this.#toldTagged) return
     if (listing !== 'scanning') this.#publishing.within(0)
     else if (!this.#postpones(this.#checkingListing)) {
       this.#isMidChange = this.#isWide()
       await this.#publishPages(listing)
     }
+  }
+
+  /** After a restart, a first head that lacks the files of the earlier run would make peers forget them. */
+  #isStarting(): boolean {
+    if (this.#own.current !== undefined || this.#own.seq === 0) return false
+    const passedMs = this.#timers.uptime() - this.#startedAt
+    const isEmpty = this.#init.own.count() === 0
+    return (
+      (isEmpty && passedMs < START_GRACE_MS) ||
+      (passedMs < CHECK_GRACE_MS && this.#init.isUndecided?.() === true)
+    )
   }
 
   /** True: it is too early for a large provider's next head, and `task` runs again in time. */
@@ -513,22 +471,6 @@ export class CatalogSync {
 
   #toldListing(): ListingState {
     return this.#own.current?.head.listing ?? 'whole'
-  }
-
-  /** Puts what waits now into pages, in steps that leave others a turn. Who comes while that goes on waits for it. */
-  #settle(): Promise<void> {
-    this.#settled ??= this.#settleAll().finally(() => {
-      this.#settled = undefined
-    })
-    return this.#settled
-  }
-
-  async #settleAll(): Promise<void> {
-    const start = workTime()
-    const refused: RefusedEntry[] = []
-    while (this.#own.settle(refused) && !this.#running.aborted) await yieldToOthers()
-    this.#counts.add('refused-entries', refused.length)
-    this.#settleMs = workTime() - start
   }
 
   /** Neighbours that the topic does not reach are told beside it. */

@@ -111,10 +111,10 @@ export async function handInsOf(
   const stored = new Set(receipt.match(new RegExp(`.{${2 * STORED_HASH_BYTES}}`, 'g')))
   // The share may not have noticed an edit yet.
   const onDisk = await files.lstatAll(known.map(({ file }) => file.absolute))
-  const offered = known.map(({ path, file, entry }, i): HandIn => {
+  const offered = known.map(({ path, file, cid }, i): HandIn => {
     const now = onDisk[i]
     const isSame = now?.size === file.size && Math.abs(now.mtimeMs - Number(file.mtimeNs) / 1e6) <= 1
-    return { path, state: isSame && entry && stored.has(hashOf(path, entry.cid)) ? 'received' : 'waiting' }
+    return { path, state: isSame && cid && stored.has(hashOf(path, cid)) ? 'received' : 'waiting' }
   })
   const rank = ({ state }: HandIn): number => Number(state === 'received')
   return [

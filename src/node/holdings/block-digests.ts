@@ -1,15 +1,20 @@
 /**
  * The block digests of held files. They come from the hash cache; a file is hashed again if the cache has lost them, for example
- * because the disk was full or the database was damaged.
+ * because the database was damaged.
  */
+
 import { abortable } from '../../base/abort.ts'
 import type { Clock } from '../../base/ports.ts'
+import { setMostRecent } from '../../base/set-most-recent.ts'
 import { NodeError, nodeStops } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { FileFacts } from './ports.ts'
+import { stampOf } from './stamp.ts'
 
 /** Manifests are served one at a time, so a request that takes longer is refused, and the peer retries. */
 const MAX_WAIT_MS = 2_000
+/** Files whose digests are kept in memory: 32 bytes per block. */
+const MAX_REHASHED = 1_000
 
 export interface BlockDigestsPorts {
   clock: Clock
@@ -20,8 +25,8 @@ export interface BlockDigestsPorts {
 
 export class BlockDigests {
   readonly #ports: BlockDigestsPorts
-  /** Kept while the file is held, since the cache may still be unwritable: 32 bytes per block. */
-  readonly #rehashed = new WeakMap<FileFacts, Promise<Uint8Array>>()
+  /** By path and stamp. */
+  readonly #rehashed = new Map<string, Promise<Uint8Array>>()
   readonly #stopped = new AbortController()
 
   constructor(ports: BlockDigestsPorts) {
@@ -30,10 +35,10 @@ export class BlockDigests {
 
   /** @throws NodeError `busy` while a large file is being hashed; otherwise as the hasher */
   async of(file: FileFacts): Promise<Uint8Array> {
-    const known = this.#cached(file) ?? this.#rehashed.get(file)
+    const known = this.#cached(file) ?? this.#rehashed.get(keyOf(file))
     if (known !== undefined) return await known
     const digests = this.#rehash(file)
-    this.#rehashed.set(file, digests)
+    setMostRecent(this.#rehashed, keyOf(file), digests, MAX_REHASHED)
     return await digests
   }
 
@@ -54,9 +59,9 @@ export class BlockDigests {
   async #rehash(file: FileFacts): Promise<Uint8Array> {
     const hashing = this.#ports.hasher.hash(file, { signal: this.#stopped.signal })
     hashing.then(
-      () => this.#rehashed.set(file, hashing),
+      () => setMostRecent(this.#rehashed, keyOf(file), hashing, MAX_REHASHED),
       error => {
-        this.#rehashed.delete(file)
+        this.#rehashed.delete(keyOf(file))
         this.#ports.onError(error)
       }
     )
@@ -68,4 +73,8 @@ export class BlockDigests {
       throw new NodeError({ code: 'busy', message: 'the file is being hashed; try again later' })
     }
   }
+}
+
+function keyOf(file: FileFacts): string {
+  return `${stampOf(file)} ${file.absolute}`
 }

@@ -1,6 +1,7 @@
 /**
  * What the registry of held content needs from the disk.
  */
+import type { PeerKey } from '../../base/ports.ts'
 import type { ServedFile } from '../../swarm/index.ts'
 import type { FileTraits } from '../../wire/file-message.ts'
 
@@ -29,6 +30,9 @@ export interface FileFacts {
   /** Of a downloaded file, from the index. Then this stamp alone tells whether the file is unchanged. */
   written?: { cid: string; stamp: string; digests: Uint8Array | null }
 }
+
+/** For whom something is read: this node's user, one of its accounts without administrator rights, anyone, or one peer. */
+export type Viewer = 'owner' | 'account' | 'public' | { peer: PeerKey }
 
 /** A file on disk whose cid is known. */
 export interface HeldFile {

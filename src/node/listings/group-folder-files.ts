@@ -12,8 +12,8 @@ import { NodeError } from '../api/errors.ts'
 import type { GroupFolder } from '../api/group-folder-shapes.ts'
 import type { ListingItem } from '../api/listing-shapes.ts'
 import { factsOf } from '../download/placing/local-changes.ts'
+import { FOLDER_MIME } from '../library/folder-pages.ts'
 import { isFolderRow, type PlacedIndex, placeOf } from '../placed/placed-index.ts'
-import { FOLDER_MIME } from '../share/entries/share-entries.ts'
 import type { FileFacts, FoundFile, ShareScanner } from '../share/share-ports.ts'
 import { isInside } from '../share/share-refusals.ts'
 import type { SharedContent } from '../share/shared-content.ts'
@@ -146,7 +146,7 @@ export class GroupFolderFiles {
   async #filesIn(root: string): Promise<MemberFile[]> {
     const { placed, shared, scanner } = this.#ports
     const copies = placed.copies().filter(copy => copy.isFolder && copy.root === root)
-    const own = shared.filesAt(root)?.map(({ path, file, entry }) => ({ path, file, content: entry?.cid }))
+    const own = shared.filesAt(root)?.map(({ path, file, cid }) => ({ path, file, content: cid }))
     if (own !== undefined || !copies.some(({ follow }) => follow)) return own ?? (await this.#scan(root))
     const current = copies.findLast(({ follow }) => follow)
     const files = new Map<string, Partial<MemberFile>>()

@@ -4,7 +4,7 @@
 import { compareNames } from '../../base/hit-folders.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
 import type { Listing, ListingItem, ListingRequest } from '../api/listing-shapes.ts'
-import { FOLDER_MIME } from '../share/entries/share-entries.ts'
+import { FOLDER_MIME } from '../library/folder-pages.ts'
 
 const KINDS = ['image', 'audio', 'video'] as const
 

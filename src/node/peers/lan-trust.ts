@@ -85,10 +85,12 @@ export class LanTrust {
     if (saved === undefined && !hasRun) await store.save(this.#saved).catch(onError)
   }
 
-  /** Call when all features have loaded their state. */
-  async endUpgrade(): Promise<void> {
-    if (this.#isUpgrading) await this.#save(this.#saved).catch(this.#ports.onError)
+  /** Call when all features have loaded their state. @returns whether its result is stored */
+  async endUpgrade(): Promise<boolean> {
+    const saving = this.#isUpgrading ? this.#save(this.#saved) : Promise.resolve()
+    const isSaved = await saving.then(() => true, this.#ports.onError)
     this.#isUpgrading = false
+    return isSaved === true
   }
 
   async stop(): Promise<void> {

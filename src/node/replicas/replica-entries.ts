@@ -2,47 +2,45 @@
  * Announces copies beside what this node shares, without mixing the two up.
  */
 
-import { setImmediate as yieldToOthers } from 'node:timers/promises'
-import { checkEntry, type Entry, type EntryKey } from '../../wire/entry.ts'
-import { WireError } from '../../wire/errors.ts'
+import type { Entry, EntryKey } from '../../wire/entry.ts'
 import type { Order, OrderKey } from '../../wire/replica-message.ts'
-import type { ListedShare } from '../share/entries/folder-pages.ts'
+import type { HoldTerms } from '../holdings/holdings.ts'
+import type { Viewer } from '../holdings/ports.ts'
+import { FOLDER_MIME, type ListedShare } from '../library/folder-pages.ts'
+import type { FileIndex } from '../library/ports.ts'
+import { entriesSection, type Shelf } from '../library/viewers.ts'
 import { FolderTree } from '../share/entries/folder-tree.ts'
-import { FOLDER_MIME } from '../share/entries/share-entries.ts'
-import type { EntrySink } from '../share/share-ports.ts'
-import { announcedPath, authorOf } from './replica-name.ts'
+import { isAnnounceable } from '../share/entries/share-entries.ts'
+import { announcedPath } from './replica-name.ts'
 import { copyId, type StoredCopy } from './stored-copy.ts'
 
-/** Entries per change of the catalog, which blocks the event loop. */
-const BATCH = 100
+export const REPLICAS = 'replicas'
+const SECTION = entriesSection(REPLICAS)
 
-/** What this node itself shares: copies are not its to withdraw. */
-export function withoutReplicas(sink: EntrySink): EntrySink {
-  return {
-    changed: (...change) => sink.changed(...change),
-    reconcile: isGone => sink.reconcile?.(entry => authorOf(entry) === undefined && isGone(entry))
-  }
-}
-
-export class ReplicaEntries {
-  readonly #sink: EntrySink
+/** The copies serve their files themselves, so the index has only their entries. */
+export class ReplicaEntries implements Shelf {
+  readonly id = REPLICAS
+  readonly terms: HoldTerms = { audience: 'all' }
+  readonly isShown = true
+  readonly listing = 'whole'
+  readonly #index: FileIndex
+  readonly #onError: (error: unknown) => void
   readonly #mimeOf: (name: string) => string
   readonly #byCopy = new Map<string, Entry[]>()
   /** Number of copies that have each entry: two versions of a folder share most of theirs. */
   readonly #counts = new Map<string, number>()
   #listed: ListedShare[] | undefined
 
-  constructor(sink: EntrySink, mimeOf: (name: string) => string) {
-    this.#sink = sink
+  constructor(index: FileIndex, mimeOf: (name: string) => string, onError: (error: unknown) => void) {
+    this.#index = index
     this.#mimeOf = mimeOf
+    this.#onError = onError
+    index.onLost(() => queueMicrotask(() => void this.#change([...this.#byCopy.values()].flat(), [])))
   }
 
-  all(): Entry[] {
-    return [...this.#byCopy.values()].flat()
-  }
-
-  /** One share for each author, and more where copies have the same name. */
-  listed(): ListedShare[] {
+  /** One share for each author, and more where copies have the same name. This node's users see copies with `replicas`. */
+  listed(viewer: Viewer): ListedShare[] {
+    if (viewer === 'owner' || viewer === 'account') return []
     if (this.#listed !== undefined) return this.#listed
     const startOf = ([first]: Entry[], parts: number): string => first?.path.split('/', parts).join('/') ?? ''
     const shares: ListedShare[] = []
@@ -83,6 +81,7 @@ export class ReplicaEntries {
         modified
       })
     }
+    // The names are the author's. Files that cannot be announced are still served.
     await this.#replace(order, entries.filter(isAnnounceable))
   }
 
@@ -92,7 +91,17 @@ export class ReplicaEntries {
 
   /** Withdraws the entries of earlier runs whose copies are gone. */
   reconcile(): void {
-    this.#sink.reconcile?.(entry => authorOf(entry) !== undefined && !this.#counts.has(keyOf(entry)))
+    for (const rows of this.#index.rowsBelow(SECTION, ''))
+      void this.#change(
+        [],
+        rows.flatMap(({ entry }) => (this.#counts.has(keyOf(entry)) ? [] : entry))
+      )
+  }
+
+  /** Never rejects. */
+  async #change(added: readonly Entry[], removed: readonly EntryKey[]): Promise<void> {
+    if (added.length + removed.length > 0)
+      await this.#index.changeEntries(SECTION, added, removed).catch(this.#onError)
   }
 
   async #replace(key: OrderKey, entries: Entry[]): Promise<void> {
@@ -102,15 +111,7 @@ export class ReplicaEntries {
     else this.#byCopy.delete(copyId(key))
     const added = entries.filter(entry => this.#count(entry, 1) === 1)
     const removed = before.filter(entry => this.#count(entry, -1) === 0)
-    if (removed.length > 0)
-      this.#sink.changed(
-        [],
-        removed.map(({ cid, path }) => ({ cid, path }))
-      )
-    for (let at = 0; at < added.length; at += BATCH) {
-      this.#sink.changed(added.slice(at, at + BATCH), [])
-      await yieldToOthers()
-    }
+    await this.#change(added, removed)
   }
 
   #count(entry: Entry, change: 1 | -1): number {
@@ -127,20 +128,21 @@ function shareOf(name: string, id: string, entries: readonly Entry[]): ListedSha
     if (entry.mime === FOLDER_MIME) folders.set(entry.path, [entry])
     else files.set(entry.path.slice(name.length + 1), entry)
   for (const [inside, entry] of files) tree.set(inside, entry)
-  return { id, name, tree, folders, fileAt: inside => files.get(inside), listing: 'whole', isCopy: true }
+  return {
+    id,
+    name,
+    folders,
+    fileAt: inside => files.get(inside),
+    folderAt(inside) {
+      const totals = tree.totalsAt(inside)
+      return totals && { ...totals, cid: undefined }
+    },
+    namesIn: (inside, from) => tree.namesIn(inside, from),
+    listing: 'whole',
+    isCopy: true
+  }
 }
 
 function keyOf({ cid, path }: EntryKey): string {
   return `${cid} ${path}`
-}
-
-/** The names are the author's, and may be too long or malformed for an entry. Such files are still served. */
-function isAnnounceable(entry: Entry): boolean {
-  try {
-    checkEntry(entry)
-    return true
-  } catch (error) {
-    if (error instanceof WireError) return false
-    throw error
-  }
 }

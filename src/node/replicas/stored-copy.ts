@@ -101,7 +101,7 @@ async function hashFiles(
       onError(error)
     }
   })
-  if (changed.length > 0) cache.put(changed)
+  await cache.put(changed)
   return found
 }
 

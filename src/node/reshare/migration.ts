@@ -6,13 +6,13 @@ import type { PartFiles } from '../download/download-ports.ts'
 import { type Copy, newRow, type Row } from '../placed/placed-index.ts'
 import type { SavedShare, SharePorts } from '../share/share-ports.ts'
 
-export interface MigrationPorts extends Pick<SharePorts, 'scanner' | 'cache' | 'placed' | 'onCacheError'> {
+export interface MigrationPorts extends Pick<SharePorts, 'scanner' | 'index' | 'placed' | 'onCacheError'> {
   files: Pick<PartFiles, 'lstat' | 'list'>
 }
 
-/** With the empty lists that remain, those versions offer nothing. @throws NodeError `disk` */
+/** @throws NodeError `disk` */
 export function migrate(share: SavedShare, ports: MigrationPorts): void {
-  const { placed, cache } = ports
+  const { placed, index: cache } = ports
   const { only, cids } = share
   if (cids?.length === 0) return
   const root = only ? share.path : dirname(share.path)
@@ -31,7 +31,7 @@ export function migrate(share: SavedShare, ports: MigrationPorts): void {
 
 /** Those lists had no sizes or stamps. The hash cache saves reading the files for them. */
 export async function completeRows(copy: Copy, ports: MigrationPorts, signal: AbortSignal): Promise<void> {
-  const { placed, cache, scanner, files } = ports
+  const { placed, index: cache, scanner, files } = ports
   for (const row of copy.cid === undefined ? placed.rows(copy.id) : []) {
     if (row.written?.stamp !== null || row.written.size > 0 || signal.aborted) continue
     const path = join(copy.root, row.path)

@@ -1,5 +1,5 @@
 /**
- * Offers one downloaded file or folder: the rows of the index that came from a public source, each for as long as it is intact.
+ * Offers one downloaded file or folder: the placed files that came from a public source, each for as long as it is intact.
  */
 
 import { dirname, join } from 'node:path'
@@ -9,13 +9,14 @@ import type { Share, ShareError } from '../api/api.ts'
 import type { SeenFile } from '../download/placing/local-changes.ts'
 import { type Copy, isPrivateCopy, isPublicFile, placeOf } from '../placed/placed-index.ts'
 import type { WholeFolder } from '../share/entries/fetched-folders.ts'
+import { RowMerge } from '../share/entries/row-merge.ts'
 import { type AnnouncedFolder, type EntriesPorts, ShareEntries } from '../share/entries/share-entries.ts'
 import type { Arrival, Offer } from '../share/offer.ts'
 import { missingRoot, type RootPorts, ShareRoot } from '../share/scan/share-root.ts'
 import { ShareFiles } from '../share/share-files.ts'
+import type { ShareNews } from '../share/share-news.ts'
 import type { SavedShare, SharePorts } from '../share/share-ports.ts'
 import { containsReal, pathInside } from '../share/share-refusals.ts'
-import { runInSlices } from '../timing/run-in-slices.ts'
 import type { CopyMonitor, CopyMonitors, CopyObserver } from './copy-monitor.ts'
 import { completeRows, type MigrationPorts } from './migration.ts'
 import { editedFolders, storedFolders } from './stored-folders.ts'
@@ -24,11 +25,21 @@ const CHANGED = 'it has changed since it was downloaded; to share it as it is no
 /** So few new files are cheap to check again, which finds an edit made before the watch began. */
 const MAX_RECHECKED = 200
 
-export interface ResharePorts extends MigrationPorts, Pick<SharePorts, 'destinations' | 'mimeOf' | 'emit'> {
+export interface ResharePorts
+  extends MigrationPorts,
+    Pick<SharePorts, 'destinations' | 'mimeOf' | 'emit' | 'index' | 'scanner'> {
   monitors: CopyMonitors
 }
 
-type Ports = ResharePorts & EntriesPorts & RootPorts & { isStarted(): boolean; onEnded(): void }
+type Ports = ResharePorts &
+  EntriesPorts &
+  RootPorts & { news: ShareNews; isStarted(): boolean; onEnded(): void }
+
+interface Check {
+  merge: RowMerge
+  isIgnored(path: string): Promise<boolean>
+  errors: ShareError[]
+}
 
 export class Reshare implements Offer, CopyObserver {
   readonly saved: SavedShare
@@ -41,8 +52,9 @@ export class Reshare implements Offer, CopyObserver {
   readonly #closed = new AbortController()
   /** Downloads whose folder the next check has to offer under their cid. */
   readonly #arrivals: Arrival[] = []
-  #check = { number: 0, isIgnored: async (_path: string) => false, errors: [] as ShareError[] }
+  #check: Check | undefined
   #isChecked = false
+  #isFailing = false
   #storedFolders: Disposable | undefined
   #reported = ''
 
@@ -50,10 +62,19 @@ export class Reshare implements Offer, CopyObserver {
     this.saved = saved
     this.real = saved.path
     this.#ports = ports
-    this.#files = new ShareFiles(saved, ports.mimeOf)
+    this.#files = new ShareFiles(saved, ports.index)
     this.#root = new ShareRoot(saved, ports)
-    const state = { saved, files: this.#files, signal: this.#closed.signal, onChange: () => this.#report() }
-    this.entries = new ShareEntries(state, { ...ports, originals: fetched => this.#originals(fetched) })
+    this.entries = new ShareEntries(
+      {
+        saved,
+        files: this.#files,
+        signal: this.#closed.signal,
+        onChange: () => this.#report(),
+        terms: () => (this.#isPublic() ? 'public' : undefined),
+        originals: fetched => this.#originals(fetched)
+      },
+      ports
+    )
     this.#monitor = ports.monitors.join(this.real, this)
   }
 
@@ -67,17 +88,17 @@ export class Reshare implements Offer, CopyObserver {
   }
 
   get isKnown(): boolean {
-    return this.#root.isMissing ? this.#root.isGraceOver : this.#isChecked
+    return !this.#root.isMissing && this.#isChecked
   }
 
   get listing(): ListingState {
-    if (!this.#isChecked && !this.#root.isMissing) return 'scanning'
+    if (!this.#isChecked && !this.#isPaused) return 'scanning'
     return this.#files.hasRefused ? 'partial' : 'whole'
   }
 
   view(): Share {
     const state =
-      this.#root.isMissing || !this.#ports.isStarted() ? 'paused' : this.#isChecked ? 'ready' : 'scanning'
+      this.#isPaused || !this.#ports.isStarted() ? 'paused' : this.#isChecked ? 'ready' : 'scanning'
     return this.entries.describe({
       ...this.#files.view(state),
       ...this.#monitor.watching.notes,
@@ -85,8 +106,28 @@ export class Reshare implements Offer, CopyObserver {
     })
   }
 
-  load(): Promise<void> {
-    return this.entries.fetched.load()
+  async load(): Promise<void> {
+    await this.entries.load()
+    // A check first watches every folder, which takes much longer.
+    if (this.entries.oldRows.isUndecided) this.#checkOldRows().catch(this.#ports.onError)
+  }
+
+  startOver(): void {
+    this.entries.onLost()
+    this.#isChecked = false
+    queueMicrotask(() => this.changed())
+  }
+
+  /** Without its stamp, the next check hashes the file. */
+  distrust(inside: string): void {
+    const { placed } = this.#ports
+    for (const { id, root } of this.copies()) {
+      const rows = placed.at(id, pathInside(root, join(this.real, inside)))
+      placed.write(id, {
+        rows: rows.map(row => ({ ...row, written: row.written && { ...row.written, stamp: null } }))
+      })
+    }
+    this.changed([inside])
   }
 
   /** Resolves when the files are served. @param isNew - none of the copy's files were offered here before */
@@ -108,9 +149,7 @@ export class Reshare implements Offer, CopyObserver {
   async check(rescanMs: number): Promise<void> {
     if (this.#monitor.isBusy) return
     this.changed(
-      this.#root.isMissing
-        ? ['']
-        : this.#monitor.watching.takeDue(this.#ports.clock.timers.uptime(), rescanMs)
+      this.#isPaused ? [''] : this.#monitor.watching.takeDue(this.#ports.clock.timers.uptime(), rescanMs)
     )
   }
 
@@ -120,9 +159,9 @@ export class Reshare implements Offer, CopyObserver {
 
   async close(): Promise<void> {
     this.#closed.abort()
-    this.entries.folder.close()
     this.#storedFolders?.[Symbol.dispose]()
     await this.#ports.monitors.leave(this.#monitor, this)
+    await this.entries.close()
   }
 
   /** The download behind a migrated reshare has its own copy, whose updates must stay unshared too. */
@@ -152,43 +191,54 @@ export class Reshare implements Offer, CopyObserver {
         (await files.list(this.real)).length === 0
       )
         return await this.#onMissing('missing')
-      for (const copy of this.copies()) await completeRows(copy, this.#ports, this.#closed.signal)
+      if (this.#root.isMissing) await this.#checkOldRows()
+      if (!(await this.#completeRows())) return false
       await this.#root.onFound(root, true)
     }
-    this.#check = { number: this.#check.number + 1, isIgnored: scanner.ignoredIn(this.real), errors: [] }
+    this.#check = {
+      merge: new RowMerge(this.#files, this.entries),
+      isIgnored: scanner.ignoredIn(this.real),
+      errors: []
+    }
     return true
   }
 
   async onSeen(copy: Copy, files: SeenFile[]): Promise<void> {
     const { root, share } = copy
+    const check = this.#check
+    if (check === undefined) return
     const consider = async (seen: SeenFile): Promise<void> => {
       const absolute = join(root, placeOf(seen.row))
       if (!isPublicFile(seen.row) || !containsReal(this.real, absolute)) return
       const path = (root === this.real ? placeOf(seen.row) : pathInside(this.real, absolute)).normalize()
       try {
-        const isIgnored = path !== '' && (await this.#check.isIgnored(path))
-        if (!isIgnored && !this.#closed.signal.aborted) this.#take(path, absolute, seen)
+        const isIgnored = path !== '' && (await check.isIgnored(path))
+        if (!isIgnored && !this.#closed.signal.aborted) this.#take(path, absolute, seen, check)
       } catch (error) {
-        this.#check.errors.push({ path: '', ...problemOf(error) })
+        check.errors.push({ path: '', ...problemOf(error) })
       }
     }
     if (share?.id === this.saved.id && !isPrivateCopy(copy)) await Promise.all(files.map(consider))
+    await this.entries.rows.room()
   }
 
   async onChecked(checked: ReadonlySet<string>): Promise<void> {
-    const { folder } = this.entries
+    const { folder, rows } = this.entries
+    const check = this.#check
+    const { signal } = this.#closed
     // If the disk has gone meanwhile, nothing is known to be deleted.
-    if ((await this.#root.hasChanged()) || this.#closed.signal.aborted) return
+    if (check === undefined || (await this.#root.hasChanged()) || signal.aborted) return
     const paths = new Set(checked.values().map(path => path.normalize()))
-    for (const path of [...paths].flatMap(each => [each, ...folder.tree.pathsBelow(each)])) {
-      const known = this.#files.get(path)
-      if (known !== undefined && known.scan !== this.#check.number) this.entries.remove(known)
-    }
+    await check.merge.end(paths, signal)
+    await rows.flushed()
+    if (signal.aborted) return
+    if (paths.has('')) await this.entries.onScanned(new Map())
+    this.#check = undefined
     this.#files.clearErrors(paths)
     // Another download may have put its file there.
-    for (const error of this.#check.errors.splice(0))
+    for (const error of check.errors)
       if (error.message !== CHANGED) this.#files.addError(error)
-      else if (!this.#files.get(error.path))
+      else if (this.entries.row(error.path) === undefined)
         this.#files.addError({ ...error, path: error.path || this.saved.name })
     const arrivals = this.#arrivals.splice(0)
     if (this.isFolder && (arrivals.length > 0 || !folder.isCurrent)) await this.#offerFolder(arrivals)
@@ -196,45 +246,73 @@ export class Reshare implements Offer, CopyObserver {
     this.#report()
   }
 
-  #take(path: string, absolute: string, { row, file, isEdited, error }: SeenFile): void {
-    const { number, errors } = this.#check
-    const known = this.#files.get(path)
+  #take(
+    path: string,
+    absolute: string,
+    { row, file, isEdited, error }: SeenFile,
+    { merge, errors }: Check
+  ): void {
+    const offered = this.entries.rowInScan(path)
     const wasEdited = row.origin === 'changed'
     if (error !== undefined) {
       errors.push({ path, ...problemOf(error) })
-      if (known !== undefined) known.scan = number
+      merge.keepBelow(path)
     } else if (isEdited || (file && wasEdited)) {
       errors.push({ path, message: CHANGED })
-      const isNews = known ? known.entry?.cid === row.written?.cid : !wasEdited && row.state === null
+      const isNews = offered ? offered.cid === row.written?.cid : !wasEdited && row.state === null
       if (isNews) this.#ports.emit({ type: 'share:withheld', id: this.saved.id, path: absolute })
-    } else if (
-      known !== undefined &&
-      file !== undefined &&
-      known.file.written?.stamp === file.written.stamp
-    ) {
-      known.scan = number
-      if (known.refused !== undefined) errors.push({ path, message: known.refused })
-    } else if (file !== undefined) {
-      if (known !== undefined) this.entries.remove(known)
-      this.entries.add(this.#files.add(path, path, file, number, 0), file, file.written.cid, this.isUnlisted)
+    } else if (file !== undefined && offered?.describes(file)) merge.keepRow(offered)
+    else if (file !== undefined) {
+      const known = { path, file, merge, since: this.entries.since, foundAfter: 0 }
+      if (offered !== undefined) this.entries.outdate(offered)
+      this.#files.add(known)
+      this.entries.add(known, file, file.written.cid, { digests: file.written.digests ?? undefined })
     }
   }
 
+  /** @returns false if that fails, as on a full disk; the next check retries */
+  async #completeRows(): Promise<boolean> {
+    try {
+      for (const copy of this.copies()) await completeRows(copy, this.#ports, this.#closed.signal)
+      this.#isFailing = false
+    } catch (error) {
+      this.#closed.signal.throwIfAborted()
+      this.#isFailing = true
+      this.#files.addError({ path: '', ...problemOf(error) })
+      this.#report()
+    }
+    return !this.#isFailing
+  }
+
+  /** Nothing can be checked now. */
+  get #isPaused(): boolean {
+    return this.#root.isMissing || this.#isFailing
+  }
+
+  async #checkOldRows(): Promise<void> {
+    const root = await this.#root.inspect()
+    if (typeof root !== 'string')
+      await this.entries.oldRows.onRootFound(this.real, this.#root.isOther(root), this.#closed.signal)
+  }
+
+  #isPublic(): boolean {
+    const copies = this.copies()
+    return copies.length > 0 && !copies.some(isPrivateCopy)
+  }
+
   async #offerFolder(arrivals: readonly Arrival[]): Promise<void> {
-    const { folder } = this.entries
     const { holdings, placed, terms } = this.#ports
-    await runInSlices(folder.tree.build())
-    await this.#keepNodes(arrivals)
-    if (this.#closed.signal.aborted) return
-    // With the author's directory nodes, peers can fetch the intact files of an incomplete copy.
-    const folders = this.#wholeCopies()
-      .filter(
-        ({ id, follow, cid }) => cid !== folder.tree.cid && (follow || placed.withState(id, ['edited'], 1)[0])
-      )
-      .flatMap(({ id }) => storedFolders(id, placed))
-    using _before = this.#storedFolders
-    this.#storedFolders = holdings.hold({ folders: this.#files.size > 0 ? folders : [] }, terms)
-    await folder.build()
+    await this.entries.folder.build(async built => {
+      await this.#keepNodes(arrivals, built)
+      if (this.#closed.signal.aborted) return
+      // With the author's directory nodes, peers can fetch the intact files of an incomplete copy.
+      const folders = this.#wholeCopies()
+        .filter(({ id, follow, cid }) => cid !== built && (follow || placed.withState(id, ['edited'], 1)[0]))
+        .flatMap(({ id }) => storedFolders(id, placed))
+      using _before = this.#storedFolders
+      this.#storedFolders = holdings.hold({ folders: this.#files.size > 0 ? folders : [] }, terms)
+    })
+    await this.entries.announced()
   }
 
   #wholeCopies(): Copy[] {
@@ -248,18 +326,19 @@ export class Reshare implements Offer, CopyObserver {
     return exact ? [exact] : copy ? editedFolders(copy.id, this.#ports.placed) : []
   }
 
-  async #keepNodes(arrivals: readonly Arrival[]): Promise<void> {
-    const { folder, fetched } = this.entries
-    for (const arrival of arrivals)
-      if (arrival.real === this.real) await fetched.add('', arrival, folder.tree.cid)
+  /** @param built - the cid that the files yield */
+  async #keepNodes(arrivals: readonly Arrival[], built?: string): Promise<void> {
+    const { fetched } = this.entries
+    for (const arrival of arrivals) if (arrival.real === this.real) await fetched.add('', arrival, built)
   }
 
   async #onMissing(how: Parameters<typeof missingRoot>[0]): Promise<false> {
     this.#root.onMissing()
     this.#files.clearErrors()
     this.#files.addError(missingRoot(how))
+    this.entries.oldRows.onRootMissing(this.#root.isGraceOver)
     if (this.#root.isGraceOver) {
-      this.entries.removeAll()
+      this.entries.fetched.release()
       this.#storedFolders?.[Symbol.dispose]()
     }
     this.#report()
@@ -270,7 +349,7 @@ export class Reshare implements Offer, CopyObserver {
   #report(): void {
     const text = JSON.stringify(this.view())
     if (text !== this.#reported && !this.#closed.signal.aborted)
-      this.#ports.batches.update(this.saved.id, () => this.view())
+      this.#ports.news.update(this.saved.id, () => this.view())
     this.#reported = text
   }
 }

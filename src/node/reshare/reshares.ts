@@ -4,10 +4,8 @@
 
 import { basename, dirname, join, relative } from 'node:path'
 import { abortable } from '../../base/abort.ts'
-import type { ParsedQuery } from '../../catalog/index.ts'
 import { ContentError } from '../../content/index.ts'
 import { safeName } from '../../content/safe-name.ts'
-import type { Entry } from '../../wire/entry.ts'
 import type { Reshared } from '../download/download-ports.ts'
 import { type Copy, isPrivateCopy, isPublicFile, placeOf, UNKNOWN_SHARE } from '../placed/placed-index.ts'
 import { cacheHashes } from '../share/hashing/cache-hashes.ts'
@@ -42,11 +40,6 @@ export class Reshares {
     return share !== undefined && this.#list.hasId(share.id, 'download')
   }
 
-  /** The public entries that are served without being announced and may match, in small groups. */
-  unlisted(query: ParsedQuery): Iterable<Entry[]> {
-    return this.#list.batches.unannounced(audience => audience === 'all', query)
-  }
-
   /** Only folders: there may be thousands of single files. */
   openRoots(): string[] {
     return this.#all().flatMap(
@@ -76,11 +69,11 @@ export class Reshares {
       nodes: needsNodes ? placed.allNodes(copy.id) : undefined
     }
     const overlapsShare = await destinations.overlapsShare(real)
-    // The cache also finds the blocks that other downloads can reuse.
+    // The index also finds the blocks that other downloads can reuse.
     const cached = fetched.filter(
       ({ wasThere, manifest }) => !wasThere && (overlapsShare || manifest.blocks > 1)
     )
-    await cacheHashes(cached, this.#ports)
+    await cacheHashes(cached, { scanner, cache: this.#ports.index })
     const share = this.#list.all('share').find(each => containsReal(each.real, real))
     const link = ({ saved: { id } }: Offer): boolean => {
       const next = { id, real: copy.isFolder ? real : dirname(real) }

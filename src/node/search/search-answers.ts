@@ -11,8 +11,8 @@ import { BUSY_RETRY_MS, type OwnAnswers, type ReceiptQuery, type StoreSearch } f
 import type { LibraryMessage } from '../../wire/library-message.ts'
 import type { FolderPage, FolderRequest } from '../../wire/list-message.ts'
 import type { WireHit } from '../../wire/search-message.ts'
+import { itemBytes } from '../library/folder-pages.ts'
 import type { AnswerCpuBudget } from '../peers/answer-cpu-budget.ts'
-import { itemBytes } from '../share/entries/folder-pages.ts'
 
 /** Of one requester. The burst covers all the searches that a node runs at once. */
 const REQUEST_RATE: BucketRate = { perSecond: 20, burst: 64 }

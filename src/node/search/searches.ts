@@ -72,8 +72,8 @@ export interface SearchesOptions extends Pick<SearchAnswersPorts, 'folderPage'> 
   seal: ReceiptSeal
   /** A public folder that has this cid and no entry. */
   subfolder?: ((cid: string) => Entry | undefined) | undefined
-  /** This node's files that are in no catalog and may match, in small groups. */
-  unlisted?: ((query: ParsedQuery) => Iterable<Entry[]>) | undefined
+  /** This node's shared files that match and are in no catalog, in small groups. */
+  unlisted?: ((viewer: 'owner' | 'account', query: ParsedQuery) => Iterable<ListedEntry[]>) | undefined
   /** Nodes that this one has heard of by other means than their heads. */
   knownNodes?: (() => number) | undefined
   /** @param id - a PeerId or a cid */
@@ -251,7 +251,10 @@ export class Searches {
     { findCopies, publicOnly }: Omit<RunOptions, 'signal'>
   ): AsyncGenerator<ListedEntry[]> {
     const { unlisted } = this.#options
-    for (const groups of [unlisted?.(query), publicOnly ? undefined : findCopies?.(query)])
+    for (const groups of [
+      unlisted?.(publicOnly ? 'account' : 'owner', query),
+      publicOnly ? undefined : findCopies?.(query)
+    ])
       for await (const group of groups ?? []) yield group.filter(entry => matches(query, entry))
   }
 

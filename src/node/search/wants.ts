@@ -16,8 +16,8 @@ import {
 import type { ListedEntry } from '../../wire/entry.ts'
 import type { Gap, NodeEvent, Want, WantMatch, WantOptions } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
+import { FOLDER_MIME } from '../library/folder-pages.ts'
 import { checkQueryText, withoutSecrets } from '../secrets.ts'
-import { FOLDER_MIME } from '../share/entries/share-entries.ts'
 import type { SavedWant, WantStore } from './ports.ts'
 import { WantFetches } from './want-fetches.ts'
 

@@ -20,7 +20,7 @@ export interface Offer {
   readonly real: string
   readonly entries: ShareEntries
   readonly listing: ListingState
-  /** It has all its entries, or has been away for too long. */
+  /** It has all its rows. */
   readonly isKnown: boolean
   /** Peers see only its top folder. */
   readonly isUnlisted?: boolean
@@ -30,6 +30,10 @@ export interface Offer {
   receive(arrival: Arrival): Promise<void>
   /** At these paths inside, or anywhere. */
   changed(inside?: readonly string[]): void
+  /** A block of the file at a path inside differs from its digest, although the file looks unchanged. */
+  distrust(inside: string): void
+  /** The index has lost its rows. */
+  startOver(): void
   /** Looks at the root, and at everything if the last full check is older than `rescanMs`. */
   check(rescanMs: number): Promise<void>
   /** Resolves when known changes are handled. @param withBusy - also files that are being written without a break */
@@ -38,7 +42,7 @@ export interface Offer {
   isWithheld?(inside: string): boolean
   /** Only if it can be followed: the unavailable paths of a folder inside. */
   marksIn?(path: string): string[]
-  /** Ends its work. Its entries stay announced. */
+  /** Ends its work. Its rows stay for the next run. */
   close(): Promise<void>
   /** It has left the list for good. */
   onRemoved(): void

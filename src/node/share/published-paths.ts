@@ -2,16 +2,26 @@
  * The paths that one share has published. One that has no entry now is either marked as unavailable, so that followers keep
  * their copy, or forgotten as deleted.
  */
+import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { WaitingFile } from '../api/api.ts'
+import type { FileRow } from '../library/ports.ts'
 import type { PublishedStore } from './share-ports.ts'
 
 /** Changes that are collected for one transaction, unless a version is due first. */
 const MAX_UNSAVED = 5_000
+const COMPARED_AT_ONCE = 1_000
 
 export type WaitReason = WaitingFile['why'] | 'lacking'
 
 /** In place of a cid, for a path that is known only from the hash cache. */
 export const UNKNOWN_CONTENT = ''
+
+/** The rows of the share that are not withheld. */
+export interface OfferedRows {
+  count(): number
+  cidAt(path: string): string | undefined
+  all(): Iterable<FileRow[]>
+}
 
 export class PublishedPaths {
   readonly #share: string
@@ -24,6 +34,7 @@ export class PublishedPaths {
   readonly #unsaved = new Map<string, string | null>()
   #saveAt = MAX_UNSAVED
   #hasPublished = false
+  #isCompared = true
 
   constructor(share: string, store: PublishedStore, onError: (error: unknown) => void) {
     this.#share = share
@@ -40,47 +51,81 @@ export class PublishedPaths {
     return this.#marks
   }
 
+  /** False until `compare` has found the paths of earlier runs that have no row. Nothing may settle before. */
+  get isCompared(): boolean {
+    return this.#isCompared
+  }
+
   /** Call it before the first scan. @param recover - finds the paths if none are stored, as after an upgrade or damage */
-  async load(recover: () => Promise<string[]>): Promise<void> {
-    this.#absent = this.#try(store => store.load(this.#share)) ?? new Map()
-    if (this.#absent.size === 0)
-      for (const path of await recover()) {
-        this.#absent.set(path, UNKNOWN_CONTENT)
-        this.#unsaved.set(path, UNKNOWN_CONTENT)
-      }
-    this.#hasPublished = this.#absent.size > 0
+  async load(rows: OfferedRows, recover: () => Promise<string[]>): Promise<void> {
+    this.#isCompared = false
+    this.#hasPublished = Boolean(this.#try(store => store.after(this.#share, '', 1).length))
+    if (this.#hasPublished) return
+    for (const path of await recover()) this.#set(path, UNKNOWN_CONTENT)
+    this.#hasPublished =
+      this.#unsaved.size > 0 || this.#try(store => store.after(this.#share, '', 1).length) === 1
+    this.#hasPublished = (await this.#addAll(rows)) > 0 || this.#hasPublished
     this.save()
   }
 
+  /** The index has lost rows without `onRemoved`. */
+  onRowsLost(): void {
+    this.#isCompared = false
+  }
+
+  /** Compares the stored paths with the rows. They differ after a crash, and if the index was rebuilt. */
+  async compare(rows: OfferedRows, signal: AbortSignal): Promise<void> {
+    this.#isCompared = true
+    try {
+      let matched = 0
+      for (const [path, cid] of this.#all()) {
+        const current = rows.cidAt(path)
+        if (current === undefined && !this.#isMarked(path)) this.#absent.set(path, cid)
+        if (current === undefined) continue
+        if (current !== cid) this.#set(path, current)
+        if (++matched % COMPARED_AT_ONCE === 0) await yieldToOthers(undefined, { signal })
+      }
+      if (matched !== rows.count()) await this.#addAll(rows)
+    } catch (error) {
+      this.#isCompared = false
+      throw error
+    }
+  }
+
   /** All that are not deleted. @throws if the store cannot be read */
-  paths(): string[] {
-    const all = this.#store.load(this.#share)
-    for (const [path, cid] of this.#unsaved)
-      if (cid === null) all.delete(path)
-      else all.set(path, cid)
-    return [...all.keys()]
+  *#all(): Generator<[path: string, cid: string]> {
+    this.save()
+    const unsaved = new Map(this.#unsaved)
+    for (const [path, cid] of unsaved) if (cid !== null) yield [path, cid]
+    for (let after: string | undefined = ''; after !== undefined; ) {
+      const some = this.#store.after(this.#share, after, COMPARED_AT_ONCE)
+      yield* some.filter(([path]) => !unsaved.has(path))
+      after = some.at(-1)?.[0]
+    }
+  }
+
+  /** All that are not deleted. @throws if the store cannot be read */
+  paths(): Set<string> {
+    return new Set(this.#all().map(([path]) => path))
   }
 
   onAdded(path: string, cid: string): void {
-    if (path === '') return
-    if (this.#take(path) !== cid) this.#unsaved.set(path, cid)
-    if (this.#unsaved.size >= this.#saveAt) this.save()
+    if (path !== '' && this.#take(path) !== cid) this.#set(path, cid)
   }
 
   onRemoved(path: string, cid: string): void {
     if (path !== '') this.#absent.set(path, cid)
   }
 
-  /** Whether a path without an entry was last published with this content. */
+  /** Whether a path was last published with this content. */
   had(path: string, cid: string): boolean {
-    const lists = [this.#absent, ...[...foldersAbove(path), path].map(each => this.#marks.get(each)?.paths)]
-    return lists.some(paths => paths?.get(path) === cid)
+    return this.#lastAt(path) === cid
   }
 
   /** The file has turned out to be a secret, so its having been published must not vouch for it. */
   distrust(path: string): void {
-    if (this.#take(path) === undefined) return
-    this.#absent.set(path, UNKNOWN_CONTENT)
+    if (!this.#lastAt(path)) return
+    if (this.#take(path) !== undefined) this.#absent.set(path, UNKNOWN_CONTENT)
     this.#unsaved.set(path, UNKNOWN_CONTENT)
     this.save()
   }
@@ -133,6 +178,31 @@ export class PublishedPaths {
   forget(): void {
     this.#unsaved.clear()
     this.#try(store => store.forget(this.#share))
+  }
+
+  #lastAt(path: string): string | undefined {
+    return this.#unsaved.has(path)
+      ? (this.#unsaved.get(path) ?? undefined)
+      : this.#try(store => store.cidAt(this.#share, path))
+  }
+
+  #set(path: string, cid: string): void {
+    if (this.#unsaved.set(path, cid).size >= this.#saveAt) this.save()
+  }
+
+  /** @returns their number */
+  async #addAll(rows: OfferedRows): Promise<number> {
+    let count = 0
+    for (const some of rows.all()) {
+      for (const { path, cid, withheld } of some)
+        if (path !== '' && withheld === undefined && ++count) this.#set(path, cid)
+      await yieldToOthers()
+    }
+    return count
+  }
+
+  #isMarked(path: string): boolean {
+    return [...foldersAbove(path), path].some(each => this.#marks.get(each)?.paths.has(path))
   }
 
   /** Ends the absence of a path. @returns its last cid */

@@ -1,41 +1,38 @@
 /**
- * The files of one share: which are known, which are hashed, and what was wrong with others.
+ * What one share keeps in memory about its files: those that have no row yet, and what was wrong with others.
  */
 
-import { asSliceOf } from '../../base/as-slice-of.ts'
 import { problemOf } from '../../base/reasons.ts'
-import type { RefusedEntry } from '../../catalog/index.ts'
-import { checkEntry, type Entry } from '../../wire/entry.ts'
 import type { Share, ShareError } from '../api/api.ts'
+import { stampOf } from '../holdings/stamp.ts'
+import type { FileIndex, FileRow, Recalled, SectionKey } from '../library/ports.ts'
 import { shareError } from './left-out.ts'
-import type { HashedAs } from './privacy/private-files.ts'
+import { WITHHELD } from './privacy/verdicts.ts'
 import { foldersAbove, type PublishedPaths, type WaitReason } from './published-paths.ts'
 import { announcedName } from './share-name.ts'
 import type { FileFacts, FoundError, SavedShare } from './share-ports.ts'
 
 /** Errors that a share tells; the first ones. */
 const MAX_ERRORS = 100
-/** Why peers would not take an entry, for people. */
-const REFUSALS: Readonly<Record<RefusedEntry['reason'], string>> = {
-  'too-long': 'others cannot find it: its path is too long',
-  'too-many': 'others cannot find it: a node announces at most a million files',
-  malformed: 'others cannot find it: they would reject its name'
-}
 
+/** A file that was found, until its row is written. */
 export interface KnownFile {
   /** Inside the share; empty when the share is the file. */
   path: string
+  /** See `NewRow`. */
+  place?: string | undefined
+  since: number | null
   file: FileFacts
-  /** Undefined until it is hashed. */
-  entry: Entry | undefined
-  /** Number of the last scan that found it. */
-  scan: number
+  /** Set once it is hashed. */
+  cid?: string | undefined
+  /** What the index knew about it, perhaps under another name. */
+  earlier?: Recalled | undefined
+  /** The last scan that found it. */
+  merge?: { keepRow(row: Pick<FileRow, 'id'>): void } | undefined
   /** It could not be hashed; the errors say why. */
-  failed: boolean
-  /** Why its entry is not announced, when peers would not take it. */
-  refused?: string
+  failed?: boolean
   /** Its state when it was found again while it was being hashed. */
-  seen?: FileFacts
+  seen?: FileFacts | undefined
   /** The ledger's `arrivals` when it was found. It is no copy of what arrived later. */
   foundAfter: number
 }
@@ -55,44 +52,62 @@ export interface ShareState {
   lookAgain(path: string): void
 }
 
-type KnownError = ShareError & Pick<FoundError, 'isUnreadable'> & { withheld?: HashedAs }
+type KnownError = ShareError & Pick<FoundError, 'isUnreadable'>
 type Lateness = Extract<WaitReason, 'busy' | 'hashing'>
 
 export class ShareFiles {
-  readonly #saved: SavedShare
-  readonly #mimeOf: (name: string) => string
+  readonly section: SectionKey
   /** Links that lead to nothing that is shared. They are not errors, but their paths are not deleted either. */
   readonly deadLinks = new Set<string>()
+  /** Files that wait to be hashed, and are not known by their path meanwhile. */
+  backlog = { files: 0, bytes: 0 }
+  readonly #saved: SavedShare
+  readonly #index: FileIndex | undefined
   readonly #known = new Map<string, KnownFile>()
-  /** Of those that lie elsewhere in the share: path, and where that is. */
-  readonly #links = new Map<string, string>()
+  /** The sizes of the rows that are about to be replaced or removed, by path. */
+  readonly #goneRows = new Map<string, number>()
   /** By path, without duplicates. */
   readonly #errors = new Map<string, KnownError[]>()
   /** Includes every folder that has errors below it. */
   readonly #errorFolders = new Set<string>()
-  readonly #pending = new Set<KnownFile>()
-  readonly #failed = new Set<KnownFile>()
-  readonly #refused = new Set<KnownFile>()
+  /** Paths that peers would not take. */
+  readonly #refused = new Set<string>()
   readonly #late = new Map<string, Lateness>()
   #errorCount = 0
   #isCut = false
-  #newest = { modified: 0, isStale: false }
+  /** Of `#known`, and of `#goneRows`. */
   #bytes = 0
-  #hashed = 0
-  #hashedBytes = 0
+  #goneBytes = 0
+  readonly #counts = { unhashed: 0, hashed: 0, failed: 0 }
 
-  constructor(saved: SavedShare, mimeOf: (name: string) => string) {
+  /** @param index - undefined for a share that is not offered */
+  constructor(saved: SavedShare, index?: FileIndex) {
     this.#saved = saved
-    this.#mimeOf = mimeOf
+    this.#index = index
+    this.section = { id: saved.id, name: announcedName(saved), root: saved.path }
   }
 
   get size(): number {
-    return this.#known.size
+    return this.hashed + this.#known.size + this.backlog.files
   }
 
-  /** Files that are neither hashed nor given up. */
+  /** Files that have neither a row nor an error. */
   get pending(): number {
-    return this.#pending.size
+    return this.#counts.unhashed + this.#counts.hashed + this.backlog.files
+  }
+
+  /** Files that are with the hasher. */
+  get unhashed(): number {
+    return this.#counts.unhashed
+  }
+
+  /** Files that have a current row, and are not withheld. */
+  get hashed(): number {
+    return Math.max(0, (this.#index?.section(this.section.id)?.files ?? 0) - this.#goneRows.size)
+  }
+
+  get hashedBytes(): number {
+    return Math.max(0, (this.#index?.section(this.section.id)?.bytes ?? 0) - this.#goneBytes)
   }
 
   /** Pending files that the next version of the folder does not wait for, by path. */
@@ -105,13 +120,18 @@ export class ShareFiles {
     return this.pending === this.#late.size && this.#late.values().every(why => why === 'busy')
   }
 
-  /** Some file is left out for lack of room, or the catalog has refused its entry. */
+  /** Some file is left out for lack of room, or cannot be announced. */
   get hasRefused(): boolean {
     return this.#isCut || this.#refused.size > 0
   }
 
   get isCut(): boolean {
     return this.#isCut
+  }
+
+  /** Some file waits for `shares --confirm` after a restore. */
+  get awaitsConfirmation(): boolean {
+    return this.withheldAt('').some(({ withheld }) => withheld === 'restored')
   }
 
   /** The share is full. The error names the file's folder, because there may be millions of such files. */
@@ -124,36 +144,12 @@ export class ShareFiles {
     this.addError({ path: folder ?? path, message, isUnreadable: true })
   }
 
-  withoutEntry(): KnownFile[] {
-    return [...this.#pending, ...this.#failed]
-  }
-
   /** @returns whether that is news */
   setLate(known: KnownFile, why: Lateness): boolean {
-    if (!this.#pending.has(known) || this.#late.get(known.path) === why) return false
+    if (!this.isCurrent(known) || stageOf(known) !== 'unhashed' || this.#late.get(known.path) === why)
+      return false
     this.#late.set(known.path, why)
     return true
-  }
-
-  #endPending(known: KnownFile): void {
-    if (this.#pending.delete(known)) this.#late.delete(known.path)
-  }
-
-  get hashed(): number {
-    return this.#hashed
-  }
-
-  get lateBytes(): number {
-    return this.#late.keys().reduce((sum, path) => sum + (this.#known.get(path)?.file.size ?? 0), 0)
-  }
-
-  get bytes(): number {
-    return this.#bytes
-  }
-
-  /** Bytes of the files that are hashed. */
-  get hashedBytes(): number {
-    return this.#hashedBytes
   }
 
   get(path: string): KnownFile | undefined {
@@ -165,137 +161,69 @@ export class ShareFiles {
   }
 
   /**
-   * Links to what lies at and below some paths: they change with it. Those whose names can be written in two ways are left to
-   * the next look at everything, since only the disk knows in which.
+   * Links to what is at and below some paths: they change with it. Those whose names can be written in two ways are left to
+   * the next scan of everything, since only the disk knows in which.
    */
   linksTo(paths: ReadonlySet<string>): string[] {
-    const links = [...this.#links].filter(([, place]) => isUnderAny(place, paths))
-    return links.map(([link]) => link).filter(link => link.normalize('NFD') === link)
-  }
-
-  /** Time of the file that was changed last, ms since the epoch; 0 without files. */
-  newest(): number {
-    if (this.#newest.isStale) {
-      let modified = 0
-      for (const { entry } of this.#known.values()) modified = Math.max(modified, entry?.modified ?? 0)
-      this.#newest = { modified, isStale: false }
-    }
-    return this.#newest.modified
+    return [...(this.#index?.links(this.section.id) ?? []), ...this.#known.values()]
+      .filter(
+        ({ path, place }) => place !== undefined && isUnderAny(place, paths) && path.normalize('NFD') === path
+      )
+      .map(({ path }) => path)
   }
 
   isCurrent(known: KnownFile): boolean {
     return this.#known.get(known.path) === known
   }
 
-  /**
-   * A file that is there and not yet hashed.
-   *
-   * @param place - path inside at which it lies; another one than `path` when that is, or leads through, a symlink
-   */
-  add(path: string, place: string, file: FileFacts, scan: number, foundAfter: number): KnownFile {
-    const known: KnownFile = { path, file, entry: undefined, scan, failed: false, foundAfter }
-    this.#known.set(path, known)
-    this.#pending.add(known)
-    if (place !== path) this.#links.set(path, place)
-    this.#bytes += file.size
-    return known
+  add(known: KnownFile): void {
+    const before = this.#known.get(known.path)
+    if (before !== undefined) this.delete(before)
+    this.#known.set(known.path, known)
+    this.#count(known, 1)
   }
 
   delete(known: KnownFile): void {
-    if (!this.#known.delete(known.path)) return
-    this.#links.delete(known.path)
-    this.#failed.delete(known)
-    this.#refused.delete(known)
-    this.#bytes -= known.file.size
-    if (known.entry != null) {
-      this.#hashed--
-      this.#hashedBytes -= known.file.size
-      if (known.entry.modified === this.#newest.modified) this.#newest.isStale = true
-    }
-    this.#endPending(known)
+    if (!this.isCurrent(known)) return
+    this.#known.delete(known.path)
+    this.#count(known, -1)
   }
 
-  /** The file was hashed, in state `file`. Undefined when peers would not take its name. */
-  onHashed(known: KnownFile, file: FileFacts, cid: string): Entry | undefined {
-    this.#bytes += file.size - known.file.size
-    known.file = file
-    const shared = announcedName(this.#saved)
-    const path = known.path === '' ? shared : asSliceOf(file.absolute, `${shared}/${known.path}`)
-    const name = path.slice(path.lastIndexOf('/') + 1)
-    const modified = Math.max(0, Number(file.mtimeNs / 1_000_000n))
-    const entry: Entry = { cid, name, path, size: file.size, mime: this.#mimeOf(name), modified }
-    try {
-      checkEntry(entry)
-    } catch (error) {
-      this.onFailed(known, error)
-      this.#refused.add(known)
-      return undefined
-    }
-    known.entry = entry
-    this.#endPending(known)
-    if (modified >= this.#newest.modified) this.#newest = { modified, isStale: false }
-    this.#hashed++
-    this.#hashedBytes += file.size
-    return entry
+  onHashed(known: KnownFile, file: FileFacts, cid: string): void {
+    this.#update(known, { file, cid })
   }
 
   onFailed(known: KnownFile, error: unknown): void {
-    known.failed = true
-    this.#failed.add(known)
-    this.#endPending(known)
-    this.addError({
-      path: known.path,
-      ...problemOf(error),
-      isUnreadable: true
-    })
+    this.#update(known, { failed: true })
+    this.addError({ path: known.path, ...problemOf(error), isUnreadable: true })
   }
 
-  /** The file is found again. */
-  onSeen(known: KnownFile, scan: number): void {
-    known.scan = scan
-    // Errors are forgotten before a scan.
-    if (known.refused != null) this.addError({ path: known.path, message: known.refused })
+  /** Peers will not learn of a file. @param message - why, unless it has an error already */
+  onRefused(path: string, message?: string): void {
+    this.#refused.add(path)
+    if (message !== undefined) this.addError({ path, message })
   }
 
-  /** The catalog was full, and may not be any more. */
-  awaitsRoom({ refused }: KnownFile): boolean {
-    return refused === REFUSALS['too-many']
+  /** The row no longer counts, although it is still in the index. */
+  onRowGone({ path, size }: FileRow): void {
+    if (this.#goneRows.has(path)) return
+    this.#goneRows.set(path, size)
+    this.#goneBytes += size
   }
 
-  onRefused(known: KnownFile, reason: RefusedEntry['reason']): void {
-    if (!this.isCurrent(known)) return
-    known.refused = REFUSALS[reason]
-    this.#refused.add(known)
-    this.addError({ path: known.path, message: known.refused })
+  isRowGone(path: string): boolean {
+    return this.#goneRows.has(path)
   }
 
-  addError({ isUnreadable, ...error }: KnownError): void {
-    this.#keepError({ ...shareError(error), ...(isUnreadable && { isUnreadable }) })
+  onWritten(paths: Iterable<string>): void {
+    for (const path of this.#goneRows.size > 0 ? paths : []) {
+      this.#goneBytes -= this.#goneRows.get(path) ?? 0
+      this.#goneRows.delete(path)
+    }
   }
 
-  /** Leaves out a file that is, or may be, private. */
-  withhold(known: KnownFile, withheld: HashedAs, why: Omit<ShareError, 'path'>): void {
-    this.delete(known)
-    this.#keepError({ ...why, path: known.path, withheld })
-  }
-
-  /** The files at and below a path that are left out as private. */
-  *withheldAt(path: string): Generator<HashedAs & { path: string }, undefined> {
-    const scope = new Set([path.normalize('NFC')])
-    for (const { path, withheld } of this.#allErrors())
-      if (withheld !== undefined && isUnderAny(path, scope)) yield { ...withheld, path }
-  }
-
-  hasError(path: string): boolean {
-    return this.#errors.has(path)
-  }
-
-  /** Some file waits for `shares --confirm` after a restore. */
-  get awaitsConfirmation(): boolean {
-    return this.#allErrors().some(({ reason }) => reason === 'not-in-backup')
-  }
-
-  #keepError(error: KnownError): void {
+  addError({ isUnreadable, ...rest }: KnownError): void {
+    const error = { ...shareError(rest), ...(isUnreadable && { isUnreadable }) }
     const errors = this.#errors.get(error.path) ?? []
     if (errors.some(({ message }) => message === error.message)) return
     this.#errors.set(error.path, [...errors, error])
@@ -303,24 +231,29 @@ export class ShareFiles {
     for (const folder of foldersAbove(error.path)) this.#errorFolders.add(folder)
   }
 
-  *#allErrors(): Generator<KnownError, undefined> {
-    for (const errors of this.#errors.values()) yield* errors
+  /** The rows at and below a path that are left out because they are, or may be, private. */
+  *withheldAt(path: string): Generator<FileRow, undefined> {
+    const scope = new Set([path.normalize('NFC')])
+    for (const row of this.#index?.withheldRows(this.section.id) ?? [])
+      if (isUnderAny(row.path, scope)) yield row
+  }
+
+  hasError(path: string): boolean {
+    return this.#errors.has(path) || this.#isWithheld(path)
   }
 
   /** Why exactly this path exists, or may exist, without an entry. For the empty path: a scan has failed as a whole. */
   whyUnavailable(path: string): WaitReason | undefined {
     const errors = this.#errors.get(path) ?? []
     if (errors.some(({ isUnreadable }) => isUnreadable || path === '')) return 'unreadable'
-    if (errors.some(({ withheld, reason }) => withheld !== undefined || reason === 'possible-secret'))
-      return 'withheld'
+    if (errors.some(({ reason }) => reason === 'possible-secret') || this.#isWithheld(path)) return 'withheld'
     return this.#late.get(path)
   }
 
   /** Forgets errors at and below some paths, or all. */
   clearErrors(paths?: ReadonlySet<string>): void {
     if (paths === undefined || paths.has('')) {
-      this.#errors.clear()
-      this.#errorFolders.clear()
+      for (const all of [this.#errors, this.#errorFolders, this.#refused]) all.clear()
       this.#errorCount = 0
       this.#isCut = false
       return
@@ -329,29 +262,59 @@ export class ShareFiles {
       if (!isUnderAny(path, paths)) continue
       this.#errorCount -= this.#errors.get(path)?.length ?? 0
       this.#errors.delete(path)
+      this.#refused.delete(path)
     }
   }
 
   view(state: Share['state']): Share {
     const { id, path, name, to } = this.#saved
+    const isMissing = state === 'paused' && this.#errors.has('')
+    const withheld = isMissing ? 0 : (this.#index?.section(id)?.withheld ?? 0)
+    const errors = [...this.#allErrors(withheld > 0).take(MAX_ERRORS)]
     return {
       id,
       path,
       name,
       to,
-      cid: this.#known.get('')?.entry?.cid ?? null,
-      files: this.#known.size,
-      bytes: this.#bytes,
-      hashed: this.#hashed,
+      cid: null,
+      files: this.size,
+      bytes: this.hashedBytes + this.#bytes + this.backlog.bytes,
+      hashed: this.hashed,
       pending: this.pending,
-      errors: [...this.#allErrors().take(MAX_ERRORS)].map(shareError),
-      moreErrors: Math.max(0, this.#errorCount - MAX_ERRORS),
+      errors: errors.map(shareError),
+      moreErrors: Math.max(0, this.#errorCount + withheld - MAX_ERRORS),
       warning: null,
       remarks: [],
       state,
       progress: null
     }
   }
+
+  *#allErrors(withWithheld: boolean): Generator<KnownError, undefined> {
+    for (const errors of this.#errors.values()) yield* errors
+    for (const { path, withheld } of withWithheld ? this.withheldAt('') : [])
+      if (withheld) yield { path, ...WITHHELD[withheld] }
+  }
+
+  #isWithheld(path: string): boolean {
+    const { id } = this.section
+    return Boolean(this.#index?.section(id)?.withheld) && this.#index?.row(id, path)?.withheld !== undefined
+  }
+
+  #update(known: KnownFile, change: Partial<KnownFile>): void {
+    this.#count(known, -1)
+    this.#count(Object.assign(known, change), 1)
+  }
+
+  #count(known: KnownFile, sign: 1 | -1): void {
+    this.#counts[stageOf(known)] += sign
+    this.#bytes += sign * known.file.size
+    if (sign === -1) this.#late.delete(known.path)
+  }
+}
+
+export function stageOf({ failed, cid }: KnownFile): 'failed' | 'hashed' | 'unhashed' {
+  return failed ? 'failed' : cid === undefined ? 'unhashed' : 'hashed'
 }
 
 /** Whether `path` is one of `paths` or lies below one. The empty path is the whole share. */
@@ -364,11 +327,5 @@ export function isUnderAny(path: string, paths: ReadonlySet<string>): boolean {
 }
 
 export function isSameState(a: FileFacts, b: FileFacts): boolean {
-  return (
-    a.size === b.size &&
-    a.mtimeNs === b.mtimeNs &&
-    a.birthtimeNs === b.birthtimeNs &&
-    a.inode === b.inode &&
-    a.absolute === b.absolute
-  )
+  return a.absolute === b.absolute && stampOf(a) === stampOf(b)
 }

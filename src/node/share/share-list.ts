@@ -2,53 +2,52 @@
  * The list of shares and reshares. Every change of it is saved and reported here.
  */
 
-import { MultiMap } from '../../base/multi-map.ts'
-import type { EntryKey } from '../../wire/entry.ts'
+import type { PeerKey } from '../../base/ports.ts'
 import type { Audience } from '../api/api.ts'
 import type { HoldTerms } from '../holdings/holdings.ts'
+import { entriesSection, shelfOf } from '../library/viewers.ts'
 import { KEEP_ALIVE } from '../timing/timers.ts'
-import { EntryBatches } from './entries/entry-batches.ts'
-import { removeInTurns } from './entries/remove-in-turns.ts'
 import type { EntriesPorts } from './entries/share-entries.ts'
 import type { Offer } from './offer.ts'
+import { OfferShelf } from './offer-shelf.ts'
 import type { RootPorts } from './scan/share-root.ts'
-import { announcedName, shareName } from './share-name.ts'
+import { shareName } from './share-name.ts'
+import { ShareNews } from './share-news.ts'
 import { type Grant, OPEN_NETWORK, type RootFacts, type SavedShare, type SharePorts } from './share-ports.ts'
-import { isInside, pathInside } from './share-refusals.ts'
+import { containsReal, isInside, pathInside } from './share-refusals.ts'
 
 /** How often roots are looked at, ms: within it a drive that came back is noticed. */
 const CHECK_MS = 10_000
 /** How often everything is looked at, ms: what the watches missed. */
 const RESCAN_MS = 5 * 60_000
+/** How often hashes that nothing needs are forgotten, ms. */
+const PRUNE_MS = 6 * 60 * 60_000
 
 type Kind = SavedShare['kind']
 type Open<Opened = Offer> = (saved: SavedShare) => Opened
 
 export class ShareList {
   readonly network: string
-  readonly batches: EntryBatches
+  readonly news: ShareNews
   readonly #ports: SharePorts
   readonly #saved = new Map<string, SavedShare>()
   /** Those that are offered in this run. */
-  readonly #active = new Map<string, { offer: Offer; open: Open }>()
-  /** By what peers call them: two may have one name, and the same file. */
-  readonly #byName = new MultiMap<string, Offer>()
-  /** Entries that they announced in an earlier run may no longer exist. */
-  readonly #unsure = new Set<Offer>()
+  readonly #active = new Map<string, { offer: Offer; open: Open; shelf: Disposable }>()
   /** A scan may still report changes of these. Saving them would bring them back. */
   readonly #removed = new WeakSet<SavedShare>()
-  readonly #removals = new Set<Promise<boolean>>()
+  /** While an audience is being replaced: the other one. Only those who are in both have access. */
+  readonly #otherAudiences = new WeakMap<SavedShare, Audience>()
   readonly #terms = new WeakMap<SavedShare, HoldTerms>()
+  #prunedAt = Infinity
   #cancelTimer: (() => void) | undefined
 
   /** @param options.group - the id of this node's group */
   constructor(ports: SharePorts, options: { group?: string | undefined }) {
     this.#ports = ports
     this.network = options.group ?? OPEN_NETWORK
-    this.batches = new EntryBatches({
-      ...ports,
-      isOffered: entry => this.#offers(entry),
-      updated: share => ports.emit({ type: 'share:updated', share })
+    this.news = new ShareNews(ports.clock, share => ports.emit({ type: 'share:updated', share }))
+    ports.index.onLost(() => {
+      for (const offer of this.all()) offer.startOver()
     })
   }
 
@@ -75,22 +74,15 @@ export class ShareList {
     for (const offer of this.all()) await offer.load()
     if (this.all().some(({ saved }) => saved.to === 'lan')) await this.#ports.useLan()
     this.#cancelTimer = this.#ports.clock.timers.every(CHECK_MS, () => this.#check(), KEEP_ALIVE)
-    for (const offer of this.all()) {
-      this.#unsure.add(offer)
-      offer.changed()
-    }
-    if (this.#saved.size > this.#active.size) this.#reconcile()
-    Promise.all(this.all().map(offer => offer.idle()))
-      .then(() => this.#reconcile())
-      .catch(this.#onError)
+    for (const offer of this.all()) offer.changed()
+    this.#tidyUp().catch(this.#onError)
   }
 
   async stop(): Promise<void> {
     this.#cancelTimer?.()
     this.#cancelTimer = undefined
     await Promise.all(this.all().map(offer => offer.close()))
-    await Promise.allSettled(this.#removals)
-    this.batches.flushAll()
+    this.news.flush()
   }
 
   /** Oldest first. */
@@ -104,11 +96,6 @@ export class ShareList {
     return this.#active.get(id)?.offer
   }
 
-  /** Its audience is being changed. */
-  isWithdrawn({ saved }: Offer): boolean {
-    return this.#terms.get(saved)?.isOver === true
-  }
-
   /** Not offered in this run. */
   dormant(kind: Kind): SavedShare[] {
     return [...this.#saved.values()].filter(saved => saved.kind === kind && !this.#active.has(saved.id))
@@ -120,23 +107,31 @@ export class ShareList {
   }
 
   /** A file may have changed without an event, as when it is written through another hard link. */
-  lookAt(absolute: string): void {
-    for (const offer of this.all())
-      if (isInside(offer.real, absolute)) offer.changed([pathInside(offer.real, absolute)])
+  lookAt(absolute: string, cause?: 'content'): void {
+    for (const offer of this.all().filter(({ real }) => isInside(real, absolute))) {
+      const inside = pathInside(offer.real, absolute)
+      if (cause === undefined) offer.changed([inside])
+      else offer.distrust(inside)
+    }
   }
 
-  portsOf(saved: SavedShare): SharePorts & EntriesPorts & RootPorts & { isStarted(): boolean } {
+  portsOf(
+    saved: SavedShare
+  ): SharePorts & EntriesPorts & RootPorts & { news: ShareNews; isStarted(): boolean } {
     const { clock, allows } = this.#ports
-    const { to } = saved
+    const audiences = (): Audience[] => [saved.to, this.#otherAudiences.get(saved) ?? saved.to]
+    const isAllowed = (asker: PeerKey): boolean => audiences().every(to => allows(to, asker))
     const terms: HoldTerms = {
-      audience: to === 'all' ? to : asker => !terms.isOver && allows(to, asker),
+      get audience() {
+        return audiences().every(to => to === 'all') ? 'all' : isAllowed
+      },
       isShare: true,
-      onStale: path => this.lookAt(path)
+      onStale: (path, cause) => this.lookAt(path, cause)
     }
     this.#terms.set(saved, terms)
     return {
       ...this.#ports,
-      batches: this.batches,
+      news: this.news,
       terms,
       now: () => clock.now(),
       uptime: () => clock.timers.uptime(),
@@ -181,21 +176,26 @@ export class ShareList {
   /** @throws NodeError `disk`, and the audience is unchanged */
   async setAudience(offer: Offer, to: Audience): Promise<void> {
     const { saved } = offer
+    const { store, library } = this.#ports
     const before = saved.to
-    // A withdrawal can take minutes, and a crash meanwhile must not restore the wider audience.
-    const revoking = this.#ports.store.setRevoked({ id: saved.id, to: before }, true).catch(this.#onError)
-    await Promise.all([revoking, this.#withdraw(offer)])
+    this.#otherAudiences.set(saved, to)
+    library.refresh()
     try {
+      // A crash before the list is saved must not restore the wider audience.
+      await store.setRevoked({ id: saved.id, to: before }, true).catch(this.#onError)
+      await store.setRevoked({ id: saved.id, to }, false)
       saved.to = to
-      await this.#ports.store.setRevoked(saved, false)
+      this.#otherAudiences.set(saved, before)
       await this.save([saved])
       await this.compact()
     } catch (error) {
       saved.to = before
-      await this.#ports.store.setRevoked(saved, false).catch(this.#onError)
+      await store.setRevoked(saved, false).catch(this.#onError)
       throw error
     } finally {
-      await this.#reopen(saved)
+      this.#otherAudiences.delete(saved)
+      library.refresh()
+      this.#ports.emit({ type: 'share:updated', share: offer.view() })
     }
   }
 
@@ -222,8 +222,8 @@ export class ShareList {
     const { open } = this.#active.get(saved.id) ?? {}
     if (open === undefined) return
     const next = this.#track(saved, open)
-    this.#ports.emit({ type: 'share:updated', share: next.view() })
     await next.load()
+    this.#ports.emit({ type: 'share:updated', share: next.view() })
     next.changed()
   }
 
@@ -255,60 +255,61 @@ export class ShareList {
   #track<Opened extends Offer>(saved: SavedShare, open: Open<Opened>): Opened {
     const offer = open(saved)
     this.#saved.set(saved.id, saved)
-    this.#active.set(saved.id, { offer, open })
-    this.#byName.add(announcedName(saved), offer)
+    const shelf = this.#ports.library.add(new OfferShelf(offer, this.#terms.get(saved) as HoldTerms))
+    this.#active.set(saved.id, { offer, open, shelf })
     return offer
   }
 
   async #drop({ id, path }: SavedShare): Promise<void> {
     const offer = this.get(id)
+    const withdrawn = offer && this.#withdraw(offer)
     this.#saved.delete(id)
     this.#active.delete(id)
-    if (offer === undefined) return
-    await this.#withdraw(offer)
-    offer.entries.fetched.forgetAll()
-    offer.onRemoved()
-    this.#ports.emit({ type: 'share:removed', id, path })
+    await withdrawn
+    offer?.entries.fetched.forgetAll()
+    offer?.onRemoved()
+    // Its turn comes before that of any later write, so there is no need to wait for it.
+    for (const section of [id, entriesSection(id)]) this.#ports.index.drop(section).catch(this.#onError)
+    if (offer !== undefined) this.#ports.emit({ type: 'share:removed', id, path })
   }
 
+  /** Nothing of it is served from the call on. */
   async #withdraw(offer: Offer): Promise<void> {
-    this.#byName.delete(announcedName(offer.saved), offer)
     Object.assign(this.#terms.get(offer.saved) ?? {}, { isOver: true })
+    this.#active.get(offer.saved.id)?.shelf[Symbol.dispose]()
     await offer.close()
-    const removal = removeInTurns(offer.entries, offer.entries.files(), () => this.#cancelTimer !== undefined)
-    this.#removals.add(removal)
-    // After a stop, the next start removes the rest from the catalog.
-    if (await removal.finally(() => this.#removals.delete(removal))) offer.entries.removeAll()
-    this.batches.drop(offer.saved.id)
-    this.batches.flushAll()
-    // It may not have found everything that it offered in an earlier run.
-    if (this.#unsure.delete(offer)) this.#reconcile()
+    offer.entries.fetched.release()
+    this.news.drop(offer.saved.id)
   }
 
-  /** Whether an entry is offered to everyone. @param unsure - these may offer it, too */
-  #offers({ path, cid }: EntryKey, unsure?: ReadonlySet<Offer>): boolean {
-    const name = path.split('/', 1)[0] as string
-    const inside = path.slice(name.length + 1)
-    return this.#byName.some(
-      name,
-      offer => offer.saved.to === 'all' && (unsure?.has(offer) || offer.entries.has(inside, cid))
-    )
-  }
-
-  /** Withdraws the entries of earlier runs that are known to be gone. */
-  #reconcile(): void {
+  /** Deletes the rows of shares that are no longer listed, as after leaving a group. */
+  async #tidyUp(): Promise<void> {
+    const { index, library, onScanned } = this.#ports
+    for (const { id } of index.sections()) {
+      const [share] = shelfOf(id)
+      if (!this.#saved.has(share) && !library.has(share)) await index.drop(id)
+    }
+    await Promise.all(this.all().map(offer => offer.idle()))
     if (this.#cancelTimer === undefined) return
-    for (const offer of this.#unsure) if (offer.isKnown) this.#unsure.delete(offer)
-    this.batches.flush()
-    this.#ports.sink.reconcile?.(entry => !this.#offers(entry, this.#unsure))
-    // The hashes of dormant shares are needed in a later run.
-    if (this.#unsure.size === 0 && this.#saved.size === this.#active.size)
-      this.batches.forgetLost(() => this.#cancelTimer === undefined).catch(this.#onError)
+    onScanned?.()
+    await this.#prune()
+  }
+
+  /** A share that is missing, dormant or being scanned will need its hashes later. */
+  async #prune(): Promise<void> {
+    const { index, holdings, clock } = this.#ports
+    this.#prunedAt = clock.timers.uptime()
+    const waiting = [...this.#saved.values()].filter(({ id }) => !this.get(id)?.isKnown)
+    await index.prune(
+      absolute => holdings.hasPath(absolute) || waiting.some(({ path }) => containsReal(path, absolute))
+    )
   }
 
   #check(): void {
     for (const offer of this.all()) offer.check(RESCAN_MS).catch(this.#onError)
-    if (this.#unsure.values().some(offer => offer.isKnown)) this.#reconcile()
+    // Joining or leaving a group folder changes which downloads are unlisted.
+    this.#ports.library.refresh()
+    if (this.#ports.clock.timers.uptime() - this.#prunedAt >= PRUNE_MS) this.#prune().catch(this.#onError)
   }
 
   readonly #onError = (error: unknown): void => this.#ports.onError?.(error)

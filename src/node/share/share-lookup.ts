@@ -72,8 +72,7 @@ export async function entryAt(
     const found = share.entries.at(inside)
     if (found === undefined) continue
     const folder = { share: share.saved.id, path: inside.normalize('NFC') }
-    if (share.marksIn === undefined || share.entries.folder.tree.cidAt(folder.path) !== found.cid)
-      return found
+    if (share.marksIn === undefined || share.entries.folderAt(folder.path)?.cid !== found.cid) return found
     const unavailable = share.marksIn(folder.path).length
     return { ...found, folder, ...(unavailable > 0 && { unavailable }) }
   }

@@ -4,19 +4,19 @@
 
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import type { Reason } from '../../base/reasons.ts'
-import type { RefusedEntry } from '../../catalog/index.ts'
 import type { Manifest } from '../../content/index.ts'
-import type { Entry, EntryKey } from '../../wire/entry.ts'
 import type { FolderId } from '../../wire/follow-message.ts'
 import type { Audience, NodeEvent } from '../api/api.ts'
 import type { Destinations } from '../destinations.ts'
 import type { Holdings } from '../holdings/holdings.ts'
 import type { FileFacts, FolderStore } from '../holdings/ports.ts'
+import type { Library } from '../library/library.ts'
+import type { FileIndex, HashCache, HashedFile } from '../library/ports.ts'
 import type { PlacedIndex } from '../placed/placed-index.ts'
 import type { Doubt } from './privacy/ports.ts'
 import type { TagPorts } from './tags/ports.ts'
 
-export type { FileFacts }
+export type { FileFacts, HashCache, HashedFile }
 
 export interface FoundFile {
   kind: 'file'
@@ -68,6 +68,8 @@ export interface RootFacts {
   inode: bigint
   /** 0 where the file system records none. */
   birthtimeNs?: bigint
+  /** See `FileFacts`. */
+  isRenumbered?: boolean
 }
 
 /** A smaller file cannot be a group backup, and is not opened to check that. */
@@ -81,6 +83,8 @@ export interface ScanOptions {
   isVetted?(path: string, file: FileFacts): boolean
   /** Called for a link that is broken, or whose target is ignored. */
   onDeadLink?(path: string): void
+  /** Called for each folder that has ignore files, with what `ignoreDigests` gives for it. */
+  onRules?(folder: string, digest: string): void
   /**
    * Disables the built-in exclusions (hidden, temporary and system files); `.p2pignore` still applies. Broken links and
    * unreadable files are reported as errors.
@@ -107,6 +111,12 @@ export interface ShareScanner {
   facts(absolute: string): Promise<FileFacts | undefined>
   /** Tests files inside a folder against the owner's ignore files. The test throws if one cannot be read. */
   ignoredIn(root: string): (path: string) => Promise<boolean>
+  /** For each of some folders inside a share: a digest of its ignore files, if it has any. @throws if one cannot be read */
+  ignoreDigests(
+    root: string,
+    folders: readonly string[],
+    options: Pick<ScanOptions, 'signal' | 'batch'>
+  ): Promise<Array<string | undefined>>
   /** Those of some folders inside a share at which a disk is mounted. */
   mountPoints(root: string, folders: ReadonlySet<string>): Promise<string[]>
 }
@@ -117,6 +127,8 @@ export interface HashOptions {
   onProgress?: (bytes: number) => void
   /** Asked now and then; once it is false the rest is not read, and `hash` throws. */
   isWanted?: () => boolean
+  /** The digests that the file had under another name. They are the result if its first and last block still match. */
+  likely?: Uint8Array | undefined
 }
 
 export interface FileHasher {
@@ -129,27 +141,6 @@ export interface FileHasher {
   /** Nothing new is read until `resume`; what waits keeps waiting. */
   pause(): void
   resume(): void
-}
-
-export interface HashedFile {
-  file: FileFacts
-  root: string
-  /** sha2-256 of each block, packed. */
-  digests: Uint8Array
-}
-
-export interface HashCache {
-  /** Cid of a file that was hashed in this state, here or, when it was renamed, elsewhere. */
-  find(file: FileFacts): string | undefined
-  /** Cid of what lay at a path when it was last hashed, whatever is there now. */
-  lastAt(absolute: string): string | undefined
-  /** Block digests of a file in this state. */
-  digests(file: FileFacts): Uint8Array | undefined
-  put(files: readonly HashedFile[]): void
-  /** Some of the files that were put and not forgotten, in order of their paths, from the one after `absolute` on. */
-  sharedAfter(absolute: string): Array<{ absolute: string; root: string }>
-  /** The files are not shared any more. They are still remembered for a while: a rename looks like this at first. */
-  forget(absolute: readonly string[], now: number): void
 }
 
 export interface ShareWatcher {
@@ -228,6 +219,9 @@ export interface SavedShare {
 export interface PublishedStore {
   /** The last published cid of each path of a share. */
   load(share: string): Map<string, string>
+  /** Some of those, in the order of their paths. */
+  after(share: string, path: string, limit: number): Array<[path: string, cid: string]>
+  cidAt(share: string, path: string): string | undefined
   /** Null removes a path. */
   update(share: string, changes: ReadonlyMap<string, string | null>): void
   hasContent(share: string, cid: string): boolean
@@ -252,21 +246,14 @@ export interface ShareStore {
   compact(): Promise<void>
 }
 
-/** The catalog. Only entries for all: those of a share for some are never announced. */
-export interface EntrySink {
-  /** `removed` is applied first, and `queued` more entries follow. Gives back those of `added` that peers would not take. */
-  changed(added: Entry[], removed: EntryKey[], queued?: number): readonly RefusedEntry[] | void
-  /** The shares were looked through: entries of an earlier run for which `isGone` can go. May come again. */
-  reconcile?(isGone: (entry: Entry) => boolean): void
-}
-
 export interface SharePorts {
   /** Of one share. Default: a million. */
   maxFiles?: number
   destinations: Destinations
   scanner: ShareScanner
   hasher: FileHasher
-  cache: HashCache
+  index: FileIndex
+  library: Library
   tags: TagPorts
   watcher: ShareWatcher
   store: ShareStore
@@ -274,7 +261,6 @@ export interface SharePorts {
   holdings: Holdings
   folders: FolderStore
   placed: PlacedIndex
-  sink: EntrySink
   clock: Clock
   random: Random
   mimeOf(name: string): string
@@ -283,6 +269,8 @@ export interface SharePorts {
   /** Call before a share for the LAN is served. */
   useLan(): Promise<void>
   emit(event: NodeEvent): void
+  /** The shares of earlier runs have been scanned. */
+  onScanned?: () => void
   /** Hashes that could not be remembered; the files are shared all the same. */
   onCacheError?: (error: unknown) => void
   /** Told what should not have happened; the shares go on. */

@@ -1,5 +1,5 @@
 /**
- * One share and its state. Files go one way: scan -> hashing -> entries, and from there to the catalog.
+ * One share and its state. Files go one way: scan -> hashing -> the ledger's verdict -> rows of the index.
  *
  *   scanning ──all hashed──▶ ready ──change──▶ scanning
  *       └────────root missing──┴──▶ paused ──root back──▶ scanning
@@ -8,23 +8,20 @@
 import { dirname } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import type { Clock } from '../../base/ports.ts'
-import type { Entry } from '../../wire/entry.ts'
+import { problemOf } from '../../base/reasons.ts'
 import type { ListingState } from '../../wire/listing.ts'
 import type { Share, WaitingFile } from '../api/api.ts'
 import type { Destinations } from '../destinations.ts'
+import type { FileIndex } from '../library/ports.ts'
 import { type EntriesPorts, ShareEntries } from './entries/share-entries.ts'
 import { type HashingPorts, ShareHashing } from './hashing/share-hashing.ts'
 import type { Arrival, Offer } from './offer.ts'
-import {
-  CONFIRM_WITH_DISK,
-  isWithheld,
-  RECEIVED_PRIVATELY,
-  type Verdict,
-  WITHHELD
-} from './privacy/verdicts.ts'
-import { foldersAbove, PublishedPaths, type WaitReason } from './published-paths.ts'
+import type { HashedAs } from './privacy/private-files.ts'
+import { CONFIRM_WITH_DISK, isWithheld, RECEIVED_PRIVATELY, type Verdict } from './privacy/verdicts.ts'
+import { foldersAbove, type OfferedRows, PublishedPaths, type WaitReason } from './published-paths.ts'
 import { type ScanPorts, ShareScan } from './scan/share-scan.ts'
 import { isSameState, type KnownFile, ShareFiles } from './share-files.ts'
+import type { ShareNews } from './share-news.ts'
 import type { FileFacts, PublishedStore, SavedShare } from './share-ports.ts'
 import { pathInside } from './share-refusals.ts'
 import type { TagPorts } from './tags/ports.ts'
@@ -38,6 +35,9 @@ const MAX_RESCANNED_PATHS = 200
 export interface ShareSyncPorts extends ScanPorts, HashingPorts, EntriesPorts {
   tags: TagPorts
   clock: Clock
+  index: FileIndex
+  scanner: ScanPorts['scanner']
+  news: ShareNews
   destinations: Destinations
   /** The published paths, if their record is lost. */
   lastShared(): Promise<string[]>
@@ -57,10 +57,8 @@ export class ShareSync implements Offer {
   readonly #files: ShareFiles
   readonly #hashing: ShareHashing
   readonly #scan: ShareScan
-  /** Of the folders inside, as of the version with this cid. */
-  #folderNames: { cid: string | undefined; names: Set<string> } | undefined
-  /** Serves the empty folder to followers. The tree serves only folders that have files. */
-  #heldEmpty: Disposable | undefined
+  readonly #offered: OfferedRows
+  #comparing: Promise<void> | undefined
   #kept: Share['kept']
   #recoveryRemark: string | undefined
   #onIdle: Array<() => void> = []
@@ -68,7 +66,7 @@ export class ShareSync implements Offer {
   constructor(saved: SavedShare, ports: ShareSyncPorts) {
     this.saved = saved
     this.#ports = ports
-    this.#files = new ShareFiles(saved, ports.mimeOf)
+    this.#files = new ShareFiles(saved, ports.index)
     this.published = new PublishedPaths(saved.id, ports.published, ports.onError)
     const share = {
       published: this.published,
@@ -77,14 +75,21 @@ export class ShareSync implements Offer {
       files: this.#files,
       signal: this.#abort.signal,
       onProgress: () => this.#onProgress(),
-      onChange: () => this.#onChange()
+      onChange: () => this.#onChange(),
+      judge: (path: string, file: FileFacts, cid: string) => this.judge(path, file, cid),
+      terms: () => this.#terms()
     }
-    // A peer that learns the cid of a folder asks for its files next, so they must be served by then.
-    this.entries = new ShareEntries(share, { ...ports, onAnnounced: () => ports.batches.flush() })
+    this.entries = new ShareEntries(share, ports)
     this.tags = new ShareTags(share, ports)
-    this.#hashing = new ShareHashing(share, ports, {
-      add: (known, file, cid) => this.#onHashed(known, file, cid)
-    })
+    this.#hashing = new ShareHashing(share, ports, this.entries, (...hashed) => this.#onHashed(...hashed))
+    this.#offered = {
+      count: () => ports.index.section(saved.id)?.files ?? 0,
+      cidAt: path => {
+        const row = ports.index.rowInScan(saved.id, path)
+        return row?.withheld === undefined && !this.#files.isRowGone(path) ? row?.cid : undefined
+      },
+      all: () => this.entries.rowsBelow('')
+    }
     this.#scan = new ShareScan(share, ports, this.#hashing, this.entries)
     ports.destinations.shares.add(this)
   }
@@ -121,8 +126,19 @@ export class ShareSync implements Offer {
   }
 
   async load(): Promise<void> {
-    await this.entries.fetched.load()
-    await this.published.load(this.#ports.lastShared)
+    await this.entries.load()
+    await this.published.load(this.#offered, this.#ports.lastShared)
+  }
+
+  startOver(): void {
+    this.entries.onLost()
+    this.published.onRowsLost()
+    this.changed()
+    queueMicrotask(() => this.tags.startOver())
+  }
+
+  distrust(inside: string): void {
+    if (this.#ports.isStarted()) this.#scan.distrust(inside)
   }
 
   async receive(arrival: Arrival): Promise<void> {
@@ -147,33 +163,51 @@ export class ShareSync implements Offer {
       isContribution: groupFolder !== undefined,
       isFirstScan: !published.hasPublished,
       wasPublished: where =>
-        this.entries.has(path, cid) ||
+        this.#offered.cidAt(path) === cid ||
         published.had(path, cid) ||
         (where === 'anywhere' && file.size > 0 && published.hasContent(cid))
     })
   }
 
-  #onHashed(known: KnownFile, file: FileFacts, cid: string): void {
+  #onHashed(known: KnownFile, file: FileFacts, cid: string, digests?: Uint8Array): void {
     const foundAfter = isSameState(known.file, file) ? known.foundAfter : undefined
     const verdict = this.judge(known.path, file, cid, foundAfter)
-    if (isWithheld(verdict)) this.#files.withhold(known, { file, cid }, WITHHELD[verdict])
-    else this.entries.add(known, file, cid)
-    this.tags.onHashed(known)
+    this.entries.add(known, file, cid, { digests, withheld: isWithheld(verdict) ? verdict : undefined })
   }
 
-  /** The entry of the file at a path inside. */
-  fileEntry(path: string): Entry | undefined {
-    return this.#files.get(path)?.entry
+  #terms(): string | undefined {
+    const { ledger } = this.#ports
+    const { secrets, privateUntil } = this.saved
+    return ledger.doubtIn(this.saved) === undefined
+      ? JSON.stringify([ledger.revision, secrets, privateUntil])
+      : undefined
+  }
+
+  /** All its files, hashed or not, except the withheld ones. */
+  files(): Array<Pick<KnownFile, 'path' | 'file' | 'cid'>> {
+    const rows = [...this.entries.rowsBelow('')]
+      .flat()
+      .filter(({ path, withheld }) => !withheld && !this.#files.get(path))
+    return [
+      ...rows.flatMap(({ path, file, cid }) => (file ? { path, file, cid } : [])),
+      ...this.#files.values()
+    ]
   }
 
   /** Asks the ledger again about the withheld files. */
   reconsider(): void {
-    if (this.#files.withheldAt('').some(() => true)) this.changed()
+    if (this.entries.rows.isBusy || this.#files.withheldAt('').some(() => true)) this.changed()
   }
 
   /** Allows the files that are withheld at and below a path inside. @throws NodeError `disk` */
   async release(inside: string): Promise<void> {
-    const files = [...this.#files.withheldAt(inside)]
+    // A row lacks the inode number of a file on a disk that renumbers them.
+    const rows = [...this.#files.withheldAt(inside)]
+    const files: HashedAs[] = []
+    for (const { cid, file: stored } of rows) {
+      const file = stored?.isRenumbered ? await this.#ports.scanner.facts(stored.absolute) : stored
+      if (file !== undefined && stored !== undefined && isSameState(file, stored)) files.push({ file, cid })
+    }
     await this.#ports.ledger.release(this.saved.id, files)
     if (files.length > 0) this.changed()
   }
@@ -195,8 +229,8 @@ export class ShareSync implements Offer {
     if (this.#ports.ledger.doubtIn(this.saved) !== undefined && this.#scan.disks.missing.size > 0)
       view.remarks = [...view.remarks, CONFIRM_WITH_DISK]
     if (this.#kept?.isFetching && this.saved.isLacking) view.warning = null
-    const single = this.#files.get('')
-    if (single !== undefined && this.#ports.ledger.has(single.file, single.entry?.cid ?? ''))
+    const single = this.#files.get('') ?? this.entries.row('')
+    if (single?.file !== undefined && this.#ports.ledger.has(single.file, single.cid ?? ''))
       view.remarks = [...view.remarks, RECEIVED_PRIVATELY]
     const done = { files: view.hashed, bytes: this.#files.hashedBytes }
     if (view.pending > 0) view.progress = this.#hashing.progress(view, done)
@@ -211,9 +245,10 @@ export class ShareSync implements Offer {
     const isUnconfirmed =
       this.#ports.ledger.doubtIn(this.saved) === 'restored' && this.#files.awaitsConfirmation
     const hasVersion = this.#files.hashed > 0 || this.#isEmptied()
-    const isWhole = !isUnconfirmed && this.#isSettled() && folder.isCurrent && hasVersion
+    const isWhole =
+      !isUnconfirmed && this.#isSettled() && this.#isCompared() && folder.isCurrent && hasVersion
     return {
-      root: isWhole && !isBlocked ? folder.tree.cidAt(path) : undefined,
+      root: isWhole && !isBlocked ? this.entries.folderAt(path)?.cid : undefined,
       unreadable: this.marksIn(path)
     }
   }
@@ -232,16 +267,9 @@ export class ShareSync implements Offer {
     return this.#files.hasRefused ? 'partial' : this.tags.listing
   }
 
-  /** At any depth. Computed at most once per version, because peers can ask for it. */
+  /** At any depth. */
   hasFolderNamed(name: string): boolean {
-    const { cid } = this.entries.folder
-    if (this.#folderNames === undefined || this.#folderNames.cid !== cid) {
-      const names = new Set<string>()
-      for (const { path } of this.#files.values())
-        for (const part of path.split('/').slice(0, -1)) names.add(part)
-      this.#folderNames = { cid, names }
-    }
-    return this.#folderNames.names.has(name)
+    return this.#ports.index.hasFolderNamed(this.saved.id, name)
   }
 
   /** The unavailable paths of a folder inside, relative to it. */
@@ -293,11 +321,10 @@ export class ShareSync implements Offer {
   /** Ends the work; what was announced stays so. */
   async close(): Promise<void> {
     this.#abort.abort(new Error('the share is closed'))
-    this.entries.folder.close()
-    this.#holdIfEmptied()
     this.#wakeIdle()
     await this.#scan.close()
-    await this.tags.close()
+    await Promise.all([this.tags.close(), this.#comparing])
+    await this.entries.close()
     this.published.save()
     this.#ports.destinations.shares.delete(this)
   }
@@ -308,9 +335,8 @@ export class ShareSync implements Offer {
     this.published.forget()
   }
 
-  /** What it has is what there is: all was looked at and hashed, or has been away for too long. */
   get isKnown(): boolean {
-    if (this.#scan.root.isMissing) return this.#scan.root.isGraceOver
+    if (this.#scan.root.isMissing || this.#scan.disks.missing.size > 0) return false
     return this.#scan.hasRun && this.#files.isOnlyBusyLeft && this.#isIdle()
   }
 
@@ -324,11 +350,12 @@ export class ShareSync implements Offer {
     const { isRunning, root } = this.#scan
     if (this.#abort.signal.aborted) return true
     if (isRunning) return false
+    if (this.entries.rows.isBusy || this.entries.isAnnouncing) return false
     if (root.isMissing) return true
     if (this.#files.pending > 0 && this.#ports.queue.isPaused) return true
     if (!this.#files.isOnlyBusyLeft) return false
     if (root.kind !== 'folder') return this.#files.pending === 0
-    return this.entries.folder.isCurrent
+    return this.#isSettled() && this.#comparing === undefined && this.entries.folder.isCurrent
   }
 
   #isStopped(): boolean {
@@ -339,7 +366,22 @@ export class ShareSync implements Offer {
   #isSettled(): boolean {
     const { isRunning, root } = this.#scan
     if (root.kind !== 'folder' || root.isMissing || isRunning || this.#abort.signal.aborted) return false
-    return this.#files.pending === this.#files.late.size
+    return this.#files.pending === this.#files.late.size && !this.entries.isBusy
+  }
+
+  #isCompared(): boolean {
+    return this.published.isCompared && this.#comparing === undefined
+  }
+
+  #compare(): void {
+    const { signal } = this.#abort
+    this.#comparing ??= this.published
+      .compare(this.#offered, signal)
+      .catch(error => this.#files.addError({ path: '', ...problemOf(error) }))
+      .then(() => {
+        this.#comparing = undefined
+        if (!signal.aborted) this.#onChange()
+      })
   }
 
   /** The owner has deleted every file. */
@@ -348,24 +390,12 @@ export class ShareSync implements Offer {
     return isEmpty && this.#scan.root.hasHeldFiles && this.#ports.ledger.doubtIn(this.saved) !== 'damaged'
   }
 
-  #holdIfEmptied(): void {
-    const { holdings, terms } = this.#ports
-    const { tree } = this.entries.folder
-    const empty = !this.#abort.signal.aborted && this.#files.size === 0 && tree.find(tree.cid ?? '')
-    if (empty && this.#scan.root.hasHeldFiles) this.#heldEmpty ??= holdings.hold({ folders: [empty] }, terms)
-    else {
-      this.#heldEmpty?.[Symbol.dispose]()
-      this.#heldEmpty = undefined
-    }
-  }
-
   #whyUnavailable(path: string): WaitReason | undefined {
     if (this.isDiskMissing(path)) return 'disk-missing'
-    if (this.#scan.lacking.has(path) && !this.entries.folder.tree.hasFolder(path)) return 'lacking'
+    if (this.#scan.lacking.has(path) && !this.entries.hasFolder(path)) return 'lacking'
     const files = this.#files
     // Something is there that cannot be shared, such as a pipe or a link that leaves the share.
-    const isUnshareable =
-      (files.hasError(path) || files.deadLinks.has(path)) && !this.entries.folder.tree.hasFolder(path)
+    const isUnshareable = (files.hasError(path) || files.deadLinks.has(path)) && !this.entries.hasFolder(path)
     return files.whyUnavailable(path) ?? (isUnshareable ? 'unreadable' : undefined)
   }
 
@@ -387,21 +417,33 @@ export class ShareSync implements Offer {
     for (const wake of this.#onIdle.splice(0)) wake()
   }
 
+  readonly #view = (): Share => this.view()
+
   #onProgress(): void {
-    this.#ports.batches.update(this.saved.id, () => this.view())
+    this.#ports.news.update(this.saved.id, this.#view)
+  }
+
+  #settle(): void {
+    // After a failed scan, nothing is known to be deleted.
+    if (this.#whyUnavailable('') === undefined) {
+      if (!this.#isCompared()) {
+        this.#compare()
+        return
+      }
+      this.published.settle(path => this.#whyUnavailable(path))
+    }
+    this.entries.folder.settle()
   }
 
   #onChange(): void {
-    const { pending, late } = this.#files
-    this.#holdIfEmptied()
+    this.#hashing.refill()
+    const { pending, unhashed, late } = this.#files
     this.#onProgress()
+    if (!this.entries.rows.isBusy) this.tags.resume()
+    else if (unhashed === late.size && !this.#scan.isRunning) this.entries.rows.flush()
     if (pending === 0) this.#hashing.rest()
     if (pending > late.size) this.entries.folder.unsettle()
-    else if (this.#isSettled()) {
-      // After a failed scan, nothing is known to be deleted.
-      if (this.#whyUnavailable('') === undefined) this.published.settle(path => this.#whyUnavailable(path))
-      this.entries.folder.settle()
-    }
+    else if (this.#isSettled()) this.#settle()
     if (this.#isIdle()) this.#wakeIdle()
   }
 }

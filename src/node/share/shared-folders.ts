@@ -77,8 +77,8 @@ export class SharedFolders {
 
 /** The folders that have a cid now; one per share. */
 function foldersWith(cid: string, shares: readonly ShareSync[]): FolderId[] {
-  return shares.flatMap(({ saved, entries: { folder } }) => {
-    const path = folder.cid === cid ? '' : folder.tree.pathOf(cid)
+  return shares.flatMap(({ saved, entries }) => {
+    const path = entries.folder.cid === cid ? '' : entries.pathOf(cid)
     return path !== undefined ? { share: saved.id, path } : []
   })
 }
@@ -100,9 +100,9 @@ function findFolder(
     const [first = '', ...rest] = listed.split('/')
     const path = rest.join('/')
     const places = shares.filter(
-      ({ saved, entries }) => names.get(saved.id) === first && entries.folder.tree.hasFolder(path)
+      ({ saved, entries }) => names.get(saved.id) === first && entries.hasFolder(path)
     )
-    const exact = places.filter(({ entries }) => entries.folder.tree.cidAt(path) === cid)
+    const exact = places.filter(({ entries }) => entries.folderAt(path)?.cid === cid)
     // Otherwise it is in a download that this node shares.
     if (places.length > 0)
       return onlyOf((exact.length > 0 ? exact : places).map(({ saved }) => ({ share: saved.id, path })))

@@ -85,7 +85,7 @@ export class Shares {
     this.#ports = ports
     this.#options = options
     this.#queue = new HashQueue(ports)
-    this.content = new SharedContent(list, ports.allows)
+    this.content = new SharedContent(list, ports.holdings)
     this.folders = new SharedFolders(() => this.#own(), ports)
     this.#ledger = ports.ledger
     this.#ledger.onRelaxed(path => {
@@ -116,20 +116,16 @@ export class Shares {
     }
   }
 
-  /** The paths of a share that the hash cache lists as shared. It also lists withheld files, which must not be marked. */
+  /** The paths of a share that the hash cache of a release has listed as shared. It also lists withheld files, which must not be marked. */
   async #lastShared({ path: root }: SavedShare): Promise<string[]> {
-    const { cache, scanner, onCacheError } = this.#ports
+    const { index, scanner, onCacheError } = this.#ports
     const excluded = new Set(this.#ledger.pathsWithin(root).map(({ path }) => path))
     const paths: string[] = []
     try {
-      for (let some = cache.sharedAfter(join(root, sep)); some.length > 0; ) {
-        for (const { absolute, root: cid } of some) {
-          if (!containsReal(root, absolute)) return paths
-          const path = pathInside(root, absolute).normalize('NFC')
-          const file = this.#ledger.hasContent(cid) ? await scanner.facts(absolute) : undefined
-          if (!excluded.has(absolute) && !(file && this.#ledger.has(file, ''))) paths.push(path)
-        }
-        some = cache.sharedAfter(some.at(-1)?.absolute as string)
+      for (const { absolute, cid } of index.imported(join(root, sep))) {
+        const path = pathInside(root, absolute).normalize('NFC')
+        const file = this.#ledger.hasContent(cid) ? await scanner.facts(absolute) : undefined
+        if (!excluded.has(absolute) && !(file && this.#ledger.has(file, ''))) paths.push(path)
       }
     } catch (error) {
       onCacheError?.(error)
@@ -191,9 +187,7 @@ export class Shares {
     for (const { share, inside } of around) share.changed(inside === '' ? undefined : [inside])
     const shares = around.map(({ share }) => share)
     await abortable(Promise.all(shares.map(share => share.idle(true))), signal)
-    const entry = await entryAt(path, shares, this.#ports.scanner)
-    await abortable(this.#list.batches.flushed(), signal)
-    return entry
+    return await entryAt(path, shares, this.#ports.scanner)
   }
 
   /**
@@ -216,7 +210,7 @@ export class Shares {
     const terms = { id: '', ...this.#inheritedDoubt() }
     const judge = ({ path, file }: FoundFile): Verdict => {
       if (path === '' || withPrivate === true) return 'own'
-      const cid = this.#list.batches.recall(file) ?? ''
+      const cid = this.#ports.index.recall(file)?.cid ?? ''
       return (
         shared?.judge(path, file, cid) ?? this.#ledger.judge(terms, { file, cid, wasPublished: () => false })
       )
@@ -409,7 +403,7 @@ export class Shares {
     const foreign = this.suspended().find(({ id, path, given }) => [id, path, given].includes(target))
     if (foreign !== undefined) {
       await this.#list.remove(foreign)
-      return new ShareFiles(foreign, this.#ports.mimeOf).view('paused')
+      return new ShareFiles(foreign).view('paused')
     }
     let sync: Offer
     try {
@@ -417,7 +411,7 @@ export class Shares {
     } catch (error) {
       const arriving = reasonOf(error) === 'not-shared' ? this.#unshareArriving(target) : undefined
       if (arriving === undefined) throw error
-      return new ShareFiles(arriving, this.#ports.mimeOf).view('paused')
+      return new ShareFiles(arriving).view('paused')
     }
     const share = sync.view()
     await this.#list.remove(sync.saved)
@@ -430,7 +424,7 @@ export class Shares {
   }
 
   /**
-   * Withdraws a share and offers it to another audience. It keeps its id, and everything that it excludes.
+   * Offers a share to another audience. Nothing is scanned, and peers who keep their access notice nothing.
    *
    * @throws NodeError `not-found`; `disk`, and the audience is unchanged
    */
@@ -500,7 +494,7 @@ export class Shares {
     for (const sync of syncs) sync.changed()
     await abortable(Promise.all(syncs.map(sync => sync.idle())), options.signal)
     for (const sync of syncs) if (sync instanceof ShareSync) await abortable(sync.tags.idle(), options.signal)
-    this.#list.batches.flush()
+    this.#list.news.flush()
     return syncs.map(sync => sync.view())
   }
 

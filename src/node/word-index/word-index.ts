@@ -23,7 +23,7 @@ import {
   wordKey,
   XorSpace
 } from '../../search/word-index/index.ts'
-import type { Entry, EntryKey } from '../../wire/entry.ts'
+import type { Entry } from '../../wire/entry.ts'
 import { partBytes } from '../../wire/index-message.ts'
 import { AnswerCpuBudget } from '../peers/answer-cpu-budget.ts'
 import { timeLimit } from '../timing/time-limit.ts'
@@ -87,8 +87,9 @@ export class WordIndex {
   readonly #joinedAt = new Map<PeerKey, number>()
   #role: 'client' | 'server' = 'client'
   #incompleteSince: number | undefined
-  /** Own entries are read when they are first needed. */
-  #hasEntries = false
+  /** The own entries that the publisher has, by `idOf`. They are read only while they are needed. */
+  #entries = new Map<string, Entry>()
+  #areEntriesStale = true
   #stopping = new AbortController()
   #stopTicking: (() => void) | undefined
   #stopWalking: (() => void) | undefined
@@ -117,7 +118,7 @@ export class WordIndex {
       {
         keyOf: wordKey,
         wordsOf: entry => indexWords(entry.path),
-        idOf: entry => `${entry.cid} ${entry.path}`,
+        idOf,
         modifiedOf: entry => entry.modified,
         sizeOf: partBytes.entry,
         space,
@@ -188,9 +189,8 @@ export class WordIndex {
   }
 
   /** Own entries came or went. */
-  change(added: readonly Entry[], removed: readonly EntryKey[]): void {
-    if (!this.#hasEntries) return
-    this.#publisher.change(added, removed as Entry[], this.#now())
+  onEntriesChanged(): void {
+    this.#areEntriesStale = true
   }
 
   stats(): Record<string, number> {
@@ -211,7 +211,7 @@ export class WordIndex {
     const now = this.#now()
     const { self, store } = this.#options
     const publishes = this.isNeeded && store.count(self) <= MAX_PUBLISHING_ENTRIES
-    if (publishes && !this.#hasEntries) this.#readEntries()
+    if (publishes && this.#areEntriesStale) this.#readEntries()
     this.#publishing.publish({
       isIndexed: publishes && this.#table.size > 0,
       refreshMs: refreshMs(this.#medianSessionMs())
@@ -267,12 +267,12 @@ export class WordIndex {
       limit: MAX_PUBLISHED_ITEMS,
       provider: self
     })
-    this.#hasEntries = true
-    this.#publisher.change(
-      offers.map(({ entry }) => entry),
-      [],
-      this.#now()
-    )
+    const before = this.#entries
+    this.#entries = new Map(offers.map(({ entry }) => [idOf(entry), entry]))
+    this.#areEntriesStale = false
+    const onlyIn = (some: Map<string, Entry>, others: Map<string, Entry>): Entry[] =>
+      [...some].flatMap(([id, entry]) => (others.has(id) ? [] : entry))
+    this.#publisher.change(onlyIn(this.#entries, before), onlyIn(before, this.#entries), this.#now())
   }
 
   #nearest(key: WordKey): PeerKey[] {
@@ -329,4 +329,8 @@ export class WordIndex {
   #now(): number {
     return this.#options.clock.now()
   }
+}
+
+function idOf({ cid, path }: Entry): string {
+  return `${cid} ${path}`
 }

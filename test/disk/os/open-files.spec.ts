@@ -15,10 +15,10 @@ import { HandleCache } from '../../../src/adapters/files/share/handle-cache.ts'
 import { writeApiFile } from '../../../src/adapters/http/api-file.ts'
 import { SessionsFile } from '../../../src/adapters/http/page/sessions-file.ts'
 import { loadIdentity } from '../../../src/adapters/libp2p/host/identity.ts'
-import { SqliteHashCache } from '../../../src/adapters/sqlite/index.ts'
+import { SqliteFileIndex } from '../../../src/adapters/sqlite/index.ts'
 import { openDataFolder } from '../../../src/adapters/system/data-folder.ts'
 import { pretendSystem, replaceBuiltin, stopPretending } from '../../support/pretend.ts'
-import { factsNow, type TemporaryFolder, temporaryFolder } from '../files/temporary.ts'
+import { type TemporaryFolder, temporaryFolder } from '../files/temporary.ts'
 
 /** Fails the next renames, and skips the pauses between them. */
 function refuseRenames(
@@ -50,9 +50,8 @@ const RENAMES: Record<string, (folder: TemporaryFolder) => Promise<unknown>> = {
   'saving the key': folder => loadIdentity(folder.join('key')),
   'setting a state file aside': async folder => new JsonShareStore(await folder.write('shares.json')).load(),
   'setting a database aside': async folder => {
-    const cache = new SqliteHashCache(await folder.write('hashes.db', 'x'.repeat(4_096)))
-    cache.digests(await factsNow(await folder.write('a')))
-    cache.close()
+    const path = await folder.write('files.db', 'x'.repeat(4_096))
+    await new SqliteFileIndex(path, { now: Date.now, onError: assert.ifError, onCorrupt: () => {} }).close()
   },
   'setting the peer store aside': async folder => {
     await folder.write('peers/CURRENT', '')

@@ -83,7 +83,6 @@ describe('SqliteEntryStore', () => {
     )
     database.close()
     const again = open()
-    assert.deepEqual(again.locate('ana', [entry('red apple')]), ['01'])
     assert.equal(again.byCid(entry('green pear').cid).length, 1)
     assert.equal(rows("select count(*) as n from sqlite_schema where name = 'entry_by_entry'"), 1)
     assert.deepEqual(find(again, 'pear'), ['green pear'])
@@ -127,14 +126,6 @@ describe('SqliteEntryStore', () => {
       offers: [{ provider: 'bob', entry: entry('apple') }],
       isFailed: true
     })
-  })
-
-  it('finds each of many entries with the same content', () => {
-    const store = open()
-    const all = entries(3_000).map(each => ({ ...each, cid: entry('empty').cid }))
-    for (let at = 0; at < all.length; at += 250) store.putPage('ana', `${at}`, all.slice(at, at + 250))
-    for (const at of [0, 1_234, 2_999])
-      assert.deepEqual(store.locate('ana', all.slice(at, at + 1)), [`${at - (at % 250)}`])
   })
 
   it('counts an entry once after a start that is listed in the page it came from, too', async () => {

@@ -23,7 +23,7 @@ import type { Model } from './steps.ts'
 import { assertSaved, sharedPart, snapshot, stateOf } from './trees.ts'
 import { AUTHOR, HOLDERS, SOON, type World } from './world.ts'
 
-export const RECORDS = ['placed.db', 'published.db', 'version-seq.json'] as const
+export const RECORDS = ['files.db', 'placed.db', 'published.db', 'version-seq.json'] as const
 type Records = (typeof RECORDS)[number] | 'everything'
 
 export class FaultSteps {

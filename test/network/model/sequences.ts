@@ -141,7 +141,7 @@ const FAULT_COMMANDS = [
     'restoreRecords',
     feed,
     fc.constant(AUTHOR),
-    fc.constantFrom('published.db', 'version-seq.json', 'everything'),
+    fc.constantFrom('files.db', 'published.db', 'version-seq.json', 'everything'),
     twice,
     fc.constantFrom(0, DAY_MS)
   ),

@@ -8,10 +8,10 @@ import * as digest from 'multiformats/hashes/digest'
 import type { PeerKey } from '../../../src/base/ports.ts'
 import { OwnCatalog, type Published } from '../../../src/catalog/own-catalog.ts'
 import type { HeadSeal } from '../../../src/catalog/ports.ts'
-import type { Entry } from '../../../src/wire/entry.ts'
+import type { Entry, EntryKey } from '../../../src/wire/entry.ts'
 import type { Head } from '../../../src/wire/head.ts'
 import { pagesRoot } from '../../../src/wire/page.ts'
-import { MemoryEntryStore } from '../../support/memory-entry-store.ts'
+import { MemoryPages } from '../../support/memory-pages.ts'
 
 export function cidOf(text: string): string {
   return CID.createV1(0x55, digest.create(0x12, createHash('sha256').update(text).digest())).toString()
@@ -57,21 +57,28 @@ export function fakeSeal(self: PeerKey): HeadSeal {
   }
 }
 
-/** The catalogue of a provider that has nothing yet, in memory; it is called `name`, and so is its PeerId. */
-export function ownCatalog(name: string, ttlS = 600): OwnCatalog {
-  const self = peer(name)
-  const store = new MemoryEntryStore()
-  return new OwnCatalog({ self, nickname: name, store, seal: fakeSeal(self), ttlS, lastSeq: 0 })
+/** A catalog whose entries a test changes directly. */
+export class TestCatalog extends OwnCatalog {
+  readonly store: MemoryPages
+
+  constructor(name: string, ttlS = 600, store = new MemoryPages(), lastSeq = 0, seal = fakeSeal(peer(name))) {
+    super({ self: peer(name), nickname: name, pages: store, seal, ttlS, lastSeq })
+    this.store = store
+    store.onChanged = count => this.onChanged(count)
+  }
+
+  change(added: readonly Entry[], removed: readonly EntryKey[]): void {
+    this.store.change(added, removed)
+  }
 }
 
-/** Publishes all changes, also those that are too many to be in pages at once. */
+/** The catalogue of a provider that has nothing yet, in memory; it is called `name`, and so is its PeerId. */
+export function ownCatalog(name: string, ttlS = 600): TestCatalog {
+  return new TestCatalog(name, ttlS)
+}
+
 export async function publishAll(own: OwnCatalog, now: number): Promise<Published> {
-  // The round under way, and one with what came after it began.
-  for (let round = 0; round < 2; round++) {
-    while (own.settle()) {
-      // Nothing else has to run meanwhile.
-    }
-  }
+  await own.settle()
   return await own.publish(now)
 }
 

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import fc from 'fast-check'
-import type { OwnCatalog, Published } from '../../../src/catalog/own-catalog.ts'
+import type { Published } from '../../../src/catalog/own-catalog.ts'
 import type { SignedHead } from '../../../src/wire/head.ts'
 import { MAX_PAGES } from '../../../src/wire/limits.ts'
+import type { TestCatalog } from './fixtures.ts'
 import { entries, headOver, peer, publishAll } from './fixtures.ts'
 import {
   ANA_AGAIN,
@@ -110,7 +111,7 @@ describe('KnownCatalog', () => {
           const owns = new Map(['a', 'b', 'c', 'd'].map(name => [name, provider(name)]))
           let now = NOW
           for (const { who, from, count, add, how } of steps) {
-            const own = owns.get(who) as OwnCatalog
+            const own = owns.get(who) as TestCatalog
             const some = entries(count, who, from)
             own.change(add ? some : [], add ? [] : some)
             const published = await (how === 'goodbye' ? own.goodbye(++now) : publishAll(own, ++now))

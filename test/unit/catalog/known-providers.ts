@@ -2,7 +2,7 @@ import { type HeadVerdict, KnownCatalog, type KnownCatalogInit } from '../../../
 import type { OwnCatalog, Published } from '../../../src/catalog/own-catalog.ts'
 import { decodeAnnouncement } from '../../../src/wire/announcement.ts'
 import { MemoryEntryStore } from '../../support/memory-entry-store.ts'
-import { entries, ownCatalog, peer, publishAll } from './fixtures.ts'
+import { entries, ownCatalog, peer, publishAll, type TestCatalog } from './fixtures.ts'
 
 export const NOW = 1_750_000_000_000
 export const TTL_S = 5_400
@@ -18,7 +18,7 @@ export function known(limits: KnownCatalogInit['limits'] = {}) {
   return { store, catalogue: new KnownCatalog({ self: SELF, store, now: NOW, limits }) }
 }
 
-export const provider = (name: string, ttlS = TTL_S): OwnCatalog => ownCatalog(name, ttlS)
+export const provider = (name: string, ttlS = TTL_S): TestCatalog => ownCatalog(name, ttlS)
 
 /** Pulls what is wanted of one provider from itself; returns how many pages that took. */
 export function pull(to: KnownCatalog, of: OwnCatalog): number {
@@ -33,7 +33,7 @@ export function pull(to: KnownCatalog, of: OwnCatalog): number {
 export const wantedOf = (catalogue: KnownCatalog): string[] =>
   Array.from(catalogue.wanted(), ({ provider }) => provider)
 
-export async function offered(name: string, count: number): Promise<OwnCatalog> {
+export async function offered(name: string, count: number): Promise<TestCatalog> {
   const own = provider(name)
   own.change(entries(count, name), [])
   await publishAll(own, NOW)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
+import { FOLDER_MIME } from '../../../src/node/library/folder-pages.ts'
 import { PeerFolders } from '../../../src/node/listings/peer-folders.ts'
 import { ListedRows } from '../../../src/node/search/listed-rows.ts'
-import { FOLDER_MIME } from '../../../src/node/share/entries/share-entries.ts'
 import { type TargetPorts, Targets } from '../../../src/node/targets.ts'
 import { sleep } from '../../../src/node/timing/timers.ts'
 import type { LibraryMessage } from '../../../src/wire/library-message.ts'

@@ -1,9 +1,11 @@
 /**
  * The state of a file, by which a change of its content is noticed.
  */
-import { type BigIntStats, constants, openSync, readSync } from 'node:fs'
+
+import { type BigIntStats, openSync, readSync } from 'node:fs'
 import type { FileFacts } from '../../../node/share/share-ports.ts'
 import { lastingOf } from '../../os/disks.ts'
+import { READ_FLAGS } from '../common/read-flags.ts'
 import { inodeOf, stampOf } from '../download/stamp.ts'
 
 /** What a scan needs of `BigIntStats`. An array is the cheapest to pass between threads. */
@@ -20,9 +22,10 @@ export type PackedStats = [
 
 export function packStats(stats: BigIntStats): PackedStats {
   const { size, mtimeMs, mtimeNs, birthtimeNs, ctimeNs, mode, nlink, uid, gid } = stats
+  const lasting = lastingOf(stats)
   // Joined, because a concatenation would keep all its parts in memory.
-  const status = [ctimeNs, `${mode}-${nlink}-${uid}-${gid}`].join(' ')
-  const isRenumbered = !lastingOf(stats).inode
+  const status = [lasting.ctime ? ctimeNs : 0, `${mode}-${nlink}-${uid}-${gid}`].join(' ')
+  const isRenumbered = !lasting.inode
   return [
     Number(mode),
     Number(mtimeMs),
@@ -59,9 +62,6 @@ export function isUnchanged(file: FileFacts, stats: BigIntStats): boolean {
     (file.isRenumbered === true || (inodeOf(stats) === file.inode && stats.birthtimeNs === file.birthtimeNs))
   )
 }
-
-/** To open a file with: what is none any more, such as a pipe that nobody writes to, is not waited for. */
-export const READ_FLAGS = constants.O_RDONLY | (constants.O_NONBLOCK ?? 0)
 
 /** Opens a file to read it. Whether it is one, `isUnchanged` tells. */
 export function openToRead(path: string): number {

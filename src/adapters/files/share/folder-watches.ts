@@ -3,6 +3,7 @@
  */
 
 import type { DiskGate } from '../../os/disk-gate.ts'
+import { limitHeapGrowth } from '../../os/heap.ts'
 import { errorCode } from '../common/disk-error.ts'
 import { type FolderListener, type SystemWatch, startWatch, startWatchOn } from './system-watch.ts'
 
@@ -11,11 +12,28 @@ import { type FolderListener, type SystemWatch, startWatch, startWatchOn } from 
  * fs.inotify.max_queued_events) and Node does not say that there were more. Some are of folders that nobody wants any more.
  */
 const MANY_EVENTS = 8_192
+const MANY_FOLDERS = 10_000
 
-interface Watched {
-  watcher: SystemWatch
-  listeners: Set<FolderListener>
+/** The watch on one folder. */
+class Watched implements FolderListener {
+  readonly key: string
+  readonly watcher: SystemWatch
+  readonly #onHeard: () => void
+  listeners: FolderListener[] = []
+
+  constructor(key: string, onHeard: () => void, start: (listener: FolderListener) => SystemWatch) {
+    this.key = key
+    this.#onHeard = onHeard
+    this.watcher = start(this)
+  }
+
+  onEvent(type: 'change' | 'rename', name: string | null): void {
+    this.#onHeard()
+    for (const listener of this.listeners) listener.onEvent(type, name)
+  }
 }
+
+export type FolderWatch = Pick<Watched, 'key' | 'watcher' | 'listeners'>
 
 export class FolderWatches {
   readonly #watched = new Map<string, Watched>()
@@ -32,44 +50,44 @@ export class FolderWatches {
    *
    * @throws when the folder is not there, or the system has no more watches (ENOSPC, EMFILE)
    */
-  add(folder: string, recursive: boolean, gate: DiskGate | undefined, listener: FolderListener): SystemWatch {
+  add(folder: string, recursive: boolean, gate: DiskGate | undefined, listener: FolderListener): FolderWatch {
     const key = recursive ? `${folder}\0recursive` : folder
-    const watched = this.#watched.get(key) ?? this.#start(key, folder, recursive, gate)
-    watched.listeners.add(listener)
-    const close = (): void => {
-      watched.listeners.delete(listener)
-      if (watched.listeners.size > 0) return
-      if (this.#watched.get(key) === watched) this.#watched.delete(key)
-      watched.watcher.close()
-    }
-    const started = watched.watcher.started?.catch(error => {
-      close()
-      throw error
-    })
-    return { started, close }
+    const watched =
+      this.#watched.get(key) ??
+      new Watched(key, this.#onHeard, own =>
+        gate ? startWatchOn(gate, folder, recursive, own) : startWatch(folder, recursive, own)
+      )
+    if (this.#watched.set(key, watched).size === MANY_FOLDERS) limitHeapGrowth()
+    watched.listeners = watched.listeners.concat(listener)
+    return watched
   }
 
-  #start(key: string, folder: string, recursive: boolean, gate: DiskGate | undefined): Watched {
-    const tell: FolderListener = (type, name) => {
-      if (this.#heard++ === 0) setImmediate(() => this.#onTurn())
-      tellAll(watched, type, name)
-    }
-    const watcher = gate ? startWatchOn(gate, folder, recursive, tell) : startWatch(folder, recursive, tell)
-    const watched: Watched = { watcher, listeners: new Set() }
-    this.#watched.set(key, watched)
-    return watched
+  /** Resolves when the watch has started. If it cannot start, the listener is removed. */
+  async started(watch: FolderWatch, listener: FolderListener): Promise<void> {
+    await watch.watcher.started?.catch(error => {
+      this.remove(watch, listener)
+      throw error
+    })
+  }
+
+  remove(watch: FolderWatch, listener: FolderListener): void {
+    watch.listeners = watch.listeners.filter(each => each !== listener)
+    if (watch.listeners.length > 0) return
+    if (this.#watched.get(watch.key) === watch) this.#watched.delete(watch.key)
+    watch.watcher.close()
+  }
+
+  readonly #onHeard = (): void => {
+    if (this.#heard++ === 0) setImmediate(() => this.#onTurn())
   }
 
   #onTurn(): void {
     const heard = this.#heard
     this.#heard = 0
     if (heard < MANY_EVENTS) return
-    for (const watched of [...this.#watched.values()]) tellAll(watched, 'rename', null)
+    for (const { listeners } of [...this.#watched.values()])
+      for (const listener of listeners) listener.onEvent('rename', null)
   }
-}
-
-function tellAll({ listeners }: Watched, ...event: Parameters<FolderListener>): void {
-  for (const listener of [...listeners]) listener(...event)
 }
 
 /** Whether the system has no watches left, so that changes will be noticed by looking only. */

@@ -7,7 +7,7 @@ import { basename, dirname, join } from 'node:path'
 import { gateOfReal } from '../../os/disks.ts'
 import { type FileHandle, open, realpath } from '../../os/user-fs.ts'
 import type { OpenFiles } from '../common/open-files.ts'
-import { READ_FLAGS } from './file-facts.ts'
+import { READ_FLAGS } from '../common/read-flags.ts'
 
 export interface HandleCacheOptions {
   /** Open files that nobody reads from. Those in use are not counted: the upload slots bound them. */

@@ -4,6 +4,7 @@
  * A large file is cut into ranges, which several workers hash at once; small files travel many in one message. Workers
  * are started when there is work and end when there was none for a while.
  */
+
 import { availableParallelism } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { blockCount, ContentError } from '../../../content/index.ts'
@@ -12,9 +13,8 @@ import type { FileFacts, FileHasher, HashOptions } from '../../../node/share/sha
 import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
 import type { DiskGate } from '../../os/disk-gate.ts'
 import { gateOfReal } from '../../os/disks.ts'
-import { workerScript } from '../../os/workers.ts'
-import { AnsweringThread } from '../common/answering-thread.ts'
 import { meaning } from '../common/disk-error.ts'
+import { newReadThread, type ReadThread, sharedReadThread } from './read-thread.ts'
 
 /** Blocks of one unit: some 50 ms of work, which is how long a cancelled one goes on. */
 const UNIT_BLOCKS = 64
@@ -27,6 +27,7 @@ const GIVE_WAY_MS = 500
 const PAUSE_FACTOR = 9
 /** Smaller batches cause no pause, so that a file that was just saved is found at once. */
 const MIN_PAUSING_BYTES = 8 * BLOCK_BYTES
+const SMALL_FILE_BYTES = 64 * 1_024
 const STOPS = new Error('the node is stopping')
 
 /** A range of blocks of a file in one state. */
@@ -49,8 +50,6 @@ interface Task {
   resolve(answer: HashAnswer): void
 }
 
-type Thread = AnsweringThread<HashUnit[], HashAnswer[]>
-
 export interface HashPoolOptions {
   /** At most so many workers. */
   threads?: number
@@ -58,7 +57,7 @@ export interface HashPoolOptions {
 
 export class HashPool implements FileHasher {
   readonly #maxThreads: number
-  readonly #threads: Thread[]
+  readonly #threads: ReadThread[]
   readonly #waiting = new WeakMap<AbortSignal, Set<(reason: unknown) => void>>()
   #queue: Task[] = []
   #bytesHashed = 0
@@ -66,11 +65,12 @@ export class HashPool implements FileHasher {
   #paused = false
   #givesWayUntil = 0
   /** Threads that pause for the user. */
-  readonly #resting = new Set<Thread>()
+  readonly #resting = new Set<ReadThread>()
+  #usesSharedThread = false
 
   constructor(options: HashPoolOptions = {}) {
     this.#maxThreads = options.threads ?? availableParallelism()
-    this.#threads = Array.from({ length: this.#maxThreads }, newThread)
+    this.#threads = Array.from({ length: this.#maxThreads }, newReadThread)
   }
 
   /** Bytes read and hashed since the start. */
@@ -142,7 +142,7 @@ export class HashPool implements FileHasher {
   async #hashUnits(
     file: FileFacts,
     work: { dead: boolean },
-    { onProgress, isWanted }: HashOptions
+    { onProgress, isWanted, likely }: HashOptions
   ): Promise<Uint8Array> {
     const blocks = blockCount(file.size)
     const digests = new Uint8Array(blocks * HASH_BYTES)
@@ -156,6 +156,11 @@ export class HashPool implements FileHasher {
       const bytes = bytesOf(unit)
       this.#bytesHashed += bytes
       if (!work.dead) onProgress?.(bytes)
+    }
+    if (blocks > 2 && likely?.length === digests.length) {
+      digests.set(likely)
+      await Promise.all([0, blocks - 1].map(firstBlock => take({ file, firstBlock, blocks: 1 })))
+      if (Buffer.compare(digests, likely) === 0) return digests
     }
     if (blocks <= UNIT_BLOCKS) {
       await take({ file, firstBlock: 0, blocks })
@@ -182,26 +187,27 @@ export class HashPool implements FileHasher {
 
   #dispatch(): void {
     while (this.#queue.length > 0 && !this.#stopping.signal.aborted && !this.#paused) {
-      const thread = this.#idleThread()
-      if (thread == null) return
+      // One thread hashes small files faster than a scan finds them.
+      const thread = this.#queue.every(isSmall) ? sharedReadThread : this.#idleThread()
+      if (thread == null || (thread === sharedReadThread && this.#usesSharedThread)) return
       const batch = this.#takeBatch()
       if (batch.length === 0) return
       void this.#hashBatch(thread, batch)
     }
   }
 
-  async #hashBatch(thread: Thread, batch: readonly Task[]): Promise<void> {
+  async #hashBatch(thread: ReadThread, batch: readonly Task[]): Promise<void> {
     const began = performance.now()
+    const isShared = thread === sharedReadThread
+    if (isShared) this.#usesSharedThread = true
     const answers = await thread
-      .ask(
-        batch.map(({ unit }) => unit),
-        [],
-        batch[0]?.gate
-      )
+      .ask({ call: 'hash', items: batch.map(({ unit }) => unit) }, [], batch[0]?.gate)
+      .then(({ results }) => results)
       .catch((error: Error) => batch.map((): HashAnswer => ({ kind: 'failed', code: error.message })))
+    if (isShared) this.#usesSharedThread = false
     // It is stuck on a disk that does not respond.
-    if (thread.open > 0) {
-      this.#threads[this.#threads.indexOf(thread)] = newThread()
+    if (!isShared && thread.open > 0) {
+      this.#threads[this.#threads.indexOf(thread)] = newReadThread()
       await thread.stop()
     }
     for (const [i, task] of batch.entries()) task.resolve(answers[i] as HashAnswer)
@@ -211,7 +217,7 @@ export class HashPool implements FileHasher {
   }
 
   /** Keeps a thread from work while hashing gives way, at most for `ms`. */
-  async #rest(thread: Thread, ms: number): Promise<void> {
+  async #rest(thread: ReadThread, ms: number): Promise<void> {
     const end = performance.now() + ms
     const leftMs = (): number => Math.min(end, this.#givesWayUntil) - performance.now()
     const { signal } = this.#stopping
@@ -222,7 +228,7 @@ export class HashPool implements FileHasher {
   }
 
   /** One that runs, if there is one. */
-  #idleThread(): Thread | undefined {
+  #idleThread(): ReadThread | undefined {
     const idle = this.#threads.filter(thread => thread.open === 0 && !this.#resting.has(thread))
     return idle.find(({ isRunning }) => isRunning) ?? idle[0]
   }
@@ -247,8 +253,8 @@ export class HashPool implements FileHasher {
   }
 }
 
-function newThread(): Thread {
-  return new AnsweringThread(workerScript('hash-worker', import.meta))
+function isSmall({ unit, gate }: Task): boolean {
+  return gate === undefined && unit.file.size < SMALL_FILE_BYTES
 }
 
 function* unitsOf(file: FileFacts): Generator<HashUnit> {

@@ -2,17 +2,18 @@
  * What of a folder is not shared: hidden, temporary and unfinished files, and what the owner's ignore files name.
  */
 
+import { hash } from 'node:crypto'
 import { join, posix } from 'node:path'
 import ignore, { type Ignore } from 'ignore'
 import { open } from '../../os/user-fs.ts'
 import { isMissing, meaning } from '../common/disk-error.ts'
-import { READ_FLAGS } from './file-facts.ts'
+import { READ_FLAGS } from '../common/read-flags.ts'
 import { type IgnoreLine, ignoreLines } from './ignore-text.ts'
 
 /** In any folder of a share, with the rules of .gitignore. */
 export const IGNORE_FILE = '.p2pignore'
 /** Notepad adds the end, and Windows does not show it. */
-const IGNORE_FILES = [IGNORE_FILE, `${IGNORE_FILE}.txt`]
+export const IGNORE_FILES = [IGNORE_FILE, `${IGNORE_FILE}.txt`]
 /** A guess: thousands of times what people write. */
 const MAX_IGNORE_BYTES = 1024 ** 2
 
@@ -92,6 +93,13 @@ export async function readIgnoreFiles(absolute: string, path: string): Promise<I
     })
   )
   return files.flat()
+}
+
+/** Changes with the rules of one folder. Undefined without an ignore file. */
+export function rulesDigest(files: readonly IgnoreFile[]): string | undefined {
+  return files.length === 0
+    ? undefined
+    : hash('sha256', JSON.stringify(files.map(({ lines }) => lines))).slice(0, 16)
 }
 
 /** Finds the rules of folders inside `root`, and reads each ignore file once. @throws as `readIgnoreFiles` */

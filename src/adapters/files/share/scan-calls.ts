@@ -1,22 +1,29 @@
 /**
- * The file system calls that a scan makes for every file. A long scan of a local disk sends them to workers in batches, because
+ * The file system calls that a scan makes for every file. A long scan of a local disk sends them to a worker in batches, because
  * a call through libuv's pool costs several times as much as the system call.
  */
+
 import { lstat as lstatWithCallback } from 'node:fs'
 import { promisify } from 'node:util'
 import { gateOfReal } from '../../os/disks.ts'
-import { workerScript } from '../../os/workers.ts'
-import { AnsweringThread } from '../common/answering-thread.ts'
+import { limitHeapGrowth } from '../../os/heap.ts'
+import { readdir } from '../../os/user-fs.ts'
+import { isMissing } from '../common/disk-error.ts'
 import { type PackedStats, packStats } from './file-facts.ts'
-import type { CallAnswer, CallName, CallRequest } from './scan-worker.ts'
+import { type FolderNames, namesOfBytes, namesOfText } from './folder-names.ts'
+import { sharedReadThread } from './read-thread.ts'
+import type { CallAnswer, CallName } from './read-worker.ts'
 import { isGroupBackup } from './secrets.ts'
 
 /** A shorter scan would end before a worker has started. */
 export const LONG_SCAN_FILES = 2_000
+const HUGE_SCAN_FILES = 100_000
 
 /** Takes about half the CPU time of the one in `node:fs/promises`. */
 const fastLstat = promisify(lstatWithCallback)
 const lstatInWorker = batched<PackedStats>('lstat')
+const namesInWorker = batched<FolderNames>('names')
+const existsInWorker = batched<boolean>('exists')
 const isGroupBackupInWorker = batched<boolean>('isGroupBackup')
 
 /** All paths are real. */
@@ -28,10 +35,24 @@ export class ScanCalls {
   }
 
   lstat(path: string): Promise<PackedStats> {
-    this.#files++
+    if (++this.#files === HUGE_SCAN_FILES) limitHeapGrowth()
     if (this.isBatched(path)) return lstatInWorker(path)
     const call = (): Promise<PackedStats> => fastLstat(path, { bigint: true }).then(packStats)
     return gateOfReal(path)?.run(call) ?? call()
+  }
+
+  async names(folder: string): Promise<FolderNames> {
+    if (this.isBatched(folder)) return await namesInWorker(folder)
+    return namesOfText(await readdir(folder)) ?? namesOfBytes(await readdir(folder, { encoding: 'buffer' }))
+  }
+
+  async exists(path: string): Promise<boolean> {
+    try {
+      return this.isBatched(path) ? await existsInWorker(path) : Boolean(await this.lstat(path))
+    } catch (error) {
+      if (isMissing(error)) return false
+      throw error
+    }
   }
 
   isGroupBackup(path: string): Promise<boolean> {
@@ -41,14 +62,11 @@ export class ScanCalls {
 
 /** The calls of one turn of the event loop share a message. */
 function batched<Result>(call: CallName): (path: string) => Promise<Result> {
-  const thread = new AnsweringThread<CallRequest, CallAnswer<Result>>(
-    workerScript('scan-worker', import.meta)
-  )
-  let batch: { paths: string[]; answer: Promise<CallAnswer<Result>> } | undefined
-  const send = async (paths: string[]): Promise<CallAnswer<Result>> => {
+  let batch: { paths: string[]; answer: Promise<CallAnswer<unknown>> } | undefined
+  const send = async (paths: string[]): Promise<CallAnswer<unknown>> => {
     await new Promise(setImmediate)
     batch = undefined
-    return await thread.ask({ call, paths })
+    return await sharedReadThread.ask({ call, items: paths })
   }
   return path => {
     const paths = batch?.paths ?? []

@@ -2,7 +2,7 @@
  * Looks at what is to be shared: what lies at a path, and what is in a share.
  */
 
-import { posix } from 'node:path'
+import { join, posix } from 'node:path'
 import type {
   FileFacts,
   FoundError,
@@ -15,11 +15,12 @@ import type {
   ShareScanner
 } from '../../../node/share/share-ports.ts'
 import { isHungDisk, rethrowIfHung } from '../../os/disk-gate.ts'
+import { lastingOf } from '../../os/disks.ts'
 import { access, constants, lstat, realpath, stat } from '../../os/user-fs.ts'
 import { diskError, isMissing } from '../common/disk-error.ts'
 import { factsOf, metadataOf } from './file-facts.ts'
 import { HiddenFiles, type ListHidden, listHidden } from './hidden-files.ts'
-import { rulesReader } from './ignore-rules.ts'
+import { IGNORE_FILES, readIgnoreFiles, rulesDigest, rulesReader } from './ignore-rules.ts'
 import { mountPointsAmong } from './mount-points.ts'
 import { ScanCalls } from './scan-calls.ts'
 import { ShareWalk } from './share-walk.ts'
@@ -43,7 +44,8 @@ export class Scanner implements ShareScanner {
         kind: stats.isFile() ? 'file' : 'folder',
         real,
         inode: stats.ino,
-        birthtimeNs: stats.birthtimeNs
+        birthtimeNs: stats.birthtimeNs,
+        ...(!lastingOf(stats).inode && { isRenumbered: true })
       }
     } catch (error) {
       return isMissing(error) ? 'missing' : 'unreadable'
@@ -64,6 +66,24 @@ export class Scanner implements ShareScanner {
   ignoredIn(root: string): (path: string) => Promise<boolean> {
     const rulesIn = rulesReader(root)
     return async path => (await rulesIn(posix.parse(path).dir)).whyListed(path, false) !== undefined
+  }
+
+  async ignoreDigests(
+    root: string,
+    folders: readonly string[],
+    options: Pick<ScanOptions, 'signal' | 'batch'>
+  ): Promise<Array<string | undefined>> {
+    options.signal.throwIfAborted()
+    const calls = this.#callsOf(options)
+    const digestIn = async (folder: string): Promise<string | undefined> => {
+      // Paths inside a share are in NFC, whatever form the disk has.
+      for (const spelling of new Set([folder, folder.normalize('NFD')])) {
+        const found = await Promise.all(IGNORE_FILES.map(name => calls.exists(join(root, spelling, name))))
+        if (found.includes(true)) return rulesDigest(await readIgnoreFiles(join(root, spelling), folder))
+      }
+      return undefined
+    }
+    return await Promise.all(folders.map(digestIn))
   }
 
   mountPoints(root: string, folders: ReadonlySet<string>): Promise<string[]> {

@@ -2,7 +2,7 @@
  * Files that people share by mistake: private keys, password databases and wallets, by name or by what is in them.
  */
 import { open } from '../../os/user-fs.ts'
-import { READ_FLAGS } from './file-facts.ts'
+import { READ_FLAGS } from '../common/read-flags.ts'
 
 /** Put behind a name by people and programs that keep a copy. */
 const COPY_END = /(?:\.(?:bak|backup|old|orig|save)|[ _-]*copy|[ _]?\(\d+\))+$/

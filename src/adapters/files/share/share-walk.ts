@@ -2,10 +2,7 @@
  * A walk through a share that is a folder: what is in it, as far as it is to be shared.
  */
 
-import { isUtf8 } from 'node:buffer'
-import type { Dirent } from 'node:fs'
 import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path'
-import { asSliceOf } from '../../../base/as-slice-of.ts'
 import { problemOf } from '../../../base/reasons.ts'
 import {
   type FileFacts,
@@ -18,11 +15,18 @@ import {
 } from '../../../node/share/share-ports.ts'
 import { MAX_NAME_BYTES, MAX_PATH_BYTES, MAX_PATH_DEPTH } from '../../../wire/limits.ts'
 import { rethrowIfHung } from '../../os/disk-gate.ts'
-import { access, constants, readdir, realpath, stat } from '../../os/user-fs.ts'
+import { access, constants, realpath, stat } from '../../os/user-fs.ts'
 import { isMissing, isPassing, meaning } from '../common/disk-error.ts'
 import { factsOf, metadataOf, type PackedStats, packStats } from './file-facts.ts'
 import type { HiddenFiles } from './hidden-files.ts'
-import { IGNORE_FILE, IgnoreRules, isIgnoreFile, readIgnoreFiles, rulesReader } from './ignore-rules.ts'
+import {
+  IGNORE_FILE,
+  IgnoreRules,
+  isIgnoreFile,
+  readIgnoreFiles,
+  rulesDigest,
+  rulesReader
+} from './ignore-rules.ts'
 import { pathsAlong } from './link-paths.ts'
 import type { ScanCalls } from './scan-calls.ts'
 import { holdsCredentials, secretIn } from './secrets.ts'
@@ -144,13 +148,17 @@ export class ShareWalk {
     let { ways } = folder
     let names: string[]
     try {
-      const entries = await readdir(absolute, { encoding: 'buffer', withFileTypes: true })
-      const { good = [], bad = [] } = Object.groupBy(entries, ({ name }) => (isUtf8(name) ? 'good' : 'bad'))
-      found = bad.map(entry => badName(path, entry))
-      names = good.map(entry => entry.name.toString()).sort()
+      const { good, bad } = await this.#calls.names(absolute)
+      found = bad.map(name => ({
+        kind: 'error',
+        path: below(path, name),
+        message: 'its name is not valid UTF-8'
+      }))
+      names = good
       if (names.some(isIgnoreFile)) {
         const files = await readIgnoreFiles(absolute, path)
         ways = ways.map(way => ({ path: way.path, rules: new IgnoreRules(way.rules, way.path, files) }))
+        this.#options.onRules?.(path, rulesDigest(files) ?? '')
         if (this.#isWhole) this.#unmet.add(path, files, ways[0]?.rules ?? new IgnoreRules())
       }
       if (this.#options.everything === true)
@@ -229,7 +237,7 @@ export class ShareWalk {
     const absolute = folder.absolute.endsWith(sep)
       ? folder.absolute + name
       : [folder.absolute, name].join(sep)
-    const path = asSliceOf(absolute, below(folder.path, name.normalize('NFC')))
+    const path = below(folder.path, name.normalize('NFC'))
     try {
       const stats = await this.#calls.lstat(absolute)
       const type = stats[0] & constants.S_IFMT
@@ -402,13 +410,4 @@ function pathFlaw(path: string): string | undefined {
   if (Buffer.byteLength(path) > MAX_INSIDE_BYTES) return `its path is longer than ${MAX_INSIDE_BYTES} bytes`
   if (path.split('/').length > MAX_INSIDE_DEPTH) return `more than ${MAX_INSIDE_DEPTH} folders deep`
   return undefined
-}
-
-function badName(inside: string, entry: Dirent<Buffer>): FoundError {
-  const shown = entry.name.toString('latin1')
-  return {
-    kind: 'error',
-    path: inside === '' ? shown : `${inside}/${shown}`,
-    message: 'its name is not valid UTF-8'
-  }
 }

@@ -2,13 +2,16 @@
  * One watch of the system on a folder: in this thread, or for a network disk in a worker of that disk.
  */
 import { type FSWatcher, watch } from 'node:fs'
+import { AnsweringThread } from '../../os/answering-thread.ts'
 import type { DiskGate } from '../../os/disk-gate.ts'
 import { workerScript } from '../../os/workers.ts'
-import { AnsweringThread } from '../common/answering-thread.ts'
 
-/** @param name - in the folder; null when the system does not say which */
-export type FolderListener = (type: 'change' | 'rename', name: string | null) => void
-export type WatchEvent = [id: number, ...Parameters<FolderListener>]
+/** An object, not a closure, because a node may watch a hundred thousand folders. */
+export interface FolderListener {
+  /** @param name - in the folder; null when the system does not say which */
+  onEvent(type: 'change' | 'rename', name: string | null): void
+}
+export type WatchEvent = [id: number, ...Parameters<FolderListener['onEvent']>]
 
 /** Without `start`, it ends the watch. The answer is an error code, if any. */
 export interface WatchRequest {
@@ -31,12 +34,17 @@ const threads = new Map<DiskGate, WatchThread>()
 let lastId = 0
 
 export function startWatch(folder: string, recursive: boolean, listener: FolderListener): FSWatcher {
-  const watcher = watch(folder, { recursive, persistent: false })
-  watcher.on('change', (type, name) =>
-    listener(type as 'change' | 'rename', name == null ? null : String(name))
-  )
-  // The folder went, or the drive: whoever looks again will see it.
-  return watcher.on('error', () => listener('rename', null))
+  const watcher = Object.assign(watch(folder, { recursive, persistent: false }), { listener })
+  return watcher.on('change', onChange).on('error', onError)
+}
+
+function onChange(this: { listener: FolderListener }, type: string, name: string | Buffer | null): void {
+  this.listener.onEvent(type as 'change' | 'rename', name == null ? null : String(name))
+}
+
+/** The folder went, or the drive: whoever looks again will see it. */
+function onError(this: { listener: FolderListener }): void {
+  this.listener.onEvent('rename', null)
 }
 
 export function startWatchOn(
@@ -63,7 +71,7 @@ export function startWatchOn(
 
 function addThread(gate: DiskGate): WatchThread {
   const listeners: WatchThread['listeners'] = new Map()
-  const onEvent = ([id, ...event]: WatchEvent): void => listeners.get(id)?.(...event)
+  const onEvent = ([id, ...event]: WatchEvent): void => listeners.get(id)?.onEvent(...event)
   const added: WatchThread = {
     listeners,
     thread: new AnsweringThread(workerScript('watch-worker', import.meta), Infinity, onEvent)

@@ -5,10 +5,10 @@ import { abortable } from '../../../base/abort.ts'
 import { Counters } from '../../../base/counters.ts'
 import type { MusicFile, TagReader } from '../../../node/share/tags/ports.ts'
 import type { Tags } from '../../../wire/tags.ts'
+import { AnsweringThread } from '../../os/answering-thread.ts'
 import type { DiskGate } from '../../os/disk-gate.ts'
 import { gateOfReal } from '../../os/disks.ts'
 import { workerScript } from '../../os/workers.ts'
-import { AnsweringThread } from '../common/answering-thread.ts'
 
 export interface TagAnswer {
   /** As in `TagReader`. */

@@ -7,7 +7,7 @@ import { type IAudioMetadata, parseBlob } from 'music-metadata'
 import type { MusicFile } from '../../../node/share/tags/ports.ts'
 import { MAX_TAG_BYTES } from '../../../wire/limits.ts'
 import type { Tags } from '../../../wire/tags.ts'
-import { answerRequests } from '../common/answering-thread.ts'
+import { answerRequests } from '../../os/answering-thread.ts'
 import { isUnchanged, openToRead, readFully } from './file-facts.ts'
 import type { TagAnswer } from './tag-thread.ts'
 

@@ -2,7 +2,7 @@
  * Worker thread: holds the watches on one network disk. Starting a watch is synchronous, and waits for the disk.
  */
 import type { FSWatcher } from 'node:fs'
-import { answerRequests, notify } from '../common/answering-thread.ts'
+import { answerRequests, notify } from '../../os/answering-thread.ts'
 import { errorCode } from '../common/disk-error.ts'
 import { startWatch, type WatchEvent, type WatchRequest } from './system-watch.ts'
 
@@ -15,7 +15,7 @@ answerRequests(({ id, start }: WatchRequest): string | undefined => {
     if (start)
       watchers.set(
         id,
-        startWatch(...start, (...event) => notify([id, ...event] satisfies WatchEvent))
+        startWatch(...start, { onEvent: (...event) => notify([id, ...event] satisfies WatchEvent) })
       )
     return undefined
   } catch (error) {

@@ -8,27 +8,51 @@
 
 import { basename, dirname, join, sep } from 'node:path'
 import type { ShareWatch, ShareWatcher } from '../../../node/share/share-ports.ts'
+import { forEachLimit } from '../../../node/timing/for-each-limit.ts'
 import { isHungDisk } from '../../os/disk-gate.ts'
 import { gateOf } from '../../os/disks.ts'
 import { lstat, readdir, statfs } from '../../os/user-fs.ts'
-import { FolderWatches, isOutOfWatches } from './folder-watches.ts'
+import { type FolderWatch, FolderWatches, isOutOfWatches } from './folder-watches.ts'
 import { IgnoreRules, isIgnoreFile, readIgnoreFiles } from './ignore-rules.ts'
 import { networkDiskAt } from './network-disk.ts'
+import type { FolderListener } from './system-watch.ts'
 
 /** Quiet, ms, after which changes are told; and how long they are held back at most while there is none. */
 const QUIET_MS = 100
 const MAX_DELAY_MS = 500
 /** Changed paths told one by one; more, and anything may have changed. */
 const MAX_PATHS = 1_000
+const CONCURRENT_FOLDERS = 4
+const CONCURRENT_LEVELS = 3
 /** The system can watch a tree by itself. On Linux Node only pretends, with one watch for each file. */
 const WATCHES_TREES = process.platform === 'darwin' || process.platform === 'win32'
 
-interface WatchedFolder {
-  end: () => void
+type OnEvent = (prefix: string, type: 'change' | 'rename', name: string | null) => void
+
+class WatchedFolder implements FolderListener {
+  readonly watch: FolderWatch
   /** For what lies in it. */
   rules: IgnoreRules
   /** Prefixes of its subfolders, watched or not. */
-  below?: Set<string>
+  below: Set<string> | undefined
+  readonly #prefix: string
+  readonly #onEvent: OnEvent
+
+  constructor(
+    prefix: string,
+    rules: IgnoreRules,
+    onEvent: OnEvent,
+    start: (listener: FolderListener) => FolderWatch
+  ) {
+    this.#prefix = prefix
+    this.rules = rules
+    this.#onEvent = onEvent
+    this.watch = start(this)
+  }
+
+  onEvent(type: 'change' | 'rename', name: string | null): void {
+    this.#onEvent(this.#prefix, type, name)
+  }
 }
 
 export type Changed = (inside: string[] | undefined) => void
@@ -104,22 +128,25 @@ class TreeWatch implements ShareWatch {
 
   async watchFile(): Promise<void> {
     const name = basename(this.#root)
-    const { close: end, started } = this.#folders.add(
-      dirname(this.#root),
-      false,
-      await gateOf(this.#root, false),
-      (_type, changed) => {
-        if (changed == null || changed === name) this.#note('', false)
-      }
+    const gate = await gateOf(this.#root, false)
+    const onEvent: OnEvent = (_prefix, _type, changed) => {
+      if (changed == null || changed === name) this.#note('', false)
+    }
+    const folder = new WatchedFolder('', new IgnoreRules(), onEvent, listener =>
+      this.#folders.add(dirname(this.#root), false, gate, listener)
     )
-    this.#watched.set('', { end, rules: new IgnoreRules() })
-    await started
+    this.#watched.set('', folder)
+    await this.#folders.started(folder.watch, folder)
   }
 
   async close(): Promise<void> {
     this.#closed = true
     clearTimeout(this.#timer)
-    for (const { end } of this.#watched.values()) end()
+    this.#unwatchAll()
+  }
+
+  #unwatchAll(): void {
+    for (const folder of this.#watched.values()) this.#folders.remove(folder.watch, folder)
     this.#watched.clear()
   }
 
@@ -133,21 +160,22 @@ class TreeWatch implements ShareWatch {
     // A folder above was replaced meanwhile.
     else if (prefix !== '') return
     try {
-      const { close: end, started } = this.#folders.add(absolute, WATCHES_TREES, gate, (type, name) =>
-        this.#onEvent(prefix, type, name)
+      const folder = new WatchedFolder(prefix, above, this.#onEvent, listener =>
+        this.#folders.add(absolute, WATCHES_TREES, gate, listener)
       )
-      const folder: WatchedFolder = { end, rules: above }
       this.#watched.set(prefix, folder)
-      await started
+      await this.#folders.started(folder.watch, folder)
       const entries = await readdir(absolute, { withFileTypes: true })
       if (entries.some(({ name }) => isIgnoreFile(name)))
         folder.rules = await rulesOf(absolute, prefix, above)
       if (WATCHES_TREES) return
-      for (const entry of entries) {
-        const inside = prefix + entry.name
-        if (entry.isDirectory() && !folder.rules.ignores(inside, true))
-          await this.#watchTree(`${inside}/`, folder.rules)
-      }
+      const below = entries.flatMap(entry => (entry.isDirectory() ? prefix + entry.name : []))
+      // Only the top levels run concurrently, so that a deep tree does not multiply the calls.
+      const count =
+        gate === undefined && prefix.split('/').length <= CONCURRENT_LEVELS ? CONCURRENT_FOLDERS : 1
+      await forEachLimit(below, count, async inside => {
+        if (!folder.rules.ignores(inside, true)) await this.#watchTree(`${inside}/`, folder.rules)
+      })
     } catch (error) {
       // A folder that is gone or closed to us is the scanner's to tell.
       if (isOutOfWatches(error)) this.#unwatched.add(prefix)
@@ -159,7 +187,7 @@ class TreeWatch implements ShareWatch {
     this.#hasGaps ||= isHungDisk(error)
   }
 
-  #onEvent(prefix: string, type: 'change' | 'rename', name: string | null): void {
+  readonly #onEvent: OnEvent = (prefix, type, name) => {
     // An event of the watched folder itself has an empty name.
     const inside = name == null ? undefined : (prefix + name.split(sep).join('/')).replace(/\/$/, '')
     if (inside == null || isIgnoreFile(basename(inside))) this.#noteAll()
@@ -221,7 +249,7 @@ class TreeWatch implements ShareWatch {
   #unwatch(prefix: string): void {
     const folder = this.#watched.get(prefix)
     for (const below of folder?.below ?? []) this.#unwatch(below)
-    folder?.end()
+    if (folder !== undefined) this.#folders.remove(folder.watch, folder)
     this.#watched.delete(prefix)
     this.#unwatched.delete(prefix)
     this.#parentOf(prefix)?.below?.delete(prefix)
@@ -236,10 +264,8 @@ class TreeWatch implements ShareWatch {
   async #watchAgain(): Promise<void> {
     const stats = await lstat(this.#root).catch(error => this.#onFailure(error))
     if (stats?.isDirectory() !== true || this.#closed) return
-    const ends = [...this.#watched.values()].map(({ end }) => end)
-    this.#watched.clear()
+    this.#unwatchAll()
     this.#unwatched.clear()
-    for (const end of ends) end()
     await this.watchFolder()
   }
 }

@@ -6,8 +6,8 @@ import type { Entry } from '../../../wire/entry.ts'
 import type { Holdings, HoldTerms } from '../../holdings/holdings.ts'
 import type { FolderNodes, FolderStore } from '../../holdings/ports.ts'
 import { type VerifiedFolder, verifyFolder } from '../../holdings/verified-folder.ts'
-import type { ShareState } from '../share-files.ts'
-import type { FolderTree } from './folder-tree.ts'
+import type { ListedContent } from '../../library/folder-pages.ts'
+import type { SavedShare } from '../share-ports.ts'
 
 /** Per share; the oldest is forgotten. */
 const MAX_FOLDERS = 256
@@ -35,20 +35,20 @@ export interface WholeFolder extends Pick<Entry, 'cid' | 'size'> {
 }
 
 export class FetchedFolders {
-  readonly #share: Pick<ShareState, 'saved' | 'files'>
+  readonly #saved: SavedShare
   readonly #ports: FetchedPorts
   /** By cid. */
   readonly #known = new Map<string, VerifiedFolder & { path: string }>()
   #held: Disposable | undefined
 
-  constructor(share: Pick<ShareState, 'saved' | 'files'>, ports: FetchedPorts) {
-    this.#share = share
+  constructor(saved: SavedShare, ports: FetchedPorts) {
+    this.#saved = saved
     this.#ports = ports
   }
 
   /** Reads those of earlier runs. Never rejects: the files of a damaged one are still shared. */
   async load(): Promise<void> {
-    for (const { path, cid } of this.#share.saved.folders ?? []) {
+    for (const { path, cid } of this.#saved.folders ?? []) {
       try {
         const nodes = await this.#ports.folders.load(this.#keyOf(cid))
         if (nodes !== undefined) this.#known.set(cid, { ...(await verifyFolder(cid, nodes)), path })
@@ -72,17 +72,20 @@ export class FetchedFolders {
     this.#forget([...this.#known.keys()].slice(0, -MAX_FOLDERS))
   }
 
-  /** Serves exactly those whose files are all present, and forgets those that `tree` yields by itself. */
-  refresh(tree: FolderTree): WholeFolder[] {
+  /** Serves exactly those whose files are all present, and forgets those that the share yields by itself. */
+  refresh({
+    folderAt,
+    sizeOf
+  }: Pick<ListedContent, 'folderAt'> & { sizeOf(cid: string): number | undefined }): WholeFolder[] {
     this.release()
-    const redundant = [...this.#known.values()].filter(({ path, cid }) => tree.cidAt(path) === cid)
+    const redundant = [...this.#known.values()].filter(({ path, cid }) => folderAt(path)?.cid === cid)
     if (redundant.length > 0) this.#forget(redundant.map(({ cid }) => cid))
     if (this.#known.size === 0) return []
-    const sizes = new Map<string, number>()
-    for (const { entry } of this.#share.files.values())
-      if (entry !== undefined) sizes.set(entry.cid, entry.size)
+    const sizes = new Map<string, number | undefined>()
+    const isPresent = (cid: string): boolean =>
+      sizes.set(cid, sizes.get(cid) ?? sizeOf(cid)).get(cid) !== undefined
     const whole = [...this.#known.values()].filter(
-      ({ path, files }) => tree.hasFolder(path) && files.every(({ cid }) => sizes.has(cid))
+      ({ path, files }) => folderAt(path) !== undefined && files.every(({ cid }) => isPresent(cid))
     )
     this.#held = this.#ports.holdings.hold(
       { folders: whole.flatMap(({ folders }) => folders) },
@@ -102,13 +105,13 @@ export class FetchedFolders {
 
   /** The share was removed. */
   forgetAll(): void {
-    for (const { cid } of this.#share.saved.folders ?? []) this.#delete(cid)
+    for (const { cid } of this.#saved.folders ?? []) this.#delete(cid)
   }
 
   #forget(cids: readonly string[]): void {
     for (const cid of cids) this.#delete(cid)
     const left = [...this.#known.values()].map(({ path, cid }) => ({ path, cid }))
-    this.#share.saved.folders = left.length > 0 ? left : undefined
+    this.#saved.folders = left.length > 0 ? left : undefined
     this.#ports.onSaved()
   }
 
@@ -118,6 +121,6 @@ export class FetchedFolders {
   }
 
   #keyOf(cid: string): string {
-    return `${cid}.${this.#share.saved.id}`
+    return `${cid}.${this.#saved.id}`
   }
 }

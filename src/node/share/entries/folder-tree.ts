@@ -2,6 +2,7 @@
  * The folders of a share as IPFS has them: their cids, kept up with what is hashed. A change encodes only the nodes on its
  * path: in its own folder and in those above.
  */
+import { firstIndex } from '../../../base/first-index.ts'
 import {
   type BuiltDirectory,
   ContentError,
@@ -16,9 +17,6 @@ import {
 } from '../../../content/index.ts'
 import type { ServedFile } from '../../../swarm/index.ts'
 import { runInSlices } from '../../timing/run-in-slices.ts'
-
-/** The sorted names of a larger folder are kept until they change. */
-const MAX_UNSORTED = 256
 
 interface TreeFile {
   cid: string
@@ -116,39 +114,17 @@ export class FolderTree {
     return folder && { files: folder.count, size: folder.size, modified: newestIn(folder) }
   }
 
-  /** The names in a folder. Each subfolder appears again with a slash, at the place of its content in the order of paths. */
-  sortedNames(path: string): readonly string[] {
+  /** See `ListedContent.namesIn`. */
+  *namesIn(path: string, from: string): Generator<string> {
     const folder = this.#folderAt(path)
-    if (folder === undefined || folder.sorted !== undefined) return folder?.sorted ?? []
-    const names = [
+    if (folder === undefined) return
+    folder.sorted ??= [
       ...sourceOf(folder, false).names(),
       ...folder.folders.keys().map(name => `${name}/`)
     ].sort()
-    if (names.length > MAX_UNSORTED) folder.sorted = names
-    return names
-  }
-
-  /** The path inside of a folder that has this cid now. */
-  pathOf(cid: string): string | undefined {
-    const [found] = this.#byCid.get(cid) ?? []
-    const names: string[] = []
-    for (let folder = found; folder?.above !== undefined; folder = folder.above) names.unshift(folder.name)
-    return found && names.join('/')
-  }
-
-  /** Whether there are files below a path inside. */
-  hasFolder(path: string): boolean {
-    return this.#folderAt(path) !== undefined
-  }
-
-  /** Paths of all files below a folder, as `set` took them; the empty path is the whole. Files may be deleted meanwhile. */
-  *pathsBelow(folder: string): Iterable<string> {
-    const top = this.#folderAt(folder)
-    const queue = top === undefined ? [] : [{ at: top, prefix: folder === '' ? '' : `${folder}/` }]
-    for (const { at, prefix } of queue) {
-      for (const name of at.files.keys()) yield prefix + name
-      for (const below of at.folders.values()) queue.push({ at: below, prefix: `${prefix}${below.name}/` })
-    }
+    const names = folder.sorted
+    for (let i = firstIndex(names.length, at => (names[at] as string) >= from); i < names.length; i++)
+      yield names[i] as string
   }
 
   /** A folder of the tree, to be served: it has nodes and no blocks. */

@@ -1,106 +1,259 @@
 /**
- * The entries of one share: of each file that is hashed, and of the folder as one thing. They leave in batches, for the catalog
- * and the transfer.
+ * The rows of one share in the index: one for each file that is hashed, and the entries of its folders.
  */
 
 import { isDeepStrictEqual } from 'node:util'
 import type { Clock } from '../../../base/ports.ts'
-import type { RefusedEntry } from '../../../catalog/index.ts'
-import type { Entry } from '../../../wire/entry.ts'
+import { problemOf } from '../../../base/reasons.ts'
+import { unless } from '../../../base/unless.ts'
+import { fitsPage } from '../../../catalog/index.ts'
+import { checkEntry, type Entry } from '../../../wire/entry.ts'
+import { WireError } from '../../../wire/errors.ts'
 import type { Share } from '../../api/api.ts'
+import { FOLDER_MIME, type ListedContent } from '../../library/folder-pages.ts'
+import type { Library } from '../../library/library.ts'
+import type { FileIndex, FileRow, NewRow, SectionKey } from '../../library/ports.ts'
+import { entriesSection } from '../../library/viewers.ts'
 import type { KnownFile, ShareState } from '../share-files.ts'
-import { announcedName } from '../share-name.ts'
-import type { FileFacts } from '../share-ports.ts'
+import type { FileFacts, ShareScanner } from '../share-ports.ts'
 import { ALSO_PUBLIC } from '../share-summary.ts'
-import type { EntryBatches, SharedEntry } from './entry-batches.ts'
+import { isMusic } from '../tags/share-tags.ts'
 import { FetchedFolders, type FetchedPorts, type WholeFolder } from './fetched-folders.ts'
-import type { ListedContent } from './folder-pages.ts'
-import { FolderTree } from './folder-tree.ts'
+import { OldRows } from './old-rows.ts'
+import { RowBatches, type RowChange } from './row-batches.ts'
 import { ShareFolder } from './share-folder.ts'
 
-/** Media type of an entry that is a folder. */
-export const FOLDER_MIME = 'inode/directory'
+/** The row of a changed file stays until its successor replaces it, so that nobody misses the file, but at most so long, ms. */
+const OUTDATED_MS = 2_000
+const TOO_LONG = 'searches may miss it: its path is too long to be announced'
 
 export interface EntriesPorts extends FetchedPorts {
   clock: Clock
-  batches: EntryBatches
-  /** Folders to announce under their author's cid, in place of the cid that the files yield. The root comes first. */
-  originals?(fetched: readonly WholeFolder[]): AnnouncedFolder[]
-  onAnnounced?(): void
+  index: FileIndex
+  library: Pick<Library, 'refresh'>
+  scanner: Pick<ShareScanner, 'ignoreDigests'>
+  mimeOf(name: string): string
 }
 
 export type AnnouncedFolder = Omit<WholeFolder, 'files'>
 
-type Owner = Pick<ShareState, 'saved' | 'files' | 'signal' | 'onChange'> &
-  Partial<Pick<ShareState, 'published'>>
+export interface EntriesOwner
+  extends Pick<ShareState, 'saved' | 'files' | 'signal' | 'onChange'>,
+    Partial<Pick<ShareState, 'published'>> {
+  /** See `OldRowsPorts`. */
+  terms(): string | undefined
+  /** Folders to announce under their author's cid, in place of the cid that the files yield. The root comes first. */
+  originals?(fetched: readonly WholeFolder[]): AnnouncedFolder[]
+}
 
-export class ShareEntries {
-  readonly #share: Owner
+export class ShareEntries implements ListedContent {
+  readonly #share: EntriesOwner
   readonly #ports: EntriesPorts
-  /** The folder, and the folders in it. */
+  readonly #section: SectionKey
+  readonly rows: RowBatches
+  readonly oldRows: OldRows
   readonly folder: ShareFolder
   readonly fetched: FetchedFolders
-  readonly listed: ListedContent
   /** As announced: the share's own folder first, then downloaded folders in it. */
   #folderEntries: Entry[] = []
+  #announcing: Promise<void> | undefined
   /** The root is announced under its author's cid, although some of its files are not here. */
   #lacksFiles = false
+  /** Paths whose rows describe an earlier state of their files. */
+  readonly #outdated = new Set<string>()
+  #cancelWithdrawal: (() => void) | undefined
+  /** Real paths of the rows that are being removed. */
+  #removedFiles: string[] = []
+  /** The row of a share that is a file, until the next write. A node may have thousands of those. */
+  #single: { row: FileRow | undefined } | undefined
+  /** The index is being filled with files that were shared before, at unknown times. */
+  #isRefilling = false
 
-  constructor(share: Owner, ports: EntriesPorts) {
+  constructor(share: EntriesOwner, ports: EntriesPorts) {
+    const { index, clock, library, onError } = ports
     this.#share = share
     this.#ports = ports
-    this.fetched = new FetchedFolders(share, ports)
-    const tree = new FolderTree(folders => ports.holdings.hold({ folders }, ports.terms))
-    this.listed = { tree, folders: new Map(), fileAt: inside => share.files.get(inside)?.entry }
-    this.folder = new ShareFolder(ports.clock, tree, () => this.announceFolders(), ports.onError)
+    this.#section = share.files.section
+    this.fetched = new FetchedFolders(share.saved, ports)
+    this.rows = new RowBatches(this.#section, {
+      index,
+      clock,
+      onWritten: (...all) => this.#onWritten(...all)
+    })
+    this.oldRows = new OldRows(this.#section, {
+      ...ports,
+      terms: share.terms,
+      onChange: () => library.refresh()
+    })
+    this.folder = new ShareFolder(this.#section, {
+      index,
+      clock,
+      onError,
+      onBuilt: () => this.announceFolders()
+    })
   }
 
-  /** Those of the files, and last that of the folder, when it is one. */
-  all(): Entry[] {
-    const files = [...this.#share.files.values()].flatMap(({ entry }) => entry ?? [])
-    return [...files, ...this.#folderEntries]
+  /** For a share of an earlier run, or one that has moved. */
+  async load(): Promise<void> {
+    const { index } = this.#ports
+    const { id, name, root } = this.#section
+    const stored = index.section(id)
+    if (stored !== undefined && (stored.name !== name || stored.root !== root))
+      await Promise.all([index.drop(id), index.drop(entriesSection(id))])
+    this.#single = undefined
+    this.#isRefilling = !this.oldRows.hasMemo
+    this.#folderEntries = [...index.rowsBelow(entriesSection(id), '')].flat().map(({ entry }) => entry)
+    await this.fetched.load()
   }
 
-  files(): KnownFile[] {
-    return [...this.#share.files.values()]
+  /** Some change has not reached the index. */
+  get isBusy(): boolean {
+    return this.rows.isBusy || this.#outdated.size > 0
+  }
+
+  /** The entries of its folders have not reached the index. */
+  get isAnnouncing(): boolean {
+    return this.#announcing !== undefined
+  }
+
+  async announced(): Promise<void> {
+    await this.#announcing
+  }
+
+  /** The time for the row of a file that is found now. */
+  get since(): number | null {
+    return this.#isRefilling ? null : this.#ports.clock.now()
+  }
+
+  get folders(): ReadonlyMap<string, Entry[]> {
+    return Map.groupBy(this.#folderEntries, ({ path }) => path)
   }
 
   /** The share as one thing, once it is announced. */
   get root(): Entry | undefined {
-    return this.#share.files.get('')?.entry ?? this.#folderEntries[0]
+    return this.oldRows.isShown ? (this.fileAt('') ?? this.#folderEntries[0]) : undefined
   }
 
-  /** Whether an entry with this cid is announced for a path inside. */
-  has(path: string, cid: string): boolean {
-    if (this.#share.files.get(path)?.entry?.cid === cid) return true
-    return this.#folderEntries.some(entry => entry.cid === cid && entry.path === this.#pathOf(path))
+  /** Also a withheld one. */
+  row(path: string): FileRow | undefined {
+    const { index } = this.#ports
+    if (path !== '') return index.row(this.#section.id, path)
+    this.#single ??= { row: index.row(this.#section.id, '') }
+    return this.#single.row
   }
 
-  /** What lies at a path inside, as far as it is hashed. */
+  /** As `row`, unless a change of it is on its way. */
+  rowInScan(path: string): FileRow | undefined {
+    return this.rows.has(path) ? undefined : this.#ports.index.rowInScan(this.#section.id, path)
+  }
+
+  rowsBelow(path: string, skips?: (id: number) => boolean): Iterable<FileRow[]> {
+    return this.#ports.index.rowsBelow(this.#section.id, path, skips)
+  }
+
+  fileAt = (path: string): Entry | undefined => {
+    const row = this.row(path)
+    return row?.withheld === undefined ? row?.entry : undefined
+  }
+
+  folderAt: ListedContent['folderAt'] = path => this.#ports.index.folder(this.#section.id, path)
+
+  namesIn: ListedContent['namesIn'] = (path, from) => this.#ports.index.names(this.#section.id, path, from)
+
+  /** Whether there are files below a path. */
+  hasFolder(path: string): boolean {
+    return path === '' || this.folderAt(path) !== undefined
+  }
+
+  /** The path of a folder that has this cid now. */
+  pathOf(cid: string): string | undefined {
+    return [...this.#ports.index.foldersWithCid(cid)].find(({ section }) => section === this.#section.id)
+      ?.path
+  }
+
+  /** Whether one of its folder entries has this cid. */
+  announces(cid: string): boolean {
+    return this.#folderEntries.some(entry => entry.cid === cid)
+  }
+
+  /** What is at a path, as far as it is hashed. */
   at(path: string): Pick<Entry, 'cid' | 'name' | 'size'> | undefined {
-    const { files, saved } = this.#share
     const inside = path.normalize('NFC')
-    const entry = files.get(inside)?.entry
-    if (entry != null) return entry
-    const cid = this.folder.tree.cidAt(inside)
-    if (cid == null) return undefined
+    if (!this.oldRows.isShown || this.#share.files.get(inside) !== undefined) return undefined
+    const entry = this.fileAt(inside)
+    if (entry !== undefined) return entry
+    const { cid, size = 0 } = this.folderAt(inside) ?? {}
+    if (cid === undefined) return undefined
     if (path === '' && this.root !== undefined && this.folder.isCurrent && !this.#lacksFiles) return this.root
-    const name = path === '' ? announcedName(saved) : path.slice(path.lastIndexOf('/') + 1)
-    return { cid, name, size: this.folder.tree.totalsAt(inside)?.size ?? 0 }
+    return { cid, name: path === '' ? this.#section.name : path.slice(path.lastIndexOf('/') + 1), size }
   }
 
-  /** A file was hashed, in state `file`. */
-  add(known: KnownFile, file: FileFacts, cid: string, isUnlisted = false): void {
-    const { files, onChange } = this.#share
-    const entry = files.onHashed(known, file, cid)
-    if (entry == null) return
-    const onRefused = (reason: RefusedEntry['reason']): void => {
-      files.onRefused(known, reason)
-      onChange()
+  /** A file was hashed in the state `file`, and judged. It stays pending until its row is written. */
+  add(known: KnownFile, file: FileFacts, cid: string, more: Pick<NewRow, 'digests' | 'withheld'> = {}): void {
+    const { files, published } = this.#share
+    const { path, place, since, earlier } = known
+    const shown = path === '' ? this.#section.name : `${this.#section.name}/${path}`
+    const name = shown.slice(shown.lastIndexOf('/') + 1)
+    const mime = this.#ports.mimeOf(name)
+    try {
+      checkEntry({ cid, name, path: shown, size: file.size, mime, modified: 0 })
+    } catch (error) {
+      this.fail(known, error)
+      files.onRefused(known.path)
+      return
     }
-    this.#ports.batches.add({ ...this.#shared(entry, file), onRefused, isUnlisted })
-    this.#share.published?.onAdded(known.path, cid)
-    if (known.path !== '') this.folder.tree.set(known.path, entry)
+    files.onHashed(known, file, cid)
+    this.#outdated.delete(path)
+    if (more.withheld === undefined) this.checkLength({ path: shown, mime }, path)
+    const tags = earlier?.cid === cid ? earlier.tags : undefined
+    this.rows.set(path, {
+      row: { path, cid, mime, file, place, since, tags, isMusic: isMusic(name, mime), ...more },
+      done: (id, error) => {
+        if (!files.isCurrent(known)) return
+        if (id === undefined) return files.onFailed(known, error)
+        files.delete(known)
+        known.merge?.keepRow({ id })
+        if (more.withheld === undefined) published?.onAdded(path, cid)
+      }
+    })
+  }
+
+  /** Reports a public entry that fits into no page. */
+  checkLength(entry: Pick<Entry, 'path' | 'mime'>, path: string): void {
+    if (this.#share.saved.to === 'all' && !fitsPage(entry)) this.#share.files.onRefused(path, TOO_LONG)
+  }
+
+  /** It could not be hashed. */
+  fail(known: KnownFile, error: unknown): void {
+    this.#share.files.onFailed(known, error)
+    this.#removeAt(known.path)
+  }
+
+  /** Also removes the row that it was to replace. */
+  remove(known: KnownFile): void {
+    this.#share.files.delete(known)
+    this.#removeAt(known.path)
+  }
+
+  removeRow(row: FileRow): void {
+    this.#onGone(row)
+    this.#removeAt(row.path)
+  }
+
+  /** Its file has changed, and will get another row. */
+  outdate(row: FileRow): void {
+    if (!this.oldRows.isShown) {
+      this.removeRow(row)
+      return
+    }
+    this.#onGone(row)
+    this.#outdated.add(row.path)
+    this.#cancelWithdrawal ??= this.#ports.clock.timers.after(OUTDATED_MS, () => this.#withdrawOutdated())
+  }
+
+  /** Removes the row of a path now, if it is outdated. */
+  withdraw(path: string): void {
+    if (this.#outdated.has(path) || this.rows.has(path)) this.#removeAt(path)
   }
 
   /** Adds what depends on the cid of the whole. */
@@ -108,22 +261,30 @@ export class ShareEntries {
     const cid = this.root?.cid ?? this.folder.cid ?? null
     const isAlsoPublic =
       view.to !== 'all' && view.bytes > 0 && cid !== null && this.#ports.holdings.isPublic(cid)
-    return { ...view, cid, remarks: isAlsoPublic ? [...view.remarks, ALSO_PUBLIC] : view.remarks }
+    const remarks = isAlsoPublic ? [...view.remarks, ALSO_PUBLIC] : view.remarks
+    return { ...view, cid, remarks, ...(this.oldRows.isAway && { files: 0, bytes: 0, hashed: 0 }) }
   }
 
-  /** @param how - `outdate`: its file has changed and is hashed again */
-  remove(known: KnownFile, how: 'remove' | 'outdate' = 'remove'): void {
-    this.#share.files.delete(known)
-    if (known.entry == null) return
-    this.#ports.batches[how](this.#shared(known.entry, known.file))
-    this.#share.published?.onRemoved(known.path, known.entry.cid)
-    if (known.path !== '') this.folder.tree.delete(known.path)
+  /** Every row was confirmed or replaced. @param rules - see `OldRows.onScanned` */
+  async onScanned(rules: Map<string, string>): Promise<void> {
+    this.#isRefilling = false
+    await this.oldRows.onScanned(rules)
   }
 
-  removeAll(): void {
-    for (const known of [...this.#share.files.values()]) this.remove(known)
-    this.removeFolder()
-    this.#share.onChange()
+  /** The index was damaged, and is empty. */
+  onLost(): void {
+    this.#isRefilling = true
+    this.#single = undefined
+    this.#folderEntries = []
+  }
+
+  /** Writes what is queued. The rows stay for the next run. */
+  async close(): Promise<void> {
+    this.folder.close()
+    this.#withdrawOutdated()
+    await this.rows.flushed()
+    await Promise.all([this.#announcing, this.folder.idle()])
+    await this.oldRows.save()
   }
 
   /** The entries of folders. */
@@ -132,43 +293,75 @@ export class ShareEntries {
     this.#setFolders([])
   }
 
-  /** Brings the entries of folders up to date, unless the tree is being rebuilt. */
+  /** Brings the entries of folders up to date, unless the folders are being rebuilt. */
   announceFolders(): void {
-    const { files, signal, onChange } = this.#share
-    const { cid, tree, isCurrent } = this.folder
+    const { signal, onChange, originals } = this.#share
+    const { cid, isCurrent } = this.folder
+    const { files = 0, size = 0, modified = 0 } = this.folderAt('') ?? {}
     if (cid === undefined || !isCurrent || signal.aborted) return
-    const fetched = this.fetched.refresh(tree)
-    const [root, ...inner] = this.#ports.originals?.(fetched) ?? []
+    const fetched = this.fetched.refresh({
+      folderAt: this.folderAt,
+      sizeOf: cid =>
+        Iterator.from(this.#ports.index.withCid(cid)).find(row => row.section === this.#section.id)?.size
+    })
+    const [root, ...inner] = originals?.(fetched) ?? []
     this.#lacksFiles = root !== undefined && !fetched.some(whole => whole === root)
-    const folders = new Set([
-      root ?? { cid, path: '', size: files.bytes - files.lateBytes },
-      ...inner,
-      ...fetched
-    ])
-    const modified = files.newest()
+    const folders = new Set([root ?? { cid, path: '', size }, ...inner, ...fetched])
     const entries = [...folders].map(({ cid, path: inside, size }): Entry => {
-      const path = this.#pathOf(inside)
+      const path = inside === '' ? this.#section.name : `${this.#section.name}/${inside}`
       return { cid, name: path.slice(path.lastIndexOf('/') + 1), path, size, mime: FOLDER_MIME, modified }
     })
-    this.#setFolders(files.size > files.late.size ? entries : [])
+    this.#setFolders(files > 0 ? entries.filter(isAnnounceable) : [])
     onChange()
-    this.#ports.onAnnounced?.()
   }
 
   #setFolders(entries: Entry[]): void {
     if (isDeepStrictEqual(entries, this.#folderEntries)) return
-    for (const entry of this.#folderEntries) this.#ports.batches.remove(this.#shared(entry, undefined))
+    const { index, onError } = this.#ports
+    const announcing: Promise<void> = index
+      .changeEntries(entriesSection(this.#section.id), entries, this.#folderEntries)
+      .catch(onError)
+      .then(() => {
+        if (this.#announcing === announcing) this.#announcing = undefined
+        if (!this.#share.signal.aborted) this.#share.onChange()
+      })
+    this.#announcing = announcing
     this.#folderEntries = entries
-    this.listed.folders = Map.groupBy(entries, ({ path }) => path)
-    for (const entry of entries) this.#ports.batches.add(this.#shared(entry, undefined))
   }
 
-  #pathOf(inside: string): string {
-    const name = announcedName(this.#share.saved)
-    return inside === '' ? name : `${name}/${inside}`
+  #onGone(row: FileRow): void {
+    const { files, published } = this.#share
+    if (row.file !== undefined) this.#removedFiles.push(row.file.absolute)
+    if (row.withheld !== undefined) return
+    files.onRowGone(row)
+    published?.onRemoved(row.path, row.cid)
   }
 
-  #shared(entry: Entry, file: FileFacts | undefined): SharedEntry {
-    return { entry, file, terms: this.#ports.terms }
+  #removeAt(path: string): void {
+    this.#outdated.delete(path)
+    this.rows.set(path, { row: undefined })
   }
+
+  #withdrawOutdated(): void {
+    this.#cancelWithdrawal?.()
+    this.#cancelWithdrawal = undefined
+    for (const path of [...this.#outdated]) this.#removeAt(path)
+  }
+
+  #onWritten(changes: ReadonlyMap<string, RowChange>, error: unknown): void {
+    const { files, signal, onChange } = this.#share
+    const removed = this.#removedFiles.splice(0)
+    const added = changes.values().flatMap(({ row }) => (row === undefined ? [] : [row.file.absolute]))
+    this.#single = undefined
+    files.onWritten(changes.keys())
+    // No version is signed while rows may be wrong.
+    if (error !== undefined) files.addError({ path: '', ...problemOf(error) })
+    this.#ports.holdings.onRowsChanged([...removed, ...added], removed.length > 0)
+    if (!signal.aborted) onChange()
+  }
+}
+
+/** A name may be too long or malformed for an entry. */
+export function isAnnounceable(entry: Entry): boolean {
+  return unless(WireError, () => checkEntry(entry) ?? true) === true
 }

@@ -1,59 +1,55 @@
 /**
- * A share as one folder: builds its tree when all files are hashed, and says when it is another one than before.
+ * A share as one folder: has its cids built when all files are hashed, and says when it is another one than before.
  */
 
 import type { Clock } from '../../../base/ports.ts'
-import { runInSlices } from '../../timing/run-in-slices.ts'
+import type { FileIndex, SectionKey } from '../../library/ports.ts'
 import { KEEP_ALIVE } from '../../timing/timers.ts'
-import type { FolderTree } from './folder-tree.ts'
 
-/** Changes within this time make one new folder, ms; */
+/** Changes within this time make one new folder, ms. */
 const COALESCE_MS = 50
-/** and large folders are built less often: pause after one in times of what it took. A tenth of a core at most. */
+/** The pause after a rebuild, as a multiple of its duration: a tenth of a core at most. */
 const PAUSE_FACTOR = 9
+const MAX_PAUSE_MS = 1_000
+
+export interface FolderPorts {
+  index: FileIndex
+  clock: Clock
+  /** The folder is complete again. */
+  onBuilt(): void
+  onError(error: unknown): void
+}
 
 export class ShareFolder {
-  readonly #clock: Clock
-  /** What is known of it, while it changes, too. */
-  readonly tree: FolderTree
-  readonly #onBuilt: (cid: string) => void
-  readonly #onError: (error: unknown) => void
+  readonly #section: SectionKey
+  readonly #ports: FolderPorts
   #cid: string | undefined
   #cancelTimer: (() => void) | undefined
-  #building = false
+  #building: Promise<void> | undefined
   #closed = false
-  #tookMs = 0
-  #builtAt = 0
+  #pausedUntil = 0
 
-  /** @param onBuilt - the folder is complete again and not the one that it was */
-  constructor(
-    clock: Clock,
-    tree: FolderTree,
-    onBuilt: (cid: string) => void,
-    onError: (error: unknown) => void
-  ) {
-    this.#clock = clock
-    this.tree = tree
-    this.#onBuilt = onBuilt
-    this.#onError = onError
+  constructor(section: SectionKey, ports: FolderPorts) {
+    this.#section = section
+    this.#ports = ports
   }
 
-  /** Cid of the last complete folder; undefined before the first. */
+  /** Cid of the last complete folder in this run; undefined before the first. */
   get cid(): string | undefined {
     return this.#cid
   }
 
-  /** Whether `cid` is that of what is there now. */
+  /** Whether `cid` is that of the rows in the index. */
   get isCurrent(): boolean {
-    return this.tree.cid !== undefined && this.tree.cid === this.#cid
+    return this.#cid !== undefined && this.#cid === this.#ports.index.section(this.#section.id)?.cid
   }
 
   /** All that is known is hashed: the folder is built soon, if it has changed. The first time at once. */
   settle(): void {
     if (this.#closed || this.#building || this.isCurrent || this.#cancelTimer !== undefined) return
-    const sinceMs = this.#clock.timers.uptime() - this.#builtAt
-    const waitMs = this.#cid === undefined ? 0 : Math.max(COALESCE_MS, PAUSE_FACTOR * this.#tookMs - sinceMs)
-    this.#cancelTimer = this.#clock.timers.after(waitMs, () => void this.#tryBuild(), KEEP_ALIVE)
+    const { timers } = this.#ports.clock
+    const waitMs = this.#cid === undefined ? 0 : Math.max(COALESCE_MS, this.#pausedUntil - timers.uptime())
+    this.#cancelTimer = timers.after(waitMs, () => this.#start(), KEEP_ALIVE)
   }
 
   /** More files came that are not hashed: wait for `settle`. */
@@ -67,36 +63,33 @@ export class ShareFolder {
     this.unsettle()
   }
 
-  async #tryBuild(): Promise<void> {
-    this.#cancelTimer = undefined
-    this.#building = true
-    try {
-      await this.build()
-    } catch (error) {
-      this.#building = false
-      this.#onError(error)
-    }
+  async idle(): Promise<void> {
+    await this.#building
   }
 
-  /** Instead of `settle`, for an owner that changes nothing meanwhile. */
-  async build(): Promise<void> {
-    const start = this.#clock.timers.uptime()
-    await runInSlices(this.#steps())
+  /** Instead of `settle`, for an owner that changes nothing meanwhile. @param beforeDone - runs once the cids are built */
+  async build(beforeDone?: (cid: string | undefined) => Promise<void>): Promise<void> {
+    const { index, clock, onBuilt } = this.#ports
+    const start = clock.timers.uptime()
+    await index.buildFolders(this.#section)
+    const end = clock.timers.uptime()
+    if (this.#cid !== undefined)
+      this.#pausedUntil = end + Math.min(MAX_PAUSE_MS, PAUSE_FACTOR * (end - start))
+    await beforeDone?.(index.section(this.#section.id)?.cid)
+    this.#building = undefined
+    const cid = index.section(this.#section.id)?.cid
     if (this.#closed) return
-    this.#building = false
-    this.#builtAt = this.#clock.timers.uptime()
-    this.#tookMs = this.#builtAt - start
-    const { cid } = this.tree
     // It changed while it was built.
     if (cid === undefined) return this.settle()
     this.#cid = cid
-    this.#onBuilt(cid)
+    onBuilt()
   }
 
-  *#steps(): Generator<void, void> {
-    for (const _ of this.tree.build()) {
-      yield
-      if (this.#closed) return
-    }
+  #start(): void {
+    this.#cancelTimer = undefined
+    this.#building = this.build().catch(error => {
+      this.#building = undefined
+      this.#ports.onError(error)
+    })
   }
 }

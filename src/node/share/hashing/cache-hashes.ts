@@ -25,6 +25,6 @@ export async function cacheHashes(
           hashed.push({ file, root: manifest.root, digests: manifest.digests })
       }
     )
-    cache.put(hashed)
+    await cache.put(hashed)
   }
 }

@@ -32,6 +32,8 @@ export interface HashJob {
   done(outcome: HashOutcome): void
   /** Bytes hashed since it was told last. */
   onProgress(bytes: number): void
+  /** See `HashOptions`. It applies only to the first state of `file`. */
+  likely?: Uint8Array | undefined
   /** Whether anybody still waits for `done`. */
   isWanted?: () => boolean
   /** After each look at a file that may still be written: whether it has changed again. */
@@ -133,6 +135,7 @@ export class HashQueue {
     if ('kind' in now) return job.done(now)
     const isStill = isSameState(now, job.file)
     job.file = now
+    if (!isStill) job.likely = undefined
     job.onLooked?.(!isStill)
     if (isStill) this.#makeReady(job)
     else this.#wait(job)
@@ -176,6 +179,7 @@ export class HashQueue {
     if (job.signal.aborted) return
     if ('kind' in now) return job.done(now)
     job.file = now
+    job.likely = undefined
     job.onLooked?.(true)
     this.#wait(job)
   }

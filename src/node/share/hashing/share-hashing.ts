@@ -1,14 +1,16 @@
 /**
- * Hashes the files of one share, and knows how far that is. What is hashed becomes an entry.
+ * Hashes the files of one share, and knows how far that is. What is hashed is judged, and gets a row.
  */
 
 import type { Clock } from '../../../base/ports.ts'
 import { buildManifest } from '../../../content/index.ts'
+import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import type { HashProgress } from '../../api/api.ts'
-import type { EntryBatches } from '../entries/entry-batches.ts'
+import type { HashCache, Recalled } from '../../library/ports.ts'
 import type { ShareEntries } from '../entries/share-entries.ts'
 import { isSameState, type KnownFile, type ShareState } from '../share-files.ts'
 import { type FileFacts, MIN_BACKUP_BYTES } from '../share-ports.ts'
+import { Backlog } from './backlog.ts'
 import { HashMeter } from './hash-meter.ts'
 import type { HashOutcome, HashQueue } from './hash-queue.ts'
 
@@ -16,54 +18,69 @@ import type { HashOutcome, HashQueue } from './hash-queue.ts'
 const PATIENCE_MS = 2_000
 /** Smaller files are always waited for, so that a change of many files is one version. */
 const LARGE_BYTES = 32 * 2 ** 20
+/** With so many files at the hasher, others wait in the backlog. */
+const MAX_UNHASHED = 2_000
 
 export interface HashingPorts {
   queue: HashQueue
-  batches: EntryBatches
+  index: HashCache
+  onCacheError?: ((error: unknown) => void) | undefined
   /** Ms since some moment, whoever sets the clock. */
   uptime(): number
   clock: Clock
 }
 
+type OnHashed = (known: KnownFile, file: FileFacts, cid: string, digests?: Uint8Array) => void
+
 export class ShareHashing {
+  readonly backlog = new Backlog()
   readonly #share: ShareState
   readonly #ports: HashingPorts
-  readonly #entries: Pick<ShareEntries, 'add'>
-  /** From `isVetted` until `add`, to save a second query. */
-  readonly #recalled = new WeakMap<FileFacts, string>()
+  readonly #entries: ShareEntries
+  readonly #judge: OnHashed
   /** Undefined while nothing is to be hashed. */
   #meter: HashMeter | undefined
+  /** It is reported once, not for each of many files. */
+  #isCacheSilent = false
 
-  constructor(share: ShareState, ports: HashingPorts, entries: Pick<ShareEntries, 'add'>) {
+  constructor(share: ShareState, ports: HashingPorts, entries: ShareEntries, judge: OnHashed) {
     this.#share = share
     this.#ports = ports
     this.#entries = entries
+    this.#judge = judge
+    share.files.backlog = this.backlog
   }
 
-  /** A file that was hashed in this state before has its entry at once. */
+  /** A file whose hash is certain is judged at once. */
   add(known: KnownFile): void {
-    const cid = this.#recalled.get(known.file) ?? this.#ports.batches.recall(known.file)
-    this.#recalled.delete(known.file)
-    if (cid === undefined) this.#enqueue(known, known.file)
-    else this.#entries.add(known, known.file, cid)
+    const { files } = this.#share
+    const { earlier, file } = known
+    if (earlier?.isCertain) {
+      files.add(known)
+      this.#judge(known, file, earlier.cid)
+    } else if (this.backlog.files > 0 || files.unhashed >= MAX_UNHASHED) {
+      this.#entries.withdraw(known.path)
+      this.backlog.add(known)
+    } else this.#start(known)
   }
 
-  /** Whether the share has accepted a file in this state before, so that a scan need not open it. */
-  isVetted(path: string, file: FileFacts): boolean {
-    const { files, saved, published } = this.#share
-    const known = files.get(path)?.file
-    if (known !== undefined) return isSameState(known, file) && known.status === file.status
-    const cid = saved.isVetted && published.hasPublished ? this.#ports.batches.recall(file) : undefined
-    if (cid !== undefined) this.#recalled.set(file, cid)
-    return cid !== undefined && published.had(path, cid)
+  /** Takes files from the backlog while there is room. */
+  refill(): void {
+    const { files } = this.#share
+    while (this.backlog.files > 0 && files.unhashed < MAX_UNHASHED / 2 && !this.#entries.rows.isFull)
+      for (const known of this.backlog.take()) this.#start(known)
   }
 
-  /** Whether a file that looks the same must be hashed again, because only its ctime shows a write. */
-  mayBeRewritten(known: KnownFile, now: FileFacts): boolean {
-    if (now.status === undefined || now.status === known.file.status) return false
-    if (this.#ports.batches.recall(now) !== known.entry?.cid) return true
-    known.file.status = now.status
-    return false
+  recall(file: FileFacts): Recalled | undefined {
+    try {
+      const recalled = this.#ports.index.recall(file)
+      this.#isCacheSilent = false
+      return recalled
+    } catch (error) {
+      if (!this.#isCacheSilent) this.#ports.onCacheError?.(error)
+      this.#isCacheSilent = true
+      return undefined
+    }
   }
 
   /** Nothing is left to be hashed. */
@@ -76,8 +93,13 @@ export class ShareHashing {
     return (this.#meter ?? new HashMeter(this.#ports.uptime)).progress(total, done)
   }
 
+  #start(known: KnownFile): void {
+    this.#share.files.add(known)
+    this.#enqueue(known, known.file)
+  }
+
   #enqueue(known: KnownFile, file: FileFacts, since = this.#ports.uptime()): void {
-    const { queue, uptime, clock } = this.#ports
+    const { queue, index, uptime, clock } = this.#ports
     const { files, published, signal, onProgress, onChange } = this.#share
     const meter = this.#meter ?? new HashMeter(uptime)
     this.#meter = meter
@@ -91,6 +113,7 @@ export class ShareHashing {
     queue.add({
       file,
       signal,
+      likely: known.earlier && file === known.file ? index.digestsOf(known.earlier.cid) : undefined,
       isWanted: () => files.isCurrent(known),
       onLooked(isChanging) {
         if (isChanging && uptime() - since >= PATIENCE_MS) passOver('busy')
@@ -110,29 +133,28 @@ export class ShareHashing {
   }
 
   #onHashed(known: KnownFile, outcome: HashOutcome, since: number, scanned: FileFacts): void {
-    const { files, onChange, lookAgain } = this.#share
+    const { onChange, lookAgain } = this.#share
     if (outcome.kind === 'hashed') {
       const { file, digests } = outcome
       const { seen } = known
-      delete known.seen
+      known.seen = undefined
       if (seen != null && (!isSameState(seen, file) || seen.status !== file.status)) {
         this.#enqueue(known, seen, since)
         return
       }
       const { root } = buildManifest(digests, file.size)
-      this.#ports.batches.remember({ file, root, digests })
       if ((seen ?? scanned).size >= MIN_BACKUP_BYTES || file.size < MIN_BACKUP_BYTES)
-        this.#entries.add(known, file, root)
+        this.#judge(known, file, root, file.size > BLOCK_BYTES ? digests : undefined)
       else {
         // It was nearly empty when the scan looked for secrets. Only the disk knows how its accents are encoded.
-        files.delete(known)
+        this.#entries.remove(known)
         lookAgain(known.path === known.path.normalize('NFD') ? known.path : '')
       }
     } else if (outcome.kind === 'vanished') {
-      files.delete(known)
+      this.#entries.remove(known)
       // Only a scan can tell a deletion from a folder that has become unreadable, or a disk that is gone.
       lookAgain(known.path)
-    } else files.onFailed(known, outcome.error)
+    } else this.#entries.fail(known, outcome.error)
     onChange()
   }
 }

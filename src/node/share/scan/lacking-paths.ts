@@ -26,9 +26,8 @@ export class LackingPaths {
   }
 
   /** Once most paths were absent, even the last one waits: the owner may still be copying them back. */
-  compare(published: readonly string[], isPresent: (path: string) => boolean): void {
-    const absent = published.filter(path => !isPresent(path))
-    if (this.#saved.isLacking || absent.length > published.length / 2) this.#set(absent)
+  compare(published: number, absent: readonly string[]): void {
+    if (this.#saved.isLacking || absent.length > published / 2) this.#set(absent)
   }
 
   onFile(path: string): void {

@@ -97,6 +97,11 @@ export class ShareRoot {
     return inode !== undefined && (inode !== String(folder.inode) || born !== bornOf(folder))
   }
 
+  /** As `isReplacement`, for any root, and only if that is certain. */
+  isOther(root: RootFacts): boolean {
+    return root.kind === 'folder' && !root.isRenumbered && this.isReplacement(root)
+  }
+
   /** This very directory has held files of the share. */
   get hasHeldFiles(): boolean {
     return this.#saved.born !== undefined && this.#facts !== undefined && !this.isReplacement(this.#facts)

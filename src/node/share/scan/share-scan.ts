@@ -5,14 +5,17 @@
 import { relative, sep } from 'node:path'
 import { problemOf } from '../../../base/reasons.ts'
 import type { Share } from '../../api/api.ts'
+import type { FileRow, Recalled } from '../../library/ports.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
-import { removeInTurns } from '../entries/remove-in-turns.ts'
+import { RowMerge } from '../entries/row-merge.ts'
 import type { ShareEntries } from '../entries/share-entries.ts'
 import type { ShareHashing } from '../hashing/share-hashing.ts'
 import type { PrivatePath } from '../privacy/ports.ts'
 import type { PrivateLedger } from '../privacy/private-ledger.ts'
-import { isSameState, isUnderAny, type KnownFile, type ShareState } from '../share-files.ts'
+import { isWithheld, type Verdict } from '../privacy/verdicts.ts'
+import { isSameState, isUnderAny, type KnownFile, type ShareState, stageOf } from '../share-files.ts'
 import type {
+  FileFacts,
   FoundError,
   FoundFile,
   RootFacts,
@@ -28,8 +31,11 @@ import { ShareWatching } from './share-watching.ts'
 
 /** Each path takes several turns of the event loop, and on a busy node each turn is long. */
 const CONCURRENT_PATHS = 64
-/** Of one share. Each takes more than a kilobyte of the heap. */
+/** Of one share. */
 const MAX_FILES = 1_000_000
+/** In characters. A shorter path inside always fits into a page. */
+const MIN_LONG_PATH = 150
+const EVERYTHING: ReadonlySet<string> = new Set([''])
 
 export interface ScanPorts extends RootPorts {
   scanner: ShareScanner
@@ -38,8 +44,10 @@ export interface ScanPorts extends RootPorts {
   maxFiles?: number
 }
 
+type Owner = ShareState & { judge(path: string, file: FileFacts, cid: string): Verdict }
+
 export class ShareScan {
-  readonly #share: ShareState
+  readonly #share: Owner
   readonly #ports: ScanPorts
   readonly #hashing: ShareHashing
   readonly #entries: ShareEntries
@@ -51,7 +59,13 @@ export class ShareScan {
   #remarks: string[] = []
   /** Why the root was last found missing. */
   #absence: Absence | undefined
-  #number = 0
+  #hasRun = false
+  /** Every row was judged in this run. */
+  #hasJudged = false
+  /** Paths whose files are hashed again, whatever the index knows. */
+  readonly #distrusted = new Set<string>()
+  /** From `#isVetted` until `#take`, to save a second query. */
+  readonly #recalled = new WeakMap<FileFacts, Recalled>()
   /** What to look at next: paths inside, or everything. */
   #dirty = new Set<string>()
   #allDirty = false
@@ -59,7 +73,7 @@ export class ShareScan {
   #isWatchStale = false
   #running: Promise<void> | undefined
 
-  constructor(share: ShareState, ports: ScanPorts, hashing: ShareHashing, entries: ShareEntries) {
+  constructor(share: Owner, ports: ScanPorts, hashing: ShareHashing, entries: ShareEntries) {
     this.#share = share
     this.#ports = ports
     this.#hashing = hashing
@@ -80,7 +94,7 @@ export class ShareScan {
 
   /** Something was looked at. */
   get hasRun(): boolean {
-    return this.#number > 0
+    return this.#hasRun
   }
 
   /** What its owner may want to know of the share as a whole. */
@@ -100,13 +114,19 @@ export class ShareScan {
     this.#running ??= this.#run()
   }
 
+  /** See `Offer.distrust`. */
+  distrust(inside: string): void {
+    this.#distrusted.add(inside.normalize('NFC'))
+    this.changed([inside])
+  }
+
   /** A look now and then: at the root, and everywhere when the last look was long ago. */
   async check(rescanMs: number): Promise<void> {
     // Else a look that takes longer than the pause would be followed by the next at once, for ever.
     if (this.#running != null) return
     const due = this.#watching.takeDue(this.#ports.uptime(), rescanMs)
     if (due.length > 0) this.changed(due.includes('') ? undefined : due)
-    else if (this.root.isGraceOver && this.#share.files.size > 0) this.changed([])
+    else if (this.root.isGraceOver && !this.#entries.oldRows.isAway) this.changed([])
     else if (this.#allDirty || this.#dirty.size > 0 || (await this.root.hasChanged())) this.changed([])
     else if (!this.root.isMissing && (await this.disks.hasChanged(this.root.real))) this.changed()
   }
@@ -144,6 +164,8 @@ export class ShareScan {
     const isSame = this.root.isSame(root)
     if (isSame && paths?.size === 0) return
     await this.#ports.ledger.refresh(root.real, this.#share.signal)
+    if (this.root.kind === undefined || this.root.isMissing)
+      await this.#entries.oldRows.onRootFound(root.real, this.root.isOther(root), this.#share.signal)
     if (await this.disks.update(root.real)) this.#isWatchStale = true
     if (isSame && paths != null && root.kind === 'folder' && !this.#isWatchStale)
       await this.#scanPaths(root, paths)
@@ -168,30 +190,26 @@ export class ShareScan {
       files.addError(missingRoot(how))
       onChange()
     }
-    if (this.root.isGraceOver) {
-      await this.#remove([...files.values()])
-      this.#entries.removeAll()
-    }
-    if (
-      (how === 'missing' || how === 'replaced') &&
-      this.root.kind === 'file' &&
-      (await this.root.isDeleted())
-    )
-      this.#entries.removeAll()
+    this.#entries.oldRows.onRootMissing(this.root.isGraceOver)
+    if (this.root.isGraceOver) this.#entries.fetched.release()
+    const single = this.#entries.row('') ?? files.get('')
+    if (single !== undefined && (how === 'missing' || how === 'replaced') && (await this.root.isDeleted()))
+      await new RowMerge(files, this.#entries).end(EVERYTHING, this.#share.signal)
   }
 
   async #scanAll(root: RootFacts, isSame: boolean): Promise<void> {
-    const { files, saved, onChange } = this.#share
+    const { files, saved, published, onChange } = this.#share
     if (!isSame || !this.#watching.isWhole || this.#isWatchStale) await this.#watching.turnTo(root.real)
     this.#isWatchStale = false
-    const scan = ++this.#number
+    const merge = this.#begin(EVERYTHING)
     const isReplaced = root.kind === 'folder' && this.root.isReplacement(root)
-    const published = isReplaced || (saved.isLacking && !isSame) ? this.#share.published.paths() : undefined
-    files.deadLinks.clear()
+    const absent = isReplaced || (saved.isLacking && !isSame) ? published.paths() : undefined
+    const publishedCount = absent?.size ?? 0
     let isEmpty = true
     let cleared = false
     const remarks: string[] = []
-    for await (const found of this.#ports.scanner.scan(root.real, this.#options())) {
+    const rules = new Map<string, string>()
+    for await (const found of this.#ports.scanner.scan(root.real, this.#options(rules))) {
       if (!cleared) files.clearErrors()
       cleared = true
       if (found.kind === 'remark') {
@@ -199,15 +217,23 @@ export class ShareScan {
         continue
       }
       isEmpty = false
-      this.#take(found, scan)
+      absent?.delete(found.path)
+      this.#take(found, merge)
+      if (this.#entries.rows.isFull) await this.#entries.rows.room()
     }
     if (isEmpty && isReplaced) return await this.#onMissing('replaced')
-    if (published !== undefined)
-      this.lacking.compare(published, path => files.get(path)?.scan === scan || files.hasError(path))
+    if (absent !== undefined)
+      this.lacking.compare(
+        publishedCount,
+        [...absent].filter(path => !merge.isUnsure(path))
+      )
     if (!cleared) files.clearErrors()
     this.#remarks = remarks
-    await this.root.onFound(root, files.size > 0)
-    await this.#removeUnseen([...files.values()], scan)
+    await this.root.onFound(root, files.size > 0 && !isEmpty)
+    if (await this.#end(merge, EVERYTHING)) {
+      this.#hasJudged = true
+      await this.#entries.onScanned(rules)
+    }
     if (root.kind === 'file') this.#entries.removeFolder()
     else await this.#dropUnprotected(undefined)
     if (saved.secrets !== undefined && !saved.isVetted) {
@@ -219,21 +245,41 @@ export class ShareScan {
 
   async #scanPaths(root: RootFacts, paths: Set<string>): Promise<void> {
     const { files, onChange } = this.#share
-    const scan = ++this.#number
     const changed = new Set([...paths].map(path => path.normalize('NFC')))
     const links = files.linksTo(changed)
     const scope = new Set([...changed, ...links])
+    const merge = this.#begin(scope)
     files.clearErrors(scope)
-    for (const link of files.deadLinks) if (isUnderAny(link, scope)) files.deadLinks.delete(link)
     await forEachLimit([...new Set([...paths, ...links])], CONCURRENT_PATHS, async inside => {
       const options = { ...this.#options(), inside, batch: paths }
-      for await (const found of this.#ports.scanner.scan(root.real, options))
-        if (found.kind !== 'remark') this.#take(found, scan)
+      for await (const found of this.#ports.scanner.scan(root.real, options)) {
+        if (found.kind !== 'remark') this.#take(found, merge)
+        if (this.#entries.rows.isFull) await this.#entries.rows.room()
+      }
     })
     await this.root.onFound(root, files.size > 0)
-    await this.#removeUnseen(this.#knownAt(scope), scan)
+    await this.#end(merge, scope)
     await this.#dropUnprotected(scope)
     onChange()
+  }
+
+  #begin(scope: ReadonlySet<string>): RowMerge {
+    const { files } = this.#share
+    this.#hasRun = true
+    this.#hashing.backlog.forget(scope)
+    for (const link of files.deadLinks) if (isUnderAny(link, scope)) files.deadLinks.delete(link)
+    return new RowMerge(files, this.#entries)
+  }
+
+  /** What a scan did not find is gone, unless the root went meanwhile. @returns false in that case: everything is scanned again */
+  async #end(merge: RowMerge, scope: ReadonlySet<string>): Promise<boolean> {
+    if ((await merge.hasUnseen(scope)) && (await this.root.hasChanged())) {
+      this.#allDirty = true
+      return false
+    }
+    await merge.end(scope, this.#share.signal)
+    this.#share.signal.throwIfAborted()
+    return true
   }
 
   /** Ends the protection of paths at which no private download is left: among those just scanned, or all. */
@@ -241,9 +287,12 @@ export class ShareScan {
     const { files } = this.#share
     const { ledger, scanner } = this.#ports
     const gone: PrivatePath[] = []
+    // The backlog may hold files that an interrupted download has written.
+    if (files.backlog.files > 0) return
     for (const record of ledger.expiringAt(this.root.real, scope)) {
       const inside = pathInside(this.root.real, record.path).normalize('NFC')
-      const isUnseen = files.get(inside) === undefined && !files.hasError(inside)
+      const isUnseen =
+        (files.get(inside) ?? this.#entries.rowInScan(inside)) === undefined && !files.hasError(inside)
       if (isUnseen && (await scanner.inspect(record.path)) === 'missing') gone.push(record)
     }
     if (gone.length === 0) return
@@ -254,87 +303,111 @@ export class ShareScan {
     if (!isAway)
       ledger.expire(
         gone,
-        [...files.withoutEntry(), ...files.withheldAt('')].map(({ file }) => file)
+        [
+          ...files.values(),
+          ...files.withheldAt('').filter(({ path }) => !this.#entries.rows.has(path))
+        ].flatMap(({ file }) => file ?? [])
       )
   }
 
-  #options(): ScanOptions {
+  /** @param rules - gets the ignore files */
+  #options(rules?: Map<string, string>): ScanOptions {
     const { signal, saved, files } = this.#share
     return {
       signal,
-      isVetted: (path, file) => this.#hashing.isVetted(path, file),
+      isVetted: (path, file) => this.#isVetted(path, file),
       onDeadLink: path => files.deadLinks.add(path),
+      onRules: (folder, digest) => {
+        rules?.set(folder, digest)
+        this.#entries.oldRows.onRules(folder, digest)
+      },
       leaveOutSecrets: saved.secrets === 'left-out'
     }
   }
 
-  /** What a scan did not find is gone, unless the root went meanwhile: then all is to be looked at again. */
-  async #removeUnseen(files: KnownFile[], scan: number): Promise<void> {
-    const unseen = files.filter(known => known.scan !== scan)
-    if (unseen.length > 0 && (await this.root.hasChanged())) this.#allDirty = true
-    else await this.#remove(unseen)
+  /** Whether the share has accepted a file in this state before, so that a scan need not open it. */
+  #isVetted(path: string, file: FileFacts): boolean {
+    const { files, saved, published } = this.#share
+    const known = files.get(path)?.file
+    if (known !== undefined) return isSameState(known, file) && known.status === file.status
+    if (!saved.isVetted) return false
+    if (this.#entries.rowInScan(path)?.describes(file)) return true
+    const recalled = published.hasPublished ? this.#hashing.recall(file) : undefined
+    if (recalled !== undefined) this.#recalled.set(file, recalled)
+    return recalled?.isCertain === true && published.had(path, recalled.cid)
   }
 
-  async #remove(files: KnownFile[]): Promise<void> {
-    const { signal } = this.#share
-    if (!(await removeInTurns(this.#entries, files, () => !signal.aborted))) throw signal.reason
-  }
-
-  /** Known files at and below some paths. */
-  #knownAt(paths: Set<string>): KnownFile[] {
-    const { files } = this.#share
-    const isUnder = ({ path }: KnownFile): boolean => isUnderAny(path, paths)
-    const direct = [...paths].flatMap(path => files.get(path) ?? [])
-    const below = [...paths]
-      .flatMap(path => [...this.#entries.folder.tree.pathsBelow(path)])
-      .flatMap(path => files.get(path) ?? [])
-    if (direct.length === paths.size && below.length === 0) return direct
-    return [...new Set([...direct, ...below, ...files.withoutEntry().filter(isUnder)])]
-  }
-
-  #take(found: FoundFile | FoundError, scan: number): void {
-    const { files, onProgress } = this.#share
+  #take(found: FoundFile | FoundError, merge: RowMerge): void {
+    const { files, published } = this.#share
     if (found.kind === 'error') {
       files.addError(found)
-      if (found.reason === 'possible-secret') this.#share.published.distrust(found.path)
+      if (found.reason === 'possible-secret') published.distrust(found.path)
       if (found.needsAll === true) this.#allDirty = true
-      if (found.unsure != null)
-        for (const known of this.#knownAt(new Set([found.unsure]))) files.onSeen(known, scan)
+      if (found.unsure != null) merge.keepBelow(found.unsure)
       return
     }
-    const known = files.get(found.path)
-    if (known != null) {
-      // Under another spelling of its name, or where a link leads now, it is another one: the one before may be gone.
-      const isSamePlace = known.file.absolute === found.file.absolute
-      // Only a scan of everything notices, and reports, that both spellings exist.
-      const isRespelled = !isSamePlace && known.file.absolute.normalize() === found.file.absolute.normalize()
-      if (isRespelled) this.#allDirty = true
-      const isPending = isSamePlace && known.entry == null && !known.failed
-      // It is hashed again when that is done, if it is another one by then.
-      if (isPending) known.seen = found.file
-      const looksSame = !known.failed && !files.awaitsRoom(known) && isSameState(known.file, found.file)
-      if (isPending || (looksSame && !this.#hashing.mayBeRewritten(known, found.file))) {
-        files.onSeen(known, scan)
-        return
-      }
-      this.#entries.remove(known, 'outdate')
-    }
+    const { path, file } = found
+    this.lacking.onFile(path)
+    const isDistrusted = this.#distrusted.delete(path)
+    const known = files.get(path)
+    const row = known === undefined ? this.#entries.rowInScan(path) : undefined
+    if (known !== undefined && this.#isStillValid(known, file)) merge.keep(known)
+    else if (row !== undefined && !isDistrusted && row.describes(file) && this.#hasSameVerdict(row, file)) {
+      if (path.length > MIN_LONG_PATH && row.withheld === undefined)
+        this.#entries.checkLength(row.entry, path)
+      merge.keepRow(row)
+    } else this.#takeChanged(found, known, row, merge, isDistrusted)
+  }
+
+  /** A new file, or one that its row or its known state no longer describes. */
+  #takeChanged(
+    found: FoundFile,
+    known: KnownFile | undefined,
+    row: FileRow | undefined,
+    merge: RowMerge,
+    isDistrusted: boolean
+  ): void {
+    const { files, onProgress } = this.#share
+    const { path, file } = found
+    // Only a scan of everything notices, and reports, that two spellings of a name exist.
+    const before = (known ?? row)?.file?.absolute ?? file.absolute
+    if (before !== file.absolute && before.normalize() === file.absolute.normalize()) this.#allDirty = true
+    const earlier = isDistrusted ? undefined : (this.#recalled.get(file) ?? this.#hashing.recall(file))
+    if (known !== undefined) this.#entries.remove(known)
+    if (row !== undefined) this.#entries.outdate(row)
     if (files.size >= this.#maxFiles) {
-      files.leaveOut(found.path, this.#maxFiles)
+      files.leaveOut(path, this.#maxFiles)
       return
     }
-    this.disks.onFile(found.path)
-    this.lacking.onFile(found.path)
-    this.#hashing.add(
-      files.add(found.path, this.#placeOf(found), found.file, scan, this.#ports.ledger.arrivals)
-    )
+    this.disks.onFile(path)
+    const since = earlier?.since === undefined ? this.#entries.since : earlier.since
+    const foundAfter = this.#ports.ledger.arrivals
+    this.#hashing.add({ path, place: this.#placeOf(found), file, since, earlier, merge, foundAfter })
     onProgress()
   }
 
-  /** The path inside at which a file really is: another one if a link leads to it. */
-  #placeOf({ path, file: { absolute } }: FoundFile): string {
+  /** Under another spelling of its name, or where a link leads now, it is another file. */
+  #isStillValid(known: KnownFile, file: FileFacts): boolean {
+    const stage = stageOf(known)
+    if (stage === 'failed' || known.file.absolute !== file.absolute) return false
+    if (stage === 'hashed') return isSameState(known.file, file) && known.file.status === file.status
+    // It is hashed again when that is done, if it has changed by then.
+    known.seen = file
+    return true
+  }
+
+  /** A published row is judged once in each run, and a withheld one in each scan. */
+  #hasSameVerdict({ path, cid, withheld }: FileRow, file: FileFacts): boolean {
+    if (withheld === undefined && this.#hasJudged) return true
+    const verdict = this.#share.judge(path, file, cid)
+    return withheld === (isWithheld(verdict) ? verdict : undefined)
+  }
+
+  /** The path inside at which a file really is, if a link leads to it. */
+  #placeOf({ path, file: { absolute } }: FoundFile): string | undefined {
     const { real } = this.root
-    if (path === '' || absolute === real + sep + path) return path
-    return relative(real, absolute).replaceAll(sep, '/').normalize('NFC')
+    if (path === '' || absolute === real + sep + path) return undefined
+    const place = relative(real, absolute).replaceAll(sep, '/').normalize('NFC')
+    return place === path ? undefined : place
   }
 }

@@ -1,13 +1,16 @@
 /**
- * Brings the tags of one share's music into the store, after each file is hashed. A file is shared by name meanwhile.
+ * Adds tags to the rows of one share's music. A file is shared by name meanwhile.
  */
+
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { Clock } from '../../../base/ports.ts'
-import type { Entry } from '../../../wire/entry.ts'
 import type { ListingState } from '../../../wire/listing.ts'
+import type { Tags } from '../../../wire/tags.ts'
 import type { Share } from '../../api/api.ts'
+import type { FileIndex, FileRow } from '../../library/ports.ts'
 import { DelayedTask } from '../../timing/delayed-task.ts'
-import type { KnownFile, ShareState } from '../share-files.ts'
+import type { ShareState } from '../share-files.ts'
+import type { FileFacts } from '../share-ports.ts'
 import type { TagPorts } from './ports.ts'
 
 /** Files per request to the reader, and per transaction. */
@@ -23,6 +26,7 @@ const OTHER_MUSIC = /\.(?:ape|wv|mpc|dsf|dff)$/i
 
 export interface ShareTagsPorts {
   tags: TagPorts
+  index: FileIndex
   queue: { readonly isPaused: boolean }
   clock: Clock
 }
@@ -31,29 +35,28 @@ export class ShareTags {
   readonly #share: ShareState
   readonly #ports: ShareTagsPorts
   readonly #retry: DelayedTask
-  #queued: KnownFile[] = []
-  #failed: KnownFile[] = []
+  /** The id of the last row that was tried. */
+  #after = 0
+  #hasFailed = false
   #running: Promise<void> | undefined
-  /** Files hashed in this run. */
-  readonly #seen = { music: 0, other: 0 }
 
   constructor(share: ShareState, ports: ShareTagsPorts) {
     this.#share = share
     this.#ports = ports
-    this.#retry = new DelayedTask(ports.clock, () => this.#retryFailed(), ports.tags.onError)
+    this.#retry = new DelayedTask(ports.clock, () => this.startOver(), ports.tags.onError)
   }
 
   get listing(): ListingState {
     if (!this.#share.saved.tags) return 'whole'
-    if (this.#running !== undefined || this.#queued.length > 0) return 'scanning'
-    return this.#failed.some(known => this.#share.files.isCurrent(known)) ? 'partial' : 'whole'
+    if (this.#running !== undefined || this.#next(1).length > 0) return 'scanning'
+    return this.#hasFailed && this.#next(1, 0).length > 0 ? 'partial' : 'whole'
   }
 
   describe(share: Share): Share {
     const { tags } = this.#share.saved
-    const { music, other } = this.#seen
+    const { music = 0, files = 0 } = this.#ports.index.section(share.id) ?? {}
     const view: Share = music > 0 ? { ...share, hasMusic: true } : share
-    if (tags === undefined && music > other && Math.min(music, view.files) >= MIN_SUGGESTED)
+    if (tags === undefined && music > files / 2 && music >= MIN_SUGGESTED)
       return { ...view, suggestsTags: true }
     if (!tags) return view
     if (this.listing === 'partial') return { ...view, tags, warning: view.warning ?? UNREAD }
@@ -61,24 +64,16 @@ export class ShareTags {
     return { ...view, tags, state: this.#ports.queue.isPaused ? 'paused' : 'scanning' }
   }
 
-  onHashed(known: KnownFile): void {
-    const isTrack = isMusic(known)
-    this.#seen[isTrack ? 'music' : 'other']++
-    if (!isTrack || !this.#share.saved.tags) return
-    this.#queued.push(known)
-    this.resume()
-  }
-
-  /** The option was switched, or the store was lost. */
+  /** The option was switched, the index was lost, or some files are to be retried. */
   startOver(): void {
-    const { saved, files } = this.#share
-    this.#queued = saved.tags ? [...files.values()] : []
-    this.#failed = []
+    this.#after = 0
+    this.#hasFailed = false
     this.resume()
   }
 
+  /** Call it when the share has new rows, or hashing is no longer paused. */
   resume(): void {
-    if (this.#hasWork()) this.#running ??= this.#run()
+    if (this.#running === undefined && this.#hasWork()) this.#running = this.#run()
   }
 
   /** Resolves when the hashed files are read, or hashing is paused. */
@@ -93,52 +88,40 @@ export class ShareTags {
   }
 
   #hasWork(): boolean {
-    return this.#queued.length > 0 && !this.#ports.queue.isPaused && !this.#share.signal.aborted
+    return !this.#ports.queue.isPaused && !this.#share.signal.aborted && this.#next(1).length > 0
   }
 
-  #retryFailed(): void {
-    this.#queued = this.#queued.concat(this.#failed.splice(0))
-    this.resume()
+  #next(limit: number, after = this.#after): FileRow[] {
+    const { id, tags } = this.#share.saved
+    return tags ? this.#ports.index.untagged(id, after, limit) : []
   }
 
   async #run(): Promise<void> {
-    const { files, signal, onProgress } = this.#share
-    await yieldToOthers()
-    while (this.#hasWork()) {
-      const batch = this.#queued.splice(-BATCH).filter(known => files.isCurrent(known) && isMusic(known))
-      try {
-        await this.#index(batch)
-      } catch (error) {
-        if (!signal.aborted) this.#ports.tags.onError(error)
-        this.#failed.push(...batch)
-      }
-      await yieldToOthers()
+    const { signal, onProgress } = this.#share
+    try {
+      for (await yieldToOthers(); this.#hasWork(); await yieldToOthers()) await this.#read(this.#next(BATCH))
+    } catch (error) {
+      if (!signal.aborted) this.#ports.tags.onError(error)
+      this.#hasFailed = true
     }
     this.#running = undefined
     if (signal.aborted) return
-    if (this.#failed.length > 0) this.#retry.within(RETRY_MS)
+    if (this.#hasFailed) this.#retry.within(RETRY_MS)
     onProgress()
+    this.resume()
   }
 
-  async #index(batch: readonly KnownFile[]): Promise<void> {
+  async #read(rows: readonly FileRow[]): Promise<void> {
     const { saved, signal } = this.#share
-    const { reader, store } = this.#ports.tags
-    const fresh = batch.flatMap(known => {
-      const { path, cid, mime } = known.entry as Entry
-      const track = { share: saved.id, path, cid, mime }
-      return store.has(track) ? [] : { known, track, tags: store.tagsOf(cid) }
-    })
-    const unread = fresh.filter(({ tags }) => tags === undefined)
-    const read = await reader.read(
-      unread.map(({ known, track }) => ({ file: known.file, mime: track.mime })),
-      signal
-    )
-    for (const [i, item] of unread.entries()) item.tags = read[i]
-    store.put(fresh.flatMap(({ track, tags }) => (tags === undefined ? [] : { ...track, tags })))
-    for (const { known, tags } of unread) if (tags === undefined) this.#failed.push(known)
+    this.#after = rows.at(-1)?.id ?? this.#after
+    const files = rows.map(({ file, entry }) => ({ file: file as FileFacts, mime: entry.mime }))
+    const read = await this.#ports.tags.reader.read(files, signal)
+    this.#hasFailed ||= read.includes(undefined)
+    const tags = rows.flatMap(({ id }, i): Array<[number, Tags]> => (read[i] ? [[id, read[i]]] : []))
+    await this.#ports.index.setTags(saved.id, tags)
   }
 }
 
-function isMusic({ entry }: KnownFile): boolean {
-  return entry !== undefined && (MUSIC.test(entry.mime) || OTHER_MUSIC.test(entry.name))
+export function isMusic(name: string, mime: string): boolean {
+  return MUSIC.test(mime) || OTHER_MUSIC.test(name)
 }

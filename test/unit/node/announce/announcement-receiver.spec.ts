@@ -59,12 +59,18 @@ describe('AnnouncementReceiver', () => {
     await publishAll(ana, NOW)
     const verdicts: string[] = []
     for (let i = 1; i <= 3; i++) {
-      ana.change(entries(500, 'ana/file', i * 1_000), [])
+      ana.change(
+        entries(500, 'ana/file').map(each => ({ ...each, modified: i })),
+        []
+      )
       verdicts.push(await heads.onAnnouncement((await publishAll(ana, NOW + i)).announcement, BOB))
       assert.equal(known.head(ANA)?.head.seq, NOW + i)
     }
     for (let i = 4; i <= 9; i++) {
-      ana.change(entries(500, 'ana/file', i * 1_000), [])
+      ana.change(
+        entries(500, 'ana/file').map(each => ({ ...each, modified: i })),
+        []
+      )
       verdicts.push(await heads.onAnnouncement((await publishAll(ana, NOW + i)).announcement, BOB))
     }
     assert.equal(verdicts[0], 'accept')

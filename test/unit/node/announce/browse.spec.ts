@@ -1,16 +1,12 @@
 import assert from 'node:assert/strict'
-import {
-  type CatalogLinks,
-  HeadOpener,
-  KnownCatalog,
-  type OwnCatalog
-} from '../../../../src/catalog/index.ts'
+import { type CatalogLinks, HeadOpener, KnownCatalog } from '../../../../src/catalog/index.ts'
 import { browse, byPath, type PageReader, readPages } from '../../../../src/node/announce/browse.ts'
 import { CatalogAnswers } from '../../../../src/node/announce/catalog-answers.ts'
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 import type { CatalogMessage } from '../../../../src/wire/catalog-message.ts'
 import { encodePage, pageHash } from '../../../../src/wire/page.ts'
 import { MemoryEntryStore } from '../../../support/memory-entry-store.ts'
+import type { TestCatalog } from '../../catalog/fixtures.ts'
 import { entries, entry, fakeSeal, ownCatalog, peer, publishAll } from '../../catalog/fixtures.ts'
 
 const NOW = 1_750_000_000_000
@@ -35,7 +31,7 @@ async function offering(count: number) {
     },
     serve: () => {}
   }
-  const change = async (...[added, removed]: Parameters<OwnCatalog['change']>): Promise<void> => {
+  const change = async (...[added, removed]: Parameters<TestCatalog['change']>): Promise<void> => {
     own.change(added, removed)
     // Pages of the head before the last one are given up when they are a minute old.
     for (let i = 0; i < 3; i++) {

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { setImmediate as turn } from 'node:timers/promises'
 import type { CatalogServer, Published } from '../../../../src/catalog/index.ts'
 import {
   CatalogSync,
@@ -12,6 +11,7 @@ import { decodeHead } from '../../../../src/wire/head.ts'
 import type { ListingState } from '../../../../src/wire/listing.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 import { MemoryEntryStore } from '../../../support/memory-entry-store.ts'
+import { MemoryPages } from '../../../support/memory-pages.ts'
 import { entries, entry, fakeSeal, ownCatalog, peer, publishAll } from '../../catalog/fixtures.ts'
 
 const [SELF, ANA] = [peer('ann'), peer('ana')]
@@ -26,12 +26,13 @@ async function alone(options: Partial<CatalogSyncInit> = {}) {
   let server: CatalogServer | undefined
   let onAnnouncement: ((bytes: Uint8Array, from: string) => Promise<unknown>) | undefined
   const store = new MemoryEntryStore()
+  const pages = new MemoryPages()
   const sync = new CatalogSync({
     self: SELF,
     nickname: 'ann',
-    own: store,
+    own: pages,
     others: store,
-    store,
+    store: { count: provider => (provider === SELF ? pages.count() : store.count(provider)) },
     seal: fakeSeal(SELF),
     links: {
       neighbours: () => NEIGHBOURS.map(peer),
@@ -56,6 +57,7 @@ async function alone(options: Partial<CatalogSyncInit> = {}) {
     lastSeq: 0,
     ...options
   })
+  pages.onChanged = count => sync.onChanged(count)
   await sync.start(new AbortController().signal)
   const heads = () =>
     Promise.all(
@@ -67,6 +69,7 @@ async function alone(options: Partial<CatalogSyncInit> = {}) {
   return {
     clock,
     sync,
+    pages,
     onHeads: async (...heads: Parameters<CatalogServer['onHeads']>) => await server?.onHeads(...heads),
     store,
     /** `seq` of each head that was published. */
@@ -98,44 +101,23 @@ async function headsOfAna(): Promise<Published[]> {
 describe('CatalogSync', () => {
   it('renews its head when the machine has slept for longer than it lasts', async () => {
     await using node = await alone()
-    node.sync.change([entry('share/a')], [])
+    node.pages.change([entry('share/a')], [])
     await node.tick(30_000)
     assert.equal((await node.seqs()).length, 1)
     await node.tick(REFRESH_MS)
     assert.equal((await node.seqs()).length, 2)
   })
 
-  it('puts much that waits into pages in steps that leave others a turn, also when a head is due meanwhile @slow', async () => {
-    await using node = await alone()
-    let steps = 0
-    const { batch } = node.store
-    node.store.batch = run => {
-      steps++
-      return batch.call(node.store, run) as never
-    }
-    node.sync.change(entries(3_000), [])
-    // Few timers lie before that of the head, so it is due long before the last step.
-    const passing = node.clock.advance(5_000)
-    let most = 0
-    for (let before = 0; !(await node.listings()).includes('3000 whole'); before = steps) {
-      await turn()
-      most = Math.max(most, steps - before)
-    }
-    await passing
-    assert.ok(steps > 3_000 / 256, `${steps}`)
-    assert.equal(most, 1)
-  })
-
   it('announces a whole listing only once when many entries arrive in parts', async () => {
     await using node = await alone()
-    const queued = entries(600)
+    const queued = entries(1_600)
     while (queued.length > 0) {
-      node.sync.change(queued.splice(0, 100), [], queued.length)
+      node.pages.change(queued.splice(0, 400), [])
       await node.clock.advance(400)
     }
     const whole = async () => (await node.listings()).filter(listing => listing.endsWith('whole'))
-    while (!(await whole()).includes('600 whole')) await node.clock.advance(500)
-    assert.deepEqual(await whole(), ['600 whole'])
+    while (!(await whole()).includes('1600 whole')) await node.clock.advance(500)
+    assert.deepEqual(await whole(), ['1600 whole'])
   })
 
   it('keeps what others offer when the clock is set ahead and back, and forgets it in its time', async () => {
@@ -183,7 +165,7 @@ describe('CatalogSync', () => {
   it('numbers heads by the clock again when it was years ahead, once somebody shows that it is right now', async () => {
     const ahead = NOW + 1_000 * DAY_MS
     await using node = await alone({ lastSeq: ahead })
-    node.sync.change([entry('share/a')], [])
+    node.pages.change([entry('share/a')], [])
     await node.tick(30_000)
     assert.deepEqual(await node.seqs(), [ahead + 1])
     for (const head of await headsOfAna()) await node.hear(head)
@@ -194,7 +176,7 @@ describe('CatalogSync', () => {
   it('announces at most every ten seconds while it is too large to be cached', async () => {
     await using node = await alone({ limits: { maxProviderEntries: 2 } })
     for (let i = 0; i < 12; i++) {
-      node.sync.change(entries(1, 'share/file', i), [])
+      node.pages.change(entries(1, 'share/file', i), [])
       await node.clock.advance(1_000)
     }
     assert.deepEqual(await node.listings(), ['1 whole', '2 whole', '3 whole'])
@@ -246,7 +228,7 @@ describe('CatalogSync', () => {
 
     it('announces that files were left out, although no entry changed', async () => {
       await using node = await withShares('whole')
-      node.sync.change([entry('share', { mime: 'inode/directory' }), entry('share/a')], [])
+      node.pages.change([entry('share', { mime: 'inode/directory' }), entry('share/a')], [])
       await node.clock.advance(5_000)
       await node.become('partial', 5_000)
       assert.deepEqual((await node.listings()).slice(-2), ['2 whole', '2 partial'])
@@ -261,20 +243,23 @@ describe('CatalogSync', () => {
       assert.deepEqual((await node.listings()).slice(before), ['0 partial'])
     })
 
-    it('announces a change that keeps touching many pages only at its start and its end', async () => {
+    it('announces a change that keeps touching many pages only at its start and its end @slow', async () => {
       const counts: number[] = []
       await using node = await withShares('whole', { onChange: (_provider, count) => counts.push(count) })
-      const all = entries(40)
-      node.sync.change(all.slice(0, 1), [])
+      const all = entries(4_000)
+      node.pages.change(all, [])
       await node.clock.advance(5_000)
       const before = (await node.listings()).length
       for (let round = 0; round < 10; round++) {
-        for (const each of all) node.sync.change([{ ...each, modified: round }], [])
+        node.pages.change(
+          all.slice(0, 40).map(each => ({ ...each, modified: round })),
+          []
+        )
         await node.clock.advance(200)
       }
       await node.clock.advance(5_000)
-      assert.deepEqual((await node.listings()).slice(before), ['40 scanning', '40 whole'])
-      assert.equal(counts.at(-1), 40)
+      assert.deepEqual((await node.listings()).slice(before), ['4000 scanning', '4000 whole'])
+      assert.equal(counts.at(-1), 4_000)
     })
   })
 })

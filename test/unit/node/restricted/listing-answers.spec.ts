@@ -2,17 +2,21 @@ import assert from 'node:assert/strict'
 import { AnswerCpuBudget } from '../../../../src/node/peers/answer-cpu-budget.ts'
 import { ListingAnswers } from '../../../../src/node/restricted/listing-answers.ts'
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
+import type { Entry } from '../../../../src/wire/entry.ts'
 import { entry } from '../../catalog/fixtures.ts'
 
 describe('ListingAnswers', () => {
   it('pauses a search when the CPU budget is spent', async () => {
     const budget = new AnswerCpuBudget(0)
     const answers = new ListingAnswers({
-      entriesFor: () => [[entry('song 1')], [entry('song 2')]],
-      tagsFor: () => undefined,
+      library: {
+        *matching(): Generator<Entry[], undefined> {
+          yield [entry('song 1')]
+          yield [entry('song 2')]
+        }
+      },
       budget,
-      clock: completeClock({ now: () => 0 }),
-      onError: assert.ifError
+      clock: completeClock({ now: () => 0 })
     })
     const leaving = new AbortController()
     const found = answers.answer('ana', { text: 'song', limit: 2 }, leaving.signal)

@@ -5,7 +5,7 @@ import type { SavedShare } from '../../../../src/node/share/share-ports.ts'
 describe('ShareFiles', () => {
   it('tells an error once, however often it is found, until the path is looked at again', () => {
     const saved: SavedShare = { id: 's', path: '/s', name: 's', kind: 'share', to: 'all' }
-    const files = new ShareFiles(saved, () => '')
+    const files = new ShareFiles(saved)
     const unreadable = { path: 'a/b', message: 'it cannot be read' }
     const other = { path: 'c', message: 'it cannot be read' }
     for (const error of [unreadable, other, unreadable]) files.addError(error)

@@ -83,7 +83,7 @@ export class Village {
 
   share(node: number, ...entries: Entry[]): void {
     this.stores[node]?.putPage(peerId(node), `page ${entries[0]?.cid}`, entries)
-    this.nodes[node]?.change(entries, [])
+    this.nodes[node]?.onEntriesChanged()
   }
 
   /** Turns the clock, and lets what was asked be answered. */

@@ -47,7 +47,7 @@ describe('WordIndex: what it counts', () => {
     )
     assert.deepEqual([sum(village, 'stores'), sum(village, 'withdraws')], [15, 0])
     village.stores[0]?.dropProvider(peerId(0))
-    village.nodes[0]?.change([], [entry('blue whale.txt')])
+    village.nodes[0]?.onEntriesChanged()
     await village.pass(5_000)
     assert.deepEqual(['stored-words', 'sent-withdraws'].map(provider), [15, 15])
     assert.equal(sum(village, 'withdraws'), 15)

@@ -87,7 +87,7 @@ describe('WordIndex: words that are full', () => {
     village.share(0, rare)
     await village.pass(20_000)
     village.stores[0]?.dropProvider(peerId(0))
-    village.nodes[0]?.change([], [rare])
+    village.nodes[0]?.onEntriesChanged()
     await village.pass(20_000)
     assert.equal(village.sum(), 8 * 10_000)
     assert.deepEqual((await village.lookUp(5, TEXT, [peerId(0)])).names, [])

@@ -130,7 +130,7 @@ describe('FolderTree: changes', () => {
         for (const each of [isSharded, wasSharded]) {
           const { cid, digest, dagSize, nodes } = fullBuild(inside, each)
           const around = buildDirectory([{ name: 'in', codec: 'dag-pb', digest, dagSize, isFolder: true }])
-          assert.equal(tree.pathOf(around.cid), '')
+          assert.ok(tree.find(around.cid))
           if (each === isSharded) assert.equal(tree.cid, around.cid)
           assert.deepEqual(await tree.find(cid)!.innerNodes(), nodes)
           assert.deepEqual(await nodesBySlots(tree.find(cid)!), nodes)

@@ -41,15 +41,6 @@ describe('FolderTree', () => {
     assert.equal(one, other)
   })
 
-  it('lists the files below a folder, also while they are deleted', () => {
-    const tree = new FolderTree()
-    for (const path of ['a/1', 'a/b/2', 'a/b/c/3', 'ab/4', '5']) tree.set(path, FILE)
-    assert.deepEqual([...tree.pathsBelow('a/b')], ['a/b/2', 'a/b/c/3'])
-    assert.deepEqual([...tree.pathsBelow('5'), ...tree.pathsBelow('none')], [])
-    for (const path of tree.pathsBelow('a')) tree.delete(path)
-    assert.deepEqual([...tree.pathsBelow('')], ['5', 'ab/4'])
-  })
-
   it('is the same folder whatever the order of the files', () => {
     const [one, other] = [new FolderTree(), new FolderTree()]
     const paths = Array.from({ length: 50 }, (_, i) => `folder ${i % 7}/file ${i}`)

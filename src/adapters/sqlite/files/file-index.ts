@@ -1,0 +1,342 @@
+/**
+ * `files.db`. It is created by the first write. This class adds the writes and the hash cache to the queries of its base.
+ */
+import { setImmediate as yieldToOthers } from 'node:timers/promises'
+import type { PageSet } from '../../../catalog/index.ts'
+import { parseCid } from '../../../content/index.ts'
+import type { BlockPlace, FileFacts } from '../../../node/holdings/ports.ts'
+import { stampOf } from '../../../node/holdings/stamp.ts'
+import type {
+  FileIndex,
+  HashedFile,
+  NewRow,
+  PageOrder,
+  Recalled,
+  SectionKey
+} from '../../../node/library/ports.ts'
+import type { Entry, EntryKey } from '../../../wire/entry.ts'
+import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
+import type { Tags } from '../../../wire/tags.ts'
+import { type Hashed, hashedOf, inodeKey } from './hash-memory.ts'
+import { IndexReader } from './index-reader.ts'
+import type { StorageOptions } from './index-storage.ts'
+import type { Task, TaskResult } from './index-tasks.ts'
+import { importReleasedIndex } from './released-index.ts'
+import { first48Bits, sectionOf } from './schema.ts'
+import { type Columns, SELECT_ROWS, StoredRow, tagsFrom } from './stored-row.ts'
+
+/** A task that changes no more rows runs inline: it takes a few milliseconds, and starting the thread takes a hundred. */
+const INLINE_ROWS = 200
+/** Each changed bucket may cost a page, which takes about 3 ms. */
+const INLINE_BUCKETS = 16
+/** Building a page reads the keys of the rows in its range, also those that are not announced. */
+const INLINE_HIDDEN_ROWS = 10_000
+/** How long the hash of a file without a row is remembered. */
+const KEEP_MS = 24 * 60 * 60_000
+const GROUP_ROWS = 1_000
+const MAX_PLACES = 8
+
+const SELECT_HASHED = 'select absolute, status, cid, was_shared, since, tags from hashed'
+type Earlier = [
+  absolute: string,
+  status: string | null,
+  cid: string,
+  wasShared: number,
+  since: number | null,
+  tags: string | null
+]
+
+export interface FileIndexOptions extends StorageOptions {
+  /** Ms since the epoch. */
+  now(): number
+}
+
+export class SqliteFileIndex extends IndexReader implements FileIndex {
+  readonly #options: FileIndexOptions
+  readonly #listeners: Array<(section: string, count: number) => void> = []
+  /** Rows that have changed since the folders of a section were built in this run. */
+  readonly #unbuilt = new Map<string, number>()
+  #purging: Promise<void> | undefined
+  #isStopped = false
+
+  /** @param path - undefined to keep it in memory */
+  constructor(path: string | undefined, options: FileIndexOptions) {
+    super(path, options)
+    this.#options = options
+    this.storage.open()
+    this.storage.read(undefined, database => this.known.readAll(database))
+  }
+
+  /** Why it is kept in memory. */
+  get trouble(): Error | undefined {
+    return this.storage.trouble
+  }
+
+  /** Takes over the hashes that a release has stored in a data folder, and deletes the databases that this one replaces. */
+  async importFrom(dataFolder: string): Promise<void> {
+    await importReleasedIndex(dataFolder, {
+      now: this.#options.now(),
+      remember: files => this.#remember(files),
+      sync: () => this.storage.sync()
+    }).catch(this.#options.onError)
+  }
+
+  async close(): Promise<void> {
+    this.#isStopped = true
+    await this.storage.close()
+  }
+
+  onChanged(listener: (section: string, count: number) => void): void {
+    this.#listeners.push(listener)
+  }
+
+  async write(section: SectionKey, added: readonly NewRow[], removed: readonly string[]): Promise<number> {
+    const task: Task = { kind: 'rows', section: keyOnly(section), added, removed, now: this.#options.now() }
+    const count = added.length + removed.length
+    const size = added.reduce((sum, { digests }) => sum + (digests?.length ?? 0) / HASH_BYTES / 4, count)
+    const unbuilt = this.#unbuilt.get(section.id) ?? this.#unbuiltAtStart(section.id)
+    this.#unbuilt.set(section.id, unbuilt + count)
+    return (await this.#change(task, () => size <= INLINE_ROWS, count)) as number
+  }
+
+  async changeEntries(id: string, added: readonly Entry[], removed: readonly EntryKey[]): Promise<void> {
+    const count = added.length + removed.length
+    const section = { id, name: '', root: '' }
+    await this.#change({ kind: 'entries', section, added, removed }, () => count <= INLINE_ROWS, count)
+  }
+
+  async setTags(id: string, tags: ReadonlyArray<[id: number, tags: Tags]>): Promise<void> {
+    const section = this.known.get(id)
+    if (section === undefined || tags.length === 0) return
+    await this.#change(
+      { kind: 'tags', section: keyOnly(section), tags },
+      () => tags.length <= INLINE_ROWS / 4
+    )
+  }
+
+  async setMemo(section: SectionKey, memo: string): Promise<void> {
+    if (this.known.get(section.id)?.memo !== memo)
+      await this.#change({ kind: 'memo', section: keyOnly(section), memo }, () => true)
+  }
+
+  async buildFolders(section: SectionKey): Promise<void> {
+    const unbuilt = this.#unbuilt.get(section.id) ?? this.#unbuiltAtStart(section.id)
+    if (unbuilt === 0 && this.known.get(section.id)?.cid !== undefined) return
+    this.#unbuilt.set(section.id, 0)
+    await this.#change({ kind: 'folders', section: keyOnly(section) }, () => unbuilt <= INLINE_ROWS)
+  }
+
+  async drop(id: string): Promise<void> {
+    const section = this.known.get(id)
+    this.#unbuilt.delete(id)
+    if (section === undefined) return
+    await this.#change({ kind: 'drop', section: keyOnly(section) }, () => true, section.files)
+    this.#purge()
+  }
+
+  async updatePages(order: PageOrder): Promise<PageSet> {
+    const announced = new Set(order.sections)
+    const rowsOf = (isAnnounced: boolean): number =>
+      this.known
+        .all()
+        .reduce(
+          (sum, { id, files, withheld }) =>
+            sum + (announced.has(id) === isAnnounced ? files : 0) + (isAnnounced ? 0 : withheld),
+          0
+        )
+    const isSmall = (): boolean => rowsOf(true) + rowsOf(false) <= 5 * INLINE_ROWS
+    const switchesLittle = (): boolean =>
+      this.select<[number]>(
+        'select total(files + withheld) from section where is_paged <> coalesce(id in (select value from json_each(?)), 0)',
+        JSON.stringify(order.sections)
+      ).every(([rows]) => rows <= INLINE_HIDDEN_ROWS)
+    const changesLittle = (): boolean =>
+      rowsOf(false) <= INLINE_HIDDEN_ROWS &&
+      this.select(`select 1 from dirty limit 1 offset ${INLINE_BUCKETS}`).length === 0
+    await this.storage.run({ kind: 'order', order }, switchesLittle)
+    for (let from: TaskResult = 0; from !== undefined; )
+      from = await this.storage.run({ kind: 'pages', from }, () => isSmall() || changesLittle())
+    const pages = this.select<[string, number, number, number]>(
+      'select hash, files, size, folders from page where prefix is not null order by prefix'
+    )
+    return pages.map(([hash, files, bytes, folders]) => ({ hash, files, bytes, folders }))
+  }
+
+  page(hash: string): Uint8Array | undefined {
+    return this.select<[Uint8Array]>('select bytes from page where hash = ?', hash)[0]?.[0]
+  }
+
+  recall(file: FileFacts): Recalled | undefined {
+    const all = this.#earlier(file)
+    const isHere = ([absolute]: Earlier): boolean => absolute === file.absolute
+    const isUntouched = ([, status]: Earlier): boolean => status !== null && status === file.status
+    const found = all.find(isUntouched) ?? all.find(isHere) ?? all[0]
+    if (found === undefined || (isHere(found) && mayBeRewritten(found[1], file.status))) return undefined
+    const [, , cid, wasShared, since, tags] = found
+    const isCertain = isUntouched(found) || isHere(found)
+    return { cid, since: wasShared ? since : undefined, tags: tagsFrom(tags), isCertain }
+  }
+
+  find(file: FileFacts): string | undefined {
+    const recalled = this.recall(file)
+    return recalled?.isCertain ? recalled.cid : undefined
+  }
+
+  digests(file: FileFacts): Uint8Array | undefined {
+    const cid = this.find(file)
+    return cid && file.size <= BLOCK_BYTES ? parseCid(cid).digest : cid ? this.digestsOf(cid) : undefined
+  }
+
+  digestsOf(cid: string): Uint8Array | undefined {
+    return this.select<[Uint8Array]>('select digests from content where cid = ?', cid)[0]?.[0]
+  }
+
+  locate(digest: Uint8Array): BlockPlace[] {
+    const sql = `select cid, number from block cross join content on content.id = content where block.key = ?
+      order by content desc limit ${MAX_PLACES}`
+    return this.select<[string, number]>(sql, first48Bits(digest)).map(([cid, block]) => ({ cid, block }))
+  }
+
+  async put(files: readonly HashedFile[]): Promise<void> {
+    await this.#remember(files.map(file => hashedOf(file, this.#options.now()))).catch(this.#options.onError)
+  }
+
+  *imported(below: string): Generator<{ absolute: string; cid: string }> {
+    const sql = `select absolute, cid from hashed where absolute > ? and absolute < ? and at is null order by absolute limit ${GROUP_ROWS}`
+    for (let after: string | undefined = below; after !== undefined; ) {
+      const rows: Array<[string, string]> = this.select(sql, after, `${below}\u{10ffff}`)
+      yield* rows.map(([absolute, cid]) => ({ absolute, cid }))
+      after = rows[GROUP_ROWS - 1]?.[0]
+    }
+  }
+
+  lastAt(absolute: string): string | undefined {
+    return this.select<[string]>(
+      'select cid from hashed where absolute = ? order by at desc nulls first',
+      absolute
+    )[0]?.[0]
+  }
+
+  async prune(isKept: (absolute: string) => boolean): Promise<void> {
+    const before = this.#options.now() - KEEP_MS
+    const sql = `select absolute, stamp, at from hashed where (absolute, stamp) > (?, ?) order by absolute, stamp limit ${GROUP_ROWS}`
+    let hasForgotten = false
+    this.#purge()
+    for (
+      let after: [string, string] | undefined = ['', ''];
+      after && !this.#isStopped;
+      await yieldToOthers()
+    ) {
+      const rows: Array<[string, string, number | null]> = this.select(sql, ...after)
+      const files = rows
+        .filter(([absolute, , at]) => (at ?? 0) < before && !isKept(absolute))
+        .map(([absolute, stamp]): [string, string] => [absolute, stamp])
+      if (files.length > 0) await this.storage.run({ kind: 'forget', files }, () => true)
+      hasForgotten ||= files.length > 0
+      const last = rows[GROUP_ROWS - 1]
+      after = last && [last[0], last[1]]
+    }
+    const hasContent = this.select('select 1 from content limit 1').length > 0
+    if (hasForgotten && hasContent) await this.storage.run({ kind: 'forget-content' }, () => false)
+  }
+
+  /** @param count - of the entries that change */
+  async #change(
+    task: Task & { section: SectionKey },
+    isSmall: () => boolean,
+    count = 0
+  ): Promise<TaskResult> {
+    const { id } = task.section
+    const result = await this.storage.run(task, isSmall, () => {
+      this.forgetScanned()
+      this.storage.read(undefined, database => this.known.read(database, id))
+    })
+    if (count > 0) for (const listener of this.#listeners) listener(id, count)
+    return result
+  }
+
+  async #remember(files: readonly Hashed[]): Promise<void> {
+    const size = files.reduce(
+      (sum, { digests }) => sum + (digests?.length ?? 0) / HASH_BYTES / 4,
+      files.length / 4
+    )
+    if (files.length > 0) await this.storage.run({ kind: 'remember', files }, () => size <= INLINE_ROWS)
+  }
+
+  #unbuiltAtStart(id: string): number {
+    const { cid, files = 0 } = this.known.get(id) ?? {}
+    return cid === undefined ? files : 0
+  }
+
+  #purge(): void {
+    this.#purging ??= this.#purgeAll()
+      .catch(this.#options.onError)
+      .finally(() => {
+        this.#purging = undefined
+      })
+  }
+
+  async #purgeAll(): Promise<void> {
+    for (;;) {
+      const dropped = this.known.all().find(({ isDropped }) => isDropped)
+      if (dropped === undefined || this.#isStopped) return
+      const { number, files, withheld } = dropped
+      await this.storage.run(
+        { kind: 'purge', number, now: this.#options.now() },
+        () => files + withheld <= INLINE_ROWS,
+        () => this.storage.read(undefined, database => this.known.read(database, number))
+      )
+      await yieldToOthers()
+    }
+  }
+
+  /** What the index knows about this state of a file, under any name. On a disk that renumbers files, only under its own. */
+  #earlier(file: FileFacts): Earlier[] {
+    const [stamp, inode] = [stampOf(file), inodeKey(file)]
+    const hashed =
+      inode === null
+        ? this.select<Earlier>(`${SELECT_HASHED} where absolute = ? and stamp = ?`, file.absolute, stamp)
+        : this.select<Earlier>(
+            `${SELECT_HASHED} indexed by hashed_by_inode where inode = ? and stamp = ? limit ${MAX_PLACES}`,
+            inode,
+            stamp
+          )
+    const rows =
+      inode === null
+        ? this.known.around(file.absolute).flatMap(([section, path]) => this.rowIn(section, path) ?? [])
+        : this.select<Columns>(
+            `${SELECT_ROWS} where f.inode = ? and f.stamp = ? limit ${MAX_PLACES}`,
+            inode,
+            stamp
+          ).flatMap(columns => {
+            const section = this.known.numbered(sectionOf(columns[0]))
+            return section === undefined ? [] : new StoredRow(section, columns)
+          })
+    const current = rows
+      .filter(
+        ({ columns, absolute }) =>
+          columns[7] === stamp && columns[9] === null && (inode !== null || absolute === file.absolute)
+      )
+      .map(
+        ({ absolute, cid, withheld, since, columns }): Earlier => [
+          absolute,
+          columns[8],
+          cid,
+          Number(!withheld),
+          since,
+          columns[12]
+        ]
+      )
+    return [...current, ...hashed]
+  }
+}
+
+/** The ctime has changed, and no chmod, chown or hard link explains it. */
+function mayBeRewritten(before: string | null, now: string | undefined): boolean {
+  return before !== null && now !== undefined && before !== now && before.split(' ')[1] === now.split(' ')[1]
+}
+
+/** A task must survive a structured clone. */
+function keyOnly({ id, name, root }: SectionKey): SectionKey {
+  return { id, name, root }
+}

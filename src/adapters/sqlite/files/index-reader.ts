@@ -1,0 +1,308 @@
+/**
+ * The queries about rows and folders. No statement stays open while a caller waits or writes.
+ */
+import { randomBytes } from 'node:crypto'
+import type { SQLInputValue } from 'node:sqlite'
+import { setImmediate as yieldToOthers } from 'node:timers/promises'
+import { buildDirectory, shardAt, shardPath, wasSharded } from '../../../content/index.ts'
+import type { FileRow, FolderMatch, FolderRow, RowSearch, Section } from '../../../node/library/ports.ts'
+import { entriesIn } from './folder-nodes.ts'
+import { IndexStorage, type StorageOptions } from './index-storage.ts'
+import { searchRows } from './row-search.ts'
+import { idsOf, keyOf, nameFrom, sectionOf, splitPath, storedName, UNREAD, WITHHELD } from './schema.ts'
+import { type KnownSection, Sections } from './sections.ts'
+import { type Columns, SELECT_ROWS, StoredRow } from './stored-row.ts'
+
+const GROUP_ROWS = 500
+/** Of one cid at a time. One section may have a million. */
+const SOME_COPIES = 16
+/** A scan reads the rows of a folder together, unless it has more. */
+const MAX_FOLDER_ROWS = 500
+const MAX_CACHED_FOLDERS = 32
+const FOLDER_ID = '(select id from folder where section = ? and path = ?)'
+const NAMES = [
+  `select name from file where folder = ?1 and name >= ?2 and name <> '' and withheld is null order by name`,
+  `select name from folder where parent = ?1 and name >= ?2 and files > 0 order by name`,
+  `select name || '/' from folder where parent = ?1 and name || '/' >= ?2 and files > 0 order by name || '/'`
+]
+  .map(each => `select * from (${each} limit ${GROUP_ROWS})`)
+  .join(' union ')
+
+export class IndexReader {
+  protected readonly storage: IndexStorage
+  protected readonly known = new Sections()
+  readonly #lostListeners: Array<() => void> = []
+  /** The rows of recently scanned folders by name, until the next write. Undefined for a folder that has too many. */
+  readonly #scanned = new Map<string, Map<string, StoredRow> | undefined>()
+  #run = randomBytes(4).toString('hex')
+
+  /** @param path - undefined to keep it in memory */
+  constructor(path: string | undefined, options: StorageOptions) {
+    this.storage = new IndexStorage(path, {
+      ...options,
+      onCorrupt: (aside, error) => {
+        this.known.clear()
+        this.#scanned.clear()
+        this.#run = randomBytes(4).toString('hex')
+        options.onCorrupt(aside, error)
+        for (const listener of this.#lostListeners) listener()
+      }
+    })
+  }
+
+  onLost(listener: () => void): void {
+    this.#lostListeners.push(listener)
+  }
+
+  section(id: string): Section | undefined {
+    return this.known.get(id)
+  }
+
+  sections(): Section[] {
+    return this.known.all().filter(({ isDropped }) => !isDropped)
+  }
+
+  row(id: string, path: string): FileRow | undefined {
+    return this.rowIn(this.known.get(id), path)
+  }
+
+  rowInScan(id: string, path: string): FileRow | undefined {
+    const section = this.known.get(id)
+    if (section === undefined) return undefined
+    const [folder] = splitPath(path)
+    const key = `${id}/${folder}`
+    if (!this.#scanned.has(key)) {
+      if (this.#scanned.size >= MAX_CACHED_FOLDERS) this.#scanned.clear()
+      const rows = this.#rows(
+        section,
+        `f.folder = ${FOLDER_ID} limit ${MAX_FOLDER_ROWS + 1}`,
+        section.number,
+        folder
+      )
+      this.#scanned.set(
+        key,
+        rows.length > MAX_FOLDER_ROWS ? undefined : new Map(rows.map(row => [row.path, row]))
+      )
+    }
+    const rows = this.#scanned.get(key)
+    return rows === undefined ? this.rowIn(section, path) : rows.get(path)
+  }
+
+  *rowsBelow(id: string, path: string, skips: (id: number) => boolean = () => false): Generator<FileRow[]> {
+    const section = this.known.get(id)
+    if (section === undefined) return
+    for (const ids of this.#idsBelow(section, path)) {
+      const wanted = ids.filter(each => !skips(each))
+      yield wanted.length === 0
+        ? []
+        : this.#rows(section, 'f.id in (select value from json_each(?))', JSON.stringify(wanted))
+    }
+  }
+
+  *withheldRows(id: string): Generator<FileRow> {
+    const section = this.known.get(id)
+    if (!section?.withheld) return
+    const [first, last] = idsOf(section.number)
+    for (let after: number | undefined = first; after !== undefined; ) {
+      const where = `f.withheld is not null and f.id > ? and f.id <= ? order by f.id limit 100`
+      const rows = this.#rows(section, where, after, last)
+      yield* rows
+      after = rows.at(-1)?.id
+    }
+  }
+
+  untagged(id: string, afterId: number, limit: number): FileRow[] {
+    const section = this.known.get(id)
+    if (section === undefined) return []
+    const [first, last] = idsOf(section.number)
+    const where = `f.tags = '${UNREAD}' and f.id > ? and f.id <= ? order by f.id limit +?`
+    return this.#rows(section, where, Math.max(first, afterId), last, limit)
+  }
+
+  links(id: string): Array<{ path: string; place: string }> {
+    const section = this.known.get(id)
+    if (section === undefined) return []
+    const rows = this.select<[string, string, string]>(
+      `select iif(d.path = '', '', d.path || '/'), f.name, f.place from file f cross join folder d on d.id = f.folder
+        where f.place is not null and f.id between ? and ?`,
+      ...idsOf(section.number)
+    )
+    return rows.map(([folder, name, place]) => ({ path: folder + nameFrom(name), place }))
+  }
+
+  rowsAt(absolute: string): FileRow[] {
+    return this.known
+      .around(absolute)
+      .flatMap(([section, path]) => (!section.isDropped && this.rowIn(section, path)) || [])
+  }
+
+  *withCid(cid: string): Generator<FileRow> {
+    const sql = `${SELECT_ROWS} where f.key = ? and f.rank > ${WITHHELD}
+      and f.id >> 32 not in (select value from json_each(?)) limit ${SOME_COPIES}`
+    for (const visited = new Set<number>(); ; ) {
+      const rows = this.select<Columns>(sql, keyOf(cid), JSON.stringify([...visited]))
+      for (const columns of rows) {
+        visited.add(sectionOf(columns[0]))
+        const section = this.known.numbered(sectionOf(columns[0]))
+        if (section?.isDropped === false && columns[3] === cid) yield new StoredRow(section, columns)
+      }
+      if (rows.length < SOME_COPIES) return
+    }
+  }
+
+  search(search: RowSearch): string | undefined {
+    const run = this.#run
+    const cursor = this.storage.read(undefined, database => searchRows(database, this.known, run, search))
+    if (run !== this.#run) throw new Error('the file index was damaged, and is being rebuilt')
+    return cursor
+  }
+
+  folder(id: string, path: string): FolderRow | undefined {
+    const [row] = this.select<[string | null, number, number, number]>(
+      "select cid, files, size, modified from folder where section = ? and path = ? and (files > 0 or path = '')",
+      this.#numberOf(id),
+      path
+    )
+    return row && { cid: row[0] || undefined, files: row[1], size: row[2], modified: row[3] }
+  }
+
+  *folders(id: string): Generator<string[]> {
+    const sql = `select path from folder where section = ? and path > ? order by path limit ${GROUP_ROWS}`
+    yield ['']
+    for (let after: string | undefined = ''; after !== undefined; ) {
+      const paths: string[] = this.select<[string]>(sql, this.#numberOf(id), after).flat()
+      yield paths
+      after = paths[GROUP_ROWS - 1]
+    }
+  }
+
+  hasFolderNamed(id: string, name: string): boolean {
+    const sql = "select 1 from folder where name = ? and section = ? and files > 0 and path <> '' limit 1"
+    return this.select(sql, storedName(name), this.#numberOf(id)).length > 0
+  }
+
+  *names(id: string, folder: string, from: string): Generator<string> {
+    const [[folderId] = []] = this.select<[number]>(FOLDER_ID.slice(1, -1), this.#numberOf(id), folder)
+    for (let next: string | undefined = storedName(from); folderId !== undefined && next !== undefined; ) {
+      const names: string[] = this.select<[string]>(
+        `${NAMES} order by 1 limit ${GROUP_ROWS}`,
+        folderId,
+        next
+      ).flat()
+      next = names.length === GROUP_ROWS ? names.pop() : undefined
+      yield* names.map(nameFrom)
+    }
+  }
+
+  *foldersWithCid(cid: string): Generator<FolderMatch> {
+    const rows = this.select<[number, string, number]>(
+      `select section, path, dag_size from folder where id in (select min(id) from folder where cid = ?1 group by section) and files > 0
+        union all select section, path, earlier_dag_size from folder where earlier = ?1 and cid is not null`,
+      cid
+    )
+    for (const [number, path, dagSize] of cid === '' ? [] : rows) {
+      const section = this.known.numbered(number)
+      if (section?.isDropped === false) yield { section: section.id, path, dagSize }
+    }
+  }
+
+  async nodes(
+    { section, path }: FolderMatch,
+    cid: string,
+    slots?: readonly number[]
+  ): Promise<Uint8Array[] | undefined> {
+    const current = (): [id: number, isEarlier: number, isSharded: number] | undefined =>
+      this.select<[number, number, number]>(
+        'select id, cid <> ?3, is_sharded from folder where section = ?1 and path = ?2 and cid is not null and ?3 in (cid, earlier)',
+        this.#numberOf(section),
+        path,
+        cid
+      )[0]
+    const [id, isEarlier, isSharded] = current() ?? []
+    if (id === undefined) return undefined
+    if (isSharded && !isEarlier) {
+      const nodes = await this.#shards(id, slots)
+      return current() && nodes
+    }
+    // Another thread may commit between two statements, so the result is checked.
+    const entries = this.storage.read([], database =>
+      current() ? entriesIn(database, id, Boolean(isEarlier)) : []
+    )
+    const built = buildDirectory(entries, isEarlier ? wasSharded : undefined)
+    if (built.cid !== cid) return undefined
+    return slots === undefined ? built.nodes : shardAt(built.nodes, slots)
+  }
+
+  /** Call it after each write. */
+  protected forgetScanned(): void {
+    this.#scanned.clear()
+  }
+
+  protected select<Row>(sql: string, ...values: SQLInputValue[]): Row[] {
+    return this.storage.read([], database => database.rows(sql).all(...values) as unknown as Row[])
+  }
+
+  protected rowIn(section: KnownSection | undefined, path: string): StoredRow | undefined {
+    const [folder, name] = splitPath(path)
+    const where = `f.folder = ${FOLDER_ID} and f.name = ?`
+    return section && this.#rows(section, where, section.number, folder, storedName(name))[0]
+  }
+
+  #rows(section: KnownSection, where: string, ...values: SQLInputValue[]): StoredRow[] {
+    return this.select<Columns>(`${SELECT_ROWS} where ${where}`, ...values).map(
+      columns => new StoredRow(section, columns)
+    )
+  }
+
+  #numberOf(id: string): number {
+    return this.known.get(id)?.number ?? 0
+  }
+
+  *#idsBelow(section: KnownSection, path: string): Generator<number[]> {
+    const { number } = section
+    if (path === '') {
+      const [first, last] = idsOf(number)
+      for (let after: number | undefined = first; after !== undefined; ) {
+        const sql = `select id from file where id > ? and id <= ? order by id limit ${GROUP_ROWS}`
+        const ids: number[] = this.select<[number]>(sql, after, last).flat()
+        yield ids
+        after = ids[GROUP_ROWS - 1]
+      }
+      return
+    }
+    const row = this.rowIn(section, path)
+    if (row !== undefined) yield [row.id]
+    // `0` is the character after the slash.
+    const folders = this.select<[number]>(
+      `select id from folder where section = ?1 and path = ?2
+        union all select id from folder where section = ?1 and path > ?2 || '/' and path < ?2 || '0'`,
+      number,
+      path
+    )
+    for (const [folder] of folders)
+      for (let after: string | undefined = ''; after !== undefined; ) {
+        const sql = `select id, name from file where folder = ? and name > ? order by name limit ${GROUP_ROWS}`
+        const files: Array<[number, string]> = this.select(sql, folder, after)
+        yield files.map(([id]) => id)
+        after = files[GROUP_ROWS - 1]?.[1]
+      }
+  }
+
+  /** Breadth first. */
+  async #shards(folder: number, slots: readonly number[] | undefined): Promise<Uint8Array[]> {
+    if (slots !== undefined)
+      return this.select<[Uint8Array]>(
+        'select bytes from shard where folder = ? and slots = ?',
+        folder,
+        shardPath(slots)
+      ).flat()
+    const sql = `select slots, bytes from shard where folder = ? and slots >= ? order by slots limit ${GROUP_ROWS}`
+    const shards: Array<[string, Uint8Array]> = []
+    for (let from: string | undefined = ''; from !== undefined; await yieldToOthers()) {
+      const some: Array<[string, Uint8Array]> = this.select(sql, folder, from)
+      from = some.length === GROUP_ROWS ? some.pop()?.[0] : undefined
+      shards.push(...some)
+    }
+    return shards.sort(([a], [b]) => a.length - b.length).map(([, bytes]) => bytes)
+  }
+}

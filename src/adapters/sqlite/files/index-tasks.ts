@@ -1,0 +1,80 @@
+/**
+ * Every way in which the index changes. A task is one transaction, and runs in the writer thread or inline.
+ */
+import type { NewRow, PageOrder, SectionKey } from '../../../node/library/ports.ts'
+import type { Entry, EntryKey } from '../../../wire/entry.ts'
+import type { Tags } from '../../../wire/tags.ts'
+import type { DatabaseFile } from '../database-file.ts'
+import { buildFolders } from './folder-nodes.ts'
+import { forget, forgetContent, type Hashed, remember } from './hash-memory.ts'
+import { applyOrder, buildPages } from './page-builder.ts'
+import { openSection, RowWriter, type StoredSection } from './row-writer.ts'
+
+const PURGED_AT_ONCE = 5_000
+
+export type Task =
+  | { kind: 'rows'; section: SectionKey; added: readonly NewRow[]; removed: readonly string[]; now: number }
+  | { kind: 'entries'; section: SectionKey; added: readonly Entry[]; removed: readonly EntryKey[] }
+  | { kind: 'tags'; section: SectionKey; tags: ReadonlyArray<[id: number, tags: Tags]> }
+  | { kind: 'memo'; section: SectionKey; memo: string }
+  | { kind: 'folders'; section: SectionKey }
+  | { kind: 'drop'; section: SectionKey }
+  | { kind: 'purge'; number: number; now: number }
+  | { kind: 'remember'; files: readonly Hashed[] }
+  | { kind: 'forget'; files: ReadonlyArray<[absolute: string, stamp: string]> }
+  | { kind: 'forget-content' }
+  | { kind: 'order'; order: PageOrder }
+  | { kind: 'pages'; from: number }
+
+/** The id of the first added row, or where the next task of the same kind continues. */
+export type TaskResult = number | undefined
+
+/** The transaction stays open between the steps. */
+export function* runTask(database: DatabaseFile, task: Task): Generator<void, TaskResult> {
+  const { connection } = database
+  connection.exec('begin immediate')
+  try {
+    const result = yield* stepsOf(database, task)
+    connection.exec('commit')
+    return result
+  } finally {
+    if (connection.isOpen && connection.isTransaction) connection.exec('rollback')
+  }
+}
+
+function* stepsOf(database: DatabaseFile, task: Task): Generator<void, TaskResult> {
+  const writer = (section: SectionKey, now = 0): RowWriter =>
+    new RowWriter(database, openSection(database, section), now)
+  switch (task.kind) {
+    case 'rows':
+      return writer(task.section, task.now).write(task.added, task.removed)
+    case 'entries':
+      return void writer(task.section).changeEntries(task.added, task.removed)
+    case 'tags':
+      return void writer(task.section).setTags(task.tags)
+    case 'memo': {
+      const { number } = openSection(database, task.section)
+      return void database.sql('update section set memo = ? where number = ?').run(task.memo, number)
+    }
+    case 'folders':
+      return void (yield* buildFolders(database, openSection(database, task.section).number))
+    case 'drop':
+      return void database.sql('update section set id = null where id = ?').run(task.section.id)
+    case 'purge': {
+      const dropped = database.sql('select * from section where number = ?').get(task.number) as
+        | StoredSection
+        | undefined
+      return void (dropped && new RowWriter(database, dropped, task.now).purge(PURGED_AT_ONCE))
+    }
+    case 'remember':
+      return void remember(database, task.files)
+    case 'forget':
+      return void forget(database, task.files)
+    case 'forget-content':
+      return void (yield* forgetContent(database))
+    case 'order':
+      return void applyOrder(database, task.order)
+    case 'pages':
+      return yield* buildPages(database, task.from)
+  }
+}

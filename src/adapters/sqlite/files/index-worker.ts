@@ -1,0 +1,32 @@
+/**
+ * Worker thread: runs the large tasks of every file index in the process. It keeps no file open between two tasks.
+ */
+import { answerRequests } from '../../os/answering-thread.ts'
+import { runTask, type Task, type TaskResult } from './index-tasks.ts'
+import { indexDatabase } from './schema.ts'
+
+/** Holds the pages that a batch of rows changes in the indexes of 100,000 files. */
+const CACHE_KIB = 8_000
+
+export interface WorkerRequest {
+  path: string
+  task: Task
+}
+
+/** A cloned Error would lose SQLite's code. */
+export type WorkerAnswer = { result: TaskResult } | { failure: { message: string; errcode: unknown } }
+
+answerRequests(({ path, task }: WorkerRequest): WorkerAnswer => {
+  try {
+    using database = indexDatabase(path, { isShared: true })
+    database.connection.exec(`pragma cache_size = -${CACHE_KIB}`)
+    const steps = runTask(database, task)
+    for (;;) {
+      const { done, value } = steps.next()
+      if (done) return { result: value }
+    }
+  } catch (error) {
+    const { message, errcode } = error as Error & { errcode?: unknown }
+    return { failure: { message, errcode } }
+  }
+})

@@ -1,0 +1,128 @@
+/**
+ * Builds the catalog pages whose rows have changed. A page is a range of the index on key and rank: src/wire/SPEC.md, "Pages".
+ */
+import type { PageOrder } from '../../../node/library/ports.ts'
+import type { Entry } from '../../../wire/entry.ts'
+import { MAX_PAGE_ENTRIES } from '../../../wire/limits.ts'
+import { encodePage, pageHash } from '../../../wire/page.ts'
+import type { DatabaseFile } from '../database-file.ts'
+import { idsOf, joinPath, keyOf, nameFrom } from './schema.ts'
+
+const KEY_BITS = 48
+const BUCKET_BITS = 16
+/** In one transaction. Other changes of the index wait for it. */
+const MAX_PAGES_AT_ONCE = 200
+
+/** By the length of the prefix: whether it ends within the key or within the rank. */
+const RANGES = ['key between ?1 and ?2 and rank >= 0', 'key = ?3 and rank between ?1 and ?2']
+const ANNOUNCED = `(select is_paged from section where number = file.id >> 32) and key not in (select key from blocked)`
+
+type EntryColumns = [
+  share: string,
+  folder: string | null,
+  name: string,
+  cid: string,
+  size: number,
+  mime: string,
+  modified: number
+]
+
+/** Marks the keys that enter or leave the pages with a new order, and deletes the pages that nobody can ask for. */
+export function applyOrder(database: DatabaseFile, { sections, blocked, keep }: PageOrder): void {
+  const switched = database
+    .rows(`update section set is_paged = not is_paged
+      where is_paged <> coalesce(id in (select value from json_each(?)), 0) returning number`)
+    .all(JSON.stringify(sections)) as unknown as Array<[number]>
+  for (const [number] of switched)
+    database
+      .sql('insert or ignore into dirty select key >> 32 from file where id between ? and ?')
+      .run(...idsOf(number))
+  const before = new Set(
+    database
+      .sql('select key from blocked')
+      .all()
+      .map(({ key }) => key as number)
+  )
+  for (const key of before.symmetricDifference(new Set(blocked.map(keyOf)))) {
+    database
+      .sql(before.has(key) ? 'delete from blocked where key = ?' : 'insert into blocked values (?)')
+      .run(key)
+    database.sql('insert or ignore into dirty values (cast(? as integer) >> 32)').run(key)
+  }
+  database
+    .sql('delete from page where prefix is null and hash not in (select value from json_each(?))')
+    .run(JSON.stringify(keep))
+}
+
+/** @param from - the first bucket to consider @returns the bucket at which to continue, unless all are done */
+export function* buildPages(database: DatabaseFile, from: number): Generator<void, number | undefined> {
+  const unvisited = ['']
+  let built = 0
+  let next: number | undefined
+  for (let prefix = unvisited.pop(); prefix !== undefined; prefix = unvisited.pop()) {
+    const [first, last] = rangeOf(prefix, BUCKET_BITS)
+    if (!database.sql('select 1 from dirty where bucket between ? and ?').get(Math.max(first, from), last))
+      continue
+    if (built >= MAX_PAGES_AT_ONCE && prefix.length <= BUCKET_BITS) {
+      next = first
+      break
+    }
+    const [range, bounds] = selectionOf(prefix)
+    const overflows = database
+      .sql(
+        `select distinct key, rank from file where ${range} and ${ANNOUNCED} limit 1 offset ${MAX_PAGE_ENTRIES}`
+      )
+      .get(...bounds)
+    if (overflows === undefined) {
+      buildPage(database, prefix)
+      built++
+      yield
+      continue
+    }
+    // The unchanged entries of a page that splits need new pages too.
+    if (database.sql('update page set prefix = null where prefix = ?').run(prefix).changes > 0)
+      database.sql(`insert or ignore into dirty select key >> 32 from file where ${range}`).run(...bounds)
+    unvisited.push(`${prefix}1`, `${prefix}0`)
+  }
+  database.sql('delete from dirty where bucket >= ? and bucket < ?').run(from, next ?? 2 ** BUCKET_BITS)
+  return next
+}
+
+function buildPage(database: DatabaseFile, prefix: string): void {
+  const [range, bounds] = selectionOf(prefix)
+  // Two shares of one name may have the same entry.
+  const rows = database
+    .rows(`select s.name, d.path, f.name, f.cid, f.size, f.mime, f.modified
+      from (select min(id) as id from file where ${range} and ${ANNOUNCED} group by key, rank)
+      cross join file f using (id) cross join section s on s.number = f.id >> 32 left join folder d on d.id = f.folder`)
+    .all(...bounds) as unknown as EntryColumns[]
+  database.sql("update page set prefix = null where prefix >= ?1 and prefix < ?1 || '2'").run(prefix)
+  if (rows.length === 0) return
+  const entries = rows.map(([share, folder, stored, cid, size, mime, modified]): Entry => {
+    const name = nameFrom(stored)
+    return { cid, name, path: joinPath(share, joinPath(folder ?? '', name)), size, mime, modified }
+  })
+  const bytes = encodePage(entries)
+  database
+    .sql('insert into page values (?, ?, ?, ?, ?, ?) on conflict do update set prefix = excluded.prefix')
+    .run(
+      pageHash(bytes),
+      prefix,
+      entries.length,
+      entries.reduce((sum, { size }) => sum + size, 0),
+      entries.filter(({ mime }) => mime === 'inode/directory').length,
+      bytes
+    )
+}
+
+/** The condition for the rows whose key and rank begin with a prefix, and its parameters. */
+function selectionOf(prefix: string): [range: string, bounds: number[]] {
+  if (prefix.length <= KEY_BITS) return [RANGES[0] as string, rangeOf(prefix, KEY_BITS)]
+  return [RANGES[1] as string, [...rangeOf(prefix.slice(KEY_BITS), KEY_BITS), rangeOf(prefix, KEY_BITS)[0]]]
+}
+
+/** The numbers of so many bits that agree with a prefix. */
+function rangeOf(prefix: string, bits: number): [first: number, last: number] {
+  const padded = (bit: string): number => Number.parseInt(prefix.slice(0, bits).padEnd(bits, bit), 2)
+  return [padded('0'), padded('1')]
+}

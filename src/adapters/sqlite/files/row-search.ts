@@ -1,0 +1,117 @@
+/**
+ * One step of a search. A round reads the sections from the newest to the oldest, and the next round reads the rows that were
+ * added meanwhile, so a file that moves during a search is found. A cursor says nothing about sections that are not included.
+ */
+import type { IdRange } from '../../../catalog/index.ts'
+import type { RowSearch } from '../../../node/library/ports.ts'
+import type { DatabaseFile } from '../database-file.ts'
+import { indexMatch } from './index-words.ts'
+import { idsOf, keyOf, sectionOf, WITHHELD } from './schema.ts'
+import { addedAt, type KnownSection, moment, type Sections } from './sections.ts'
+import { type Columns, SELECT_ROWS, StoredRow } from './stored-row.ts'
+
+/** Examined in one step: about 10 ms. */
+const MAX_CANDIDATES = 1_000
+/** Read at once. Most steps end at their limit long before they have examined all candidates. */
+const ROWS_AT_ONCE = 100
+/** A section that has a candidate costs as much as so many rows. */
+const SECTION_COST = 10
+const MAX_SECTIONS = 2 ** 21
+
+/** The run, the moments between which the rows of this round were added, a position, and the section that it is in. */
+const CURSOR = /^(\w+):(\w{1,11}):(\w{1,11}):(\w{1,7}):(.+)$/
+
+/** Descending ids from `floor` up to, and without, `below`. */
+type Candidates = (floor: number, below: number, limit: number) => number[]
+
+/** @param run - changes whenever ids lose their meaning */
+export function searchRows(
+  database: DatabaseFile,
+  sections: Sections,
+  run: string,
+  { query, cursor, includes, usesTags, take }: RowSearch
+): string | undefined {
+  const candidates = candidatesOf(database, query.cids, indexMatch(database, query, usesTags))
+  const isIncluded = (section: KnownSection | undefined): section is KnownSection =>
+    section !== undefined && !section.isDropped && includes(section.id)
+  const nextBelow = (number: number): KnownSection | undefined => {
+    for (let below = idsOf(number)[0]; ; ) {
+      const [id] = candidates(0, below, 1)
+      if (id === undefined) return undefined
+      const section = sections.numbered(sectionOf(id))
+      if (isIncluded(section)) return section
+      below = idsOf(sectionOf(id))[0]
+    }
+  }
+  let budget = MAX_CANDIDATES
+  const examine = (section: KnownSection, { floor, below }: IdRange): number | undefined => {
+    const [base] = idsOf(section.number)
+    const ids = candidates(base + floor, base + below, Math.max(budget, 0) + 1)
+    const examined = ids.slice(0, Math.max(budget, 0))
+    budget -= examined.length
+    for (let at = 0; at < examined.length; at += ROWS_AT_ONCE) {
+      const rows = database
+        .rows(`${SELECT_ROWS} where f.id in (select value from json_each(?)) and f.size between ? and ? and f.modified >= ?
+          order by f.id desc`)
+        .all(
+          JSON.stringify(examined.slice(at, at + ROWS_AT_ONCE)),
+          query.minSize,
+          query.maxSize,
+          query.newerThan
+        )
+      const rest = (rows as unknown as Columns[]).find(columns => !take(new StoredRow(section, columns)))
+      if (rest !== undefined) return rest[0] - base + 1
+    }
+    return ids.length > examined.length ? (ids.at(-1) as number) - base + 1 : undefined
+  }
+
+  const [, cursorRun, ...parts] = CURSOR.exec(cursor ?? '') ?? []
+  let section = cursorRun === run ? sections.get(parts.pop() ?? '') : undefined
+  // If that section is gone or hidden by now, the search starts again.
+  let [since = 0, until = moment(), below = Infinity] = isIncluded(section)
+    ? parts.map(part => Number.parseInt(part, 36) || 0)
+    : []
+  if (!isIncluded(section)) section = nextBelow(MAX_SECTIONS)
+  for (;;) {
+    for (; section !== undefined; section = nextBelow(section.number), below = Infinity) {
+      const rest = examine(section, {
+        floor: addedAt(section, since) + 1,
+        below: Math.min(below, addedAt(section, until) + 1)
+      })
+      if (rest !== undefined)
+        return [run, ...[since, until, rest].map(each => each.toString(36)), section.id].join(':')
+      budget -= SECTION_COST
+    }
+    if (!sections.all().some(each => addedAt(each, until) < each.added && isIncluded(each))) return undefined
+    since = until
+    until = moment()
+    section = nextBelow(MAX_SECTIONS)
+  }
+}
+
+function candidatesOf(
+  database: DatabaseFile,
+  cids: readonly string[],
+  match: string | undefined
+): Candidates {
+  // FTS5 ignores a bound on the rowid that is not an integer.
+  const select = (sql: string, ...values: string[]): Candidates => {
+    const statement = database.rows(sql)
+    return (floor, below, limit) =>
+      (statement.all(...values, BigInt(floor), BigInt(below), limit) as unknown as Array<[number]>).map(
+        ([id]) => id
+      )
+  }
+  if (cids.length > 0)
+    return select(
+      `select id from file where key in (select value from json_each(?)) and rank > ${WITHHELD}
+        and +id >= ? and +id < ? order by +id desc limit +?`,
+      JSON.stringify(cids.map(keyOf))
+    )
+  return match === undefined
+    ? select('select id from file where id >= ? and id < ? and withheld is null order by id desc limit +?')
+    : select(
+        'select rowid from words where words match ? and rowid >= ? and rowid < ? order by rowid desc limit +?',
+        match
+      )
+}

@@ -1,0 +1,310 @@
+/**
+ * Changes the rows of one section inside a transaction, and keeps everything that is derived from them in step.
+ */
+import { fitsPage } from '../../../catalog/index.ts'
+import { fileDagSize, linkBytes, rootSlotOf } from '../../../content/index.ts'
+import { stampOf } from '../../../node/holdings/stamp.ts'
+import type { NewRow, SectionKey } from '../../../node/library/ports.ts'
+import type { Entry, EntryKey } from '../../../wire/entry.ts'
+import type { Tags } from '../../../wire/tags.ts'
+import type { DatabaseFile } from '../database-file.ts'
+import { inodeKey, rememberContent, rememberRow } from './hash-memory.ts'
+import { indexWords } from './index-words.ts'
+import {
+  idsOf,
+  joinPath,
+  keyOf,
+  NO_FOLDER,
+  rankOf,
+  splitPath,
+  storedName,
+  TOO_LONG,
+  UNREAD,
+  WITHHELD
+} from './schema.ts'
+import { absoluteOf, type Columns, SELECT_ROWS, StoredRow } from './stored-row.ts'
+
+const INSERT = `insert into file values (${'?, '.repeat(17)}?)`
+const KEYS_PER_BUCKET = 2 ** 32
+
+export interface StoredSection extends SectionKey {
+  number: number
+  added: number
+  files: number
+  bytes: number
+  withheld: number
+  music: number
+  is_paged: number
+}
+
+/** A folder, and by how much its sums change. */
+interface Touched {
+  id: number
+  name: string
+  above: Touched | undefined
+  isNew: boolean
+  isSharded: boolean
+  isDirty: boolean
+  rows: number
+  files: number
+  size: number
+  modified: number
+  linkBytes: number
+}
+
+/** Creates the section if necessary. */
+export function openSection(database: DatabaseFile, { id, name, root }: SectionKey): StoredSection {
+  const found =
+    database.sql('select * from section where id = ?').get(id) ??
+    database.sql('insert into section (id, name, root) values (?, ?, ?) returning *').get(id, name, root)
+  return found as unknown as StoredSection
+}
+
+export class RowWriter {
+  readonly #database: DatabaseFile
+  readonly #section: StoredSection
+  readonly #now: number
+  /** By path, each after the folder that contains it. */
+  readonly #folders = new Map<string, Touched>()
+  readonly #buckets = new Set<number>()
+
+  constructor(database: DatabaseFile, section: StoredSection, now: number) {
+    this.#database = database
+    this.#section = section
+    this.#now = now
+  }
+
+  /** Each path may occur only once. @returns the id of the first added row */
+  write(added: readonly NewRow[], removed: readonly string[]): number {
+    const firstId = idsOf(this.#section.number)[0] + this.#section.added + 1
+    for (const path of removed) this.#removeAt(path)
+    // FTS5 flushes its buffer whenever an id is lower than the previous one, so all deletions come first.
+    const replaced = added.map(row => this.#removeAt(row.path, row))
+    const hasHashed = this.#database.sql('select 1 from hashed limit 1').get() !== undefined
+    for (const [i, row] of added.entries()) {
+      this.#add(row, replaced[i])
+      if (hasHashed)
+        this.#database
+          .sql('delete from hashed where absolute = ? and (stamp = ? or at is null)')
+          .run(row.file.absolute, stampOf(row.file))
+    }
+    this.#finish()
+    return firstId
+  }
+
+  changeEntries(added: readonly Entry[], removed: readonly EntryKey[]): void {
+    const find = this.#database.rows(
+      `${SELECT_ROWS} where f.key = ? and f.rank in (?, ${TOO_LONG}) and f.name = ? and +f.id between ? and ?`
+    )
+    for (const { cid, path } of [...removed, ...added])
+      for (const columns of find.all(
+        keyOf(cid),
+        rankOf(path),
+        storedName(path),
+        ...idsOf(this.#section.number)
+      ))
+        this.#delete(new StoredRow(this.#section, columns as unknown as Columns))
+    for (const entry of added) {
+      this.#insert(NO_FOLDER, entry.path, entry, fitsPage(entry) ? rankOf(entry.path) : TOO_LONG, [])
+      this.#count(entry.size, 1, false, false)
+    }
+    this.#finish()
+  }
+
+  setTags(all: ReadonlyArray<[id: number, tags: Tags]>): void {
+    const rows = all.flatMap(([id, tags]) => {
+      const columns = this.#database.rows(`${SELECT_ROWS} where f.id = ?`).get(id) as Columns | undefined
+      return columns === undefined ? [] : { row: new StoredRow(this.#section, columns), tags }
+    })
+    for (const { row } of rows) this.#database.sql('delete from words where rowid = ?').run(BigInt(row.id))
+    for (const { row, tags } of rows) {
+      this.#database.sql('update file set tags = ? where id = ?').run(JSON.stringify(tags), row.id)
+      this.#addWords(row.id, row.entry, tags)
+    }
+  }
+
+  /** For a dropped section. Deletes some of its rows, and the rest of it after the last. */
+  purge(limit: number): void {
+    const { number } = this.#section
+    const rows = this.#database
+      .rows(`${SELECT_ROWS} where f.id between ? and ? limit +?`)
+      .all(...idsOf(number), limit)
+    for (const columns of rows) {
+      const row = new StoredRow(this.#section, columns as unknown as Columns)
+      rememberRow(this.#database, row, this.#now)
+      this.#delete(row)
+    }
+    this.#finish()
+    if (rows.length === limit) return
+    for (const table of ['shard', 'stale'])
+      this.#database
+        .sql(`delete from ${table} where folder in (select id from folder where section = ?)`)
+        .run(number)
+    this.#database.sql('delete from folder where section = ?').run(number)
+    this.#database.sql('delete from section where number = ?').run(number)
+  }
+
+  #removeAt(path: string, successor?: NewRow): StoredRow | undefined {
+    const [folderPath, name] = splitPath(path)
+    const folder = this.#folder(folderPath)
+    if (folder.isNew) return undefined
+    const columns = this.#database
+      .rows(`${SELECT_ROWS} where f.folder = ? and f.name = ?`)
+      .get(folder.id, storedName(name)) as Columns | undefined
+    if (columns === undefined) return undefined
+    const row = new StoredRow(this.#section, columns)
+    // Otherwise the file may turn up under another name.
+    if (successor === undefined || inodeKey(successor.file) !== inodeKey(row.file))
+      rememberRow(this.#database, row, this.#now)
+    this.#delete(row)
+    this.#countIn(folder, name, row.entry, -1, row.withheld !== undefined)
+    return row
+  }
+
+  #delete({ id, size, withheld, columns }: StoredRow): void {
+    this.#database.sql('delete from file where id = ?').run(id)
+    if (withheld === undefined) this.#database.sql('delete from words where rowid = ?').run(BigInt(id))
+    this.#buckets.add(Math.floor(columns[15] / KEYS_PER_BUCKET))
+    this.#count(size, -1, withheld !== undefined, columns[12] !== null)
+  }
+
+  #add(row: NewRow, replaced: StoredRow | undefined): void {
+    const { path, cid, mime, file, withheld, isMusic } = row
+    const [folderPath, name] = splitPath(path)
+    const folder = this.#folder(folderPath)
+    const modified = Math.max(0, Number(file.mtimeNs / 1_000_000n))
+    const entry = { cid, name, path: joinPath(this.#section.name, path), size: file.size, mime, modified }
+    const isTrack = isMusic && withheld === undefined
+    const tags = isTrack ? (row.tags ?? (replaced?.cid === cid ? replaced.tags : undefined)) : undefined
+    const rank = withheld !== undefined ? WITHHELD : fitsPage(entry) ? rankOf(entry.path) : TOO_LONG
+    const facts = [
+      stampOf(file),
+      file.status ?? null,
+      inodeKey(file),
+      file.written?.stamp ?? null,
+      file.absolute === absoluteOf(this.#section.root, path) ? null : file.absolute,
+      row.place ?? null,
+      replaced === undefined || replaced.withheld !== undefined ? row.since : replaced.since,
+      isTrack ? (tags ? JSON.stringify(tags) : UNREAD) : null,
+      withheld ?? null
+    ]
+    this.#insert(folder.id, name, entry, rank, facts, tags)
+    rememberContent(this.#database, cid, row.digests)
+    this.#count(file.size, 1, withheld !== undefined, isTrack)
+    this.#countIn(folder, name, entry, 1, withheld !== undefined)
+  }
+
+  /** @param facts - the columns from `stamp` on */
+  #insert(
+    folder: number,
+    name: string,
+    entry: Entry,
+    rank: number,
+    facts: Array<string | number | bigint | null>,
+    tags?: Tags
+  ): void {
+    const id = idsOf(this.#section.number)[0] + ++this.#section.added
+    const { cid, size, mime, modified } = entry
+    const key = keyOf(cid)
+    const rest = facts.length > 0 ? facts : new Array<null>(9).fill(null)
+    this.#database
+      .sql(INSERT)
+      .run(id, folder, storedName(name), cid, size, mime, modified, key, rank, ...rest)
+    if (rank !== WITHHELD) this.#addWords(id, entry, tags)
+    this.#buckets.add(Math.floor(key / KEYS_PER_BUCKET))
+  }
+
+  #addWords(id: number, entry: Entry, tags: Tags | undefined): void {
+    this.#database
+      .sql('insert into words (rowid, terms) values (?, ?)')
+      .run(BigInt(id), indexWords(entry, tags))
+  }
+
+  #count(size: number, sign: 1 | -1, isWithheld: boolean, isMusic: boolean): void {
+    const section = this.#section
+    section[isWithheld ? 'withheld' : 'files'] += sign
+    if (!isWithheld) section.bytes += sign * size
+    if (isMusic) section.music += sign
+  }
+
+  #countIn(
+    folder: Touched,
+    name: string,
+    { size, modified }: Entry,
+    sign: 1 | -1,
+    isWithheld: boolean
+  ): void {
+    for (let each: Touched | undefined = folder; each !== undefined; each = each.above) {
+      each.rows += sign
+      if (isWithheld) continue
+      each.isDirty = true
+      each.files += sign
+      each.size += sign * size
+      if (sign === 1) each.modified = Math.max(each.modified, modified)
+    }
+    if (isWithheld) return
+    folder.linkBytes += sign * linkBytes({ name, dagSize: fileDagSize(size) })
+    this.#markStale(folder, name)
+  }
+
+  #markStale({ id, isSharded }: Touched, name: string): void {
+    if (isSharded)
+      this.#database.sql('insert or ignore into stale values (?, ?, ?)').run(id, rootSlotOf(name), name)
+  }
+
+  /** Creates it if necessary. If it stays empty, `#finish` deletes it again. */
+  #folder(path: string): Touched {
+    const known = this.#folders.get(path)
+    if (known !== undefined) return known
+    const [abovePath, name] = splitPath(path)
+    const above = path === '' ? undefined : this.#folder(abovePath)
+    const { number } = this.#section
+    const found = this.#database
+      .sql('select id, is_sharded from folder where section = ? and path = ?')
+      .get(number, path)
+    const id =
+      found?.id ??
+      this.#database
+        .sql('insert into folder (section, parent, path, name) values (?, ?, ?, ?)')
+        .run(number, above?.id ?? null, path, storedName(name)).lastInsertRowid
+    const folder: Touched = {
+      id: Number(id),
+      name,
+      above,
+      isNew: found === undefined,
+      isSharded: found?.is_sharded === 1,
+      isDirty: false,
+      rows: 0,
+      files: 0,
+      size: 0,
+      modified: 0,
+      linkBytes: 0
+    }
+    this.#folders.set(path, folder)
+    return folder
+  }
+
+  #finish(): void {
+    const database = this.#database
+    for (const folder of [...this.#folders.values()].reverse()) {
+      const { id, name, above, isDirty, rows, files, size, modified } = folder
+      const left = database
+        .sql(`update folder set rows = rows + ?, files = files + ?, size = size + ?, modified = max(modified, ?),
+          link_bytes = link_bytes + ?, cid = iif(?, null, cid) where id = ? returning rows`)
+        .get(rows, files, size, modified, folder.linkBytes, Number(isDirty), id)
+      if (above === undefined) continue
+      if (isDirty) this.#markStale(above, name)
+      if (left?.rows !== 0) continue
+      for (const from of ['folder where id', 'shard where folder', 'stale where folder'])
+        database.sql(`delete from ${from} = ?`).run(id)
+    }
+    const { number, added, files, bytes, withheld, music, is_paged: isPaged } = this.#section
+    database
+      .sql('update section set added = ?, files = ?, bytes = ?, withheld = ?, music = ? where number = ?')
+      .run(added, files, files === 0 ? 0 : bytes, withheld, music, number)
+    if (isPaged)
+      database
+        .sql('insert or ignore into dirty select value from json_each(?)')
+        .run(JSON.stringify([...this.#buckets]))
+  }
+}

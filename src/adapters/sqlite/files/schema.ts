@@ -1,0 +1,150 @@
+/**
+ * The tables of `files.db`, and how values are encoded in them. docs/decisions/040 gives the reasons.
+ */
+import { hash } from 'node:crypto'
+import { cidSortKey, cidToBytes } from '../../../wire/ids.ts'
+import { DatabaseFile, type DatabaseOptions } from '../database-file.ts'
+
+/** The upper bits of a file's id are the number of its section, so a section is a range of ids. */
+export const IDS_PER_SECTION = 2 ** 32
+/** In place of a rank: the entry is in no page. */
+export const TOO_LONG = -1
+export const WITHHELD = -2
+/** In `file.folder`: no file is behind the entry, and `name` is its whole path. */
+export const NO_FOLDER = 0
+/** In `file.tags`: it is music, and its tags were not read. */
+export const UNREAD = ''
+
+const SCHEMA = `
+  -- id is null once it is dropped. added: the last id that it gave to a row. is_paged: the pages contain its rows.
+  create table section (
+    number integer primary key autoincrement, id text unique, name text not null, root text not null,
+    added integer not null default 0, files integer not null default 0, bytes real not null default 0,
+    withheld integer not null default 0, music integer not null default 0, is_paged integer not null default 0, memo text
+  ) strict;
+
+  -- rows, files, size and modified cover everything below; rows also counts withheld files. link_bytes covers its own files.
+  -- cid is null after a change, and empty without files. earlier: the cid of version 0.1.0, where that differs.
+  create table folder (
+    id integer primary key, section integer not null, parent integer, path text not null, name text not null,
+    rows integer not null default 0, files integer not null default 0, size real not null default 0,
+    modified integer not null default 0, link_bytes integer not null default 0,
+    cid text default '', dag_size real, earlier text, earlier_dag_size real, is_sharded integer not null default 0,
+    unique (section, path)
+  ) strict;
+  create index folder_by_name on folder (parent, name);
+  create index folder_by_content on folder (parent, name || '/');
+  create index folder_named on folder (name, section);
+  create index folder_by_cid on folder (cid, section);
+  create index folder_by_earlier on folder (earlier) where earlier is not null;
+
+  -- Only for sharded folders: their nodes, and the names that have changed since those were built.
+  create table shard (folder integer not null, slots text not null, bytes blob not null, unique (folder, slots)) strict;
+  create table stale (
+    folder integer not null, slot integer not null, name text not null, primary key (folder, slot, name)
+  ) strict, without rowid;
+
+  -- key and rank: the first 48 bits of the cid's digest and of the path's hash, which is the order of the pages.
+  -- inode is null if it does not identify the file. absolute is null if it follows from the root and the path.
+  -- written: the stamp of a download in placed.db.
+  create table file (
+    id integer primary key, folder integer not null, name text not null,
+    cid text not null, size real not null, mime text not null, modified integer not null,
+    key integer not null, rank integer not null,
+    stamp text, status text, inode integer, written text, absolute text, place text,
+    since integer, tags text, withheld text
+  ) strict;
+  create index file_by_name on file (folder, name);
+  create index file_by_key on file (key, rank);
+  create index file_by_inode on file (inode) where inode is not null;
+  create index file_linked on file (id) where place is not null;
+  create index file_withheld on file (id) where withheld is not null;
+  create index file_untagged on file (id) where tags = '${UNREAD}';
+  create virtual table words using fts5 (
+    terms, content = '', contentless_delete = 1, detail = none, tokenize = "ascii tokenchars '@/.+-_'"
+  );
+
+  -- Files without a row. at: when it was last needed; null for a file that the cache of a release listed as shared.
+  create table hashed (
+    absolute text not null, stamp text not null, status text, inode integer, cid text not null,
+    was_shared integer not null, since integer, tags text, at integer, primary key (absolute, stamp)
+  ) strict, without rowid;
+  create index hashed_by_inode on hashed (inode) where inode is not null;
+
+  -- The digests of files with several blocks. block.key: the first 48 bits of one digest.
+  create table content (id integer primary key, cid text not null unique, key integer not null, digests blob not null) strict;
+  create table block (
+    key integer not null, content integer not null, number integer not null, primary key (key, content)
+  ) strict, without rowid;
+
+  -- prefix: the bits that the keys of its entries begin with; null once it is replaced.
+  create table page (
+    hash text primary key, prefix text, files integer not null, size real not null, folders integer not null, bytes blob not null
+  ) strict;
+  create index page_by_prefix on page (prefix, hash, files, size, folders);
+  -- The first 16 bits of the keys that have changed since their page was built, and the keys that the pages leave out.
+  create table dirty (bucket integer primary key) strict;
+  create table blocked (key integer primary key) strict;
+`
+
+/** A commit of random keys rewrites many index pages, so the log is checkpointed late. */
+const SETTINGS = `
+  pragma wal_autocheckpoint = 8192;
+  pragma journal_size_limit = 1048576;
+`
+
+export function indexDatabase(
+  path: string | undefined,
+  options: Pick<DatabaseOptions, 'isShared' | 'onCorrupt'>
+): DatabaseFile {
+  return new DatabaseFile(path, {
+    ...options,
+    migrations: [SCHEMA],
+    synchronous: 'normal',
+    onOpen: connection => connection.exec(SETTINGS)
+  })
+}
+
+/** The first and the last id that a section can have. */
+export function idsOf(section: number): [first: number, last: number] {
+  return [section * IDS_PER_SECTION, (section + 1) * IDS_PER_SECTION - 1]
+}
+
+export function sectionOf(id: number): number {
+  return Math.floor(id / IDS_PER_SECTION)
+}
+
+export function keyOf(cid: string): number {
+  return first48Bits(cidSortKey(cidToBytes(cid)))
+}
+
+export function rankOf(path: string): number {
+  return Number.parseInt(hash('sha256', path, 'hex').slice(0, 12), 16)
+}
+
+export function first48Bits(bytes: Uint8Array, at = 0): number {
+  let bits = 0
+  for (let i = at; i < at + 6; i++) bits = bits * 256 + (bytes[i] as number)
+  return bits
+}
+
+const MISORDERED = /[\ud7ff\u{10000}-\u{10ffff}]/gu
+const ESCAPED = /\ud7ff(.)/gsu
+
+/** SQLite sorts by UTF-8, and listings by UTF-16, in which the characters above U+FFFF precede U+E000. A prefix moves them there. */
+export function storedName(name: string): string {
+  return name.replace(MISORDERED, '\ud7ff$&')
+}
+
+export function nameFrom(stored: string): string {
+  return stored.includes('\ud7ff') ? stored.replace(ESCAPED, '$1') : stored
+}
+
+export function splitPath(path: string): [folder: string, name: string] {
+  const slash = path.lastIndexOf('/')
+  return [path.slice(0, Math.max(0, slash)), path.slice(slash + 1)]
+}
+
+export function joinPath(folder: string, name: string): string {
+  return folder === '' || name === '' ? folder + name : `${folder}/${name}`
+}

@@ -1,0 +1,87 @@
+/**
+ * Edits the shards of a large folder (a UnixFS HAMT) where they are stored. Only the shards on the way to a changed name are read.
+ */
+import { cidText, sha256 } from './cid.ts'
+import { type DirectoryLink, decodeDirectoryNode, encodeShard } from './directory-node.ts'
+import { slotAt } from './shard-tree.ts'
+
+/** By `shardPath`. */
+export interface ShardStore {
+  get(path: string): Uint8Array | undefined
+  /** Undefined deletes it. */
+  set(path: string, bytes: Uint8Array | undefined): void
+}
+
+/** By name. Undefined removes the name. */
+type Changes = ReadonlyMap<string, DirectoryLink | undefined>
+
+/** What a slot holds. The link of a shard has no name. */
+type Child = DirectoryLink
+
+export function rootSlotOf(name: string): number {
+  return slotAt(name, 0)
+}
+
+/** The slots that lead from the root to a shard, as text. */
+export function shardPath(slots: readonly number[]): string {
+  return slots.map(slot => slot.toString(16).toUpperCase().padStart(2, '0')).join('')
+}
+
+/** @returns the link to the root */
+export function editShards(store: ShardStore, changes: Changes): Pick<DirectoryLink, 'digest' | 'dagSize'> {
+  return edit(store, '', changes, store.get('')) ?? { digest: new Uint8Array(), dagSize: 0 }
+}
+
+/** The node that `slots` lead to, or none. @param nodes - all of one folder, the root first */
+export function shardAt(nodes: readonly Uint8Array[], slots: readonly number[]): Uint8Array[] {
+  const byCid = new Map(nodes.map(node => [cidText('dag-pb', sha256(node)), node]))
+  let node = nodes[0]
+  for (const slot of slots) {
+    const link = node && decodeDirectoryNode(node).shards.find(({ name }) => name === shardPath([slot]))
+    node = link && byCid.get(cidText('dag-pb', link.digest))
+  }
+  return node === undefined ? [] : [node]
+}
+
+/** A shard below the root that is left with one name is replaced by that name. */
+function edit(
+  store: ShardStore,
+  path: string,
+  changes: Changes,
+  stored: Uint8Array | undefined
+): Child | undefined {
+  const level = path.length / 2
+  const { entries = [], shards = [] } = stored === undefined ? {} : decodeDirectoryNode(stored)
+  const children = new Map<number, Child>([
+    ...entries.map(link => [slotAt(link.name, level), link] as const),
+    ...shards.map(link => [Number.parseInt(link.name, 16), { ...link, name: '' }] as const)
+  ])
+  for (const [slot, inSlot] of Map.groupBy(changes, ([name]) => slotAt(name, level))) {
+    const child = changed(store, path + shardPath([slot]), children.get(slot), new Map(inSlot))
+    if (child === undefined) children.delete(slot)
+    else children.set(slot, child)
+  }
+  const [only] = children.values()
+  if (only === undefined || (children.size === 1 && only.name !== '' && path !== '')) {
+    store.set(path, undefined)
+    return only
+  }
+  const links = [...children].map(([slot, link]) => ({ ...link, name: shardPath([slot]) + link.name }))
+  const bytes = encodeShard([...children.keys()], links)
+  store.set(path, bytes)
+  const dagSize = links.reduce((sum, link) => sum + link.dagSize, bytes.length)
+  return { name: '', codec: 'dag-pb', digest: sha256(bytes), dagSize }
+}
+
+/** What a slot holds after the changes of its names. */
+function changed(
+  store: ShardStore,
+  path: string,
+  child: Child | undefined,
+  changes: Changes
+): Child | undefined {
+  if (child?.name === '') return edit(store, path, changes, store.get(path))
+  const all = new Map([...(child === undefined ? [] : [[child.name, child] as const]), ...changes])
+  const present = [...all].filter(([, link]) => link !== undefined)
+  return present.length > 1 ? edit(store, path, new Map(present), undefined) : present[0]?.[1]
+}

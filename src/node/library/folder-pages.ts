@@ -1,0 +1,140 @@
+/**
+ * Answers `list` from the trees of the shares that the requester may see. A page costs as much as its items. Pure.
+ */
+import type { Entry } from '../../wire/entry.ts'
+import { MAX_FOUND_ENTRIES, MAX_LIBRARY_FRAME_BYTES } from '../../wire/limits.ts'
+import {
+  comparePositions,
+  type FolderPage,
+  type FolderRequest,
+  type Item,
+  MAX_FOLDER_ENTRIES,
+  uniqueName
+} from '../../wire/list-message.ts'
+import type { ListingState } from '../../wire/listing.ts'
+
+/** The item that exceeds it still fits into the frame. */
+const PAGE_BYTES = MAX_LIBRARY_FRAME_BYTES / 2
+/** An item takes about this much beside its text. */
+const ITEM_BYTES = 80
+
+/** The media type of an entry that is a folder. */
+export const FOLDER_MIME = 'inode/directory'
+
+/** Paths are inside the share. */
+export interface ListedContent {
+  /** `cid` is undefined while it is being built. The totals cover all files below it. */
+  folderAt(
+    inside: string
+  ): { cid: string | undefined; files: number; size: number; modified: number } | undefined
+  /** Sorted, starting at `from`. Each subfolder appears again with a slash, at the place of its content in the order of paths. */
+  namesIn(inside: string, from: string): Iterable<string>
+  /** The catalog entries of its folders, by path. */
+  folders: ReadonlyMap<string, Entry[]>
+  /** The empty path if the share is a file. */
+  fileAt(inside: string): Entry | undefined
+}
+
+export const NO_CONTENT: ListedContent = {
+  folderAt: () => undefined,
+  namesIn: () => [],
+  folders: new Map(),
+  fileAt: () => undefined
+}
+
+export interface ListedShare extends ListedContent, Pick<Item, 'restricted' | 'isCopy'> {
+  id: string
+  name: string
+  listing: ListingState
+  /** Only its top folder is listed. */
+  isUnlisted?: boolean | undefined
+}
+
+export function folderPage(
+  visible: readonly ListedShare[],
+  request: FolderRequest,
+  isBlocked: (cid: string) => boolean = () => false
+): FolderPage {
+  const { path, after, publicOnly } = request
+  const all = visible.filter(({ restricted }) => !(publicOnly && restricted))
+  const byName = Map.groupBy(all, ({ name }) => name)
+  const [top = '', ...inside] = path.split('/')
+  const isNamed = ({ name, id }: ListedShare): boolean =>
+    [false, true].some(isFile => uniqueName(name, id, isFile) === top)
+  const shares = path === '' ? all : (byName.get(top) ?? all.filter(isNamed))
+  const listing =
+    (['scanning', 'partial'] as const).find(state => shares.some(share => share.listing === state)) ?? 'whole'
+  // The shares themselves are the children of the empty path.
+  const depth = path === '' && request.depth === 'children' ? 'item' : request.depth
+  const lists = shares.map(share => {
+    const hasNamesake = byName.get(share.name)?.[1] && true
+    return pathsIn(share, [share.name, ...inside].join('/'), { ...request, depth }).flatMap(each =>
+      itemsAt(share, each, hasNamesake)
+    )
+  })
+  const items: Item[] = []
+  let bytes = 0
+  for (const item of merged(lists)) {
+    if ((after && comparePositions(item, after) <= 0) || (item.cid && isBlocked(item.cid))) continue
+    if (items.length === MAX_FOUND_ENTRIES || bytes >= PAGE_BYTES) return { items, more: true, listing }
+    items.push({ ...item, entries: item.entries.filter(({ cid }) => !isBlocked(cid)) })
+    bytes += itemBytes(item)
+  }
+  return { items, more: false, listing }
+}
+
+export function itemBytes({ path, mime, entries }: Item): number {
+  return (1 + entries.length) * (ITEM_BYTES + Buffer.byteLength(path) + mime.length)
+}
+
+function* pathsIn(share: ListedShare, path: string, request: FolderRequest): Generator<string> {
+  if (path === share.name || !share.isUnlisted) yield path
+  if (request.depth !== 'item' && !share.isUnlisted) yield* pathsBelow(share, `${path}/`, request)
+}
+
+/** Skips what comes before `request.after`. @param prefix - a folder's path and a slash */
+function* pathsBelow(share: ListedShare, prefix: string, request: FolderRequest): Generator<string> {
+  const after = request.after?.path ?? ''
+  if (after > prefix && !after.startsWith(prefix)) return
+  // The previous page may have ended inside a subfolder.
+  const from = after > prefix ? (/^[^/]*\/?/.exec(after.slice(prefix.length))?.[0] ?? '') : ''
+  for (const name of share.namesIn(prefix.slice(share.name.length + 1, -1), from)) {
+    const path = prefix + name
+    if (!path.endsWith('/')) yield path
+    else if (request.depth === 'all') yield* pathsBelow(share, path, request)
+  }
+}
+
+/** One or none. */
+function itemsAt(share: ListedShare, path: string, hasNamesake: true | undefined): Item[] {
+  const { id, name, restricted, isCopy } = share
+  const inside = path.slice(name.length + 1)
+  const common = { path, share: id, restricted, isCopy, hasNamesake }
+  const file = share.fileAt(inside)
+  if (file !== undefined) {
+    const { cid, size, mime, modified } = file
+    return [{ ...common, cid, size, mime, modified, files: 1, entries: [] }]
+  }
+  const folder = share.folderAt(inside)
+  if (!folder?.files || path.endsWith('/')) return []
+  const { cid: built, ...totals } = folder
+  const entries = share.folders.get(path)?.slice(0, MAX_FOLDER_ENTRIES) ?? []
+  // A downloaded folder keeps its author's cid, unless the user shares other files in it too.
+  const original = entries.find(({ size }) => isCopy || (built && inside !== '' && size === totals.size))
+  const shown = share.isUnlisted ? { files: 0, size: 0, modified: 0 } : totals
+  return [{ ...common, ...shown, cid: original?.cid ?? built, mime: FOLDER_MIME, entries }]
+}
+
+function* merged(lists: ReadonlyArray<Iterator<Item>>): Generator<Item> {
+  const headOf = (list: Iterator<Item>): Array<{ item: Item; list: Iterator<Item> }> => {
+    const { done, value: item } = list.next()
+    return done ? [] : [{ item, list }]
+  }
+  // The first comes last.
+  const heads = lists.flatMap(headOf).sort((a, b) => comparePositions(b.item, a.item))
+  for (let head = heads.pop(); head !== undefined; head = heads.pop()) {
+    yield head.item
+    for (const next of headOf(head.list))
+      heads.splice(heads.findLastIndex(({ item }) => comparePositions(item, next.item) > 0) + 1, 0, next)
+  }
+}

@@ -1,0 +1,242 @@
+/**
+ * The query service for everything that this node shares: search, list and lookup by cid. Every read names its viewer.
+ */
+import type { PeerKey } from '../../base/ports.ts'
+import { type FoundOffers, matches, type Offer, type ParsedQuery, parseQuery } from '../../catalog/index.ts'
+import { ContentError } from '../../content/index.ts'
+import type { ServedFile } from '../../swarm/index.ts'
+import type { Entry, ListedEntry } from '../../wire/entry.ts'
+import type { FolderPage, FolderRequest } from '../../wire/list-message.ts'
+import type { ListingState } from '../../wire/listing.ts'
+import { withTags } from '../../wire/tags.ts'
+import type { Holding } from '../holdings/holdings.ts'
+import type { Viewer } from '../holdings/ports.ts'
+import { FOLDER_MIME, folderPage, NO_CONTENT } from './folder-pages.ts'
+import type { FileIndex, FolderMatch } from './ports.ts'
+import { type Exposure, type Filter, filterFor, type Shelf, shelfOf } from './viewers.ts'
+
+export const EVERYTHING = parseQuery('size:>=0', 0)
+const STEP_MATCHES = 200
+
+export interface LibraryPorts {
+  self: PeerKey
+  index: FileIndex
+  isBlocked(cid: string): boolean
+  onError(error: unknown): void
+}
+
+export interface LibraryRange {
+  limit: number
+  cursor?: string | undefined
+  /** Files also match by their tags, and come with them. */
+  usesTags?: boolean | undefined
+  /** Only what is not in the catalog. */
+  isUnannounced?: boolean | undefined
+}
+
+export class Library {
+  readonly #ports: LibraryPorts
+  readonly #shelves = new Map<string, Shelf>()
+  readonly #listeners: Array<() => void> = []
+  /** Directory nodes that are being read, by cid. */
+  readonly #reading = new Map<string, Promise<Uint8Array[]>>()
+
+  constructor(ports: LibraryPorts) {
+    this.#ports = ports
+  }
+
+  add(shelf: Shelf): Disposable {
+    this.#shelves.set(shelf.id, shelf)
+    this.refresh()
+    return {
+      [Symbol.dispose]: () => {
+        if (this.#shelves.get(shelf.id) === shelf) this.#shelves.delete(shelf.id)
+        this.refresh()
+      }
+    }
+  }
+
+  has(shelf: string): boolean {
+    return this.#shelves.has(shelf)
+  }
+
+  /** Call it when a shelf may have changed who sees it. Reads follow at once; this informs the catalog and the transfers. */
+  refresh(): void {
+    for (const listener of this.#listeners) listener()
+  }
+
+  onRefresh(listener: () => void): void {
+    this.#listeners.push(listener)
+  }
+
+  /** Also those that are not shown yet. @param isUnannounced - only the restricted ones */
+  shelves(viewer: Viewer, isUnannounced = false): Shelf[] {
+    const filter = filterFor(viewer, 'name')
+    return [...this.#shelves.values()].filter(shelf => isAmong(filter(shelf, false), isUnannounced))
+  }
+
+  /** Whether those shelves have a row for each of their files. */
+  listing(viewer: Viewer, isUnannounced = false): ListingState {
+    const states = new Set(this.shelves(viewer, isUnannounced).map(({ listing }) => listing))
+    return states.has('scanning') ? 'scanning' : states.has('partial') ? 'partial' : 'whole'
+  }
+
+  /** Whether the rows of a section belong in the catalog. */
+  isAnnounced(section: string): boolean {
+    return this.#sight(filterFor('public', 'name'), section) !== undefined
+  }
+
+  /** The matches among a bounded number of rows. */
+  search(
+    viewer: Viewer,
+    query: ParsedQuery,
+    { limit, cursor, usesTags = false, isUnannounced = false }: LibraryRange
+  ): FoundOffers {
+    const { self, index, isBlocked, onError } = this.#ports
+    const filter = filterFor(viewer, 'name')
+    const offers: Offer[] = []
+    try {
+      const next = index.search({
+        query,
+        cursor,
+        usesTags: usesTags && this.shelves(viewer, isUnannounced).some(({ hasTags }) => hasTags),
+        includes: section => isAmong(this.#sight(filter, section)?.exposure, isUnannounced),
+        take: row => {
+          const sight = this.#sight(filter, row.section)
+          const entry: ListedEntry =
+            usesTags && sight?.shelf.hasTags ? withTags(row.entry, row.tags) : row.entry
+          if (sight === undefined || isBlocked(entry.cid) || !matches(query, entry)) return true
+          if (offers.length === limit) return false
+          if (sight.exposure === 'restricted') entry.restricted = true
+          return offers.push({ provider: self, entry }) > 0
+        }
+      })
+      return next === undefined ? { offers } : { offers, cursor: next }
+    } catch (error) {
+      onError(error)
+      return { offers: [], isFailed: true }
+    }
+  }
+
+  /** All matches, in short steps. The viewer's access is checked for each step. @throws if the index cannot be read */
+  *matching(
+    viewer: Viewer,
+    query: ParsedQuery,
+    options: Pick<LibraryRange, 'usesTags' | 'isUnannounced'> = {}
+  ): Generator<ListedEntry[], undefined> {
+    let cursor: string | undefined
+    do {
+      const found = this.search(viewer, query, { ...options, limit: STEP_MATCHES, cursor })
+      if (found.isFailed) throw new Error('the file index cannot be read')
+      yield found.offers.map(({ entry }) => entry)
+      cursor = found.cursor
+    } while (cursor !== undefined)
+  }
+
+  /** This node's own users also see blocked files, so that they can find and remove them. */
+  list(viewer: Viewer, request: FolderRequest): FolderPage {
+    const filter = filterFor(viewer, 'name')
+    const shares = this.shelves(viewer).flatMap(shelf =>
+      shelf.listed(viewer).map(share => ({
+        ...share,
+        ...(!shelf.isShown && NO_CONTENT),
+        restricted: filter(shelf, false) === 'restricted' || undefined,
+        isUnlisted: filter(shelf, true) === undefined
+      }))
+    )
+    const isLocal = viewer === 'owner' || viewer === 'account'
+    return folderPage(shares, request, isLocal ? undefined : this.#ports.isBlocked)
+  }
+
+  /** The files and folders with a cid. Their disks have not been checked. */
+  *find(viewer: Viewer, cid: string): Generator<Holding> {
+    const { index, onError } = this.#ports
+    const filter = filterFor(viewer, 'cid')
+    try {
+      for (const { section, file } of index.withCid(cid)) {
+        const terms = this.#sight(filter, section)?.shelf.terms
+        if (terms === undefined || file === undefined) continue
+        const content = {
+          cid,
+          file,
+          get digests(): Uint8Array | undefined {
+            return index.digestsOf(cid)
+          }
+        }
+        yield { content, terms }
+      }
+      for (const folder of index.foldersWithCid(cid)) {
+        const terms = this.#sight(filter, folder.section)?.shelf.terms
+        if (terms !== undefined) yield { content: this.#served(folder, cid), terms }
+      }
+    } catch (error) {
+      onError(error)
+    }
+  }
+
+  /** Whether a file that is served has this real path and this cid. */
+  hasAt(cid: string, absolute: string): boolean {
+    const filter = filterFor('owner', 'cid')
+    return this.#ports.index
+      .rowsAt(absolute)
+      .some(row => row.cid === cid && row.withheld === undefined && this.#sight(filter, row.section))
+  }
+
+  /** Some entries with a cid, at least one of each share that has it. */
+  entriesWith(viewer: Viewer, cid: string): Entry[] {
+    const { index, isBlocked } = this.#ports
+    const filter = filterFor(viewer, 'name')
+    const rows = isBlocked(cid) ? [] : [...index.withCid(cid)]
+    return rows.flatMap(row => (this.#sight(filter, row.section) ? row.entry : []))
+  }
+
+  /** The entry that a folder inside a share would have. Its size is that of its blocks, and its date is unknown. */
+  subfolder(viewer: Viewer, cid: string): Entry | undefined {
+    const { index, isBlocked } = this.#ports
+    const filter = filterFor(viewer, 'cid')
+    for (const { section, path: inside, dagSize } of isBlocked(cid) ? [] : index.foldersWithCid(cid)) {
+      if (inside === '' || this.#sight(filter, section) === undefined) continue
+      const path = `${index.section(section)?.name}/${inside}`
+      return { cid, name: lastPartOf(path), path, size: dagSize, mime: FOLDER_MIME, modified: 0 }
+    }
+    return undefined
+  }
+
+  #sight(filter: Filter, section: string): { shelf: Shelf; exposure: Exposure } | undefined {
+    const [id, isFile] = shelfOf(section)
+    const shelf = this.#shelves.get(id)
+    const exposure = shelf?.isShown ? filter(shelf, isFile) : undefined
+    return shelf && exposure && { shelf, exposure }
+  }
+
+  #served(folder: FolderMatch, cid: string): ServedFile {
+    const name = lastPartOf(folder.path)
+    const read = async (slots?: readonly number[]): Promise<Uint8Array[]> => {
+      const nodes = await this.#ports.index.nodes(folder, cid, slots)
+      if (nodes === undefined) throw new ContentError({ code: 'changed', name })
+      return nodes
+    }
+    return {
+      root: cid,
+      name,
+      size: folder.dagSize,
+      blocks: 0,
+      has: () => false,
+      innerNodes: () => {
+        const reading = this.#reading.get(cid) ?? read().finally(() => this.#reading.delete(cid))
+        this.#reading.set(cid, reading)
+        return reading
+      },
+      directoryNode: async slots => (await read(slots))[0],
+      read: () => Promise.reject(new RangeError('a folder has no blocks'))
+    }
+  }
+}
+
+function isAmong(exposure: Exposure | undefined, isUnannounced: boolean): boolean {
+  return exposure !== undefined && !(isUnannounced && exposure === 'announced')
+}
+
+function lastPartOf(path: string): string {
+  return path.slice(path.lastIndexOf('/') + 1)
+}

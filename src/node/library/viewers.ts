@@ -1,0 +1,54 @@
+/**
+ * Who sees which rows of the file index. Every read of the library passes through `filterFor`. Pure.
+ */
+import type { ListingState } from '../../wire/listing.ts'
+import { type HoldTerms, mayRead } from '../holdings/holdings.ts'
+import type { Viewer } from '../holdings/ports.ts'
+import type { ListedShare } from './folder-pages.ts'
+
+/** A share, a reshare or the replicas, as the library knows it. Its properties are read for every request. */
+export interface Shelf {
+  /** The section of its files. `entriesSection` gives that of its other entries. */
+  readonly id: string
+  readonly terms: HoldTerms
+  /** False while its rows from an earlier run are in doubt, or its disk has been away for too long. */
+  readonly isShown: boolean
+  /** It is about to decide whether those rows are shown. */
+  readonly isUndecided?: boolean
+  /** Its files are served, but only its top folder is announced. */
+  readonly isUnlisted?: boolean | undefined
+  readonly hasTags?: boolean | undefined
+  readonly listing: ListingState
+  listed(viewer: Viewer): ListedShare[]
+}
+
+/** `announced` rows are in the catalog. `unlisted` ones are public too, but not announced. */
+export type Exposure = 'announced' | 'unlisted' | 'restricted'
+
+/** Undefined: the viewer must not learn of the shelf. @param isFile - false for the shelf itself and its folder entries */
+export type Filter = (shelf: Shelf, isFile: boolean) => Exposure | undefined
+
+const ENTRIES = '+'
+
+export function entriesSection(shelf: string): string {
+  return shelf + ENTRIES
+}
+
+export function shelfOf(section: string): [shelf: string, isFile: boolean] {
+  return section.endsWith(ENTRIES) ? [section.slice(0, -1), false] : [section, true]
+}
+
+/**
+ * Who knows a cid gets slightly more than who asks by name: anyone gets unlisted files, and an account gets restricted ones.
+ *
+ * @param by - `name` for a search or a listing
+ */
+export function filterFor(viewer: Viewer, by: 'name' | 'cid'): Filter {
+  const isLocal = viewer === 'owner' || viewer === 'account'
+  const reader = viewer === 'account' && by === 'name' ? 'public' : viewer
+  return ({ terms, isUnlisted }, isFile) => {
+    const isHidden = isFile && isUnlisted === true
+    if (!mayRead(reader, terms) || (isHidden && by === 'name' && !isLocal)) return undefined
+    return terms.audience !== 'all' ? 'restricted' : isHidden ? 'unlisted' : 'announced'
+  }
+}

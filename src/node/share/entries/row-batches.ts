@@ -1,0 +1,111 @@
+/**
+ * The changes of one share on their way into the index. A thousand files that are hashed within a moment are one transaction.
+ */
+import type { Clock } from '../../../base/ports.ts'
+import type { FileIndex, NewRow, SectionKey } from '../../library/ports.ts'
+import { KEEP_ALIVE } from '../../timing/timers.ts'
+
+/** How long a change waits for others, ms: after a silence, after a batch, and after a large batch. */
+const WAIT_MS = { first: 20, next: 100, large: 500 }
+const LARGE_BATCH = 200
+/** Each commit rewrites much of the index of keys, so a long scan commits seldom. */
+const FULL_BATCH = 2_500
+
+export interface RowChange {
+  /** Undefined removes the row at the path. */
+  row: NewRow | undefined
+  /** @param id - of the new row; undefined after a failure */
+  done?(id: number | undefined, error?: unknown): void
+}
+
+export interface BatchPorts {
+  index: FileIndex
+  clock: Clock
+  /** Called after the `done` of each change. */
+  onWritten(changes: ReadonlyMap<string, RowChange>, error?: unknown): void
+}
+
+export class RowBatches {
+  readonly #section: SectionKey
+  readonly #ports: BatchPorts
+  /** By path. A later change replaces an earlier one. */
+  #queued = new Map<string, RowChange>()
+  #writing: { changes: Map<string, RowChange>; ended: Promise<void> } | undefined
+  #last = { at: -Infinity, size: 0 }
+  #isDue = false
+  #cancelTimer: (() => void) | undefined
+
+  constructor(section: SectionKey, ports: BatchPorts) {
+    this.#section = section
+    this.#ports = ports
+  }
+
+  get isBusy(): boolean {
+    return this.#writing !== undefined || this.#queued.size > 0
+  }
+
+  /** One batch is being written, and the next is full. Wait for `room` before adding many more. */
+  get isFull(): boolean {
+    return this.#queued.size >= FULL_BATCH
+  }
+
+  /** Whether the row at a path is about to be replaced or removed. */
+  has(path: string): boolean {
+    return this.#queued.has(path) || this.#writing?.changes.has(path) === true
+  }
+
+  set(path: string, change: RowChange): void {
+    this.#queued.set(path, change)
+    if (this.isFull) this.flush()
+    else this.#schedule()
+  }
+
+  /** Writes what is queued as soon as possible. */
+  flush(): void {
+    this.#isDue = this.#queued.size > 0
+    if (!this.#isDue || this.#writing !== undefined) return
+    this.#cancelTimer?.()
+    this.#cancelTimer = undefined
+    this.#isDue = false
+    const changes = this.#queued
+    this.#queued = new Map()
+    this.#last = { at: this.#ports.clock.timers.uptime(), size: changes.size }
+    this.#writing = { changes, ended: this.#write(changes) }
+  }
+
+  async room(): Promise<void> {
+    while (this.isFull) await this.#writing?.ended
+  }
+
+  /** Resolves when everything that was queued before the call is written. */
+  async flushed(): Promise<void> {
+    const hasNext = this.#writing !== undefined && this.#queued.size > 0
+    this.flush()
+    await this.#writing?.ended
+    if (hasNext) await this.#writing?.ended
+  }
+
+  async #write(changes: Map<string, RowChange>): Promise<void> {
+    const added = [...changes.values()].flatMap(({ row }) => row ?? [])
+    const removed = [...changes].flatMap(([path, { row }]) => (row === undefined ? path : []))
+    const [result] = await Promise.allSettled([this.#ports.index.write(this.#section, added, removed)])
+    const error = result.status === 'rejected' ? result.reason : undefined
+    let id = result.status === 'fulfilled' ? result.value : undefined
+    this.#writing = undefined
+    for (const { row, done } of changes.values()) done?.(row && id !== undefined ? id++ : undefined, error)
+    if (this.#isDue) this.flush()
+    else this.#schedule()
+    this.#ports.onWritten(changes, error)
+  }
+
+  #schedule(): void {
+    if (this.#cancelTimer !== undefined || this.#writing !== undefined || this.#queued.size === 0) return
+    const { timers } = this.#ports.clock
+    const dueAt = this.#last.at + (this.#last.size > LARGE_BATCH ? WAIT_MS.large : WAIT_MS.next)
+    this.#cancelTimer = timers.after(
+      Math.max(WAIT_MS.first, dueAt - timers.uptime()),
+      () => this.flush(),
+      KEEP_ALIVE
+    )
+  }
+}

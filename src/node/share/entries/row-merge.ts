@@ -1,0 +1,81 @@
+/**
+ * Merges what is on disk with the rows of a share: at a first scan, a restart and a watcher event alike, and for reshares.
+ *
+ * A caller reports each file that it finds. What it has not reported when it calls `end` is gone.
+ */
+import { setImmediate as yieldToOthers } from 'node:timers/promises'
+import type { FileRow } from '../../library/ports.ts'
+import { isUnderAny, type KnownFile, type ShareFiles } from '../share-files.ts'
+import { SeenRows } from './seen-rows.ts'
+import type { ShareEntries } from './share-entries.ts'
+
+export class RowMerge {
+  readonly #files: ShareFiles
+  readonly #entries: ShareEntries
+  readonly #seen = new SeenRows()
+  readonly #unsure = new Set<string>()
+
+  constructor(files: ShareFiles, entries: ShareEntries) {
+    this.#files = files
+    this.#entries = entries
+  }
+
+  /** The file of a row is as the row describes it. */
+  keepRow({ id }: Pick<FileRow, 'id'>): void {
+    this.#seen.add(id)
+  }
+
+  /** A file without a row was found, also again. The row that it gets counts as seen. */
+  keep(known: KnownFile): void {
+    known.merge = this
+  }
+
+  /** Nothing can be said now about what is at and below a path. Its rows stay, unless they are in doubt. */
+  keepBelow(path: string): void {
+    if (this.#entries.oldRows.isShown) this.#unsure.add(path)
+  }
+
+  isUnsure(path: string): boolean {
+    return isUnderAny(path, this.#unsure)
+  }
+
+  /** Whether `end` would remove anything. @param scope - the paths that were scanned; the empty path means everything */
+  async hasUnseen(scope: ReadonlySet<string>): Promise<boolean> {
+    if (this.#unseenFiles(scope).length > 0) return true
+    for await (const rows of this.#unseenRows(scope)) if (rows.length > 0) return true
+    return false
+  }
+
+  /** It stops early if `signal` aborts. */
+  async end(scope: ReadonlySet<string>, signal: AbortSignal): Promise<void> {
+    for (const known of this.#unseenFiles(scope)) this.#entries.remove(known)
+    for await (const rows of this.#unseenRows(scope)) {
+      if (signal.aborted) return
+      // Asked again, because a file may have been found since they were read.
+      for (const row of rows) if (this.#isUnseen(row)) this.#entries.removeRow(row)
+      await this.#entries.rows.room()
+    }
+    // Rows that are in doubt must be gone before the others are shown.
+    if (!this.#entries.oldRows.isShown) await this.#entries.rows.flushed()
+  }
+
+  #unseenFiles(scope: ReadonlySet<string>): KnownFile[] {
+    const isGone = ({ path, merge }: KnownFile): boolean =>
+      merge !== this && isUnderAny(path, scope) && !this.isUnsure(path)
+    return [...this.#files.values()].filter(isGone)
+  }
+
+  async *#unseenRows(scope: ReadonlySet<string>): AsyncGenerator<FileRow[]> {
+    let groups = 0
+    for (const path of scope.has('') ? [''] : scope)
+      for (const rows of this.#entries.rowsBelow(path, id => this.#seen.has(id))) {
+        yield rows.filter(row => this.#isUnseen(row))
+        if (++groups % 16 === 0) await yieldToOthers()
+      }
+  }
+
+  #isUnseen({ id, path }: FileRow): boolean {
+    const isChanging = this.#files.get(path) !== undefined || this.#entries.rows.has(path)
+    return !isChanging && !this.#seen.has(id) && !this.isUnsure(path)
+  }
+}

@@ -1,0 +1,149 @@
+import assert from 'node:assert/strict'
+import { existsSync } from 'node:fs'
+import { mkdir, readdir, stat } from 'node:fs/promises'
+import { DatabaseSync } from 'node:sqlite'
+import { stampOf } from '../../../src/node/holdings/stamp.ts'
+import type { FileFacts } from '../../../src/node/share/share-ports.ts'
+import { BLOCK_BYTES } from '../../../src/wire/limits.ts'
+import { requires } from '../../support/platform.ts'
+import { zeroManifest } from '../../unit/content/files.ts'
+import { temporaryFolder } from '../files/temporary.ts'
+import { openIndex, rowOf, sectionOf } from '../index-fixture.ts'
+
+const HOUR = 60 * 60_000
+const small = zeroManifest(5)
+const large = zeroManifest(2 * BLOCK_BYTES)
+const smallFile: FileFacts = {
+  absolute: '/s/small',
+  size: 5,
+  mtimeNs: 1_753_000_000_123_456_789n,
+  inode: 2n ** 63n + 7n,
+  birthtimeNs: 7n,
+  status: '1 a'
+}
+const largeFile: FileFacts = {
+  absolute: '/s/large',
+  size: 2 * BLOCK_BYTES,
+  mtimeNs: 1n,
+  inode: 8n,
+  birthtimeNs: 8n,
+  status: '2 a'
+}
+
+const section = sectionOf('s')
+
+async function filled(...options: Parameters<typeof openIndex>) {
+  const index = openIndex(...options)
+  await index.write(
+    section,
+    [
+      rowOf(section, 'small', { file: smallFile, cid: small.root }),
+      rowOf(section, 'large', { file: largeFile, cid: large.root, digests: large.digests })
+    ],
+    []
+  )
+  return index
+}
+
+describe('The hashes in the file index', () => {
+  it('are readable only by their user', async function () {
+    requires(this, 'POSIX file modes')
+    await using folder = await temporaryFolder()
+    await using _ = await filled(folder.join('data/files.db'))
+    const names = await readdir(folder.join('data'))
+    assert.ok(names.length > 1, `${names}`)
+    for (const name of names) assert.equal((await stat(folder.join('data', name))).mode & 0o777, 0o600, name)
+  })
+
+  it('survive a restart', async () => {
+    await using folder = await temporaryFolder()
+    await (await filled(folder.join('files.db'))).close()
+    await using index = openIndex(folder.join('files.db'))
+    assert.deepEqual([index.find(smallFile), index.find(largeFile)], [small.root, large.root])
+    assert.deepEqual(Buffer.from(index.digests(smallFile)!), Buffer.from(small.digests))
+    assert.deepEqual(Buffer.from(index.digests(largeFile)!), Buffer.from(large.digests))
+    assert.deepEqual(index.locate(large.digest(0)), [{ cid: large.root, block: 0 }])
+  })
+
+  const changes: Array<Partial<FileFacts>> = [
+    { size: 6 },
+    { mtimeNs: smallFile.mtimeNs + 1n },
+    { inode: 9n },
+    { birthtimeNs: 1n },
+    { status: '3 a' }
+  ]
+  for (const change of changes)
+    it(`do not apply to a file with another ${Object.keys(change)[0]}`, async () => {
+      await using index = await filled()
+      assert.equal(index.recall({ ...smallFile, ...change }), undefined)
+    })
+
+  it('apply to a file whose permissions have changed', async () => {
+    await using index = await filled()
+    assert.equal(index.find({ ...smallFile, status: '3 b' }), small.root)
+  })
+
+  it('follow a renamed file, also when its row is removed first, but are uncertain if its ctime has changed', async () => {
+    await using index = await filled()
+    await index.write(section, [], ['large'])
+    const renamed = { ...largeFile, absolute: '/s/other' }
+    assert.equal(index.find(renamed), large.root)
+    assert.equal(index.find({ ...renamed, status: '3 a' }), undefined)
+    assert.equal(index.recall({ ...renamed, status: '3 a' })?.cid, large.root)
+    assert.deepEqual([index.lastAt('/s/large'), index.lastAt('/s/never')], [large.root, undefined])
+  })
+
+  it('never pass to another path on a disk that renumbers files', async () => {
+    await using index = openIndex()
+    const file = { ...smallFile, isRenumbered: true } as const
+    await index.write(section, [rowOf(section, 'small', { file, cid: small.root })], [])
+    assert.equal(index.find({ ...file, inode: 99n }), small.root)
+    assert.equal(index.recall({ ...file, absolute: '/s/twin' }), undefined)
+  })
+
+  it('are forgotten a day after their row, unless something still needs them', async () => {
+    let now = 0
+    await using index = await filled(undefined, { now: () => now })
+    await index.write(section, [], ['small', 'large'])
+    await index.prune(() => false)
+    assert.equal(index.find(largeFile), large.root)
+    now = 25 * HOUR
+    await index.prune(absolute => absolute === smallFile.absolute)
+    assert.deepEqual([index.find(smallFile), index.find(largeFile)], [small.root, undefined])
+    assert.deepEqual([index.locate(large.digest(0)), index.digestsOf(large.root)], [[], undefined])
+  })
+
+  it('are stored on a network disk, which has no shared memory', async () => {
+    await using folder = await temporaryFolder()
+    await mkdir(folder.join('files.db-shm'))
+    await (await filled(folder.join('files.db'), { onNetwork: true })).close()
+    await using index = openIndex(folder.join('files.db'), { onNetwork: true })
+    assert.equal(index.find(smallFile), small.root)
+  })
+
+  it('start again when the database is damaged, which is set aside', async () => {
+    await using folder = await temporaryFolder()
+    const path = await folder.write('files.db', 'this is no database'.repeat(300))
+    const aside: string[] = []
+    await using index = await filled(path, { onCorrupt: moved => aside.push(moved) })
+    assert.deepEqual([index.find(smallFile), aside], [small.root, [`${path}.corrupt-1`]])
+  })
+
+  it('are imported from the cache of a release, which is then deleted', async () => {
+    await using folder = await temporaryFolder()
+    {
+      using released = new DatabaseSync(folder.join('hashes.db'))
+      released.exec(
+        'create table file (path text primary key, stamp text, root text, digests blob, gone_at integer)'
+      )
+      const insert = released.prepare('insert into file values (?, ?, ?, ?, null)')
+      insert.run(smallFile.absolute, stampOf(smallFile), small.root, null)
+      insert.run(largeFile.absolute, stampOf(largeFile), large.root, large.digests)
+    }
+    await using index = openIndex(folder.join('files.db'))
+    await index.importFrom(folder.path)
+    assert.equal(index.find(smallFile), small.root)
+    assert.deepEqual(Buffer.from(index.digests(largeFile)!), Buffer.from(large.digests))
+    assert.equal(existsSync(folder.join('hashes.db')), false)
+  })
+})
