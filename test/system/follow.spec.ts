@@ -17,7 +17,7 @@ import {
 import { join, relative } from 'node:path'
 import { mock } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
-import { ShardTree } from '../../src/content/shard-tree.ts'
+import { IndexReader } from '../../src/adapters/sqlite/files/index-reader.ts'
 import type { RunningNode } from '../../src/daemon.ts'
 import type { Audience, Follow } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -415,20 +415,18 @@ describe('A followed folder', function () {
     await becomes()
   })
 
-  it('does not make the author encode all shards of a large folder for one change', async () => {
+  it('does not make the author read all shards of a large folder for one change', async () => {
     const nameOf = (i: number) => `${i}`.padEnd(150, 'x')
     await follow(Object.fromEntries(Array.from({ length: 1_400 }, (_, i) => [nameOf(i), `${i}`])))
-    const [all, single] = [
-      mock.method(ShardTree.prototype, 'nodes'),
-      mock.method(ShardTree.prototype, 'node')
-    ]
+    const nodes = mock.method(IndexReader.prototype, 'nodes')
     try {
       await writeTree(original, { [nameOf(7)]: 'changed' })
       await eventually(
         async () => assert.equal(await readFile(join(copy, nameOf(7)), 'utf8'), 'changed'),
         SOON
       )
-      assert.deepEqual([all.mock.callCount(), single.mock.callCount() > 0], [0, true])
+      const asksForOne = nodes.mock.calls.map(call => call.arguments[2] !== undefined)
+      assert.deepEqual(new Set(asksForOne), new Set([true]))
     } finally {
       mock.restoreAll()
     }

@@ -134,7 +134,7 @@ export class Originals {
     })
     if (root.kind === 'folder') this.#refusePaused(path)
     const served = await own.find(cid, self)
-    if (served === undefined && this.isEmptyShare(path))
+    if (this.isEmptyShare(path))
       throw badInput(
         'path',
         `${given} contains no files that can be shared; see: p2pnode share --dry-run PATH`

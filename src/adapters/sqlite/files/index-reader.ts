@@ -196,7 +196,7 @@ export class IndexReader {
 
   *foldersWithCid(cid: string): Generator<FolderMatch> {
     const rows = this.select<[number, string, number]>(
-      `select section, path, dag_size from folder where id in (select min(id) from folder where cid = ?1 group by section) and files > 0
+      `select section, path, dag_size from folder where id in (select min(id) from folder where cid = ?1 group by section)
         union all select section, path, earlier_dag_size from folder where earlier = ?1 and cid is not null`,
       cid
     )
