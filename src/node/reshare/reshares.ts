@@ -59,8 +59,10 @@ export class Reshares {
     const { real } = root
     const resolved = (file: string): string => (real === path ? file : join(real, relative(path, file)))
     const fetched = files.map(file => ({ ...file, placed: resolved(file.placed) }))
-    // A follower's files give the author's cid by themselves, unless one had to be renamed.
-    const needsNodes = copy.isFolder && (copy.follow === undefined || placed.renamed(copy.id, 1).length > 0)
+    // A follower's files give the author's cid by themselves, unless one had to be renamed or saved next to an edit.
+    const hasOtherNames = (): boolean =>
+      placed.renamed(copy.id, 1).length + placed.withState(copy.id, ['conflict'], 1).length > 0
+    const needsNodes = copy.isFolder && (copy.follow === undefined || hasOtherNames())
     const arrival: Arrival = {
       real,
       isUpdate,
