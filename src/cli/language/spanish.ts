@@ -159,7 +159,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   '{}. To share it, add --yes. To list the files, run: {}':
     '{}. Para compartirla, añade --yes. Para ver los archivos, ejecuta: {}',
   'more than {}': 'más de {}',
-  'new audience of {}; access is granted to: {}; access ends for: {}':
+  'new audience for {}; access is granted to: {}; access ends for: {}':
     'nuevo público de {}; se da acceso a: {}; se retira el acceso a: {}',
   nobody: 'nadie',
   'everyone else': 'todos los demás',
