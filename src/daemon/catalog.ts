@@ -60,7 +60,6 @@ export async function openCatalog(
     }
   })
   const others = new SqliteEntryStore(inData('others.db'), {
-    durable: false,
     onNetwork,
     onCorrupt(path, err) {
       context.onCorrupt(path, err)

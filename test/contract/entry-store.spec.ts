@@ -397,7 +397,7 @@ entryStoreContract(
   'SqliteEntryStore',
   () => {
     folder ??= mkdtempSync(join(tmpdir(), 'p2pnode-store-'))
-    const store = new SqliteEntryStore(join(folder, `${opened.length}.db`), { durable: false, tidy: false })
+    const store = new SqliteEntryStore(join(folder, `${opened.length}.db`), { tidy: false })
     opened.push(store)
     return store
   },

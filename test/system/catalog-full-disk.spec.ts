@@ -5,6 +5,7 @@ import assert from 'node:assert/strict'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { mock } from 'node:test'
 import { SqliteEntryStore } from '../../src/adapters/sqlite/index.ts'
 import { offersOf } from '../contract/entry-store.ts'
 import { SmallDisk, whyNoDisks } from '../network/torture-disk.ts'
@@ -36,12 +37,14 @@ describe('The catalogue on a full disk', () => {
       assert.equal(found('late39'), 100)
 
       await disk.heal()
-      await store.close()
+      const later = performance.now() + 60_000
+      const clock = mock.method(performance, 'now', () => later)
+      store.putPage(ANA, 'after', entries(100, 'after'))
+      clock.mock.restore()
       assert.equal(store.trouble, undefined)
-      const again = new SqliteEntryStore(path)
-      assert.equal(again.count(), 4_100)
-      assert.equal(again.page(ANA, 'page 39')?.length, 100)
-      await again.close()
+      assert.equal(store.count(), 4_200)
+      assert.equal(store.page(ANA, 'page 39')?.length, 100)
+      await store.close()
     } finally {
       await rm(folder, { recursive: true, force: true })
     }

@@ -12,8 +12,6 @@ const MIGRATIONS = join(import.meta.dirname, 'migrations')
 const SETTINGS = 'pragma wal_autocheckpoint = 4096; pragma cache_size = -8000'
 
 export interface OpenOptions {
-  /** Survive a power cut. False for a database that is recreated at every start. */
-  durable: boolean
   /** The file is on a network disk. */
   onNetwork?: boolean | undefined
   /** How long a write waits for another writer, ms. */
@@ -21,14 +19,14 @@ export interface OpenOptions {
 }
 
 export function entryDatabase(
-  path: string | undefined,
-  { durable, onNetwork, busyMs }: OpenOptions,
+  path: string,
+  { onNetwork, busyMs }: OpenOptions,
   onOpen?: (connection: DatabaseSync) => void
 ): DatabaseFile {
   const names = readdirSync(MIGRATIONS).filter(name => name.endsWith('.sql'))
   return new DatabaseFile(path, {
     migrations: names.sort().map(migration),
-    synchronous: durable ? 'normal' : 'off',
+    synchronous: 'off',
     isShared: true,
     lacksSharedMemory: onNetwork,
     busyMs,

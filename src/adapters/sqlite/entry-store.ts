@@ -27,7 +27,7 @@ import {
 import { NodeError } from '../../node/api/errors.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { candidates, rowsOf } from './candidates.ts'
-import { deleteDatabase, isDamage, isDiskTrouble, isUnusable } from './database.ts'
+import { deleteDatabase, isDamage, isDiskTrouble } from './database.ts'
 import type { DatabaseFile } from './database-file.ts'
 import { entryDatabase } from './entry-database.ts'
 import { idsOf, Maintenance } from './maintenance.ts'
@@ -40,8 +40,6 @@ import { type EntryRow, entryOf, prepareStatements, type Statements } from './st
 const RETRY_MS = 60_000
 
 export interface SqliteEntryStoreOptions {
-  /** False: begun anew at every start, and not made to survive a power cut. */
-  durable?: boolean
   /** The file lies on a network disk. */
   onNetwork?: boolean
   /** False: nobody tidies up, for tests that do it themselves. */
@@ -68,8 +66,8 @@ export class SqliteEntryStore implements EntryStore {
   #sql!: Statements
   #pages = new PageIndex()
   #writer!: PageWriter
-  /** Entries of dropped pages that may still be in the index, by page; those of earlier runs together. */
-  #gone = new Map<number | 'earlier', number>()
+  /** Entries of dropped pages that may still be in the index, by page. */
+  #gone = new Map<number, number>()
   /** What is written together. */
   #batch: Change[] | undefined
   /** When to try the disk again, while there is only a copy in memory. */
@@ -78,22 +76,17 @@ export class SqliteEntryStore implements EntryStore {
   /** Prefix of cursors. It changes whenever row ids may be reused. */
   #run = ''
 
-  /** For a few entries that need not outlast the process. */
-  static inMemory(): SqliteEntryStore {
-    return new SqliteEntryStore(undefined)
-  }
-
-  /** Opens the database, or makes it. @throws NodeError `disk` when it is neither damaged nor can be opened */
-  constructor(path: string | undefined, options: SqliteEntryStoreOptions = {}) {
-    const { durable = true, onNetwork, busyMs } = options
-    const opening = { durable, onNetwork, busyMs }
-    this.#options = { ...options, durable }
+  /** Makes an empty database, and deletes it at `close`. @throws NodeError `disk` when it cannot be opened */
+  constructor(path: string, options: SqliteEntryStoreOptions = {}) {
+    const { onNetwork, busyMs } = options
+    const opening = { onNetwork, busyMs }
+    this.#options = options
     this.#file = entryDatabase(path, opening, connection => this.#load(connection))
-    if (path !== undefined && options.tidy !== false)
+    if (options.tidy !== false)
       this.#schedule = new MaintenanceSchedule({ path, opening, onSwept: page => this.#gone.delete(page) })
     // Left by a node that ended while it returned to the disk.
-    if (!this.#file.path.startsWith('file:')) rmSync(`${path}-draft`, { force: true })
-    if (!durable) deleteDatabase(this.#file.path)
+    rmSync(`${path}-draft`, { force: true })
+    deleteDatabase(path)
     try {
       this.#database = this.#file.connection
     } catch (cause) {
@@ -102,17 +95,15 @@ export class SqliteEntryStore implements EntryStore {
           { code: 'disk', message: `cannot open ${path}: ${(cause as Error).message}` },
           { cause }
         )
-      if (!isUnusable(cause)) throw cause
-      this.#beginAnew(cause)
+      throw cause
     }
   }
 
   async close(): Promise<void> {
     await this.#schedule?.stop()
     if (!this.#database.isOpen) return
-    if (this.#file.isInMemory && this.#options.durable) this.#returnToDisk()
     this.#file.close()
-    if (!this.#options.durable) deleteDatabase(this.#file.path)
+    deleteDatabase(this.#file.path)
   }
 
   putPage(provider: PeerKey, hash: string, entries: readonly Entry[]): void {
@@ -315,8 +306,6 @@ export class SqliteEntryStore implements EntryStore {
     this.#retryAt = undefined
     this.#trouble = undefined
     this.#gone.clear()
-    const earlier = sql.goneEntries.get()?.n as number
-    if (earlier > 0) this.#gone.set('earlier', earlier)
   }
 
   #beginAnew(error: unknown): void {

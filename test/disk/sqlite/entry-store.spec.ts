@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import {
   closeSync,
-  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -35,7 +34,7 @@ describe('SqliteEntryStore', () => {
 
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'p2pnode-sqlite-'))
-    path = join(folder, 'catalogue.db')
+    path = join(folder, 'others.db')
     stores = []
   })
 
@@ -60,65 +59,19 @@ describe('SqliteEntryStore', () => {
     return row.n
   }
 
-  it('has everything again when it is opened again', async () => {
-    const first = open()
-    const page = [entry('red apple'), entry('green pear', { mime: 'video/mp4', size: 2 ** 40 })]
-    first.putPage('ana', '01', page)
-    const facts = first.facts('ana')
-    await first.close()
-    const again = open()
-    assert.deepEqual(again.page('ana', '01'), page)
-    assert.deepEqual(again.facts('ana'), facts)
-    assert.deepEqual(find(again, 'pear mime:video'), ['green pear'])
-    assert.equal(again.count('ana'), 2)
-  })
-
-  it('brings a database of the first version up to date, with all that is in it', async () => {
-    const first = open()
-    first.putPage('ana', '01', [entry('red apple'), entry('green pear')])
-    await first.close()
-    const database = new DatabaseSync(path)
-    database.exec(
-      'drop index entry_by_entry; drop index page_by_provider; create index entry_by_cid on entry (cid); pragma user_version = 1; delete from entry_words'
-    )
-    database.close()
-    const again = open()
-    assert.equal(again.byCid(entry('green pear').cid).length, 1)
-    assert.equal(rows("select count(*) as n from sqlite_schema where name = 'entry_by_entry'"), 1)
-    assert.deepEqual(find(again, 'pear'), ['green pear'])
-    assert.equal(rows('select user_version as n from pragma_user_version'), 5)
-  })
-
-  it('drops the indexes by size and time from a database of version 4, and still filters by both', async () => {
-    const first = open()
-    first.putPage('ana', '01', [entry('large', { size: 2_000_000 }), entry('new', { modified: NOW })])
-    await first.close()
-    const database = new DatabaseSync(path)
-    database.exec(
-      'create index entry_by_size on entry (size); create index entry_by_time on entry (modified); pragma user_version = 4'
-    )
-    database.close()
-    const again = open()
-    assert.deepEqual([find(again, 'size:>1MB'), find(again, 'newer:1d')], [['large'], ['new']])
-    assert.equal(
-      rows("select count(*) n from sqlite_schema where name in ('entry_by_size', 'entry_by_time')"),
-      0
-    )
-  })
-
   it('ignores a cursor of an earlier run', async () => {
     const first = open()
     first.putPage('ana', '01', entries(3, 'apple'))
     const { cursor } = first.search(parseQuery('apple', NOW), { limit: 2 })
     await first.close()
-    assert.equal([...stepsOf(open(), 'apple', { limit: 9, cursor })].flat().length, 3)
+    const again = open()
+    again.putPage('ana', '01', entries(3, 'apple'))
+    assert.equal([...stepsOf(again, 'apple', { limit: 9, cursor })].flat().length, 3)
   })
 
-  it('reports a search that cannot read the disk as failed, also among other stores', async () => {
-    const first = open()
-    first.putPage('ana', '01', entries(250, 'apple'))
-    await first.close()
+  it('reports a search that cannot read the disk as failed, also among other stores', () => {
     const [own, others] = [open(), new MemoryEntryStore()]
+    own.putPage('ana', '01', entries(250, 'apple'))
     others.putPage('bob', '01', [entry('apple')])
     damageRows()
     const all = new AllEntries({ self: 'ana', own, others })
@@ -128,25 +81,28 @@ describe('SqliteEntryStore', () => {
     })
   })
 
-  it('counts an entry once after a start that is listed in the page it came from, too', async () => {
-    const first = open()
+  it('counts an entry once after a move to memory that is listed in the page it came from, too', () => {
+    const store = open()
     const page = entries(3, 'apple')
-    first.putPage('ana', 'waiting 1', page)
-    first.putPage('ana', '01', page.slice(1))
-    assert.equal(first.count('ana'), 3)
-    await first.close()
-    const again = open()
-    assert.equal(again.count('ana'), 3)
-    again.dropPage('ana', 'waiting 1')
-    assert.equal(again.count('ana'), 2)
+    store.putPage('ana', 'waiting 1', page)
+    store.putPage('ana', '01', page.slice(1))
+    assert.equal(store.count('ana'), 3)
+    const blocker = lock()
+    store.putPage('bob', '01', [entry('pear')])
+    blocker.close()
+    assert.ok(store.trouble)
+    assert.equal(store.count('ana'), 3)
+    store.dropPage('ana', 'waiting 1')
+    assert.equal(store.count('ana'), 2)
   })
 
-  it('has nothing again when it is not durable', async () => {
-    const first = open({ durable: false })
+  it('deletes its file at the end, and one that it finds at the start', async () => {
+    const first = open()
     first.putPage('ana', '01', [entry('apple')])
     await first.close()
     assert.equal(existsSync(path), false)
-    assert.equal(open({ durable: false }).count(), 0)
+    writeFileSync(path, 'this is no database '.repeat(500))
+    assert.equal(open({ onCorrupt: aside => assert.fail(aside) }).count(), 0)
   })
 
   it('deletes entries of dropped pages later, and never one that moved to another page', () => {
@@ -157,7 +113,7 @@ describe('SqliteEntryStore', () => {
     store.dropPage('ana', '01')
     assert.equal(rows('select count(*) as n from entry'), 201)
     assert.equal(rows('select sum(count) as n from page where gone = 1'), 200)
-    const database = entryDatabase(path, { durable: true }).connection
+    const database = entryDatabase(path, {}).connection
     const swept: number[] = []
     const maintenance = new Maintenance(database, page => swept.push(page))
     while (maintenance.sweep() || maintenance.merge()) {
@@ -192,40 +148,22 @@ describe('SqliteEntryStore', () => {
     assert.ok(mib < 24, `${mib} MiB`)
   })
 
-  it('works on a network disk, where connections share no memory, also with what it wrote elsewhere', async () => {
-    const before = open()
-    before.putPage('ana', '01', entries(3, 'before'))
-    // As if the machine had stopped: what was written is still in the log.
-    for (const suffix of ['', '-wal']) cpSync(path + suffix, `${path}.copy${suffix}`)
-    path += '.copy'
-    // Nothing can be shared in a folder.
-    mkdirSync(`${path}-shm`)
+  it('works on a network disk, where connections share no memory', async () => {
     const store = open({ onNetwork: true, tidy: true, onTrouble: error => assert.fail(error as Error) })
+    store.putPage('ana', '01', entries(3, 'before'))
     store.putPage('ana', '02', entries(300, 'after'))
     store.dropPage('ana', '02')
     store.putPage('ana', '03', entries(4, 'last'))
     await eventually(() => assert.equal(rows("select count(*) n from page where hash = '02'"), 0))
     assert.equal(find(store, 'before').length, 3)
-    await store.close()
-    assert.equal(open({ onNetwork: true }).count('ana'), 7)
+    assert.equal(store.count('ana'), 7)
+    assert.equal(existsSync(`${path}-shm`), false)
   })
 
-  it('sets a damaged file aside, says where, and begins anew', () => {
-    writeFileSync(path, 'this is no database '.repeat(500))
+  it('begins anew when damage shows in the middle of a change, with that change in it', () => {
     const told: string[] = []
     const store = open({ onCorrupt: aside => told.push(aside) })
-    store.putPage('ana', '01', [entry('apple')])
-    assert.deepEqual(find(store, 'apple'), ['apple'])
-    assert.deepEqual(told, [`${path}.corrupt-1`])
-    assert.ok(existsSync(`${path}.corrupt-1`))
-  })
-
-  it('begins anew when damage shows in the middle of a change, with that change in it', async () => {
-    const first = open()
-    for (let page = 0; page < 20; page++) first.putPage('ana', `${page}`, entries(250, `apple ${page}`))
-    await first.close()
-    const told: string[] = []
-    const store = open({ onCorrupt: aside => told.push(aside) })
+    for (let page = 0; page < 20; page++) store.putPage('ana', `${page}`, entries(250, `apple ${page}`))
     damageRows()
     store.batch(() => {
       store.putPage('ana', 'new', [entry('green pear')])
@@ -235,9 +173,8 @@ describe('SqliteEntryStore', () => {
     assert.deepEqual(told, [`${path}.corrupt-1`])
     assert.deepEqual(find(store, 'pear').sort(), ['green pear', 'yellow pear'])
     store.putPage('ana', 'last', [entry('red apple')])
-    await store.close()
-    assert.deepEqual(find(open(), 'apple'), ['red apple'])
-    assert.deepEqual(find(open(), 'pear').sort(), ['green pear', 'yellow pear'])
+    assert.deepEqual(find(store, 'apple'), ['red apple'])
+    assert.equal(rows('select count(*) as n from entry'), 3)
   })
 
   it('counts sizes that are too large to add up, also when the disk makes trouble', () => {
@@ -252,7 +189,7 @@ describe('SqliteEntryStore', () => {
   })
 
   it('finds all of thousands that have both the words and the size @slow', () => {
-    const store = open({ durable: false })
+    const store = open()
     store.batch(() => {
       for (let page = 0; page < 50; page++)
         store.putPage('ana', `${page}`, manyOf('img', page, { size: page < 8 ? 2_000_000 : 10 }))
@@ -263,7 +200,7 @@ describe('SqliteEntryStore', () => {
 
   it('looks at the candidates of a query one by one, never at all entries', () => {
     open()
-    const database = entryDatabase(path, { durable: true }).connection
+    const database = entryDatabase(path, {}).connection
     const { ids, idsByCid, idsByWords, fitting } = prepareStatements(database)
     const lookups = [ids, idsByCid, idsByWords, fitting].map(({ sourceSQL }) =>
       database
@@ -291,18 +228,8 @@ describe('SqliteEntryStore', () => {
     assert.equal(rows('select count(*) as n from provider'), 1_000)
   })
 
-  it('sets tables aside that are not its own', () => {
-    const database = new DatabaseSync(path)
-    database.exec('create table entry (x); pragma user_version = 1')
-    database.close()
-    const told: string[] = []
-    const store = open({ onCorrupt: aside => told.push(aside) })
-    assert.equal(store.count(), 0)
-    assert.deepEqual(told, [`${path}.corrupt-1`])
-  })
-
   it('says which file it cannot open', () => {
-    mkdirSync(path)
+    mkdirSync(`${path}-journal`)
     const message = `cannot open ${path}: unable to open database file`
     assert.throws(() => open(), { name: 'NodeError', message, fault: { code: 'disk', message } })
   })
@@ -325,16 +252,6 @@ describe('SqliteEntryStore', () => {
     assert.equal(troubles.length, 1)
     blocker.close()
     assert.equal(store.facts('ana').length, 0)
-  })
-
-  it('writes at the end what the disk did not take before', async () => {
-    const store = open()
-    const blocker = lock()
-    store.putPage('ana', '01', [entry('red apple')])
-    blocker.close()
-    assert.deepEqual(find(store, 'apple'), ['red apple'])
-    await store.close()
-    assert.deepEqual(find(open(), 'apple'), ['red apple'])
   })
 
   it('goes back to the disk a minute after the trouble, with all that came meanwhile', () => {
@@ -360,6 +277,8 @@ describe('SqliteEntryStore', () => {
   /** Overwrites where the entries are, while the file is open. */
   function damageRows(): void {
     const database = new DatabaseSync(path)
+    // Empties the log, which also makes the store drop its cache.
+    database.exec('pragma wal_checkpoint(truncate)')
     const found = database.prepare("select pageno from dbstat where name = 'entry' and pagetype = 'leaf'")
     const numbers = found.all().map(row => row.pageno as number)
     database.close()

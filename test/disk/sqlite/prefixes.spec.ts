@@ -19,7 +19,7 @@ describe('Prefix queries in SQLite', function () {
     const store = new SqliteEntryStore(ADDRESS, { tidy: false })
     await using _ = { [Symbol.asyncDispose]: () => store.close() }
     store.putPage('ana', 'page', all)
-    using database = entryDatabase(ADDRESS, { durable: false }).connection
+    using database = entryDatabase(ADDRESS, {}).connection
     assert.deepEqual(
       Object.fromEntries(cheapPrefixes(prepareStatements(database), ['trav*', 'tra*', 'img*'])),
       {
