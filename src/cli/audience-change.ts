@@ -71,6 +71,6 @@ async function confirm({ world, out }: Context, summary: string): Promise<void> 
     new CliError('bad-input', message, { field: 'path', reason: 'already-shared' })
   if (world.stdin.isTTY !== true || out.json)
     throw refusal(t`${summary}. Nothing was changed; to confirm, add --yes`)
-  world.stderr.write(`${summary}\nchange the audience? [y/N] `)
+  world.stderr.write(`${summary}\n${t('change the audience?')} [y/N] `)
   if (!/^y(es)?$/i.test((await nextLine(world)).trim())) throw refusal(t`the audience was not changed`)
 }

@@ -164,6 +164,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   nobody: 'nadie',
   'everyone else': 'todos los demás',
   '{}. Nothing was changed; to confirm, add --yes': '{}. No se ha cambiado nada; para confirmar, añade --yes',
+  'change the audience?': '¿cambiar el público?',
   'the audience was not changed': 'no se ha cambiado el público',
   '--with-secrets has no effect on an existing share': '--with-secrets no afecta a lo que ya se comparte',
 
