@@ -12,7 +12,6 @@ execFileSync(process.execPath, ['node_modules/typescript/bin/tsc', '-p', 'tsconf
   stdio: 'inherit'
 })
 cpSync('src/wire/generated', 'dist/wire/generated', { recursive: true })
-cpSync('src/adapters/sqlite/migrations', 'dist/adapters/sqlite/migrations', { recursive: true })
 
 const { metafile } = await build({
   entryPoints: ['src/cli/main.ts', ...globSync('src/**/*-worker.ts')],
@@ -38,7 +37,6 @@ const { metafile } = await build({
   metafile: true,
   logLevel: 'warning'
 })
-cpSync('src/adapters/sqlite/migrations', 'dist/program/migrations', { recursive: true })
 writeFileSync('dist/program/LICENSES.txt', licences(Object.keys(metafile.inputs)))
 
 const { buildProgram } = await import('../dist/cli/program.js')

@@ -21,11 +21,9 @@ const BUSY_MS = 2_000
 const ROLLBACK_JOURNAL =
   'pragma locking_mode = exclusive; pragma journal_mode = truncate; pragma locking_mode = normal'
 
-export type Migration = string | ((connection: DatabaseSync) => void)
-
 export interface DatabaseOptions {
   /** The element at index N upgrades `user_version` N. Each runs in its own transaction. */
-  migrations: readonly Migration[]
+  migrations: readonly string[]
   /** `full`: every commit survives a power cut. `normal`: the latest may be lost. `off`: the file may be damaged. */
   synchronous: 'full' | 'normal' | 'off'
   /** Other connections may use the file. This needs shared memory, which a network disk or a full disk may lack. */
@@ -190,8 +188,7 @@ export class DatabaseFile implements Disposable {
     const version = connection.prepare('pragma user_version').get()?.user_version as number
     for (const [from, migration] of migrations.entries().drop(version))
       inTransaction(connection, () => {
-        if (typeof migration === 'string') connection.exec(migration)
-        else migration(connection)
+        connection.exec(migration)
         connection.exec(`pragma user_version = ${from + 1}`)
       })
     onOpen?.(connection)

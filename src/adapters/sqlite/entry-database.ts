@@ -1,13 +1,58 @@
 /**
  * The database of an entry store, as the store and the maintenance thread open it.
  */
-import { readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import type { DatabaseSync } from 'node:sqlite'
-import { DatabaseFile, type Migration } from './database-file.ts'
-import { rowWords } from './row-words.ts'
+import { DatabaseFile } from './database-file.ts'
 
-const MIGRATIONS = join(import.meta.dirname, 'migrations')
+const SCHEMA = `
+-- Who offers something. peer is a PeerId as text; numbers are small and stand in the words of each entry.
+create table provider (
+  id integer primary key,
+  peer text not null unique
+) strict;
+
+-- Pages, the unit in which entries come and go. first_key is the page key of the first entry: with it the order and the tree
+-- of pages are known without reading an entry. entries are numbers of entries in the order of the page, as unsigned
+-- integers of 32 bits, little endian. bytes is the sum of the sizes of the files. A page that is dropped is only marked with
+-- gone, which takes no time; its entries are deleted later, a few at a time.
+create table page (
+  id integer primary key,
+  provider integer not null references provider,
+  hash text not null,
+  count integer not null,
+  bytes integer not null,
+  first_key blob,
+  entries blob not null,
+  gone integer not null default 0
+) strict;
+create unique index page_by_hash on page (provider, hash) where gone = 0;
+create index page_gone on page (id) where gone = 1;
+-- For providers that are forgotten: each of them must have no page.
+create index page_by_provider on page (provider);
+
+-- Entries. Numbers grow, so the newest have the highest. page is the page that an entry was put with last: an entry that only
+-- moves to another page, as most do when a page splits, keeps its number and its words.
+create table entry (
+  id integer primary key,
+  page integer not null,
+  cid blob not null,
+  path text not null,
+  size integer not null,
+  mime text not null,
+  modified integer not null
+) strict;
+create index entry_by_entry on entry (cid, path);
+
+-- Words of each entry, under its number: those of catalog/words.ts, which are cut there and never here, so the tokenizer has only
+-- spaces to find. With an @ before it: each part of the media type that a query can ask for, and with two the provider's
+-- number. No positions and no text are kept; phrases are looked for in the path of what was found. Merging is left to the
+-- keeper: in a commit it would block the event loop for up to half a second.
+create virtual table entry_words using fts5 (
+  words, content = '', contentless_delete = 1, detail = none, tokenize = "ascii tokenchars '@/.+-_'"
+);
+insert into entry_words (entry_words, rank) values ('automerge', 0);
+insert into entry_words (entry_words, rank) values ('crisismerge', 1000);
+`
 /** The maintenance thread makes most checkpoints. Under constant writes it never catches up, so writers make one at 16 MiB. */
 const SETTINGS = 'pragma wal_autocheckpoint = 4096; pragma cache_size = -8000'
 
@@ -23,9 +68,8 @@ export function entryDatabase(
   { onNetwork, busyMs }: OpenOptions,
   onOpen?: (connection: DatabaseSync) => void
 ): DatabaseFile {
-  const names = readdirSync(MIGRATIONS).filter(name => name.endsWith('.sql'))
   return new DatabaseFile(path, {
-    migrations: names.sort().map(migration),
+    migrations: [SCHEMA],
     synchronous: 'off',
     isShared: true,
     lacksSharedMemory: onNetwork,
@@ -35,14 +79,4 @@ export function entryDatabase(
       onOpen?.(connection)
     }
   })
-}
-
-function migration(name: string): Migration {
-  return connection => {
-    // Some migrations fill the full-text index again.
-    connection.function('row_words', (path, mime, provider) =>
-      rowWords({ path: path as string, mime: mime as string }, provider as number)
-    )
-    connection.exec(readFileSync(join(MIGRATIONS, name), 'utf8'))
-  }
 }
