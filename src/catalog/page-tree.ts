@@ -21,9 +21,6 @@ export interface PageRef {
   firstKey?: Uint8Array
 }
 
-/** Entries of the page with this hash. */
-export type LoadPage = (hash: string) => readonly Entry[]
-
 export interface TreeChange {
   put: Array<{ hash: string; entries: readonly Entry[] }>
   dropped: string[]
@@ -47,24 +44,15 @@ const KEY_BITS = 8 * KEY_BYTES
 const EMPTY: Node = { kind: 'page', items: [], fresh: true }
 
 export class PageTree {
-  readonly #load: LoadPage | undefined
   #root: Node = EMPTY
   #pages: PageRef[] = []
-
-  /**
-   * @param load - gives the entries of a page of `apply`'s result from then on. Without it they stay in memory, which is
-   * 400 bytes for each
-   */
-  constructor(load?: LoadPage) {
-    this.#load = load
-  }
 
   /**
    * The tree whose pages are already known, without reading more than one entry of each.
    *
    * Undefined when they cannot be the pages of any set of entries: a peer that lays out pages in its own way.
    */
-  static over(pages: readonly PageRef[], load?: LoadPage): PageTree | undefined {
+  static over(pages: readonly PageRef[]): PageTree | undefined {
     const keyed = pages.map(page => ({
       page,
       key: page.count > 0 ? (page.firstKey ?? pageKey(page.entries()[0] as Entry)) : undefined
@@ -72,7 +60,7 @@ export class PageTree {
     if (keyed.some(({ key }) => key == null)) return undefined
     const root = grow(keyed as Keyed[], 0)
     if (root == null) return undefined
-    const tree = new PageTree(load)
+    const tree = new PageTree()
     tree.#root = root
     tree.#pages = [...pages]
     return tree
@@ -94,7 +82,6 @@ export class PageTree {
     const pages: PageRef[] = []
     this.#root = settle(
       root,
-      this.#load,
       page => pages.push(page),
       (page, entries) => put.set(page.hash, entries)
     )
@@ -127,11 +114,6 @@ export class PageTree {
   /** Number of entries. */
   get files(): number {
     return this.#pages.reduce((sum, page) => sum + page.count, 0)
-  }
-
-  /** Sum of the sizes of all entries. */
-  get bytes(): number {
-    return this.#pages.reduce((sum, page) => sum + page.bytes, 0)
   }
 
   *entries(): Generator<Entry> {
@@ -227,13 +209,12 @@ function countTouched(node: Node, items: readonly Item[], depth: number): number
 /** Gives fresh pages their hashes, and visits all pages in order. */
 function settle(
   node: Node,
-  load: LoadPage | undefined,
   onPage: (page: PageRef) => void,
   onFresh: (page: PageRef, entries: readonly Entry[]) => void
 ): Node {
   if (node.kind === 'split') {
-    const left = settle(node.left, load, onPage, onFresh)
-    const right = settle(node.right, load, onPage, onFresh)
+    const left = settle(node.left, onPage, onFresh)
+    const right = settle(node.right, onPage, onFresh)
     return left === node.left && right === node.right ? node : { ...node, left, right }
   }
   if (!node.fresh) {
@@ -242,21 +223,20 @@ function settle(
   }
   if (node.items.length === 0) return EMPTY
   const entries = node.items.map(item => item.entry as Entry)
-  const page = pageOf(node.items, entries, load)
+  const page = pageOf(node.items, entries)
   onPage(page)
   onFresh(page, entries)
   return { kind: 'page', page }
 }
 
-function pageOf(items: readonly Item[], entries: readonly Entry[], load: LoadPage | undefined): PageRef {
+function pageOf(items: readonly Item[], entries: readonly Entry[]): PageRef {
   const keys = items.map(item => item.key)
   const hash = pageHash(encodePage(entries, keys))
   return {
     hash,
     count: entries.length,
     bytes: entries.reduce((sum, entry) => sum + entry.size, 0),
-    // Not an arrow function: it would share its scope with the other one, and keep all entries in memory.
-    entries: load == null ? () => entries : load.bind(undefined, hash),
+    entries: () => entries,
     firstKey: keys[0] as Uint8Array
   }
 }

@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict'
-import { queryObjects } from 'node:v8'
 import fc from 'fast-check'
 import { keyedChanges, type PageRef, PageTree } from '../../../src/catalog/page-tree.ts'
-import { eventually } from '../../../src/testnet/eventually.ts'
 import type { Entry } from '../../../src/wire/entry.ts'
 import { MAX_PAGE_ENTRIES } from '../../../src/wire/limits.ts'
 import { decodePage, encodePage, pageHash, pageKey, pagesRoot } from '../../../src/wire/page.ts'
@@ -38,19 +36,6 @@ function overPages(pages: Map<string, readonly Entry[]>, hashes: string[]): Page
 }
 
 describe('PageTree', () => {
-  it('keeps no entries in memory when it can load them', async () => {
-    class Counted {}
-    const filled = (tree: PageTree): PageTree => {
-      const added = entries(1_000).map(each => Object.assign(new Counted(), each))
-      tree.apply(keyedChanges(added, []))
-      return tree
-    }
-    const tree = filled(new PageTree(() => []))
-    // A function that V8 is optimising in the background can keep an entry alive until that is done.
-    await eventually(() => assert.equal(queryObjects(Counted, { format: 'count' }), 0))
-    assert.equal(tree.files, 1_000)
-  })
-
   it('has no pages when it is empty, and the root of nothing', () => {
     const tree = new PageTree()
     assert.deepEqual(tree.hashes(), [])
@@ -98,7 +83,7 @@ describe('PageTree', () => {
     const tree = treeOf([entry('a', { size: 1 })])
     tree.apply(keyedChanges([entry('a', { size: 2 })], [entry('a')]))
     assert.deepEqual([...tree.entries()], [entry('a', { size: 2 })])
-    assert.deepEqual([tree.files, tree.bytes], [1, 2])
+    assert.equal(tree.files, 1)
   })
 
   it('stays as it was when an entry cannot be encoded', () => {
