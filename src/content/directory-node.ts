@@ -41,41 +41,6 @@ export function encodeFlatDirectory(links: readonly DirectoryLink[]): Uint8Array
   return encode(Uint8Array.of(0x08, TYPE_DIRECTORY), links)
 }
 
-/**
- * Adds, replaces or removes one link in a node from `encodeFlatDirectory`, without encoding the others.
- *
- * @returns the new node, and by how much its dagSize is larger
- */
-export function patchFlatDirectory(
-  node: Uint8Array,
-  name: string,
-  link: DirectoryLink | undefined
-): { node: Uint8Array; growth: number } {
-  const starts: number[] = []
-  let end = 0
-  while (node[end] === 0x12) {
-    starts.push(end)
-    const length = readVarint(node, end + 1)
-    end = length.next + length.value
-  }
-  const wanted = Buffer.from(name)
-  let old: { end: number; dagSize: number } | undefined
-  let low = 0
-  for (let high = starts.length; low < high; ) {
-    const middle = (low + high) >> 1
-    const length = readVarint(node, readVarint(node, (starts[middle] as number) + 1).next + 2 + CID_BYTES + 1)
-    const nameEnd = length.next + length.value
-    const order = wanted.compare(node, length.next, nameEnd)
-    if (order === 0) old = { end: starts[middle + 1] ?? end, dagSize: readVarint(node, nameEnd + 1).value }
-    if (order > 0) low = middle + 1
-    else high = middle
-  }
-  const start = starts[low] ?? end
-  const added = link === undefined ? [] : [encodeFlatDirectory([link]).subarray(0, linkBytes(link))]
-  const patched = Buffer.concat([node.subarray(0, start), ...added, node.subarray(old?.end ?? start)])
-  return { node: patched, growth: patched.length - node.length + (link?.dagSize ?? 0) - (old?.dagSize ?? 0) }
-}
-
 /** @param links - named by slot and name, in the order of their slots, which `slots` has */
 export function encodeShard(slots: readonly number[], links: readonly DirectoryLink[]): Uint8Array {
   const bits = new Uint8Array(Math.floor(Math.max(...slots) / 8) + 1)

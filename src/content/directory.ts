@@ -6,18 +6,13 @@
  */
 import { MAX_DIRECTORY_NODE_BYTES } from '../wire/limits.ts'
 import { cidText, sha256 } from './cid.ts'
-import { type DirectoryLink, encodeFlatDirectory, linkBytes, patchFlatDirectory } from './directory-node.ts'
+import { type DirectoryLink, encodeFlatDirectory, linkBytes } from './directory-node.ts'
 import { ShardTree, STEP_LINKS } from './shard-tree.ts'
 
 /** Bytes of a node above which a folder is sharded. */
 const SHARD_ABOVE_BYTES = 256 * 1024
 /** Of a node without links: it only says that it is a folder. */
 const EMPTY_NODE_BYTES = 4
-
-/** From this many subfolders on, an unsharded node is kept and patched: it is small beside what they take. */
-const KEEP_NODE_FOLDERS = 256
-/** Changed names above which a kept node is encoded again instead. */
-const MAX_PATCHES = 8
 
 /** What is in a folder, and whether it is a folder itself. */
 export interface DirectoryEntry extends DirectoryLink {
@@ -54,31 +49,16 @@ export interface DirectorySource {
   entry(name: string): DirectoryEntry
 }
 
-/**
- * Builds one folder again and again, and encodes only what changed. Long work comes in steps; after a call of `changed`,
- * the remaining steps of earlier calls must be dropped.
- */
+/** Builds one folder, and encodes its nodes again on request. Long work comes in steps. */
 export class DirectoryBuilder {
-  #shards: ShardTree | undefined
-  /** `changes`: whether each name that changed since `node` is present. */
-  #kept: { node: Uint8Array; dagSize: number; changes: Map<string, boolean> } | undefined
-
-  /** An entry was added, replaced or removed. */
-  changed(name: string, isPresent: boolean): void {
-    if (isPresent) this.#shards?.set(name)
-    else this.#shards?.delete(name)
-    if (this.#kept !== undefined && this.#kept.changes.set(name, isPresent).size > MAX_PATCHES)
-      this.#kept = undefined
-  }
+  #shards: ShardTree | undefined;
 
   *build(source: DirectorySource, takesShards: boolean): Generator<void, BuiltDirectory> {
     if (takesShards) {
-      this.#kept = undefined
-      this.#shards ??= yield* shardTreeOf(source)
+      this.#shards = yield* shardTreeOf(source)
       const { digest, dagSize } = yield* this.#shards.build(source.entry)
       return { cid: cidText('dag-pb', digest), digest, dagSize }
     }
-    this.#shards = undefined
     const { node, dagSize } = yield* this.#flat(source)
     const digest = sha256(node)
     return { cid: cidText('dag-pb', digest), digest, dagSize }
@@ -97,26 +77,10 @@ export class DirectoryBuilder {
   }
 
   *#flat(source: DirectorySource): Generator<void, { node: Uint8Array; dagSize: number }> {
-    const kept = this.#kept
-    if (kept !== undefined) {
-      for (const [name, isPresent] of kept.changes) {
-        const { node, growth } = patchFlatDirectory(
-          kept.node,
-          name,
-          isPresent ? source.entry(name) : undefined
-        )
-        kept.node = node
-        kept.dagSize += growth
-      }
-      kept.changes.clear()
-      return kept
-    }
     const entries: DirectoryEntry[] = []
     for (const name of source.names()) if (entries.push(source.entry(name)) % STEP_LINKS === 0) yield
     const node = encodeFlatDirectory(entries)
     const dagSize = entries.reduce((sum, entry) => sum + entry.dagSize, node.length)
-    if (entries.filter(({ isFolder }) => isFolder).length >= KEEP_NODE_FOLDERS)
-      this.#kept = { node, dagSize, changes: new Map() }
     return { node, dagSize }
   }
 }

@@ -16,7 +16,7 @@ interface Shard {
   slots: string
   /** For each of `slots`: a name, or the shard of the names that share the slot. */
   children: Array<string | Shard>
-  /** In latin1. Undefined after a change at or below this shard. */
+  /** In latin1. Undefined until it is built. */
   digest: string | undefined
   dagSize: number
 }
@@ -26,23 +26,18 @@ type LinkOf = (name: string) => DirectoryLink
 export class ShardTree {
   readonly #root: Shard = emptyShard()
 
-  /** Adds a name, or notes that its link has changed. */
+  /** Adds a name, before the tree is built. */
   set(name: string): void {
     insert(this.#root, name, 0)
   }
 
-  delete(name: string): void {
-    remove(this.#root, name, 0)
-  }
-
-  /** Encodes the shards that changed. After a `set` or `delete`, the remaining steps must be dropped. */
+  /** Encodes all shards. */
   *build(linkOf: LinkOf): Generator<void, { digest: Uint8Array; dagSize: number }> {
     let encoded = 0
     // Breadth first, so the reverse order has every shard before its parent.
-    const changed = [this.#root]
-    for (const { children } of changed)
-      for (const child of children) if (isShard(child) && child.digest === undefined) changed.push(child)
-    for (const shard of changed.reverse()) {
+    const shards = [this.#root]
+    for (const { children } of shards) for (const child of children) if (isShard(child)) shards.push(child)
+    for (const shard of shards.reverse()) {
       const { bytes, dagSize } = encode(shard, linkOf)
       shard.digest = Buffer.from(sha256(bytes)).toString('latin1')
       shard.dagSize = dagSize
@@ -104,7 +99,6 @@ function insert(shard: Shard, name: string, level: number, above?: Uint8Array): 
   const slot = hash[level % HASH_LEVELS] as number
   const at = indexOf(shard, slot)
   const child = shard.children[at]
-  shard.digest = undefined
   if (child === undefined) {
     let place = 0
     while (place < shard.slots.length && shard.slots.charCodeAt(place) < slot) place++
@@ -117,22 +111,6 @@ function insert(shard: Shard, name: string, level: number, above?: Uint8Array): 
     shard.children[at] = below
     insert(below, child, level + 1)
     insert(below, name, level + 1, hash)
-  }
-}
-
-/** A shard that is left with one name is replaced by that name. */
-function remove(shard: Shard, name: string, level: number, above?: Uint8Array): void {
-  const hash = hashAt(name, level, above)
-  const at = indexOf(shard, hash[level % HASH_LEVELS] as number)
-  const child = shard.children[at]
-  shard.digest = undefined
-  if (child === name) {
-    shard.slots = shard.slots.slice(0, at) + shard.slots.slice(at + 1)
-    shard.children = shard.children.toSpliced(at, 1)
-  } else if (isShard(child)) {
-    remove(child, name, level + 1, hash)
-    const [only] = child.children
-    if (child.children.length === 1 && typeof only === 'string') shard.children[at] = only
   }
 }
 

@@ -125,10 +125,7 @@ async function rebuiltFolder(
   { folders, onError }: StoredCopyPorts
 ): Promise<VerifiedFolder | undefined> {
   const built: ServedFile[] = []
-  const tree = new FolderTree(each => {
-    built.push(...each)
-    return new DisposableStack()
-  })
+  const tree = new FolderTree(each => built.push(...each))
   for (const { path, cid, file } of files) tree.set(path, { cid, size: file.size })
   await runInSlices(tree.build())
   if (!built.some(({ root }) => root === order.cid)) return undefined

@@ -93,7 +93,7 @@ describe('The file index', () => {
 
   it('gives folders the cids and nodes that a tree in memory gives them, with and without shards @slow', async () => {
     await using index = openIndex()
-    const tree = new FolderTree()
+    const paths = new Set<string>()
     const pathOf = (i: number): string => `in/${'n'.repeat(200)}${i}${i % 50 === 0 ? '/file' : ''}`
     const shardCounts = new Set<boolean>()
     for (const [added, removed] of [
@@ -110,8 +110,10 @@ describe('The file index', () => {
         removed.map(pathOf)
       )
       await index.buildFolders(a)
-      for (const i of added) tree.set(pathOf(i), { cid: cidOf(pathOf(i)), size: 2, modified: 0 })
-      for (const i of removed) tree.delete(pathOf(i))
+      for (const i of added) paths.add(pathOf(i))
+      for (const i of removed) paths.delete(pathOf(i))
+      const tree = new FolderTree()
+      for (const path of paths) tree.set(path, { cid: cidOf(path), size: 2, modified: 0 })
       for (const _ of tree.build());
       assert.equal(index.section('a')?.cid, tree.cid)
       const cid = index.folder('a', 'in')?.cid as string

@@ -1,11 +1,9 @@
 /**
- * The folders of a share as IPFS has them: their cids, kept up with what is hashed. A change encodes only the nodes on its
- * path: in its own folder and in those above.
+ * The folders of a set of files as IPFS has them. Add all files and folders first, then build: a built tree must not change.
  */
 import { firstIndex } from '../../../base/first-index.ts'
 import {
   type BuiltDirectory,
-  ContentError,
   DirectoryBuilder,
   type DirectoryEntry,
   type DirectorySource,
@@ -35,38 +33,33 @@ interface Folder {
   count: number
   size: number
   newest: number | undefined
-  /** Grows with every change in it or below. */
-  version: number
-  /** Undefined when something in it changed. Its nodes are made again when somebody asks for them. */
+  /** Its nodes are made again when somebody asks for them. */
   built: BuiltDirectory | undefined
   /** As version 0.1.0 built it, where that gives another cid: links of that time lead there. */
   earlier: BuiltDirectory | undefined
   builder: DirectoryBuilder
   earlierBuilder: DirectoryBuilder | undefined
-  /** Subfolders that are not built. */
-  unbuilt: Set<Folder> | undefined
   /** Sums of `linkBytes`: of the files, of the built subfolders, and of those as version 0.1.0 built them. */
   fileBytes: number
   folderBytes: number
   earlierFolderBytes: number
   /** Subfolders that have `earlier`. */
   earlierFolders: number
-  held: Disposable | undefined
 }
 
 export class FolderTree {
   readonly #root: Folder = emptyFolder('', undefined)
-  readonly #byCid = new Map<string, Set<Folder>>()
+  readonly #byCid = new Map<string, Folder>()
   /** Nodes that are being made for somebody, by cid. */
   readonly #making = new Map<string, Promise<Uint8Array[]>>()
-  readonly #hold: ((folders: ServedFile[]) => Disposable) | undefined
+  readonly #onBuilt: ((folders: ServedFile[]) => void) | undefined
 
-  /** @param hold - receives each folder when it is built; the result is disposed when that folder changes */
-  constructor(hold?: (folders: ServedFile[]) => Disposable) {
-    this.#hold = hold
+  /** @param onBuilt - receives each folder that is not empty when it is built */
+  constructor(onBuilt?: (folders: ServedFile[]) => void) {
+    this.#onBuilt = onBuilt
   }
 
-  /** Cid of the whole; undefined while something has changed. */
+  /** Cid of the whole; undefined until it is built. */
   get cid(): string | undefined {
     return this.#root.built?.cid
   }
@@ -78,27 +71,14 @@ export class FolderTree {
     countFile(folder, folder.files.get(name), -1)
     editEntry(folder, name, () => folder.files.set(name, file))
     countFile(folder, file, 1)
-    this.#changed(folder)
   }
 
   /** Adds a folder that may stay empty. */
   addFolder(path: string): void {
-    this.#changed(this.#makeFolder(path === '' ? [] : path.split('/')))
+    this.#makeFolder(path === '' ? [] : path.split('/'))
   }
 
-  delete(path: string): void {
-    const [folders, name] = split(path)
-    const folder = this.#folderAt(folders.join('/'))
-    if (folder?.files.has(name) !== true) return
-    countFile(folder, folder.files.get(name), -1)
-    editEntry(folder, name, () => folder.files.delete(name))
-    this.#changed(folder)
-    // IPFS could have empty folders; shares have only what is in their files' paths.
-    for (let empty = folder; empty.above != null && isEmpty(empty); empty = empty.above)
-      removeSubfolder(empty.above, empty)
-  }
-
-  /** Builds what changed, bottom up. What changes meanwhile is built in the next run. */
+  /** Builds the folders, bottom up. */
   *build(): Generator<void, void> {
     yield* this.#buildFolder(this.#root)
   }
@@ -129,7 +109,7 @@ export class FolderTree {
 
   /** A folder of the tree, to be served: it has nodes and no blocks. */
   find(cid: string): ServedFile | undefined {
-    const [folder] = this.#byCid.get(cid) ?? []
+    const folder = this.#byCid.get(cid)
     const built = folder && buildsOf(folder).find(one => one.cid === cid)
     return folder && built && this.#serve(folder, built)
   }
@@ -164,7 +144,7 @@ export class FolderTree {
     return folder
   }
 
-  /** Made once for all who ask meanwhile. @throws ContentError `changed` when the folder is another one by now */
+  /** Made once for all who ask meanwhile. */
   #nodesOf(folder: Folder, cid: string): Promise<Uint8Array[]> {
     const making =
       this.#making.get(cid) ??
@@ -176,35 +156,10 @@ export class FolderTree {
   }
 
   *#buildFolder(folder: Folder): Generator<void, void> {
-    const { version } = folder
-    // A copy: between two steps others may change the set.
-    for (const below of [...(folder.unbuilt ?? [])]) {
-      if (folder.unbuilt?.has(below)) yield* this.#buildFolder(below)
-    }
-    const isDue = (): boolean => folder.version === version && folder.built === undefined
-    const builds = yield* stepsWhile(isDue, buildBoth(folder))
-    if (builds === undefined) return
-    setBuilds(folder, builds.value)
-    if (!isEmpty(folder)) folder.held = this.#hold?.(buildsOf(folder).map(each => this.#serve(folder, each)))
-    for (const { cid } of buildsOf(folder)) {
-      const same = this.#byCid.get(cid) ?? new Set()
-      this.#byCid.set(cid, same.add(folder))
-    }
-  }
-
-  #changed(from: Folder): void {
-    for (let folder: Folder | undefined = from; folder != null; folder = folder.above) {
-      folder.version++
-      if (folder.built === undefined) continue
-      for (const { cid } of buildsOf(folder)) {
-        const same = this.#byCid.get(cid)
-        same?.delete(folder)
-        if (same?.size === 0) this.#byCid.delete(cid)
-      }
-      folder.held?.[Symbol.dispose]()
-      folder.held = undefined
-      setBuilds(folder, { built: undefined, earlier: undefined })
-    }
+    for (const below of folder.folders.values()) yield* this.#buildFolder(below)
+    setBuilds(folder, yield* buildBoth(folder))
+    if (!isEmpty(folder)) this.#onBuilt?.(buildsOf(folder).map(each => this.#serve(folder, each)))
+    for (const { cid } of buildsOf(folder)) if (!this.#byCid.has(cid)) this.#byCid.set(cid, folder)
   }
 }
 
@@ -220,17 +175,14 @@ function emptyFolder(name: string, above: Folder | undefined): Folder {
     count: 0,
     size: 0,
     newest: 0,
-    version: 0,
     built: undefined,
     earlier: undefined,
     builder: new DirectoryBuilder(),
     earlierBuilder: undefined,
-    unbuilt: undefined,
     fileBytes: 0,
     folderBytes: 0,
     earlierFolderBytes: 0,
-    earlierFolders: 0,
-    held: undefined
+    earlierFolders: 0
   }
 }
 
@@ -240,25 +192,18 @@ function addSubfolder(folder: Folder, name: string): Folder {
   return below
 }
 
-function removeSubfolder(folder: Folder, { name }: Folder): void {
-  editEntry(folder, name, () => folder.folders.delete(name))
-}
-
 function setBuilds(folder: Folder, builds: Builds): void {
   if (folder.above === undefined) Object.assign(folder, builds)
   else editEntry(folder.above, folder.name, () => Object.assign(folder, builds))
 }
 
-/** Every change to what a name in a folder stands for goes through here, which keeps the sums and the builders right. */
+/** Every change to what a name in a folder stands for goes through here, which keeps the sums right. */
 function editEntry(folder: Folder, name: string, edit: () => void): void {
   const before = folder.files.size + folder.folders.size
   countEntry(folder, name, -1)
   edit()
   if (folder.files.size + folder.folders.size !== before) folder.sorted = undefined
   countEntry(folder, name, 1)
-  const isPresent = folder.folders.has(name) || folder.files.has(name)
-  folder.builder.changed(name, isPresent)
-  folder.earlierBuilder?.changed(name, isPresent)
 }
 
 function countEntry(folder: Folder, name: string, sign: 1 | -1): void {
@@ -271,8 +216,7 @@ function countEntry(folder: Folder, name: string, sign: 1 | -1): void {
     folder.folderBytes += sign * linkBytes({ name, dagSize: built.dagSize })
     folder.earlierFolderBytes += sign * linkBytes({ name, dagSize: (earlier ?? built).dagSize })
     if (earlier !== undefined) folder.earlierFolders += sign
-  } else if (sign === 1) folder.unbuilt = (folder.unbuilt ?? new Set<Folder>()).add(below)
-  else if (folder.unbuilt?.delete(below) && folder.unbuilt.size === 0) folder.unbuilt = undefined
+  }
 }
 
 function countFile(from: Folder, file: TreeFile | undefined, sign: 1 | -1): void {
@@ -305,7 +249,7 @@ function* buildBoth(folder: Folder): Generator<void, Builds> {
   // Many folders are small, and each is a step of its own.
   yield
   if (takesShards === tookShards && folder.earlierFolders === 0) return { built, earlier: undefined }
-  folder.earlierBuilder ??= new DirectoryBuilder()
+  folder.earlierBuilder = new DirectoryBuilder()
   return { built, earlier: yield* folder.earlierBuilder.build(sourceOf(folder, true), tookShards) }
 }
 
@@ -339,30 +283,13 @@ function sourceOf({ files, folders }: Folder, isEarlier: boolean): DirectorySour
   }
 }
 
-/** Encodes nodes of the build that has `cid`. @throws ContentError `changed` when the folder changes before the last step */
-function* encodeAgain<T>(
+/** Encodes nodes of the build that has `cid`. */
+function encodeAgain<T>(
   folder: Folder,
   cid: string,
   encode: (builder: DirectoryBuilder, source: DirectorySource) => Generator<void, T>
 ): Generator<void, T> {
-  const { version, built, earlier } = folder
-  const builder =
-    built?.cid === cid ? folder.builder : earlier?.cid === cid ? folder.earlierBuilder : undefined
-  const steps = builder && encode(builder, sourceOf(folder, builder !== folder.builder))
-  const result = steps && (yield* stepsWhile(() => folder.version === version, steps))
-  if (result === undefined) throw new ContentError({ code: 'changed', name: folder.name })
-  return result.value
-}
-
-/** Takes each step only if `holds`; undefined when they were given up. */
-function* stepsWhile<T>(
-  holds: () => boolean,
-  steps: Generator<void, T>
-): Generator<void, { value: T } | undefined> {
-  while (holds()) {
-    const step = steps.next()
-    if (step.done) return step
-    yield
-  }
-  return undefined
+  const isEarlier = folder.built?.cid !== cid
+  const builder = isEarlier ? (folder.earlierBuilder as DirectoryBuilder) : folder.builder
+  return encode(builder, sourceOf(folder, isEarlier))
 }

@@ -1,7 +1,4 @@
 import assert from 'node:assert/strict'
-import crypto from 'node:crypto'
-import { syncBuiltinESMExports } from 'node:module'
-import { mock } from 'node:test'
 import fc from 'fast-check'
 import { decodeDirectoryNode } from '../../../../../src/content/directory-node.ts'
 import {
@@ -70,127 +67,59 @@ function longName(i: number): string {
   return `${['a', 'é', '\uffee', '😀'][i % 4]}${i}`.padEnd(826, '-')
 }
 
-/** Nodes that `work` encodes and hashes. */
-function hashedNodes(work: () => void): number {
-  const hash = mock.method(crypto, 'hash')
-  syncBuiltinESMExports()
-  try {
-    work()
-    return hash.mock.callCount()
-  } finally {
-    hash.mock.restore()
-    syncBuiltinESMExports()
-  }
-}
-
-describe('FolderTree: changes', () => {
+describe('FolderTree: nodes', () => {
   for (const { title, count, suffix, rule } of [
     { title: 'files at the sharding threshold', count: 299, suffix: '', rule: isSharded },
     { title: 'subfolders at the sharding threshold', count: 299, suffix: '/a', rule: isSharded },
     { title: 'subfolders at the threshold of version 0.1.0', count: 1_196, suffix: '/a', rule: wasSharded }
   ]) {
-    it(`give the nodes of a full build, with ${title} @slow`, async () => {
-      const files: Files = new Map()
-      const tree = new FolderTree()
-      const put = (path: string, content: Uint8Array | undefined): void => {
-        if (content === undefined) files.delete(path)
-        else files.set(path, content)
-        if (content === undefined) tree.delete(path)
-        else tree.set(path, fileOf(content))
-      }
-      for (let i = 0; i < count; i++) put(`in/${longName(i)}${suffix}`, Buffer.from(`${i}`))
-      const edit = fc.record({
-        index: fc.integer({ min: count - 4, max: count + 3 }),
-        end: fc.constantFrom(suffix, suffix, suffix, suffix, '', '/a'),
-        size: fc.option(fc.nat(300), { nil: undefined, freq: 2 }),
-        /** Of a build that is interrupted by the next edit. */
-        steps: fc.nat(6)
-      })
-      const rounds = fc.sample(fc.array(edit, { minLength: 1, maxLength: 12 }), {
-        seed: 7,
-        numRuns: count > 1_000 ? 12 : 30
-      })
-      const crossings = new Set<string>()
-      let hadShards: boolean | undefined
-      for (const [round, edits] of rounds.entries()) {
-        let running = tree.build()
-        for (const { index, end, size, steps } of edits) {
-          put(`in/${longName(index)}${end}`, size === undefined ? undefined : Buffer.alloc(size, round))
-          for (let i = 0; i < steps; i++) if (running.next().done) running = tree.build()
+    it(`are those of a full build, with ${title} @slow`, async () => {
+      const hasShards = new Set<boolean>()
+      for (let size = count - 12; size <= count + 12; size += 4) {
+        const files: Files = new Map()
+        const tree = new FolderTree()
+        const put = (path: string, content: Uint8Array): void => {
+          files.set(path, content)
+          tree.set(`in/${path}`, fileOf(content))
         }
-        // Every third round moves the folder to the other side of the threshold.
-        if (round % 3 === 2)
-          for (let i = 0; i < 6; i++) {
-            put(`in/${longName(i)}${suffix}`, hadShards ? undefined : Buffer.from('x'))
-            put(`in/${longName(count + 10 + i)}${suffix}`, hadShards ? undefined : Buffer.from('x'))
-          }
-        for (const _ of running);
+        for (let i = 0; i < size; i++) put(`${longName(i)}${suffix}`, Buffer.from(`${i}`))
+        // A file that is replaced, and a name that is both a file and a folder.
+        put(`${longName(0)}${suffix}`, Buffer.alloc(300))
+        for (const end of ['', '/a']) put(`${longName(1)}${end}`, Buffer.from('x'))
         build(tree)
-        const inside = new Map([...files].map(([path, content]) => [path.slice('in/'.length), content]))
         for (const each of [isSharded, wasSharded]) {
-          const { cid, digest, dagSize, nodes } = fullBuild(inside, each)
+          const { cid, digest, dagSize, nodes } = fullBuild(files, each)
           const around = buildDirectory([{ name: 'in', codec: 'dag-pb', digest, dagSize, isFolder: true }])
           assert.ok(tree.find(around.cid))
           if (each === isSharded) assert.equal(tree.cid, around.cid)
           assert.deepEqual(await tree.find(cid)!.innerNodes(), nodes)
           assert.deepEqual(await nodesBySlots(tree.find(cid)!), nodes)
-          if (each !== rule) continue
-          crossings.add(`${hadShards} to ${nodes.length > 1}`)
-          hadShards = nodes.length > 1
+          if (each === rule) hasShards.add(nodes.length > 1)
         }
       }
-      assert.ok(crossings.has('true to false') && crossings.has('false to true'), [...crossings].join())
+      assert.equal(hasShards.size, 2)
     })
   }
 
-  it('give the cid of ipfs-unixfs-importer as a sharded folder grows and shrinks @slow', async () => {
-    const files: Files = new Map()
-    const tree = new FolderTree()
+  it('give the cid of ipfs-unixfs-importer, with and without shards @slow', async () => {
     for (const [seed, count] of [900, 400, 700, 100].entries()) {
       const picked = fc.sample(fc.uniqueArray(fc.nat(1_500), { minLength: count, maxLength: count }), {
         seed,
         numRuns: 1
       })
-      const paths = new Set(picked.flat().map(i => `${i}`.padEnd(826, '-')))
-      for (const path of files.keys()) if (!paths.has(path) && files.delete(path)) tree.delete(path)
-      for (const path of paths.difference(files)) {
-        files.set(path, Buffer.from(`${seed}`))
-        tree.set(path, fileOf(files.get(path)!))
-      }
+      const files: Files = new Map(picked.flat().map(i => [`${i}`.padEnd(826, '-'), Buffer.from(`${seed}`)]))
+      const tree = new FolderTree()
+      for (const [path, content] of files) tree.set(path, fileOf(content))
       assert.equal(build(tree).root, (await importTree(files)).cids.get('')!.cid)
     }
   })
 
-  for (const { title, count, suffix, most } of [
-    { title: 'files', count: 6_000, suffix: '', most: 4 },
-    { title: 'subfolders', count: 6_000, suffix: '/a', most: 6 }
-  ]) {
-    it(`encode only the nodes on their path, among ${count} ${title} @slow`, async () => {
-      const tree = new FolderTree()
-      const [one, other] = [fileOf(Buffer.from('one')), fileOf(Buffer.from('other'))]
-      for (let i = 0; i < count; i++) tree.set(`entry-${i}${suffix}`, one)
-      build(tree)
-      for (const change of [
-        () => tree.set(`entry-1${suffix}`, other),
-        () => tree.set(`new${suffix}`, other),
-        () => tree.delete(`entry-2${suffix}`)
-      ]) {
-        change()
-        const encoded = hashedNodes(() => assert.ok([...tree.build()].length < 10))
-        assert.ok(encoded >= 2 && encoded <= most, `${encoded} nodes`)
-      }
-    })
-  }
-
-  it('end the serving of the version before, and a path without a shard has no node', async () => {
-    const tree = new FolderTree()
-    tree.set('a', fileOf(Buffer.from('a')))
-    const flat = build(tree)
-    assert.equal(await flat.directoryNode!([0]), undefined)
-    for (let i = 0; i < 400; i++) tree.set(longName(i), fileOf(Buffer.from('a')))
-    await assert.rejects(flat.directoryNode!([]), { fault: { code: 'changed', name: '' } })
-    const sharded = build(tree)
-    await assert.rejects(flat.innerNodes(), { fault: { code: 'changed', name: '' } })
+  it('do not exist for a path without a shard', async () => {
+    const [small, large] = [new FolderTree(), new FolderTree()]
+    small.set('a', fileOf(Buffer.from('a')))
+    assert.equal(await build(small).directoryNode!([0]), undefined)
+    for (let i = 0; i < 400; i++) large.set(longName(i), fileOf(Buffer.from('a')))
+    const sharded = build(large)
     const { shards } = decodeDirectoryNode((await sharded.directoryNode!([]))!)
     const found = await Promise.all(Array.from({ length: 256 }, (_, slot) => sharded.directoryNode!([slot])))
     assert.equal(found.filter(node => node !== undefined).length, shards.length)

@@ -72,8 +72,5 @@ describe('FolderTree', () => {
     ])
     assert.deepEqual(await tree.find(around.cid)!.innerNodes(), around.nodes)
     assert.notEqual(tree.cid, around.cid)
-    tree.set('in/b.txt', FILE)
-    for (const _ of tree.build());
-    assert.deepEqual([tree.find(earlier), tree.find(around.cid)], [undefined, undefined])
   })
 })
