@@ -60,6 +60,24 @@ describe('The update after one that was killed', () => {
     await assertWritesTo('a (2)')
   })
 
+  for (const origin of ['public', 'local'] as const)
+    it(`moves a file that a ${origin} version has placed, and keeps its origin`, async () => {
+      leave({ a: 'v2' })
+      net.placed.write('copy', { copy: { origin } })
+      const { record, copy, ports, row } = nextRun()
+      const placement = new Placement({ ...record, finish: 'hold' }, copy, ports, signal)
+      await placement.begin({
+        rows: [
+          { ...row, written: null, wanted: null },
+          { ...newRow('b', 'b'), wanted: content('v2') }
+        ]
+      })
+      assert.deepEqual(
+        placement.files().map(({ path, wasThere }) => [path, wasThere]),
+        [['b', origin === 'local']]
+      )
+    })
+
   it("leaves the user's own numbered copy alone", async () => {
     leave({ a: 'edited', 'a (2)': 'v2' })
     await assertWritesTo('a (3)')

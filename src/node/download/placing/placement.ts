@@ -120,6 +120,7 @@ export class Placement {
       await this.#planner.examine(steps)
       await this.#planner.rescueReplaced(wanted)
     }
+    for (const step of steps) if (step.row.placing !== null) await this.#recoverOrigin(step)
     const donors = this.#donorsFor(wanted)
     await this.#confirm(wanted, new Set(donors.values().flatMap(same => same.values())))
     // An interrupted version may have begun these.
@@ -140,7 +141,6 @@ export class Placement {
       // The file that is there must stay recognisable until it is replaced.
       if (action === 'replace') row.written = (step.found as FoundFile).content ?? null
       if (action === 'replace' || action === 'add') row.isUsers = false
-      if (action === 'replace' && row.placing !== null) row.origin = 'local'
       if (donor !== undefined || (action === 'adopt' && this.copy.follow)) row.placing = cid
       this.#wanted.set(this.#absolute(placeOf(row)), step)
     }
@@ -399,6 +399,15 @@ export class Placement {
     const emptied = this.#folders.filter(({ path }) => isInTheWay(path))
     await this.#removeFolders(emptied)
     return steps.length > 0 || emptied.some(row => !row.wanted)
+  }
+
+  /** An interrupted run has not recorded where its files came from. One that is now moved or replaced would count as local. */
+  async #recoverOrigin({ row, action, found }: Step): Promise<void> {
+    const cid = cidOf(found)
+    if (cid === undefined || cid === row.written?.cid || (action !== 'replace' && row.wanted !== null)) return
+    const isPlaced =
+      cid === row.placing && !(await this.#ports.isPrivate?.(this.#absolute(placeOf(row)), cid))
+    row.origin = (isPlaced && this.copy.origin) || 'local'
   }
 
   /** Takes note of a file that is in its place already. */
