@@ -3,14 +3,25 @@
  */
 import { setFlagsFromString } from 'node:v8'
 
-let limit = Infinity
+/** The lowest applies. */
+const limits: number[] = []
 
 /**
- * Limits the growth between two collections. This affects the whole process, so the library does it only for a very large share,
+ * Limits the growth between two collections, until the result is disposed. This affects the whole process, so the library does it only for a very large share,
  * and never overrides the host's own flag.
  */
-export function limitHeapGrowth(percent = 30): void {
-  if (percent >= limit || process.execArgv.some(flag => /^--heap.growing.percent/.test(flag))) return
-  limit = percent
-  setFlagsFromString(`--heap-growing-percent=${percent}`)
+export function limitHeapGrowth(percent = 30): Disposable {
+  limits.push(percent)
+  apply()
+  return {
+    [Symbol.dispose]() {
+      limits.splice(limits.indexOf(percent), 1)
+      apply()
+    }
+  }
+}
+
+function apply(): void {
+  if (process.execArgv.some(flag => /^--heap.growing.percent/.test(flag))) return
+  setFlagsFromString(`--heap-growing-percent=${limits.length > 0 ? Math.min(...limits) : 0}`)
 }

@@ -10,7 +10,7 @@ import type { FolderPage, FolderRequest } from '../../wire/list-message.ts'
 import type { ListingState } from '../../wire/listing.ts'
 import { withTags } from '../../wire/tags.ts'
 import type { Holding } from '../holdings/holdings.ts'
-import type { Viewer } from '../holdings/ports.ts'
+import type { FileFacts, HeldFile, Viewer } from '../holdings/ports.ts'
 import { FOLDER_MIME, folderPage, NO_CONTENT } from './folder-pages.ts'
 import type { FileIndex, FolderMatch } from './ports.ts'
 import { type Exposure, type Filter, filterFor, type Shelf, shelfOf } from './viewers.ts'
@@ -32,6 +32,23 @@ export interface LibraryRange {
   usesTags?: boolean | undefined
   /** Only what is not in the catalog. */
   isUnannounced?: boolean | undefined
+}
+
+/** Its digests are read only if they are needed. */
+class IndexedFile implements HeldFile {
+  readonly cid: string
+  readonly file: FileFacts
+  readonly #index: FileIndex
+
+  constructor(index: FileIndex, cid: string, file: FileFacts) {
+    this.cid = cid
+    this.file = file
+    this.#index = index
+  }
+
+  get digests(): Uint8Array | undefined {
+    return this.#index.digestsOf(this.cid)
+  }
 }
 
 export class Library {
@@ -155,15 +172,8 @@ export class Library {
     try {
       for (const { section, file } of index.withCid(cid)) {
         const terms = this.#sight(filter, section)?.shelf.terms
-        if (terms === undefined || file === undefined) continue
-        const content = {
-          cid,
-          file,
-          get digests(): Uint8Array | undefined {
-            return index.digestsOf(cid)
-          }
-        }
-        yield { content, terms }
+        if (terms !== undefined && file !== undefined)
+          yield { content: new IndexedFile(index, cid, file), terms }
       }
       for (const folder of index.foldersWithCid(cid)) {
         const terms = this.#sight(filter, folder.section)?.shelf.terms

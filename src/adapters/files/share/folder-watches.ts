@@ -39,6 +39,7 @@ export class FolderWatches {
   readonly #watched = new Map<string, Watched>()
   /** Events in this turn of the event loop. */
   #heard = 0
+  #heapLimit: Disposable | undefined
 
   /** Folders that are watched. */
   get size(): number {
@@ -57,7 +58,7 @@ export class FolderWatches {
       new Watched(key, this.#onHeard, own =>
         gate ? startWatchOn(gate, folder, recursive, own) : startWatch(folder, recursive, own)
       )
-    if (this.#watched.set(key, watched).size === MANY_FOLDERS) limitHeapGrowth()
+    if (this.#watched.set(key, watched).size === MANY_FOLDERS) this.#heapLimit ??= limitHeapGrowth()
     watched.listeners = watched.listeners.concat(listener)
     return watched
   }
@@ -75,6 +76,9 @@ export class FolderWatches {
     if (watch.listeners.length > 0) return
     if (this.#watched.get(watch.key) === watch) this.#watched.delete(watch.key)
     watch.watcher.close()
+    if (this.#watched.size > 0) return
+    this.#heapLimit?.[Symbol.dispose]()
+    this.#heapLimit = undefined
   }
 
   readonly #onHeard = (): void => {

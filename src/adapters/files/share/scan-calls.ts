@@ -26,6 +26,9 @@ const namesInWorker = batched<FolderNames>('names')
 const existsInWorker = batched<boolean>('exists')
 const isGroupBackupInWorker = batched<boolean>('isGroupBackup')
 
+/** The limit stays, because the share is rescanned regularly. */
+let isHeapLimited = false
+
 /** All paths are real. */
 export class ScanCalls {
   #files = 0
@@ -35,7 +38,10 @@ export class ScanCalls {
   }
 
   lstat(path: string): Promise<PackedStats> {
-    if (++this.#files === HUGE_SCAN_FILES) limitHeapGrowth()
+    if (++this.#files === HUGE_SCAN_FILES && !isHeapLimited) {
+      isHeapLimited = true
+      limitHeapGrowth()
+    }
     if (this.isBatched(path)) return lstatInWorker(path)
     const call = (): Promise<PackedStats> => fastLstat(path, { bigint: true }).then(packStats)
     return gateOfReal(path)?.run(call) ?? call()

@@ -19,7 +19,12 @@ const SOME_COPIES = 16
 /** A scan reads the rows of a folder together, unless it has more. */
 const MAX_FOLDER_ROWS = 500
 const MAX_CACHED_FOLDERS = 32
+/** Of the cid of every folder. Most lookups are for small files, whose cids have another codec. */
+const DAG_PB_PREFIX = 'bafybei'
 const FOLDER_ID = '(select id from folder where section = ? and path = ?)'
+const KEY_ROWS = `${SELECT_ROWS} where f.key = ? and f.rank > ${WITHHELD}`
+const WITH_KEY = `${KEY_ROWS} limit ${SOME_COPIES}`
+const WITH_KEY_ELSEWHERE = `${KEY_ROWS} and f.id >> 32 not in (select value from json_each(?)) limit ${SOME_COPIES}`
 const NAMES = [
   `select name from file where folder = ?1 and name >= ?2 and name <> '' and withheld is null order by name`,
   `select name from folder where parent = ?1 and name >= ?2 and files > 0 order by name`,
@@ -137,10 +142,12 @@ export class IndexReader {
   }
 
   *withCid(cid: string): Generator<FileRow> {
-    const sql = `${SELECT_ROWS} where f.key = ? and f.rank > ${WITHHELD}
-      and f.id >> 32 not in (select value from json_each(?)) limit ${SOME_COPIES}`
+    const key = keyOf(cid)
     for (const visited = new Set<number>(); ; ) {
-      const rows = this.select<Columns>(sql, keyOf(cid), JSON.stringify([...visited]))
+      const rows =
+        visited.size === 0
+          ? this.select<Columns>(WITH_KEY, key)
+          : this.select<Columns>(WITH_KEY_ELSEWHERE, key, JSON.stringify([...visited]))
       for (const columns of rows) {
         visited.add(sectionOf(columns[0]))
         const section = this.known.numbered(sectionOf(columns[0]))
@@ -195,12 +202,13 @@ export class IndexReader {
   }
 
   *foldersWithCid(cid: string): Generator<FolderMatch> {
+    if (!cid.startsWith(DAG_PB_PREFIX)) return
     const rows = this.select<[number, string, number]>(
       `select section, path, dag_size from folder where id in (select min(id) from folder where cid = ?1 group by section)
         union all select section, path, earlier_dag_size from folder where earlier = ?1 and cid is not null`,
       cid
     )
-    for (const [number, path, dagSize] of cid === '' ? [] : rows) {
+    for (const [number, path, dagSize] of rows) {
       const section = this.known.numbered(number)
       if (section?.isDropped === false) yield { section: section.id, path, dagSize }
     }
