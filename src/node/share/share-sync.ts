@@ -76,6 +76,8 @@ export class ShareSync implements Offer {
       signal: this.#abort.signal,
       onProgress: () => this.#onProgress(),
       onChange: () => this.#onChange(),
+      // Followers wait for this report.
+      onAnnounced: () => ports.news.flush(),
       judge: (path: string, file: FileFacts, cid: string) => this.judge(path, file, cid),
       terms: () => this.#terms()
     }

@@ -42,6 +42,8 @@ export interface EntriesOwner
     Partial<Pick<ShareState, 'published'>> {
   /** See `OldRowsPorts`. */
   terms(): string | undefined
+  /** Its folder has been built. */
+  onAnnounced?(): void
   /** Folders to announce under their author's cid, in place of the cid that the files yield. The root comes first. */
   originals?(fetched: readonly WholeFolder[]): AnnouncedFolder[]
 }
@@ -313,6 +315,7 @@ export class ShareEntries implements ListedContent {
     })
     this.#setFolders(files > 0 ? entries.filter(isAnnounceable) : [])
     onChange()
+    this.#share.onAnnounced?.()
   }
 
   #setFolders(entries: Entry[]): void {
