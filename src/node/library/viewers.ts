@@ -1,5 +1,5 @@
 /**
- * Who sees which rows of the file index. Every read of the library passes through `filterFor`. Pure.
+ * The visibility of rows in the file index. Every read of the library passes through `filterFor`. Pure.
  */
 import type { ListingState } from '../../wire/listing.ts'
 import { type HoldTerms, mayRead } from '../holdings/holdings.ts'
@@ -39,7 +39,7 @@ export function shelfOf(section: string): [shelf: string, isFile: boolean] {
 }
 
 /**
- * Who knows a cid gets slightly more than who asks by name: anyone gets unlisted files, and an account gets restricted ones.
+ * A lookup by cid allows slightly more than one by name: anyone gets unlisted files, and an account gets restricted ones.
  *
  * @param by - `name` for a search or a listing
  */
