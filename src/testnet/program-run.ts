@@ -2,6 +2,7 @@
  * One run of `bin/p2pnode`, as a process: what it prints while it prints it, and how it ends.
  */
 
+import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { ALLOCATOR, type ChildProcess, HEAP_FLAG, spawn } from '../adapters/os/programs.ts'
 
@@ -42,8 +43,8 @@ export class ProgramRun implements AsyncDisposable {
 
   constructor(args: readonly string[], { prefix = [], env = {}, cwd, program = BIN }: RunOptions = {}) {
     this.program = program
-    // With a channel open, the program cannot restart itself with this flag.
-    const flags = args[0] === 'start' && program === BIN ? [HEAP_FLAG] : []
+    // With a channel open, the program cannot restart itself with this flag, as it does for a user.
+    const flags = args[0] === 'start' && readFileSync(program, 'utf8').includes(HEAP_FLAG) ? [HEAP_FLAG] : []
     const [command, ...rest] = [...prefix, process.execPath, ...flags, program, ...args] as [
       string,
       ...string[]
