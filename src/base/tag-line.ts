@@ -7,3 +7,16 @@ export function tagLine({
   const track = [artist, title].filter(Boolean).join(' - ')
   return album === undefined ? track : `${track} (${album})`.trimStart()
 }
+
+/** `4:07  320 kbit/s`; empty if neither is known. */
+export function soundLine({
+  duration,
+  bitrate
+}: Partial<Record<'duration' | 'bitrate', number | undefined>>): string {
+  const two = (n: number): string => String(Math.floor(n)).padStart(2, '0')
+  const time = (s: number): string =>
+    `${s < 3_600 ? Math.floor(s / 60) : `${Math.floor(s / 3_600)}:${two((s % 3_600) / 60)}`}:${two(s % 60)}`
+  return [duration && time(duration), bitrate && `${Math.round(bitrate / 1_000)} kbit/s`]
+    .filter(Boolean)
+    .join('  ')
+}

@@ -22,11 +22,18 @@ export const CACHE_LIMITS: Readonly<CacheLimits> = {
 export const PAGE_BYTES = 256
 /** An encoded entry without its path and media type: cid, size, time, tags and lengths. */
 const ENTRY_BYTES = 56
+const SOUND_BYTES = 12
 
 /** The encoded size of entries, within a few bytes each. */
 export function bytesOf(entries: readonly TaggedEntry[]): number {
   return entries.reduce(
-    (sum, { path, mime, tags }) => sum + ENTRY_BYTES + Buffer.byteLength(path) + mime.length + tagBytes(tags),
+    (sum, { path, mime, tags, duration, bitrate }) =>
+      sum +
+      ENTRY_BYTES +
+      Buffer.byteLength(path) +
+      mime.length +
+      tagBytes(tags) +
+      ((duration ?? bitrate) ? SOUND_BYTES : 0),
     0
   )
 }

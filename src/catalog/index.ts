@@ -9,10 +9,13 @@ export {
   type Wanted,
   withTaggedUncached
 } from './known-catalog.ts'
-export { matchingOffers } from './matching-offers.ts'
+export { bestOffers, entryId, leadingEntries, matchingOffers } from './matching-offers.ts'
+export { folderNameMarks, marksOf } from './name-marks.ts'
+export { loosePathWords, looseWordsOf, piecesOf } from './name-pieces.ts'
 export { fitsPage, OwnCatalog, type PageList, type Published } from './own-catalog.ts'
 export type {
   AnnounceTopic,
+  CachedFolder,
   CatalogLinks,
   CatalogServer,
   EntryStore,
@@ -29,19 +32,23 @@ export {
   beginningOf,
   certainWord,
   dependsOnTags,
+  EVERYTHING,
   entryWords,
+  folderMatches,
+  hasWords,
+  looseEntryWords,
   matches,
   matchesFilters,
-  matchesWords,
   matchingFolderOf,
   type ParsedQuery,
   parseQuery,
   requiredTags,
   wordCount
 } from './query-text.ts'
-export { rank } from './ranking.ts'
+export { rank, withEqualFolderFirst } from './ranking.ts'
 export { type IdRange, stepSearch } from './search-cursor.ts'
 export { HeadOpener } from './signed-head.ts'
+export { canSuggest, nearEntries, suggestionsFrom } from './suggestions.ts'
 export { wireWordsOf } from './wire-words.ts'
 export { BLOCK_ENTRIES, filterOf, filterTest, type WordFilter } from './word-filter.ts'
 export { plainText, queryWordsOf, wordsOf } from './words.ts'

@@ -31,6 +31,14 @@ export interface FoundOffers {
   isFailed?: true
 }
 
+/** The totals of all files below a folder of a cached provider. */
+export interface CachedFolder {
+  files: number
+  size: number
+  /** Of the first files, in the order of their paths. */
+  cids(limit: number): string[]
+}
+
 /** A page without its entries. */
 export interface PageFacts {
   hash: string

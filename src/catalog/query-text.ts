@@ -1,6 +1,7 @@
 import { MAX_TYPED_QUERY_BYTES } from '../wire/limits.ts'
 import { TAG_FIELDS, type TagField, type TaggedEntry, type Tags, tagTexts } from '../wire/tags.ts'
 import { QueryError } from './errors.ts'
+import { comparedPieces, loosePathWords, looseWordsOf, piecesOf } from './name-pieces.ts'
 import { addFilter, FILTER_TERM, isFilter } from './query-filters.ts'
 import { runsOf, wireWordsOf } from './wire-words.ts'
 import { joinedWordOf, queryWordsOf, UNSPACED, wordsOf } from './words.ts'
@@ -17,7 +18,11 @@ export interface ParsedQuery {
   /** The same as other nodes cut them, and as the word index has them: whole words only. */
   wireWords: string[]
   /** Words that stand for some of `words`, too: `dont` for the `don` and the `t` of `don't`. */
-  joined: Map<string, string>
+  alike: Map<string, string[]>
+  /** What names are compared with for ranking: the pieces of the words in their order, or else those of the tag filters. */
+  pieces: string[]
+  /** A hint for a store with an index: only entries that have one mark of each list are wanted. See name-marks.ts. */
+  marks?: string[][]
   /** Words that must follow one another in the path. */
   phrases: string[][]
   /** Words, or sequences of words, that must not be in the path. */
@@ -81,10 +86,14 @@ export function parseQuery(text: string, now: number): ParsedQuery {
   }
   if (query.words.length === 0 && query.filters.every(filter => filter.startsWith('-')))
     throw new QueryError({ code: 'empty' })
+  if (query.words.length === 0)
+    query.pieces = query.tags.flatMap(({ value, isExcluded }) => (isExcluded ? [] : value.pieces))
   query.words = [...new Set(query.words)]
   query.wireWords = [...new Set(query.wireWords)]
   return query
 }
+
+export const EVERYTHING = parseQuery('size:>=0', 0)
 
 function emptyQuery(text: string): ParsedQuery {
   return {
@@ -93,7 +102,8 @@ function emptyQuery(text: string): ParsedQuery {
     filters: [],
     words: [],
     wireWords: [],
-    joined: new Map(),
+    alike: new Map(),
+    pieces: [],
     phrases: [],
     excluded: [],
     mimes: [],
@@ -141,7 +151,16 @@ export function wordCount(text: string): number {
 
 /** Whether `entry` is what `query` asks for. */
 export function matches(query: ParsedQuery, entry: TaggedEntry): boolean {
-  return matchesFilters(query, entry) && matchesWords(query, entryWords(entry))
+  return matchesFilters(query, entry) && hasWords(query, entry)
+}
+
+/** The part of `matches` that is about words. */
+export function hasWords(query: ParsedQuery, entry: TaggedEntry): boolean {
+  return matchesWords(query, entryWords(entry), () => looseEntryWords(entry))
+}
+
+export function looseEntryWords({ path, tags }: Pick<TaggedEntry, 'path' | 'tags'>): string[] {
+  return [...loosePathWords(path), ...tagTexts(tags).flatMap(text => ['', ...looseWordsOf(text)])]
 }
 
 /** The words of its path and its tags. An empty word between them keeps a phrase from spanning two. */
@@ -165,7 +184,12 @@ export function matchesFilters(query: ParsedQuery, entry: TaggedEntry): boolean 
 }
 
 function matchesTags(query: ParsedQuery, tags: Tags = {}): boolean {
-  const fits = ({ field, value }: TagFilter): boolean => matchesWords(value, wordsOf(tags[field] ?? ''))
+  const fits = ({ field, value, isExcluded }: TagFilter): boolean =>
+    matchesWords(
+      value,
+      wordsOf(tags[field] ?? ''),
+      isExcluded ? undefined : () => looseWordsOf(tags[field] ?? '')
+    )
   return (
     requiredTags(query)
       .values()
@@ -173,10 +197,16 @@ function matchesTags(query: ParsedQuery, tags: Tags = {}): boolean {
   )
 }
 
-/** The part of `matches` that is about words. `words`: of the entry's path, in order. */
-export function matchesWords(query: ParsedQuery, words: readonly string[]): boolean {
+/** @param looseWords - undefined if words must match as they were typed */
+function matchesWords(query: ParsedQuery, words: readonly string[], looseWords?: () => string[]): boolean {
+  let loose: string[] | undefined
+  const hasLoosely = (word: string): boolean => {
+    if (looseWords === undefined || query.phrases.some(phrase => phrase.includes(word))) return false
+    loose ??= looseWords()
+    return hasSequence(loose, piecesOf(word))
+  }
   return (
-    query.words.every(word => hasWord(query, words, word)) &&
+    query.words.every(word => hasWord(query, words, word) || hasLoosely(word)) &&
     query.phrases.every(phrase => hasSequence(words, phrase)) &&
     !query.excluded.some(phrase => hasSequence(words, phrase) || hasBeginning(words, phrase[0] as string))
   )
@@ -187,19 +217,28 @@ export function matchingFolderOf(query: ParsedQuery, path: string): string | und
   if (query.words.length === 0) return undefined
   let folder: string | undefined
   for (let end = path.lastIndexOf('/'); end > 0; end = path.lastIndexOf('/', end - 1)) {
-    if (!matchesWords(query, wordsOf(path.slice(0, end)))) break
+    if (!folderMatches(query, path.slice(0, end))) break
     folder = path.slice(0, end)
   }
   return folder
 }
 
-function hasWord({ joined }: ParsedQuery, words: readonly string[], word: string): boolean {
-  return hasBeginning(words, word) || words.includes(word) || words.includes(joined.get(word) ?? word)
+/** Whether the name or path of a folder has all the words of the query. */
+export function folderMatches(query: ParsedQuery, folder: string): boolean {
+  return query.words.length > 0 && matchesWords(query, wordsOf(folder), () => looseWordsOf(folder))
 }
 
-/** A word that is in every path that matches; undefined when there is none. */
-export function certainWord({ words, joined }: ParsedQuery): string | undefined {
-  return words.find(word => !joined.has(word) && beginningOf(word) === undefined)
+function hasWord({ alike }: ParsedQuery, words: readonly string[], word: string): boolean {
+  return (
+    hasBeginning(words, word) ||
+    words.includes(word) ||
+    alike.get(word)?.some(other => words.includes(other)) === true
+  )
+}
+
+/** A word that is among the words or the loose words of every match; undefined when there is none. */
+export function certainWord({ words, alike }: ParsedQuery): string | undefined {
+  return words.find(word => !alike.has(word) && beginningOf(word) === undefined && piecesOf(word)[0] === word)
 }
 
 /** `holid` for the `holid*` among the words of a query; undefined for a whole word. */
@@ -213,7 +252,7 @@ function hasBeginning(words: readonly string[], word: string): boolean {
 }
 
 /** Whether `sequence` stands in `words` without a gap. */
-export function hasSequence(words: readonly string[], sequence: readonly string[]): boolean {
+function hasSequence(words: readonly string[], sequence: readonly string[]): boolean {
   for (
     let at = words.indexOf(sequence[0] as string);
     at >= 0;
@@ -255,10 +294,13 @@ function addWords(query: ParsedQuery, text: string, excluded: boolean, phrase: b
   // The protocol leaves what follows an emoji as a word.
   const wireWords = wireWordsOf(text).filter(word => queryWordsOf(word).length > 0)
   if (isBeginning) wireWords.pop()
+  const pieces = comparedPieces(text)
+  if (isBeginning && pieces.length > 0) pieces.push(`${pieces.pop()}*`)
+  query.pieces.push(...pieces)
   query.words.push(...words)
   query.wireWords.push(...wireWords)
   if (phrase && words.length > 1) query.phrases.push(words)
   const joined = phrase || isBeginning || words.length === 1 ? undefined : joinedWordOf(text)
-  if (joined !== undefined) for (const word of words) query.joined.set(word, joined)
+  if (joined !== undefined) for (const word of words) query.alike.set(word, [joined])
   return true
 }

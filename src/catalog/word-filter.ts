@@ -1,7 +1,9 @@
 /**
  * A Bloom filter of the words and cids of a block of entries. A query for something rare skips most blocks.
  */
+
 import type { EntryKey } from '../wire/entry.ts'
+import { loosePathWords, piecesOf } from './name-pieces.ts'
 import { beginningOf, type ParsedQuery, requiredTags } from './query-text.ts'
 import { queryWordsOf, wordsOf } from './words.ts'
 
@@ -22,10 +24,11 @@ export function filterTest(query: ParsedQuery): (filter: WordFilter) => boolean 
 }
 
 /** A match has one key of each list. */
-function choicesOf({ words, joined, cids, exts }: ParsedQuery): string[][] {
-  const ofWords = words.map(word => {
+function choicesOf({ words, alike, cids, exts }: ParsedQuery): string[][] {
+  const ofWords = words.flatMap(word => {
     const prefix = beginningOf(word)
-    return prefix === undefined ? [word, joined.get(word) ?? word] : prefixKeys(prefix).slice(0, 1)
+    if (prefix !== undefined) return [prefixKeys(prefix).slice(0, 1)]
+    return piecesOf(word).map(piece => [word, piece, ...(alike.get(word) ?? [])])
   })
   const ofExts = exts.flatMap(ext => queryWordsOf(ext).slice(0, 1))
   return [...ofWords, cids, ofExts.length === exts.length ? ofExts : []].filter(keys => keys.length > 0)
@@ -37,7 +40,7 @@ function prefixKeys(word: string): string[] {
 
 export function filterOf(entries: readonly EntryKey[]): WordFilter {
   const filter = new Uint8Array(FILTER_BITS / 8)
-  const words = [...new Set(entries.flatMap(({ path }) => wordsOf(path)))]
+  const words = [...new Set(entries.flatMap(({ path }) => [...wordsOf(path), ...loosePathWords(path)]))]
   for (const key of [...words, ...words.flatMap(prefixKeys), ...entries.map(({ cid }) => cid)])
     for (const bit of bitsOf(key)) filter[bit >> 3] = (filter[bit >> 3] as number) | (1 << (bit & 7))
   return filter

@@ -107,19 +107,6 @@ export function wordsOf(text: string): string[] {
   return withOthers(words, [...others, ...wireWordsOf(text)])
 }
 
-/**
- * Words of a name or path, enough of them to tell which of `wanted` it has: its parts and compounds only when one of them may be
- * wanted, since finding them takes several times as long.
- */
-export function wordsFor(text: string, wanted: readonly string[]): string[] {
-  const words = queryWordsOf(text)
-  const missing = wanted.filter(word => !words.includes(word))
-  if (missing.length === 0) return words
-  // A part, and a compound without its signs, are letters that follow one another.
-  const letters = words.join('')
-  return ONLY_ASCII.test(text) && !missing.some(word => letters.includes(word)) ? words : wordsOf(text)
-}
-
 function withOthers(words: string[], others: readonly string[]): string[] {
   if (others.length === 0) return words
   const known = new Set(words)

@@ -24,6 +24,8 @@ const UNSAVED = 'the catalog cannot be saved, and is kept in memory'
 export interface CatalogParts extends Feature {
   index: SqliteFileIndex
   library: Library
+  /** The cache alone. */
+  others: SqliteEntryStore
   store: AllEntries
   sync: CatalogSync
 }
@@ -119,6 +121,7 @@ export async function openCatalog(
   return {
     index,
     library,
+    others,
     store,
     sync: catalog,
     api: {

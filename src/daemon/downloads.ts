@@ -1,11 +1,13 @@
 /**
  * Wires downloads, and the ways in which users find and name what to download.
  */
+
 import { join } from 'node:path'
 import { addedFolders, DownloadStore, mimeType } from '../adapters/files/index.ts'
 import { apiOf } from '../node/api/methods.ts'
 import { Downloads } from '../node/download/downloads.ts'
 import { Fetching } from '../node/fetching.ts'
+import { FolderPlaces } from '../node/listings/folder-places.ts'
 import { Lookups } from '../node/lookups.ts'
 import { PeerRequests } from '../node/peer-requests.ts'
 import { Previews } from '../node/previews.ts'
@@ -113,6 +115,29 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
     files,
     mimeOf: mimeType
   })
+  const places = new FolderPlaces({
+    cache: catalog.others,
+    census: () => catalog.sync.census(),
+    restrictedProviders: () => core.restricted.listings.providers(),
+    isConnected: peer => search.library.isConnected(peer),
+    peerFolders,
+    clock,
+    onError: err => log.debug({ err }, 'folders of a search')
+  })
+  const lookups = new Lookups({
+    ...asking,
+    ...search,
+    places,
+    findCopies: downloaded.matching,
+    isOwn: (cid, { publicOnly }) =>
+      catalog.library.entriesWith(publicOnly ? 'account' : 'owner', cid).length > 0,
+    offlineMembers: () =>
+      (network.members?.devices() ?? []).flatMap(({ peer, isOnline }) =>
+        isOnline || context.group?.state.hidden?.includes(peer)
+          ? []
+          : { peerId: peer, nickname: targets.nickname(peer) ?? '' }
+      )
+  })
   offers.add({ partial: downloads })
   const migration = { start: () => downloadStore.adoptReplicas(join(inData('replicas'), 'downloads')) }
   return {
@@ -123,7 +148,7 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
       ...apiOf(downloads, 'list', 'get', 'served'),
       ...apiOf(fetching),
       ...apiOf(targets),
-      ...apiOf(new Lookups({ ...asking, ...search, findCopies: downloaded.matching })),
+      ...apiOf(lookups),
       ...apiOf(new PeerRequests({ ...network, host: view, catalog: catalog.sync, targets, peerOf })),
       ...listed.api,
       downloads: () => downloads.list()

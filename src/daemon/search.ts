@@ -113,6 +113,7 @@ export function createSearch(
     seal: receiptSeal(context.privateKey),
     subfolder: cid => own.subfolder('public', cid),
     unlisted: (viewer, query) => own.matching(viewer, query, { usesTags: true, isUnannounced: true }),
+    near: (viewer, query, isUnannounced) => own.near(viewer, query, clock.now(), isUnannounced),
     folderPage: (peer, request) => own.list({ peer }, request),
     knownNodes: () => index.peersKnown,
     joiningMs: () => network.supervisor.joiningMs(),

@@ -88,7 +88,7 @@ export const SETTINGS = {
   join: {
     argument: '<link>',
     help: 'an invitation link; the node starts as a member of its group',
-    parse: (_, link): string => link,
+    parse: parseJoin,
     isSecret: true,
     default: undefined
   },
@@ -291,6 +291,13 @@ function parseProxy(field: string, text: string): string {
   const subnet = parseSubnet(text)
   if (subnet !== undefined) return subnet
   throw badValue(field, text, 'an IP address or a subnet', '127.0.0.1')
+}
+
+/** Otherwise an unset shell variable would start the node in the open network. */
+function parseJoin(field: string, link: string): string {
+  if (link.trim() === '')
+    throw badValue(field, link, 'an invitation link', 'the output of p2pnode group invite')
+  return link
 }
 
 function parseName(field: string, name: string): string {

@@ -1,11 +1,17 @@
+import type { ParsedQuery } from '../catalog/index.ts'
+import type { FolderResult, SearchDone } from '../search/index.ts'
 import type { ListedEntry } from '../wire/entry.ts'
 import type { BrowseOptions, Hit, SearchEvent, SearchOptions, SearchQuery } from './api/api.ts'
 import { MAX_LISTED_ROWS } from './api/limits.ts'
 import type { ProviderFinder } from './download/sources/provider-finder.ts'
+import type { FolderPlaces, PlacesOptions } from './listings/folder-places.ts'
 import { cleanPath } from './listings/listings.ts'
 import type { PeerFolders } from './listings/peer-folders.ts'
+import type { SavedRow } from './node-ports.ts'
+import { folderResults, namedFolders } from './search/folder-results.ts'
 import { hitFolderRows } from './search/folder-rows.ts'
-import type { ListedRows } from './search/listed-rows.ts'
+import { type ListedRows, UNLISTED } from './search/listed-rows.ts'
+import { acceptsWithout } from './search/search-request.ts'
 import type { RunOptions, Searches } from './search/searches.ts'
 import type { Targets } from './targets.ts'
 
@@ -15,6 +21,10 @@ export interface LookupsPorts extends Pick<RunOptions, 'findCopies'> {
   targets: Targets
   rows: ListedRows
   peerFolders: Pick<PeerFolders, 'entries'>
+  places: Pick<FolderPlaces, 'of'>
+  /** Whether this node shares a cid. */
+  isOwn(cid: string, options: SearchOptions): boolean
+  offlineMembers(): NonNullable<SearchDone['offlineMembers']>
   /** Hashing gives way for a moment. */
   onUserWaits?(): void
 }
@@ -31,10 +41,14 @@ export class Lookups {
     options: SearchOptions,
     listed: ListedRows = this.#ports.rows
   ): AsyncGenerator<SearchEvent> {
-    const { searches, findCopies } = this.#ports
+    const { searches, findCopies, isOwn, offlineMembers } = this.#ports
     const after = request.after === 'last' ? listed.nextOf(options.terminal) : request.after
     const from = request.from === undefined ? undefined : this.#ports.targets.peer(request.from)
-    const events = searches.search({ ...request, after, from }, { ...options, findCopies })
+    const accepts = acceptsWithout(request, options.accepts, cid => isOwn(cid, options))
+    const suggests = options.terminal !== UNLISTED
+    const events = searches.search({ ...request, after, from }, { ...options, accepts, findCopies, suggests })
+    const isDescribed = request.group === true || request.folders === true
+    const query = isDescribed ? searches.queryOf({ ...request, after }) : undefined
     const rows = listed.begin(options.terminal, after)
     rows.noteSearch()
     const hits = new Map<number, Hit>()
@@ -43,23 +57,58 @@ export class Lookups {
       for await (const event of events) {
         this.#ports.onUserWaits?.()
         if (event.type === 'done') {
-          const folders = hitFolderRows(hits.values())
-          for (const folder of folders) rows.set(folder.row, folder)
-          if (event.next !== undefined) searches.skipRows(event.next, folders.length)
+          // A grouped list numbers only the folders that it shows, so a mistyped row cannot fetch a whole share.
+          const numbered = request.group === true ? [] : hitFolderRows(hits.values())
+          const folders =
+            query &&
+            (await this.#folders([...hits.values()], query, numbered, {
+              ...options,
+              absent: absentIn(event)
+            }))
+          for (const folder of numbered) rows.set(folder.row, folder)
+          if (event.next !== undefined) searches.skipRows(event.next, numbered.length)
           rows.noteSearch(event)
-        } else {
-          if (event.row <= MAX_LISTED_ROWS) hits.set(event.row, event)
-          const shown = event.providers.find(({ confirmed }) => confirmed) ?? event.providers[0]
-          rows.set(event.row, { ...event, from: shown?.peerId })
-          const peers = event.providers.map(({ peerId }) => peerId)
-          const denied = event.providers.flatMap(provider => (provider.denied ? [provider.peerId] : []))
-          this.#ports.finder.name(event.cid, peers, denied)
+          const offline = offlineMembers()
+          yield {
+            ...event,
+            ...(folders && { folders }),
+            ...(offline.length > 0 && { offlineMembers: offline })
+          }
+          continue
         }
+        // An update may concern a row of an earlier page.
+        if (event.row <= MAX_LISTED_ROWS && (event.type === 'hit' || hits.has(event.row)))
+          hits.set(event.row, event)
+        const shown = event.providers.find(({ confirmed }) => confirmed) ?? event.providers[0]
+        rows.set(event.row, { ...event, from: shown?.peerId })
+        const peers = event.providers.map(({ peerId }) => peerId)
+        const denied = event.providers.flatMap(provider => (provider.denied ? [provider.peerId] : []))
+        this.#ports.finder.name(event.cid, peers, denied)
         yield event
       }
     } finally {
       rows.saveSoon()
     }
+  }
+
+  /** @param numbered - the folders that have a row number. Those that need another are appended. */
+  async #folders(
+    hits: readonly Hit[],
+    query: ParsedQuery,
+    numbered: Array<SavedRow & { row: number }>,
+    options: PlacesOptions
+  ): Promise<FolderResult[]> {
+    const last = hits.at(-1)?.row ?? 0
+    if (last >= MAX_LISTED_ROWS) return []
+    const byTarget = new Map(numbered.map(({ cid, row }) => [cid, row]))
+    const results = folderResults(await this.#ports.places.of(namedFolders(hits, query), options))
+    return results.flatMap(result => {
+      const { target, name, size = 0 } = result
+      const known = result.row ?? byTarget.get(target)
+      const row = known ?? last + numbered.length + 1
+      if (known === undefined) numbered.push({ row, cid: target, name, size })
+      return row > MAX_LISTED_ROWS ? [] : { ...result, row }
+    })
   }
 
   async *browse(
@@ -72,4 +121,10 @@ export class Lookups {
     const entries = this.#ports.peerFolders.entries(peer, cleanPath(path), asked)
     yield* terminal === undefined ? entries : rows.number(entries, peer, options)
   }
+}
+
+function absentIn({ gaps }: SearchDone): Set<string> {
+  return new Set(
+    gaps.flatMap(({ reason, peers }) => (reason === 'unreachable' ? peers.map(({ peerId }) => peerId) : []))
+  )
 }

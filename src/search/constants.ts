@@ -71,6 +71,10 @@ export const MAX_ROW_PROVIDERS = 32
 /** Results of a search, and its time, when nothing else is asked for. */
 export const DEFAULT_LIMIT = 50
 export const DEFAULT_TIMEOUT_MS = 10_000
+/** How long after its first hit a page waits for the providers that have not answered, ms. */
+export const COLLECT_MS = 1_000
+/** Pause before a provider that has stopped between two answers is asked again, ms. */
+export const PAUSED_RETRY_MS = 250
 /** How long the neighbours may make the word index needless, when something is known already, ms. */
 export const INDEX_DELAY_MS = 150
 /** The neighbours have 3 round trips of the slowest link and some time to look. */

@@ -23,6 +23,7 @@ export {
 } from './session/search-run.ts'
 export type {
   FindAnswer,
+  FolderResult,
   NeighbourView,
   SearchDone,
   SessionEvent,

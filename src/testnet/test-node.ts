@@ -103,7 +103,8 @@ export async function collectSearch(events: AsyncIterable<SearchEvent>): Promise
   const hits = new Map<string, Hit>()
   for await (const event of events) {
     if (event.type === 'done') return { hits: [...hits.values()].sort((a, b) => a.row - b.row), done: event }
-    hits.set(event.cid, event)
+    // An update may concern a row of an earlier page.
+    if (event.type === 'hit' || hits.has(event.cid)) hits.set(event.cid, event)
   }
   throw new Error('the search ended without `done`')
 }

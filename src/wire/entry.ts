@@ -27,6 +27,9 @@ export interface ListedEntry extends Entry {
   restricted?: true | undefined
   /** If another share has the same name: a path that means only this one. Not a field on the wire. */
   uniquePath?: string | undefined
+  /** Of music in a share with tags: seconds, and bits per second. */
+  duration?: number | undefined
+  bitrate?: number | undefined
 }
 
 /** What tells two entries of one provider apart. */

@@ -6,7 +6,12 @@ import { ENTRY } from './entry.ts'
 import * as form from './form.ts'
 import { codecOf } from './frame.ts'
 import * as pb from './generated/library.js'
-import { MAX_FOUND_ENTRIES, MAX_LIBRARY_FRAME_BYTES, MAX_TYPED_QUERY_BYTES } from './limits.ts'
+import {
+  MAX_FOUND_ENTRIES,
+  MAX_LIBRARY_FRAME_BYTES,
+  MAX_NEAR_ENTRIES,
+  MAX_TYPED_QUERY_BYTES
+} from './limits.ts'
 import { type FolderPage, type FolderRequest, LIST, LISTED } from './list-message.ts'
 import { CURSOR, LISTING, type ListingState } from './listing.ts'
 import { besideEntries, type TaggedEntry } from './tags.ts'
@@ -16,6 +21,8 @@ export interface FindRequest {
   /** From the previous answer. */
   cursor?: string | undefined
   limit: number
+  /** Asks for `near`: from the public shares, or from all that the requester may see. */
+  suggest?: 'public' | 'visible' | undefined
 }
 
 /** Some of a provider's own matches. A page without entries may have a cursor. */
@@ -26,6 +33,8 @@ export interface FoundPage {
   listing: ListingState
   /** How many public files the provider has. */
   files: number
+  /** If nothing matches: the best matches of similar queries. */
+  near?: { entries: TaggedEntry[] } | undefined
 }
 
 export type LibraryMessage =
@@ -36,12 +45,18 @@ export type LibraryMessage =
   | { type: 'busy'; retryMs: number }
   | { type: 'unsupported' }
 
+const NEAR = besideEntries(
+  MAX_NEAR_ENTRIES,
+  form.record<{ entries: TaggedEntry[] }, pb.Near>({ entries: form.list(ENTRY, MAX_NEAR_ENTRIES) })
+)
+
 const MESSAGE = form.oneOf<LibraryMessage, pb.LibraryMessage>(
   {
     find: form.record({
       text: form.text(MAX_TYPED_QUERY_BYTES),
       cursor: CURSOR,
-      limit: form.whole(1, MAX_FOUND_ENTRIES)
+      limit: form.whole(1, MAX_FOUND_ENTRIES),
+      suggest: form.orEmpty(form.word(['public', 'visible']), 0)
     }),
     found: besideEntries(
       MAX_FOUND_ENTRIES,
@@ -49,7 +64,8 @@ const MESSAGE = form.oneOf<LibraryMessage, pb.LibraryMessage>(
         entries: form.list(ENTRY, MAX_FOUND_ENTRIES),
         cursor: CURSOR,
         listing: LISTING,
-        files: form.count
+        files: form.count,
+        near: form.optional(NEAR)
       })
     ),
     list: LIST,

@@ -227,3 +227,8 @@ export const UNREADABLE_HASH_BYTES = 8
 
 /** Files in the receipt of an inbox. */
 export const MAX_STORED_FILES = 4_096
+
+/** Entries that nearly match, in an answer to `find`. */
+export const MAX_NEAR_ENTRIES = 4
+/** Further paths in one `list`. */
+export const MAX_ALSO_PATHS = 200

@@ -1,11 +1,13 @@
 /**
  * The `list` request of the library protocol, and its answer.
  */
+
 import { checkOwnPath, ENTRY, type Entry, MIME } from './entry.ts'
 import * as form from './form.ts'
 import type * as pb from './generated/library.js'
-import { MAX_FOUND_ENTRIES, MAX_PATH_BYTES, MAX_SHARE_ID_BYTES } from './limits.ts'
+import { MAX_ALSO_PATHS, MAX_FOUND_ENTRIES, MAX_PATH_BYTES, MAX_SHARE_ID_BYTES } from './limits.ts'
 import { LISTING, type ListingState } from './listing.ts'
+import { SOUND_FIELDS, type Sound } from './tags.ts'
 
 export const MAX_FOLDER_ENTRIES = 16
 const DEPTHS = ['item', 'children', 'all'] as const
@@ -25,10 +27,12 @@ export interface FolderRequest {
   /** The last item of the previous page. */
   after?: Position | undefined
   publicOnly?: boolean | undefined
+  /** Further paths, whose items are listed without their content. Version 0.4.0 ignores them. */
+  also?: string[] | undefined
 }
 
 /** A file, or a folder with the totals of the files below it. */
-export interface Item extends Position, Pick<Entry, 'size' | 'mime' | 'modified'> {
+export interface Item extends Position, Sound, Pick<Entry, 'size' | 'mime' | 'modified'> {
   /** Undefined for a folder that is not built. */
   cid?: string | undefined
   files: number
@@ -52,11 +56,14 @@ const POSITION = {
   share: form.checked(form.text(MAX_SHARE_ID_BYTES), id => /^[\w-]+$/.test(id))
 }
 
+const REQUESTED_PATH = form.text(MAX_PATH_BYTES + MAX_SHARE_ID_BYTES + 1)
+
 export const LIST = form.record<FolderRequest, pb.List>({
-  path: form.text(MAX_PATH_BYTES + MAX_SHARE_ID_BYTES + 1),
+  path: REQUESTED_PATH,
   depth: form.word(DEPTHS),
   after: form.optional(form.record<Position, pb.Position>(POSITION)),
-  publicOnly: form.flag
+  publicOnly: form.flag,
+  also: form.orEmpty(form.list(REQUESTED_PATH, MAX_ALSO_PATHS), [])
 })
 
 const ITEM = form.record<Item, pb.Item>(
@@ -70,7 +77,8 @@ const ITEM = form.record<Item, pb.Item>(
     entries: form.list(ENTRY, MAX_FOLDER_ENTRIES),
     restricted: form.flag,
     hasNamesake: form.flag,
-    isCopy: form.flag
+    isCopy: form.flag,
+    ...SOUND_FIELDS
   },
   item => (isFolder(item) ? item.entries.every(({ path }) => path === item.path) : item.cid !== undefined)
 )

@@ -11,62 +11,126 @@ export const TAG_FIELDS = ['artist', 'album', 'title'] as const
 export type TagField = (typeof TAG_FIELDS)[number]
 export type Tags = { [Field in TagField]?: string | undefined }
 
-export interface TaggedEntry extends Entry {
+/** What the header of a music file says about its audio. */
+export interface Sound {
+  /** Seconds. */
+  duration?: number | undefined
+  /** Bits per second. */
+  bitrate?: number | undefined
+}
+
+/** Everything that is read from a music file. */
+export type Music = Tags & Sound
+
+export interface TaggedEntry extends Entry, Sound {
   tags?: Tags | undefined
 }
+
+/** Between the track artist, the album artist and the composer. */
+export const ARTIST_SEPARATOR = '; '
 
 const TEXT = form.orEmpty(
   form.checked(form.text(MAX_TAG_BYTES), text => !text.includes('\0')),
   form.NO_BYTES
 )
 const TAGS = form.record<Tags, pb.Tags>({ artist: TEXT, album: TEXT, title: TEXT })
+export const SOUND_FIELDS = { duration: form.orEmpty(form.uint32, 0), bitrate: form.orEmpty(form.uint32, 0) }
+const SOUND = form.record<Sound, pb.Sound>(SOUND_FIELDS)
 
 /** The texts that are present. */
 export function tagTexts(tags: Tags | undefined): string[] {
   return tags === undefined ? [] : TAG_FIELDS.flatMap(field => tags[field] ?? [])
 }
 
-export function withTags(entry: Entry, tags: Tags | undefined): TaggedEntry {
-  return tagTexts(tags).length === 0 ? entry : { ...entry, tags }
+export function artistsOf(tags: Tags | undefined): string[] {
+  return tags?.artist?.split(ARTIST_SEPARATOR) ?? []
 }
 
-/** Adds `tags` to a message with one entry. */
-export function besideEntry<Value extends { entry: TaggedEntry }, Wire extends { tags?: pb.Tags }>(
-  message: form.Form<Value, Wire>
-): form.Form<Value, Wire> {
+/** Only the fields that are known. */
+export function soundOf({ duration, bitrate }: Sound = {}): Sound {
+  return { ...(duration && { duration }), ...(bitrate && { bitrate }) }
+}
+
+/** Adds the tags and the sound, unless the entry has its own. */
+export function withTags<Base extends object>(
+  entry: Base,
+  music: Music | undefined
+): Base & Omit<TaggedEntry, keyof Entry> {
+  if (music === undefined) return entry
+  const { duration: _, bitrate: __, ...tags } = music
+  return { ...(tagTexts(tags).length > 0 && { tags }), ...soundOf(music), ...entry }
+}
+
+/** The inverse of `withTags`. */
+export function musicOf(entry: Omit<TaggedEntry, keyof Entry>): Music | undefined {
+  return entry.tags || hasSound(entry) ? { ...entry.tags, ...soundOf(entry) } : undefined
+}
+
+function hasSound({ duration, bitrate }: Sound): boolean {
+  return Boolean(duration || bitrate)
+}
+
+/** Adds `tags` and `sound` to a message with one entry. */
+export function besideEntry<
+  Value extends { entry: TaggedEntry },
+  Wire extends { tags?: pb.Tags; sound?: pb.Sound }
+>(message: form.Form<Value, Wire>): form.Form<Value, Wire> {
   return {
     ...message,
     toWire(value, field) {
-      const wire = message.toWire(value, field)
-      return value.entry.tags === undefined ? wire : { ...wire, tags: TAGS.toWire(value.entry.tags, 'tags') }
+      const { entry } = value
+      return {
+        ...message.toWire(value, field),
+        ...(entry.tags && { tags: TAGS.toWire(entry.tags, 'tags') }),
+        ...(hasSound(entry) && { sound: SOUND.toWire(entry, 'sound') })
+      }
     },
     fromWire(wire, field) {
       const value = message.fromWire(wire, field)
-      return wire.tags == null
-        ? value
-        : { ...value, entry: withTags(value.entry, TAGS.fromWire(wire.tags, 'tags')) }
+      if (wire.tags == null && wire.sound == null) return value
+      const music = {
+        ...(wire.tags && TAGS.fromWire(wire.tags, 'tags')),
+        ...(wire.sound && SOUND.fromWire(wire.sound, 'sound'))
+      }
+      return { ...value, entry: withTags(value.entry, music) }
     }
   }
 }
 
-/** Adds `tags` to a message with up to `max` entries: none, or one for each entry. */
-export function besideEntries<Value extends { entries: TaggedEntry[] }, Wire extends { tags: pb.Tags[] }>(
-  max: number,
-  message: form.Form<Value, Wire>
-): form.Form<Value, Wire> {
-  const list = form.list(TAGS, max)
+/** Adds `tags` and `sounds` to a message with up to `max` entries. Each list is empty, or has one item for each entry. */
+export function besideEntries<
+  Value extends { entries: TaggedEntry[] },
+  Wire extends { tags: pb.Tags[]; sounds: pb.Sound[] }
+>(max: number, message: form.Form<Value, Wire>): form.Form<Value, Wire> {
+  const [tagList, soundList] = [form.list(TAGS, max), form.list(SOUND, max)]
   return {
-    limits: { ...message.limits, tags: max },
+    limits: { ...message.limits, tags: max, sounds: max },
     toWire(value, field) {
-      const all = value.entries.some(({ tags }) => tags) ? value.entries.map(({ tags }) => tags ?? {}) : []
-      return { ...message.toWire(value, field), tags: list.toWire(all, 'tags') }
+      const { entries } = value
+      return {
+        ...message.toWire(value, field),
+        tags: tagList.toWire(
+          entries.some(({ tags }) => tags) ? entries.map(({ tags }) => tags ?? {}) : [],
+          'tags'
+        ),
+        sounds: soundList.toWire(entries.some(hasSound) ? entries : [], 'sounds')
+      }
     },
     fromWire(wire, field) {
       const value = message.fromWire(wire, field)
-      const all = list.fromWire(wire.tags, 'tags')
-      if (all.length === 0) return value
-      if (all.length !== value.entries.length) throw new WireError({ code: 'malformed', field: 'tags' })
-      return { ...value, entries: value.entries.map((entry, i) => withTags(entry, all[i])) }
+      const lists = {
+        tags: tagList.fromWire(wire.tags, 'tags'),
+        sounds: soundList.fromWire(wire.sounds, 'sounds')
+      }
+      for (const [name, { length }] of Object.entries(lists))
+        if (length > 0 && length !== value.entries.length)
+          throw new WireError({ code: 'malformed', field: name })
+      const { tags, sounds } = lists
+      if (tags.length + sounds.length === 0) return value
+      return {
+        ...value,
+        entries: value.entries.map((entry, i) => withTags(entry, { ...tags[i], ...sounds[i] }))
+      }
     }
   }
 }

@@ -11,7 +11,20 @@ import { MemoryEntryStore } from '../support/memory-entry-store.ts'
 import { entry } from '../unit/catalog/fixtures.ts'
 import { offersOf } from './entry-store.ts'
 
-const NAMES = ['我的茶.txt', "AC-DC Don't Stop.mp3", 'ACDC Dont.mp3', 'SummerPlan S01E02.mkv', 'کتاب ۱۲.pdf']
+const NAMES = [
+  '我的茶.txt',
+  "AC-DC Don't Stop.mp3",
+  'ACDC Dont.mp3',
+  'SummerPlan S01E02.mkv',
+  'کتاب ۱۲.pdf',
+  'Lab3.pdf',
+  'Lecture 05.pdf',
+  'Unit 6.pdf',
+  '6 unit hw4.pdf',
+  'Simon & Garfunkel.mp3',
+  "Guns N' Roses.mp3",
+  'MP3/MyHw7.mp3'
+]
 
 const QUERIES: Array<{ text: string; finds: number[] }> = [
   { text: '茶', finds: [0] },
@@ -26,7 +39,21 @@ const QUERIES: Array<{ text: string; finds: number[] }> = [
   { text: 'acdc -sto*', finds: [2] },
   { text: 'acdc -stop -live -summer', finds: [2] },
   { text: '"summer plan"', finds: [3] },
-  { text: 'كتاب 12', finds: [4] }
+  { text: 'كتاب 12', finds: [4] },
+  { text: 'lab 3', finds: [5] },
+  { text: 'lab03', finds: [5] },
+  { text: '3', finds: [5] },
+  { text: 'lecture 5', finds: [6] },
+  { text: 'lecture5', finds: [6] },
+  { text: 'unit6', finds: [7] },
+  { text: 'hw 4', finds: [8] },
+  { text: 'hw 7', finds: [11] },
+  { text: 'summer s1e2', finds: [3] },
+  { text: 'simon and garfunkel', finds: [9] },
+  { text: 'guns and roses', finds: [10] },
+  { text: 'simon -and', finds: [9] },
+  { text: 'lecture -5', finds: [6] },
+  { text: '"lecture 5"', finds: [] }
 ]
 
 const folder = mkdtempSync(join(tmpdir(), 'p2pnode-'))

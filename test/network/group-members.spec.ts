@@ -3,6 +3,7 @@ import { rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { RunningNode } from '../../src/daemon.ts'
 import { eventually } from '../../src/testnet/index.ts'
+import { collectSearch } from '../../src/testnet/test-node.ts'
 import { SendNodes } from './send-nodes.ts'
 
 const signal = new AbortController().signal
@@ -43,6 +44,8 @@ describe('the members of a group', () => {
 
     await carla.stop()
     await lists(ben, 'ana connected', 'ben connected', 'carla seen')
+    const { done } = await collectSearch(ben.node.search({ text: 'anything' }, { signal }))
+    assert.deepEqual([done.offlineMembers, done.gaps], [[{ peerId: carla.peerId, nickname: 'carla' }], []])
     const dan = await member('dan')
     await lists(dan, 'ana connected', 'ben online', 'carla seen', 'dan connected')
     await assert.rejects(Array.fromAsync(dan.node.browse('carla', { signal })), /carla cannot be reached/)

@@ -111,11 +111,11 @@ describe('A library that is too large to cache', function () {
       )
     })
 
-    it('shows restricted matches to their audience, after the public ones', async () => {
+    it('shows restricted matches to their audience', async () => {
       const { hits, done } = await net.node(2).search({ text: 'waltz', all: true, limit: 90 })
       assert.deepEqual(
-        [hits.length, hits.findIndex(({ restricted }) => restricted), done.gaps],
-        [FILES - 2, FILES - 5, []]
+        [hits.length, hits.filter(({ restricted }) => restricted).length, done.gaps],
+        [FILES - 2, 3, []]
       )
     })
 

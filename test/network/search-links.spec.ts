@@ -55,7 +55,7 @@ describe('searching over real links', () => {
     const events = await net.node(0).search({ text: 'file 3' })
     const [hit] = hits(events)
     assert.deepEqual(hit?.providers, [
-      { peerId: net.node(1).id, nickname: 'n1', how: 'known', confirmed: true }
+      { peerId: net.node(1).id, nickname: 'n1', how: 'known', confirmed: true, path: hit?.path }
     ])
     assert.equal(hit?.stage, 'flood')
     const done = events.find(event => event.type === 'done')

@@ -40,9 +40,13 @@ describe('Tags of music', function () {
     for (const text of ['track', 'bjork 03', 'album:homo*'])
       for (const node of [ben, cy]) await finds(node, text, { 'Music/Track 03.mp3': TAGS })
     await finds(cy, 'track -bjork', {})
-    assert.deepEqual(
-      (await cy.wants())[0]?.gaps.map(({ reason }) => reason),
-      ['withheld']
+    await eventually(
+      async () =>
+        assert.deepEqual(
+          (await cy.wants())[0]?.gaps.map(({ reason }) => reason),
+          ['withheld']
+        ),
+      WITHIN
     )
     assert.equal((await ben.addWant('title:a', { network: true })).count, 1)
 

@@ -7,8 +7,10 @@
 
 import { randomBytes } from 'node:crypto'
 import type { PeerKey } from '../../src/base/ports.ts'
+import { marksOf } from '../../src/catalog/name-marks.ts'
+import { loosePathWords, piecesOf } from '../../src/catalog/name-pieces.ts'
 import type { EntryStore, FoundOffers, Offer, PageFacts, SearchRange } from '../../src/catalog/ports.ts'
-import { beginningOf, matchesFilters, matchesWords, type ParsedQuery } from '../../src/catalog/query-text.ts'
+import { beginningOf, matches, type ParsedQuery } from '../../src/catalog/query-text.ts'
 import { stepSearch } from '../../src/catalog/search-cursor.ts'
 import { queryWordsOf, wordsOf } from '../../src/catalog/words.ts'
 import type { Entry } from '../../src/wire/entry.ts'
@@ -97,7 +99,6 @@ export class MemoryEntryStore implements EntryStore {
 
   search(query: ParsedQuery, { limit, provider, cursor }: SearchRange): FoundOffers {
     if (provider != null && !this.#shelves.has(provider)) return { offers: [] }
-    const needsWords = query.phrases.length > 0 || query.excluded.length > 0
     const offers: Offer[] = []
     const next = stepSearch({ run: this.#run, nextId: this.#nextId }, cursor, ({ floor, below }) => {
       let examined = 0
@@ -106,8 +107,7 @@ export class MemoryEntryStore implements EntryStore {
         const offer = this.#offers.get(id)
         if (offer == null || (provider != null && offer.provider !== provider)) continue
         if (examined++ === MAX_CANDIDATES) return id + 1
-        if (!matchesFilters(query, offer.entry)) continue
-        if (needsWords && !matchesWords(query, wordsOf(offer.entry.path))) continue
+        if (!matches(query, offer.entry)) continue
         if (offers.length === limit) return id + 1
         offers.push(offer)
       }
@@ -136,20 +136,24 @@ export class MemoryEntryStore implements EntryStore {
     // The ending of a name is also a word, or words, of it: so `ext:iso` alone need not look at everything.
     const ext = query.exts.length === 1 ? queryWordsOf(query.exts[0] as string) : []
     return [
-      ...query.words.map(word => this.#posting(word, query.joined.get(word))),
+      ...query.words.map(word => this.#posting(word, query.alike.get(word) ?? [])),
+      ...(query.marks ?? []).map(marks => this.#anyOf(marks)),
       ...ext.map(word => this.#words.get(word))
     ]
   }
 
   /** Of all words that a word of a query stands for. */
-  #posting(word: string, joined: string | undefined): Posting | undefined {
+  #posting(word: string, alike: string[]): Posting | undefined {
     const beginning = beginningOf(word)
-    const words =
-      beginning !== undefined
-        ? [...this.#words.keys().filter(other => other.startsWith(beginning))]
-        : joined === undefined || !this.#words.has(joined)
-          ? [word]
-          : [word, joined]
+    return this.#anyOf(
+      beginning === undefined
+        ? [word, ...piecesOf(word).slice(0, 1), ...alike]
+        : [...this.#words.keys().filter(other => other.startsWith(beginning))]
+    )
+  }
+
+  #anyOf(terms: string[]): Posting | undefined {
+    const words = [...new Set(terms)].filter(term => this.#words.has(term))
     if (words.length === 1) return this.#words.get(words[0] as string)
     const ids = new Set(words.flatMap(each => this.#words.get(each)?.ids ?? []))
     return { ids: [...ids].sort((a, b) => a - b), dead: 0 }
@@ -170,7 +174,7 @@ export class MemoryEntryStore implements EntryStore {
     this.#offers.set(id, offer)
     this.#all.ids.push(id)
     append(this.#cids, offer.entry.cid, id)
-    for (const word of new Set(wordsOf(offer.entry.path))) append(this.#words, word, id)
+    for (const word of termsOf(offer.entry)) append(this.#words, word, id)
     return id
   }
 
@@ -178,7 +182,7 @@ export class MemoryEntryStore implements EntryStore {
     this.#offers.delete(id)
     this.#sweep(this.#all)
     this.#forget(this.#cids, entry.cid)
-    for (const word of new Set(wordsOf(entry.path))) this.#forget(this.#words, word)
+    for (const word of termsOf(entry)) this.#forget(this.#words, word)
   }
 
   #forget(index: Map<string, Posting>, key: string): void {
@@ -194,6 +198,10 @@ export class MemoryEntryStore implements EntryStore {
     posting.ids = posting.ids.filter(id => this.#offers.has(id))
     posting.dead = 0
   }
+}
+
+function termsOf({ path }: Entry): Set<string> {
+  return new Set([...wordsOf(path), ...loosePathWords(path), ...marksOf(path).split(' ')])
 }
 
 function append(index: Map<string, Posting>, key: string, id: number): void {

@@ -19,6 +19,8 @@ const FEATURES = {
   Linux: () => process.platform === 'linux',
   // On macOS, this command is LibreSSL, which has other options.
   openssl: () => String(spawnSync('openssl', ['version']).stdout).startsWith('OpenSSL'),
+  // The BSD version takes other arguments.
+  'script of util-linux': () => String(spawnSync('script', ['--version']).stdout).includes('util-linux'),
   'root and exfat-fuse': () =>
     canMount('mkfs.exfat', 'mount.exfat-fuse', 'losetup') && existsSync('/dev/loop-control'),
   'root and mergerfs': () => canMount('mergerfs'),

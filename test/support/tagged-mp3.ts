@@ -1,16 +1,17 @@
-import { TAG_FIELDS, type Tags } from '../../src/wire/tags.ts'
-
-const FRAME_IDS = { artist: 'TPE1', album: 'TALB', title: 'TIT2' }
+const FRAME_IDS = { artist: 'TPE1', album: 'TALB', title: 'TIT2', albumArtist: 'TPE2', composer: 'TCOM' }
 const SILENCE = Buffer.concat([Buffer.from('fffb9000', 'hex')], 417)
 
 /** A silent MP3 with an ID3v2.4 tag in UTF-8. */
-export function taggedMp3(tags: Tags): Buffer {
-  const frames = TAG_FIELDS.flatMap(field => {
+export function taggedMp3(
+  tags: { [Field in keyof typeof FRAME_IDS]?: string | undefined },
+  audioFrames = 5
+): Buffer {
+  const frames = (Object.keys(FRAME_IDS) as Array<keyof typeof FRAME_IDS>).flatMap(field => {
     const text = Buffer.from(`\x03${tags[field]}`)
     return field in tags ? [Buffer.from(FRAME_IDS[field]), sizeOf(text), Buffer.alloc(2), text] : []
   })
   const body = Buffer.concat(frames)
-  return Buffer.concat([Buffer.from('ID3\x04\0\0'), sizeOf(body), body, ...Array(5).fill(SILENCE)])
+  return Buffer.concat([Buffer.from('ID3\x04\0\0'), sizeOf(body), body, ...Array(audioFrames).fill(SILENCE)])
 }
 
 function sizeOf({ length }: Buffer): Buffer {

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict'
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { homedir, tmpdir } from 'node:os'
-import { join, sep } from 'node:path'
+import { dirname, join, sep } from 'node:path'
 import type { Browser, Locator, Page } from 'playwright-core'
 import { createNode } from '../../src/index.ts'
 import { eventually, line, type ProcessNode, ProgramRun, runCli, Testnet } from '../../src/testnet/index.ts'
@@ -49,8 +49,10 @@ describe('the page', () => {
 
   const share = async (node: ProcessNode, name: string, files: Record<string, string>): Promise<void> => {
     const folder = join(node.folder, name)
-    await mkdir(folder)
-    for (const [name, text] of Object.entries(files)) await writeFile(join(folder, name), text)
+    for (const [name, text] of Object.entries(files)) {
+      await mkdir(dirname(join(folder, name)), { recursive: true })
+      await writeFile(join(folder, name), text)
+    }
     await node.share(folder)
   }
 
@@ -107,7 +109,7 @@ describe('the page', () => {
   it('says what a search covered, finds more, and keeps a doubtful text out of the address', async () => {
     const net = test.use(await Testnet.start({ nodes: 2, isolation: 'process', node: { cachedEntries: 1 } }))
     const [owner, asker] = net.nodes as [ProcessNode, ProcessNode]
-    const names = ['banana-waffle.txt', ...Array.from({ length: 70 }, (_, i) => `waltz ${i}.txt`)]
+    const names = ['banana-waffle.txt', ...Array.from({ length: 70 }, (_, i) => `${i}/waltz.txt`)]
     await share(owner, 'Music', Object.fromEntries(names.map(name => [name, name])))
     await eventually(
       async () => assert.equal((await asker.search('size:>1GB')).done.coverage.filesCovered, 71),
@@ -126,10 +128,30 @@ describe('the page', () => {
     assert.deepEqual(faults, [])
   })
 
+  it('finds the files of a filter that are not on the first page', async () => {
+    const names = [
+      'the last slow polka of the night.jpg',
+      ...Array.from({ length: 70 }, (_, i) => `${i}/polka.txt`)
+    ]
+    await share(sharer, 'Dances', Object.fromEntries(names.map(name => [name, name])))
+    await eventually(async () => assert.equal((await getter.search('polka night')).hits.length, 1), {
+      within: WITHIN_MS
+    })
+    const { page, faults } = await open(getter)
+    await searchFor(page, 'polka')
+    await page.getByText('50 files found.').waitFor()
+    await page.getByText('Pictures', { exact: true }).click()
+    await page.getByText('1 file found.').waitFor()
+    await page.getByText('Video', { exact: true }).click()
+    await page.getByText('No results match the filters.').waitFor()
+    assert.equal(await page.getByText('No results for').count(), 0)
+    assert.deepEqual(faults, [])
+  })
+
   it('opens by its code alone, previews a file without keeping or sharing it, and fetches another', async () => {
     await share(sharer, 'Lakes', { 'lake.txt': 'cold and <b>clear</b>', 'shore.txt': 'warm' })
     const { page, faults } = await open(getter)
-    await page.getByText(/^node0 shares \d items? with you\.$/).waitFor()
+    await page.getByText(/^node0 shares \d+ items? with you\.$/).waitFor()
     assert.ok(!page.url().includes('#'), page.url())
 
     await page.getByRole('searchbox').fill('lake')

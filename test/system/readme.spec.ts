@@ -7,6 +7,7 @@ import { once } from 'node:events'
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { stripVTControlCharacters } from 'node:util'
 import { eventually } from '../../src/testnet/index.ts'
 import { freePort } from '../support/free-port.ts'
 import { requires } from '../support/platform.ts'
@@ -109,18 +110,22 @@ describe('the README', function () {
     await says(paste(start, { P2PNODE_DATA: join(folder, 'ana') }), /join it\s+\S+ --bootstrap/)
   }).timeout(120_000)
 
-  it('shares, searches and gets between two nodes, with the printed output', async () => {
+  it('shares, searches and gets between two nodes, with the printed output', async function () {
+    requires(this, 'script of util-linux')
     const [, , start, stop] = await blocks('sh')
     const comparable = (text: string) =>
-      text
+      stripVTControlCharacters(text)
         .replaceAll(folder, '/tmp/p2p')
+        .replace(/^.*\r(?!\n)|\r/gm, '')
         .replace(/~\w{4}|[\d.]+ m?s\b|^LICENSE: .*\n/gm, '')
         .trim()
     try {
       const started = paste(start!.replaceAll('4811', String(await freePort())))
       assert.equal(await ends(started), 0, started.output())
       for (const [, command, output] of (await blocks('console'))[0]!.matchAll(/^\$ (.*)\n([^$]*)/gm)) {
-        const shell = paste(`${command} 2>&1`)
+        // Search results have another layout in a pipe.
+        const atTerminal = `script -qec 'stty cols 80; ${command}' /dev/null`
+        const shell = paste(command!.includes(' search ') ? atTerminal : `${command} 2>&1`)
         assert.deepEqual(
           [(await once(shell.child, 'close'))[0], comparable(shell.output())],
           [0, comparable(output!)]

@@ -3,7 +3,7 @@
  */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Download, GetEvent, Hit, NumberedEvent, SearchEvent } from '../../node/api/api.ts'
-import { confirmedFirst } from '../../node/search/hit-order.ts'
+import { deniedLast } from '../../node/search/hit-order.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { HttpError } from './errors.ts'
 import { begun, eventStream, listStream, type SentEvent } from './sse.ts'
@@ -12,6 +12,7 @@ export type SearchDone = Extract<SearchEvent, { type: 'done' }>
 
 export interface SearchResult {
   hits: Hit[]
+  updated?: Hit[]
   done: SearchDone
 }
 
@@ -83,13 +84,20 @@ export function wantsEvents(request: FastifyRequest): boolean {
   return (request.headers.accept ?? '').includes('text/event-stream')
 }
 
-/** A search as one object: every hit once, as it was told last, those that somebody confirmed first. */
+/** A search as one object: every hit once, in its latest state. */
 export async function collectSearch(events: AsyncIterable<SearchEvent>): Promise<SearchResult> {
   const hits = new Map<number, Hit>()
+  const updated = new Map<number, Hit>()
   for await (const event of events) {
-    if (event.type === 'done') return { hits: confirmedFirst(hits.values()), done: event }
-    const { type: _, ...hit } = event
-    hits.set(hit.row, hit)
+    if (event.type === 'done')
+      return {
+        hits: deniedLast(hits.values()),
+        ...(updated.size > 0 && { updated: [...updated.values()] }),
+        done: event
+      }
+    const { type, ...hit } = event
+    const rows = type === 'hit' || hits.has(hit.row) ? hits : updated
+    rows.set(hit.row, hit)
   }
   throw new Error('the search ended unexpectedly')
 }

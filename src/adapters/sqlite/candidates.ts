@@ -18,14 +18,17 @@ export interface Candidates {
   last: number | undefined
 }
 
+/** @param wanted - if nearly every candidate matches: no more are needed */
 export function candidates(
   sql: Statements,
   query: ParsedQuery,
   provider: number | undefined,
-  { floor, below }: IdRange
+  { floor, below }: IdRange,
+  wanted = MAX_CANDIDATES
 ): Candidates {
-  const ids = candidateIds(sql, query, provider, below).filter(id => id >= floor)
-  const examined = ids.slice(0, MAX_CANDIDATES)
+  const most = Math.min(MAX_CANDIDATES, wanted)
+  const ids = candidateIds(sql, query, provider, [below, most + 1]).filter(id => id >= floor)
+  const examined = ids.slice(0, most)
   const rows = sql.fitting.all(JSON.stringify(examined), query.minSize, query.maxSize, query.newerThan)
   return {
     rows: rows as unknown as EntryRow[],
@@ -33,14 +36,12 @@ export function candidates(
   }
 }
 
-/** One more than a step examines, if there are so many. */
 function candidateIds(
   sql: Statements,
   query: ParsedQuery,
   provider: number | undefined,
-  below: number
+  range: [below: number, limit: number]
 ): number[] {
-  const range = [below, MAX_CANDIDATES + 1]
   const idsOf = (rows: unknown): number[] => (rows as Array<[number]>).map(([id]) => id)
   if (query.cids.length > 0)
     return [...new Set(query.cids)]

@@ -23,7 +23,7 @@ const ROLLBACK_JOURNAL =
 
 export interface DatabaseOptions {
   /** The element at index N upgrades `user_version` N. Each runs in its own transaction. */
-  migrations: readonly string[]
+  migrations: ReadonlyArray<string | ((connection: DatabaseSync) => void)>
   /** `full`: every commit survives a power cut. `normal`: the latest may be lost. `off`: the file may be damaged. */
   synchronous: 'full' | 'normal' | 'off'
   /** Other connections may use the file. This needs shared memory, which a network disk or a full disk may lack. */
@@ -188,7 +188,8 @@ export class DatabaseFile implements Disposable {
     const version = connection.prepare('pragma user_version').get()?.user_version as number
     for (const [from, migration] of migrations.entries().drop(version))
       inTransaction(connection, () => {
-        connection.exec(migration)
+        if (typeof migration === 'string') connection.exec(migration)
+        else migration(connection)
         connection.exec(`pragma user_version = ${from + 1}`)
       })
     onOpen?.(connection)

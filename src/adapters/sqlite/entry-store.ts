@@ -13,19 +13,23 @@ import type { DatabaseSync } from 'node:sqlite'
 import type { PeerKey } from '../../base/ports.ts'
 import {
   beginningOf,
+  type CachedFolder,
   type EntryStore,
+  EVERYTHING,
   type FoundOffers,
+  folderNameMarks,
+  hasWords,
   matchesFilters,
-  matchesWords,
   type Offer,
   type PageFacts,
   type ParsedQuery,
+  piecesOf,
   type SearchRange,
-  stepSearch,
-  wordsOf
+  stepSearch
 } from '../../catalog/index.ts'
 import { NodeError } from '../../node/api/errors.ts'
 import type { Entry } from '../../wire/entry.ts'
+import { cidFromBytes } from '../../wire/ids.ts'
 import { candidates, rowsOf } from './candidates.ts'
 import { deleteDatabase, isDamage, isDiskTrouble } from './database.ts'
 import type { DatabaseFile } from './database-file.ts'
@@ -34,10 +38,13 @@ import { idsOf, Maintenance } from './maintenance.ts'
 import { MaintenanceSchedule } from './maintenance-thread.ts'
 import { PageIndex, readPages } from './page-index.ts'
 import { PageWriter } from './page-writer.ts'
+import { matchText } from './row-words.ts'
 import { type EntryRow, entryOf, prepareStatements, type Statements } from './statements.ts'
 
 /** How long a disk that made trouble is left alone, ms. */
 const RETRY_MS = 60_000
+/** Some candidates belong to dropped pages, or only seem to have an extension. */
+const SPARE_CANDIDATES = 100
 
 export interface SqliteEntryStoreOptions {
   /** The file lies on a network disk. */
@@ -147,23 +154,23 @@ export class SqliteEntryStore implements EntryStore {
   search(query: ParsedQuery, { limit, provider, cursor }: SearchRange): FoundOffers {
     const number = provider === undefined ? undefined : this.#writer.numbers.get(provider)
     if (provider !== undefined && (number === undefined || this.count(provider) === 0)) return { offers: [] }
+    const isInexact =
+      query.phrases.length + query.excluded.length + query.cids.length > 0 || query.words.some(beginningOf)
     // Single words were looked up as they are; only what the index cannot say needs the path in words.
-    const needsWords =
-      query.phrases.length > 0 ||
-      query.excluded.length > 0 ||
-      query.cids.length > 0 ||
-      query.words.some(beginningOf)
+    const needsWords = isInexact || query.words.some(word => piecesOf(word)[0] !== word)
+    const isSelective =
+      isInexact || query.minSize > 0 || Number.isFinite(query.maxSize) || Number.isFinite(query.newerThan)
+    const wanted = isSelective ? undefined : limit + SPARE_CANDIDATES
     const offers: Offer[] = []
     let isFailed = false
     const next = stepSearch({ run: this.#run, nextId: this.#writer.nextEntry }, cursor, range => {
-      const examined = this.#read(sql => candidates(sql, query, number, range))
+      const examined = this.#read(sql => candidates(sql, query, number, range, wanted))
       isFailed ||= examined === undefined
       for (const row of examined?.rows ?? []) {
         const page = this.#pages.byId(row[1])
         if (page === undefined || (provider !== undefined && page.provider !== provider)) continue
-        if (needsWords && !matchesWords(query, wordsOf(row[3]))) continue
         const entry = entryOf(row)
-        if (!matchesFilters(query, entry)) continue
+        if (!matchesFilters(query, entry) || (needsWords && !hasWords(query, entry))) continue
         if (offers.length === limit) return row[0] + 1
         offers.push({ provider: page.provider, entry })
       }
@@ -171,6 +178,20 @@ export class SqliteEntryStore implements EntryStore {
     })
     if (isFailed) return { offers: [], isFailed }
     return next === undefined ? { offers } : { offers, cursor: next }
+  }
+
+  /** Undefined if the store has no file below it. */
+  folder(provider: PeerKey, path: string): CachedFolder | undefined {
+    const number = this.#writer.numbers.get(provider)
+    if (number === undefined) return undefined
+    const marks = folderNameMarks(path.slice(path.lastIndexOf('/') + 1))
+    const values = [matchText({ ...EVERYTHING, marks }, number) as string, `${path}/`, `${path}0`]
+    const { files, size } = this.#read(sql => sql.totalsBelow.get(...values)) ?? {}
+    const cids = (limit: number): string[] =>
+      (this.#read(sql => sql.cidsBelow.all(...values, limit)) ?? []).map(({ cid }) =>
+        cidFromBytes(cid as Uint8Array)
+      )
+    return files ? { files: files as number, size: size as number, cids } : undefined
   }
 
   byCid(cid: string): Offer[] {

@@ -7,7 +7,7 @@ import { cidToBytes } from '../../wire/ids.ts'
 import { pageKey } from '../../wire/page.ts'
 import { EntryNumbers } from './entry-numbers.ts'
 import type { PageIndex, PageRecord } from './page-index.ts'
-import { rowWords } from './row-words.ts'
+import { providerWord, rowWords } from './row-words.ts'
 import type { Statements } from './statements.ts'
 
 /** Providers that are remembered before it is looked which of them still have a page; besides twice those that had. */
@@ -85,7 +85,7 @@ export class PageWriter {
     const id = this.#nextEntry++
     const { cid, path, size, mime, modified } = entry
     this.#sql.addEntry.run(id, page, cidToBytes(cid), path, size, mime, modified)
-    this.#sql.addWords.run(id, rowWords(entry, provider))
+    this.#sql.addWords.run(id, `${rowWords(entry)} ${providerWord(provider)}`)
     this.ids.set(entry, id)
     return id
   }

@@ -1,15 +1,33 @@
 /**
  * Words of entries and of queries as the full-text index has them.
  */
-import { beginningOf, type ParsedQuery, queryWordsOf, wordsOf } from '../../catalog/index.ts'
+
+import {
+  beginningOf,
+  loosePathWords,
+  marksOf,
+  type ParsedQuery,
+  piecesOf,
+  queryWordsOf,
+  wordsOf
+} from '../../catalog/index.ts'
 import type { Entry } from '../../wire/entry.ts'
+import type { Tags } from '../../wire/tags.ts'
 
 const MIME = /^[\w.+-]+(\/[\w.+-]+)*$/
 
-/** What the index keeps of an entry. */
-export function rowWords({ path, mime }: Pick<Entry, 'path' | 'mime'>, provider?: number): string {
-  const words = [...new Set(wordsOf(path)), ...mimeWords(mime)].join(' ')
-  return provider === undefined ? words : `${words} ${providerWord(provider)}`
+/** Before a word that only positive words of a query may match. */
+const LOOSE = '_'
+
+/** What the index keeps of an entry. The words of its tags are left to the caller. */
+export function rowWords({ path, mime }: Pick<Entry, 'path' | 'mime'>, tags?: Tags): string {
+  return [...termsOf(wordsOf(path), loosePathWords(path)), ...mimeWords(mime), marksOf(path, tags)].join(' ')
+}
+
+export function termsOf(words: readonly string[], looseWords: readonly string[]): Set<string> {
+  const terms = new Set(words)
+  for (const word of looseWords) if (word !== '' && !terms.has(word)) terms.add(LOOSE + word)
+  return terms
 }
 
 /**
@@ -23,17 +41,8 @@ export function matchText(
   provider?: number,
   prefixes?: ReadonlyMap<string, string[]>
 ): string | undefined {
-  const terms: string[] = []
-  for (const word of query.words) {
-    const choice =
-      prefixes === undefined || beginningOf(word) === undefined
-        ? new Set([word, query.joined.get(word) ?? word])
-        : prefixes.get(word)
-    addChoice(
-      terms,
-      Array.from(choice ?? [], each => [each])
-    )
-  }
+  const terms = query.words.flatMap(word => wordMatch(query, word, '', prefixes) ?? [])
+  for (const marks of query.marks ?? []) terms.push(anyOf(marks.map(quoted)))
   addChoice(
     terms,
     // An ending is also a word, or words, of the path.
@@ -54,6 +63,31 @@ export function matchText(
   return excluded.length === 0 ? text : `(${text}) NOT (${excluded.join(' OR ')})`
 }
 
+/**
+ * Undefined: the index cannot narrow the candidates by this word.
+ *
+ * @param scope - the prefix of the terms to look up, also in `prefixes`
+ */
+export function wordMatch(
+  { alike }: ParsedQuery,
+  word: string,
+  scope: string,
+  prefixes?: ReadonlyMap<string, string[]>
+): string | undefined {
+  if (beginningOf(word) !== undefined) {
+    const completions = prefixes === undefined ? [scope + word] : (prefixes.get(scope + word) ?? [])
+    return completions.length === 0 ? undefined : anyOf(completions.map(quoted))
+  }
+  const pieces = piecesOf(word)
+  const loosely = pieces.map(piece => anyOf([scope + piece, scope + LOOSE + piece].map(quoted)))
+  const spellings = [...(pieces[0] === word ? [] : [word]), ...(alike.get(word) ?? [])]
+  return anyOf([...spellings.map(each => quoted(scope + each)), `(${loosely.join(' AND ')})`])
+}
+
+export function anyOf(terms: readonly string[]): string {
+  return `(${terms.join(' OR ')})`
+}
+
 /** One of several sets of words must be there. A set without words is met by everything. */
 function addChoice(terms: string[], choices: string[][]): void {
   if (choices.length === 0 || choices.some(words => words.length === 0)) return
@@ -66,7 +100,7 @@ function mimeWords(mime: string): string[] {
   return prefixes.filter(prefix => MIME.test(prefix)).map(prefix => `@${prefix}`)
 }
 
-function providerWord(provider: number): string {
+export function providerWord(provider: number): string {
   return `@@${provider}`
 }
 

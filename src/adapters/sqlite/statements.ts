@@ -10,6 +10,10 @@ export type EntryRow = [number, number, Uint8Array, string, number, string, numb
 
 const ENTRY = 'e.id, e.page, e.cid, e.path, e.size, e.mime, e.modified'
 
+/** The files that a full-text query finds between two paths. */
+const BELOW = `from entry_words w cross join entry e on e.id = w.rowid cross join page p on p.id = e.page
+  where entry_words match ? and e.path > ? and e.path < ? and p.gone = 0 and e.mime <> 'inode/directory'`
+
 export type Statements = ReturnType<typeof prepareStatements>
 
 export function prepareStatements(database: DatabaseSync) {
@@ -57,6 +61,8 @@ export function prepareStatements(database: DatabaseSync) {
     idsByWords: rows(
       'select rowid from entry_words where entry_words match ? and rowid < cast(? as integer) order by rowid desc limit +?'
     ),
+    totalsBelow: prepare(`select count(*) as files, total(e.size) as size ${BELOW}`),
+    cidsBelow: prepare(`select e.cid ${BELOW} order by e.path limit +?`),
     // In the order of the words.
     occurrence: prepare('select term from temp.occurrence where term >= ? and term <= ? limit 1 offset +?'),
     fitting: rows(

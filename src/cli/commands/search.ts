@@ -1,13 +1,10 @@
 /**
- * Finding: search, with hits as they come.
+ * The command `search`.
  */
 
 import { writeFile } from 'node:fs/promises'
 import type { Command } from 'commander'
-import { formatBytes } from '../../base/format-bytes.ts'
-import { hitFolders, placeOf } from '../../base/hit-folders.ts'
 import { asPrefixQuery } from '../../base/prefix-query.ts'
-import { tagLine } from '../../base/tag-line.ts'
 import { nicknames } from '../../client/client.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
@@ -15,9 +12,6 @@ import type { Hit, SearchEvent, SearchQuery } from '../../node/api/api.ts'
 import { badValue } from '../../node/api/errors.ts'
 import { MAX_LISTED_ROWS, MAX_SEARCH_LIMIT, MAX_SEARCH_MS } from '../../node/api/limits.ts'
 import { parseChoice } from '../../node/api/typed-values.ts'
-import { hitFolderRows } from '../../node/search/folder-rows.ts'
-import { confirmedFirst, isDenied } from '../../node/search/hit-order.ts'
-import { peerName } from '../../typed/peer-name.ts'
 import { MAX_QUERY_REACH, MAX_TYPED_QUERY_BYTES } from '../../wire/limits.ts'
 import type { Context, Runner } from '../context.ts'
 import { queryText } from '../input/argv.ts'
@@ -26,11 +20,11 @@ import { parseDurationMs, parseWhole } from '../input/values.ts'
 import { t } from '../language/language.ts'
 import { coverageLine } from '../render/coverage.ts'
 import { floodSvg } from '../render/flood-svg.ts'
-import { fitted, type LiveRow, LiveRows } from '../render/live-rows.ts'
-import { safe, shorten } from '../render/safe-text.ts'
+import { safe } from '../render/safe-text.ts'
+import { pipeLines, terminalLines } from '../render/search-results.ts'
 import { stageNotes, stageTable } from '../render/stages.ts'
-import { pad } from '../render/table.ts'
 import { count, formatDuration } from '../render/units.ts'
+import { WaitingLine } from '../render/waiting-line.ts'
 import type { Screen } from '../world.ts'
 
 export interface SearchFlags {
@@ -52,11 +46,6 @@ type SearchDone = Extract<SearchEvent, { type: 'done' }>
 
 /** The longest that a search without results is extended for similar names. */
 const SIMILAR_MS = 3_000
-const NAME_START = 3 + 8 + 2 * 2
-const NAME_COLUMNS = 40
-const LEAST_NAME_COLUMNS = 16
-/** Of a hit's row, size, reachable providers and first provider, with the gaps between. */
-const OTHER_COLUMNS = 3 + 8 + 18 + 16 + 4 * 2
 /** `holid*`, and not `ext:*.jpg`. */
 const BEGINNING = /[\p{L}\p{N}\p{M}]\*(?:\s|$)/u
 const SHORT_PREFIX = /(?:^|\s)[\p{sc=Latin}\p{sc=Cyrillic}\p{N}]{1,2}\*(?:\s|$)/u
@@ -83,7 +72,7 @@ export function addSearchCommands(program: Command, run: Runner): void {
     .option('--ttl <n>', `hop limit of a flood, 1 to ${MAX_QUERY_REACH}`)
     .option('--strategy <s>', 'auto, flood or index')
     .option('--wide', 'query every reachable node, even in a large network')
-    .option('--limit <n>', 'results per page (default: 50)')
+    .option('--limit <n>', 'results per page; in a terminal, a folder counts once (default: 50)')
     .option('--timeout <t>', 'time limit per page, such as 10s or 2m (default: 10s)')
     .option('--explain', 'show what each stage found and cost, how far it reached and what was dropped')
     .option('--trace', 'ask every node that the flood reaches to report, for --explain and --svg')
@@ -119,9 +108,11 @@ async function search(context: Context, words: string[], flags: SearchFlags) {
   const text = queryText(words)
   const request = searchRequest(text, flags)
   const svg = flags.svg === undefined ? undefined : typedPath('--svg', flags.svg, world)
-  const events = (await client()).events('GET /search', { query: { ...request } })
+  const events = (await client()).events('GET /search', {
+    query: { ...request, ...(!out.json && foldersFor(world.stdout)) }
+  })
   const found = new Map<string, string | null>()
-  for await (const event of out.json ? events : (request.all ? streamed : shown)(events, world.stdout)) {
+  for await (const event of out.json ? events : shown(events, world.stdout, request)) {
     out.event(event)
     if (event.type === 'hit') world.onHit?.(event.row)
     if (event.type === 'hit') for (const { peerId, nickname } of event.providers) found.set(peerId, nickname)
@@ -157,6 +148,7 @@ async function explainEnd(context: Context, request: SearchQuery, done: SearchDo
     out.note(t`nothing found here, and this node has no neighbours to ask; see why with: p2pnode status`)
   else if (hits === 0) out.note(t`nothing found in ${formatDuration(elapsedMs)}`)
   else out.note(t`${count(hits, 'hit')} in ${formatDuration(elapsedMs)}; download one with: p2pnode get ROW`)
+  if (done.suggestions !== undefined) out.note(t`did you mean: ${done.suggestions.map(safe).join(' | ')}`)
   if (done.wholeWordsOnly && (hits === 0 || BEGINNING.test(text)))
     out.note(t`most nodes in this network match whole words only: type the complete words`)
   if (text.includes('\ufffd')) out.note('\ufffd stands for letters that were not UTF-8: type them again')
@@ -179,6 +171,7 @@ async function showSimilar(
   if (out.quiet || Buffer.byteLength(text) > MAX_TYPED_QUERY_BYTES) return undefined
   const query = {
     text,
+    ...foldersFor(world.stderr),
     strategy: request.strategy,
     all: request.all,
     from: request.from,
@@ -189,53 +182,51 @@ async function showSimilar(
   const events = await Array.fromAsync((await client()).events('GET /search', { query }))
   if (!events.some(({ type }) => type === 'hit')) return undefined
   out.note(t`nothing matches ${safe(request.text ?? '')}; these match ${safe(text)}:`)
-  for await (const event of (request.all ? streamed : shown)(events, world.stderr))
+  for await (const event of shown(events, world.stderr, request))
     if (event.type === 'hit') world.onHit?.(event.row)
   return events.find(event => event.type === 'done')
 }
 
-/** The same events, while their hits are shown: as they come, where that can be corrected, and at the end as they stay. */
+function foldersFor({ isTTY }: Screen): Pick<SearchQuery, 'group' | 'folders'> {
+  return isTTY === true ? { group: true } : { folders: true }
+}
+
+/** The same events. Their hits are printed once, at the end, or earlier if there are too many to keep. */
 async function* shown(
   events: AsyncIterable<SearchEvent> | SearchEvent[],
-  screen: Screen
+  screen: Screen,
+  { all }: SearchQuery
 ): AsyncGenerator<SearchEvent> {
-  const rows = new LiveRows(screen)
   const hits = new Map<number, Hit>()
-  let isSettled = false
-  const settle = (isDone = false): void => {
-    const grouped = hitFolders(confirmedFirst(hits.values())).flatMap(folder => folder.hits)
-    // Where printed lines stay, late tags would appear below another hit.
-    const lines = grouped.flatMap(hit => hitRows(hit, screen).slice(0, screen.keepsLines ? 1 : 2))
-    if (!isSettled) rows.settle([...lines, ...(isDone ? folderRows(grouped, screen) : [])])
-    isSettled = true
+  using waiting = new WaitingLine(screen)
+  const print = ({ folders = [], gaps = [], offlineMembers = [] }: Partial<SearchDone> = {}): void => {
+    const results = { hits: [...hits.values()], folders }
+    const away = [
+      ...offlineMembers,
+      ...gaps.flatMap(({ reason, peers }) => (reason === 'unreachable' ? peers : []))
+    ]
+    const view = {
+      columns: screen.columns ?? 0,
+      isWhole: all === true,
+      offline: new Set(away.map(({ peerId }) => peerId))
+    }
+    const lines = screen.isTTY === true ? terminalLines(results, view) : pipeLines(results)
+    waiting.clear()
+    if (lines.length > 0) screen.write(`${lines.join('\n')}\n`)
+    hits.clear()
   }
   try {
     for await (const event of events) {
-      if (event.type === 'done') settle(true)
-      else {
-        hits.set(event.row, event)
-        for (const row of hitRows(event, screen).slice(0, event.type === 'hit' ? 2 : 1)) rows.show(row)
-      }
+      if (event.type === 'done') print(event)
+      else if (event.type === 'hit' || hits.has(event.row)) hits.set(event.row, event)
+      if (hits.size >= MAX_LISTED_ROWS) print()
+      if (hits.size > 0)
+        waiting.show(() => t`${count(hits.size, 'hit')} so far; still searching (Ctrl-C shows them now)`)
       yield event
     }
   } finally {
-    // What was found before it failed is found.
-    settle()
-  }
-}
-
-/** Like `shown`, for any number of hits: each is printed once, as it arrives. */
-async function* streamed(
-  events: AsyncIterable<SearchEvent> | SearchEvent[],
-  screen: Screen
-): AsyncGenerator<SearchEvent> {
-  const numbered = new Map<number, Hit>()
-  const print = (text: string): void => void screen.write(`${fitted(text, screen)}\n`)
-  for await (const event of events) {
-    if (event.type === 'done') for (const { text } of folderRows([...numbered.values()], screen)) print(text)
-    else if (event.row <= MAX_LISTED_ROWS) numbered.set(event.row, event)
-    if (event.type === 'hit') for (const { text } of hitRows(event, screen)) print(text)
-    yield event
+    // After an interruption or a failure, the hits so far are still useful.
+    print()
   }
 }
 
@@ -256,65 +247,4 @@ async function draw(
   } catch (error) {
     throw new CliError('disk', `cannot write ${file}: ${(error as Error).message}`, { cause: error })
   }
-}
-
-/** One hit in one line of safe text. On a terminal, a long name is cut, so that the columns stay and its provider is seen. */
-export function hitLine(hit: Hit, screen: Partial<Screen> = {}): string {
-  const { row, size, name, path, providers } = hit
-  const confirmed = providers.filter(provider => provider.confirmed).length
-  const first = providers.find(provider => provider.confirmed) ?? providers[0]
-  const provider = first === undefined ? '' : first.how === 'own' ? t`this node` : peerName(first)
-  const who = isDenied(hit) ? t`not available` : provider
-  const availability =
-    confirmed === 0 && providers.length > 0 && !isDenied(hit)
-      ? t`${providers.filter(({ denied }) => denied !== true).length} unconfirmed`
-      : t`${confirmed} of ${providers.length} reachable`
-  return lineOf([row, formatBytes(size), name, availability, who, path], screen)
-}
-
-/** A terminal has no room for tags beside a hit, so it shows them below the name. Elsewhere a hit stays one line. */
-function hitRows(hit: Hit, screen: Screen): LiveRow[] {
-  const { row, tags } = hit
-  const text = hitLine(hit, screen)
-  if (tags === undefined) return [{ row, text }]
-  if (screen.isTTY !== true) return [{ row, text: `${text}  ${safe(tagLine(tags))}` }]
-  return [
-    { row, text },
-    { row: -row, text: ' '.repeat(NAME_START) + safe(tagLine(tags)) }
-  ]
-}
-
-/** In the columns of `hitLine`. The size is left out: only that of the hits is known. */
-function folderRows(hits: readonly Hit[], screen: Screen): LiveRow[] {
-  const providers = new Map(hits.map(hit => placeOf(hit).provider).map(each => [each?.peerId, each]))
-  const folders = hitFolderRows(hits).filter(({ isShown }) => isShown)
-  return folders.map(({ row, name, path, peerId, files }) => {
-    const provider = providers.get(peerId)
-    const who = provider === undefined || provider.how === 'own' ? t`this node` : peerName(provider)
-    return { row, text: lineOf([row, t`folder`, `${name}/`, count(files, 'hit'), who, path], screen) }
-  })
-}
-
-function lineOf(
-  cells: [row: number, size: string, name: string, state: string, who: string, path: string],
-  screen: Partial<Screen>
-): string {
-  const [row, size, name, state, who, path] = cells
-  const columns = nameColumns(screen)
-  return [
-    pad(String(row), 3, true),
-    pad(size, 8, true),
-    pad(screen.isTTY === true ? shorten(safe(name), columns) : safe(name), columns),
-    pad(state, 18),
-    pad(safe(who), 16),
-    safe(path.split('/').slice(0, -1).join('/'))
-  ]
-    .join('  ')
-    .trimEnd()
-}
-
-/** So many that the provider still fits beside them. */
-function nameColumns({ isTTY, columns = 0 }: Partial<Screen>): number {
-  if (isTTY !== true || columns === 0) return NAME_COLUMNS
-  return Math.min(Math.max(columns - 1 - OTHER_COLUMNS, LEAST_NAME_COLUMNS), NAME_COLUMNS)
 }

@@ -232,6 +232,13 @@ export const SPANISH: Readonly<Record<string, string>> = {
   '{} of {} reachable': '{} de {} en línea',
   'this node': 'este nodo',
   folder: 'carpeta',
+  'offline: {}': 'sin conexión: {}',
+  'size unknown': 'tamaño desconocido',
+  unconfirmed: 'sin confirmar',
+  'did you mean: {}': 'quizá quisiste decir: {}',
+  'and {} more matches; --all lists them': 'y {} resultados más; --all los muestra',
+  '{} so far; still searching (Ctrl-C shows them now)':
+    '{} hasta ahora; sigue buscando (Ctrl-C los muestra ya)',
   'download one with: p2pnode get ROW': 'descarga uno con: bajar FILA',
   'nothing matches {}; these match {}:': 'nada coincide con {}; estos coinciden con {}:',
   'the other downloads also continue': 'las demás descargas también continúan',
@@ -267,7 +274,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'the text may be part of a secret, so it was not sent to peers':
     'el texto puede ser parte de un secreto, así que no se envió a los pares',
   'add --all': 'añade --all',
-  'run p2pnode search --more, or add --all': 'escribe buscar --more, o añade --all',
+  'run p2pnode search --more, or repeat the search with --all':
+    'escribe buscar --more, o repite la búsqueda con --all',
   'run p2pnode search --more': 'escribe buscar --more',
   'retry later': 'reintenta más tarde',
   'increase --timeout': 'aumenta --timeout',
@@ -298,6 +306,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   paused: 'en pausa',
   done: 'terminada',
   failed: 'fallida',
+  restricted: 'restringido',
   '{}, restricted': '{}, restringida',
   '{} of {}': '{} de {}',
   ', {} left': ', quedan {}',

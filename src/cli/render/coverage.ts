@@ -13,6 +13,17 @@ const NAMED_PEERS = 3
 
 /** One line. */
 export function coverageLine(done: SearchDone, request: SearchQuery): string {
+  const unreached = new Set(
+    done.gaps.flatMap(({ reason, peers }) =>
+      reason === 'unreachable' ? peers.map(({ peerId }) => peerId) : []
+    )
+  )
+  const peers = done.offlineMembers?.filter(({ peerId }) => !unreached.has(peerId)) ?? []
+  const offline = peers.length === 0 ? '' : `; ${t`offline: ${namesOf({ count: peers.length, peers })}`}`
+  return searchedText(done, request) + offline
+}
+
+function searchedText(done: SearchDone, request: SearchQuery): string {
   const { coverage, gaps } = done
   const { providers, covered, files, filesCovered } = coverage
   if (gaps.length === 0) {
@@ -66,7 +77,7 @@ function remedyOf(
 ): string {
   const isFlood = strategy === 'flood'
   const remedies: Record<GapReason, string> = {
-    more: next === undefined ? t`add --all` : t`run p2pnode search --more, or add --all`,
+    more: next === undefined ? t`add --all` : t`run p2pnode search --more, or repeat the search with --all`,
     busy: next === undefined ? t`retry later` : t`run p2pnode search --more`,
     timeout: t`increase --timeout`,
     unreachable: isFlood || wide || all ? t`retry later` : t`retry later, or now with --wide`,
@@ -83,7 +94,7 @@ function remedyOf(
   return remedies[reason]
 }
 
-function namesOf({ count: all, peers }: Gap): string {
+function namesOf({ count: all, peers }: Omit<Gap, 'reason'>): string {
   const names = peers.slice(0, NAMED_PEERS).map(peer => safe(peerName(peer)))
   if (names.length === 0) return t`some nodes`
   return all > names.length ? t`${names.join(', ')} and ${number(all - names.length)} more` : names.join(', ')

@@ -1,8 +1,10 @@
 /**
  * The JSON of folder listings.
  */
+
 import * as z from 'zod'
 import { MAX_PARAM_LENGTH } from './limits.ts'
+import { soundFields } from './search-shapes.ts'
 
 /** Items of one response. */
 const MAX_LISTING_LIMIT = 200
@@ -101,6 +103,7 @@ const listingItemSchema = z
     /** For `get` and `openContent`. Null for a folder that is already on this node. */
     target: z.string().nullable(),
     restricted: z.literal(true).optional(),
+    ...soundFields,
     /** Of a file in a group folder. There, `modified` is when a photo was taken, if it says so. */
     author: z.object({ peerId: z.string(), name: z.string() }).optional(),
     /** Of a file in a group folder: differs after each change, which `target` and `modified` may not. */

@@ -106,6 +106,25 @@ export const searchQuerySchema = z
       .max(MAX_SEARCH_LIMIT)
       .optional()
       .meta({ description: 'distinct cids per page', examples: [50] }),
+    folders: z
+      .stringbool()
+      .optional()
+      .meta({ description: 'list the folders of the hits in `done`', examples: ['true'] }),
+    group: z
+      .stringbool()
+      .optional()
+      .meta({
+        description: 'hits in the same folder count once towards `limit`; implies `folders`',
+        examples: ['true']
+      }),
+    without: z
+      .string()
+      .max(MAX_PARAM_LENGTH)
+      .optional()
+      .meta({
+        description: 'comma-separated media types to exclude; `own` excludes your own files',
+        examples: ['own,image']
+      }),
     timeoutMs: z.coerce
       .number()
       .int()

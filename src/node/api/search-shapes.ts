@@ -5,7 +5,12 @@
 import * as z from 'zod'
 import { GAP_REASONS } from '../../search/gap-reasons.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
-import type { Gap, Hit, Provider, SearchEvent, StageReport } from './api.ts'
+import type { FolderResult, Gap, Hit, Provider, SearchEvent, StageReport } from './api.ts'
+
+export const soundFields = {
+  duration: z.number().optional().meta({ description: 'in seconds; for music in a share with tags' }),
+  bitrate: z.number().optional().meta({ description: 'in bit/s; for music in a share with tags' })
+}
 
 export const entrySchema = z
   .object({
@@ -16,7 +21,8 @@ export const entrySchema = z
     mime: z.string(),
     modified: z.number(),
     restricted: z.literal(true).optional(),
-    uniquePath: z.string().optional()
+    uniquePath: z.string().optional(),
+    ...soundFields
   })
   .meta({ id: 'Entry' }) satisfies z.ZodType<ListedEntry>
 
@@ -29,8 +35,10 @@ const providerSchema = z
     how: z.enum(['own', 'known', 'index']),
     confirmed: z.boolean(),
     denied: z.literal(true).optional(),
-    /** Where it has a file that this node has too. The path of such a hit is this node's. */
-    path: z.string().optional()
+    path: z.string().optional().meta({
+      description:
+        "the file's path at this provider; absent if unknown, or for this node if same as the hit's"
+    })
   })
   .meta({ id: 'Provider' }) satisfies z.ZodType<Provider>
 
@@ -46,6 +54,7 @@ export const hitSchema = z
       .object({ artist: z.string().optional(), album: z.string().optional(), title: z.string().optional() })
       .optional()
       .meta({ description: 'music tags, as reported by a provider' }),
+    ...soundFields,
     matchingFolder: z
       .string()
       .optional()
@@ -120,6 +129,40 @@ export const gapSchema = z
   })
   .meta({ id: 'Gap' }) satisfies z.ZodType<Gap>
 
+const folderFields = {
+  path: z.string(),
+  files: z
+    .number()
+    .optional()
+    .meta({ description: 'recursive file count; absent if the peer did not answer in time' }),
+  size: z.number().optional()
+}
+
+const folderResultSchema = z
+  .object({
+    row: z.number(),
+    name: z.string(),
+    ...folderFields,
+    target: z.string().meta({ description: 'PEER/PATH of the first holder, for a download' }),
+    restricted: z.literal(true).optional(),
+    holders: z
+      .array(
+        z.object({
+          peerId: z.string(),
+          nickname: z.string(),
+          ...folderFields,
+          isOwn: z.boolean(),
+          isReachable: z.boolean()
+        })
+      )
+      .meta({
+        description: 'peers with mostly the same files; the first has the most complete reachable copy'
+      }),
+    rows: z.array(z.number()).meta({ description: 'hits directly in the folder' }),
+    bestRow: z.number().meta({ description: 'best hit in the folder tree' })
+  })
+  .meta({ id: 'FolderResult' }) satisfies z.ZodType<FolderResult>
+
 const searchDoneSchema = z
   .object({
     type: z.literal('done'),
@@ -143,7 +186,19 @@ const searchDoneSchema = z
     wholeWordsOnly: z.literal(true).optional().meta({
       description:
         'most of the network could be searched by whole words only: prefixes, such as holid*, were matched only against known files and nearby nodes'
-    })
+    }),
+    suggestions: z
+      .array(z.string())
+      .optional()
+      .meta({ description: 'if nothing matches: similar queries that do' }),
+    folders: z
+      .array(folderResultSchema)
+      .optional()
+      .meta({ description: 'only with `folders` or `group`; best first' }),
+    offlineMembers: z
+      .array(z.object({ peerId: z.string(), nickname: z.string() }))
+      .optional()
+      .meta({ description: 'group devices that are offline' })
   })
   .meta({ id: 'SearchDone' })
 
@@ -154,5 +209,12 @@ export const searchEventSchema = z.discriminatedUnion('type', [
 ]) satisfies z.ZodType<SearchEvent>
 
 export const searchResultSchema = z
-  .object({ hits: z.array(hitSchema), done: searchDoneSchema })
+  .object({
+    hits: z.array(hitSchema),
+    updated: z
+      .array(hitSchema)
+      .optional()
+      .meta({ description: 'hits from earlier pages that gained a provider' }),
+    done: searchDoneSchema
+  })
   .meta({ id: 'SearchResult' })

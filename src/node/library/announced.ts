@@ -1,11 +1,13 @@
 /**
  * The public part of the library, as the catalog, gossip and floods use it. They cannot name another viewer.
  */
+
 import type { PeerKey } from '../../base/ports.ts'
 import type { FoundOffers, Offer, OwnPages, PageSet, ParsedQuery, SearchRange } from '../../catalog/index.ts'
+import { EVERYTHING } from '../../catalog/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { ListingState } from '../../wire/listing.ts'
-import { EVERYTHING, type Library } from './library.ts'
+import type { Library } from './library.ts'
 import type { FileIndex } from './ports.ts'
 import { shelfOf } from './viewers.ts'
 

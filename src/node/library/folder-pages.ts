@@ -1,10 +1,12 @@
 /**
  * Answers `list` from the trees of the shares that the requester may see. A page costs as much as its items. Pure.
  */
+
 import type { Entry } from '../../wire/entry.ts'
 import { MAX_FOUND_ENTRIES, MAX_LIBRARY_FRAME_BYTES } from '../../wire/limits.ts'
 import {
   comparePositions,
+  type Depth,
   type FolderPage,
   type FolderRequest,
   type Item,
@@ -12,6 +14,7 @@ import {
   uniqueName
 } from '../../wire/list-message.ts'
 import type { ListingState } from '../../wire/listing.ts'
+import { type Sound, soundOf } from '../../wire/tags.ts'
 
 /** The item that exceeds it still fits into the frame. */
 const PAGE_BYTES = MAX_LIBRARY_FRAME_BYTES / 2
@@ -33,6 +36,8 @@ export interface ListedContent {
   folders: ReadonlyMap<string, Entry[]>
   /** The empty path if the share is a file. */
   fileAt(inside: string): Entry | undefined
+  /** Only for a share with tags. */
+  soundAt?: ((inside: string) => Sound | undefined) | undefined
 }
 
 export const NO_CONTENT: ListedContent = {
@@ -58,24 +63,31 @@ export function folderPage(
   const { path, after, publicOnly } = request
   const all = visible.filter(({ restricted }) => !(publicOnly && restricted))
   const byName = Map.groupBy(all, ({ name }) => name)
-  const [top = '', ...inside] = path.split('/')
-  const isNamed = ({ name, id }: ListedShare): boolean =>
+  const isNamed = (top: string, { name, id }: ListedShare): boolean =>
     [false, true].some(isFile => uniqueName(name, id, isFile) === top)
-  const shares = path === '' ? all : (byName.get(top) ?? all.filter(isNamed))
+  const sharesAt = (requested: string): ListedShare[] => {
+    const [top = ''] = requested.split('/', 1)
+    return requested === '' ? all : (byName.get(top) ?? all.filter(share => isNamed(top, share)))
+  }
+  const shares = sharesAt(path)
   const listing =
     (['scanning', 'partial'] as const).find(state => shares.some(share => share.listing === state)) ?? 'whole'
-  // The shares themselves are the children of the empty path.
-  const depth = path === '' && request.depth === 'children' ? 'item' : request.depth
-  const lists = shares.map(share => {
-    const hasNamesake = byName.get(share.name)?.[1] && true
-    return pathsIn(share, [share.name, ...inside].join('/'), { ...request, depth }).flatMap(each =>
-      itemsAt(share, each, hasNamesake)
-    )
-  })
+  const listsAt = (requested: string, depth: Depth): Array<Iterator<Item>> =>
+    sharesAt(requested).map(share => {
+      const hasNamesake = byName.get(share.name)?.[1] && true
+      const start = [share.name, ...requested.split('/').slice(1)].join('/')
+      return pathsIn(share, start, { ...request, depth }).flatMap(each => itemsAt(share, each, hasNamesake))
+    })
+  const lists = [
+    // The shares themselves are the children of the empty path.
+    ...listsAt(path, path === '' && request.depth === 'children' ? 'item' : request.depth),
+    ...(request.also ?? []).flatMap(other => (other === '' ? [] : listsAt(other, 'item')))
+  ]
   const items: Item[] = []
   let bytes = 0
   for (const item of merged(lists)) {
-    if ((after && comparePositions(item, after) <= 0) || (item.cid && isBlocked(item.cid))) continue
+    const last = items.at(-1) ?? after
+    if ((last && comparePositions(item, last) <= 0) || (item.cid && isBlocked(item.cid))) continue
     if (items.length === MAX_FOUND_ENTRIES || bytes >= PAGE_BYTES) return { items, more: true, listing }
     items.push({ ...item, entries: item.entries.filter(({ cid }) => !isBlocked(cid)) })
     bytes += itemBytes(item)
@@ -113,7 +125,9 @@ function itemsAt(share: ListedShare, path: string, hasNamesake: true | undefined
   const file = share.fileAt(inside)
   if (file !== undefined) {
     const { cid, size, mime, modified } = file
-    return [{ ...common, cid, size, mime, modified, files: 1, entries: [] }]
+    return [
+      { ...common, cid, size, mime, modified, files: 1, entries: [], ...soundOf(share.soundAt?.(inside)) }
+    ]
   }
   const folder = share.folderAt(inside)
   if (!folder?.files || path.endsWith('/')) return []

@@ -2,20 +2,29 @@
  * The query service for everything that this node shares: search, list and lookup by cid. Every read names its viewer.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import { type FoundOffers, matches, type Offer, type ParsedQuery, parseQuery } from '../../catalog/index.ts'
+import {
+  bestOffers,
+  entryId,
+  type FoundOffers,
+  leadingEntries,
+  matches,
+  nearEntries,
+  type Offer,
+  type ParsedQuery,
+  type SearchRange
+} from '../../catalog/index.ts'
 import { ContentError } from '../../content/index.ts'
 import type { ServedFile } from '../../swarm/index.ts'
 import type { Entry, ListedEntry } from '../../wire/entry.ts'
 import type { FolderPage, FolderRequest } from '../../wire/list-message.ts'
 import type { ListingState } from '../../wire/listing.ts'
-import { withTags } from '../../wire/tags.ts'
+import { type TaggedEntry, withTags } from '../../wire/tags.ts'
 import type { Holding } from '../holdings/holdings.ts'
 import type { FileFacts, HeldFile, Viewer } from '../holdings/ports.ts'
 import { FOLDER_MIME, folderPage, NO_CONTENT } from './folder-pages.ts'
 import type { FileIndex, FolderMatch } from './ports.ts'
 import { type Exposure, type Filter, filterFor, type Shelf, shelfOf } from './viewers.ts'
 
-export const EVERYTHING = parseQuery('size:>=0', 0)
 const STEP_MATCHES = 200
 
 export interface LibraryPorts {
@@ -33,6 +42,8 @@ export interface LibraryRange {
   /** Only what is not in the catalog. */
   isUnannounced?: boolean | undefined
 }
+
+type MatchOptions = Pick<LibraryRange, 'usesTags' | 'isUnannounced'>
 
 /** Its digests are read only if they are needed. */
 class IndexedFile implements HeldFile {
@@ -135,19 +146,40 @@ export class Library {
     }
   }
 
-  /** All matches, in short steps. The viewer's access is checked for each step. @throws if the index cannot be read */
+  /** All matches, in short steps; the first has the best. The viewer's access is checked for each step. @throws if the index cannot be read */
   *matching(
     viewer: Viewer,
     query: ParsedQuery,
-    options: Pick<LibraryRange, 'usesTags' | 'isUnannounced'> = {}
+    options: MatchOptions = {}
   ): Generator<ListedEntry[], undefined> {
-    let cursor: string | undefined
-    do {
-      const found = this.search(viewer, query, { ...options, limit: STEP_MATCHES, cursor })
+    const range = { limit: STEP_MATCHES }
+    const store = this.#storeFor(viewer, options)
+    const checked = (found: FoundOffers): FoundOffers => {
       if (found.isFailed) throw new Error('the file index cannot be read')
-      yield found.offers.map(({ entry }) => entry)
-      cursor = found.cursor
-    } while (cursor !== undefined)
+      return found
+    }
+    let { offers, cursor } = checked(bestOffers(store, query, range, () => false))
+    const first = new Set(offers.map(({ entry }) => entryId(entry)))
+    yield query.pieces.length === 0
+      ? offers.map(({ entry }) => entry)
+      : leadingEntries(query, offers, STEP_MATCHES)
+    while (cursor !== undefined) {
+      ;({ offers, cursor } = checked(store.search(query, { ...range, cursor })))
+      yield offers.flatMap(({ entry }) => (first.has(entryId(entry)) ? [] : entry))
+    }
+  }
+
+  /** Entries from which the viewer can derive suggestions for a query that has no match. */
+  near(viewer: Viewer, query: ParsedQuery, now: number, isUnannounced = false): TaggedEntry[] {
+    if (this.shelves(viewer, isUnannounced).length === 0) return []
+    return nearEntries(this.#storeFor(viewer, { usesTags: true, isUnannounced }), query, {}, now)
+  }
+
+  #storeFor(
+    viewer: Viewer,
+    options: MatchOptions
+  ): { search(query: ParsedQuery, range: SearchRange): FoundOffers } {
+    return { search: (query, range) => this.search(viewer, query, { ...range, ...options }) }
   }
 
   /** This node's own users also see blocked files, so that they can find and remove them. */

@@ -6,7 +6,7 @@
  */
 import type { PageSet, ParsedQuery } from '../../catalog/index.ts'
 import type { Entry, EntryKey } from '../../wire/entry.ts'
-import type { Tags } from '../../wire/tags.ts'
+import type { Music } from '../../wire/tags.ts'
 import type { BlockPlace, FileFacts } from '../holdings/ports.ts'
 
 export interface SectionKey {
@@ -45,7 +45,7 @@ export interface NewRow {
   since: number | null
   /** Its tags are to be read, unless `tags` has them. */
   isMusic: boolean
-  tags?: Tags | undefined
+  tags?: Music | undefined
   withheld?: Withheld | undefined
 }
 
@@ -60,7 +60,7 @@ export interface FileRow {
   readonly since: number | null
   readonly entry: Entry
   /** Undefined unless it is music and its tags were read. */
-  readonly tags: Tags | undefined
+  readonly tags: Music | undefined
   /** Undefined for an entry from `changeEntries`. */
   readonly file: FileFacts | undefined
   /** Whether the row has exactly this state of the file. */
@@ -175,7 +175,7 @@ export interface FileIndex extends HashCache {
   write(section: SectionKey, added: readonly NewRow[], removed: readonly string[]): Promise<number>
   /** For entries that no file is behind. Their paths are complete. */
   changeEntries(section: string, added: readonly Entry[], removed: readonly EntryKey[]): Promise<void>
-  setTags(section: string, tags: ReadonlyArray<[id: number, tags: Tags]>): Promise<void>
+  setTags(section: string, tags: ReadonlyArray<[id: number, tags: Music]>): Promise<void>
   setMemo(section: SectionKey, memo: string): Promise<void>
   buildFolders(section: SectionKey): Promise<void>
   /** Its rows are deleted in the background. Their hashes are remembered for a day. */

@@ -10,6 +10,7 @@ import { setMostRecent } from '../../base/set-most-recent.ts'
 import { formatLink } from '../../content/index.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
 import { type Depth, isFolder } from '../../wire/list-message.ts'
+import { soundOf } from '../../wire/tags.ts'
 import type { AskOptions } from '../api/api.ts'
 import { badInput, NodeError, nodeStops } from '../api/errors.ts'
 import type { Listing, ListingItem, ListingRequest, SelectedFile, Selection } from '../api/listing-shapes.ts'
@@ -260,6 +261,7 @@ function itemOf(place: string, item: TreeItem): ListingItem {
     files,
     target: targetOf(place, item),
     restricted,
+    ...(!isFolder && soundOf(item)),
     ...(!isFolder && author && { author, version: item.cid })
   }
 }

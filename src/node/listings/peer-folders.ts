@@ -8,6 +8,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
 import type { LibraryMessage } from '../../wire/library-message.ts'
+import { MAX_ALSO_PATHS, MAX_LIBRARY_FRAME_BYTES } from '../../wire/limits.ts'
 import {
   comparePositions,
   type Depth,
@@ -17,6 +18,7 @@ import {
   isFolder,
   uniquePath
 } from '../../wire/list-message.ts'
+import { soundOf } from '../../wire/tags.ts'
 import { below, byPath } from '../announce/browse.ts'
 import type { AskOptions, BrowseOptions } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
@@ -82,6 +84,38 @@ export class PeerFolders {
       after = page.items.at(-1)
       count += page.items.length
       if (count > MAX_ITEMS) throw tooManyItems(MAX_ITEMS)
+    }
+  }
+
+  /**
+   * The items at some paths, one for each share that has the path. A peer with version 0.4.0 answers only one path per request.
+   *
+   * @throws as `pages`
+   */
+  async *items(
+    peer: PeerKey,
+    paths: readonly string[],
+    options: AskOptions
+  ): AsyncGenerator<[path: string, items: Item[]]> {
+    const { self, ownPage, reach } = this.#ports
+    const { signal, publicOnly } = options
+    await using _connection = peer === self || paths.length === 0 ? undefined : await reach(peer, signal)
+    for (const left = new Set(paths); left.size > 0; await yieldTurn(undefined, { signal })) {
+      let bytes = 0
+      const [path = '', ...also] = [...left.values().take(MAX_ALSO_PATHS)].filter(each => {
+        bytes += Buffer.byteLength(each)
+        return bytes < MAX_LIBRARY_FRAME_BYTES / 4
+      })
+      const request = { path, also, depth: 'item' as const, publicOnly }
+      const { items, more } =
+        peer === self ? ownPage(request) : await this.#admit(peer, await this.#ask(peer, request, signal))
+      const byPath = Map.groupBy(items, item => item.path)
+      // The next page may have more items at the last path.
+      if (more && byPath.size > 1) byPath.delete(items.at(-1)?.path ?? '')
+      if (!more && !byPath.has(path)) byPath.set(path, [])
+      const before = left.size
+      yield* byPath.entries().filter(([found]) => left.delete(found))
+      if (left.size === before) return
     }
   }
 
@@ -186,7 +220,7 @@ export class PeerFolders {
 /** The cid of a folder that is not built is empty. */
 export function entryOf(item: Item): ListedEntry {
   const { cid = '', path, size, mime, modified, restricted, hasNamesake } = item
-  const entry = { cid, name: posix.basename(path), path, size, mime, modified }
+  const entry = { cid, name: posix.basename(path), path, size, mime, modified, ...soundOf(item) }
   return { ...entry, ...(restricted && { restricted }), ...(hasNamesake && { uniquePath: uniquePath(item) }) }
 }
 
@@ -196,10 +230,14 @@ export function pathWithin(requested: string, item: Item): string | undefined {
   return [item.path, uniquePath(item)].find(path => `${path}/`.startsWith(`${requested}/`))
 }
 
-function answers({ items }: FolderPage, { path, after, publicOnly }: FolderRequest): boolean {
+function answers({ items }: FolderPage, { path, also = [], after, publicOnly }: FolderRequest): boolean {
   return items.every((item, i) => {
     const previous = items[i - 1] ?? after
     const isInOrder = previous === undefined || comparePositions(previous, item) < 0
-    return isInOrder && pathWithin(path, item) !== undefined && !(publicOnly && item.restricted)
+    return (
+      isInOrder &&
+      (pathWithin(path, item) !== undefined || also.includes(item.path)) &&
+      !(publicOnly && item.restricted)
+    )
   })
 }

@@ -18,27 +18,26 @@ export interface FolderRow extends SavedRow {
 }
 
 /** Only a prefix of announced paths: no such folder is served. */
-const REPLICAS_OF_ONE_AUTHOR = /^replica of \w{40,}$/
+export const REPLICAS_OF_ONE_AUTHOR = /^replica of \w{40,}$/
 
 type Listed = Pick<Entry, 'path' | 'size' | 'mime'>
 
 /**
- * The folders above hits, except those that are hits themselves. Only those that group several hits or match the query are
- * shown. The others keep their numbers, because a released command line prints them.
+ * The folders above hits, except those that are hits themselves. Most are not shown, but they keep their numbers, because a
+ * released command line prints them.
  */
-export function hitFolderRows(hits: Iterable<Hit>): Array<FolderRow & { isShown: boolean }> {
+export function hitFolderRows(hits: Iterable<Hit>): FolderRow[] {
   const all = [...hits]
   const last = all.reduce((most, { row }) => Math.max(most, row), 0)
   if (last >= MAX_LISTED_ROWS) return []
   const rows = Map.groupBy(all, hit => placeOf(hit).provider?.peerId ?? '')
     .entries()
-    .flatMap(([peerId, own]) => {
-      const matching = new Set(own.map(hit => hit.matchingFolder))
-      return subfolderRows(
+    .flatMap(([peerId, own]) =>
+      subfolderRows(
         own.map(hit => ({ ...hit, path: placeOf(hit).path })),
         peerId
-      ).map(folder => ({ ...folder, isShown: folder.files > 1 || matching.has(folder.path) }))
-    })
+      )
+    )
     .filter(({ path, files }) => path.includes('/') || files > 1)
     .toArray()
   return rows

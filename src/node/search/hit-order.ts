@@ -10,6 +10,11 @@ export function isDenied({ providers }: Providers): boolean {
   return providers.length > 0 && providers.every(({ denied }) => denied)
 }
 
+/** In the order of their rows, except that those come last which all their providers deny. */
+export function deniedLast<H extends Pick<Hit, 'row' | 'providers'>>(hits: Iterable<H>): H[] {
+  return [...hits].sort((a, b) => Number(isDenied(a)) - Number(isDenied(b)) || a.row - b.row)
+}
+
 /** Hits that a provider confirmed first, those that all their providers deny last; else as they came. */
 export function confirmedFirst<H extends Pick<Hit, 'row' | 'providers'>>(hits: Iterable<H>): H[] {
   return [...hits].sort((a, b) => rankOf(a) - rankOf(b) || a.row - b.row)

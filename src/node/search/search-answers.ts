@@ -8,20 +8,21 @@ import type { Clock, PeerKey } from '../../base/ports.ts'
 import { type BucketRate, TokenBucket } from '../../base/token-bucket.ts'
 import { bytesOf } from '../../catalog/index.ts'
 import { BUSY_RETRY_MS, type OwnAnswers, type ReceiptQuery, type StoreSearch } from '../../search/index.ts'
-import type { LibraryMessage } from '../../wire/library-message.ts'
+import type { FindRequest, LibraryMessage } from '../../wire/library-message.ts'
 import type { FolderPage, FolderRequest } from '../../wire/list-message.ts'
 import type { WireHit } from '../../wire/search-message.ts'
 import { itemBytes } from '../library/folder-pages.ts'
 import type { AnswerCpuBudget } from '../peers/answer-cpu-budget.ts'
+import type { SuggestionPorts } from './search-suggestions.ts'
 
 /** Of one requester. The burst covers all the searches that a node runs at once. */
 const REQUEST_RATE: BucketRate = { perSecond: 20, burst: 64 }
 const BYTE_RATE: BucketRate = { perSecond: 1024 * 1024, burst: 2 * 1024 * 1024 }
 const MAX_REQUESTERS = 512
 
-export interface SearchAnswersPorts {
+export interface SearchAnswersPorts extends Pick<SuggestionPorts, 'near'> {
   self: PeerKey
-  store: Pick<StoreSearch, 'answer'>
+  store: Pick<StoreSearch, 'answer' | 'parse'>
   own: OwnAnswers
   /** The answer to a query for something that is sent with a code: it stands in no catalog. */
   sent?: ((text: string) => WireHit | undefined) | undefined
@@ -80,7 +81,7 @@ export class SearchAnswers {
 
   toRequest(from: PeerKey, request: LibraryMessage): LibraryMessage {
     if (request.type !== 'find' && request.type !== 'list') return { type: 'unsupported' }
-    const { own, folderPage, budget, counts, clock } = this.#ports
+    const { folderPage, budget, counts, clock } = this.#ports
     const now = clock.now()
     const { requests, bytes } = this.#rates.of(from, now)
     const retryMs = Math.max(requests.waitMs(1, now), bytes.waitMs(1, now), budget.waitMs(from, now))
@@ -89,7 +90,7 @@ export class SearchAnswers {
     requests.charge(1, now)
     const page = budget.charge(
       from,
-      () => (request.type === 'find' ? own.find(request) : folderPage?.(from, request)),
+      () => (request.type === 'find' ? this.#find(from, request) : folderPage?.(from, request)),
       () => clock.now(),
       'request'
     )
@@ -101,5 +102,14 @@ export class SearchAnswers {
     }
     bytes.charge(bytesOf(page.entries), now)
     return { type: 'found', ...page }
+  }
+
+  #find(from: PeerKey, request: FindRequest): ReturnType<OwnAnswers['find']> {
+    const { own, store, near } = this.#ports
+    const page = own.find(request)
+    const query = request.suggest && store.parse(request.text)
+    if (typeof page === 'string' || page.entries.length > 0 || query === undefined) return page
+    const entries = near?.(request.suggest === 'public' ? 'public' : { peer: from }, query, false) ?? []
+    return entries.length === 0 ? page : { ...page, near: { entries } }
   }
 }

@@ -7,6 +7,7 @@ import { ContentError, readPasted } from '../../content/index.ts'
 import { askedText, DEFAULT_LIMIT, DEFAULT_TIMEOUT_MS, type SessionOptions } from '../../search/index.ts'
 import type { WordFrequency } from '../../search/word-index/index.ts'
 import { parseText } from '../../typed/parse-target.ts'
+import type { Entry } from '../../wire/entry.ts'
 import { MAX_QUERY_REACH, MAX_TYPED_QUERY_BYTES } from '../../wire/limits.ts'
 import type { SearchQuery } from '../api/api.ts'
 import { badInput } from '../api/errors.ts'
@@ -54,7 +55,7 @@ export function checkSearch(request: SearchQuery, now: number, frequency: WordFr
   }
 }
 
-/** The next page of a search. Only its size and time limit may differ. @throws as `checkSearch` */
+/** The next page of a search. Only its size, grouping and time limit may differ. @throws as `checkSearch` */
 export function checkContinuation(request: SearchQuery, earlier: CheckedSearch, now: number): CheckedSearch {
   if (request.text !== undefined && checkText(request.text, now).query.text !== earlier.query.text)
     throw badInput(
@@ -70,10 +71,24 @@ export function checkContinuation(request: SearchQuery, earlier: CheckedSearch, 
   return { ...earlier, options: { ...earlier.options, ...checkPage(request, earlier.options) } }
 }
 
-type PageOptions = Pick<SessionOptions, 'limit' | 'timeoutMs'>
+/** Adds the request's `without` to a test of entries. */
+export function acceptsWithout(
+  { without }: SearchQuery,
+  accepts: ((entry: Entry) => boolean) | undefined,
+  isOwn: (cid: string) => boolean
+): typeof accepts {
+  if (without === undefined) return accepts
+  const kinds = without.toLowerCase().split(',')
+  const isLeftOut = ({ cid, mime }: Entry): boolean =>
+    kinds.some(kind => (kind === 'own' ? isOwn(cid) : `${mime.toLowerCase()}/`.startsWith(`${kind}/`)))
+  return entry => !isLeftOut(entry) && accepts?.(entry) !== false
+}
 
-function checkPage({ limit, timeoutMs, all }: SearchQuery, usual: PageOptions): PageOptions {
+type PageOptions = Pick<SessionOptions, 'limit' | 'timeoutMs' | 'isGrouped'>
+
+function checkPage({ limit, timeoutMs, all, group }: SearchQuery, usual: PageOptions): PageOptions {
   return {
+    isGrouped: group ?? usual.isGrouped,
     limit: whole('limit', limit, {
       from: 1,
       to: MAX_SEARCH_LIMIT,
@@ -99,7 +114,7 @@ export function withoutLink(typed: string): string {
   }
 }
 
-function checkText(text: string, now: number): { query: ParsedQuery; isDoubtful: boolean } {
+export function checkText(text: string, now: number): { query: ParsedQuery; isDoubtful: boolean } {
   if (!text.isWellFormed())
     throw badInput('text', 'text must be valid Unicode, and it contains half a surrogate pair')
   const words = withoutLink(text)

@@ -45,7 +45,8 @@ import type { LibraryLinks, ProviderCheck, ReceiptSeal, SearchLinks } from './po
 import { ProviderFinds } from './provider-finds.ts'
 import { RecentOffers } from './recent-offers.ts'
 import { SearchAnswers, type SearchAnswersPorts } from './search-answers.ts'
-import { type CheckedSearch, checkContinuation, checkSearch } from './search-request.ts'
+import { type CheckedSearch, checkContinuation, checkSearch, checkText } from './search-request.ts'
+import { suggestionsFor } from './search-suggestions.ts'
 import { UnlistedMatches } from './unlisted-matches.ts'
 
 /** Searches at the same time. */
@@ -59,7 +60,7 @@ const UPKEEP_MS = 1_000
 /** Floods of all searches that nobody waits for. */
 const BACKGROUND_FLOODS = { perSecond: 1 / 5, burst: 1 }
 
-export interface SearchesOptions extends Pick<SearchAnswersPorts, 'folderPage'> {
+export interface SearchesOptions extends Pick<SearchAnswersPorts, 'folderPage' | 'near'> {
   self: PeerKey
   /** This node's own, at most MAX_NICKNAME_BYTES. */
   nickname: string
@@ -102,6 +103,8 @@ export interface SearchesOptions extends Pick<SearchAnswersPorts, 'folderPage'> 
 export interface RunOptions extends Omit<SearchOptions, 'terminal'> {
   /** Nobody waits for it, so it floods only now and then. */
   isBackground?: boolean | undefined
+  /** If nothing matches, `done` has similar queries. */
+  suggests?: boolean | undefined
   /** The text must not leave this node. */
   isLocal?: boolean | undefined
   /** This node's downloaded files that it does not offer. Not used with `publicOnly`. */
@@ -154,6 +157,8 @@ export class Searches {
       ...options,
       livePeers: () =>
         new Set(links.neighbours().flatMap(({ peer }) => (this.#engine.isFrozen(peer) ? [] : peer))),
+      cachedProviders: () =>
+        catalog.census().providers.flatMap(({ peer }) => (store.count(peer) > 0 ? peer : [])),
       beginSlice
     })
     const own = new OwnAnswers({
@@ -229,6 +234,14 @@ export class Searches {
     return this.#pages(search, request.all === true, AbortSignal.any([signal, this.#ended.signal]))
   }
 
+  /** For a request that `search` has accepted. */
+  queryOf({ text = '', after }: SearchQuery): ParsedQuery {
+    const now = this.#options.clock.now()
+    return after === undefined
+      ? checkText(text, now).query
+      : this.#continuations.get(after, now).checked.query
+  }
+
   /** The caller has numbered `count` more rows after a page. The next page leaves their numbers free. */
   skipRows(token: string, count: number): void {
     this.#continuations.get(token, this.#options.clock.now()).progress.nextRow += count
@@ -265,15 +278,15 @@ export class Searches {
     const checked = checkContinuation(request, earlier.checked, now)
     const progress = earlier.progress.copy()
     const isBlocked = (id: string): boolean => this.#options.isBlocked?.(id) === true
-    for (const pool of [progress.pool, progress.restrictedPool])
-      for (const { entry, providers } of [...pool.values()])
-        if (isBlocked(entry.cid) || providers.every(({ peerId }) => isBlocked(peerId))) pool.delete(entry.cid)
+    for (const { entry, providers } of [...progress.pool.values()])
+      if (isBlocked(entry.cid) || providers.every(({ peerId }) => isBlocked(peerId)))
+        progress.pool.delete(entry.cid)
     return { ...earlier, checked, progress }
   }
 
   /** One page, or with `isAll` every page; either way one `done`. */
   async *#pages(search: Search, isAll: boolean, signal: AbortSignal): AsyncGenerator<SearchEvent> {
-    const { links, emit, clock } = this.#options
+    const { self, links, emit, clock } = this.#options
     const { checked, progress } = search
     const { timeoutMs, isWithheld } = checked.options
     let pageMs = links.neighbours().length === 0 ? await this.#waitToJoin(timeoutMs, signal) : timeoutMs
@@ -291,7 +304,14 @@ export class Searches {
         total.elapsedMs += done.elapsedMs
         if (!isAll || !hasMore || progress.isStuck) {
           const next = hasMore ? this.#continuations.add(search, clock.now()) : undefined
-          return yield { ...done, ...total, ...(next !== undefined && { next }) }
+          const isEmpty = search.suggests && progress.shown.size === 0
+          const suggestions = isEmpty ? await suggestionsFor(search, this.#options, { self, signal }) : []
+          return yield {
+            ...done,
+            ...total,
+            ...(next !== undefined && { next }),
+            ...(suggestions.length > 0 && { suggestions })
+          }
         }
         pageMs = timeoutMs
         await yieldToOthers()
@@ -358,9 +378,12 @@ export class Searches {
   #remember({ cid, name, path, size, mime, providers, restricted }: Hit): Promise<void> | undefined {
     const others = providers.flatMap(({ peerId }) => (peerId === this.#options.self ? [] : peerId))
     if (restricted && others.length > 0) return this.#options.restricted?.cids.add(others, [{ cid, name }])
-    for (const { peerId, how, denied } of providers)
+    for (const { peerId, how, denied, path: at = path } of providers)
       if (how !== 'own' && !denied)
-        this.found.add({ provider: peerId, entry: { cid, name, path, size, mime, modified: 0 } })
+        this.found.add({
+          provider: peerId,
+          entry: { cid, name: at.slice(at.lastIndexOf('/') + 1), path: at, size, mime, modified: 0 }
+        })
     return undefined
   }
 
@@ -431,7 +454,8 @@ export class Searches {
     ...[{ peer, isRestricted }, request, handlers]: Parameters<SearchPorts['find']>
   ): Promise<FindAnswer | undefined> {
     const { wide, from } = checked.options
-    if (this.#engine.isFrozen(peer) && !wide && from === undefined) return { kind: 'silent' }
+    const isInsistent = wide || from !== undefined || request.cursor !== undefined
+    if (this.#engine.isFrozen(peer) && !isInsistent) return { kind: 'silent' }
     if (isRestricted)
       return await this.#options.restricted?.find(peer, request, handlers.signal, wide || from !== undefined)
     const answer = await this.finds.find(peer, request, handlers, from !== undefined)

@@ -7,6 +7,7 @@ import {
   certainWord,
   dependsOnTags,
   entryWords,
+  looseEntryWords,
   matches,
   type Offer,
   type ParsedQuery,
@@ -196,7 +197,7 @@ export class Wants {
   }
 
   #newlyMatching(provider: PeerKey, entry: ListedEntry): Item[] {
-    const candidates = [...new Set(['', ...entryWords(entry)])].flatMap(word => [
+    const candidates = [...new Set(['', ...entryWords(entry), ...looseEntryWords(entry)])].flatMap(word => [
       ...(this.#byWord.get(word) ?? [])
     ])
     return candidates.filter(({ known, query, saved }) => {

@@ -43,6 +43,19 @@ export class OfferShelf implements Shelf {
     const { saved, entries, listing, marksIn } = this.#offer
     const { folders, fileAt, folderAt, namesIn } = entries
     const isCopy = marksIn === undefined || undefined
-    return [{ id: this.id, name: announcedName(saved), listing, isCopy, folders, fileAt, folderAt, namesIn }]
+    const soundAt = saved.tags ? (inside: string) => entries.row(inside)?.tags : undefined
+    return [
+      {
+        id: this.id,
+        name: announcedName(saved),
+        listing,
+        isCopy,
+        folders,
+        fileAt,
+        soundAt,
+        folderAt,
+        namesIn
+      }
+    ]
   }
 }

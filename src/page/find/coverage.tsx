@@ -13,14 +13,18 @@ export function Coverage() {
   const w = words.value
   const done = search.done.value
   if (done === undefined || search.phase.value !== 'over') return null
-  const { coverage, gaps, next } = done
-  const namesOf = ({ peers, count }: Gap): string => {
+  const { coverage, gaps, next, offlineMembers: offline = [] } = done
+  const namesOf = ({ peers, count }: Omit<Gap, 'reason'>): string => {
     const names = peers.slice(0, NAMED_PEERS).map(shownName)
     return w.coverage.nodes(names, count - names.length)
   }
   const has = (...reasons: Gap['reason'][]): boolean => gaps.some(({ reason }) => reasons.includes(reason))
   const again = (label: string, options: Parameters<typeof search.search>[1]) => (
-    <button type="button" class="link" onClick={() => void search.search(search.text.value, options)}>
+    <button
+      type="button"
+      class="link"
+      onClick={() => void search.search(search.text.value, options, search.filter.value)}
+    >
       {label}
     </button>
   )
@@ -30,6 +34,9 @@ export function Coverage() {
       {gaps.map(gap => (
         <bdi key={gap.reason}>{w.coverage.gaps[gap.reason](namesOf(gap))} </bdi>
       ))}
+      {offline.length > 0 && (
+        <bdi> {w.offlineMembers(namesOf({ peers: offline, count: offline.length }))} </bdi>
+      )}
       {next !== undefined && (
         <button type="button" class="link" onClick={() => void search.more()}>
           {w.findMore}

@@ -1,16 +1,16 @@
 /**
- * Which of the hits are shown.
+ * The filters that are added to the query.
  */
 
 import type { Filter } from '../search/hits.ts'
-import { NO_FILTER } from '../search/hits.ts'
-import { filter } from '../search/search.ts'
+import { isNarrowed, NO_FILTER } from '../search/hits.ts'
+import { filter, narrow } from '../search/search.ts'
 import { words } from '../words/words.ts'
 
 export function Filters() {
   const w = words.value
   const set = (change: Partial<Filter>): void => {
-    filter.value = { ...filter.value, ...change }
+    narrow({ ...filter.value, ...change })
   }
   return (
     <div class="filters">
@@ -47,8 +47,8 @@ export function Filters() {
           </option>
         ))}
       </select>
-      {filter.value !== NO_FILTER && (
-        <button type="button" class="link" onClick={() => (filter.value = NO_FILTER)}>
+      {isNarrowed(filter.value) && (
+        <button type="button" class="link" onClick={() => narrow(NO_FILTER)}>
           {w.showAll}
         </button>
       )}

@@ -6,11 +6,12 @@ import { signal } from '@preact/signals'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { isViewer } from '../api/client.ts'
 import { peers } from '../api/live.ts'
+import { isNarrowed } from '../search/hits.ts'
 import * as search from '../search/search.ts'
 import { divertInvitation } from '../ui/invitation.ts'
 import { kindOf } from '../ui/kinds.ts'
 import { Wave } from '../ui/parts.tsx'
-import { go, parameters, place } from '../ui/places.ts'
+import { go, parameters, pathTo, place } from '../ui/places.ts'
 import { inAddress, readTyped } from '../ui/typed.ts'
 import { isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
@@ -130,6 +131,7 @@ function Life() {
   const folders = search.hits.value.filter(({ mime }) => kindOf(mime) === 'folder').length
   const counted = w.filesAndFolders(count - folders, folders)
   const isAsking = search.phase.value === 'asking'
+  const isUnfiltered = !isNarrowed(search.filter.value)
   return (
     <div class="life" role="status">
       {isAsking && <Wave />}
@@ -153,7 +155,17 @@ function Life() {
           </button>
         )}
       </p>
-      {!isAsking && count === 0 && search.failure.value === '' && !search.isStopped.value && (
+      {isUnfiltered && search.suggestions.value.length > 0 && (
+        <p class="suggestions">
+          {w.didYouMean}
+          {search.suggestions.value.map(text => (
+            <a key={text} href={pathTo('find', { q: inAddress(text) })}>
+              <bdi>{text}</bdi>
+            </a>
+          ))}
+        </p>
+      )}
+      {isUnfiltered && !isAsking && count === 0 && search.failure.value === '' && !search.isStopped.value && (
         <WantLine text={search.text.value} />
       )}
       <Coverage />

@@ -7,7 +7,7 @@ import type { Hit } from '../../node/api/api.ts'
 import { download, shownName, status } from '../api/live.ts'
 import { FollowButton } from '../follow/follow-button.tsx'
 import { albumAt } from '../search/albums.ts'
-import { folderOf } from '../search/hits.ts'
+import { folderOf, type ShownHit, shownPlace } from '../search/hits.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { Island } from '../ui/parts.tsx'
 import { report, say } from '../ui/toast.tsx'
@@ -17,14 +17,14 @@ import { words } from '../words/words.ts'
 const MAX_PARTS = 8
 
 /** @param hit - any hit in the folder @param isLoose - it only ends the folder before it */
-export function FolderHead({ hit, isLoose = false }: { hit: Hit; isLoose?: boolean }) {
+export function FolderHead({ hit, isLoose = false }: { hit: ShownHit; isLoose?: boolean }) {
   const w = words.value
-  const { provider, path: hitPath } = placeOf(hit)
-  const parts = hitPath.split('/').slice(0, -1)
+  const { holder: provider, path: folderPath } = shownPlace(hit)
+  const parts = folderPath.split('/')
   if (provider === undefined || isLoose) return <li class="folder-head loose">{w.otherResults}</li>
   const { peerId } = provider
   const isOwn = peerId === status.value?.peerId
-  const album = albumAt(peerId, hitPath)
+  const album = albumAt(peerId, folderPath)
   const folders = parts
     .map((name, i) => ({ name, path: parts.slice(0, i + 1).join('/') }))
     .slice(album ? 1 : 0)
@@ -72,6 +72,11 @@ export function FolderHead({ hit, isLoose = false }: { hit: Hit; isLoose?: boole
             )}
           </span>
         ))}
+        {hit.folder?.files !== undefined && (
+          <p class="totals">
+            {w.folderTotals(hit.folder.files, w.f.bytes(hit.folder.size ?? 0), hit.folder.holders.length)}
+          </p>
+        )}
       </div>
     </li>
   )

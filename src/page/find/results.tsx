@@ -3,12 +3,12 @@
  */
 
 import { useComputed, useSignal, useSignalEffect } from '@preact/signals'
-import { tagLine } from '../../base/tag-line.ts'
+import { soundLine, tagLine } from '../../base/tag-line.ts'
 import type { Hit } from '../../node/api/api.ts'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import { downloads, isMoving, pauseOrResume, peers, shownName, status } from '../api/live.ts'
 import { albumOf } from '../search/albums.ts'
-import { downloadOf, type Filter, headingKeys, oneOfEachFolder, presence, shown } from '../search/hits.ts'
+import { downloadOf, headingKeys, isNarrowed, oneOfEachFolder, presence } from '../search/hits.ts'
 import * as search from '../search/search.ts'
 import { piecesOf, progressOf } from '../transfers/progress.ts'
 import { explainMessage } from '../ui/attempt.ts'
@@ -29,19 +29,16 @@ export function Results() {
   const page = useSignal(0)
   const self = status.value?.peerId ?? ''
   const isOnlyFolders = search.filter.value.kind === 'folder'
-  const rows = useComputed(() => {
-    const matching = (filter: Filter): Hit[] => shown(search.hits.value, filter, status.value?.peerId ?? '')
-    const { value: filter } = search.filter
-    // Only the root of a share is a hit itself; other folders are known by the hits in them.
-    const inside = filter.kind === 'folder' ? oneOfEachFolder(matching({ ...filter, kind: 'all' })) : []
-    return [...matching(filter), ...inside]
-  })
+  // Only the root of a share is a hit itself; other folders are known by the hits in them.
+  const rows = useComputed(() =>
+    search.filter.value.kind === 'folder' ? oneOfEachFolder(search.hits.value) : search.hits.value
+  )
   useSignalEffect(() => {
     // Another search or filter begins at its first row.
     void [search.filter.value, search.text.value]
     page.value = 0
   })
-  if (search.hits.value.length === 0) return null
+  if (search.hits.value.length === 0 && !isNarrowed(search.filter.value)) return null
   const count = rows.value.length
   const { from, visible } = partOf(rows.value, page.value)
   const headings = headingKeys(visible)
@@ -52,13 +49,13 @@ export function Results() {
   }
   return (
     <section class="results" aria-label={w.results}>
-      {search.similar.value !== '' && (
+      {search.similar.value !== '' && count > 0 && (
         <p class="similar">
           <bdi>{w.similar(search.text.value, search.similar.value)}</bdi>
         </p>
       )}
       <Filters />
-      {count === 0 && <p class="empty">{w.noMatch}</p>}
+      {count === 0 && search.phase.value === 'over' && <p class="empty">{w.noMatch}</p>}
       {!search.isSorted.value && (
         <button type="button" class="link" onClick={search.sort}>
           {w.sort}
@@ -157,7 +154,7 @@ function HitRow({
                 {w.openFolder}
               </BrowseLink>
             ) : (
-              hit.mime || labelOf(hit.name)
+              soundLine(hit) || hit.mime || labelOf(hit.name)
             )}
             {isLoose && <FolderLink hit={hit} />}
           </p>

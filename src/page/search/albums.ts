@@ -41,6 +41,6 @@ export function albumOf({ cid, mime, path, providers }: Hit): GroupFolder | unde
   return albumsByCid.value.get(cid) ?? albumAt(providers[0]?.peerId, path)
 }
 
-export function oneOfEachAlbum(hits: Iterable<Hit>): Hit[] {
+export function oneOfEachAlbum<H extends Hit>(hits: Iterable<H>): H[] {
   return [...Map.groupBy(hits, hit => albumOf(hit) ?? hit).values()].flatMap(parts => parts.slice(0, 1))
 }

@@ -12,9 +12,9 @@ import { report } from '../ui/toast.tsx'
 import type { Fetch } from '../ui/typed.ts'
 import { oneOfEachAlbum } from './albums.ts'
 import { FAR, isWatched, keepFlood } from './floods.ts'
-import { byFolder, NO_FILTER } from './hits.ts'
+import { byFolder, type Filter, filtered, NO_FILTER, type ShownHit } from './hits.ts'
 
-/** Hits of each further page. */
+/** Results of each further page. */
 const MORE = 200
 /** Hits that come together are drawn together, ms. */
 const TOGETHER_MS = 100
@@ -23,12 +23,14 @@ export type Phase = 'none' | 'asking' | 'over' | 'fetching'
 
 export const text = signal('')
 export const phase = signal<Phase>('none')
-export const hits = signal<readonly Hit[]>([])
+export const hits = signal<readonly ShownHit[]>([])
 export const chosen = signal<Hit | undefined>(undefined)
 export const filter = signal(NO_FILTER)
 export const failure = signal<Explanation>('')
 /** The prefix query whose hits are shown because the words themselves found nothing. */
 export const similar = signal('')
+/** Similar queries that have a match, if the words themselves found nothing. */
+export const suggestions = signal<readonly string[]>([])
 /** The user ended the search, so an empty list proves nothing. */
 export const isStopped = signal(false)
 /** They stand in the order of the end, or there is none yet. */
@@ -44,6 +46,7 @@ export const pastedLinks = new Map<string, string>()
 let running: AbortController | undefined
 /** Of the pages that have ended. */
 let lastRow = 0
+let lastOptions: Parameters<typeof search>[1]
 
 export function stop(): void {
   isStopped.value = phase.value === 'asking'
@@ -56,6 +59,7 @@ export function clear(): void {
   stop()
   isStopped.value = false
   similar.value = ''
+  suggestions.value = []
   done.value = undefined
   text.value = ''
   hits.value = []
@@ -66,17 +70,20 @@ export function clear(): void {
 
 export async function search(
   words: string,
-  options: Pick<SearchQuery, 'wide' | 'network'> = {}
+  options: Pick<SearchQuery, 'wide' | 'network'> = {},
+  narrowed: Filter = NO_FILTER
 ): Promise<void> {
   clear()
   const { signal } = begin('asking')
   text.value = words
-  filter.value = NO_FILTER
+  filter.value = narrowed
+  lastOptions = options
   isSorted.value = true
   // The list that the pointer or the focus was in is gone.
   isRead.value = false
   await finish(signal, async () => {
     await collect(words, options, signal)
+    suggestions.value = done.value?.suggestions ?? []
     const prefixes = asPrefixQuery(words)
     // Prefixes of a withheld text would be sent.
     if (
@@ -89,6 +96,11 @@ export async function search(
     similar.value = prefixes
     await collect(prefixes, options, signal)
   })
+}
+
+/** Searches again with another filter. */
+export function narrow(next: Filter): void {
+  void search(text.value, lastOptions, next)
 }
 
 /** Adds the next page to the hits. */
@@ -120,13 +132,14 @@ async function collect(words: string, options: SearchQuery, signal: AbortSignal)
     clearTimeout(timer)
     timer = undefined
     if (signal.aborted) return
-    const sorted = byFolder(oneOfEachAlbum(byRow.values()))
+    const sorted = byFolder(oneOfEachAlbum<ShownHit>(byRow.values()))
     const rows = isRead.value ? new Set([...hits.value, ...sorted].map(({ row }) => row)) : undefined
     hits.value = rows === undefined ? sorted : [...rows].flatMap(row => byRow.get(row) ?? [])
     isSorted.value = hits.value.every((hit, i) => hit === sorted[i])
   }
   const query = {
-    text: words,
+    ...filtered(words, filter.value),
+    group: true,
     ttl: FAR,
     trace: isWatched.value || undefined,
     ...options
@@ -135,11 +148,14 @@ async function collect(words: string, options: SearchQuery, signal: AbortSignal)
     for await (const { data } of stream('GET /search', { query, signal })) {
       if (data.type === 'done') {
         done.value = data
+        for (const folder of data.folders ?? [])
+          for (const hit of folder.rows.flatMap(row => byRow.get(row) ?? []))
+            byRow.set(hit.row, { ...hit, folder })
         lastRow = [...byRow.keys()].reduce((last, row) => Math.max(last, row), 0)
         if (options.after === undefined) keepFlood({ text: words, ttl: FAR }, byRow.values(), data)
         return
       }
-      byRow.set(data.row, data)
+      byRow.set(data.row, { ...data, folder: byRow.get(data.row)?.folder })
       timer ??= setTimeout(draw, TOGETHER_MS)
     }
     throw new ApiError('offline', '')

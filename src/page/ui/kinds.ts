@@ -3,8 +3,13 @@
  */
 export type Kind = 'folder' | 'picture' | 'video' | 'sound' | 'text' | 'other'
 
-/** Types of text that are not called so. */
-const TEXTS = /^(text\/|application\/(json|xml|javascript|x-sh|toml|yaml|x-yaml|sql|x-subrip))/
+/** With the types of text that are not called so. */
+export const TEXT_TYPES = [
+  'text',
+  ...['json', 'xml', 'javascript', 'x-sh', 'toml', 'yaml', 'x-yaml', 'sql', 'x-subrip'].map(
+    type => `application/${type}`
+  )
+]
 /** What a browser draws without running it. Only some browsers know HEIC. */
 const PICTURES = /^image\/(jpeg|png|gif|webp|avif|hei[cf]|bmp|x-icon|vnd\.microsoft\.icon)$/
 
@@ -13,7 +18,7 @@ export function kindOf(mime: string): Kind {
   if (mime.startsWith('image/')) return 'picture'
   if (mime.startsWith('video/')) return 'video'
   if (mime.startsWith('audio/')) return 'sound'
-  return TEXTS.test(mime) ? 'text' : 'other'
+  return TEXT_TYPES.some(type => `${mime}/`.startsWith(`${type}/`)) ? 'text' : 'other'
 }
 
 /** How a browser may show it: what can hold scripts is never drawn, only read. */

@@ -592,6 +592,10 @@ export const en = {
   },
   otherResults: 'Other results',
   openFolder: 'open the folder',
+  didYouMean: 'Did you mean:',
+  offlineMembers: (names: string) => `Offline: ${names}.`,
+  folderTotals: (n: number, size: string, holders: number) =>
+    `${files(n)}, ${size}${holders > 1 ? `, on ${holders} nodes` : ''}`,
   getFolder: 'Get folder',
   getFolderNamed: (name: string) => `Get folder ${name}`,
   previewFailed: 'This file could not be downloaded, or this browser cannot display it.',

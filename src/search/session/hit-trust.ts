@@ -69,6 +69,11 @@ export class HitTrust {
     return this.#inState('tested').length > 0
   }
 
+  /** A sender with held hits can still be sent a decoy. */
+  get hasUntested(): boolean {
+    return this.#decoys < MAX_DECOYS && this.#inState('unknown').some(({ held }) => held.size > 0)
+  }
+
   /** Files that are held back. The protocols limit what one sender can add. */
   get held(): number {
     return this.#sendersOf.size
@@ -109,7 +114,7 @@ export class HitTrust {
    * Whom to send a decoy now.
    *
    * @param isFinalRound - no more hits will come
-   * @param takeTurns - each of the first rows may come from another provider, however many hits one has
+   * @param takeTurns - every sender is tested, since the best hit may come from any of them
    */
   due(now: number, isFinalRound: boolean, takeTurns = false): DecoyAsk[] {
     const asks: DecoyAsk[] = []
@@ -121,8 +126,7 @@ export class HitTrust {
     ])
     for (const [peer, sender] of this.#senders) {
       const { state, way, stage, firstHitAt, held } = sender
-      const hasTurn = takeTurns && this.#decoys < CONFIRMED_ROWS
-      if ((expected.size >= CONFIRMED_ROWS && !hasTurn) || this.#decoys >= MAX_DECOYS) break
+      if ((expected.size >= CONFIRMED_ROWS && !takeTurns) || this.#decoys >= MAX_DECOYS) break
       // Only a provider itself names its files, so no second sender is worth waiting for.
       const hasWaited = way === 'find' || isFinalRound || isWary || now >= firstHitAt + DECOY_DELAY_MS
       const news = [...held.keys()].filter(cid => !expected.has(cid))
@@ -170,6 +174,11 @@ export class HitTrust {
       else sender.state = 'silent'
     }
     return shown
+  }
+
+  /** The hits of the senders that there were no decoys left for. */
+  untested(): StageHit[] {
+    return this.#release(this.#inState('unknown').flatMap(({ held }) => [...held.keys()]))
   }
 
   /** What is still held back, to be shown after everything else. */
@@ -250,6 +259,8 @@ export class HitTrust {
 
 /** A neighbour has twice the time that it took for the true query: silence for so long is an answer. */
 function patienceMs({ way, answerMs }: Sender): number {
-  if (way !== 'probe') return DECOY_MS
+  // A provider on a slow line must not lose its rank.
+  if (way === 'find') return Math.max(DECOY_MS, 1.5 * answerMs)
+  if (way === 'index') return DECOY_MS
   return Math.min(DECOY_MS, Math.max(MIN_PROBE_MS, 2 * answerMs))
 }

@@ -38,7 +38,11 @@ export function checkHits(
   const hits = fitting.flatMap(({ entry, providers }) => {
     const others = providers
       .filter(({ peer }) => peer !== self)
-      .map(provider => toRowProvider(provider, from, nicknameOf))
+      .map(provider => ({
+        ...toRowProvider(provider, from, nicknameOf),
+        // Of several providers, only the sender is known to have it at this path.
+        ...((providers.length === 1 || provider.how === 'own') && { path: entry.path })
+      }))
     // A relay only carries what a provider says of itself.
     const [author] = isRelayed && providers.length === 1 && providers[0]?.how === 'own' ? others : []
     return others.length === 0 ? [] : [{ entry, providers: others, from: author?.peerId ?? from }]

@@ -2,7 +2,7 @@
  * What a provider answers about its own public files: to `find`, and to a flood that asks for receipts. Pure.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import { bytesOf, matches, type ParsedQuery } from '../../catalog/index.ts'
+import { bytesOf, leadingEntries, matches, type ParsedQuery } from '../../catalog/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { FindRequest, FoundPage } from '../../wire/library-message.ts'
 import { MAX_LIBRARY_FRAME_BYTES, MAX_QUERY_HIT_BYTES, MAX_QUERY_HITS } from '../../wire/limits.ts'
@@ -18,6 +18,8 @@ const LISTED_BYTES = 48
 const HIT_BYTES = LISTED_BYTES + 72
 /** Of a frame, for its other fields. */
 const RESERVED_BYTES = 512
+/** After an answer that chose the best matches. A store reads a cursor that it does not know as the start. */
+const FROM_THE_START = 'start'
 
 export interface OwnAnswersOptions {
   self: PeerKey
@@ -80,7 +82,11 @@ export class OwnAnswers {
     for (let most = limit; ; ) {
       const found = store.read(query, { limit: most, provider: self, cursor, usesTags: true })
       if (found.isFailed) return 'failed'
-      const entries = found.offers.map(({ entry }) => entry)
+      const isRanked = cursor === undefined && query.pieces.length > 0
+      const all = isRanked
+        ? leadingEntries(query, found.offers, most)
+        : found.offers.map(({ entry }) => entry)
+      const entries = isRanked ? all.slice(0, fitting(all.slice(0, most), maxBytes, entryBytes)) : all
       const bytes = bytesOf(entries) + entries.length * entryBytes + RESERVED_BYTES
       if (bytes > maxBytes) {
         most = Math.max(1, Math.floor((0.95 * entries.length * maxBytes) / bytes))
@@ -90,7 +96,11 @@ export class OwnAnswers {
       const isWhole = query.cids.length === 1 && entries.length > 0
       if (entries.length === 0 && cursor === undefined)
         entries.push(...this.#subfolders(query).slice(0, limit))
-      return { entries, cursor: isWhole ? undefined : found.cursor, ...own() }
+      return {
+        entries,
+        cursor: isWhole ? undefined : entries.length < found.offers.length ? FROM_THE_START : found.cursor,
+        ...own()
+      }
     }
   }
 
@@ -99,4 +109,14 @@ export class OwnAnswers {
       .flatMap(cid => this.#options.subfolder?.(cid) ?? [])
       .filter(entry => matches(query, entry))
   }
+}
+
+/** How many of the first entries fit. */
+function fitting(entries: readonly Entry[], maxBytes: number, entryBytes: number): number {
+  let bytes = RESERVED_BYTES
+  const over = entries.findIndex(entry => {
+    bytes += bytesOf([entry]) + entryBytes
+    return bytes > maxBytes
+  })
+  return over < 0 ? entries.length : over
 }

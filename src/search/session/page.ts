@@ -1,83 +1,171 @@
 /**
- * The rows of one page: which of the hits that were found are shown, and when. Pure.
+ * The rows of one page: which of the hits that were found are shown, and in what order. Pure.
  */
+import { compareNames, folderOf, folderTarget, placesOf } from '../../base/hit-folders.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import type { StageHit } from './hit-trust.ts'
+import { inPageOrder } from './page-order.ts'
 import type { SearchProgress } from './progress.ts'
-import { type Row, SearchResults } from './results.ts'
+import { type Row, SearchResults, withHit } from './results.ts'
 import type { SessionOptions } from './session-steps.ts'
 import type { Stages } from './stages.ts'
 
+/** Of one folder on a grouped page, unless its limit is higher. */
+const FOLDER_HITS = 100
+/** A grouped page stops looking for further folders after so many hits. */
+const MAX_GROUPED_HITS = 2_000
+
+export interface PagePorts {
+  stages: Stages
+  isOnline(peer: PeerKey): boolean
+  onRow(type: 'hit' | 'hit-updated', row: Row): void
+}
+
+/** What takes one place on the page: a file, or if the page is grouped, a folder and its copies. */
+interface Place {
+  rows: number
+}
+
 export class Page {
   readonly results: SearchResults
+  readonly #options: SessionOptions
   readonly #progress: SearchProgress
-  readonly #stages: Stages
-  readonly #limit: number
-  readonly #onRow: (type: 'hit' | 'hit-updated', row: Row) => void
+  readonly #ports: PagePorts
   /** Rows that each sender has contributed. */
   readonly #rowsOf = new Map<PeerKey, number>()
+  /** By `PEER/FOLDER`. */
+  readonly #places = new Map<string, Place>()
+  #room: number
 
-  constructor(
-    { self, limit }: SessionOptions,
-    progress: SearchProgress,
-    stages: Stages,
-    onRow: (type: 'hit' | 'hit-updated', row: Row) => void
-  ) {
-    this.results = new SearchResults({ self, limit, firstRow: progress.nextRow })
+  constructor(options: SessionOptions, progress: SearchProgress, ports: PagePorts) {
+    this.results = new SearchResults({ self: options.self, firstRow: progress.nextRow })
+    this.#options = options
     this.#progress = progress
-    this.#stages = stages
-    this.#limit = limit
-    this.#onRow = onRow
+    this.#ports = ports
+    this.#room = options.limit
   }
 
-  /** Believed hits. One for a row of this page updates it at once; a new one waits for `fill`. */
+  /** Places that are free. */
+  get room(): number {
+    return this.#room
+  }
+
+  /**
+   * Hits that the page lacks.
+   *
+   * @param pending - hits that are found but not believed yet
+   * @param isFilled - the waiting hits have had their chance
+   */
+  wanted(pending: number, isFilled: boolean): number {
+    const waiting = this.#progress.pool.size + pending
+    if (!this.#options.isGrouped || !isFilled) return this.#room - waiting
+    return this.results.size + waiting < MAX_GROUPED_HITS ? this.#room : 0
+  }
+
+  /** Believed hits. One for a row that is shown updates it at once; a new one waits for `fill`. */
   add(hits: readonly StageHit[], elapsedMs: number): void {
-    const { shown, pool, restrictedPool } = this.#progress
+    const { shown, pool } = this.#progress
     for (const hit of hits) {
-      const { cid } = hit.entry
-      if (hit.restricted) {
-        if (!shown.has(cid) && !pool.has(cid)) restrictedPool.add(hit)
-      } else if (this.results.has(cid)) this.#show(hit, elapsedMs)
-      else if (shown.has(cid)) this.#stages.dropHits(hit.stage, 'repeated', 1)
-      else {
-        restrictedPool.delete(cid)
-        pool.add(hit)
+      if (this.results.has(hit.entry.cid)) this.#show(hit, elapsedMs)
+      else if (shown.has(hit.entry.cid)) this.#updateEarlier(hit)
+      else pool.add(hit)
+    }
+  }
+
+  /** Shows the best waiting hits. @param awaited - providers that may still answer; each keeps an equal part of the page */
+  fill(awaited: readonly PeerKey[], elapsedMs: number): void {
+    const { pool } = this.#progress
+    const { limit } = this.#options
+    if (pool.size === 0) return
+    const senders = new Set([...awaited, ...pool.senders, ...this.#rowsOf.keys()])
+    const share = awaited.length === 0 ? Infinity : Math.ceil(limit / senders.size)
+    for (const hits of inPageOrder(this.#waitingResults(), this.#ports.isOnline)) {
+      const { from } = hits[0] as StageHit
+      const folders = hits.flatMap(hit => this.#foldersOf(hit))
+      const taken = folders
+        .values()
+        .map(folder => this.#places.get(folder))
+        .find(Boolean)
+      if (taken === undefined && (this.#room === 0 || (this.#rowsOf.get(from) ?? 0) >= share)) continue
+      const place = taken ?? { rows: 0 }
+      if (taken === undefined) {
+        this.#room--
+        this.#rowsOf.set(from, (this.#rowsOf.get(from) ?? 0) + 1)
+      }
+      for (const folder of folders) this.#places.set(folder, place)
+      for (const hit of hits.slice(0, Math.max(FOLDER_HITS, limit) - place.rows)) {
+        place.rows++
+        pool.delete(hit.entry.cid)
+        this.#show(hit, elapsedMs)
       }
     }
   }
 
-  /** Shows waiting hits. @param awaited - providers that may still answer; each keeps an equal part of the page */
-  fill(awaited: readonly PeerKey[], elapsedMs: number): void {
-    const { pool } = this.#progress
-    if (pool.size === 0) return
-    const senders = new Set([...awaited, ...pool.senders, ...this.#rowsOf.keys()])
-    const share = awaited.length === 0 ? this.#limit : Math.ceil(this.#limit / senders.size)
-    for (const hit of pool.take(this.results.room, this.#rowsOf, share)) this.#show(hit, elapsedMs)
-  }
-
-  /** Fills the rest of the page: first with `doubtful` hits, which no test has confirmed, then with restricted ones. */
+  /** Fills the rest of the page, last with `doubtful` hits, which no test has confirmed. */
   close(doubtful: readonly StageHit[], elapsedMs: number): void {
-    const { pool, restrictedPool } = this.#progress
     this.fill([], elapsedMs)
     this.add(doubtful, elapsedMs)
-    this.fill([], elapsedMs)
-    for (const hit of restrictedPool.take(this.results.room)) this.#show(hit, elapsedMs)
-    for (const { stage } of pool.values()) this.#stages.dropHits(stage, 'limit', 1)
+    if (doubtful.length > 0) this.fill([], elapsedMs)
+    for (const { stage } of this.#progress.pool.values()) this.#ports.stages.dropHits(stage, 'limit', 1)
+  }
+
+  /** Keeps the rows that one of `unfinished` may still add itself to. */
+  keepRows(unfinished: readonly PeerKey[]): void {
+    for (const row of this.results.first(this.results.size))
+      if (unfinished.some(peer => !row.providers.some(({ peerId }) => peerId === peer)))
+        this.#progress.shown.set(row.cid, row)
+  }
+
+  /** Hits that have a folder in common are one result, with the best first. */
+  #waitingResults(): StageHit[][] {
+    const hits = [...this.#progress.pool.values()]
+    if (!this.#options.isGrouped) return hits.map(hit => [hit])
+    const results: StageHit[][] = []
+    const byFolder = new Map<string, StageHit[]>()
+    for (const hit of hits) {
+      const folders = this.#foldersOf(hit)
+      const result =
+        folders
+          .values()
+          .map(folder => byFolder.get(folder))
+          .find(Boolean) ?? []
+      if (result.push(hit) === 1) results.push(result)
+      for (const folder of folders) if (!byFolder.has(folder)) byFolder.set(folder, result)
+    }
+    const compare = (a: StageHit, b: StageHit): number =>
+      (b.score ?? 0) - (a.score ?? 0) || compareNames(a.entry.name, b.entry.name)
+    return results.map(result => result.sort(compare))
+  }
+
+  #foldersOf({ entry, providers }: StageHit): string[] {
+    if (!this.#options.isGrouped) return []
+    return placesOf({ path: entry.path, providers }).flatMap(({ provider, path }) =>
+      path.includes('/') ? folderTarget(provider.peerId, folderOf(path)) : []
+    )
+  }
+
+  #updateEarlier(hit: StageHit): void {
+    const { shown } = this.#progress
+    const earlier = shown.get(hit.entry.cid)
+    const row = earlier && withHit(earlier, hit)
+    if (row === undefined) return void this.#ports.stages.dropHits(hit.stage, 'repeated', 1)
+    shown.set(row.cid, row)
+    this.#ports.onRow('hit-updated', row)
   }
 
   #show(hit: StageHit, elapsedMs: number): void {
+    const { stages, onRow } = this.#ports
     const added = this.results.add(hit, hit.stage, elapsedMs)
     if (added.kind === 'dropped') {
-      this.#stages.dropHits(hit.stage, added.reason, 1)
+      stages.dropHits(hit.stage, added.reason, 1)
       return
     }
     if (added.kind === 'new') {
-      const cost = this.#stages.cost(hit.stage)
+      const cost = stages.cost(hit.stage)
       if (cost !== undefined) cost.hits++
-      this.#progress.shown.add(hit.entry.cid)
+      this.#progress.shown.set(hit.entry.cid, undefined)
       this.#progress.nextRow++
-      this.#rowsOf.set(hit.from, (this.#rowsOf.get(hit.from) ?? 0) + 1)
     }
-    this.#onRow(added.kind === 'new' ? 'hit' : 'hit-updated', added.row)
+    onRow(added.kind === 'new' ? 'hit' : 'hit-updated', added.row)
   }
 }

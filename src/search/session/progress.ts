@@ -1,8 +1,10 @@
 /**
  * What one page of a search leaves for the next.
  */
+
 import { Coverage } from './coverage.ts'
 import { HitPool } from './hit-pool.ts'
+import type { Row } from './results.ts'
 
 /** Estimated heap of a shown cid, a provider, and a hit without its path, bytes. */
 const SHOWN_BYTES = 120
@@ -12,10 +14,9 @@ const MAX_IDLE_PAGES = 3
 
 export class SearchProgress {
   coverage = new Coverage()
-  shown = new Set<string>()
+  /** The cids of all pages, with the rows that may still gain a provider. */
+  shown = new Map<string, Row | undefined>()
   pool = new HitPool()
-  /** Restricted hits follow all public ones. */
-  restrictedPool = new HitPool()
   nextRow = 1
   /** Where the local catalog is read next. Undefined: it was read to its end. */
   local: { cursor?: string | undefined } | undefined = {}
@@ -33,9 +34,12 @@ export class SearchProgress {
   }
 
   get bytes(): number {
-    const hits = [...this.pool.values(), ...this.restrictedPool.values()]
+    const hits = [
+      ...this.pool.values().map(({ entry }) => entry),
+      ...this.shown.values().filter(row => row !== undefined)
+    ]
     return hits.reduce(
-      (sum, { entry }) => sum + HIT_BYTES + 2 * entry.path.length,
+      (sum, { path }) => sum + HIT_BYTES + 2 * path.length,
       this.shown.size * SHOWN_BYTES + this.coverage.size * SOURCE_BYTES
     )
   }
@@ -44,9 +48,8 @@ export class SearchProgress {
   copy(): SearchProgress {
     return Object.assign(new SearchProgress(), this, {
       coverage: this.coverage.copy(),
-      shown: new Set(this.shown),
-      pool: this.pool.copy(),
-      restrictedPool: this.restrictedPool.copy()
+      shown: new Map(this.shown),
+      pool: this.pool.copy()
     })
   }
 }

@@ -17,7 +17,8 @@ import {
   MAX_OPEN_FLOODS,
   MAX_PAGE_DIALS,
   MAX_PAGE_FLOODS,
-  MIN_FIND_LIMIT
+  MIN_FIND_LIMIT,
+  PAUSED_RETRY_MS
 } from '../constants.ts'
 import type { GapReason } from '../gap-reasons.ts'
 import { MAX_PUBLISHED_ITEMS } from '../word-index/index.ts'
@@ -62,7 +63,8 @@ export class ProviderRequests {
       if (source.state === 'busy' || source.state === 'timeout') {
         source.setback = source.state
         source.state = 'open'
-      }
+      } else if (source.state === 'unreachable' && this.#isBack(source))
+        Object.assign(source, { state: 'open', isUndialable: false })
   }
 
   /** Every provider is to be asked. A large network is searched through the word index instead. */
@@ -88,6 +90,11 @@ export class ProviderRequests {
   /** Providers that may still answer. */
   get unanswered(): Source[] {
     return [...this.#sources].filter(({ state }) => state === 'open')
+  }
+
+  /** Providers that may still give their first answer, which has their best matches. */
+  get unheard(): Source[] {
+    return this.unanswered.filter(({ answers }) => answers === 0)
   }
 
   /** Some provider has not been heard from, and can be reached only by a flood or a dial. */
@@ -142,14 +149,10 @@ export class ProviderRequests {
   /**
    * The requests to start now.
    *
-   * @param page.wanted - rows that the page still lacks
-   * @param page.hasRestricted - there are restricted hits for all of them
+   * @param page.wanted - rows that the page still lacks; without any, only first answers are requested
    * @param page.isProbing - the neighbours are being probed
    */
-  next(
-    { wanted, hasRestricted, isProbing }: { wanted: number; hasRestricted: boolean; isProbing: boolean },
-    now: number
-  ): SessionCommand[] {
+  next({ wanted, isProbing }: { wanted: number; isProbing: boolean }, now: number): SessionCommand[] {
     const commands: SessionCommand[] = []
     const open = { find: 0, dial: 0, flood: 0 }
     for (const way of this.#open.values()) open[way]++
@@ -162,7 +165,7 @@ export class ProviderRequests {
       this.#progress.coverage.delete(source)
     }
     for (const source of inOrder(this.unanswered.filter(each => !this.#open.has(each)))) {
-      if (now < (this.#retryAt.get(source) ?? 0) || (source.isRestricted && hasRestricted)) continue
+      if (now < (this.#retryAt.get(source) ?? 0) || (wanted <= 0 && source.answers > 0)) continue
       this.#retryAt.delete(source)
       const way = this.#wayTo(source, isRestDue, now)
       if (way === undefined || open[way] >= MAX_OPEN[way]) continue
@@ -192,11 +195,22 @@ export class ProviderRequests {
     else if (answer.kind === 'busy') this.#onBusy(source, answer.retryMs, now)
     else if (answer.kind === 'old-version') source.state = 'old-version'
     else if (source.isRestricted) source.state = answer.kind === 'silent' ? 'timeout' : 'unreachable'
+    else if (answer.kind === 'silent' && source.answers > 0)
+      this.#onBusy(source, PAUSED_RETRY_MS, now, 'timeout')
     else if (answer.kind === 'silent') this.#onAbsent(source, 'unreachable', now)
     else {
       source.isUndialable = true
       if (way === 'dial') this.#options.absences.onDialFailed(source.peer, now)
     }
+  }
+
+  /** A first request has failed after the page has closed. Later searches need not wait for that provider. */
+  onLateFailure(source: Source, { kind }: FindAnswer, now: number): void {
+    const { absences } = this.#options
+    if (source.isRestricted || source.answers > 0) return
+    if (kind === 'silent') absences.onFailed(source.peer, { seq: source.seq, reason: 'unreachable' }, now)
+    else if (kind === 'unreachable' && this.#open.get(source) === 'dial')
+      absences.onDialFailed(source.peer, now)
   }
 
   /** Whether a receipt of this provider would change anything, and so is worth verifying. */
@@ -262,6 +276,12 @@ export class ProviderRequests {
     }
   }
 
+  #isBack({ peer, seq, isRestricted }: Source): boolean {
+    return (
+      !isRestricted && this.#around.isConnected(peer) && this.#options.absences.of(peer, seq) === undefined
+    )
+  }
+
   #isLiar({ peer, isRestricted }: Source, now: number): boolean {
     const { strategy, from, reputation } = this.#options
     return strategy === 'auto' && from === undefined && !isRestricted && reputation.isLiar(peer, now)
@@ -325,11 +345,11 @@ export class ProviderRequests {
     if (source.state === 'covered') this.#sources.delete(source)
   }
 
-  #onBusy(source: Source, retryMs: number, now: number): void {
+  #onBusy(source: Source, retryMs: number, now: number, reason: 'busy' | 'timeout' = 'busy'): void {
     const retryAt = now + Math.max(retryMs, 1)
-    source.setback = 'busy'
+    source.setback = reason
     if (retryAt < this.#startedAt + this.#options.timeoutMs) this.#retryAt.set(source, retryAt)
-    else source.state = 'busy'
+    else source.state = reason
   }
 
   /** The word index has the files of the smaller providers, but not their tags. */

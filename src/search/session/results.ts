@@ -2,7 +2,7 @@
  * The rows of one page of a search: distinct cids in the order they were found, each with its providers.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import type { TaggedEntry, Tags } from '../../wire/tags.ts'
+import { musicOf, type Sound, type TaggedEntry, type Tags, withTags } from '../../wire/tags.ts'
 import { MAX_COUNTED_PER_PEER, MAX_ROW_PROVIDERS } from '../constants.ts'
 import type { HitDrop } from '../flood/drops.ts'
 
@@ -16,7 +16,7 @@ export interface RowProvider {
   confirmed: boolean
   /** It was asked and does not have it. */
   denied?: true | undefined
-  /** Where it has a file that this node has too. */
+  /** Where it has the file. Absent if only a third party named it, and for this node, whose path is usually that of the hit. */
   path?: string | undefined
 }
 
@@ -26,11 +26,13 @@ export interface Hit {
   providers: RowProvider[]
   /** The peer that sent it; for the catalog the provider, who signed it. */
   from: PeerKey
+  /** How well its best name fits the query; see catalog/ranking.ts. */
+  score?: number | undefined
   /** From a restricted share. */
   restricted?: true | undefined
 }
 
-export interface Row {
+export interface Row extends Sound {
   /** From 1; what `get N` means. */
   row: number
   cid: string
@@ -56,26 +58,19 @@ export type Added =
 
 export class SearchResults {
   readonly #self: PeerKey
-  readonly #limit: number
   readonly #firstRow: number
   readonly #rows = new Map<string, Row>()
   /** Rows that count towards enough, by cid, and how many each peer contributed. */
   readonly #counted = new Set<string>()
   readonly #contributed = new Map<PeerKey, number>()
 
-  constructor(options: { self: PeerKey; limit: number; firstRow: number }) {
+  constructor(options: { self: PeerKey; firstRow: number }) {
     this.#firstRow = options.firstRow
     this.#self = options.self
-    this.#limit = options.limit
   }
 
   get size(): number {
     return this.#rows.size
-  }
-
-  /** Rows that still fit. */
-  get room(): number {
-    return this.#limit - this.#rows.size
   }
 
   has(cid: string): boolean {
@@ -89,32 +84,28 @@ export class SearchResults {
 
   add(hit: Hit, stage: Stage, elapsedMs: number): Added {
     const { entry } = hit
-    let row = this.#rows.get(entry.cid)
-    const isNew = row === undefined
-    if (row === undefined) {
-      const { cid, name, path, size, mime } = entry
-      row = {
-        row: this.#firstRow + this.#rows.size,
-        cid,
-        name,
-        path,
-        size,
-        mime,
-        providers: [],
-        stage,
-        elapsedMs
-      }
-      if (hit.restricted) row.restricted = true
-      this.#rows.set(cid, row)
+    const known = this.#rows.get(entry.cid)
+    const { cid, name, path, size, mime } = entry
+    const blank = {
+      row: this.#firstRow + this.#rows.size,
+      cid,
+      name,
+      path,
+      size,
+      mime,
+      providers: [],
+      stage,
+      elapsedMs
     }
+    const row = withHit(known ?? { ...blank, ...(hit.restricted && { restricted: true }) }, hit)
     this.#count(hit)
-    const gainsTags = row.tags === undefined && entry.tags !== undefined
-    if (gainsTags) row.tags = entry.tags
-    const before = row.providers
-    row.providers = mergeProviders(before, hit.providers)
-    if (isNew) return { kind: 'new', row: copyOf(row) }
-    if (row.providers !== before || gainsTags) return { kind: 'changed', row: copyOf(row) }
-    const isKnown = hit.providers.every(({ peerId }) => before.some(known => known.peerId === peerId))
+    if (row !== undefined) {
+      this.#rows.set(cid, row)
+      return { kind: known === undefined ? 'new' : 'changed', row: copyOf(row) }
+    }
+    const isKnown =
+      hit.restricted ||
+      hit.providers.every(({ peerId }) => known?.providers.some(each => each.peerId === peerId))
     return { kind: 'dropped', reason: isKnown ? 'repeated' : 'row-full' }
   }
 
@@ -157,6 +148,21 @@ export class SearchResults {
   }
 }
 
+export function isOwn({ providers }: Pick<Hit, 'providers'>): boolean {
+  return providers.some(({ how }) => how === 'own')
+}
+
+/** The row with the providers and tags of another hit. Undefined if that adds nothing, or would put a private name into a public row. */
+export function withHit(row: Row, { entry, providers: news, restricted }: Hit): Row | undefined {
+  if (restricted && !row.restricted) return undefined
+  const placed = news.map(each =>
+    each.how === 'own' && entry.path !== row.path ? { ...each, path: entry.path } : each
+  )
+  const providers = mergeProviders(row.providers, placed)
+  const next = withTags({ ...row, providers }, musicOf(entry))
+  return providers !== row.providers || Object.keys(next).length > Object.keys(row).length ? next : undefined
+}
+
 function copyOf(row: Row): Row {
   return { ...row, providers: row.providers.map(provider => ({ ...provider })) }
 }
@@ -172,8 +178,11 @@ export function mergeProviders(known: RowProvider[], news: readonly RowProvider[
       earlier === undefined
         ? merged.size < room
         : provider.confirmed && !earlier.confirmed && earlier.denied === undefined
-    if (!isNews) continue
-    merged.set(provider.peerId, provider)
+    const gainsPath = earlier?.path === undefined && provider.path !== undefined && earlier?.how !== 'own'
+    if (isNews) merged.set(provider.peerId, provider)
+    else if (earlier !== undefined && gainsPath)
+      merged.set(provider.peerId, { ...earlier, path: provider.path })
+    else continue
     changed = true
   }
   return changed ? inOrder([...merged.values()]) : known

@@ -148,6 +148,8 @@ export class SearchRun {
   #lookup: { tick(): void } | undefined
   /** Ends the requests for results. */
   readonly #closing = new AbortController()
+  /** First requests outlast their page, which shows whether their providers are offline. */
+  readonly #interrupted = new AbortController()
   /** Ends all other requests. */
   readonly #ended = new AbortController()
 
@@ -194,6 +196,7 @@ export class SearchRun {
   /** Nobody listens any more. Safe to call when the search is over. */
   stop(): void {
     const isInterrupted = !this.isDone
+    if (isInterrupted) this.#interrupted.abort()
     this.#session.stop()
     this.#end(isInterrupted)
     this.#options.counts.add('liar', this.#session.lies)
@@ -248,20 +251,22 @@ export class SearchRun {
     const { readsOwnOnly } = this.#session
     const found = store.find(query, readsOwnOnly, cursor, accepts)
     const records = readsOwnOnly || cursor !== undefined ? [] : (ports.index?.known(query) ?? [])
-    const hits = [...found.hits, ...this.#check('catalogue', session.self, records)].filter(
-      ({ providers }) => !providers.every(({ peerId }) => this.#awaitsTags(peerId))
-    )
-    this.#do(this.#session.onRead({ ...found, hits }, ports.now()))
+    const all = [...found.hits, ...rank(query, this.#check('catalogue', session.self, records))]
+    const { shown: hits = [], deferred: standIns = [] } = Object.groupBy(all, ({ providers }) => {
+      const uses = providers.map(({ peerId }) => this.#useOfCache(peerId))
+      return uses.includes('shown') ? 'shown' : uses.includes('deferred') ? 'deferred' : 'dropped'
+    })
+    this.#do(this.#session.onRead({ ...found, hits, standIns }, ports.now()))
   }
 
-  /** Whether a provider's answer replaces its cached hits, which lack tags. Those of one that may be offline are kept, unless tags could exclude them. */
-  #awaitsTags(peer: PeerKey): boolean {
-    const { query, session, progress, ports } = this.#options
+  /** The answer of a provider with tags replaces its cached hits, which lack them. */
+  #useOfCache(peer: PeerKey): 'shown' | 'deferred' | 'dropped' {
+    const { query, session, progress } = this.#options
     const source = progress.coverage.get(peer)
-    if (source?.hasTags !== true) return false
-    if (source.answers > 0) return true
-    const isAsked = source.state === 'open' && session.strategy === 'auto' && !session.isWithheld
-    return isAsked && (ports.isConnected(peer) || query.excluded.length + query.tags.length > 0)
+    if (source?.hasTags !== true) return 'shown'
+    if (source.answers > 0) return 'dropped'
+    if (source.state !== 'open' || session.strategy !== 'auto' || session.isWithheld) return 'shown'
+    return query.excluded.length + query.tags.length > 0 ? 'dropped' : 'deferred'
   }
 
   #ask(query: OpenQuery): void {
@@ -302,10 +307,13 @@ export class SearchRun {
     const { source, ...request } = ask
     const { peer, nickname, isRestricted } = source
     const session = this.#session
+    const outlasts = request.cursor === undefined && !this.#options.session.isByCid
+    const { signal } = outlasts ? this.#interrupted : this.#closing
     ports.find(source, request, {
-      signal: this.#closing.signal,
+      signal,
       onSent: bytes => session.stages.charge('neighbours', 1, bytes),
       onAnswered: answer => {
+        if (signal.aborted) return
         const sent = answer.kind === 'found' ? answer.entries : []
         const providers = [{ peer, nickname, how: 'own' as const }]
         const hits = this.#check(
@@ -330,7 +338,7 @@ export class SearchRun {
       onSent: bytes => session.stages.charge('index', 1, bytes),
       onHits: (from, hits, bytes) => {
         const fitting = this.#check('index', from, hits)
-        this.#do(session.onIndexHits(fitting, bytes, ports.now()))
+        this.#do(session.onIndexHits(rank(query, fitting), bytes, ports.now()))
         return agreement.note(
           from,
           fitting.map(({ entry }) => entry.cid)

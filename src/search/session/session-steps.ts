@@ -22,8 +22,10 @@ export interface SessionOptions {
   /** Hops of the flood. */
   ttl: number
   wide: boolean
-  /** Rows of one page. */
+  /** Places on one page. */
   limit: number
+  /** The hits in one folder take one place together. */
+  isGrouped?: boolean | undefined
   timeoutMs: number
   /** Have every node that the flood comes to report itself. */
   trace?: boolean | undefined
@@ -75,6 +77,38 @@ export interface SearchDone {
   next?: string | undefined
   /** Most of this network could be searched by whole words only: parts of words were found among known files and near nodes. */
   wholeWordsOnly?: true
+  /** If nothing matches: similar queries that have a match. */
+  suggestions?: string[]
+  /** On request: the folders that have several of these hits, or that match themselves. */
+  folders?: FolderResult[]
+  /** In a group. */
+  offlineMembers?: Array<{ peerId: PeerKey; nickname: string }>
+}
+
+/** One peer's copy of a folder. The totals are absent if the peer did not report them in time. */
+export interface FolderHolder {
+  peerId: PeerKey
+  nickname: string
+  /** It names the share uniquely. */
+  path: string
+  files?: number | undefined
+  size?: number | undefined
+  isOwn: boolean
+  isReachable: boolean
+}
+
+/** Its path and totals are those of the first holder, whose copy is offered. */
+export interface FolderResult extends Pick<FolderHolder, 'path' | 'files' | 'size'> {
+  row: number
+  name: string
+  /** `PEER/PATH`, for `get`. */
+  target: string
+  restricted?: true | undefined
+  holders: FolderHolder[]
+  /** The hits that are shown under it. */
+  rows: number[]
+  /** The best hit at or below it. */
+  bestRow: number
 }
 
 export type SessionEvent = ({ type: 'hit' } & Row) | ({ type: 'hit-updated' } & Row) | SearchDone

@@ -4,7 +4,8 @@
  *   catalog ─┬─ usual network ─▶ uncovered providers, by find and flood ───────────────────▶ done
  *            └─ large network ─▶ neighbours and word index ─▶ largest providers ─▶ flood ──▶ done
  *
- * It ends early when the page is full or the time is over; `progress` then holds what the next page continues from.
+ * In a usual network, the page first collects one answer of every provider, and then shows the best hits. Otherwise it shows hits
+ * as they arrive. It ends early when the page is full or the time is over; `progress` then holds what the next page continues from.
  *
  * Pure. The shell carries out `commands` and hands back what comes of them.
  */
@@ -14,6 +15,7 @@ import { QUERY_BUDGET } from '../../wire/limits.ts'
 import type { Receipt } from '../../wire/receipt.ts'
 import type { FloodReport } from '../../wire/search-message.ts'
 import {
+  COLLECT_MS,
   CONFIRM_MS,
   CONFIRMED_ROWS,
   DEFAULT_LIMIT,
@@ -31,7 +33,7 @@ import { type DecoyAsk, type DecoyWay, HitTrust, type StageHit } from './hit-tru
 import { Page } from './page.ts'
 import type { SearchProgress } from './progress.ts'
 import { ProviderRequests } from './provider-requests.ts'
-import type { Hit, Row, Stage } from './results.ts'
+import type { Hit, Row, RowProvider, Stage } from './results.ts'
 import type { FindAnswer, FindAsk, OpenQuery, SessionOptions, Step, Surroundings } from './session-steps.ts'
 import { probeMs, Stages } from './stages.ts'
 import type { LocalHits } from './store-search.ts'
@@ -59,6 +61,11 @@ export class SearchSession {
   readonly #sources = new Set<PeerKey>()
   /** Floods whose report has not come. */
   readonly #floods = new Set<OpenQuery>()
+  /** Cached hits without tags, which are shown unless their provider answers. */
+  #standIns: Hit[] = []
+  /** Nothing is shown yet, since better hits may come. */
+  #isCollecting: boolean
+  #firstHitAt: number | undefined
   #isJoining = false
   #isReading = false
   /** What was known at first is shown, and others may be asked. */
@@ -80,12 +87,17 @@ export class SearchSession {
     this.#around = around
     this.#progress = progress
     this.#startedAt = now
-    this.#page = new Page(options, progress, this.stages, (type, row) => {
-      this.#step.events.push({ type, ...row })
-      this.#askProviders(row)
+    this.#page = new Page(options, progress, {
+      stages: this.stages,
+      isOnline: peer => around.isConnected(peer) || Boolean(progress.coverage.get(peer)?.answers),
+      onRow: (type, row) => {
+        this.#step.events.push({ type, ...row })
+        if (this.#page.results.has(row.cid)) this.#askProviders(row)
+      }
     })
     this.#trust = new HitTrust({ ...options, onLie: stage => this.stages.dropHits(stage, 'liar', 1) })
     this.#requests = new ProviderRequests(options, around, progress, now)
+    this.#isCollecting = this.#ranks
   }
 
   get isDone(): boolean {
@@ -128,17 +140,17 @@ export class SearchSession {
     if (progress.pages++ === 0 && from !== self) progress.local = undefined
     this.#takeCensus(progress.pages === 1, now)
     this.stages.begin('catalogue', now)
-    this.#page.fill([], 0)
+    if (!this.#isCollecting) this.#page.fill([], 0)
     this.#read()
     return this.#advance(now)
   }
 
-  onRead({ hits, cursor, isFailed }: LocalHits, now: number): Step {
+  onRead({ hits, standIns = [], cursor, isFailed }: LocalHits & { standIns?: Hit[] }, now: number): Step {
     const progress = this.#progress
     this.#isReading = false
     this.#believe(hits, 'catalogue', () => undefined, now)
-    // The first read finds what was known when the search began.
-    this.#page.fill([], this.#hasBegun ? now - this.#startedAt : 0)
+    this.#standIns.push(...standIns)
+    if (!this.#isCollecting) this.#page.fill([], this.#elapsedMs(now))
     progress.local = cursor === undefined || isFailed ? undefined : { cursor }
     if (progress.local === undefined) {
       const providers = this.#searchable(this.#around.census())
@@ -211,7 +223,8 @@ export class SearchSession {
 
   /** A provider has answered `find`, or will not. `hits`: the entries of its answer that fit the query. */
   onFound({ source }: FindAsk, answer: FindAnswer, hits: readonly Hit[], now: number): Step {
-    if (this.isClosing) return this.#dropLate('neighbours', hits)
+    if (this.isClosing) this.#requests.onLateFailure(source, answer, now)
+    if (this.isClosing) return this.#dropLate('neighbours', this.#isDone ? [] : hits)
     if (answer.kind === 'found') this.stages.charge('neighbours', 1, answer.bytes)
     if (hits.length > 0) this.#sources.add(source.peer)
     source.hasMatches ||= hits.length > 0
@@ -273,12 +286,22 @@ export class SearchSession {
   /** Rows that the page lacks, if everything that was found is shown. */
   get #wanted(): number {
     if (this.#options.isByCid && this.#sources.size >= ENOUGH_SOURCES) return 0
-    return this.#page.results.room - this.#progress.pool.size - this.#trust.held
+    return this.#page.wanted(this.#trust.held + this.#standIns.length, !this.#isCollecting)
   }
 
-  /** Providers have sent more than the page takes, so each must be tested to get its turn. */
+  /** The page is cut from the best hits of all providers. A classic flood and a search for sources show whatever comes first. */
+  get #ranks(): boolean {
+    return this.#requests.asksAll && this.#options.strategy !== 'flood' && !this.#options.isByCid
+  }
+
+  /** The first read finds what was known when the search began. */
+  #elapsedMs(now: number): number {
+    return this.#hasBegun ? now - this.#startedAt : 0
+  }
+
+  /** Each provider must be tested to get its turn. */
   get #isContested(): boolean {
-    return this.#requests.asksAll && this.#wanted < 0
+    return this.#ranks || (this.#requests.asksAll && this.#wanted < 0)
   }
 
   get #hasFound(): boolean {
@@ -310,11 +333,12 @@ export class SearchSession {
   }
 
   #ask(now: number): void {
-    const awaited = this.#requests.unanswered.flatMap(({ peer, isRestricted }) => (isRestricted ? [] : peer))
-    if (this.#isContested) awaited.push(...this.#trust.undecided)
-    this.#page.fill(awaited, now - this.#startedAt)
+    const isUnheard = ({ peerId }: RowProvider): boolean => !this.#progress.coverage.get(peerId)?.answers
+    this.#standIns = this.#standIns.filter(({ providers }) => providers.some(isUnheard))
+    if (this.#isCollecting && !this.#mayImprove(now)) this.#endCollection(now)
+    if (!this.#isCollecting) this.#fill(now)
     this.#isTimeout = this.#hasBegun && this.#isOver(now)
-    if (this.#isTimeout || this.#page.results.room === 0 || this.hasEnough) {
+    if (this.#isTimeout || this.#page.room === 0 || this.hasEnough) {
       this.#finish(now)
       return
     }
@@ -327,6 +351,13 @@ export class SearchSession {
     if (isLate && isLookupOver && !this.#requests.asksAll) this.#floodAsLastResort(now)
     this.#askProvidersForHits(now)
     this.#sendDecoys(false, now)
+    if (this.#isCollecting) {
+      // The remaining providers may have turned out to be gaps.
+      if (this.#mayImprove(now) && this.#isExpecting) return
+      this.#endCollection(now)
+      this.#ask(now)
+      return
+    }
     if (this.#isWaiting(now)) return
     // Heads that came meanwhile may name further providers.
     if (this.#hasAsked) this.#takeCensus(false, now)
@@ -334,6 +365,42 @@ export class SearchSession {
     if (this.#isWaiting(now)) return
     this.#sendDecoys(true, now)
     if (!this.#trust.isWaiting && !this.#floodAsLastResort(now)) this.#finish(now)
+  }
+
+  /** Whether an answer that is worth waiting for may still change the best hits. */
+  #mayImprove(now: number): boolean {
+    if (this.#hasFound || this.#standIns.length > 0) this.#firstHitAt ??= now
+    const { unheard, isFlooding } = this.#requests
+    // A provider that was too slow for the previous page must not miss every page.
+    const isPatient = this.#progress.pages > 1 && unheard.some(({ setback }) => setback === undefined)
+    const isLate = now >= (this.#firstHitAt ?? now) + COLLECT_MS && !isPatient
+    const mayLackHeads = this.#progress.pages === 1 && (this.#isJoining || this.#around.isLarge)
+    if (this.#trust.isWaiting || this.#trust.hasUntested) return true
+    return (
+      !isLate &&
+      (unheard.length > 0 || this.#isLookingUp || (mayLackHeads && (isFlooding || !this.#hasBegun)))
+    )
+  }
+
+  get #isExpecting(): boolean {
+    const { isAsking, isFlooding, willRetry } = this.#requests
+    return isAsking || isFlooding || willRetry || this.#isLookingUp || this.#trust.isWaiting
+  }
+
+  #endCollection(now: number): void {
+    this.#isCollecting = false
+    if (this.#trust.lies === 0) this.#page.add(this.#trust.untested(), now - this.#startedAt)
+  }
+
+  #fill(now: number): void {
+    const awaited = this.#requests.unanswered.flatMap(({ peer, isRestricted }) => (isRestricted ? [] : peer))
+    if (this.#isContested) awaited.push(...this.#trust.undecided)
+    if (this.#ranks) this.#releaseStandIns(now)
+    this.#page.fill(this.#ranks ? [] : awaited, this.#elapsedMs(now))
+  }
+
+  #releaseStandIns(now: number): void {
+    this.#believe(this.#standIns.splice(0), 'catalogue', () => undefined, now)
   }
 
   #begin(now: number): void {
@@ -370,16 +437,12 @@ export class SearchSession {
     const { wide, strategy, isByCid } = this.#options
     const requests = this.#requests
     const wanted = this.#wanted
-    if (wanted <= 0) return
+    if (wanted <= 0 && !this.#isCollecting) return
     // A cid may also be that of a subfolder or of a code, which no catalog lists.
     const isAsked = wide || strategy === 'flood' || isByCid === true
     if (requests.asksAll && (isAsked || this.#isJoining || requests.needsFlood))
       this.#send(requests.floodAll(now), now)
-    const hasRestricted = this.#progress.restrictedPool.size >= wanted
-    for (const command of requests.next(
-      { wanted, hasRestricted, isProbing: this.#probeEndsAt !== undefined },
-      now
-    )) {
+    for (const command of requests.next({ wanted, isProbing: this.#probeEndsAt !== undefined }, now)) {
       if (command.kind === 'ask') this.#send(command.query, now)
       else {
         this.stages.begin('neighbours', now)
@@ -536,8 +599,9 @@ export class SearchSession {
   #finish(now: number): void {
     this.#isTimeout &&= this.#isLookingUp || this.#requests.isFlooding || this.#requests.unanswered.length > 0
     this.#closesAt = now + CONFIRM_MS
+    this.#releaseStandIns(now)
     this.#page.close(this.#untestedToShow(), now - this.#startedAt)
-    this.#requests.close(this.#isTimeout, this.#page.results.room === 0)
+    this.#requests.close(this.#isTimeout, this.#page.room === 0)
     this.stages.endAll(now)
     const catalogue = this.stages.cost('catalogue')
     if (catalogue !== undefined && this.#progress.local !== undefined) catalogue.truncated = true
@@ -559,12 +623,13 @@ export class SearchSession {
     const { strategy } = this.#options
     const progress = this.#progress
     const hits = this.#page.results.size
-    const pending = [...progress.pool.senders, ...progress.restrictedPool.senders]
-    const { coverage, gaps } = progress.coverage.report(pending, this.#unknownGaps())
+    const { coverage, gaps } = progress.coverage.report(progress.pool.senders, this.#unknownGaps())
     const has = (reason: GapReason): boolean => gaps.some(gap => gap.reason === reason)
     progress.idlePages = hits + this.#requests.answered.size > 0 ? 0 : progress.idlePages + 1
     this.#hasMore = has('more') || ((has('busy') || has('timeout')) && progress.idlePages < MAX_IDLE_PAGES)
     this.#isDone = true
+    const unfinished = progress.coverage.all().flatMap(({ peer, state }) => (state === 'covered' ? [] : peer))
+    if (this.#hasMore) this.#page.keepRows(progress.local ? [...unfinished, this.#options.self] : unfinished)
     const truncated =
       strategy === 'flood'
         ? progress.flood?.truncated === true || gaps.some(({ reason }) => !BEYOND_A_FLOOD.includes(reason))

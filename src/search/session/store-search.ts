@@ -2,9 +2,11 @@
  * Looks a query up among the entries that this node knows: for its own searches and for those of others.
  */
 
+import { folderOf } from '../../base/hit-folders.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { unless } from '../../base/unless.ts'
 import {
+  bestOffers,
   type EntryStore,
   type FoundOffers,
   matches,
@@ -23,20 +25,26 @@ import type { Hit, RowProvider } from './results.ts'
 
 /** Offers that are ranked together: a file that many have is one offer for each of them. */
 const MAX_OFFERS = 1_000
+/** Of a first step that lacks some matches: the best hits, and the first of further folders, get all their providers. */
+const COMPLETED_HITS = 50
 
 export interface StoreSearchOptions {
   self: PeerKey
   /** This node's own. */
   nickname: string
-  store: Pick<EntryStore, 'search' | 'count'>
+  store: Pick<EntryStore, 'search' | 'count'> & Partial<Pick<EntryStore, 'byCid'>>
   /** Nickname of a peer, when it is known. */
   nicknameOf(peer: PeerKey): string | undefined
   /** Peers with a live link: what they announce reaches us at once, so they still have it. */
   livePeers(): ReadonlySet<PeerKey>
+  /** The providers whose entries are cached. */
+  cachedProviders?: (() => PeerKey[]) | undefined
   /** Begins one read of the store, and returns a test for whether it may continue. Default: it always may. */
   beginSlice?: (() => () => boolean) | undefined
   clock: Pick<Clock, 'now'>
 }
+
+type ScoredOffer = Offer & { score: number }
 
 export interface LocalHits extends Omit<FoundOffers, 'offers'> {
   /** Distinct cids, best first. */
@@ -53,6 +61,7 @@ export class StoreSearch {
   /**
    * @param cursor - null: the store is not read
    * @param accepts - leaves out entries before those of one cid are merged
+   * @param isOwnSearch - tags are used, and every cached provider gets a part of the first step
    */
   find(
     query: ParsedQuery,
@@ -60,25 +69,49 @@ export class StoreSearch {
     cursor?: string | null,
     accepts: (entry: Entry) => boolean = () => true,
     unlisted: readonly Entry[] = [],
-    usesTags = true
+    isOwnSearch = true
   ): LocalHits {
     const provider = ownOnly ? this.#options.self : undefined
+    const isFirst = cursor === undefined && query.pieces.length > 0
+    const range = { limit: MAX_OFFERS, provider, usesTags: isOwnSearch }
+    const providers = isOwnSearch && !ownOnly ? this.#options.cachedProviders : undefined
     const { offers, ...rest }: FoundOffers =
-      cursor === null ? { offers: [] } : this.read(query, { limit: MAX_OFFERS, provider, cursor, usesTags })
+      cursor === null ? { offers: [] } : this.read(query, { ...range, cursor }, providers)
     const own = unlisted.flatMap(entry =>
       matches(query, entry) ? { provider: this.#options.self, entry } : []
     )
     const newestFirst = [...offers, ...own]
       .filter(({ entry }) => accepts(entry))
       .sort((a, b) => b.entry.modified - a.entry.modified)
-    return { hits: rank(query, this.#group(newestFirst)), ...rest }
+    const ranked = rank(query, newestFirst)
+    const lacksCopies = isFirst && providers !== undefined && rest.cursor !== undefined
+    const copies = lacksCopies ? this.#copiesOf(query, ranked).filter(({ entry }) => accepts(entry)) : []
+    return { hits: this.#group([...ranked, ...rank(query, copies)]), ...rest }
   }
 
-  /** The matches that one slice of time finds. */
-  read(query: ParsedQuery, range: SearchRange): FoundOffers {
+  /** The other matching offers of the hits that are likely to be on the page. */
+  #copiesOf(query: ParsedQuery, ranked: readonly Offer[]): Offer[] {
+    const ofFolders = Map.groupBy(ranked, ({ entry }) => folderOf(entry.path))
+      .values()
+      .flatMap(same => same.slice(0, 1))
+    const cids = new Set(
+      [...ranked.slice(0, COMPLETED_HITS), ...ofFolders.take(COMPLETED_HITS)].map(({ entry }) => entry.cid)
+    )
+    const known = new Set(
+      ranked.flatMap(({ provider, entry }) => (cids.has(entry.cid) ? provider + entry.cid : []))
+    )
+    return [...cids]
+      .flatMap(cid => this.#options.store.byCid?.(cid) ?? [])
+      .filter(({ provider, entry }) => !known.has(provider + entry.cid) && matches(query, entry))
+  }
+
+  /** The matches that one slice of time finds. The first step includes the best, and may exceed the limit. */
+  read(query: ParsedQuery, range: SearchRange, providers?: () => PeerKey[]): FoundOffers {
     const { store, beginSlice } = this.#options
     if (range.provider !== undefined && store.count(range.provider) === 0) return { offers: [] }
-    return matchingOffers(store, query, range, beginSlice?.())
+    return range.cursor === undefined
+      ? bestOffers(store, query, range, beginSlice?.(), providers)
+      : matchingOffers(store, query, range, beginSlice?.())
   }
 
   /** The answer to a query without receipts, whose route may drop tags. Undefined: the text cannot be read. `onCut`: there may be more. */
@@ -102,22 +135,30 @@ export class StoreSearch {
     return unless(QueryError, () => parseQuery(text, this.#options.clock.now()))
   }
 
-  #group(offers: readonly Offer[]): Hit[] {
+  /** @param offers - best first */
+  #group(offers: readonly ScoredOffer[]): Hit[] {
     const { self } = this.#options
     const live = this.#options.livePeers()
     // A private name must not appear in a public hit.
     const keyOf = ({ cid, restricted }: ListedEntry): string => (restricted ? `private ${cid}` : cid)
     return Array.from(Map.groupBy(offers, ({ entry }) => keyOf(entry)).values(), same => {
-      // Ourselves first: an answer names at most a few.
-      const paths = new Map(same.map(({ provider, entry }) => [provider, entry.path]))
-      const isOwn = paths.delete(self)
-      const others = [...paths].map(([peer, path]) => ({
+      const named = bestNamed(same, self)
+      // A provider may have it under several names. This node comes first: an answer names at most a few.
+      const paths = new Map<PeerKey, string>()
+      for (const { provider, entry } of [named, ...same])
+        if (!paths.has(provider)) paths.set(provider, entry.path)
+      const providers = Array.from(paths, ([peer, path]) => ({
         ...this.#provider(peer, live),
-        ...(isOwn && { path })
+        ...(peer !== self && { path })
       }))
-      const providers = isOwn ? [this.#provider(self, live), ...others] : others
-      const { restricted, ...entry }: ListedEntry = bestNamed(same, self)
-      return { entry, providers, from: (same[0] as Offer).provider, ...(restricted && { restricted }) }
+      const { restricted, ...entry }: ListedEntry = named.entry
+      return {
+        entry,
+        providers,
+        from: named.provider,
+        score: same[0]?.score,
+        ...(restricted && { restricted })
+      }
     })
   }
 
@@ -128,12 +169,11 @@ export class StoreSearch {
   }
 }
 
-/** Of the offers of one file that with the name that this node gave it, else that which most providers did. */
-function bestNamed(offers: readonly Offer[], self: PeerKey): Entry {
-  const own = offers.filter(({ provider }) => provider === self)
-  const providersOf = Map.groupBy(offers, ({ entry }) => entry.name)
-  const votes = ({ entry }: Offer): number =>
-    new Set(providersOf.get(entry.name)?.map(({ provider }) => provider)).size
-  const choice = own.length > 0 ? own : [...providersOf.values()].map(([first]) => first as Offer)
-  return choice.reduce((best, offer) => (votes(offer) > votes(best) ? offer : best)).entry
+/** This node's offer of a file, or else the one among the best whose name most providers use. */
+function bestNamed(offers: readonly ScoredOffer[], self: PeerKey): ScoredOffer {
+  const best = offers.filter(({ score }) => score === offers[0]?.score)
+  const byName = [...Map.groupBy(best, ({ entry }) => entry.name).values()]
+  const votes = (same: readonly Offer[]): number => new Set(same.map(({ provider }) => provider)).size
+  const [voted] = byName.reduce((most, same) => (votes(same) > votes(most) ? same : most))
+  return offers.find(({ provider }) => provider === self) ?? (voted as ScoredOffer)
 }

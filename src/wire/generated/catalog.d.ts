@@ -430,3 +430,21 @@ export declare namespace Tags {
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Tags>): Tags;
     function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Tags>): Generator<TagsArtistFieldEvent | TagsAlbumFieldEvent | TagsTitleFieldEvent>;
 }
+export interface Sound {
+    duration: number;
+    bitrate: number;
+}
+export declare namespace Sound {
+    const codec: () => Codec<Sound>;
+    interface SoundDurationFieldEvent {
+        field: '$.duration';
+        value: number;
+    }
+    interface SoundBitrateFieldEvent {
+        field: '$.bitrate';
+        value: number;
+    }
+    function encode(obj: Partial<Sound>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Sound>): Sound;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Sound>): Generator<SoundDurationFieldEvent | SoundBitrateFieldEvent>;
+}

@@ -1778,3 +1778,89 @@ export var Tags;
     }
     Tags.stream = stream;
 })(Tags || (Tags = {}));
+export var Sound;
+(function (Sound) {
+    let _codec;
+    Sound.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.duration != null && obj.duration !== 0)) {
+                    w.uint32(8);
+                    w.uint32(obj.duration);
+                }
+                if ((obj.bitrate != null && obj.bitrate !== 0)) {
+                    w.uint32(16);
+                    w.uint32(obj.bitrate);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    duration: 0,
+                    bitrate: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.duration = reader.uint32();
+                            break;
+                        }
+                        case 2: {
+                            obj.bitrate = reader.uint32();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.duration`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.bitrate`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Sound.codec());
+    }
+    Sound.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Sound.codec(), opts);
+    }
+    Sound.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Sound.codec(), opts);
+    }
+    Sound.stream = stream;
+})(Sound || (Sound = {}));

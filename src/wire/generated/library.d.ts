@@ -22,6 +22,10 @@ export declare namespace LibraryMessage {
         field: '$.find.limit';
         value: number;
     }
+    interface LibraryMessageFindSuggestFieldEvent {
+        field: '$.find.suggest';
+        value: number;
+    }
     interface LibraryMessageFoundEntriesCidFieldEvent {
         field: '$.found.entries[].cid';
         value: Uint8Array<ArrayBuffer>;
@@ -74,6 +78,66 @@ export declare namespace LibraryMessage {
         value: Uint8Array<ArrayBuffer>;
         index: number;
     }
+    interface LibraryMessageFoundSoundsDurationFieldEvent {
+        field: '$.found.sounds[].duration';
+        value: number;
+        index: number;
+    }
+    interface LibraryMessageFoundSoundsBitrateFieldEvent {
+        field: '$.found.sounds[].bitrate';
+        value: number;
+        index: number;
+    }
+    interface LibraryMessageFoundNearEntriesCidFieldEvent {
+        field: '$.found.near.entries[].cid';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface LibraryMessageFoundNearEntriesPathFieldEvent {
+        field: '$.found.near.entries[].path';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface LibraryMessageFoundNearEntriesSizeFieldEvent {
+        field: '$.found.near.entries[].size';
+        value: number;
+        index: number;
+    }
+    interface LibraryMessageFoundNearEntriesMimeFieldEvent {
+        field: '$.found.near.entries[].mime';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface LibraryMessageFoundNearEntriesModifiedFieldEvent {
+        field: '$.found.near.entries[].modified';
+        value: number;
+        index: number;
+    }
+    interface LibraryMessageFoundNearTagsArtistFieldEvent {
+        field: '$.found.near.tags[].artist';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface LibraryMessageFoundNearTagsAlbumFieldEvent {
+        field: '$.found.near.tags[].album';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface LibraryMessageFoundNearTagsTitleFieldEvent {
+        field: '$.found.near.tags[].title';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface LibraryMessageFoundNearSoundsDurationFieldEvent {
+        field: '$.found.near.sounds[].duration';
+        value: number;
+        index: number;
+    }
+    interface LibraryMessageFoundNearSoundsBitrateFieldEvent {
+        field: '$.found.near.sounds[].bitrate';
+        value: number;
+        index: number;
+    }
     interface LibraryMessageBusyRetryMsFieldEvent {
         field: '$.busy.retryMs';
         value: number;
@@ -97,6 +161,11 @@ export declare namespace LibraryMessage {
     interface LibraryMessageListPublicOnlyFieldEvent {
         field: '$.list.publicOnly';
         value: boolean;
+    }
+    interface LibraryMessageListAlsoFieldEvent {
+        field: '$.list.also[]';
+        index: number;
+        value: Uint8Array<ArrayBuffer>;
     }
     interface LibraryMessageListedItemsPathFieldEvent {
         field: '$.listed.items[].path';
@@ -173,6 +242,16 @@ export declare namespace LibraryMessage {
         value: boolean;
         index: number;
     }
+    interface LibraryMessageListedItemsDurationFieldEvent {
+        field: '$.listed.items[].duration';
+        value: number;
+        index: number;
+    }
+    interface LibraryMessageListedItemsBitrateFieldEvent {
+        field: '$.listed.items[].bitrate';
+        value: number;
+        index: number;
+    }
     interface LibraryMessageListedMoreFieldEvent {
         field: '$.listed.more';
         value: boolean;
@@ -183,12 +262,13 @@ export declare namespace LibraryMessage {
     }
     function encode(obj: Partial<LibraryMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<LibraryMessage>): LibraryMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<LibraryMessage>): Generator<LibraryMessageFindTextFieldEvent | LibraryMessageFindCursorFieldEvent | LibraryMessageFindLimitFieldEvent | LibraryMessageFoundEntriesCidFieldEvent | LibraryMessageFoundEntriesPathFieldEvent | LibraryMessageFoundEntriesSizeFieldEvent | LibraryMessageFoundEntriesMimeFieldEvent | LibraryMessageFoundEntriesModifiedFieldEvent | LibraryMessageFoundCursorFieldEvent | LibraryMessageFoundListingFieldEvent | LibraryMessageFoundFilesFieldEvent | LibraryMessageFoundTagsArtistFieldEvent | LibraryMessageFoundTagsAlbumFieldEvent | LibraryMessageFoundTagsTitleFieldEvent | LibraryMessageBusyRetryMsFieldEvent | LibraryMessageListPathFieldEvent | LibraryMessageListDepthFieldEvent | LibraryMessageListAfterPathFieldEvent | LibraryMessageListAfterShareFieldEvent | LibraryMessageListPublicOnlyFieldEvent | LibraryMessageListedItemsPathFieldEvent | LibraryMessageListedItemsShareFieldEvent | LibraryMessageListedItemsCidFieldEvent | LibraryMessageListedItemsSizeFieldEvent | LibraryMessageListedItemsMimeFieldEvent | LibraryMessageListedItemsModifiedFieldEvent | LibraryMessageListedItemsFilesFieldEvent | LibraryMessageListedItemsEntriesCidFieldEvent | LibraryMessageListedItemsEntriesPathFieldEvent | LibraryMessageListedItemsEntriesSizeFieldEvent | LibraryMessageListedItemsEntriesMimeFieldEvent | LibraryMessageListedItemsEntriesModifiedFieldEvent | LibraryMessageListedItemsRestrictedFieldEvent | LibraryMessageListedItemsHasNamesakeFieldEvent | LibraryMessageListedItemsIsCopyFieldEvent | LibraryMessageListedMoreFieldEvent | LibraryMessageListedListingFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<LibraryMessage>): Generator<LibraryMessageFindTextFieldEvent | LibraryMessageFindCursorFieldEvent | LibraryMessageFindLimitFieldEvent | LibraryMessageFindSuggestFieldEvent | LibraryMessageFoundEntriesCidFieldEvent | LibraryMessageFoundEntriesPathFieldEvent | LibraryMessageFoundEntriesSizeFieldEvent | LibraryMessageFoundEntriesMimeFieldEvent | LibraryMessageFoundEntriesModifiedFieldEvent | LibraryMessageFoundCursorFieldEvent | LibraryMessageFoundListingFieldEvent | LibraryMessageFoundFilesFieldEvent | LibraryMessageFoundTagsArtistFieldEvent | LibraryMessageFoundTagsAlbumFieldEvent | LibraryMessageFoundTagsTitleFieldEvent | LibraryMessageFoundSoundsDurationFieldEvent | LibraryMessageFoundSoundsBitrateFieldEvent | LibraryMessageFoundNearEntriesCidFieldEvent | LibraryMessageFoundNearEntriesPathFieldEvent | LibraryMessageFoundNearEntriesSizeFieldEvent | LibraryMessageFoundNearEntriesMimeFieldEvent | LibraryMessageFoundNearEntriesModifiedFieldEvent | LibraryMessageFoundNearTagsArtistFieldEvent | LibraryMessageFoundNearTagsAlbumFieldEvent | LibraryMessageFoundNearTagsTitleFieldEvent | LibraryMessageFoundNearSoundsDurationFieldEvent | LibraryMessageFoundNearSoundsBitrateFieldEvent | LibraryMessageBusyRetryMsFieldEvent | LibraryMessageListPathFieldEvent | LibraryMessageListDepthFieldEvent | LibraryMessageListAfterPathFieldEvent | LibraryMessageListAfterShareFieldEvent | LibraryMessageListPublicOnlyFieldEvent | LibraryMessageListAlsoFieldEvent | LibraryMessageListedItemsPathFieldEvent | LibraryMessageListedItemsShareFieldEvent | LibraryMessageListedItemsCidFieldEvent | LibraryMessageListedItemsSizeFieldEvent | LibraryMessageListedItemsMimeFieldEvent | LibraryMessageListedItemsModifiedFieldEvent | LibraryMessageListedItemsFilesFieldEvent | LibraryMessageListedItemsEntriesCidFieldEvent | LibraryMessageListedItemsEntriesPathFieldEvent | LibraryMessageListedItemsEntriesSizeFieldEvent | LibraryMessageListedItemsEntriesMimeFieldEvent | LibraryMessageListedItemsEntriesModifiedFieldEvent | LibraryMessageListedItemsRestrictedFieldEvent | LibraryMessageListedItemsHasNamesakeFieldEvent | LibraryMessageListedItemsIsCopyFieldEvent | LibraryMessageListedItemsDurationFieldEvent | LibraryMessageListedItemsBitrateFieldEvent | LibraryMessageListedMoreFieldEvent | LibraryMessageListedListingFieldEvent>;
 }
 export interface Find {
     text: Uint8Array<ArrayBuffer>;
     cursor: Uint8Array<ArrayBuffer>;
     limit: number;
+    suggest: number;
 }
 export declare namespace Find {
     const codec: () => Codec<Find>;
@@ -204,9 +284,13 @@ export declare namespace Find {
         field: '$.limit';
         value: number;
     }
+    interface FindSuggestFieldEvent {
+        field: '$.suggest';
+        value: number;
+    }
     function encode(obj: Partial<Find>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Find>): Find;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Find>): Generator<FindTextFieldEvent | FindCursorFieldEvent | FindLimitFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Find>): Generator<FindTextFieldEvent | FindCursorFieldEvent | FindLimitFieldEvent | FindSuggestFieldEvent>;
 }
 export interface Found {
     entries: Entry[];
@@ -214,6 +298,8 @@ export interface Found {
     listing: number;
     files: number;
     tags: Tags[];
+    sounds: Sound[];
+    near?: Near;
 }
 export declare namespace Found {
     const codec: () => Codec<Found>;
@@ -269,9 +355,130 @@ export declare namespace Found {
         value: Uint8Array<ArrayBuffer>;
         index: number;
     }
+    interface FoundSoundsDurationFieldEvent {
+        field: '$.sounds[].duration';
+        value: number;
+        index: number;
+    }
+    interface FoundSoundsBitrateFieldEvent {
+        field: '$.sounds[].bitrate';
+        value: number;
+        index: number;
+    }
+    interface FoundNearEntriesCidFieldEvent {
+        field: '$.near.entries[].cid';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface FoundNearEntriesPathFieldEvent {
+        field: '$.near.entries[].path';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface FoundNearEntriesSizeFieldEvent {
+        field: '$.near.entries[].size';
+        value: number;
+        index: number;
+    }
+    interface FoundNearEntriesMimeFieldEvent {
+        field: '$.near.entries[].mime';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface FoundNearEntriesModifiedFieldEvent {
+        field: '$.near.entries[].modified';
+        value: number;
+        index: number;
+    }
+    interface FoundNearTagsArtistFieldEvent {
+        field: '$.near.tags[].artist';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface FoundNearTagsAlbumFieldEvent {
+        field: '$.near.tags[].album';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface FoundNearTagsTitleFieldEvent {
+        field: '$.near.tags[].title';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface FoundNearSoundsDurationFieldEvent {
+        field: '$.near.sounds[].duration';
+        value: number;
+        index: number;
+    }
+    interface FoundNearSoundsBitrateFieldEvent {
+        field: '$.near.sounds[].bitrate';
+        value: number;
+        index: number;
+    }
     function encode(obj: Partial<Found>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Found>): Found;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Found>): Generator<FoundEntriesCidFieldEvent | FoundEntriesPathFieldEvent | FoundEntriesSizeFieldEvent | FoundEntriesMimeFieldEvent | FoundEntriesModifiedFieldEvent | FoundCursorFieldEvent | FoundListingFieldEvent | FoundFilesFieldEvent | FoundTagsArtistFieldEvent | FoundTagsAlbumFieldEvent | FoundTagsTitleFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Found>): Generator<FoundEntriesCidFieldEvent | FoundEntriesPathFieldEvent | FoundEntriesSizeFieldEvent | FoundEntriesMimeFieldEvent | FoundEntriesModifiedFieldEvent | FoundCursorFieldEvent | FoundListingFieldEvent | FoundFilesFieldEvent | FoundTagsArtistFieldEvent | FoundTagsAlbumFieldEvent | FoundTagsTitleFieldEvent | FoundSoundsDurationFieldEvent | FoundSoundsBitrateFieldEvent | FoundNearEntriesCidFieldEvent | FoundNearEntriesPathFieldEvent | FoundNearEntriesSizeFieldEvent | FoundNearEntriesMimeFieldEvent | FoundNearEntriesModifiedFieldEvent | FoundNearTagsArtistFieldEvent | FoundNearTagsAlbumFieldEvent | FoundNearTagsTitleFieldEvent | FoundNearSoundsDurationFieldEvent | FoundNearSoundsBitrateFieldEvent>;
+}
+export interface Near {
+    entries: Entry[];
+    tags: Tags[];
+    sounds: Sound[];
+}
+export declare namespace Near {
+    const codec: () => Codec<Near>;
+    interface NearEntriesCidFieldEvent {
+        field: '$.entries[].cid';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface NearEntriesPathFieldEvent {
+        field: '$.entries[].path';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface NearEntriesSizeFieldEvent {
+        field: '$.entries[].size';
+        value: number;
+        index: number;
+    }
+    interface NearEntriesMimeFieldEvent {
+        field: '$.entries[].mime';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface NearEntriesModifiedFieldEvent {
+        field: '$.entries[].modified';
+        value: number;
+        index: number;
+    }
+    interface NearTagsArtistFieldEvent {
+        field: '$.tags[].artist';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface NearTagsAlbumFieldEvent {
+        field: '$.tags[].album';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface NearTagsTitleFieldEvent {
+        field: '$.tags[].title';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface NearSoundsDurationFieldEvent {
+        field: '$.sounds[].duration';
+        value: number;
+        index: number;
+    }
+    interface NearSoundsBitrateFieldEvent {
+        field: '$.sounds[].bitrate';
+        value: number;
+        index: number;
+    }
+    function encode(obj: Partial<Near>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Near>): Near;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Near>): Generator<NearEntriesCidFieldEvent | NearEntriesPathFieldEvent | NearEntriesSizeFieldEvent | NearEntriesMimeFieldEvent | NearEntriesModifiedFieldEvent | NearTagsArtistFieldEvent | NearTagsAlbumFieldEvent | NearTagsTitleFieldEvent | NearSoundsDurationFieldEvent | NearSoundsBitrateFieldEvent>;
 }
 export interface Busy {
     retryMs: number;
@@ -299,6 +506,7 @@ export interface List {
     depth: number;
     after?: Position;
     publicOnly: boolean;
+    also: Uint8Array<ArrayBuffer>[];
 }
 export declare namespace List {
     const codec: () => Codec<List>;
@@ -322,9 +530,14 @@ export declare namespace List {
         field: '$.publicOnly';
         value: boolean;
     }
+    interface ListAlsoFieldEvent {
+        field: '$.also[]';
+        index: number;
+        value: Uint8Array<ArrayBuffer>;
+    }
     function encode(obj: Partial<List>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<List>): List;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<List>): Generator<ListPathFieldEvent | ListDepthFieldEvent | ListAfterPathFieldEvent | ListAfterShareFieldEvent | ListPublicOnlyFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<List>): Generator<ListPathFieldEvent | ListDepthFieldEvent | ListAfterPathFieldEvent | ListAfterShareFieldEvent | ListPublicOnlyFieldEvent | ListAlsoFieldEvent>;
 }
 export interface Position {
     path: Uint8Array<ArrayBuffer>;
@@ -426,6 +639,16 @@ export declare namespace Listed {
         value: boolean;
         index: number;
     }
+    interface ListedItemsDurationFieldEvent {
+        field: '$.items[].duration';
+        value: number;
+        index: number;
+    }
+    interface ListedItemsBitrateFieldEvent {
+        field: '$.items[].bitrate';
+        value: number;
+        index: number;
+    }
     interface ListedMoreFieldEvent {
         field: '$.more';
         value: boolean;
@@ -436,7 +659,7 @@ export declare namespace Listed {
     }
     function encode(obj: Partial<Listed>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Listed;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Generator<ListedItemsPathFieldEvent | ListedItemsShareFieldEvent | ListedItemsCidFieldEvent | ListedItemsSizeFieldEvent | ListedItemsMimeFieldEvent | ListedItemsModifiedFieldEvent | ListedItemsFilesFieldEvent | ListedItemsEntriesCidFieldEvent | ListedItemsEntriesPathFieldEvent | ListedItemsEntriesSizeFieldEvent | ListedItemsEntriesMimeFieldEvent | ListedItemsEntriesModifiedFieldEvent | ListedItemsRestrictedFieldEvent | ListedItemsHasNamesakeFieldEvent | ListedItemsIsCopyFieldEvent | ListedMoreFieldEvent | ListedListingFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Generator<ListedItemsPathFieldEvent | ListedItemsShareFieldEvent | ListedItemsCidFieldEvent | ListedItemsSizeFieldEvent | ListedItemsMimeFieldEvent | ListedItemsModifiedFieldEvent | ListedItemsFilesFieldEvent | ListedItemsEntriesCidFieldEvent | ListedItemsEntriesPathFieldEvent | ListedItemsEntriesSizeFieldEvent | ListedItemsEntriesMimeFieldEvent | ListedItemsEntriesModifiedFieldEvent | ListedItemsRestrictedFieldEvent | ListedItemsHasNamesakeFieldEvent | ListedItemsIsCopyFieldEvent | ListedItemsDurationFieldEvent | ListedItemsBitrateFieldEvent | ListedMoreFieldEvent | ListedListingFieldEvent>;
 }
 export interface Item {
     path: Uint8Array<ArrayBuffer>;
@@ -450,6 +673,8 @@ export interface Item {
     restricted: boolean;
     hasNamesake: boolean;
     isCopy: boolean;
+    duration: number;
+    bitrate: number;
 }
 export declare namespace Item {
     const codec: () => Codec<Item>;
@@ -518,9 +743,17 @@ export declare namespace Item {
         field: '$.isCopy';
         value: boolean;
     }
+    interface ItemDurationFieldEvent {
+        field: '$.duration';
+        value: number;
+    }
+    interface ItemBitrateFieldEvent {
+        field: '$.bitrate';
+        value: number;
+    }
     function encode(obj: Partial<Item>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Item>): Item;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Item>): Generator<ItemPathFieldEvent | ItemShareFieldEvent | ItemCidFieldEvent | ItemSizeFieldEvent | ItemMimeFieldEvent | ItemModifiedFieldEvent | ItemFilesFieldEvent | ItemEntriesCidFieldEvent | ItemEntriesPathFieldEvent | ItemEntriesSizeFieldEvent | ItemEntriesMimeFieldEvent | ItemEntriesModifiedFieldEvent | ItemRestrictedFieldEvent | ItemHasNamesakeFieldEvent | ItemIsCopyFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Item>): Generator<ItemPathFieldEvent | ItemShareFieldEvent | ItemCidFieldEvent | ItemSizeFieldEvent | ItemMimeFieldEvent | ItemModifiedFieldEvent | ItemFilesFieldEvent | ItemEntriesCidFieldEvent | ItemEntriesPathFieldEvent | ItemEntriesSizeFieldEvent | ItemEntriesMimeFieldEvent | ItemEntriesModifiedFieldEvent | ItemRestrictedFieldEvent | ItemHasNamesakeFieldEvent | ItemIsCopyFieldEvent | ItemDurationFieldEvent | ItemBitrateFieldEvent>;
 }
 export interface Entry {
     cid: Uint8Array<ArrayBuffer>;
@@ -595,4 +828,22 @@ export declare namespace Tags {
     function encode(obj: Partial<Tags>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Tags>): Tags;
     function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Tags>): Generator<TagsArtistFieldEvent | TagsAlbumFieldEvent | TagsTitleFieldEvent>;
+}
+export interface Sound {
+    duration: number;
+    bitrate: number;
+}
+export declare namespace Sound {
+    const codec: () => Codec<Sound>;
+    interface SoundDurationFieldEvent {
+        field: '$.duration';
+        value: number;
+    }
+    interface SoundBitrateFieldEvent {
+        field: '$.bitrate';
+        value: number;
+    }
+    function encode(obj: Partial<Sound>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Sound>): Sound;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Sound>): Generator<SoundDurationFieldEvent | SoundBitrateFieldEvent>;
 }

@@ -256,6 +256,10 @@ export var Find;
                     w.uint32(24);
                     w.uint32(obj.limit);
                 }
+                if ((obj.suggest != null && obj.suggest !== 0)) {
+                    w.uint32(32);
+                    w.uint32(obj.suggest);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -263,7 +267,8 @@ export var Find;
                 const obj = {
                     text: uint8ArrayAlloc(0),
                     cursor: uint8ArrayAlloc(0),
-                    limit: 0
+                    limit: 0,
+                    suggest: 0
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -279,6 +284,10 @@ export var Find;
                         }
                         case 3: {
                             obj.limit = reader.uint32();
+                            break;
+                        }
+                        case 4: {
+                            obj.suggest = reader.uint32();
                             break;
                         }
                         default: {
@@ -310,6 +319,13 @@ export var Find;
                         case 3: {
                             yield {
                                 field: `${prefix}.limit`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 4: {
+                            yield {
+                                field: `${prefix}.suggest`,
                                 value: reader.uint32()
                             };
                             break;
@@ -370,6 +386,16 @@ export var Found;
                         Tags.codec().encode(value, w);
                     }
                 }
+                if (obj.sounds != null && obj.sounds.length > 0) {
+                    for (const value of obj.sounds) {
+                        w.uint32(50);
+                        Sound.codec().encode(value, w);
+                    }
+                }
+                if (obj.near != null) {
+                    w.uint32(58);
+                    Near.codec().encode(obj.near, w);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -379,7 +405,8 @@ export var Found;
                     cursor: uint8ArrayAlloc(0),
                     listing: 0,
                     files: 0,
-                    tags: []
+                    tags: [],
+                    sounds: []
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -415,6 +442,21 @@ export var Found;
                             }));
                             break;
                         }
+                        case 6: {
+                            if (opts.limits?.sounds != null && obj.sounds.length === opts.limits.sounds) {
+                                throw new MaxLengthError('Decode error - repeated field "sounds" had too many elements');
+                            }
+                            obj.sounds.push(Sound.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.sounds$
+                            }));
+                            break;
+                        }
+                        case 7: {
+                            obj.near = Near.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.near
+                            });
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
@@ -425,7 +467,8 @@ export var Found;
             }, function* (reader, length, prefix, opts = {}) {
                 const obj = {
                     entries: 0,
-                    tags: 0
+                    tags: 0,
+                    sounds: 0
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -482,6 +525,27 @@ export var Found;
                             obj.tags++;
                             break;
                         }
+                        case 6: {
+                            if (opts.limits?.sounds != null && obj.sounds === opts.limits.sounds) {
+                                throw new MaxLengthError('Streaming decode error - repeated field "sounds" had too many elements');
+                            }
+                            for (const evt of Sound.codec().stream(reader, reader.uint32(), `${prefix}.sounds[]`, {
+                                limits: opts.limits?.sounds$
+                            })) {
+                                yield {
+                                    ...evt,
+                                    index: obj.sounds
+                                };
+                            }
+                            obj.sounds++;
+                            break;
+                        }
+                        case 7: {
+                            yield* Near.codec().stream(reader, reader.uint32(), `${prefix}.near`, {
+                                limits: opts.limits?.near
+                            });
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
@@ -505,6 +569,158 @@ export var Found;
     }
     Found.stream = stream;
 })(Found || (Found = {}));
+export var Near;
+(function (Near) {
+    let _codec;
+    Near.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if (obj.entries != null && obj.entries.length > 0) {
+                    for (const value of obj.entries) {
+                        w.uint32(10);
+                        Entry.codec().encode(value, w);
+                    }
+                }
+                if (obj.tags != null && obj.tags.length > 0) {
+                    for (const value of obj.tags) {
+                        w.uint32(18);
+                        Tags.codec().encode(value, w);
+                    }
+                }
+                if (obj.sounds != null && obj.sounds.length > 0) {
+                    for (const value of obj.sounds) {
+                        w.uint32(26);
+                        Sound.codec().encode(value, w);
+                    }
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    entries: [],
+                    tags: [],
+                    sounds: []
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            if (opts.limits?.entries != null && obj.entries.length === opts.limits.entries) {
+                                throw new MaxLengthError('Decode error - repeated field "entries" had too many elements');
+                            }
+                            obj.entries.push(Entry.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.entries$
+                            }));
+                            break;
+                        }
+                        case 2: {
+                            if (opts.limits?.tags != null && obj.tags.length === opts.limits.tags) {
+                                throw new MaxLengthError('Decode error - repeated field "tags" had too many elements');
+                            }
+                            obj.tags.push(Tags.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.tags$
+                            }));
+                            break;
+                        }
+                        case 3: {
+                            if (opts.limits?.sounds != null && obj.sounds.length === opts.limits.sounds) {
+                                throw new MaxLengthError('Decode error - repeated field "sounds" had too many elements');
+                            }
+                            obj.sounds.push(Sound.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.sounds$
+                            }));
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const obj = {
+                    entries: 0,
+                    tags: 0,
+                    sounds: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            if (opts.limits?.entries != null && obj.entries === opts.limits.entries) {
+                                throw new MaxLengthError('Streaming decode error - repeated field "entries" had too many elements');
+                            }
+                            for (const evt of Entry.codec().stream(reader, reader.uint32(), `${prefix}.entries[]`, {
+                                limits: opts.limits?.entries$
+                            })) {
+                                yield {
+                                    ...evt,
+                                    index: obj.entries
+                                };
+                            }
+                            obj.entries++;
+                            break;
+                        }
+                        case 2: {
+                            if (opts.limits?.tags != null && obj.tags === opts.limits.tags) {
+                                throw new MaxLengthError('Streaming decode error - repeated field "tags" had too many elements');
+                            }
+                            for (const evt of Tags.codec().stream(reader, reader.uint32(), `${prefix}.tags[]`, {
+                                limits: opts.limits?.tags$
+                            })) {
+                                yield {
+                                    ...evt,
+                                    index: obj.tags
+                                };
+                            }
+                            obj.tags++;
+                            break;
+                        }
+                        case 3: {
+                            if (opts.limits?.sounds != null && obj.sounds === opts.limits.sounds) {
+                                throw new MaxLengthError('Streaming decode error - repeated field "sounds" had too many elements');
+                            }
+                            for (const evt of Sound.codec().stream(reader, reader.uint32(), `${prefix}.sounds[]`, {
+                                limits: opts.limits?.sounds$
+                            })) {
+                                yield {
+                                    ...evt,
+                                    index: obj.sounds
+                                };
+                            }
+                            obj.sounds++;
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Near.codec());
+    }
+    Near.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Near.codec(), opts);
+    }
+    Near.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Near.codec(), opts);
+    }
+    Near.stream = stream;
+})(Near || (Near = {}));
 export var Busy;
 (function (Busy) {
     let _codec;
@@ -653,6 +869,12 @@ export var List;
                     w.uint32(32);
                     w.bool(obj.publicOnly);
                 }
+                if (obj.also != null && obj.also.length > 0) {
+                    for (const value of obj.also) {
+                        w.uint32(42);
+                        w.bytes(value);
+                    }
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -660,7 +882,8 @@ export var List;
                 const obj = {
                     path: uint8ArrayAlloc(0),
                     depth: 0,
-                    publicOnly: false
+                    publicOnly: false,
+                    also: []
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -684,6 +907,13 @@ export var List;
                             obj.publicOnly = reader.bool();
                             break;
                         }
+                        case 5: {
+                            if (opts.limits?.also != null && obj.also.length === opts.limits.also) {
+                                throw new MaxLengthError('Decode error - repeated field "also" had too many elements');
+                            }
+                            obj.also.push(reader.bytes());
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
@@ -692,6 +922,9 @@ export var List;
                 }
                 return obj;
             }, function* (reader, length, prefix, opts = {}) {
+                const obj = {
+                    also: 0
+                };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
                     const tag = reader.uint32();
@@ -721,6 +954,18 @@ export var List;
                                 field: `${prefix}.publicOnly`,
                                 value: reader.bool()
                             };
+                            break;
+                        }
+                        case 5: {
+                            if (opts.limits?.also != null && obj.also === opts.limits.also) {
+                                throw new MaxLengthError('Streaming decode error - repeated field "also" had too many elements');
+                            }
+                            yield {
+                                field: `${prefix}.also[]`,
+                                index: obj.also,
+                                value: reader.bytes()
+                            };
+                            obj.also++;
                             break;
                         }
                         default: {
@@ -1007,6 +1252,14 @@ export var Item;
                     w.uint32(88);
                     w.bool(obj.isCopy);
                 }
+                if ((obj.duration != null && obj.duration !== 0)) {
+                    w.uint32(96);
+                    w.uint32(obj.duration);
+                }
+                if ((obj.bitrate != null && obj.bitrate !== 0)) {
+                    w.uint32(104);
+                    w.uint32(obj.bitrate);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -1022,7 +1275,9 @@ export var Item;
                     entries: [],
                     restricted: false,
                     hasNamesake: false,
-                    isCopy: false
+                    isCopy: false,
+                    duration: 0,
+                    bitrate: 0
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -1075,6 +1330,14 @@ export var Item;
                         }
                         case 11: {
                             obj.isCopy = reader.bool();
+                            break;
+                        }
+                        case 12: {
+                            obj.duration = reader.uint32();
+                            break;
+                        }
+                        case 13: {
+                            obj.bitrate = reader.uint32();
                             break;
                         }
                         default: {
@@ -1174,6 +1437,20 @@ export var Item;
                             yield {
                                 field: `${prefix}.isCopy`,
                                 value: reader.bool()
+                            };
+                            break;
+                        }
+                        case 12: {
+                            yield {
+                                field: `${prefix}.duration`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 13: {
+                            yield {
+                                field: `${prefix}.bitrate`,
+                                value: reader.uint32()
                             };
                             break;
                         }
@@ -1522,3 +1799,89 @@ export var Tags;
     }
     Tags.stream = stream;
 })(Tags || (Tags = {}));
+export var Sound;
+(function (Sound) {
+    let _codec;
+    Sound.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.duration != null && obj.duration !== 0)) {
+                    w.uint32(8);
+                    w.uint32(obj.duration);
+                }
+                if ((obj.bitrate != null && obj.bitrate !== 0)) {
+                    w.uint32(16);
+                    w.uint32(obj.bitrate);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    duration: 0,
+                    bitrate: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.duration = reader.uint32();
+                            break;
+                        }
+                        case 2: {
+                            obj.bitrate = reader.uint32();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.duration`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.bitrate`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Sound.codec());
+    }
+    Sound.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Sound.codec(), opts);
+    }
+    Sound.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Sound.codec(), opts);
+    }
+    Sound.stream = stream;
+})(Sound || (Sound = {}));

@@ -67,9 +67,19 @@ export declare namespace RestrictedMessage {
         value: Uint8Array<ArrayBuffer>;
         index: number;
     }
+    interface RestrictedMessageListedSoundsDurationFieldEvent {
+        field: '$.listed.sounds[].duration';
+        value: number;
+        index: number;
+    }
+    interface RestrictedMessageListedSoundsBitrateFieldEvent {
+        field: '$.listed.sounds[].bitrate';
+        value: number;
+        index: number;
+    }
     function encode(obj: Partial<RestrictedMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<RestrictedMessage>): RestrictedMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<RestrictedMessage>): Generator<RestrictedMessageListTextFieldEvent | RestrictedMessageListLimitFieldEvent | RestrictedMessageListTagsFieldEvent | RestrictedMessageListedEntriesCidFieldEvent | RestrictedMessageListedEntriesPathFieldEvent | RestrictedMessageListedEntriesSizeFieldEvent | RestrictedMessageListedEntriesMimeFieldEvent | RestrictedMessageListedEntriesModifiedFieldEvent | RestrictedMessageListedLastFieldEvent | RestrictedMessageListedListingFieldEvent | RestrictedMessageListedTagsArtistFieldEvent | RestrictedMessageListedTagsAlbumFieldEvent | RestrictedMessageListedTagsTitleFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<RestrictedMessage>): Generator<RestrictedMessageListTextFieldEvent | RestrictedMessageListLimitFieldEvent | RestrictedMessageListTagsFieldEvent | RestrictedMessageListedEntriesCidFieldEvent | RestrictedMessageListedEntriesPathFieldEvent | RestrictedMessageListedEntriesSizeFieldEvent | RestrictedMessageListedEntriesMimeFieldEvent | RestrictedMessageListedEntriesModifiedFieldEvent | RestrictedMessageListedLastFieldEvent | RestrictedMessageListedListingFieldEvent | RestrictedMessageListedTagsArtistFieldEvent | RestrictedMessageListedTagsAlbumFieldEvent | RestrictedMessageListedTagsTitleFieldEvent | RestrictedMessageListedSoundsDurationFieldEvent | RestrictedMessageListedSoundsBitrateFieldEvent>;
 }
 export interface Notice {
 }
@@ -107,6 +117,7 @@ export interface Listed {
     last: boolean;
     listing: number;
     tags: Tags[];
+    sounds: Sound[];
 }
 export declare namespace Listed {
     const codec: () => Codec<Listed>;
@@ -158,9 +169,19 @@ export declare namespace Listed {
         value: Uint8Array<ArrayBuffer>;
         index: number;
     }
+    interface ListedSoundsDurationFieldEvent {
+        field: '$.sounds[].duration';
+        value: number;
+        index: number;
+    }
+    interface ListedSoundsBitrateFieldEvent {
+        field: '$.sounds[].bitrate';
+        value: number;
+        index: number;
+    }
     function encode(obj: Partial<Listed>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Listed;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Generator<ListedEntriesCidFieldEvent | ListedEntriesPathFieldEvent | ListedEntriesSizeFieldEvent | ListedEntriesMimeFieldEvent | ListedEntriesModifiedFieldEvent | ListedLastFieldEvent | ListedListingFieldEvent | ListedTagsArtistFieldEvent | ListedTagsAlbumFieldEvent | ListedTagsTitleFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Generator<ListedEntriesCidFieldEvent | ListedEntriesPathFieldEvent | ListedEntriesSizeFieldEvent | ListedEntriesMimeFieldEvent | ListedEntriesModifiedFieldEvent | ListedLastFieldEvent | ListedListingFieldEvent | ListedTagsArtistFieldEvent | ListedTagsAlbumFieldEvent | ListedTagsTitleFieldEvent | ListedSoundsDurationFieldEvent | ListedSoundsBitrateFieldEvent>;
 }
 export interface Entry {
     cid: Uint8Array<ArrayBuffer>;
@@ -235,4 +256,22 @@ export declare namespace Tags {
     function encode(obj: Partial<Tags>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Tags>): Tags;
     function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Tags>): Generator<TagsArtistFieldEvent | TagsAlbumFieldEvent | TagsTitleFieldEvent>;
+}
+export interface Sound {
+    duration: number;
+    bitrate: number;
+}
+export declare namespace Sound {
+    const codec: () => Codec<Sound>;
+    interface SoundDurationFieldEvent {
+        field: '$.duration';
+        value: number;
+    }
+    interface SoundBitrateFieldEvent {
+        field: '$.bitrate';
+        value: number;
+    }
+    function encode(obj: Partial<Sound>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Sound>): Sound;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Sound>): Generator<SoundDurationFieldEvent | SoundBitrateFieldEvent>;
 }

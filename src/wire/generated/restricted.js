@@ -310,6 +310,12 @@ export var Listed;
                         Tags.codec().encode(value, w);
                     }
                 }
+                if (obj.sounds != null && obj.sounds.length > 0) {
+                    for (const value of obj.sounds) {
+                        w.uint32(74);
+                        Sound.codec().encode(value, w);
+                    }
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -318,7 +324,8 @@ export var Listed;
                     entries: [],
                     last: false,
                     listing: 0,
-                    tags: []
+                    tags: [],
+                    sounds: []
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -350,6 +357,15 @@ export var Listed;
                             }));
                             break;
                         }
+                        case 9: {
+                            if (opts.limits?.sounds != null && obj.sounds.length === opts.limits.sounds) {
+                                throw new MaxLengthError('Decode error - repeated field "sounds" had too many elements');
+                            }
+                            obj.sounds.push(Sound.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.sounds$
+                            }));
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
@@ -360,7 +376,8 @@ export var Listed;
             }, function* (reader, length, prefix, opts = {}) {
                 const obj = {
                     entries: 0,
-                    tags: 0
+                    tags: 0,
+                    sounds: 0
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -408,6 +425,21 @@ export var Listed;
                                 };
                             }
                             obj.tags++;
+                            break;
+                        }
+                        case 9: {
+                            if (opts.limits?.sounds != null && obj.sounds === opts.limits.sounds) {
+                                throw new MaxLengthError('Streaming decode error - repeated field "sounds" had too many elements');
+                            }
+                            for (const evt of Sound.codec().stream(reader, reader.uint32(), `${prefix}.sounds[]`, {
+                                limits: opts.limits?.sounds$
+                            })) {
+                                yield {
+                                    ...evt,
+                                    index: obj.sounds
+                                };
+                            }
+                            obj.sounds++;
                             break;
                         }
                         default: {
@@ -755,3 +787,89 @@ export var Tags;
     }
     Tags.stream = stream;
 })(Tags || (Tags = {}));
+export var Sound;
+(function (Sound) {
+    let _codec;
+    Sound.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.duration != null && obj.duration !== 0)) {
+                    w.uint32(8);
+                    w.uint32(obj.duration);
+                }
+                if ((obj.bitrate != null && obj.bitrate !== 0)) {
+                    w.uint32(16);
+                    w.uint32(obj.bitrate);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    duration: 0,
+                    bitrate: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.duration = reader.uint32();
+                            break;
+                        }
+                        case 2: {
+                            obj.bitrate = reader.uint32();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.duration`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.bitrate`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Sound.codec());
+    }
+    Sound.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Sound.codec(), opts);
+    }
+    Sound.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Sound.codec(), opts);
+    }
+    Sound.stream = stream;
+})(Sound || (Sound = {}));

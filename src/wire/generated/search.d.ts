@@ -149,6 +149,16 @@ export declare namespace SearchMessage {
         value: Uint8Array<ArrayBuffer>;
         index: number;
     }
+    interface SearchMessageHitsHitsSoundDurationFieldEvent {
+        field: '$.hits.hits[].sound.duration';
+        value: number;
+        index: number;
+    }
+    interface SearchMessageHitsHitsSoundBitrateFieldEvent {
+        field: '$.hits.hits[].sound.bitrate';
+        value: number;
+        index: number;
+    }
     interface SearchMessageHitsReceiptProviderFieldEvent {
         field: '$.hits.receipt.provider';
         value: Uint8Array<ArrayBuffer>;
@@ -256,7 +266,7 @@ export declare namespace SearchMessage {
     }
     function encode(obj: Partial<SearchMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SearchMessage>): SearchMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SearchMessage>): Generator<SearchMessageHelloNicknameFieldEvent | SearchMessageHelloLibraryFieldEvent | SearchMessageWelcomeNicknameFieldEvent | SearchMessageWelcomeLibraryFieldEvent | SearchMessageRefusedReasonFieldEvent | SearchMessageRefusedAddressesFieldEvent | SearchMessageRefusedRetryAfterSFieldEvent | SearchMessageQueryNonceFieldEvent | SearchMessageQueryTextFieldEvent | SearchMessageQueryTtlFieldEvent | SearchMessageQueryHopsFieldEvent | SearchMessageQueryBudgetFieldEvent | SearchMessageQueryOwnOnlyFieldEvent | SearchMessageQueryReportFieldEvent | SearchMessageQueryTraceFieldEvent | SearchMessageQueryWaitMsFieldEvent | SearchMessageQueryReceiptsWholeTextFieldEvent | SearchMessageQueryReceiptsOnlyFieldEvent | SearchMessageQueryReceiptsCursorFieldEvent | SearchMessageHitsIdFieldEvent | SearchMessageHitsHitsEntryCidFieldEvent | SearchMessageHitsHitsEntryPathFieldEvent | SearchMessageHitsHitsEntrySizeFieldEvent | SearchMessageHitsHitsEntryMimeFieldEvent | SearchMessageHitsHitsEntryModifiedFieldEvent | SearchMessageHitsHitsProvidersPeerFieldEvent | SearchMessageHitsHitsProvidersNicknameFieldEvent | SearchMessageHitsHitsProvidersHowFieldEvent | SearchMessageHitsHitsTagsArtistFieldEvent | SearchMessageHitsHitsTagsAlbumFieldEvent | SearchMessageHitsHitsTagsTitleFieldEvent | SearchMessageHitsReceiptProviderFieldEvent | SearchMessageHitsReceiptCountFieldEvent | SearchMessageHitsReceiptDigestFieldEvent | SearchMessageHitsReceiptBusyFieldEvent | SearchMessageHitsReceiptListingFieldEvent | SearchMessageHitsReceiptFilesFieldEvent | SearchMessageHitsReceiptCursorFieldEvent | SearchMessageHitsReceiptSignatureFieldEvent | SearchMessageReportIdFieldEvent | SearchMessageReportNodesFieldEvent | SearchMessageReportQueriesFieldEvent | SearchMessageReportAnswersFieldEvent | SearchMessageReportBytesFieldEvent | SearchMessageReportDuplicatesFieldEvent | SearchMessageReportTruncatedFieldEvent | SearchMessageReportVisitsPeerFieldEvent | SearchMessageReportVisitsFromFieldEvent | SearchMessageReportVisitsHopsFieldEvent | SearchMessageReportVisitsHitsFieldEvent | SearchMessageReportVisitsAgainFieldEvent | SearchMessageReportBusyFieldEvent | SearchMessageReportReleasedFieldEvent | SearchMessageCancelIdFieldEvent | SearchMessagePingNonceFieldEvent | SearchMessagePongNonceFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SearchMessage>): Generator<SearchMessageHelloNicknameFieldEvent | SearchMessageHelloLibraryFieldEvent | SearchMessageWelcomeNicknameFieldEvent | SearchMessageWelcomeLibraryFieldEvent | SearchMessageRefusedReasonFieldEvent | SearchMessageRefusedAddressesFieldEvent | SearchMessageRefusedRetryAfterSFieldEvent | SearchMessageQueryNonceFieldEvent | SearchMessageQueryTextFieldEvent | SearchMessageQueryTtlFieldEvent | SearchMessageQueryHopsFieldEvent | SearchMessageQueryBudgetFieldEvent | SearchMessageQueryOwnOnlyFieldEvent | SearchMessageQueryReportFieldEvent | SearchMessageQueryTraceFieldEvent | SearchMessageQueryWaitMsFieldEvent | SearchMessageQueryReceiptsWholeTextFieldEvent | SearchMessageQueryReceiptsOnlyFieldEvent | SearchMessageQueryReceiptsCursorFieldEvent | SearchMessageHitsIdFieldEvent | SearchMessageHitsHitsEntryCidFieldEvent | SearchMessageHitsHitsEntryPathFieldEvent | SearchMessageHitsHitsEntrySizeFieldEvent | SearchMessageHitsHitsEntryMimeFieldEvent | SearchMessageHitsHitsEntryModifiedFieldEvent | SearchMessageHitsHitsProvidersPeerFieldEvent | SearchMessageHitsHitsProvidersNicknameFieldEvent | SearchMessageHitsHitsProvidersHowFieldEvent | SearchMessageHitsHitsTagsArtistFieldEvent | SearchMessageHitsHitsTagsAlbumFieldEvent | SearchMessageHitsHitsTagsTitleFieldEvent | SearchMessageHitsHitsSoundDurationFieldEvent | SearchMessageHitsHitsSoundBitrateFieldEvent | SearchMessageHitsReceiptProviderFieldEvent | SearchMessageHitsReceiptCountFieldEvent | SearchMessageHitsReceiptDigestFieldEvent | SearchMessageHitsReceiptBusyFieldEvent | SearchMessageHitsReceiptListingFieldEvent | SearchMessageHitsReceiptFilesFieldEvent | SearchMessageHitsReceiptCursorFieldEvent | SearchMessageHitsReceiptSignatureFieldEvent | SearchMessageReportIdFieldEvent | SearchMessageReportNodesFieldEvent | SearchMessageReportQueriesFieldEvent | SearchMessageReportAnswersFieldEvent | SearchMessageReportBytesFieldEvent | SearchMessageReportDuplicatesFieldEvent | SearchMessageReportTruncatedFieldEvent | SearchMessageReportVisitsPeerFieldEvent | SearchMessageReportVisitsFromFieldEvent | SearchMessageReportVisitsHopsFieldEvent | SearchMessageReportVisitsHitsFieldEvent | SearchMessageReportVisitsAgainFieldEvent | SearchMessageReportBusyFieldEvent | SearchMessageReportReleasedFieldEvent | SearchMessageCancelIdFieldEvent | SearchMessagePingNonceFieldEvent | SearchMessagePongNonceFieldEvent>;
 }
 export interface Hello {
     nickname: Uint8Array<ArrayBuffer>;
@@ -521,6 +531,16 @@ export declare namespace Hits {
         value: Uint8Array<ArrayBuffer>;
         index: number;
     }
+    interface HitsHitsSoundDurationFieldEvent {
+        field: '$.hits[].sound.duration';
+        value: number;
+        index: number;
+    }
+    interface HitsHitsSoundBitrateFieldEvent {
+        field: '$.hits[].sound.bitrate';
+        value: number;
+        index: number;
+    }
     interface HitsReceiptProviderFieldEvent {
         field: '$.receipt.provider';
         value: Uint8Array<ArrayBuffer>;
@@ -555,12 +575,13 @@ export declare namespace Hits {
     }
     function encode(obj: Partial<Hits>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Hits>): Hits;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Hits>): Generator<HitsIdFieldEvent | HitsHitsEntryCidFieldEvent | HitsHitsEntryPathFieldEvent | HitsHitsEntrySizeFieldEvent | HitsHitsEntryMimeFieldEvent | HitsHitsEntryModifiedFieldEvent | HitsHitsProvidersPeerFieldEvent | HitsHitsProvidersNicknameFieldEvent | HitsHitsProvidersHowFieldEvent | HitsHitsTagsArtistFieldEvent | HitsHitsTagsAlbumFieldEvent | HitsHitsTagsTitleFieldEvent | HitsReceiptProviderFieldEvent | HitsReceiptCountFieldEvent | HitsReceiptDigestFieldEvent | HitsReceiptBusyFieldEvent | HitsReceiptListingFieldEvent | HitsReceiptFilesFieldEvent | HitsReceiptCursorFieldEvent | HitsReceiptSignatureFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Hits>): Generator<HitsIdFieldEvent | HitsHitsEntryCidFieldEvent | HitsHitsEntryPathFieldEvent | HitsHitsEntrySizeFieldEvent | HitsHitsEntryMimeFieldEvent | HitsHitsEntryModifiedFieldEvent | HitsHitsProvidersPeerFieldEvent | HitsHitsProvidersNicknameFieldEvent | HitsHitsProvidersHowFieldEvent | HitsHitsTagsArtistFieldEvent | HitsHitsTagsAlbumFieldEvent | HitsHitsTagsTitleFieldEvent | HitsHitsSoundDurationFieldEvent | HitsHitsSoundBitrateFieldEvent | HitsReceiptProviderFieldEvent | HitsReceiptCountFieldEvent | HitsReceiptDigestFieldEvent | HitsReceiptBusyFieldEvent | HitsReceiptListingFieldEvent | HitsReceiptFilesFieldEvent | HitsReceiptCursorFieldEvent | HitsReceiptSignatureFieldEvent>;
 }
 export interface Hit {
     entry?: Entry;
     providers: Provider[];
     tags?: Tags;
+    sound?: Sound;
 }
 export declare namespace Hit {
     const codec: () => Codec<Hit>;
@@ -611,9 +632,17 @@ export declare namespace Hit {
         field: '$.tags.title';
         value: Uint8Array<ArrayBuffer>;
     }
+    interface HitSoundDurationFieldEvent {
+        field: '$.sound.duration';
+        value: number;
+    }
+    interface HitSoundBitrateFieldEvent {
+        field: '$.sound.bitrate';
+        value: number;
+    }
     function encode(obj: Partial<Hit>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Hit>): Hit;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Hit>): Generator<HitEntryCidFieldEvent | HitEntryPathFieldEvent | HitEntrySizeFieldEvent | HitEntryMimeFieldEvent | HitEntryModifiedFieldEvent | HitProvidersPeerFieldEvent | HitProvidersNicknameFieldEvent | HitProvidersHowFieldEvent | HitTagsArtistFieldEvent | HitTagsAlbumFieldEvent | HitTagsTitleFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Hit>): Generator<HitEntryCidFieldEvent | HitEntryPathFieldEvent | HitEntrySizeFieldEvent | HitEntryMimeFieldEvent | HitEntryModifiedFieldEvent | HitProvidersPeerFieldEvent | HitProvidersNicknameFieldEvent | HitProvidersHowFieldEvent | HitTagsArtistFieldEvent | HitTagsAlbumFieldEvent | HitTagsTitleFieldEvent | HitSoundDurationFieldEvent | HitSoundBitrateFieldEvent>;
 }
 export interface Provider {
     peer: Uint8Array<ArrayBuffer>;
@@ -862,4 +891,22 @@ export declare namespace Tags {
     function encode(obj: Partial<Tags>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Tags>): Tags;
     function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Tags>): Generator<TagsArtistFieldEvent | TagsAlbumFieldEvent | TagsTitleFieldEvent>;
+}
+export interface Sound {
+    duration: number;
+    bitrate: number;
+}
+export declare namespace Sound {
+    const codec: () => Codec<Sound>;
+    interface SoundDurationFieldEvent {
+        field: '$.duration';
+        value: number;
+    }
+    interface SoundBitrateFieldEvent {
+        field: '$.bitrate';
+        value: number;
+    }
+    function encode(obj: Partial<Sound>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Sound>): Sound;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Sound>): Generator<SoundDurationFieldEvent | SoundBitrateFieldEvent>;
 }

@@ -1305,6 +1305,10 @@ export var Hit;
                     w.uint32(26);
                     Tags.codec().encode(obj.tags, w);
                 }
+                if (obj.sound != null) {
+                    w.uint32(34);
+                    Sound.codec().encode(obj.sound, w);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -1334,6 +1338,12 @@ export var Hit;
                         case 3: {
                             obj.tags = Tags.codec().decode(reader, reader.uint32(), {
                                 limits: opts.limits?.tags
+                            });
+                            break;
+                        }
+                        case 4: {
+                            obj.sound = Sound.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.sound
                             });
                             break;
                         }
@@ -1376,6 +1386,12 @@ export var Hit;
                         case 3: {
                             yield* Tags.codec().stream(reader, reader.uint32(), `${prefix}.tags`, {
                                 limits: opts.limits?.tags
+                            });
+                            break;
+                        }
+                        case 4: {
+                            yield* Sound.codec().stream(reader, reader.uint32(), `${prefix}.sound`, {
+                                limits: opts.limits?.sound
                             });
                             break;
                         }
@@ -2402,3 +2418,89 @@ export var Tags;
     }
     Tags.stream = stream;
 })(Tags || (Tags = {}));
+export var Sound;
+(function (Sound) {
+    let _codec;
+    Sound.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.duration != null && obj.duration !== 0)) {
+                    w.uint32(8);
+                    w.uint32(obj.duration);
+                }
+                if ((obj.bitrate != null && obj.bitrate !== 0)) {
+                    w.uint32(16);
+                    w.uint32(obj.bitrate);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    duration: 0,
+                    bitrate: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.duration = reader.uint32();
+                            break;
+                        }
+                        case 2: {
+                            obj.bitrate = reader.uint32();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.duration`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.bitrate`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Sound.codec());
+    }
+    Sound.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Sound.codec(), opts);
+    }
+    Sound.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Sound.codec(), opts);
+    }
+    Sound.stream = stream;
+})(Sound || (Sound = {}));

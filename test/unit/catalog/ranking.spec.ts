@@ -15,7 +15,7 @@ describe('rank', () => {
       name: 'a match in the name before one in the path',
       text: 'beach',
       best: 'x/beach 1.jpg',
-      other: 'beach/x 1.jpg'
+      other: 'beach 2/x 1.jpg'
     },
     {
       name: 'all words in the name before some',
@@ -35,7 +35,52 @@ describe('rank', () => {
       name: 'a word that is a part of one in the name before one in the path',
       text: 'summer',
       best: 'x/SummerPlan.txt',
-      other: 'summer/x.txt'
+      other: 'summer days/x.txt'
+    },
+    {
+      name: 'an equal file name before an equal folder',
+      text: 'red sea',
+      best: 'x/Red Sea.jpg',
+      other: 'red sea/a.jpg'
+    },
+    {
+      name: 'an equal folder before words in order',
+      text: 'red sea',
+      best: 'x/Red_Sea/y/z.jpg',
+      other: 'red sea 2.jpg'
+    },
+    {
+      name: 'words in order in a folder before scattered ones in a name',
+      text: 'red sea',
+      best: 'the red sea in 1999/z.jpg',
+      other: 'sea red.jpg'
+    },
+    {
+      name: 'a title after its track number before a longer name',
+      text: 'red sea',
+      best: 'z/1-03 Red Sea.mp3',
+      other: 'red sea b.mp3'
+    },
+    {
+      name: 'whole names before parts of names',
+      text: 'cure love song',
+      best: 'z/Cure/07 Love Song.mp3',
+      other: 'cure for a song of love.mp3'
+    },
+    { name: 'the typed extension before another', text: 'sea.mp3', best: 'z/sea.mp3', other: 'mp3/sea.jpg' },
+    { name: 'a number however it is written', text: 'lab 3', best: 'z/Lab03.pdf', other: 'lab 3 notes.pdf' },
+    { name: 'the typed spelling before another', text: 'lab 3', best: 'z/lab 3.pdf', other: 'Lab03.pdf' },
+    {
+      name: '& for and',
+      text: 'salt and pepper',
+      best: 'z/Salt & Pepper.pdf',
+      other: 'salt and pepper b.pdf'
+    },
+    {
+      name: 'a repeated word',
+      text: 'new york new york',
+      best: 'z/New York, New York.mp3',
+      other: 'new york.mp3'
     }
   ]
   for (const { name, text, best, other } of cases) {
@@ -43,6 +88,17 @@ describe('rank', () => {
       assert.deepEqual(ranked(text, [other, best]), [best, other])
     })
   }
+
+  it('counts each name in the artist as a tag', () => {
+    const hits = [entry('a/ravel remix.mp3'), { ...entry('b/1.mp3'), tags: { artist: 'Argerich; Ravel' } }]
+    assert.equal(
+      rank(
+        parseQuery('ravel', 0),
+        hits.map(each => ({ entry: each }))
+      )[0]?.entry.path,
+      'b/1.mp3'
+    )
+  })
 
   it('lists what is equal as it lies in its folders', () => {
     assert.deepEqual(ranked('sea', ['b/sea', 'a/sea', 'c/sea']), ['a/sea', 'b/sea', 'c/sea'])

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { matches, parseQuery } from '../../../src/catalog/query-text.ts'
 import { wireWordsOf } from '../../../src/catalog/wire-words.ts'
-import { queryWordsOf, wordsFor, wordsOf } from '../../../src/catalog/words.ts'
+import { queryWordsOf, wordsOf } from '../../../src/catalog/words.ts'
 import { entry } from './fixtures.ts'
 
 const finds = (query: string, name: string): boolean => matches(parseQuery(query, 0), entry(`share/${name}`))
@@ -126,7 +126,7 @@ describe('a query', () => {
       '07',
       '1080'
     ]
-    const missed = ['mp', '3', 's', '01', 'lan']
+    const missed = ['mp', '3', 'lan']
     assert.deepEqual(
       [...found, ...missed].filter(query => finds(query, name)),
       found
@@ -154,34 +154,6 @@ describe('wordsOf', () => {
     assert.deepEqual(
       wordsOf('Music/Summer Tour/Live at the Beach 2.mp3'),
       queryWordsOf('music summer tour live at the beach 2 mp3')
-    )
-  })
-})
-
-describe('wordsFor', () => {
-  it('has each word that it is asked for and that the name has, also as a part or a compound', () => {
-    const pieces = [
-      'Summer',
-      'PLAN',
-      'dc',
-      'AC',
-      "Don't",
-      'R.E.M.',
-      'S01',
-      '2x',
-      'é',
-      ' ',
-      '-',
-      '/',
-      '_',
-      '&'
-    ]
-    fc.assert(
-      fc.property(fc.array(fc.constantFrom(...pieces), { maxLength: 8 }), parts => {
-        const name = parts.join('')
-        for (const word of wordsOf(name))
-          assert.ok(wordsFor(name, [word]).includes(word), `${word} of ${name}`)
-      })
     )
   })
 })

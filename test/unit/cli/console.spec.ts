@@ -217,9 +217,8 @@ describe('p2pnode console', () => {
     await talk.says(/p2pnode> $/)
     talk.type('search a\nquit\n')
     assert.equal(await talk.ended, 0)
-    const [row = ''] = screen.printed.out.split('\n')
-    assert.match(row, /^ +1 .*a\.txt/)
-    assert.ok(row.length < 60, row)
+    assert.match(screen.printed.out, /^ +1 .*a\.txt/m)
+    for (const line of screen.printed.out.split('\n')) assert.ok(line.length < 60, line)
   })
 
   it('lists on a dumb terminal what can follow, for a line that ends in Tab', async () => {

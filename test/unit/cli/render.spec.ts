@@ -3,11 +3,10 @@ import { Writable } from 'node:stream'
 import { stripVTControlCharacters } from 'node:util'
 import fc from 'fast-check'
 import { formatBytes } from '../../../src/base/format-bytes.ts'
-import { hitLine } from '../../../src/cli/commands/search.ts'
-import { LiveRows } from '../../../src/cli/render/live-rows.ts'
 import { logLine } from '../../../src/cli/render/log-line.ts'
 import { openProgress, progressText } from '../../../src/cli/render/progress.ts'
 import { jsonLine, safe, shorten, width } from '../../../src/cli/render/safe-text.ts'
+import { hitLine } from '../../../src/cli/render/search-results.ts'
 import { stageNotes, stageTable } from '../../../src/cli/render/stages.ts'
 import { table } from '../../../src/cli/render/table.ts'
 import { formatDuration, percent } from '../../../src/cli/render/units.ts'
@@ -136,14 +135,6 @@ describe('rendering', () => {
     const away = { peerId: PEER, nickname: 'bob', how: 'index', confirmed: false } as const
     const line = hitLine(aHit({ row: 3, name: 'a\u202e.txt', providers: [away, ...aHit().providers] }))
     assert.match(line, /^ {2}3 .*12 B {2}a\\u\{202e\}\.txt .*1 of 2 reachable .*ana~.* docs$/)
-  })
-
-  it('cuts the name of a hit so far that its provider fits on the terminal', () => {
-    const hit = aHit({ name: `${'long '.repeat(20)}.txt` })
-    const lineAt = (columns: number) => shorten(hitLine(hit, { isTTY: true, columns }), columns - 1)
-    assert.match(lineAt(80), /long ?… +1 of 1 reachable +ana~\w{4}/)
-    assert.match(lineAt(120), /long ?… +1 of 1 reachable +ana~\w{4} +docs$/)
-    assert.ok(hitLine(hit).includes(hit.name), 'elsewhere it is whole')
   })
 
   it('says of a hit that all its providers deny that they do', () => {
@@ -312,52 +303,6 @@ describe('rendering', () => {
         '\\u{1b}[31mfilm.mp4: 25%, 512 B of 2.0 KiB, 512 B/s, 3.0 s left, 0 sources',
         ''
       ])
-    })
-  })
-
-  describe('LiveRows', () => {
-    const [one, two, changed] = [
-      { row: 1, text: 'first' },
-      { row: 2, text: 'second' },
-      { row: 1, text: 'changed and long' }
-    ]
-    function screen(given: { isTTY: boolean; rows?: number; columns?: number }) {
-      const written = { text: '' }
-      const write = (text: string) => (written.text += text)
-      return { written, rows: new LiveRows({ write, columns: 10, rows: 24, ...given }) }
-    }
-
-    it('rewrites a row on a terminal, and puts rows in their order at the end', () => {
-      const { rows, written } = screen({ isTTY: true })
-      for (const row of [one, two, changed]) rows.show(row)
-      const live = 'first\nsecond\n\x1b[2A\r\x1b[Kchanged …\x1b[2B\r'
-      assert.equal(written.text, live)
-      rows.settle([changed, two])
-      assert.equal(written.text, live, 'nothing to do')
-      rows.settle([two, changed])
-      assert.equal(written.text, `${live}\x1b[2A\r\x1b[Ksecond\n\x1b[Kchanged …\n`)
-    })
-
-    it('prints rows once more when they have scrolled off the screen and are not as they were', () => {
-      const { rows, written } = screen({ isTTY: true, rows: 2 })
-      for (const row of [one, two, changed]) rows.show(row)
-      assert.equal(written.text, 'first\nsecond\n')
-      rows.settle([two, changed])
-      assert.equal(written.text, 'first\nsecond\n\nsecond\nchanged …\n')
-    })
-
-    it('cuts nothing where the terminal does not know its width', () => {
-      const { rows, written } = screen({ isTTY: true, columns: 0 })
-      rows.show(changed)
-      assert.equal(written.text, 'changed and long\n')
-    })
-
-    it('prints rows elsewhere once, as they are at the end', () => {
-      const { rows, written } = screen({ isTTY: false })
-      for (const row of [one, two, changed]) rows.show(row)
-      assert.equal(written.text, '')
-      rows.settle([two, changed])
-      assert.equal(written.text, 'second\nchanged and long\n')
     })
   })
 })

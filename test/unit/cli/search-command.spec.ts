@@ -44,14 +44,13 @@ describe('the command', () => {
     )
   })
 
-  it('search shows those first that a provider confirmed, and those last that all deny, with their numbers', async () => {
+  it('search shows hits in the order of their rows, and those last that all deny, with their numbers', async () => {
     node.hits = hitsToOrder()
     const lines = (await command('search a')).out.trimEnd().split('\n')
     const expected = [
-      /^ {2}3 .*1 of 2 reachable/,
       /^ {2}2 .*\d unconfirmed +ana/,
-      /^ {2}1 .*0 of 1 reachable +not available/,
-      /^ {2}4 +folder .* 3 hits/
+      /^ {2}3 .*1 of 2 reachable/,
+      /^ {2}1 .*0 of 1 reachable +not available/
     ]
     assert.equal(lines.length, expected.length)
     for (const [i, pattern] of expected.entries()) assert.match(lines[i] ?? '', pattern)
@@ -87,7 +86,7 @@ describe('the command', () => {
     assert.match(out, /^flood +peers by hop: 1: 1, 2: 2, hop unknown: 1$/m)
     assert.match(out, /^flood +hits dropped: 2 \(unasked-hits 2\)$/m)
     assert.match(out, /^flood +copies dropped: 1 \(no-report 1\), and possibly more at later hops$/m)
-    assert.deepEqual(node.asked, [['search', { text: 'a', trace: true }]])
+    assert.deepEqual(node.asked, [['search', { text: 'a', trace: true, folders: true }]])
     const { objects } = await command('search a --json')
     assert.deepEqual(objects().at(-1)?.stages.at(-1), node.asking[0])
   })
@@ -129,7 +128,7 @@ describe('the command', () => {
     node.said = { gaps: [{ reason: 'more', count: 1, peers }], next: 'token' }
     assert.equal(
       await lastLine('search img'),
-      'there may be more matches: run p2pnode search --more, or add --all'
+      'there may be more matches: run p2pnode search --more, or repeat the search with --all'
     )
   })
 
@@ -144,8 +143,8 @@ describe('the command', () => {
     await command('search --more')
     assert.match((await command('search img --from ana --all')).out, /^ {2}1 /)
     assert.deepEqual(node.asked, [
-      ['search', { after: 'last' }],
-      ['search', { text: 'img', all: true, from: 'ana' }]
+      ['search', { after: 'last', folders: true }],
+      ['search', { text: 'img', all: true, from: 'ana', folders: true }]
     ])
     assert.equal((await command('search')).code, 2)
   })

@@ -32,6 +32,10 @@ describe('daemonOptions', () => {
     })
   })
 
+  it('refuses an empty invitation, which would start the node in the open network', () => {
+    assert.throws(() => daemonOptions({ join: '' }, '/data', aWorld()), /--join must be an invitation link/)
+  })
+
   it('takes the environment where there is no flag', () => {
     const env = {
       P2PNODE_BOOTSTRAP: `${ADDRESS}, ${ADDRESS}`,

@@ -21,7 +21,7 @@ function nodeOf(given: object) {
   parts.targets = new Targets(parts, parts.rows)
   return {
     ...apiOf(new NodeSummary(parts, String)),
-    ...apiOf(new Lookups(parts)),
+    ...apiOf(new Lookups({ ...parts, offlineMembers: () => [] })),
     ...apiOf(new Fetching(parts))
   }
 }

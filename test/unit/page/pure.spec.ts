@@ -11,7 +11,7 @@ import {
   sumOf,
   toggled
 } from '../../../src/page/find/choice.ts'
-import { inFinalOrder, NO_FILTER, presence, shown } from '../../../src/page/search/hits.ts'
+import { byFolder, filtered, NO_FILTER, presence } from '../../../src/page/search/hits.ts'
 import { leftOutText } from '../../../src/page/shares/left-out.ts'
 import { graphPaths } from '../../../src/page/transfers/graph-paths.ts'
 import { kindOf, marked, viewOf } from '../../../src/page/ui/kinds.ts'
@@ -53,8 +53,8 @@ describe('a folder to choose from', () => {
 describe('the hits of the page', () => {
   it('end in the order of the command line', () => {
     assert.deepEqual(
-      inFinalOrder(hitsToOrder()).map(({ row }) => row),
-      [3, 2, 1]
+      byFolder(hitsToOrder()).map(({ row }) => row),
+      [2, 3, 1]
     )
   })
 
@@ -67,13 +67,15 @@ describe('the hits of the page', () => {
     assert.deepEqual(presence(aHit(), PEER, new Set()), { people: [], here: 0, isGone: false, isMine: true })
   })
 
-  it('are filtered by kind, size and what is here already', () => {
-    const hits = [aHit(), aHit({ row: 2, mime: 'video/mp4', size: 2e9 })]
-    const rows = (change: object) => shown(hits, { ...NO_FILTER, ...change }, PEER).map(({ row }) => row)
-    assert.deepEqual(rows({}), [1, 2])
-    assert.deepEqual(rows({ kind: 'video' }), [2])
-    assert.deepEqual(rows({ size: 'small' }), [1])
-    assert.deepEqual(rows({ hideMine: true }), [])
+  it('are filtered by the node, as part of the query', () => {
+    const query = (change: object) => filtered('night', { ...NO_FILTER, ...change })
+    assert.deepEqual(query({}), { text: 'night' })
+    assert.deepEqual(query({ kind: 'video', size: 'small' }), { text: 'mime:video size:<=10MB night' })
+    assert.deepEqual(query({ hideMine: true }), { text: 'night', without: 'own' })
+    assert.match(
+      query({ kind: 'other' }).without ?? '',
+      /^image,video,audio,text,application\/json,.*,inode$/
+    )
   })
 })
 

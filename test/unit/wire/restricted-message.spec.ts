@@ -27,13 +27,21 @@ const REFUSED: Array<[name: string, code: WireFault['code'], field: string, mess
       'a short page before the last',
       'malformed',
       'entries',
-      { listed: { entries: [], last: false, listing: 0, tags: [] } }
+      { listed: { entries: [], last: false, listing: 0, tags: [], sounds: [] } }
     ],
     [
       '101 entries',
       'too-many',
       'entries',
-      { listed: { entries: Array(101).fill(entryToWire(entry('a'))), last: true, listing: 0, tags: [] } }
+      {
+        listed: {
+          entries: Array(101).fill(entryToWire(entry('a'))),
+          last: true,
+          listing: 0,
+          tags: [],
+          sounds: []
+        }
+      }
     ]
   ]
 

@@ -63,9 +63,11 @@ export const inReceipt = (fields: Partial<search.Receipt>) =>
 const inLibrary = (message: library.LibraryMessage) =>
   decodeLibraryMessage(library.LibraryMessage.encode(message))
 export const inFind = (fields: Partial<library.Find>) =>
-  inLibrary({ find: { text: utf8('blue'), cursor: zeros(0), limit: 1, ...fields } })
+  inLibrary({ find: { text: utf8('blue'), cursor: zeros(0), limit: 1, suggest: 0, ...fields } })
 export const inFound = (fields: Partial<library.Found>) =>
-  inLibrary({ found: { tags: [], entries: [], cursor: zeros(0), listing: 0, files: 0, ...fields } })
+  inLibrary({
+    found: { tags: [], sounds: [], entries: [], cursor: zeros(0), listing: 0, files: 0, ...fields }
+  })
 export const inProvider = (fields: Partial<search.Provider>) => {
   const provider = { ...(wireHit.providers[0] as search.Provider), ...fields }
   return inSearch({ hits: { id, hits: [{ entry: wireEntry, providers: [provider] }] } })

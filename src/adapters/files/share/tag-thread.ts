@@ -4,7 +4,7 @@
 import { abortable } from '../../../base/abort.ts'
 import { Counters } from '../../../base/counters.ts'
 import type { MusicFile, TagReader } from '../../../node/share/tags/ports.ts'
-import type { Tags } from '../../../wire/tags.ts'
+import type { Music } from '../../../wire/tags.ts'
 import { AnsweringThread } from '../../os/answering-thread.ts'
 import type { DiskGate } from '../../os/disk-gate.ts'
 import { gateOfReal } from '../../os/disks.ts'
@@ -12,7 +12,7 @@ import { workerScript } from '../../os/workers.ts'
 
 export interface TagAnswer {
   /** As in `TagReader`. */
-  tags: Tags | undefined
+  tags: Music | undefined
   problem?: string
 }
 
@@ -25,8 +25,8 @@ export class TagThread implements TagReader {
     this.#onProblem = onProblem
   }
 
-  async read(files: readonly MusicFile[], signal: AbortSignal): Promise<Array<Tags | undefined>> {
-    const read = new Map<MusicFile, Tags | undefined>()
+  async read(files: readonly MusicFile[], signal: AbortSignal): Promise<Array<Music | undefined>> {
+    const read = new Map<MusicFile, Music | undefined>()
     for (const [gate, all] of Map.groupBy(files, ({ file }) => gateOfReal(file.absolute))) {
       const thread = this.#threads.get(gate) ?? new AnsweringThread(workerScript('tag-worker', import.meta))
       this.#threads.set(gate, thread)
@@ -43,7 +43,7 @@ export class TagThread implements TagReader {
     await Promise.all(this.#threads.values().map(thread => thread.stop()))
   }
 
-  #accept({ file }: MusicFile, { tags, problem }: TagAnswer): Tags | undefined {
+  #accept({ file }: MusicFile, { tags, problem }: TagAnswer): Music | undefined {
     this.counts.add(tags === undefined ? 'unreadable' : problem === undefined ? 'parsed' : 'damaged')
     if (problem !== undefined) this.#onProblem(file.absolute, problem)
     return tags

@@ -6,7 +6,7 @@ import { closeSync, fstatSync } from 'node:fs'
 import { type IAudioMetadata, parseBlob } from 'music-metadata'
 import type { MusicFile } from '../../../node/share/tags/ports.ts'
 import { MAX_TAG_BYTES } from '../../../wire/limits.ts'
-import type { Tags } from '../../../wire/tags.ts'
+import { ARTIST_SEPARATOR, type Music, soundOf } from '../../../wire/tags.ts'
 import { answerRequests } from '../../os/answering-thread.ts'
 import { isUnchanged, openToRead, readFully } from './file-facts.ts'
 import type { TagAnswer } from './tag-thread.ts'
@@ -58,15 +58,37 @@ async function parse(fd: number, { file, mime }: MusicFile): Promise<TagAnswer> 
   return { tags: {}, problem }
 }
 
-function tagsOf({ common, native }: IAudioMetadata): Tags {
-  // The parser splits the artist of these versions at slashes, even AC/DC.
-  const parts = (native['ID3v2.3'] ?? native['ID3v2.2'])?.filter(({ id }) => id === 'TPE1' || id === 'TP1')
-  const artist =
-    parts?.map(({ value }) => value).join('/') || common.artists?.join('; ') || common.albumartist
+function tagsOf({ common, native, format }: IAudioMetadata): Music {
+  // The parser splits the names of these versions at slashes, even AC/DC.
+  const frames = native['ID3v2.3'] ?? native['ID3v2.2'] ?? []
+  const namesIn = (ids: string[], parsed: readonly string[] = []): readonly string[] => {
+    const parts = frames.filter(({ id }) => ids.includes(id)).map(({ value }) => value)
+    return parts.length > 0 ? [parts.join('/')] : parsed
+  }
+  // The parser joins the names of an ARTISTS tag if there is no ARTIST, which may also be a band of those people.
+  const { artist: credited = '', artists = [] } = common
+  const names = [
+    ...namesIn(
+      ['TPE1', 'TP1'],
+      artists.some(name => credited.includes(name)) ? artists : [credited, ...artists]
+    ),
+    ...namesIn(['TPE2', 'TP2'], common.albumartists ?? [common.albumartist ?? '']),
+    ...namesIn(['TCOM', 'TCM'], common.composer)
+  ].map(name => oneLine(String(name)))
+  const distinct = Map.groupBy(names.filter(Boolean), name => name.toLowerCase()).values()
+  const artist = Array.from(distinct, ([name]) => name).join(ARTIST_SEPARATOR)
   const texts = Object.entries({ artist, album: common.album, title: common.title })
-  return Object.fromEntries(
-    texts.map(([field, text]) => [field, oneLine(String(text ?? ''))]).filter(([, text]) => text !== '')
-  )
+  return {
+    ...Object.fromEntries(
+      texts.map(([field, text]) => [field, oneLine(String(text ?? ''))]).filter(([, text]) => text !== '')
+    ),
+    ...soundOf({ duration: asUint32(format.duration), bitrate: asUint32(format.bitrate) })
+  }
+}
+
+/** A damaged header may state anything. */
+function asUint32(value = 0): number {
+  return value > 0 && value < 2 ** 31 ? Math.max(1, Math.round(value)) : 0
 }
 
 /** Cut to the limit of the wire, with an ellipsis. */

@@ -16,7 +16,7 @@ import type {
 } from '../../../node/library/ports.ts'
 import type { Entry, EntryKey } from '../../../wire/entry.ts'
 import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
-import type { Tags } from '../../../wire/tags.ts'
+import type { Music } from '../../../wire/tags.ts'
 import { type Hashed, hashedOf, inodeKey } from './hash-memory.ts'
 import { IndexReader } from './index-reader.ts'
 import type { StorageOptions } from './index-storage.ts'
@@ -105,7 +105,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
     await this.#change({ kind: 'entries', section, added, removed }, () => count <= INLINE_ROWS, count)
   }
 
-  async setTags(id: string, tags: ReadonlyArray<[id: number, tags: Tags]>): Promise<void> {
+  async setTags(id: string, tags: ReadonlyArray<[id: number, tags: Music]>): Promise<void> {
     const section = this.known.get(id)
     if (section === undefined || tags.length === 0) return
     await this.#change(

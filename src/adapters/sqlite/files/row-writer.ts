@@ -6,7 +6,7 @@ import { fileDagSize, linkBytes, rootSlotOf } from '../../../content/index.ts'
 import { stampOf } from '../../../node/holdings/stamp.ts'
 import type { NewRow, SectionKey } from '../../../node/library/ports.ts'
 import type { Entry, EntryKey } from '../../../wire/entry.ts'
-import type { Tags } from '../../../wire/tags.ts'
+import type { Music } from '../../../wire/tags.ts'
 import type { DatabaseFile } from '../database-file.ts'
 import { inodeKey, rememberContent, rememberRow } from './hash-memory.ts'
 import { indexWords } from './index-words.ts'
@@ -111,7 +111,7 @@ export class RowWriter {
     this.#finish()
   }
 
-  setTags(all: ReadonlyArray<[id: number, tags: Tags]>): void {
+  setTags(all: ReadonlyArray<[id: number, tags: Music]>): void {
     const rows = all.flatMap(([id, tags]) => {
       const columns = this.#database.rows(`${SELECT_ROWS} where f.id = ?`).get(id) as Columns | undefined
       return columns === undefined ? [] : { row: new StoredRow(this.#section, columns), tags }
@@ -201,7 +201,7 @@ export class RowWriter {
     entry: Entry,
     rank: number,
     facts: Array<string | number | bigint | null>,
-    tags?: Tags
+    tags?: Music
   ): void {
     const id = idsOf(this.#section.number)[0] + ++this.#section.added
     const { cid, size, mime, modified } = entry
@@ -214,7 +214,7 @@ export class RowWriter {
     this.#buckets.add(Math.floor(key / KEYS_PER_BUCKET))
   }
 
-  #addWords(id: number, entry: Entry, tags: Tags | undefined): void {
+  #addWords(id: number, entry: Entry, tags: Music | undefined): void {
     this.#database
       .sql('insert into words (rowid, terms) values (?, ?)')
       .run(BigInt(id), indexWords(entry, tags))

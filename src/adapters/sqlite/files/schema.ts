@@ -1,9 +1,12 @@
 /**
  * The tables of `files.db`, and how values are encoded in them. docs/decisions/040 gives the reasons.
  */
+
 import { hash } from 'node:crypto'
+import type { DatabaseSync } from 'node:sqlite'
 import { cidSortKey, cidToBytes } from '../../../wire/ids.ts'
 import { DatabaseFile, type DatabaseOptions } from '../database-file.ts'
+import { rowWords } from '../row-words.ts'
 
 /** The upper bits of a file's id are the number of its section, so a section is a range of ids. */
 export const IDS_PER_SECTION = 2 ** 32
@@ -99,10 +102,34 @@ export function indexDatabase(
 ): DatabaseFile {
   return new DatabaseFile(path, {
     ...options,
-    migrations: [SCHEMA],
+    migrations: [SCHEMA, reindexWords],
     synchronous: 'normal',
     onOpen: connection => connection.exec(SETTINGS)
   })
+}
+
+/** A migration: derives the words of all rows again, and has their tags read again. No file is hashed. */
+function reindexWords(connection: DatabaseSync): void {
+  connection.exec(`insert into words (words) values ('delete-all');
+    update file set tags = '${UNREAD}' where tags is not null;
+    update hashed set tags = null where tags is not null`)
+  const names = new Map(
+    connection
+      .prepare('select number, name from section')
+      .all()
+      .map(({ number, name }) => [number, name])
+  )
+  const insert = connection.prepare('insert into words (rowid, terms) values (?, ?)')
+  const rows = connection.prepare(
+    "select f.id, coalesce(d.path, ''), f.name, f.mime from file f left join folder d on d.id = f.folder where f.withheld is null order by f.id",
+    { returnArrays: true }
+  )
+  for (const [id, folder, name, mime] of rows.iterate() as unknown as Iterable<
+    [number, string, string, string]
+  >) {
+    const path = joinPath(names.get(sectionOf(id)) as string, joinPath(folder, nameFrom(name)))
+    insert.run(BigInt(id), rowWords({ path, mime }))
+  }
 }
 
 /** The first and the last id that a section can have. */

@@ -6,7 +6,7 @@ import type { FileFacts } from '../../../node/holdings/ports.ts'
 import { stampOf } from '../../../node/holdings/stamp.ts'
 import type { FileRow, SectionKey, Withheld } from '../../../node/library/ports.ts'
 import type { Entry } from '../../../wire/entry.ts'
-import type { Tags } from '../../../wire/tags.ts'
+import type { Music } from '../../../wire/tags.ts'
 import { joinPath, nameFrom } from './schema.ts'
 
 /** Append `where …`; the file is `f`. With a join instead of the subquery, SQLite prepares it again for each new parameter. */
@@ -68,7 +68,7 @@ export class StoredRow implements FileRow {
     return this.columns[11]
   }
 
-  get tags(): Tags | undefined {
+  get tags(): Music | undefined {
     return tagsFrom(this.columns[12])
   }
 
@@ -115,6 +115,6 @@ export function absoluteOf(root: string, path: string): string {
   return (root.endsWith(sep) ? root : root + sep) + (sep === '/' ? path : path.replaceAll('/', sep))
 }
 
-export function tagsFrom(stored: string | null): Tags | undefined {
+export function tagsFrom(stored: string | null): Music | undefined {
   return stored ? JSON.parse(stored) : undefined
 }

@@ -1,7 +1,7 @@
 /**
  * What the tags of shares need from the disk.
  */
-import type { Tags } from '../../../wire/tags.ts'
+import type { Music } from '../../../wire/tags.ts'
 import type { FileFacts } from '../share-ports.ts'
 
 export interface TagPorts {
@@ -16,5 +16,5 @@ export interface MusicFile {
 
 export interface TagReader {
   /** For each file its tags, which are empty if they are absent, damaged or huge. Undefined: it has changed, or cannot be read now. */
-  read(files: readonly MusicFile[], signal: AbortSignal): Promise<Array<Tags | undefined>>
+  read(files: readonly MusicFile[], signal: AbortSignal): Promise<Array<Music | undefined>>
 }

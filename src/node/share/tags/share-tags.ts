@@ -5,7 +5,7 @@
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { Clock } from '../../../base/ports.ts'
 import type { ListingState } from '../../../wire/listing.ts'
-import type { Tags } from '../../../wire/tags.ts'
+import type { Music } from '../../../wire/tags.ts'
 import type { Share } from '../../api/api.ts'
 import type { FileIndex, FileRow } from '../../library/ports.ts'
 import { DelayedTask } from '../../timing/delayed-task.ts'
@@ -117,7 +117,7 @@ export class ShareTags {
     const files = rows.map(({ file, entry }) => ({ file: file as FileFacts, mime: entry.mime }))
     const read = await this.#ports.tags.reader.read(files, signal)
     this.#hasFailed ||= read.includes(undefined)
-    const tags = rows.flatMap(({ id }, i): Array<[number, Tags]> => (read[i] ? [[id, read[i]]] : []))
+    const tags = rows.flatMap(({ id }, i): Array<[number, Music]> => (read[i] ? [[id, read[i]]] : []))
     await this.#ports.index.setTags(saved.id, tags)
   }
 }

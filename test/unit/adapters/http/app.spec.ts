@@ -216,10 +216,10 @@ describe('the HTTP API', () => {
     assert.equal(done.type, 'done')
   })
 
-  it('collects those first that a provider confirmed, and those last that all their providers deny', async () => {
+  it('collects hits in the order of their rows, and those last that all their providers deny', async () => {
     node.hits = hitsToOrder()
     const { hits } = (await ask('GET', '/api/v1/search?text=a')).json()
-    assert.deepEqual(hits, [node.hits[2], node.hits[1], node.hits[0]])
+    assert.deepEqual(hits, [node.hits[1], node.hits[2], node.hits[0]])
   })
 
   it('starts a download that goes on by itself', async () => {

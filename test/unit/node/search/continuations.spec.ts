@@ -6,7 +6,7 @@ import { SearchProgress } from '../../../../src/search/index.ts'
 /** About 12 MB for each 100,000 rows. */
 function searchOf(rows: number): { progress: SearchProgress } {
   const progress = new SearchProgress()
-  for (let row = 0; row < rows; row++) progress.shown.add(`${row}`)
+  for (let row = 0; row < rows; row++) progress.shown.set(`${row}`, undefined)
   return { progress }
 }
 

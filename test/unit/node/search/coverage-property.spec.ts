@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict'
 import { sample, seededRandom } from '../../../../src/base/random.ts'
-import type { SearchQuery } from '../../../../src/node/api/api.ts'
+import type { Hit, SearchQuery } from '../../../../src/node/api/api.ts'
 import type { Entry } from '../../../../src/wire/entry.ts'
 import { MAX_HEAD_HOPS, MAX_QUERY_REACH } from '../../../../src/wire/limits.ts'
 import { entries } from '../../catalog/fixtures.ts'
@@ -23,6 +23,8 @@ class Trial implements AsyncDisposable {
   readonly net: VirtualSearches
   readonly request: SearchQuery & { limit: number }
   readonly canDial: boolean
+  /** As they were last reported. */
+  readonly rows = new Map<string, Hit>()
   readonly #random
   readonly #edges: Edge[]
   readonly #cached = new Set<number>()
@@ -112,6 +114,7 @@ class Trial implements AsyncDisposable {
     for (let pages = 1; pages <= MAX_PAGES; pages++) {
       const page = await this.net.search(request)
       hits.push(...page.hits)
+      for (const event of page.events) if (event.type !== 'done') this.rows.set(event.cid, event)
       assert.equal(page.done.hits, page.hits.length)
       if (!request.all) assert.ok(page.hits.length <= this.request.limit)
       this.#check({ ...page, hits })
@@ -131,6 +134,14 @@ class Trial implements AsyncDisposable {
     assert.equal(shown.size, hits.length, 'a match appears twice')
     assert.ok(shown.isSubsetOf(this.matches()))
     assert.ok(hits.every(({ row }, i) => row === i + 1))
+    for (const { cid, providers: named } of next === undefined ? this.rows.values() : [])
+      for (const { peerId, path = this.rows.get(cid)?.path } of named) {
+        const shared = net.nodes.find(({ id }) => id === peerId)?.entries
+        assert.ok(
+          shared?.some(each => each.cid === cid && each.path === path),
+          `${path} is not at its provider`
+        )
+      }
     assert.equal(truncated, gaps.length > 0)
     if (gaps.some(({ reason }) => reason === 'more')) assert.notEqual(next, undefined)
 
@@ -146,7 +157,10 @@ class Trial implements AsyncDisposable {
   }
 
   #library(number: number, matches: number): Entry[] {
-    const common = sample(COMMON, Math.floor(matches * this.#pick([0, 0.5, 1])), this.#random)
+    const common = sample(COMMON, Math.floor(matches * this.#pick([0, 0.5, 1])), this.#random).map(entry => ({
+      ...entry,
+      path: `of${number}/${entry.path}`
+    }))
     const own = entries(matches - common.length, `${this.#pick(['a', 'b'.repeat(250)])}/song ${number}`)
     const copies = own.slice(0, this.#pick([0, 3])).map(entry => ({ ...entry, path: `copy/${entry.name}` }))
     return [...copies, ...own, ...common, ...OTHERS.slice(0, this.#pick([0, 20]))]
@@ -171,13 +185,19 @@ async function forEachTrial(firstSeed: number, check: (trial: Trial) => Promise<
 }
 
 describe('searches in random networks @slow', () => {
-  it('return each match within reach exactly once, and name only providers out of reach', () =>
+  it('return each match within reach exactly once with all its providers, and name only providers out of reach', () =>
     forEachTrial(FIRST_SEED, async trial => {
       const { hits, done } = await trial.search()
       const missed = trial.providers.length - trial.reachable.length
       const gaps = done.gaps.map(({ reason, count }) => [reason, count])
       assert.deepEqual(gaps, missed === 0 ? [] : [['horizon', missed]])
       assert.equal(hits.length, trial.matches(trial.reachable).size)
+      for (const number of trial.reachable)
+        for (const cid of trial.matches([number]))
+          assert.ok(
+            trial.rows.get(cid)?.providers.some(({ peerId }) => peerId === trial.net.node(number).id),
+            `a row lacks provider ${number}`
+          )
     }))
 
   it('reach every working provider although others are dead, frozen or busy', () =>

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { matchingFolderOf, parseQuery } from '../../../../src/catalog/index.ts'
 import type { Hit } from '../../../../src/node/api/api.ts'
+import { folderResults, namedFolders } from '../../../../src/node/search/folder-results.ts'
 import { hitFolderRows } from '../../../../src/node/search/folder-rows.ts'
 import { headingKeys } from '../../../../src/page/search/hits.ts'
 
@@ -14,28 +15,30 @@ function foldersShown(text: string, paths: string[]): { terminal: string[]; page
       size: 1,
       mime: '',
       matchingFolder: matchingFolderOf(parseQuery(text, 0), path),
-      providers: [{ peerId: 'ana', nickname: '', how: 'known', confirmed: true }],
+      providers: [{ peerId: 'ana', nickname: '', how: 'known', confirmed: true, path }],
       stage: 'catalogue',
       elapsedMs: 0
     })
   )
+  const places = namedFolders(hits, parseQuery(text, 0)).map(folder => ({ ...folder, isReachable: true }))
+  const shown = folderResults(places).map(({ path }) => path)
   return {
-    terminal: hitFolderRows(hits).flatMap(({ row, path, isShown }) => (isShown ? `${row} ${path}` : [])),
+    terminal: hitFolderRows(hits).flatMap(({ row, path }) => (shown.includes(path) ? `${row} ${path}` : [])),
     page: [...new Set(headingKeys(hits))].filter(Boolean)
   }
 }
 
 describe('Folders in search results', () => {
-  it('omits folders with a single hit', () => {
+  it('omits folders with a single hit, and ancestors that do not match', () => {
     const paths = Array.from({ length: 20 }, (_, i) => `Music/Band ${i}/Album/rain.mp3`)
-    assert.deepEqual(foldersShown('rain', paths), { terminal: ['21 Music'], page: [] })
+    assert.deepEqual(foldersShown('rain', paths), { terminal: [], page: [] })
   })
 
   it('shows folders that group several hits or match the query', () => {
     const paths = ['M/A/rain 1.mp3', 'M/A/rain 2.mp3', 'M/B/Rain/1.mp3', 'M/Rain/C/1.mp3']
     assert.deepEqual(foldersShown('rain', paths), {
-      terminal: ['5 M', '6 M/A', '8 M/B/Rain', '9 M/Rain'],
-      page: ['ana/M / A', 'ana/M / B / Rain']
+      terminal: ['6 M/A', '8 M/B/Rain', '9 M/Rain'],
+      page: ['ana/M/A', 'ana/M/B/Rain']
     })
   })
 })

@@ -61,10 +61,10 @@ describe('Searches: coverage', () => {
     })
   }
 
-  it('reports more when the cache exactly fills the page', async () => {
+  it('reports more when the page is one place short', async () => {
     await using net = netOf([50, 1])
     const first = await net.search(SONG)
-    assert.deepEqual([outcomeOf(first), first.done.truncated], [[50, 'more n1'], true])
+    assert.deepEqual([outcomeOf(first), first.done.truncated], [[50, 'more n0'], true])
     assert.deepEqual(outcomeOf(await net.search({ after: first.done.next })), [1])
   })
 

@@ -46,14 +46,18 @@ describe('Searches', () => {
     row.node(1).share(filesOf(7))
     const [hit] = (await row.search({ text: 'file 7' })).hits
     assert.equal(hit?.stage, 'neighbours')
-    assert.deepEqual(hit?.providers, [{ peerId: peerId(1), nickname: 'n1', how: 'known', confirmed: true }])
+    assert.deepEqual(hit?.providers, [
+      { peerId: peerId(1), nickname: 'n1', how: 'known', confirmed: true, path: hit?.path }
+    ])
   })
 
   it('finds what a neighbour knows of others, unconfirmed', async () => {
     const row = rowOf(2)
     row.node(1).store.putPage(peerId(5), 'page', [hitOf(7).entry])
     const [hit] = (await row.search({ text: 'file 7' })).hits
-    assert.deepEqual(hit?.providers, [{ peerId: peerId(5), nickname: '', how: 'known', confirmed: false }])
+    assert.deepEqual(hit?.providers, [
+      { peerId: peerId(5), nickname: '', how: 'known', confirmed: false, path: hit?.path }
+    ])
   })
 
   it('believes a neighbour that tells the truth', async () => {

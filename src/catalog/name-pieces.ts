@@ -1,0 +1,88 @@
+/**
+ * Names as people type them: `Lab03`, `lab 3` and `LAB_3` have the same pieces. Only the positive words of a query use them, so
+ * phrases, exclusions and the keys of the word index are unaffected.
+ */
+import { ONLY_ASCII } from './wire-words.ts'
+import { plainText, queryWordsOf } from './words.ts'
+
+/** A word with more is a hash or the like. */
+const MAX_PIECES = 8
+const PIECE = /\d+|\D+/g
+const LEADING_ZEROS = /^0+(?=\d)/
+const DIGIT = /\d/
+const EXTENSION = /(?<=[^/])\.((?=\d*[a-z])[a-z\d]{1,16})$/i
+/** `&`, `+`, and the `n` of `Guns N' Roses`. */
+const AND = /&| \+ |[ _]'?n'?[ _]|'n'/gi
+const MAY_HAVE_PIECES = /[\d&+']|[ _]n[ _]|[^ -~]/i
+const CASE_BORDER = /(?<=\p{Ll})(?=\p{Lu})|(?<=\p{Lu})(?=\p{Lu}\p{Ll})/gu
+const APOSTROPHE = /(?<=\p{L})'(?=\p{L})/gu
+const ASCII_APOSTROPHE = /(?<=[a-z])'(?=[a-z])/gi
+const ASCII_PIECE = /\d+|[A-Z]?[a-z]+|[A-Z]+(?![a-z])/g
+
+/** Its runs of letters, and its numbers without leading zeros. */
+export function piecesOf(word: string): string[] {
+  const pieces = DIGIT.test(word) ? (word.match(PIECE) as string[]) : undefined
+  return pieces === undefined || pieces.length > MAX_PIECES
+    ? [word]
+    : pieces.map(piece => piece.replace(LEADING_ZEROS, ''))
+}
+
+/** The extension is empty if there is none. */
+export function splitExtension(name: string): [stem: string, extension: string] {
+  const found = EXTENSION.exec(name)
+  return found === null ? [name, ''] : [name.slice(0, found.index), found[1] as string]
+}
+
+/**
+ * The pieces of a path or tag, in order. Empty if they are just its words.
+ *
+ * @param extension - a word that is never split: `3` must not match every MP3
+ */
+export function looseWordsOf(text: string, extension = ''): string[] {
+  if (!MAY_HAVE_PIECES.test(text)) return []
+  const whole = extension.toLowerCase()
+  const cut = (spaced: string): string[] =>
+    queryWordsOf(spaced).flatMap(word => (word === whole ? word : piecesOf(word)))
+  const plain = plainText(text).replace(AND, ' and ')
+  const parted = DIGIT.test(plain) ? plain.replace(CASE_BORDER, ' ') : plain
+  return parted === plain ? cut(plain) : [...cut(plain), '', ...cut(parted)]
+}
+
+export function loosePathWords(path: string): string[] {
+  return looseWordsOf(...splitExtension(path))
+}
+
+/** What a name and a query are compared by. `and` is left out, because either may have it or a sign for it. */
+export function comparedPieces(name: string): string[] {
+  const plain = plainText(name).replace(AND, ' ')
+  // Most names are ASCII, and one expression cuts those several times as fast.
+  const pieces = ONLY_ASCII.test(plain)
+    ? (plain.replace(ASCII_APOSTROPHE, '').match(ASCII_PIECE) ?? [])
+    : queryWordsOf(plain.replace(APOSTROPHE, '').replace(CASE_BORDER, ' ')).flatMap(
+        word => word.match(PIECE) ?? []
+      )
+  return pieces
+    .map(piece => (isNumber(piece) ? piece.replace(LEADING_ZEROS, '') : piece.toLowerCase()))
+    .filter(piece => piece !== 'and')
+}
+
+/** Equal for names that differ only in case, spaces, punctuation and leading zeros. */
+export function keyOf(pieces: readonly string[]): string {
+  return pieces.reduce(joinPiece, '')
+}
+
+/** Two numbers stay apart. */
+export function joinPiece(key: string, piece: string): string {
+  return isNumber(piece) && isNumber(key.slice(-1)) ? `${key}.${piece}` : key + piece
+}
+
+/** `love song` for `03 Love Song` and `1-03 Love Song`. Undefined if it has no such number. */
+export function withoutTrackNumber(pieces: readonly string[]): string[] | undefined {
+  const start = pieces.findIndex((piece, i) => i === 2 || piece.length > 3 || !isNumber(piece))
+  return start > 0 ? pieces.slice(start) : undefined
+}
+
+function isNumber(piece: string): boolean {
+  const code = piece.charCodeAt(0)
+  return code >= 48 && code <= 57
+}

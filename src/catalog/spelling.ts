@@ -1,0 +1,49 @@
+/**
+ * Words that differ by a typing mistake: a wrong, missing or extra letter, or two letters swapped.
+ */
+
+/** After the folding of words.ts. */
+const ALPHABETS = [
+  'abcdefghijklmnopqrstuvwxyz',
+  'абвгдежзиклмнопрстуфхцчшщъыьэюяіє',
+  'αβγδεζηθικλμνξοπρστυφχψω',
+  'אבגדהוזחטיכךלמםנןסעפףצץקרשת',
+  'ابتثجحخدذرزسشصضطظعغفقكلمنهويءپچژگ'
+].map(letters => [...letters])
+/** Each letter adds about fifty variants. */
+const MAX_VARIED_LETTERS = 24
+
+/** Another number is not a mistake, and a very short word resembles too many others. */
+export function isCorrectable(word: string): boolean {
+  return word.replace(/\d/g, '').length >= 3
+}
+
+/** The words that are one mistake away. */
+export function variantsOf(word: string): string[] {
+  const letters = [...word]
+  if (!isCorrectable(word) || letters.length > MAX_VARIED_LETTERS) return []
+  const alphabet = ALPHABETS.find(each => letters.some(letter => each.includes(letter))) ?? []
+  const variants = new Set<string>()
+  for (let at = 0; at <= letters.length; at++) {
+    const edit = (removed: number, ...added: string[]): void =>
+      void variants.add(letters.toSpliced(at, removed, ...added).join(''))
+    edit(1)
+    edit(2, ...letters.slice(at, at + 2).reverse())
+    for (const letter of alphabet) for (const removed of [0, 1]) edit(removed, letter)
+  }
+  variants.delete(word)
+  return [...variants]
+}
+
+/** The optimal string alignment distance, or some number above `most`. */
+export function editDistance(a: string, b: string, most: number): number {
+  if (Math.abs(a.length - b.length) > most) return most + 1
+  let at = 0
+  while (at < a.length && a[at] === b[at]) at++
+  if (at === a.length || at === b.length) return Math.abs(a.length - b.length)
+  if (most === 0) return 1
+  const after = (inA: number, inB: number): number =>
+    editDistance(a.slice(at + inA), b.slice(at + inB), most - 1)
+  const isSwapped = a[at] === b[at + 1] && a[at + 1] === b[at]
+  return 1 + Math.min(after(1, 1), after(1, 0), after(0, 1), isSwapped ? after(2, 2) : Infinity)
+}

@@ -1,0 +1,40 @@
+/**
+ * One line of status on a terminal, which appears only if the wait is noticeable and is erased afterwards.
+ */
+import type { Screen } from '../world.ts'
+import { shorten } from './safe-text.ts'
+
+const UPDATE_MS = 500
+/** ECMA-48: to the first column, and erase the line. */
+const ERASE = '\r\x1b[K'
+
+export class WaitingLine implements Disposable {
+  readonly #screen: Screen
+  #timer: NodeJS.Timeout | undefined
+  #isShown = false
+
+  constructor(screen: Screen) {
+    this.#screen = screen
+  }
+
+  /** @param text - asked for each update */
+  show(text: () => string): void {
+    const { isTTY, keepsLines, columns } = this.#screen
+    if (isTTY !== true || keepsLines === true) return
+    this.#timer ??= setInterval(() => {
+      this.#isShown = true
+      this.#screen.write(ERASE + shorten(text(), (columns || Infinity) - 1))
+    }, UPDATE_MS).unref()
+  }
+
+  clear(): void {
+    clearInterval(this.#timer)
+    if (this.#isShown) this.#screen.write(ERASE)
+    this.#timer = undefined
+    this.#isShown = false
+  }
+
+  [Symbol.dispose](): void {
+    this.clear()
+  }
+}

@@ -1,0 +1,161 @@
+/**
+ * Finds out what the folders of a search really hold: from the cache where that is enough, and otherwise from their providers.
+ */
+import { setImmediate as yieldToOthers } from 'node:timers/promises'
+import type { Clock, PeerKey } from '../../base/ports.ts'
+import { type CachedFolder, type EntryStore, EVERYTHING } from '../../catalog/index.ts'
+import type { Census } from '../../search/index.ts'
+import { type Item, isFolder, uniquePath } from '../../wire/list-message.ts'
+import type { AskOptions } from '../api/api.ts'
+import { FOLDER_MIME } from '../library/folder-pages.ts'
+import { type NamedFolder, type Place, undecidedPlaces } from '../search/folder-results.ts'
+import { forEachLimit } from '../timing/for-each-limit.ts'
+import { timeLimit } from '../timing/time-limit.ts'
+import type { PeerFolders } from './peer-folders.ts'
+
+/** For all requests, ms, plus one for each folder. Folders that are not known by then have no totals. */
+const WAIT_MS = 2_000
+const OPEN_REQUESTS = 16
+/** Larger folders are copies only if their totals are equal, or most of their files are hits. */
+const MAX_COMPARED_FILES = 500
+const MAX_SHARES = 1_000
+/** Cached folders that are read before other work gets a turn. */
+const READ_AT_ONCE = 50
+
+export interface FolderPlacesPorts {
+  cache: Pick<EntryStore, 'search'> & { folder(provider: PeerKey, path: string): CachedFolder | undefined }
+  census(): Pick<Census, 'providers'>
+  restrictedProviders(): PeerKey[]
+  isConnected(peer: PeerKey): boolean
+  peerFolders: Pick<PeerFolders, 'pages' | 'items'>
+  clock: Clock
+  onError(error: unknown): void
+}
+
+export interface PlacesOptions extends AskOptions {
+  /** The peers that the search could not reach, although they may be connected. */
+  absent: ReadonlySet<PeerKey>
+}
+
+export class FolderPlaces {
+  readonly #ports: FolderPlacesPorts
+
+  constructor(ports: FolderPlacesPorts) {
+    this.#ports = ports
+  }
+
+  /** Leaves out the folders that no longer exist. */
+  async of(folders: readonly NamedFolder[], { signal, publicOnly, absent }: PlacesOptions): Promise<Place[]> {
+    const { census, restrictedProviders, clock, onError } = this.#ports
+    using limit = timeLimit(clock, WAIT_MS + folders.length, signal)
+    const options = { signal: limit.signal, publicOnly }
+    const cached = new Set(
+      census().providers.flatMap(({ peer, cacheStamp, listing }) =>
+        cacheStamp !== undefined && listing === 'whole' ? peer : []
+      )
+    )
+    const restricted = new Set(publicOnly ? [] : restrictedProviders())
+    const byPeer = Map.groupBy(folders, ({ provider }) => provider.peerId)
+    const places = new Map<PeerKey, Place[]>()
+    const fromCache = new Map<Place, CachedFolder>()
+    await forEachLimit([...byPeer], OPEN_REQUESTS, async ([peer, named]) => {
+      const namesakes = cached.has(peer) ? this.#namesakesOf(peer) : undefined
+      const isInCache = ({ path, hits }: NamedFolder): boolean =>
+        namesakes?.has(path.split('/', 1)[0] as string) === false && !hits.some(({ hit }) => hit.restricted)
+      const isOnline = this.#ports.isConnected(peer) && !absent.has(peer)
+      // A restricted share may have the name of a cached one.
+      const asked = restricted.has(peer) && isOnline ? named : named.filter(each => !isInCache(each))
+      const items = await this.#itemsOf(peer, absent.has(peer) ? [] : asked, options)
+      const isSilent = asked.length > 0 && items.size === 0
+      const found: Place[] = []
+      for (const [i, folder] of named.entries()) {
+        const place = {
+          ...folder,
+          isReachable: !absent.has(peer) && (folder.provider.confirmed || (isOnline && !isSilent))
+        }
+        const totals =
+          items.has(folder.path) || !isInCache(folder)
+            ? undefined
+            : this.#ports.cache.folder(peer, folder.path)
+        if (items.has(folder.path)) found.push(...listedPlaces(folder, items))
+        else if (totals === undefined) found.push(place)
+        else {
+          fromCache.set(Object.assign(place, { files: totals.files, size: totals.size }), totals)
+          found.push(place)
+        }
+        if (i % READ_AT_ONCE === READ_AT_ONCE - 1) await yieldToOthers()
+      }
+      places.set(peer, found)
+    })
+    const all = [...byPeer.keys()].flatMap(peer => places.get(peer) ?? [])
+    const undecided = undecidedPlaces(all).filter(
+      ({ files = 0, hits }) => files <= MAX_COMPARED_FILES && hits.length < files
+    )
+    await forEachLimit(undecided, OPEN_REQUESTS, async place => {
+      const cids =
+        fromCache.get(place)?.cids(MAX_COMPARED_FILES) ?? (await this.#cidsOf(place, options).catch(onError))
+      place.cids = cids ? new Set(cids) : undefined
+    })
+    signal.throwIfAborted()
+    return all
+  }
+
+  /** The names that several cached shares of a provider have. Undefined if it has too many to tell. */
+  #namesakesOf(provider: PeerKey): Set<string> | undefined {
+    const { offers, cursor } = this.#ports.cache.search(
+      { ...EVERYTHING, mimes: [FOLDER_MIME] },
+      { provider, limit: MAX_SHARES }
+    )
+    const byName = Map.groupBy(offers, ({ entry }) => entry.path)
+    return cursor === undefined ? new Set(byName.keys().filter(name => byName.get(name)?.[1])) : undefined
+  }
+
+  /** By path. Where several shares have a folder, also the items of its hits, which tell whose they are. Never rejects. */
+  async #itemsOf(
+    peer: PeerKey,
+    folders: readonly NamedFolder[],
+    options: AskOptions
+  ): Promise<Map<string, Item[]>> {
+    const { peerFolders, onError } = this.#ports
+    const items = new Map<string, Item[]>()
+    const read = async (paths: string[]): Promise<void> => {
+      const missing = [...new Set(paths)].filter(path => !items.has(path))
+      for await (const [path, found] of peerFolders.items(peer, missing, options)) items.set(path, found)
+    }
+    try {
+      await read(folders.map(({ path }) => path))
+      await read(folders.flatMap(({ path, hits }) => (items.get(path)?.[1] ? hits.map(hit => hit.path) : [])))
+    } catch (error) {
+      onError(error)
+    }
+    return items
+  }
+
+  async #cidsOf({ provider, path }: Place, options: AskOptions): Promise<string[]> {
+    const cids: string[] = []
+    for await (const { items } of this.#ports.peerFolders.pages(provider.peerId, path, 'all', options))
+      if (cids.push(...items.flatMap(item => (isFolder(item) ? [] : (item.cid ?? [])))) > MAX_COMPARED_FILES)
+        break
+    return cids
+  }
+}
+
+/** One for each share that has the folder and some of its hits. */
+function listedPlaces(folder: NamedFolder, items: ReadonlyMap<string, Item[]>): Place[] {
+  const shares = items.get(folder.path)?.filter(isFolder) ?? []
+  return shares.flatMap(item => {
+    const isIts = ({ hit, path }: NamedFolder['hits'][number]): boolean =>
+      items
+        .get(path)
+        ?.some(
+          ({ share, cid, entries }) =>
+            share === item.share && [cid, ...entries.map(each => each.cid)].includes(hit.cid)
+        ) === true
+    const hits = shares.length === 1 ? folder.hits : folder.hits.filter(isIts)
+    const { files, size, restricted, hasNamesake } = item
+    // A peer does not list the files of its copy of a group folder.
+    const totals = files > 0 && { files, size }
+    const path = hasNamesake ? uniquePath(item) : folder.path
+    return hits.length === 0 ? [] : { ...folder, path, hits, ...totals, restricted, isReachable: true }
+  })
+}

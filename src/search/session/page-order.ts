@@ -1,0 +1,46 @@
+/**
+ * The order in which hits fill a page. Pure.
+ */
+
+import type { PeerKey } from '../../base/ports.ts'
+import { withEqualFolderFirst } from '../../catalog/index.ts'
+import { type Hit, isOwn } from './results.ts'
+
+/**
+ * The best class of scores first. Within a class, what can be downloaded now precedes own and offline files, and the senders take
+ * turns.
+ *
+ * @param results - each is a file, or the files of one folder with the best first
+ */
+export function inPageOrder<Result extends readonly Hit[]>(
+  results: readonly Result[],
+  isOnline: (peer: PeerKey) => boolean
+): Result[] {
+  const turns = new Map<string, number>()
+  const ranked = results
+    .map(result => {
+      const hit = result[0] as Hit
+      const score = hit.score ?? 0
+      const isReady =
+        !isOwn(hit) && hit.providers.some(({ peerId, confirmed }) => confirmed || isOnline(peerId))
+      return {
+        result,
+        from: hit.from,
+        score,
+        isReady,
+        tier: 2 * Math.floor(score) + Number(isReady),
+        turn: 0
+      }
+    })
+    .sort((a, b) => b.score - a.score)
+    .map(each => {
+      const key = `${each.tier} ${each.from}`
+      each.turn = turns.get(key) ?? 0
+      turns.set(key, each.turn + 1)
+      return each
+    })
+    .sort((a, b) => b.tier - a.tier || a.turn - b.turn)
+  return withEqualFolderFirst(ranked, ({ isReady }) => isReady || !ranked[0]?.isReady).map(
+    ({ result }) => result
+  )
+}

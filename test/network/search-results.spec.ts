@@ -1,0 +1,297 @@
+import assert from 'node:assert/strict'
+import { readdir } from 'node:fs/promises'
+import type { NodeOptions } from '../../src/daemon.ts'
+import type { Audience, FolderResult, SearchQuery } from '../../src/node/api/api.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import { collectSearch } from '../../src/testnet/test-node.ts'
+import { taggedMp3 } from '../support/tagged-mp3.ts'
+import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
+
+/** The searcher's cache, and whether it is in the audience, decide how a provider is searched. */
+const WAYS: Record<string, { searcher?: Partial<NodeOptions>; isRestricted?: true; tags?: true }> = {
+  cached: {},
+  uncached: { searcher: { cachedEntries: 0 } },
+  tagged: { tags: true },
+  restricted: { isRestricted: true }
+}
+
+const numbered = (count: number, name: (i: number) => string) =>
+  Array.from({ length: count }, (_, i) => name(i + 1))
+const tracks = (count: number, folder: string) => numbered(count, i => `${folder}/${i} tune.txt`)
+
+/** Files with the same name have the same content, unless `contentOf` says otherwise. */
+async function share(
+  net: BackupNodes,
+  node: BackupNode,
+  root: string,
+  paths: string[],
+  {
+    contentOf = path => path.replace(/.*\//, ''),
+    ...options
+  }: { to?: Audience; tags?: boolean; contentOf?: (path: string) => string | Buffer } = {}
+) {
+  for (const path of paths) await net.write(`${root}/${path}`, contentOf(path))
+  await node.share(net.path(root), options)
+  await eventually(async () => (await node.shares()).every(({ state }) => state === 'ready'), WITHIN)
+}
+
+/** Waits until a complete search has so many places in all. */
+function knows(node: BackupNode, text: string, places: number) {
+  return eventually(async () => {
+    const { hits, done } = await node.search({ text, all: true })
+    assert.deepEqual([hits.flatMap(({ providers }) => providers).length, done.gaps], [places, []])
+    // A wide search also finds providers that have not announced themselves yet.
+    const known = (await node.search({ text: 'size:>1GB', strategy: 'index' })).done
+    assert.equal(known.coverage.files, done.coverage.files)
+  }, WITHIN)
+}
+
+async function foldersOf(node: BackupNode, text: string, more: SearchQuery = {}): Promise<FolderResult[]> {
+  return (await node.search({ text, group: true, ...more })).done.folders ?? []
+}
+
+const described = ({ path, files, holders }: FolderResult) =>
+  `${path} ${files} ${holders.map(({ nickname }) => nickname)}`
+
+async function fetched(net: BackupNodes, node: BackupNode, { row }: FolderResult): Promise<string[]> {
+  const { code, err } = await node.cli('get', String(row), '-o', `${net.path(`got${row}`)}/`)
+  assert.equal(code, 0, err)
+  const files = await readdir(net.path(`got${row}`), { recursive: true, withFileTypes: true })
+  return files.flatMap(file => (file.isFile() ? file.name : [])).sort()
+}
+
+describe('Search results', function () {
+  this.timeout(90_000)
+
+  for (const [way, { searcher, isRestricted, tags }] of Object.entries(WAYS))
+    describe(`of a ${way} provider`, () => {
+      let net: BackupNodes
+      let ana: BackupNode
+      let ben: BackupNode
+
+      before(async () => {
+        net = await BackupNodes.create()
+        ana = await net.start('ana')
+        ben = await net.start('ben', searcher)
+        const options = {
+          ...(isRestricted && { to: [ben.peerId] }),
+          ...(tags && { tags }),
+          contentOf: String
+        }
+        const best = [
+          'Cure/Love Song.txt',
+          'Cure/My Love Song Live.txt',
+          ...tracks(3, 'Davis/The Love Song Mix'),
+          'Course/Lab03.txt'
+        ]
+        await share(net, ana, 'Music', best, options)
+        await share(
+          net,
+          ana,
+          'Later',
+          numbered(1_100, i => `song mix about love ${i}.txt`),
+          options
+        )
+        await share(
+          net,
+          ben,
+          'Mine',
+          numbered(60, i => `song for my love ${i}.txt`)
+        )
+        await knows(ben, 'love', 1_165)
+      })
+
+      after(() => net[Symbol.asyncDispose]())
+
+      it('begin with the best names, although newer matches fill many pages', async () => {
+        for (const node of [ben, ana]) {
+          const { hits } = await node.search('love song')
+          assert.deepEqual(
+            hits.slice(0, 2).map(({ name }) => name),
+            ['Love Song.txt', 'My Love Song Live.txt']
+          )
+          const album = (await node.search('love song mix')).hits.slice(0, 3)
+          assert.deepEqual(
+            album.map(({ path }) => path),
+            tracks(3, 'Music/Davis/The Love Song Mix')
+          )
+        }
+      })
+
+      it('give a folder one place, with its real totals, and its row fetches just that', async () => {
+        const { hits, done } = await ben.search({ text: 'love song', group: true, limit: 3 })
+        assert.deepEqual(done.folders?.map(described), [
+          'Music/Cure 2 ana',
+          'Music/Davis/The Love Song Mix 3 ana',
+          'Later 1100 ana'
+        ])
+        assert.equal(hits.length, 105)
+        assert.deepEqual(
+          done.folders?.map(({ row }) => row),
+          [106, 107, 108]
+        )
+        assert.match((await ben.cli('get', '109')).err, /there is no row 109/)
+        assert.deepEqual(await fetched(net, ben, done.folders?.[0] as FolderResult), [
+          'Love Song.txt',
+          'My Love Song Live.txt'
+        ])
+      })
+
+      it('match a number however it is written', async () => {
+        for (const text of ['lab 3', 'lab3', 'LAB 003', 'lab -3'])
+          assert.deepEqual(
+            (await ben.search(text)).hits.map(({ name }) => name),
+            ['Lab03.txt'],
+            text
+          )
+      })
+
+      it('are replaced by suggestions if a word is misspelt or superfluous', async () => {
+        const cases = {
+          cuer: 'cure',
+          'davus tune ext:txt': 'davis tune ext:txt',
+          'davis tune zebra': 'davis tune',
+          lovesong: 'love song'
+        }
+        for (const [text, meant] of Object.entries(cases)) {
+          const { hits, done } = await ben.search(text)
+          assert.deepEqual([hits, done.suggestions?.[0]], [[], meant])
+        }
+        const { code, out, err } = await ben.cli('search', 'cuer')
+        assert.deepEqual([code, out], [3, ''])
+        assert.match(err, /did you mean: cure\n/)
+      })
+    })
+
+  it('offer the most complete copy of a folder that is online, under the path of its own peer', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben, cleo] = [
+      await net.start('ana'),
+      await net.start('ben', { reshare: false }),
+      await net.start('cleo')
+    ]
+    await share(net, ana, 'Music', [...tracks(7, 'Jazz/Meadow'), 'Jazz/Other/other.txt'])
+    await share(net, cleo, 'Records', [
+      ...tracks(10, '1959/Meadow (Deluxe)'),
+      ...numbered(20, i => `Mix/song ${i}.txt`)
+    ])
+    await knows(ben, 'meadow', 17)
+    assert.deepEqual((await foldersOf(ben, 'meadow')).map(described), [
+      'Records/1959/Meadow (Deluxe) 10 cleo,ana'
+    ])
+
+    await cleo.kill()
+    await eventually(async () => {
+      assert.equal((await foldersOf(ben, 'meadow'))[0]?.target, `${ana.peerId}/Music/Jazz/Meadow`)
+    }, WITHIN)
+    assert.equal((await fetched(net, ben, (await foldersOf(ben, 'meadow'))[0] as FolderResult)).length, 7)
+  })
+
+  for (const way of ['cached', 'uncached']) {
+    it(`compare the whole content of ${way} folders, and not only their matches`, async () => {
+      await using net = await BackupNodes.create()
+      const ben = await net.start('ben', WAYS[way]?.searcher)
+      const [ana, cleo, dan] = [await net.start('ana'), await net.start('cleo'), await net.start('dan')]
+      const both = (folder: string) => [`${folder}/rain 1.txt`, `${folder}/rain 2.txt`]
+      await share(net, ana, 'A', [...both('Album'), ...tracks(5, 'Album')])
+      await share(net, cleo, 'C', [...both('Album'), ...tracks(7, 'Album')])
+      await share(net, dan, 'D', [...both('Party'), ...numbered(8, i => `Party/dance ${i}.txt`)])
+      await knows(ben, 'rain', 6)
+      assert.deepEqual((await foldersOf(ben, 'rain')).map(described).sort(), [
+        'C/Album 9 cleo,ana',
+        'D/Party 10 dan'
+      ])
+    })
+
+    it(`keep equally named ${way} shares apart`, async () => {
+      await using net = await BackupNodes.create()
+      const [ana, ben] = [
+        await net.start('ana'),
+        await net.start('ben', { ...WAYS[way]?.searcher, reshare: false })
+      ]
+      await share(net, ana, 'one/Photos', ['Trip/beach 1.txt', 'Trip/beach 2.txt'])
+      await share(net, ana, 'two/Photos', ['Trip/beach 3.txt', 'Trip/beach 4.txt', 'Trip/hill.txt'])
+      await knows(ben, 'photos', 7)
+      const folders = await foldersOf(ben, 'beach')
+      assert.deepEqual(
+        folders.map(({ files }) => files),
+        [2, 3]
+      )
+      assert.deepEqual(await fetched(net, ben, folders[0] as FolderResult), ['beach 1.txt', 'beach 2.txt'])
+      assert.deepEqual(await fetched(net, ben, folders[1] as FolderResult), [
+        'beach 3.txt',
+        'beach 4.txt',
+        'hill.txt'
+      ])
+      const shares = (await foldersOf(ben, 'photos')).filter(({ path }) => !path.includes('/'))
+      assert.deepEqual(shares.map(({ files }) => files).sort(), [2, 3])
+    })
+  }
+
+  it('show a pipe the real totals of a folder, and no ancestor that does not match', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await share(net, ana, 'Music', [...tracks(3, 'Singer/Album'), 'Singer/Album/cover.txt', 'Band/other.txt'])
+    await knows(ben, 'tune', 3)
+    const lines = (await ben.cli('search', 'tune')).out.trimEnd().split('\n')
+    assert.equal(lines.length, 4)
+    assert.match(lines[3] ?? '', /^ {2}6 +folder +Album\/ +4 files, 39 B +ana~\w+ +Music\/Singer$/)
+    assert.deepEqual((await foldersOf(ben, 'singer')).map(described), [
+      'Music/Singer 4 ana',
+      'Music/Singer/Album 4 ana'
+    ])
+  })
+
+  it('reveal nothing of a restricted share by a suggestion or a count', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben, cleo] = [
+      await net.start('ana'),
+      await net.start('ben', { cachedEntries: 0 }),
+      await net.start('cleo')
+    ]
+    await share(net, ana, 'public/Papers', tracks(2, 'Old'))
+    await share(net, ana, 'secret/Papers', ['Old/divorce.txt', 'Old/9 tune.txt'], { to: [cleo.peerId] })
+    await knows(cleo, 'tune', 3)
+    await knows(ben, 'tune', 2)
+    const signal = AbortSignal.timeout(30_000)
+    const suggested = async (node: BackupNode, publicOnly = false) =>
+      (await collectSearch(node.api.search({ text: 'divorse' }, { signal, publicOnly }))).done.suggestions
+    for (const node of [ana, cleo]) {
+      assert.deepEqual(await suggested(node), ['divorce'])
+      assert.equal(await suggested(node, true), undefined)
+    }
+    assert.equal(await suggested(ben), undefined)
+    assert.deepEqual((await foldersOf(ben, 'tune')).map(described), ['Papers/Old 2 ana'])
+  })
+
+  it('have the album artist, the composer, the duration and the bitrate of a track', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    const track = taggedMp3({ artist: 'Marisol', albumArtist: 'Simon & Garfunkel', composer: 'Ravel' }, 2_000)
+    await share(net, ana, 'Music', ['01.mp3'], { tags: true, contentOf: () => track })
+    await knows(ben, 'simon and garfunkel', 1)
+    const [hit] = (await ben.search('ravel')).hits
+    assert.deepEqual(
+      [hit?.tags, hit?.duration, hit?.bitrate],
+      [{ artist: 'Marisol; Simon & Garfunkel; Ravel' }, 52, 128_000]
+    )
+    const { items } = await ben.api.list(
+      { place: ana.peerId, path: 'Music' },
+      { signal: AbortSignal.timeout(30_000) }
+    )
+    assert.deepEqual([items[0]?.duration, items[0]?.bitrate], [52, 128_000])
+  })
+
+  it('leave out own files and media types before the page is cut', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await share(net, ana, 'A', ['night.txt', 'night.jpg', 'a long night.bin'])
+    await share(net, ben, 'B', ['night.txt'])
+    await knows(ben, 'night', 4)
+    const { hits } = await ben.search({ text: 'night', without: 'own,image', limit: 1 })
+    assert.deepEqual(
+      hits.map(({ name }) => name),
+      ['a long night.bin']
+    )
+  })
+})

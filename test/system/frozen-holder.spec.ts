@@ -1,0 +1,37 @@
+import assert from 'node:assert/strict'
+import { mkdir, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { eventually, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
+import { requires } from '../support/platform.ts'
+
+describe('A folder result', function () {
+  requires(this, 'POSIX signals')
+
+  it('offers another copy while the most complete one is at a frozen peer', async () => {
+    await using net = await Testnet.start({ nodes: 3, isolation: 'process' })
+    const [ana, ben, cleo] = net.nodes as [ProcessNode, ProcessNode, ProcessNode]
+    for (const [node, count] of [
+      [ana, 6],
+      [cleo, 7]
+    ] as const) {
+      const album = join(node.folder, 'Music', 'Meadow')
+      await mkdir(album, { recursive: true })
+      for (let i = 0; i < count; i++) await writeFile(join(album, `${i}.txt`), `track ${i}`)
+      await node.share(join(node.folder, 'Music'), { tags: true })
+    }
+    const holders = async () =>
+      (await ben.search({ text: 'meadow', group: true })).done.folders?.[0]?.holders.map(
+        ({ files, isReachable }) => `${files} ${isReachable}`
+      )
+    await eventually(async () => assert.deepEqual(await holders(), ['7 true', '6 true']), { within: 30_000 })
+    await eventually(async () => assert.equal((await ben.status()).catalogue.entries, 15), { within: 30_000 })
+    process.kill(cleo.pid, 'SIGSTOP')
+    try {
+      await eventually(async () => assert.deepEqual(await holders(), ['6 true', '7 false']), {
+        within: 10_000
+      })
+    } finally {
+      process.kill(cleo.pid, 'SIGCONT')
+    }
+  }).timeout(90_000)
+})
