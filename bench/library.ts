@@ -54,8 +54,11 @@ export async function main(args: string[]): Promise<void> {
   await measure('a rare word', { text: 'nocturne' })
   await measure(`${MATCHES} matches`, { text: 'waltz', all: true })
   await measure('the first page of a word in every name', { text: 'track' })
+  await measure('an exact name among a tenth of all files', { text: 'love song' })
+  console.log(`| its first row | ${(await asker.search('love song')).hits[0]?.name} | | |`)
+  await measure('a misspelt word', { text: 'nocturme' })
   await measure('a filter that nothing matches', { text: 'size:>1GB' })
-  await measure('every file', { text: 'track', all: true }, 1)
+  await measure('every file', { text: 'mp3', all: true }, 1)
   process.kill(neighbour.pid, 'SIGSTOP')
   try {
     await measure('a rare word, the neighbour frozen', { text: 'nocturne' }, 1)
@@ -77,7 +80,8 @@ function writeLibrary(root: string, files: number): string {
     const folder = join(root, `artist${Math.floor(i / 120)}`, `album${Math.floor(i / 12)}`)
     if (i % 12 === 0) mkdirSync(folder, { recursive: true })
     const kind = i === 7 ? ' nocturne' : i % Math.floor(files / MATCHES) === 0 ? ' waltz' : ''
-    writeFileSync(join(folder, `track ${i}${kind}.mp3`), String(i))
+    const name = i === 1 ? 'Love Song' : `track ${i}${kind}${i % 10 === 3 ? ' song of love' : ''}`
+    writeFileSync(join(folder, `${name}.mp3`), String(i))
   }
   return root
 }
