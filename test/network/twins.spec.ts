@@ -27,12 +27,13 @@ describe('one identity on two machines', function () {
       await ana.stop()
       await cp(dataOf('ana'), dataOf('copy'), { recursive: true })
       ana = await nodes.start('ana', [ben], TCP)
+      // With both online, a pull may reach the one that has the older head.
+      const hearsOfFile = (): boolean => ben.node.status().catalogue.entries > 0
+      await eventually(async () => hearsOfFile())
       let copy = await nodes.start('copy', [], { ...TCP, bootstrap: ben.node.status().addresses })
       await eventually(async () => warns(ana) && warns(copy))
       const checks = await ana.node.doctor({ signal })
       assert.partialDeepStrictEqual(checks, [{ ok: false, reason: 'duplicate-identity' }])
-      const hearsOfFile = (): boolean => ben.node.status().catalogue.entries > 0
-      await eventually(async () => hearsOfFile())
       // Its goodbye withdraws the files of both.
       await copy.node.leave()
       await eventually(async () => !warns(ana) && hearsOfFile())
