@@ -12,6 +12,7 @@ import { Lookups } from '../node/lookups.ts'
 import { PeerRequests } from '../node/peer-requests.ts'
 import { Previews } from '../node/previews.ts'
 import { Targets } from '../node/targets.ts'
+import { isFolder } from '../wire/list-message.ts'
 import type { Core } from './core.ts'
 import type { Feature } from './feature.ts'
 import { createListings } from './listings.ts'
@@ -58,7 +59,14 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
     introduce: async (peer, addresses, from) => void (await contacts.learn(peer, addresses, from)),
     connectedAt: peer => contacts.connectedAt(peer),
     neighbours: network.neighbours,
-    nicknameOf: peer => network.links.nickname(peer) ?? catalog.sync.nickname(peer),
+    nicknameOf: peer => targets.nickname(peer),
+    places: {
+      resolve: (place, signal) => targets.atPlace(place, signal),
+      async *cidsAt({ peer, path, pinned = path }, signal) {
+        for await (const entry of peerFolders.entries(peer, pinned, { signal }))
+          if (!isFolder(entry)) yield entry.cid
+      }
+    },
     folder: options.downloads,
     dataFolder: context.dataFolder,
     reshares,
@@ -128,6 +136,7 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
     ...asking,
     ...search,
     places,
+    onFound: cids => downloads.recheck(cids),
     findCopies: downloaded.matching,
     isOwn: (cid, { publicOnly }) =>
       catalog.library.entriesWith(publicOnly ? 'account' : 'owner', cid).length > 0,
@@ -150,8 +159,7 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
       ...apiOf(targets),
       ...apiOf(lookups),
       ...apiOf(new PeerRequests({ ...network, host: view, catalog: catalog.sync, targets, peerOf })),
-      ...listed.api,
-      downloads: () => downloads.list()
+      ...listed.api
     },
     on: {
       access: block => block?.kind === 'cid' && isBlocked(block.target) && downloads.onBlocked(block.target)

@@ -105,7 +105,7 @@ export function createSend(base: Base): Feature & { open: OpenSends } {
           ? receiving.open({ ...request, target: text }, options.signal)
           : fetching.openContent(request, options)
       },
-      resume: id => receiving.reconnect(id).then(() => downloads.resume(id))
+      resume: (id, options) => receiving.reconnect(id).then(() => downloads.resume(id, options))
     },
     on: {
       event: ({ type }) => type === 'neighbour:joined' && joins.notify(),

@@ -104,7 +104,10 @@ export function createWants({
     emit: event => events.emit(event),
     fetch: context.options.temporary
       ? () => Promise.reject(temporaryNode())
-      : (cid, account) => fetchWanted(account === undefined ? gated : gated.asGuest(account), cid, signal),
+      : async (cid, account) => {
+          if (catalog.library.entriesWith(account === undefined ? 'owner' : 'account', cid).length > 0) return
+          await fetchWanted(account === undefined ? gated : gated.asGuest(account), cid, signal)
+        },
     onAdded: want => {
       matchAll()
       return coverage.onAdded(want)

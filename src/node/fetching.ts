@@ -42,7 +42,8 @@ export class Fetching {
     if (kind === 'encrypted') return yield* this.#encrypted.get({ ...request, target: text }, options.signal)
     const { gaps, ...target } = await this.#ports.targets.resolve(request.target, {
       ...options,
-      findsName: true
+      findsName: true,
+      mayWait: request.update !== true
     })
     const entriesOf = (peer: string, path: string): AsyncIterable<ListedEntry> =>
       this.#ports.peerFolders.entries(peer, path, { signal: options.signal })

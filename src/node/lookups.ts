@@ -25,6 +25,8 @@ export interface LookupsPorts extends Pick<RunOptions, 'findCopies'> {
   /** Whether this node shares a cid. */
   isOwn(cid: string, options: SearchOptions): boolean
   offlineMembers(): NonNullable<SearchDone['offlineMembers']>
+  /** A page has ended. */
+  onFound?(cids: ReadonlySet<string>): void
   /** Hashing gives way for a moment. */
   onUserWaits?(): void
 }
@@ -68,6 +70,7 @@ export class Lookups {
           for (const folder of numbered) rows.set(folder.row, folder)
           if (event.next !== undefined) searches.skipRows(event.next, numbered.length)
           rows.noteSearch(event)
+          this.#ports.onFound?.(new Set(hits.values().map(({ cid }) => cid)))
           const offline = offlineMembers()
           yield {
             ...event,

@@ -22,11 +22,11 @@ import { distinctNames, peerName, peersNamed } from '../typed/peer-name.ts'
 import type { Entry } from '../wire/entry.ts'
 import type { FolderId, NamedFolder } from '../wire/follow-message.ts'
 import type { AskOptions, Download, Gap, Hit, LinkView } from './api/api.ts'
-import { badInput, conflict, hasFault, listed, type NodeError, notFound } from './api/errors.ts'
-import type { Target } from './download/download-record.ts'
+import { badInput, conflict, hasFault, listed, NodeError, notFound } from './api/errors.ts'
+import type { Place, Target } from './download/download-record.ts'
 import type { ProviderFinder } from './download/sources/provider-finder.ts'
 import { FOLDER_MIME } from './library/folder-pages.ts'
-import type { Listings } from './listings/listings.ts'
+import { cleanPath, type Listings } from './listings/listings.ts'
 import type { PeerFolders } from './listings/peer-folders.ts'
 import { filesNamed, onlyFile } from './named-files.ts'
 import type { HostView } from './node-ports.ts'
@@ -78,6 +78,8 @@ export interface ResolveOptions extends Partial<AskOptions> {
   isKnownOnly?: boolean
   /** The name of a bare cid is searched for, if no cached provider has it. That reveals the cid, as its download does. */
   findsName?: boolean
+  /** If the peer of a `PEER/PATH` cannot be reached, the result has only its place. */
+  mayWait?: boolean
   /** Finds `Target.folder` where the text does not give it. */
   identify?: (author: PeerKey, folder: NamedFolder) => Promise<FolderId | undefined>
 }
@@ -95,6 +97,24 @@ export function checkedTarget(text: string): Typed {
   if ('isOneOfSeveral' in target && target.isOneOfSeveral)
     throw badInput('target', 'this text contains several links or codes; give one at a time')
   return target
+}
+
+/** @throws `error`, unless the download may wait for the peer */
+function unresolved(
+  peer: PeerKey,
+  typed: string,
+  { mayWait }: ResolveOptions,
+  error: unknown
+): Target & { listed: string } {
+  if (!mayWait || !hasFault(error, 'unreachable')) throw error
+  const path = cleanPath(typed)
+  return {
+    cid: '',
+    name: path.slice(path.lastIndexOf('/') + 1),
+    from: peer,
+    listed: path,
+    place: { peer, path }
+  }
 }
 
 export class Targets {
@@ -168,6 +188,15 @@ export class Targets {
     return { ...target, folder: await options.identify(from, { cid, name, listed }) }
   }
 
+  /** What is at a place now. @throws NodeError */
+  async atPlace({ peer, path, pinned = path }: Place, signal: AbortSignal): Promise<Target> {
+    return await this.#atPeer(peer, pinned, { signal }).catch(error => {
+      if (reasonOf(error) !== 'path-missing') throw error
+      const message = `${this.nickname(peer) ?? peer} does not share ${path}; it may have been renamed or removed`
+      throw new NodeError({ code: 'not-found', reason: 'path-missing', message }, { cause: error })
+    })
+  }
+
   #placesOf({ cid, name }: Target): NonNullable<Target['places']> {
     return this.#ports.store
       .byCid(cid)
@@ -190,10 +219,14 @@ export class Targets {
         const hasNamesake = isShare && (await (options.rows ?? this.#rows).hasNamesake(row, options.terminal))
         const unique =
           isShare && from && (await this.#ports.uniqueName?.(from, { name, cid, hasNamesake }, options))
-        return unique ? await this.#atPeer(from, unique, options) : { cid, name, restricted, from }
+        if (unique) return await this.#atPeer(from, unique, options)
+        const place = isShare && !restricted && from ? { peer: from, path: name, isFolder: true } : undefined
+        return { cid, name, restricted, from, ...(place && { place }) }
       }
       case 'peer':
-        return await this.#atPeer(typed.peer, typed.path, options)
+        return await this.#atPeer(typed.peer, typed.path, options).catch(error =>
+          unresolved(typed.peer, typed.path, options, error)
+        )
       case 'words':
         return isCid(typed.text) ? await this.#linked(typed.text) : await this.#byName(typed, options)
       case 'code':
@@ -300,7 +333,8 @@ export class Targets {
       // The path may be that of a restricted share.
       return await this.#searched(text, options, true).catch(second => {
         if (reasonOf(second) !== 'unknown-name') throw second
-        throw isMissing ? badInput('target', error.message, error) : error
+        if (isMissing) throw badInput('target', error.message, error)
+        return unresolved(this.peer(peer), path, options, error)
       })
     }
   }

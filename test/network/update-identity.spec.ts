@@ -18,6 +18,8 @@ describe('The download that an update replaces', function () {
   const at = (path: string): string => join(nodes.folder, 'own', path)
   const get = (target: string, more: Partial<GetRequest> = {}) =>
     Array.fromAsync(ben.node.get({ target, ...more }, { signal }))
+  /** Without a destination, different folders are saved apart. */
+  const merging = () => ({ output: `${join(nodes.folder, 'ben/downloads')}/` })
   const link = async (path: string, by = ana): Promise<string> => (await by.node.link(at(path))).link
   const cid = async (path: string): Promise<string> => (await ana.node.link(at(path))).cid
   const peerPath = async (path: string): Promise<string> => `${ana.peerId}/${path}`
@@ -55,7 +57,7 @@ describe('The download that an update replaces', function () {
     [link, peerPath]
   ] as const)
     it(`is the same folder, fetched by ${first.name} and updated by ${second.name}`, async () => {
-      for (const path of [ALPHA, BETA]) await get(await first(path))
+      for (const path of [ALPHA, BETA]) await get(await first(path), merging())
       await publish({ [`${ALPHA}/list`]: 'a2' })
       await get(await second(ALPHA), { update: true })
       assert.deepEqual(await texts(), ['a', 'a2', 'b', 'b1'])
@@ -70,11 +72,11 @@ describe('The download that an update replaces', function () {
     })
 
   it('is found by its files if its record has no path, as in released versions', async () => {
-    for (const path of [ALPHA, BETA]) await get(await peerPath(path))
+    for (const path of [ALPHA, BETA]) await get(await peerPath(path), merging())
     await ben.stop()
     const records = join(nodes.folder, 'ben/data/downloads')
     for (const name of (await readdir(records)).filter(name => name.endsWith('.json'))) {
-      const { places: _, ...record } = JSON.parse(await readFile(join(records, name), 'utf8'))
+      const { places: _, place: __, ...record } = JSON.parse(await readFile(join(records, name), 'utf8'))
       await writeFile(join(records, name), JSON.stringify(record))
     }
     ben = await nodes.start('ben', [ana])

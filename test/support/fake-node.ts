@@ -394,6 +394,10 @@ export class FakeNode implements NodeApi {
     return this.#changed(id, 'downloading')
   }
 
+  async clearDownloads() {
+    return this.running.filter(({ state }) => state === 'done')
+  }
+
   async cancel(id: string) {
     return this.#changed(id, 'failed')
   }

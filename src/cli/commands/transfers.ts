@@ -2,6 +2,7 @@
  * Moving files: get, cat, downloads, pause, resume, cancel, uploads.
  */
 
+import { basename } from 'node:path'
 import type { Command } from 'commander'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { type ApiClient, nicknames } from '../../client/client.ts'
@@ -27,17 +28,18 @@ import {
 } from '../own-node.ts'
 import { noteRelayed } from '../reach-notes.ts'
 import { causeOf } from '../render/coverage.ts'
-import { commandProgress, progressText, queuePlace, sourceCount } from '../render/progress.ts'
+import { commandProgress, progressText, queuePlace, sourceCount, stateText } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
 import { savedNotes } from '../render/saved-notes.ts'
 import { table } from '../render/table.ts'
-import { formatDuration, formatRate, percent, ratesText } from '../render/units.ts'
+import { count, formatDuration, formatRate, percent, ratesText } from '../render/units.ts'
 import { shareAround } from '../share-around.ts'
 import type { Screen } from '../world.ts'
 import { cat, SENDER_SILENCE_MS } from './cat.ts'
 
 /** Uploads that are over, of which people see the last ones. */
 const SHOWN_OVER = 20
+const RELIST_MS = 1_000
 const RESTRICTED_LINK = /[+?&]restricted=1/
 
 export interface GetFlags extends OwnNodeFlags {
@@ -79,7 +81,16 @@ export function addTransferCommands(program: Command, run: Runner): void {
     .description('print a file while it downloads; takes the same targets as get')
     .option('--timeout <t>', 'how long to wait for a source: 30s, 5m (default: 30s)')
   addOwnNodeOptions(printing).action(run(print))
-  program.command('downloads').description('list downloads, including finished ones').action(run(downloads))
+  const listing = program.command('downloads').description('list downloads, including finished ones')
+  listing
+    .command('ls', { isDefault: true })
+    .alias('list')
+    .description('list downloads in the order of the queue')
+    .action(run(downloads))
+  listing
+    .command('clear')
+    .description('hide finished downloads; their files stay, and remain shared')
+    .action(run(clear))
   program
     .command('pause <id-or-name>')
     .description('pause a download')
@@ -87,6 +98,7 @@ export function addTransferCommands(program: Command, run: Runner): void {
   program
     .command('resume <id-or-name>')
     .description('resume a download')
+    .option('--first', 'also move it to the front of the queue')
     .action(run(change('POST /downloads/:id/resume', ['paused', 'failed'])))
   program
     .command('cancel <id-or-name>')
@@ -170,8 +182,10 @@ async function getRows(context: Context, rows: number[], flags: GetFlags): Promi
   const into =
     flags.output === undefined || flags.output === '-' ? flags : { ...flags, output: `${flags.output}/` }
   const bodies = rows.map(row => getRequest(String(row), into, world))
-  // The highest row first: if the list is shorter than that, nothing is downloaded.
-  const highest = bodies[rows.indexOf(Math.max(...rows))] as GetRequest
+  // If the list is shorter than the highest row, nothing is downloaded. Other errors recur when the row is queued.
+  await client.ask('GET /link', { query: { target: String(Math.max(...rows)) } }).catch(error => {
+    if (!(error instanceof CliError) || error.code === 'bad-input') throw error
+  })
   const failures = new Map<GetRequest, CliError>()
   const attempt = async (body: GetRequest, work: Promise<unknown>): Promise<void> => {
     try {
@@ -179,26 +193,50 @@ async function getRows(context: Context, rows: number[], flags: GetFlags): Promi
     } catch (error) {
       if (signal.aborted) out.note(t`the other downloads also continue`)
       if (!(error instanceof CliError) || signal.aborted || error.code === 'not-running') throw error
-      if (body === highest && error.code === 'bad-input') throw error
       failures.set(body, error)
       out.note(t`row ${body.target}: ${safe(error.message)}`)
     }
   }
-  for (const body of new Set([highest, ...bodies]))
-    await attempt(body, client.ask('POST /downloads', { body }))
+  const ids = new Map<GetRequest, string>()
   for (const body of bodies)
-    if (!failures.has(body)) await attempt(body, download(context, { client, owner: 'user' }, body, false))
+    await attempt(
+      body,
+      client.ask('POST /downloads', { body }).then(({ id }) => ids.set(body, id))
+    )
+  const finished = finishedDownloads(client)
+  for (const body of bodies)
+    if (!failures.has(body))
+      await attempt(
+        body,
+        download(context, { client, owner: 'user' }, body, false, await finished(ids.get(body)))
+      )
   const [first] = failures.values()
   if (first === undefined) return EXIT.done
   const message = t`${failures.size} of ${rows.length} rows were not downloaded`
   throw new CliError(failures.size < rows.length ? 'incomplete' : first.code, message, { cause: first })
 }
 
+/** Requesting a finished folder again would need its owner, who may have left by now. */
+function finishedDownloads(client: ApiClient): (id: string | undefined) => Promise<Download | undefined> {
+  let done = new Map<string, Download>()
+  let listedAt = -Infinity
+  return async (id = '') => {
+    if (!done.has(id) && performance.now() - listedAt >= RELIST_MS) {
+      const { downloads } = await client.ask('GET /downloads')
+      done = new Map(downloads.flatMap(each => (each.state === 'done' ? [[each.id, each]] : [])))
+      listedAt = performance.now()
+    }
+    return done.get(id)
+  }
+}
+
+/** @param finished - its result, if that is known already */
 async function download(
   { out, signal, world }: Context,
   { client: node, owner }: Pick<CommandNode, 'client' | 'owner'>,
   body: GetRequest,
-  code: 'lan' | 'internet' | false
+  code: 'lan' | 'internet' | false,
+  finished?: Download
 ): Promise<number> {
   const share = body.output === undefined ? undefined : await shareAround(node, body.output)
   if (share?.includeReceived)
@@ -213,7 +251,8 @@ async function download(
   let told: string | null = null
   let isWayKnown = out.json || out.quiet
   try {
-    for await (const event of node.events('POST /downloads', { body })) {
+    const known: GetEvent[] | undefined = finished && [{ type: 'done', ...finished }]
+    for await (const event of known ?? node.events('POST /downloads', { body })) {
       clearTimeout(silence)
       out.event(event)
       if (event.gaps !== undefined && running === undefined)
@@ -233,6 +272,13 @@ async function download(
       } else {
         progress.stop()
         if (!out.json) for (const line of savedNotes(event)) world.stderr.write(`${line}\n`)
+        if (
+          body.output === undefined &&
+          event.isFolder &&
+          !event.renamed &&
+          basename(event.path) !== event.name
+        )
+          out.note(t`saved separately, because another folder is named ${safe(event.name)}`)
         if (body.only !== undefined && event.isFolder !== true)
           out.warn(
             t`--only applies only to folders; ${safe(event.name)} is a single file, so it was not filtered`
@@ -283,12 +329,21 @@ async function downloads({ client, out, world }: Context) {
   await noteLimits(await client(), out, ({ download }) => ({ download }))
 }
 
+async function clear({ client, out }: Context) {
+  const cleared = await (await client()).ask('POST /downloads/clear')
+  out.result(cleared, () => `${t`cleared ${count(cleared.downloads.length, 'download')}`}\n`)
+}
+
 function downloadTable(downloads: readonly Download[], screen: Screen): string {
+  const stateOf = (download: Download): string => (screen.isTTY ? stateText(download) : t(download.state))
   const lines = table(
     downloads,
     [
       { title: 'ID', of: download => download.id },
-      { title: 'STATE', of: ({ state, restricted }) => (restricted ? t`${t(state)}, restricted` : t(state)) },
+      {
+        title: 'STATE',
+        of: download => (download.restricted ? t`${stateOf(download)}, restricted` : stateOf(download))
+      },
       { title: 'DONE', of: ({ bytesDone, size }) => percent(bytesDone, size), right: true },
       { title: 'SIZE', of: ({ size }) => (size === null ? '?' : formatBytes(size)), right: true },
       {
@@ -313,10 +368,12 @@ const change =
     operation: `POST /downloads/:id/${'pause' | 'resume'}` | 'DELETE /downloads/:id',
     actsOn?: readonly Download['state'][]
   ) =>
-  async ({ client, out }: Context, named: string) => {
+  async ({ client, out }: Context, named: string, { first }: { first?: boolean }) => {
     const node = await client()
     const id = await downloadCalled(node, named, actsOn)
-    const download = await node.ask(operation, { params: { id } })
+    const download = await (first
+      ? node.ask('POST /downloads/:id/resume', { params: { id }, query: { first } })
+      : node.ask(operation, { params: { id } }))
     const describe = operation.startsWith('DELETE') ? removalText : progressText
     out.result(download, () => `${safe(download.name)}: ${describe(download)}\n`)
   }

@@ -4,6 +4,7 @@
 
 import { formatBytes } from '../../base/format-bytes.ts'
 import type { Download, HashProgress } from '../../node/api/api.ts'
+import { peerName } from '../../typed/peer-name.ts'
 import type { Context } from '../context.ts'
 import { t } from '../language/language.ts'
 import type { Screen } from '../world.ts'
@@ -69,7 +70,7 @@ export function sourceCount({ state, sources }: Pick<Download, 'state' | 'source
 export function progressText(download: Download): string {
   const { size, rate, etaS, bytesPending = 0 } = download
   const bytesDone = Math.min(download.bytesDone + bytesPending, size ?? Number.POSITIVE_INFINITY)
-  const state = t(download.state)
+  const state = stateText(download)
   const place = queuePlace(download)
   const from =
     count(sourceCount(download), 'source') + (place === undefined ? '' : t`, place ${place} in the queue`)
@@ -83,6 +84,13 @@ export function progressText(download: Download): string {
   const left = etaS === null ? '' : t`, ${formatDuration(etaS * 1_000)} left`
   const isStalled = rate < STALLED_RATE && (etaS === null ? size > bytesDone : etaS > 60)
   return `${percent(bytesDone, size)}, ${done}, ${isStalled ? t`waiting for data` : formatRate(rate) + left}, ${from}`
+}
+
+/** `queued at ana~7f3k` if that peer is busy, and `waiting for ana~7f3k` if it is offline. */
+export function stateText({ state, waitingFor = [] }: Download): string {
+  const peers = waitingFor.map(peer => safe(peerName(peer))).join(', ')
+  if (peers === '') return t(state)
+  return state === 'queued' ? t`queued at ${peers}` : t`waiting for ${peers}`
 }
 
 function whyFinding({ sources }: Download): string {

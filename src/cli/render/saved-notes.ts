@@ -13,11 +13,13 @@ export function savedNotes({
   renamed = [],
   skipped = [],
   unmatched = [],
-  updated
-}: Pick<Download, 'renamed' | 'skipped' | 'unmatched' | 'updated'>): string[] {
+  updated,
+  changed
+}: Pick<Download, 'changed' | 'renamed' | 'skipped' | 'unmatched' | 'updated'>): string[] {
   // An update reports a name that is taken as a conflict.
   const shown = renamed.filter(({ path }) => !updated?.conflicts.some(({ savedAs }) => savedAs === path))
   return [
+    ...(changed ? [t`its owner changed it after you requested it; this is the new version`] : []),
     ...unmatched.map(pattern => t`nothing in the folder matches ${safe(pattern)}`),
     ...shown.map(({ name, path, reason }) =>
       reason === 'exists'

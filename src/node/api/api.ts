@@ -25,6 +25,7 @@ import type {
   GetRequest,
   HandOverRequest,
   PutRequest,
+  ResumeOptions,
   SearchQuery,
   SendRequest,
   WantOptions
@@ -380,7 +381,9 @@ export interface NodeApi {
   get(request: GetRequest, options: AskOptions): AsyncIterable<GetEvent>
   downloads(): Download[]
   pause(id: string): Promise<Download>
-  resume(id: string): Promise<Download>
+  resume(id: string, options?: ResumeOptions): Promise<Download>
+  /** Hides the finished downloads, and returns them. They stay shared, and can still be updated. */
+  clearDownloads(): Promise<Download[]>
   /** Ends an unfinished download and deletes its part file; a finished one leaves the list, its file stays. */
   cancel(id: string): Promise<Download>
   uploads(): Upload[]

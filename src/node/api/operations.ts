@@ -225,7 +225,7 @@ export const OPERATIONS = {
   },
   'GET /link': {
     summary: 'a link to a shared file or folder',
-    call: ['wait', 'link', 'query.target'],
+    call: ['wait', 'link', 'query.target', 'options'],
     role: 'user',
     query: requests.linkQuerySchema,
     output: shapes.linkSchema
@@ -316,6 +316,11 @@ export const OPERATIONS = {
   },
   'POST /downloads/pause': { summary: 'pauses all downloads', ...downloadList },
   'POST /downloads/resume': { summary: 'resumes all paused downloads', ...downloadList },
+  'POST /downloads/clear': {
+    summary: 'hides the finished downloads, and returns them; their files stay shared',
+    call: ['wait', 'clearDownloads'],
+    ...downloadList
+  },
   'POST /downloads/:id/pause': {
     summary: 'pauses a download',
     call: ['wait', 'pause', 'params.id'],
@@ -325,9 +330,10 @@ export const OPERATIONS = {
   },
   'POST /downloads/:id/resume': {
     summary: 'resumes a download',
-    call: ['wait, reveals', 'resume', 'params.id'],
+    call: ['wait, reveals', 'resume', 'params.id', 'query'],
     role: 'user',
     params: id,
+    query: requests.resumeQuerySchema,
     output: download
   },
   'DELETE /downloads/:id': {

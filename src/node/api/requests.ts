@@ -193,6 +193,14 @@ export const getBodySchema = z.object({
 export type GetRequest = z.infer<typeof getBodySchema>
 export type OnExists = NonNullable<GetRequest['onExists']>
 
+export const resumeQuerySchema = z.object({
+  first: z
+    .stringbool()
+    .optional()
+    .meta({ description: 'also moves the download to the front of the queue', examples: ['true'] })
+})
+export type ResumeOptions = z.infer<typeof resumeQuerySchema>
+
 export const contentParamsSchema = z.object({ cid: getBodySchema.shape.target })
 export const contentQuerySchema = z.object({
   timeoutMs: z.coerce

@@ -247,6 +247,7 @@ export type UpdateReport = z.infer<typeof updateReportSchema>
 export const downloadSchema = z
   .object({
     id: z.string(),
+    /** Empty until the owner of a `PEER/PATH` has been reached. */
     cid: z.string(),
     name: z.string(),
     /** Null until the manifest is known. */
@@ -274,6 +275,12 @@ export const downloadSchema = z
     error: z.string().nullable(),
     /** Of `error`. */
     reason: reasonSchema.optional(),
+    /** While it is queued or has no source: up to three busy or offline peers that have it. */
+    waitingFor: z.array(z.object({ peerId, nickname: z.string() })).optional(),
+    /** Its owner changed it after it was requested, and this is the new version. */
+    changed: z.boolean().optional(),
+    /** It is finished, but was no longer at `path` when a search last found it. */
+    missing: z.boolean().optional(),
     /** Of an unfinished file: 60 letters in its order, `2` for a piece that is here, `1` in part, `0` missing. */
     pieces: z.string().optional(),
     /** Once done: files and folders that were saved under another name. */

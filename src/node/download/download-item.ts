@@ -14,7 +14,13 @@ import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
 import type { DiskPause } from './disk-pause.ts'
 import type { DownloadResult } from './download-ports.ts'
-import { type DownloadRecord, type DownloadRequest, identityOf, updateOf } from './download-record.ts'
+import {
+  type DownloadRecord,
+  type DownloadRequest,
+  identityOf,
+  placeOf,
+  updateOf
+} from './download-record.ts'
 import type { JobPorts } from './job-ports.ts'
 import { DownloadJob } from './jobs/download-job.ts'
 import { FolderJob } from './jobs/folder-job.ts'
@@ -23,11 +29,14 @@ import { RootJob } from './jobs/root-job.ts'
 import { checkpointsOf, flaggedBytes } from './jobs/verified-blocks.ts'
 import { piecesOf } from './pieces.ts'
 import type { Placement } from './placing/placement.ts'
+import { RecentRate } from './recent-rate.ts'
 import { type FetchedFile, servedFrom } from './sources/fetched-file.ts'
-import { SourcePool } from './sources/source-pool.ts'
+import { isBan, isRefusal, SourcePool } from './sources/source-pool.ts'
 
 /** Sources that are remembered of a download: those that gave most. */
 const MAX_SOURCES = 64
+/** Peers that a waiting download names. */
+const MAX_AWAITED = 3
 /** Pause between two progress events of one download, ms. */
 const PROGRESS_MS = 250
 /** Each event lists all sources, so in a crowd the pause is this long for each of them, ms. */
@@ -64,6 +73,18 @@ export class DownloadItem {
   lacksSource = false
   /** The peers that may have it. `key` is equal for equal peers. */
   candidates: { peers: readonly PeerKey[]; key: string } = { peers: [], key: '' }
+  /** Those whose places it takes or waits for. */
+  peers: readonly PeerKey[] = []
+  /** When one of its sources was last seen delivering to another download, by `steadyNow`. */
+  inLineAt = -Infinity
+  /** When the owner of its place was last asked for it, by `steadyNow`. */
+  askedAt = -Infinity
+  /** Why that owner no longer has it. */
+  placeProblem: Problem | undefined
+  /** Its place has other content than its cid. */
+  isOutdated = false
+  /** It is finished, but was not at its path when that was last checked. */
+  isMissing = false
   /** Callers that wait for its end. */
   watchers = 0
   /** Set while it waits for the disk. */
@@ -93,9 +114,12 @@ export class DownloadItem {
   #lastFedAt = -Infinity
   #toldAt = 0
   #shownSources = 0
+  readonly #recentRate = new RecentRate()
+  readonly #nicknameOf: JobPorts['nicknameOf']
 
-  constructor(record: DownloadRecord, flags: Uint8Array | undefined) {
+  constructor(record: DownloadRecord, flags: Uint8Array | undefined, nicknameOf?: JobPorts['nicknameOf']) {
     this.record = record
+    this.#nicknameOf = nicknameOf
     this.#flags = flags
     this.setCandidates([])
     if (record.finish === 'keep-private') this.#secret.abort()
@@ -113,21 +137,55 @@ export class DownloadItem {
     const peers =
       policy && 'only' in policy ? [policy.only] : [...new Set([...known, ...saved, ...useful])].sort()
     this.candidates = { peers, key: peers.join() }
+    if (this.peers.length === 0) this.peers = peers
   }
 
   /** When its run last had a source, or began. */
   get fedAt(): number {
-    return this.job?.fedAt ?? Math.max(this.startedAt, this.#lastFedAt)
+    return Math.max(this.job?.fedAt ?? Math.max(this.startedAt, this.#lastFedAt), this.inLineAt)
   }
 
   get isAwaited(): boolean {
     return this.watchers > 0 || this.isRead
   }
 
+  /** Somebody reads it, or a sender waits. */
+  get isUrgent(): boolean {
+    return this.isRead || this.record.code !== undefined
+  }
+
+  /** The owner of its place has not told its cid yet. */
+  get isUnresolved(): boolean {
+    return this.record.cid === ''
+  }
+
+  /** The sources of its run that have delivered, and are still there. */
+  get usedPeers(): PeerKey[] {
+    return (this.job?.sources ?? []).flatMap(({ peer, bytes, state }) =>
+      bytes > 0 && !/^(left|banned)/.test(state) ? peer : []
+    )
+  }
+
+  /** Ends its run, so that the next one fetches the current content of its place. */
+  async restart(): Promise<void> {
+    this.isOutdated = true
+    this.askedAt = -Infinity
+    await this.halt('its content has changed')
+  }
+
+  forgetBlocks(): void {
+    this.#flags = undefined
+  }
+
   /** Every source that its run has tried has left. */
   get hasLostSources(): boolean {
     const tried = this.job?.sources ?? []
     return tried.length > 0 && tried.every(({ state }) => state.startsWith('left'))
+  }
+
+  /** Its run has reached a source, and none has it. */
+  get isRefused(): boolean {
+    return this.hasLostSources && (this.job?.sources ?? []).some(({ state }) => isRefusal(state))
   }
 
   get isHalted(): boolean {
@@ -159,6 +217,7 @@ export class DownloadItem {
     this.isDormant = false
     record.owner = owner
     record.code = code
+    if (target.cid !== '') record.place = placeOf(request)
     if (record.recovery) record.selection = request.selection
     record.onExists = update ? 'rename' : (onExists ?? record.onExists)
     const becomesUpdate = update === true && record.update === undefined
@@ -210,9 +269,8 @@ export class DownloadItem {
 
   /** It waits for its turn, since others run. */
   get isQueued(): boolean {
-    return (
-      !this.isRunning && !this.isDormant && this.record.state === 'unfinished' && this.diskPause === undefined
-    )
+    const isHeld = this.isDormant || this.isUnresolved || this.diskPause !== undefined
+    return !this.isRunning && !isHeld && this.record.state === 'unfinished'
   }
 
   /** Something is to be expected: blocks that a source was asked for, our turn at a busy one, or what is being verified. */
@@ -287,6 +345,8 @@ export class DownloadItem {
   mayTell(now: number): boolean {
     if (now - this.#toldAt < this.progressMs) return false
     this.#toldAt = now
+    const { state, bytesDone = 0, bytesPending = 0 } = this.job ?? {}
+    this.#recentRate.sample(state === 'downloading' ? bytesDone + bytesPending : undefined, now)
     return true
   }
 
@@ -318,6 +378,7 @@ export class DownloadItem {
     this.#halt = new AbortController()
     this.startedAt = now
     this.isRunning = true
+    this.isOutdated = false
   }
 
   async run(ports: JobPorts): Promise<Finished> {
@@ -384,6 +445,9 @@ export class DownloadItem {
     const pieces = flags && record.size !== null ? piecesOf(flags, blockCount(record.size)) : undefined
     const sources = this.#sources()
     this.#shownSources = sources.length
+    const average = (job && this.#recentRate.value) ?? rate
+    const waitingFor = this.#waitingFor(sources)
+    const problem = record.error === null && this.#state() === 'finding' ? this.placeProblem : undefined
     return {
       id: record.id,
       cid: record.cid,
@@ -393,11 +457,14 @@ export class DownloadItem {
       ...(job?.bytesPending ? { bytesPending: job.bytesPending } : {}),
       state: this.#state(),
       rate,
-      etaS: left === null || rate === 0 ? null : Math.ceil(left / rate),
+      etaS: left === null || average === 0 ? null : Math.ceil(left / average),
       sources,
       path: record.path ?? record.target,
-      error: record.error,
-      ...withReason(this.#reason),
+      error: problem?.message ?? record.error,
+      ...withReason(problem?.reason ?? this.#reason),
+      ...(waitingFor.length > 0 && { waitingFor }),
+      ...(record.changed && { changed: true }),
+      ...(this.isMissing && { missing: true }),
       ...(pieces === undefined ? {} : { pieces }),
       ...(record.finish === 'decrypt' && { decrypted: true }),
       ...(record.renamed && { renamed: record.renamed }),
@@ -414,7 +481,28 @@ export class DownloadItem {
     const { state } = this.record
     if (state !== 'unfinished') return state
     if (this.diskPause !== undefined) return 'paused'
+    if (this.isUnresolved) return 'finding'
+    if (this.#isInLine) return 'queued'
     return this.job?.state ?? (this.lacksSource && !this.isAwaited ? 'finding' : 'queued')
+  }
+
+  /** It runs, but its first answer waits behind the blocks of other downloads. */
+  get #isInLine(): boolean {
+    const { job, inLineAt, lacksSource } = this
+    return job?.state === 'finding' && !lacksSource && inLineAt > job.fedAt
+  }
+
+  /** Busy or offline peers, but not those that have refused it. */
+  #waitingFor(sources: readonly DownloadSource[]): NonNullable<Download['waitingFor']> {
+    const isWaiting =
+      this.isQueued ||
+      this.#isInLine ||
+      (this.#state() === 'finding' && (this.lacksSource || this.isUnresolved))
+    const refusing = sources.flatMap(({ peerId, state }) => (isRefusal(state) || isBan(state) ? peerId : []))
+    return (isWaiting ? this.peers : [])
+      .filter(peer => !refusing.includes(peer))
+      .slice(0, MAX_AWAITED)
+      .map(peerId => ({ peerId, nickname: this.#nicknameOf?.(peerId) ?? '' }))
   }
 
   /** Those of earlier runs, too: who gave what, and who was banned for what. */
@@ -478,21 +566,21 @@ export async function* waitFor(
     }
     if (timeoutMs === undefined) continue
     const patience = item.job?.pool.isCutOff === true ? Math.min(timeoutMs, CUT_OFF_MS) : timeoutMs
-    const stuck = whyStuck(
-      item,
-      Math.max(since, item.job?.fedAt ?? item.strandedAt ?? Infinity) + patience <= clock.steadyNow()
-    )
+    const fedAt = item.isUnresolved ? since : item.job ? item.fedAt : (item.strandedAt ?? Infinity)
+    const stuck = whyStuck(item, Math.max(since, fedAt) + patience <= clock.steadyNow())
     if (stuck !== undefined) throw stuck
   }
   yield { type: 'done', ...item.view() }
 }
 
 /** Before the first byte a person hears at once that the disk takes nothing; later there may be room again. */
-function whyStuck(
-  { job, diskPause, record, diskFault, isDiskAway, isQueued }: DownloadItem,
-  isLate: boolean
-): NodeError | undefined {
+function whyStuck(item: DownloadItem, isLate: boolean): NodeError | undefined {
+  const { job, diskPause, record, diskFault, isDiskAway, isQueued } = item
   if (diskPause !== undefined) return record.bytesDone === 0 && !isDiskAway ? diskFault : undefined
   if (!isLate) return undefined
+  if (item.isUnresolved) {
+    const message = `${item.view().waitingFor?.[0]?.nickname || record.place?.peer} cannot be reached`
+    return new NodeError({ code: 'unreachable', reason: 'peer-unreachable', message })
+  }
   return isQueued ? noSource(record.name, 'unreachable', undefined) : job?.trouble
 }

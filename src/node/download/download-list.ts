@@ -17,6 +17,7 @@ export class DownloadList {
   readonly #options: DownloadsOptions
   readonly #items = new Map<string, DownloadItem>()
   readonly #reported = new WeakMap<DownloadItem, string>()
+  #lastPosition = 0
 
   constructor(options: DownloadsOptions) {
     this.#options = options
@@ -29,7 +30,9 @@ export class DownloadList {
       if (record.owner !== 'user' && record.state === 'unfinished') record.state = 'paused'
       if (record.copy === undefined)
         await migrate(record, this.#options).catch(error => this.#options.onError?.(error))
-      const item = new DownloadItem(record, have)
+      const item = new DownloadItem(record, have, this.#options.nicknameOf)
+      record.position ??= this.#lastPosition + 1
+      this.#lastPosition = Math.max(this.#lastPosition, record.position)
       // A follow requests its update again, if it still wants that version.
       const isFollows = record.update !== undefined && this.#options.destinations.follows.has(record.target)
       item.isDormant = isFollows || record.recovery !== undefined || this.#options.resumes?.(record) === false
@@ -42,6 +45,22 @@ export class DownloadList {
   /** Oldest first. */
   items(): IteratorObject<DownloadItem> {
     return this.#items.values()
+  }
+
+  /** In the order in which they start. */
+  inOrder(): DownloadItem[] {
+    return [...this.items()].sort(({ record: a }, { record: b }) => (a.position ?? 0) - (b.position ?? 0))
+  }
+
+  moveToFront({ record }: DownloadItem): void {
+    record.position = Math.min(0, this.inOrder()[0]?.record.position ?? 0) - 1
+  }
+
+  /** Hides a finished download. Its record stays, for its files and for updates. */
+  async clear(item: DownloadItem): Promise<void> {
+    await this.#options.store.save({ ...item.record, isCleared: true })
+    item.record.isCleared = true
+    this.#options.emit?.({ type: 'download:updated', download: item.view(), removed: true })
   }
 
   has(item: DownloadItem): boolean {
@@ -71,6 +90,7 @@ export class DownloadList {
   }
 
   add(item: DownloadItem): void {
+    item.record.position = ++this.#lastPosition
     this.#items.set(item.record.id, item)
     this.report(item)
   }
@@ -79,7 +99,7 @@ export class DownloadList {
   async remove(item: DownloadItem, cleanUp?: () => Promise<void>): Promise<void> {
     if (!this.has(item)) return
     this.#items.delete(item.record.id)
-    if (item.isListed)
+    if (item.isListed && !item.record.isCleared)
       this.#options.emit?.({ type: 'download:updated', download: item.view(), removed: true })
     await cleanUp?.()
     await this.#options.store.remove(item.record.id)
@@ -99,7 +119,7 @@ export class DownloadList {
   /** Emits the download if it has changed since its last event. */
   report(item: DownloadItem): void {
     const { revision, isListed } = item
-    if (!isListed || this.#reported.get(item) === revision || !this.has(item)) return
+    if (!isListed || item.record.isCleared || this.#reported.get(item) === revision || !this.has(item)) return
     this.#reported.set(item, revision)
     this.#options.emit?.({ type: 'download:updated', download: item.view() })
   }

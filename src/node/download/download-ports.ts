@@ -21,7 +21,7 @@ import type { Copy, PlacedIndex } from '../placed/placed-index.ts'
 import type { PlacedFile } from '../share/hashing/cache-hashes.ts'
 import type { PrivateLedger } from '../share/privacy/private-ledger.ts'
 import type { FolderFile } from '../share/share-ports.ts'
-import type { DownloadRecord } from './download-record.ts'
+import type { DownloadRecord, Place, Target } from './download-record.ts'
 import type { DownloadLimit, RequestBudget } from './sources/download-limit.ts'
 
 export type Refused = { kind: 'refused'; reason: FileRefusal; position?: number | undefined }
@@ -111,7 +111,12 @@ export interface BlockClient {
    *
    * @throws SourceError `closed` or `timeout`
    */
-  open(peer: PeerKey, options: AskOptions & SessionEvents): Promise<BlockSession>
+  open(peer: PeerKey, options: SessionOptions): Promise<BlockSession>
+}
+
+export interface SessionOptions extends AskOptions, SessionEvents {
+  /** Its requests do not queue behind those of other sessions. */
+  isUrgent?: boolean | undefined
 }
 
 export interface SessionEvents {
@@ -415,6 +420,12 @@ export interface DownloadsOptions extends TransferPorts {
   /** Local content is copied instead of fetched. */
   holdings: Pick<Holdings, 'find' | 'findPublic'> & Partial<Pick<Holdings, 'publicBlock' | 'isPublic'>>
   destinations: Destinations
+  /** Both ask the peer of a place. @throws NodeError `unreachable`, `not-found` */
+  places?: {
+    resolve(place: Place, signal: AbortSignal): Promise<Target>
+    /** Of the files below it. */
+    cidsAt(place: Place, signal: AbortSignal): AsyncIterable<string>
+  }
   /** Whether a file is a private download, or a copy of one. */
   isPrivate?(path: string, cid: string): Promise<boolean>
   ledger?: Pick<PrivateLedger, 'begin' | 'finish'>

@@ -7,8 +7,20 @@ import type { Reason } from '../../base/reasons.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { DownloadSource, GetRequest, OnExists, RenamedFile, UpdateReport } from '../api/api.ts'
 
+/** A file or folder in a peer's list, whatever its content is by now. */
+export interface Place {
+  peer: PeerKey
+  path: string
+  /** The path with the id of its share, once the peer has told it. */
+  pinned?: string | undefined
+  isFolder?: boolean | undefined
+  /** No destination was given for it. */
+  isDefault?: boolean | undefined
+}
+
 /** A parsed link. Its addresses go to the provider finder. */
 export interface Target {
+  /** Empty while the owner of `place` cannot be asked. */
   cid: string
   /** Untrusted text. Default: the cid. */
   name?: string | undefined
@@ -18,6 +30,8 @@ export interface Target {
   from?: PeerKey | undefined
   /** Of a folder that `from` shares: the id of the share, and the path inside it. */
   folder?: { share: string; path: string } | undefined
+  /** It was asked for by its place, and not by its content. */
+  place?: Place | undefined
   /** Where peers list it. */
   places?: Array<{ peer: PeerKey; path: string }> | undefined
 }
@@ -89,6 +103,15 @@ export interface DownloadRecord extends FileTask {
   /** Of a folder whose link names its author, share and path. */
   identity?: string | undefined
   places?: Target['places']
+  place?: Place | undefined
+  /** Its place had other content when it was requested. */
+  changed?: boolean | undefined
+  /** Its directory did not exist before. */
+  madeFolder?: boolean | undefined
+  /** In the queue; the lowest starts first. Absent in records of released versions. */
+  position?: number | undefined
+  /** It is finished, and hidden from the list. */
+  isCleared?: boolean | undefined
   /** Of an update: the copies that hold earlier versions. */
   replaces?: string[] | undefined
   /** Patterns that select files of a folder. */
@@ -145,6 +168,7 @@ export function newRecord(
     copy: request.copy ?? id,
     identity: identityOf(target),
     places: target.places,
+    place: placeOf(request),
     cid: target.cid,
     ...destination,
     owner,
@@ -171,6 +195,15 @@ export function newRecord(
     mtimeMs: null,
     sources: []
   }
+}
+
+export function placeOf({ target: { place }, output, destination }: DownloadRequest): Place | undefined {
+  return place && { ...place, isDefault: output === undefined && destination === undefined }
+}
+
+export function isSamePlace(a: Place | undefined, b: Place | undefined): boolean {
+  if (a === undefined || a.peer !== b?.peer) return false
+  return a.pinned && b.pinned ? a.pinned === b.pinned : a.path === b.path
 }
 
 /** A request with a code may join the download of an earlier send, which then reports to the new sender. */

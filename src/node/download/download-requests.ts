@@ -8,6 +8,7 @@ import { TaskLanes } from '../timing/task-lanes.ts'
 import { destinationOf, fileToSkip } from './destination.ts'
 import { DownloadItem } from './download-item.ts'
 import type { DownloadList } from './download-list.ts'
+import type { DownloadPlaces } from './download-places.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import {
   adoptCode,
@@ -17,7 +18,9 @@ import {
   type DownloadRecord,
   type DownloadRequest,
   identityOf,
+  isSamePlace,
   newRecord,
+  type Place,
   type Target
 } from './download-record.ts'
 import type { DownloadRunner } from './download-runner.ts'
@@ -33,10 +36,12 @@ export class DownloadRequests {
   readonly #list: DownloadList
   readonly #runner: DownloadRunner
   readonly #options: DownloadsOptions
+  readonly #places: DownloadPlaces
   /** Identical requests take turns, so that they share one download. */
   readonly #requests = new TaskLanes(1)
 
-  constructor(list: DownloadList, runner: DownloadRunner, options: DownloadsOptions) {
+  constructor(list: DownloadList, runner: DownloadRunner, places: DownloadPlaces, options: DownloadsOptions) {
+    this.#places = places
     this.#list = list
     this.#runner = runner
     this.#options = options
@@ -46,10 +51,13 @@ export class DownloadRequests {
   async itemFor(given: DownloadRequest): Promise<DownloadItem> {
     const request =
       given.update && !given.copy ? { ...given, target: this.#namedAsBefore(given.target) } : given
-    const destination = await freeDestination(request, this.#list.records(), this.#options)
-    return await this.#requests.run(`${request.target.cid} ${destination.target}`, () =>
-      this.#joinOrCreate(request, destination)
-    )
+    const find = async (): Promise<DownloadItem> => {
+      const destination = await freeDestination(request, this.#list.records(), this.#options)
+      return await this.#requests.run(`${request.target.cid} ${destination.target}`, () =>
+        this.#joinOrCreate(request, destination)
+      )
+    }
+    return await (request.target.place === undefined ? find() : this.#places.inTurn(request.target, find))
   }
 
   async itemToRead(of: Target): Promise<DownloadItem> {
@@ -98,15 +106,27 @@ export class DownloadRequests {
   async #joinOrCreate(request: DownloadRequest, destination: Destination): Promise<DownloadItem> {
     if (request.copy !== undefined)
       for (const item of this.#list.at(destination.target)) await item.switchVersion(request)
-    const same = this.#list
-      .items()
-      .filter(({ record }) => record.cid === request.target.cid && record.target === destination.target)
+    const { cid, place } = request.target
+    const isEarlierVersion = ({ record, isRead }: DownloadItem): boolean =>
+      isSamePlace(record.place, place) &&
+      !isRead &&
+      record.state !== 'done' &&
+      !request.update &&
+      !record.update
+    const isItsDestination = ({ record }: DownloadItem): boolean =>
+      record.target === destination.target ||
+      // The directory of a folder is chosen when its owner has answered.
+      ((cid === '' || record.cid === '') && request.output === undefined && record.place?.isDefault === true)
+    const isSame = (item: DownloadItem): boolean =>
+      ((cid !== '' && item.record.cid === cid) || isEarlierVersion(item)) && isItsDestination(item)
+    const same = this.#list.items().filter(isSame)
     for (const item of [...same].reverse()) {
       await item.notEnding()
-      if (!answers(item.record, request)) continue
+      if (!isSame(item) || !answers(item.record, request)) continue
       if (item.record.state !== 'done') {
         if (request.update)
           item.record.replaces ??= (await this.#earlierVersions(request, destination))?.map(copyOf)
+        if (cid !== '' && cid !== item.record.cid) await item.restart()
         await item.askedAgain(request)
         adoptCode(item.record, request, this.#options.clock.now())
         await this.#keep(item)
@@ -114,7 +134,10 @@ export class DownloadRequests {
       }
       if (item.isReplica || !(await this.isIntact(item.record))) continue
       adoptCode(item.record, request, this.#options.clock.now())
-      if (request.code !== undefined) await this.#list.save(item)
+      const isNews = request.code !== undefined || item.record.isCleared || item.isMissing
+      item.record.isCleared = undefined
+      item.isMissing = false
+      if (isNews) await this.#list.save(item)
       return item
     }
     return await this.#create(request, destination)
@@ -129,7 +152,8 @@ export class DownloadRequests {
     // Several nodes may put their downloads into one folder, and each knows its own by this.
     const id = `${Buffer.from(random.bytes(6)).toString('hex')}_${self.slice(-4)}`
     const record = newRecord(id, request, destination, now)
-    const item = new DownloadItem(record, undefined)
+    const item = new DownloadItem(record, undefined, this.#options.nicknameOf)
+    item.askedAt = clock.steadyNow()
     if (skipped !== undefined) {
       const { size, mtimeMs } = skipped
       Object.assign(record, {
@@ -187,7 +211,9 @@ export class DownloadRequests {
   /** Saves a download before it is acknowledged, so that it resumes after a crash. */
   async #keep(item: DownloadItem): Promise<void> {
     const { record } = item
-    const known = await this.#options.finder.known(record.cid)
+    const known = item.isUnresolved
+      ? [(record.place as Place).peer]
+      : await this.#options.finder.known(record.cid)
     record.peers = [...new Set([...known, ...(record.peers ?? [])])].slice(0, MAX_PEERS)
     item.setCandidates(known)
     await this.#options.store.save(record)

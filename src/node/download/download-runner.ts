@@ -8,6 +8,7 @@ import { isDiskPause, NodeError, nodeStops } from '../api/errors.ts'
 import { DISK_CHECK_MS, DiskPause, diskAt } from './disk-pause.ts'
 import type { DownloadItem } from './download-item.ts'
 import type { DownloadList } from './download-list.ts'
+import type { DownloadPlaces } from './download-places.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import { DownloadQueue } from './download-queue.ts'
 import type { DownloadRecord } from './download-record.ts'
@@ -26,6 +27,7 @@ const LOOKUPS_PER_POLL = 100
 export class DownloadRunner {
   readonly #list: DownloadList
   readonly #options: DownloadsOptions
+  readonly #places: DownloadPlaces
   readonly #queue: DownloadQueue
   readonly #working = new Set<Promise<unknown>>()
   /** Downloads without a source that this round of lookups has not reached yet. */
@@ -35,7 +37,8 @@ export class DownloadRunner {
   /** Aborted unless the node is running. */
   stopped = AbortSignal.abort(nodeStops())
 
-  constructor(list: DownloadList, options: DownloadsOptions) {
+  constructor(list: DownloadList, places: DownloadPlaces, options: DownloadsOptions) {
+    this.#places = places
     this.#list = list
     this.#options = options
     this.#queue = new DownloadQueue(peer => (peer === options.self ? 0 : options.connectedAt?.(peer)))
@@ -48,6 +51,7 @@ export class DownloadRunner {
     // Also starts the next download when one has lost its sources.
     this.every(LOOK_MS, () => this.#retryMounts())
     this.every(LOOK_MS, () => this.#lookUpSources())
+    this.every(LOOK_MS, () => this.#places.poll(stopped).then(() => this.startWaiting()))
     this.every(DISK_CHECK_MS, () => this.#retryDisks())
     // For throttled progress, and for states that depend on the queue.
     this.every(LOOK_MS, async () => {
@@ -77,7 +81,7 @@ export class DownloadRunner {
   startWaiting(): void {
     if (this.stopped.aborted) return
     const now = this.#options.clock.steadyNow()
-    const { start, suspend } = this.#queue.next([...this.#list.items()], now)
+    const { start, suspend } = this.#queue.next(this.#list.inOrder(), now)
     for (const item of suspend) if (!item.isHalted) this.track(item.halt('it has no source'))
     for (const item of start) {
       item.begin(now)
@@ -115,6 +119,7 @@ export class DownloadRunner {
   async #run(item: DownloadItem): Promise<void> {
     try {
       const { record } = item
+      await this.#places.refresh(item)
       using _writing = this.#options.destinations.write(record.copy)
       // With nothing to update, it is an ordinary download.
       const isNew =
@@ -148,6 +153,7 @@ export class DownloadRunner {
     return {
       ...this.#options,
       ...(await localPorts(item.record, local, { ...this.#options, replaceable }, item.halted)),
+      client: { open: (peer, options) => client.open(peer, { ...options, isUrgent: item.isUrgent }) },
       ...(item.isReplica && { client: publicOnly(client), limit: limit?.background() }),
       onRestricted: () => this.#onRestricted(item),
       secret: item.secret,

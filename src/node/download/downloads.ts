@@ -14,9 +14,11 @@ import { problemOf, type Warning } from '../../base/reasons.ts'
 import type { BlockSource, ServedFile } from '../../swarm/index.ts'
 import type { Download, GetEvent } from '../api/api.ts'
 import { hasFault, NodeError, nodeStops } from '../api/errors.ts'
+import type { ResumeOptions } from '../api/requests.ts'
 import type { Copy } from '../placed/placed-index.ts'
 import { type DownloadItem, waitFor } from './download-item.ts'
 import { DownloadList } from './download-list.ts'
+import { DownloadPlaces } from './download-places.ts'
 import type { DownloadResult, DownloadsOptions } from './download-ports.ts'
 import { DownloadReading } from './download-reading.ts'
 import { copyOf, type DownloadRecord, type DownloadRequest, type Target } from './download-record.ts'
@@ -44,8 +46,9 @@ export class Downloads implements BlockSource, FollowedDownloads {
   constructor(options: DownloadsOptions) {
     this.#options = options
     this.#list = new DownloadList(options)
-    this.#runner = new DownloadRunner(this.#list, options)
-    this.#requests = new DownloadRequests(this.#list, this.#runner, options)
+    const places = new DownloadPlaces(this.#list, options)
+    this.#runner = new DownloadRunner(this.#list, places, options)
+    this.#requests = new DownloadRequests(this.#list, this.#runner, places, options)
     this.#idleReaders = new IdleReaderTimeout(options.clock, item =>
       this.#runner.track(this.#endUnread(item))
     )
@@ -245,6 +248,34 @@ export class Downloads implements BlockSource, FollowedDownloads {
     return items.flatMap(item => (item.isListed ? item.view() : []))
   }
 
+  /** As the user sees them: in the order of the queue, and without the cleared ones. */
+  downloads(): Download[] {
+    return this.#list.inOrder().flatMap(item => (item.isListed && !item.record.isCleared ? item.view() : []))
+  }
+
+  /** Hides the finished downloads. @returns those @throws NodeError `disk` */
+  async clearDownloads(): Promise<Download[]> {
+    const done = this.#list
+      .inOrder()
+      .filter(({ isListed, record }) => isListed && record.state === 'done' && !record.isCleared)
+    for (const item of done) if (this.#list.has(item)) await this.#list.clear(item)
+    return done.map(item => item.view())
+  }
+
+  /** Checks in the background whether the finished downloads of these cids are still at their paths. */
+  recheck(cids: ReadonlySet<string>): void {
+    const check = async (item: DownloadItem): Promise<void> => {
+      const isMissing =
+        (await this.#options.files.lstat(item.record.path ?? item.record.target)) === undefined
+      if (isMissing === item.isMissing) return
+      item.isMissing = isMissing
+      item.notify()
+      this.#list.report(item)
+    }
+    for (const item of this.#list.items())
+      if (item.record.state === 'done' && cids.has(item.record.cid)) this.#runner.track(check(item))
+  }
+
   previews(): Download[] {
     return [...this.#list.items()].flatMap(item => (item.record.owner === 'preview' ? item.view() : []))
   }
@@ -266,8 +297,9 @@ export class Downloads implements BlockSource, FollowedDownloads {
   }
 
   /** Also for failed ones. @throws as `pause` */
-  async resume(id: string): Promise<Download> {
+  async resume(id: string, { first }: ResumeOptions = {}): Promise<Download> {
     const item = this.#unfinished(id)
+    if (first) this.#list.moveToFront(item)
     item.diskFaults = 0
     item.reopen()
     this.#runner.startWaiting()

@@ -7,8 +7,9 @@ import { badInput, conflict, NodeError } from '../api/errors.ts'
 import { destinationOf } from './destination.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import type { Destination, DownloadRecord, DownloadRequest } from './download-record.ts'
+import { type SeparatePorts, separateFolder } from './separate-folders.ts'
 
-type Ports = Pick<DownloadsOptions, 'folder' | 'files' | 'destinations'>
+type Ports = Pick<DownloadsOptions, 'folder'> & SeparatePorts
 
 /** Where a request is saved. @throws NodeError `bad-input`, or `conflict` when it would replace the files of a follow */
 export async function freeDestination(
@@ -23,7 +24,8 @@ export async function freeDestination(
   if (request.destination !== undefined) return request.destination
   const named = await destinationOf(request, ports)
   if (request.offer !== undefined) return await unusedDestination(request.target.cid, named, records, ports)
-  const destination = request.update ? earlierFolder(request, named, records) : named
+  const own = request.output === undefined ? await separateFolder(request, named, records, ports) : named
+  const destination = request.update ? earlierFolder(request, own, records) : own
   if (!(await ports.destinations.isFollowedPlace(destination.target))) return destination
   const replaces = request.update || request.onExists === 'overwrite'
   for (const target of numbered(destination.target, ports.files)) {

@@ -31,7 +31,7 @@ import type {
   WantOptions
 } from '../api/api.ts'
 import { badInput, forbidden, type NodeError, notFound } from '../api/errors.ts'
-import type { ReadRequest } from '../api/requests.ts'
+import type { ReadRequest, ResumeOptions } from '../api/requests.ts'
 import { parseDownloaded } from '../listings/downloaded-files.ts'
 import { ListedRows } from '../search/listed-rows.ts'
 import { withoutLink } from '../search/search-request.ts'
@@ -127,7 +127,7 @@ export class GuestNode implements GuestApi {
     refuseRendezvous(request)
     const { target, name, gaps } = await this.#resolve(request.target, { ...options, findsName: true })
     const output = await this.#outputFor(name)
-    const earlier = new Set(this.#node.downloads().map(({ id }) => id))
+    const earlier = new Set(this.#parts.downloads.list().map(({ id }) => id))
     for await (const event of this.#node.get({ ...request, target, output }, options)) {
       const isStarter = !earlier.has(event.id)
       const hasSecret = isSecret(target) && isStarter
@@ -142,7 +142,7 @@ export class GuestNode implements GuestApi {
     if (this.#checkDownloaded(request.target))
       return await this.#node.openContent(request, { ...options, publicOnly: true })
     const { target } = await this.#resolve(request.target, options)
-    const earlier = new Set(this.#node.downloads().map(({ id }) => id))
+    const earlier = new Set(this.#parts.downloads.list().map(({ id }) => id))
     // Only a download records whether a peer restricts the content.
     const content = await this.#node.openContent(
       { ...request, target, ...(request.sparse && { sparse: false }) },
@@ -174,7 +174,8 @@ export class GuestNode implements GuestApi {
     return await this.#node.pause(this.#own(id))
   }
 
-  async resume(id: string): Promise<Download> {
+  async resume(id: string, options?: ResumeOptions): Promise<Download> {
+    if (options?.first) throw badInput('first', 'only an administrator can reorder the queue')
     return await this.#node.resume(this.#own(id))
   }
 

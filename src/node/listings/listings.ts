@@ -9,7 +9,7 @@ import type { Clock, PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import { formatLink } from '../../content/index.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
-import { type Depth, isFolder } from '../../wire/list-message.ts'
+import { type Depth, isFolder, uniquePath } from '../../wire/list-message.ts'
 import { soundOf } from '../../wire/tags.ts'
 import type { AskOptions } from '../api/api.ts'
 import { badInput, NodeError, nodeStops } from '../api/errors.ts'
@@ -158,6 +158,12 @@ export class Listings {
           name: item.name,
           restricted: item.restricted,
           listed: head?.path ?? path,
+          place: {
+            peer,
+            path: head?.path ?? path,
+            pinned: head && uniquePath(head),
+            isFolder: item instanceof TreeFolder
+          },
           ...(folder && { folder })
         }
       // The first list may have been a cached one.

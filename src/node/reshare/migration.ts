@@ -7,7 +7,7 @@ import { type Copy, newRow, type Row } from '../placed/placed-index.ts'
 import type { SavedShare, SharePorts } from '../share/share-ports.ts'
 
 export interface MigrationPorts extends Pick<SharePorts, 'scanner' | 'index' | 'placed' | 'onCacheError'> {
-  files: Pick<PartFiles, 'lstat' | 'list'>
+  files: Pick<PartFiles, 'lstat' | 'list' | 'checkMounted'>
 }
 
 /** @throws NodeError `disk` */

@@ -183,14 +183,18 @@ export class Reshare implements Offer, CopyObserver {
     const { scanner, files } = this.#ports
     if (this.copies().length > 0 && this.copies().every(isPrivateCopy)) this.#ports.onEnded()
     const root = await this.#root.inspect()
-    if (typeof root === 'string') return await this.#onMissing(root)
+    if (root === 'missing' && (await this.#isDeleted())) {
+      this.#ports.onEnded()
+      return false
+    }
+    if (typeof root === 'string') return this.#onMissing(root)
     if (!this.#root.isSame(root)) {
       if (
         root.kind === 'folder' &&
         this.#root.isReplacement(root) &&
         (await files.list(this.real)).length === 0
       )
-        return await this.#onMissing('missing')
+        return this.#onMissing('missing')
       if (this.#root.isMissing) await this.#checkOldRows()
       if (!(await this.#completeRows())) return false
       await this.#root.onFound(root, true)
@@ -332,7 +336,22 @@ export class Reshare implements Offer, CopyObserver {
     for (const arrival of arrivals) if (arrival.real === this.real) await fetched.add('', arrival, built)
   }
 
-  async #onMissing(how: Parameters<typeof missingRoot>[0]): Promise<false> {
+  /** As opposed to being on a disk that is away. A follow decides for itself about its missing folder. */
+  async #isDeleted(): Promise<boolean> {
+    const { scanner, files, onError } = this.#ports
+    if (!this.isFolder) return await this.#root.isDeleted()
+    if (this.copies().some(({ follow }) => follow !== undefined)) return false
+    if (typeof (await scanner.inspect(dirname(this.real))) === 'string') return false
+    return await files.checkMounted(this.real).then(
+      () => true,
+      error => {
+        onError(error)
+        return false
+      }
+    )
+  }
+
+  #onMissing(how: Parameters<typeof missingRoot>[0]): false {
     this.#root.onMissing()
     this.#files.clearErrors()
     this.#files.addError(missingRoot(how))
@@ -342,7 +361,6 @@ export class Reshare implements Offer, CopyObserver {
       this.#storedFolders?.[Symbol.dispose]()
     }
     this.#report()
-    if (how === 'missing' && !this.isFolder && (await this.#root.isDeleted())) this.#ports.onEnded()
     return false
   }
 

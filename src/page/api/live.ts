@@ -369,7 +369,11 @@ export async function download(
   { signal, ...options }: { signal?: AbortSignal; only?: string[]; rendezvous?: string[] | undefined } = {}
 ): Promise<Download> {
   const body = { target, ...options }
-  return await applyResponse(ask('POST /downloads', { body, signal }), tell)
+  return await applyResponse(ask('POST /downloads', { body, signal }), download => {
+    // A cleared download returns when it is requested again.
+    if (download.state === 'done') removed.delete(download.id)
+    tell(download)
+  })
 }
 
 export async function followFolder(target: string, only?: string[]): Promise<Follow> {

@@ -115,5 +115,5 @@ export function folderOf({ path }: Pick<Hit, 'path'>): string {
 
 /** The latest download of a file, for its row. */
 export function downloadOf(downloads: readonly Download[], cid: string): Download | undefined {
-  return downloads.findLast(download => download.cid === cid && download.state !== 'failed')
+  return downloads.findLast(each => each.cid === cid && each.state !== 'failed' && !each.missing)
 }

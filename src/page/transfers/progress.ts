@@ -5,7 +5,7 @@ import type { Download } from '../../node/api/api.ts'
 import { inOrder } from '../ui/shapes.ts'
 import type { Words } from '../words/en.ts'
 
-type Progress = Pick<Download, 'size' | 'bytesDone' | 'state' | 'etaS' | 'pieces'>
+type Progress = Pick<Download, 'size' | 'bytesDone' | 'state' | 'etaS' | 'pieces' | 'waitingFor'>
 
 export function partOf({ size, bytesDone }: Pick<Download, 'size' | 'bytesDone'>): number {
   return size === null || size === 0 ? 0 : Math.min(1, bytesDone / size)
@@ -22,9 +22,11 @@ export function piecesOf(download: Progress): string {
  * @returns undefined unless it is stalled; empty if all its sources are online but have left it
  */
 export function awaitedSources(
-  { state, sources }: Pick<Download, 'state' | 'sources'>,
+  { state, sources, waitingFor = [] }: Pick<Download, 'state' | 'sources' | 'waitingFor'>,
   isOnline: (peerId: string) => boolean
 ): string[] | undefined {
+  const away = waitingFor.map(({ peerId }) => peerId)
+  if (state === 'finding' && away.length > 0 && !away.some(isOnline)) return away
   const usable = sources.filter(source => !source.state.startsWith('banned'))
   const isStalled = usable.every(
     source => source.state.startsWith('left') || (source.rate === 0 && !isOnline(source.peerId))
@@ -39,6 +41,8 @@ export function progressOf(download: Progress, w: Words, awaited?: string[]): st
   const how = size === null ? '' : w.progress(Math.floor(partOf(download) * 100), w.f.bytes(size), '')
   if (awaited !== undefined)
     return `${awaited.length === 0 ? w.states.finding : w.waitingOffline(awaited)}${how === '' ? '' : ` ${how}.`}`
+  const [busy] = download.waitingFor ?? []
+  if (state === 'queued' && busy?.nickname) return w.queuedAt(busy.nickname)
   if (state === 'downloading' && size !== null && etaS !== null) return how + w.left(w.f.duration(etaS))
   const why = state === 'done' ? '' : w.states[state]
   return `${why}${how === '' || state === 'queued' ? '' : ` ${how}.`}`

@@ -747,6 +747,7 @@ export const en = {
     paused: 'Paused.',
     failed: 'The download failed.'
   },
+  queuedAt: (name: string) => `Queued; waiting for ${name}.`,
   waitingOffline: ([first = '', ...rest]: string[]) =>
     rest.length === 0
       ? `Waiting for ${first}, who is offline.`

@@ -782,6 +782,7 @@ export const es: Words = {
     paused: 'En pausa.',
     failed: 'La descarga falló.'
   },
+  queuedAt: name => `En cola; esperando a ${name}.`,
   waitingOffline: ([first = '', ...rest]) =>
     rest.length === 0
       ? `Esperando a ${first}, que está sin conexión.`

@@ -18,6 +18,19 @@ const SCHEMA = z.looseObject({
   copy: z.string().optional(),
   identity: z.string().optional(),
   places: z.array(z.object({ peer: z.string(), path: z.string() })).optional(),
+  place: z
+    .object({
+      peer: z.string(),
+      path: z.string(),
+      pinned: z.string().optional(),
+      isFolder: z.boolean().optional(),
+      isDefault: z.boolean().optional()
+    })
+    .optional(),
+  changed: z.boolean().optional(),
+  madeFolder: z.boolean().optional(),
+  position: z.number().optional(),
+  isCleared: z.boolean().optional(),
   replaces: z.array(z.string()).optional(),
   sequential: z.boolean(),
   forReaders: z.boolean().optional(),

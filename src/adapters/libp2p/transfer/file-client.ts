@@ -1,6 +1,6 @@
 /**
  * Asks peers for blocks over `/p2pnode/file/1.0.0`. All sessions with one peer share up to two streams, which stay
- * open for a while, so that thousands of small files take no stream each.
+ * open for a while, so that thousands of small files take no stream each. Urgent sessions get a third while those are in use.
  */
 import type { Libp2p } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
@@ -17,6 +17,7 @@ import type {
   ManifestAnswer,
   PieceOptions,
   SessionEvents,
+  SessionOptions,
   WatchAnswer,
   WatchOptions
 } from '../../../node/download/download-ports.ts'
@@ -60,17 +61,20 @@ type BegunBlocks = Map<string, Uint8Array>
 
 export class FileClient implements BlockClient {
   readonly #options: FileClientOptions
-  readonly #lines = new Map<PeerKey, PeerLine>()
+  readonly #lines = new Map<string, PeerLine>()
   readonly #begun: BegunBlocks = new Map()
 
   constructor(options: FileClientOptions) {
     this.#options = options
   }
 
-  async open(peer: PeerKey, options: AskOptions & SessionEvents): Promise<BlockSession> {
-    const known = this.#lines.get(peer)
-    const line = known ?? new PeerLine(peer, this.#options, () => this.#lines.delete(peer))
-    this.#lines.set(peer, line)
+  async open(peer: PeerKey, options: SessionOptions): Promise<BlockSession> {
+    const isApart = options.isUrgent === true && (this.#lines.get(peer)?.sessions.size ?? 0) > 0
+    const key = isApart ? `${peer} urgent` : peer
+    const line =
+      this.#lines.get(key) ??
+      new PeerLine(peer, isApart ? 1 : MAX_CHANNELS, this.#options, () => this.#lines.delete(key))
+    this.#lines.set(key, line)
     const session = new Session(line, options, this.#begun)
     line.sessions.add(session)
     try {
@@ -95,6 +99,7 @@ class PeerLine {
   /** Of answers, on all streams. */
   bytesRead = 0
   readonly #options: FileClientOptions
+  readonly #maxChannels: number
   readonly #onEnd: () => void
   #channels: FileChannel[] = []
   #opening: Promise<void> | undefined
@@ -105,8 +110,9 @@ class PeerLine {
   #aliveAt = 0
   #idleTimer: NodeJS.Timeout | undefined
 
-  constructor(peer: PeerKey, options: FileClientOptions, onEnd: () => void) {
+  constructor(peer: PeerKey, maxChannels: number, options: FileClientOptions, onEnd: () => void) {
     this.peer = peer
+    this.#maxChannels = maxChannels
     this.#options = options
     this.#onEnd = onEnd
   }
@@ -193,7 +199,7 @@ class PeerLine {
 
   /** A second stream is a gain, not a need: without it the first goes on. */
   #openSecond(): void {
-    if (this.#channels.length < MAX_CHANNELS) void this.#open()
+    if (this.#channels.length < this.#maxChannels) void this.#open()
   }
 
   /** Who waits for it is told when it fails; it may be nobody. */

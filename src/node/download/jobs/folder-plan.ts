@@ -64,6 +64,7 @@ export async function planFolder(
   const { privateFolders, isDifference, nodes, unread, folders } = listing
   const folder = await files.openFolder(record.path ?? record.target, privateFolders.includes(''))
   record.path = folder.path
+  if (folder.isNew) record.madeFolder = true
   const placement = await plan({ ...folder, listing })
   for (const inside of privateFolders)
     if (!(await placement.isProtected(inside))) await files.openFolder(join(folder.path, inside), true)

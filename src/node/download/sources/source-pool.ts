@@ -519,7 +519,7 @@ export function bannedOf(views: readonly SourceView[]): DownloadSource[] {
 }
 
 /** Whether it says that the source was reached, and does not have the file any more. */
-function isRefusal(state: string): boolean {
+export function isRefusal(state: string): boolean {
   return /^left: (changed|not-found|refused)$/.test(state)
 }
 

@@ -68,6 +68,7 @@ const LEAST: Record<string, (typeof ROLES)[number] | 'all'> = {
   'GET /api/v1/service': 'admin',
   'PUT /api/v1/service': 'admin',
   'POST /api/v1/downloads/pause': 'admin',
+  'POST /api/v1/downloads/clear': 'admin',
   'POST /api/v1/downloads/resume': 'admin',
   'GET /api/v1/lookup': 'user',
   'GET /api/v1/wants': 'viewer',

@@ -1,0 +1,296 @@
+import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { readdir, readFile, rename, rm } from 'node:fs/promises'
+import { basename, join, relative } from 'node:path'
+import { sample, seededRandom } from '../../src/base/random.ts'
+import type { Download, GetRequest } from '../../src/node/api/api.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
+
+const { signal } = new AbortController()
+const SLOW = { rates: { upload: 200_000, peerUpload: null, download: null } }
+
+async function scan(node: BackupNode): Promise<void> {
+  await node.api.scan(undefined, { signal })
+}
+
+/** Files with the same name have the same content. */
+async function share(net: BackupNodes, node: BackupNode, root: string, paths: string[], bytes?: number) {
+  for (const path of paths) await net.write(`${root}/${path}`, bytes ? randomBytes(bytes) : basename(path))
+  await node.share(net.path(root))
+  await scan(node)
+}
+
+async function queue(node: BackupNode, target: string, more: Partial<GetRequest> = {}): Promise<Download> {
+  for await (const event of node.api.get({ target, ...more }, { signal })) return event
+  throw new Error('no event')
+}
+
+async function get(node: BackupNode, ...words: string[]): Promise<string> {
+  const { code, out, err } = await node.cli('get', ...words)
+  assert.equal(code, 0, err)
+  return basename(out.trim())
+}
+
+const rowOf = (node: BackupNode, id: string) => node.api.downloads().find(each => each.id === id) as Download
+const running = (node: BackupNode) =>
+  node.api
+    .downloads()
+    .flatMap(({ name, state, sources }) =>
+      state !== 'done' && sources.some(each => /active|waiting/.test(each.state)) ? name : []
+    )
+const isDone = (node: BackupNode, id: string) =>
+  eventually(() => assert.equal(rowOf(node, id).state, 'done'), WITHIN)
+const films = (count: number) => Array.from({ length: count }, (_, i) => `${i + 1}.mkv`)
+
+describe('The download queue', function () {
+  this.timeout(90_000)
+
+  it('runs four downloads of a slow peer in order, and holds up neither another peer nor a reader', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, cleo] = [await net.start('ana', SLOW), await net.start('cleo')]
+    let ben = await net.start('ben')
+    await share(net, ana, 'Films', films(7), 4_000_000)
+    await share(net, ana, 'Texts', ['poem.txt'])
+    await share(net, cleo, 'Notes', ['note.txt'])
+    await eventually(async () => (await ben.search('ext:mkv')).hits.length === 7, WITHIN)
+    const rows = (await ben.search('ext:mkv')).hits.sort((a, b) => a.row - b.row).map(({ name }) => name)
+    void ben.cli('get', '1-7')
+    await eventually(() => assert.deepEqual(running(ben), rows.slice(0, 4)), WITHIN)
+    await eventually(() => ben.api.downloads().length === 7, WITHIN)
+    assert.partialDeepStrictEqual(ben.api.downloads()[6], {
+      state: 'queued',
+      waitingFor: [{ nickname: 'ana' }]
+    })
+
+    assert.equal(await get(ben, 'cleo/Notes/note.txt'), 'note.txt')
+    assert.equal((await ben.cli('cat', 'ana/Texts/poem.txt')).out, 'poem.txt')
+    assert.deepEqual(running(ben), rows.slice(0, 4))
+
+    assert.equal((await ben.cli('resume', '--first', rows[6] as string)).code, 0)
+    await ben.kill()
+    ben = await net.start('ben')
+    assert.deepEqual(
+      ben.api
+        .downloads()
+        .map(({ name }) => name)
+        .slice(0, 3),
+      [rows[6], rows[0], rows[1]]
+    )
+    await eventually(() => running(ben).includes(rows[6] as string), WITHIN)
+    assert.ok(!running(ben).includes(rows[4] as string))
+  })
+
+  it('completes 200 downloads from five peers that are slow, leave, return and edit, across a restart', async () => {
+    await using net = await BackupNodes.create()
+    const random = seededRandom(7)
+    const names = ['ana', 'bo', 'cleo', 'dan', 'eve']
+    const start = (name: string) => net.start(name, name === 'ana' ? SLOW : {})
+    const peers = new Map<string, BackupNode>()
+    let me = await net.start('me')
+    const wanted = new Map<string, { peer: string; path: string; isFolder: boolean }>()
+    for (const name of names) {
+      const peer = await start(name)
+      peers.set(name, peer)
+      for (let i = 0; i < 40; i++) {
+        const isFolder = i % 2 === 0
+        const path = isFolder ? `Artist ${i}/Album ${i % 6}` : `track ${i}.txt`
+        for (const file of isFolder ? ['1.txt', '2.txt'] : [''])
+          await net.write(join(`${name}/Music`, path, file), `${name} ${i} ${file}`.repeat(500))
+        wanted.set(`${name}/Music/${path}`, { peer: name, path, isFolder })
+      }
+      await share(net, peer, `${name}/Music`, [])
+    }
+    await peers.get('bo')?.kill()
+    const ids = new Map<string, string>()
+    const pending = sample([...wanted.keys()], wanted.size, random)
+    for (const [i, source] of pending.entries()) {
+      if (i === 60) await peers.get('cleo')?.kill()
+      if (i === 120) {
+        await me.kill()
+        me = await net.start('me')
+      }
+      const { peer, path } = wanted.get(source)!
+      ids.set(source, (await queue(me, `${peers.get(peer)?.peerId}/Music/${path}`)).id)
+    }
+    const unfinished = pending.filter(
+      source => /^(bo|cleo)/.test(source) && rowOf(me, ids.get(source)!).bytesDone === 0
+    )
+    const [deleted, edited] = [unfinished.slice(0, 5), unfinished.slice(5, 25)]
+    for (const source of deleted) await rm(net.path(source), { recursive: true })
+    for (const source of edited)
+      await net.write(wanted.get(source)?.isFolder ? `${source}/cover.txt` : source, 'new')
+    for (const name of ['bo', 'cleo']) {
+      const peer = await net.start(name, {}, [])
+      await scan(peer)
+      await peer.connect(me.address)
+    }
+
+    await eventually(
+      () => {
+        for (const [source, id] of ids) {
+          const { state, error } = rowOf(me, id)
+          if (deleted.includes(source)) assert.match(error ?? '', /does not share/, source)
+          else assert.equal(state, 'done', source)
+        }
+      },
+      { within: 70_000 }
+    )
+    for (const [source, id] of ids) {
+      if (deleted.includes(source)) continue
+      const read = wanted.get(source)?.isFolder
+        ? (path: string) => net.read(path)
+        : (path: string) => readFile(net.path(path), 'utf8')
+      assert.deepEqual(await read(relative(net.path(''), rowOf(me, id).path)), await read(source), source)
+    }
+  }).timeout(180_000)
+
+  it('fetches what a folder or a file has become while it waited', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana', SLOW), await net.start('ben')]
+    await share(net, ana, 'Films', films(4), 4_000_000)
+    await share(net, ana, 'Music', ['Barn/1.txt', 'Barn/2.txt', 'Gone/3.txt', 'list.txt'])
+    const first = []
+    for (const film of films(4)) first.push(await queue(ben, `ana/Films/${film}`))
+    const [barn, list, gone] = [
+      await queue(ben, 'ana/Music/Barn'),
+      await queue(ben, 'ana/Music/list.txt'),
+      await queue(ben, 'ana/Music/Gone')
+    ]
+    await net.write('Music/Barn/cover.txt', 'cover')
+    await net.write('Music/list.txt', 'longer list')
+    for (const path of ['Barn/2.txt', 'Gone']) await rm(net.path(`Music/${path}`), { recursive: true })
+    await scan(ana)
+    for (const { id } of first) await ben.cancel(id)
+    for (const { id } of [barn, list]) await isDone(ben, id)
+    assert.deepEqual(await net.read('ben/downloads'), {
+      'Barn/1.txt': '1.txt',
+      'Barn/cover.txt': 'cover',
+      'list.txt': 'longer list'
+    })
+    assert.equal(rowOf(ben, barn.id).changed, true)
+    await eventually(
+      () => assert.match(rowOf(ben, gone.id).error ?? '', /ana does not share Music\/Gone;/),
+      WITHIN
+    )
+  })
+
+  it('continues with the new version of a folder that changes during its download', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [
+      await net.start('ana', { rates: { ...SLOW.rates, upload: 1_500_000 } }),
+      await net.start('ben')
+    ]
+    await share(net, ana, 'Music', ['Barn/1.txt'])
+    await net.write('Music/Barn/long.bin', randomBytes(30_000_000))
+    await scan(ana)
+    const { id } = await queue(ben, 'ana/Music/Barn')
+    await eventually(() => existsSync(net.path('ben/downloads/Barn/1.txt')), WITHIN)
+    await rm(net.path('Music/Barn/1.txt'))
+    await net.write('Music/Barn/long.bin', 'short')
+    await scan(ana)
+    await isDone(ben, id)
+    assert.deepEqual(await net.read('ben/downloads'), { 'Barn/1.txt': '1.txt', 'Barn/long.bin': 'short' })
+  })
+
+  it('keeps the folders of an offline peer across a restart, and saves them apart when it returns', async () => {
+    await using net = await BackupNodes.create()
+    const ana = await net.start('ana')
+    let ben = await net.start('ben')
+    await share(net, ana, 'Music', ['Larks/Hits/dawn.txt', 'Owls/Hits/dusk.txt'])
+    await ana.kill()
+    for (const folder of ['Larks/Hits', 'Larks/Hits', 'Owls/Hits', 'Typo']) {
+      const { code, err } = await ben.cli('get', '--timeout', '100ms', `${ana.peerId}/Music/${folder}`)
+      assert.deepEqual([code, /continues in the background/.test(err)], [4, true], err)
+    }
+    await ben.kill()
+    ben = await net.start('ben')
+    await net.start('ana')
+    await eventually(
+      () =>
+        assert.deepEqual(
+          ben.api.downloads().map(({ state }) => state),
+          ['done', 'done', 'failed']
+        ),
+      WITHIN
+    )
+    assert.deepEqual(Object.keys(await net.read('ben/downloads')).sort(), [
+      'Hits (Owls)/dusk.txt',
+      'Hits/dawn.txt'
+    ])
+  })
+
+  it('merges copies of a folder, but not other folders of its name, and finds each again after a clear', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben, cleo] = [await net.start('ana'), await net.start('ben'), await net.start('cleo')]
+    await share(net, ana, 'Music', [
+      'Larks/Hits/1.txt',
+      'Larks/Hits/2.txt',
+      'Owls/Hits/3.txt',
+      'Old/Owls/Hits/4.txt'
+    ])
+    await share(net, cleo, 'Records', ['Hits/1.txt', 'Hits/2.txt', 'Hits/cover.txt'])
+    const folders = ['ana/Music/Larks', 'ana/Music/Owls', 'ana/Music/Old/Owls', 'cleo/Records']
+    const saved = []
+    for (const folder of folders) saved.push(await get(ben, `${folder}/Hits`))
+    assert.deepEqual(saved, ['Hits', 'Hits (Owls)', 'Hits (Owls) (2)', 'Hits'])
+
+    const shares = (await ben.shares()).length
+    assert.equal((await ben.cli('downloads', 'clear')).out, 'cleared 4 downloads\n')
+    assert.deepEqual([ben.api.downloads(), (await ben.shares()).length], [[], shares])
+    assert.equal(await get(ben, 'ana/Music/Old/Owls/Hits'), 'Hits (Owls) (2)')
+    await rename(net.path('Music/Owls/Hits/3.txt'), net.path('Music/Owls/Hits/5.txt'))
+    await scan(ana)
+    assert.equal(await get(ben, '--update', 'ana/Music/Owls/Hits'), 'Hits (Owls)')
+    assert.deepEqual(await net.read('ben/downloads/Hits (Owls)'), { '5.txt': '3.txt' })
+    assert.equal(ben.api.downloads().length, 2)
+    assert.equal(await get(ben, 'ana/Music/Old/Owls/Hits', '-o', `${net.path('ben/downloads')}/`), 'Hits')
+  })
+
+  it('keeps folders apart after they have left the list, and when a directory is reused', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await share(net, ana, 'Music', ['Larks/Hits/1.txt', 'Owls/Hits/2.txt', 'Wrens/Hits/3.txt'])
+    const getHits = (artist: string) => get(ben, `ana/Music/${artist}/Hits`)
+    await getHits('Larks')
+    await ben.cli('cancel', 'Hits')
+    assert.deepEqual([await getHits('Owls'), await getHits('Larks')], ['Hits (Owls)', 'Hits'])
+    assert.equal(await get(ben, (await ana.api.link(net.path('Music/Owls/Hits'))).link), 'Hits (Owls)')
+    await rm(net.path('ben/downloads/Hits'), { recursive: true })
+    assert.deepEqual([await getHits('Wrens'), await getHits('Larks')], ['Hits', 'Hits (Larks)'])
+  })
+
+  it('stops offering a deleted folder without a warning, and fetches it again', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await share(net, ana, 'Music', ['Barn/1.txt', 'song.txt'])
+    for (const name of ['Barn', 'song.txt']) await get(ben, `ana/Music/${name}`)
+    for (const name of ['Barn', 'song.txt']) await rm(net.path(`ben/downloads/${name}`), { recursive: true })
+    await eventually(async () => assert.deepEqual(await ben.shares(), []), WITHIN)
+    assert.deepEqual((await ben.status()).warnings, [])
+    await eventually(async () => {
+      await ben.search('song')
+      assert.equal(ben.api.downloads()[1]?.missing, true)
+    }, WITHIN)
+    await get(ben, 'ana/Music/Barn')
+    assert.deepEqual(
+      (await ben.shares()).map(({ name }) => name),
+      ['Barn']
+    )
+  })
+
+  it('does not fetch a wanted file that is in a share already', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await share(net, ben, 'Mine', ['lark 1.txt'])
+    await share(net, ana, 'Music', ['lark 1.txt', 'lark 2.txt'])
+    await eventually(async () => (await ben.search('lark')).hits.length === 2, WITHIN)
+    await ben.api.addWant('lark', { get: true })
+    await eventually(
+      () => ben.api.downloads().some(({ name, state }) => name === 'lark 2.txt' && state === 'done'),
+      WITHIN
+    )
+    assert.deepEqual(await readdir(net.path('ben/downloads')), ['lark 2.txt'])
+  })
+})
