@@ -190,7 +190,7 @@ export class Targets {
 
   /** What is at a place now. @throws NodeError */
   async atPlace({ peer, path, pinned = path }: Place, signal: AbortSignal): Promise<Target> {
-    return await this.#atPeer(peer, pinned, { signal }).catch(error => {
+    return await this.#atPeer(peer, pinned, { signal, isQueued: true }).catch(error => {
       if (reasonOf(error) !== 'path-missing') throw error
       const message = `${this.nickname(peer) ?? peer} does not share ${path}; it may have been renamed or removed`
       throw new NodeError({ code: 'not-found', reason: 'path-missing', message }, { cause: error })
@@ -303,7 +303,7 @@ export class Targets {
   async #atPeer(
     peer: PeerKey,
     path: string,
-    { signal, identify, publicOnly }: ResolveOptions
+    { signal, identify, publicOnly, isQueued }: ResolveOptions & { isQueued?: boolean }
   ): Promise<Target & Pick<NamedFolder, 'listed'>> {
     if (path === '')
       throw badInput(
@@ -313,6 +313,7 @@ export class Targets {
     const target = await this.#ports.resolveFolder(peer, path, {
       signal,
       publicOnly,
+      isQueued,
       isFollow: identify !== undefined
     })
     const { cid, name = cid, restricted } = target

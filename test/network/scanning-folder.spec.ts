@@ -62,6 +62,30 @@ describe('get of a folder that its owner is still scanning', () => {
     assert.equal((await Promise.all([done, resumed]))[0].name, 'c.txt')
   })
 
+  it('stays queued if it was requested while the owner was offline, however long the scan takes', async () => {
+    await using nodes = await BackupNodes.create()
+    const owner = await startScan(nodes)
+    let skippedMs = 0
+    const other = await nodes.start('ben', { clock: { now: () => Date.now() + skippedMs } }, [])
+    await assert.rejects(
+      other.get({ target: `${owner.peerId}/Trip/day/c.txt`, timeoutMs: 1 }),
+      /cannot be reached/
+    )
+    await other.connect(owner.address)
+    const state = () => other.api.downloads()[0]?.state
+    await eventually(async () => {
+      skippedMs += 1_000
+      return (
+        state() === 'failed' ||
+        (skippedMs > 70_000 && ((await owner.stats()).search?.['list-answered'] ?? 0) > 8)
+      )
+    })
+    owner.api.resumeHashing()
+    await eventually(() => state() !== 'finding')
+    assert.notEqual(state(), 'failed')
+    await eventually(() => state() === 'done')
+  })
+
   it('names the cause when the scan takes too long, and leaves no download behind', async () => {
     await using nodes = await BackupNodes.create()
     await startScan(nodes)

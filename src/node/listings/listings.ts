@@ -130,7 +130,7 @@ export class Listings {
   async resolve(
     peer: PeerKey,
     typed: string,
-    given: Partial<AskOptions> & { isFollow: boolean }
+    given: Partial<AskOptions> & { isFollow: boolean; isQueued?: boolean | undefined }
   ): Promise<ListedTarget> {
     const { signal = this.#stopped.signal, publicOnly, isFollow } = given
     const [place, path] = [this.#placeOf(peer), cleanPath(typed)]
@@ -142,7 +142,10 @@ export class Listings {
       }
       const reading = await this.#read(place, path, 'item', { signal, publicOnly })
       const mayWait = this.#ports.clock.steadyNow() < giveUpAt
-      if (reading.listing === 'scanning' && reading.heads.length === 0 && mayWait) continue
+      const isUnscanned = reading.listing === 'scanning' && reading.heads.length === 0
+      if (isUnscanned && mayWait) continue
+      // A queued download asks again, so it must not take the path for missing.
+      if (isUnscanned && given.isQueued) throw stillScanning(path)
       const item = itemIn(reading, path)
       if (isFollow && !(item instanceof TreeFolder))
         throw badInput('target', `${item.name} is a file; only folders can be followed`)
