@@ -160,7 +160,7 @@ describe('SqliteEntryStore', () => {
     assert.equal(existsSync(`${path}-shm`), false)
   })
 
-  it('begins anew when damage shows in the middle of a change, with that change in it', () => {
+  it('is rebuilt when a write finds it damaged, and keeps that write', () => {
     const told: string[] = []
     const store = open({ onCorrupt: aside => told.push(aside) })
     for (let page = 0; page < 20; page++) store.putPage('ana', `${page}`, entries(250, `apple ${page}`))
