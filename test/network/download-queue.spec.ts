@@ -261,6 +261,22 @@ describe('The download queue', function () {
     assert.deepEqual([await getHits('Wrens'), await getHits('Larks')], ['Hits', 'Hits (Larks)'])
   })
 
+  it('keeps another folder apart from the files of a cancelled download, also after a restart', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, cleo] = [await net.start('ana', SLOW), await net.start('cleo')]
+    let ben = await net.start('ben')
+    await net.write('Music/Larks/Hits/long.bin', randomBytes(8_000_000))
+    await share(net, ana, 'Music', ['Larks/Hits/1.txt'])
+    await share(net, cleo, 'Records', ['Owls/Hits/2.txt'])
+    const { id } = await queue(ben, 'ana/Music/Larks/Hits')
+    await eventually(() => rowOf(ben, id).bytesDone > 0, WITHIN)
+    await ben.cancel(id)
+    await ben.kill()
+    ben = await net.start('ben')
+    assert.equal(await get(ben, 'cleo/Records/Owls/Hits'), 'Hits (Owls)')
+    assert.equal(basename((await queue(ben, 'ana/Music/Larks/Hits')).path), 'Hits')
+  })
+
   it('stops offering a deleted folder without a warning, and fetches it again', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]

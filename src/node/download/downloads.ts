@@ -28,6 +28,7 @@ import { IdleReaderTimeout } from './idle-reader-timeout.ts'
 import { DownloadJob } from './jobs/download-job.ts'
 import { FolderJob } from './jobs/folder-job.ts'
 import { followed } from './owners.ts'
+import { keepOrigin } from './placing/copies.ts'
 import type { FollowedDownloads, PieceLog } from './sources/piece-log.ts'
 import { refuseBlocked } from './sources/usable-content.ts'
 
@@ -315,7 +316,9 @@ export class Downloads implements BlockSource, FollowedDownloads {
     if (state === 'done' && update !== undefined && this.#options.destinations.follows.has(target))
       throw followed(target, 'leave its last update in the list')
     await this.#runner.cancel(item)
+    const partial = state !== 'done' && item.record.place ? this.#options.placed.copy(copy ?? id) : undefined
     this.#list.dropUnused([copy])
+    if (partial?.isFolder && item.record.bytesDone > 0) keepOrigin(partial, this.#options)
     return item.view()
   }
 

@@ -25,7 +25,9 @@ export function openCopy(
   record.copy = known?.id ?? record.id
   if (known !== undefined) return known
   // An update inside an unshared folder stays unshared.
-  const around = record.update && placed.copies().findLast(each => each.isFolder && isInside(each.root, root))
+  const around =
+    record.update &&
+    placed.copies().findLast(each => each.isFolder && !isOrigin(each) && isInside(each.root, root))
   const isUnshared = around !== undefined && reshares?.isUnshared(around.id) === true
   const share = isLost || isUnshared ? { id: UNKNOWN_SHARE, real: root } : undefined
   const copy = { id: record.id, target: record.target, root, isFolder, identity: record.identity, share }
@@ -48,6 +50,18 @@ export async function placeOneFile(
   return placement
 }
 
+/** Remembers where the files of a cancelled download came from, so that another folder of its name is not merged with them. */
+export function keepOrigin({ id, root, identity }: Copy, { placed }: Pick<DownloadsOptions, 'placed'>): void {
+  if (identity === undefined || placed.copy(id) !== undefined) return
+  for (const other of placed.copies()) if (isOrigin(other) && other.root === root) placed.drop(other.id)
+  placed.create({ id, target: '', root, isFolder: true, identity })
+}
+
+/** A copy without rows, from `keepOrigin`. */
+function isOrigin({ target, share, identity, cid }: Copy): boolean {
+  return target === '' && share === undefined && cid === undefined && identity !== undefined
+}
+
 /** Forgets those of `copies` that no download, follow or share refers to. */
 export function dropUnused(
   copies: readonly Copy[],
@@ -57,7 +71,7 @@ export function dropUnused(
   const used = new Set([...records].map(({ copy, id }) => copy ?? id))
   for (const copy of copies) {
     const { id, target, follow, root, isFolder, share } = copy
-    if (used.has(id) || (follow !== undefined && destinations.follows.has(target))) continue
+    if (used.has(id) || isOrigin(copy) || (follow !== undefined && destinations.follows.has(target))) continue
     const isUnshared = isFolder && reshares?.isUnshared(id) === true
     if (reshares?.uses(copy) === true) {
       // The files are still reshared, but nothing owns their folder.
