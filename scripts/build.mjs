@@ -13,13 +13,11 @@ execFileSync(process.execPath, ['node_modules/typescript/bin/tsc', '-p', 'tsconf
 })
 cpSync('src/wire/generated', 'dist/wire/generated', { recursive: true })
 
-const { metafile } = await build({
-  entryPoints: ['src/cli/main.ts', ...globSync('src/**/*-worker.ts')],
+const options = {
   outdir: 'dist/program',
   // Workers lie beside what starts them, as in src/.
   entryNames: '[name]',
   bundle: true,
-  splitting: true,
   format: 'esm',
   platform: 'node',
   target: 'node24',
@@ -36,8 +34,14 @@ const { metafile } = await build({
   legalComments: 'none',
   metafile: true,
   logLevel: 'warning'
-})
-writeFileSync('dist/program/LICENSES.txt', licences(Object.keys(metafile.inputs)))
+}
+const bundles = await Promise.all([
+  build({ ...options, entryPoints: ['src/cli/main.ts'], splitting: true }),
+  // A thread that loads one file starts in about a quarter less time.
+  build({ ...options, entryPoints: globSync('src/**/*-worker.ts') })
+])
+const inputs = new Set(bundles.flatMap(({ metafile }) => Object.keys(metafile.inputs)))
+writeFileSync('dist/program/LICENSES.txt', licences([...inputs]))
 
 const { buildProgram } = await import('../dist/cli/program.js')
 const { wordsOf } = await import('../dist/cli/reference/words.js')

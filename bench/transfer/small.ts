@@ -54,6 +54,9 @@ async function measure(folder: string, count: number, runs: number, against?: st
   if (await hasLibtorrent()) {
     const torrent = stack.use(await startTorrent({ path: source }))
     ways.set('libtorrent', async output => ({ seconds: await torrent.get(output) }))
+    ways.set('libtorrent, then sync', async output => ({
+      seconds: (await torrent.get(output)) + (await timed(() => run('sync', ['-f', output])))
+    }))
   }
   let number = 0
   const samples = await interleaved([...ways.keys()], runs, async name => {

@@ -16,6 +16,10 @@ export class MultiMap<Key, Value> {
     return [...(this.#sets.get(key) ?? [])]
   }
 
+  values(): Value[] {
+    return [...this.#sets.values()].flatMap(values => [...values])
+  }
+
   some(key: Key, test: (value: Value) => boolean): boolean {
     return this.#sets.get(key)?.values().some(test) === true
   }

@@ -35,7 +35,10 @@ export class Destinations {
 
   /** Whether files written at or below a path could become part of a share. */
   async overlapsShare(path: string): Promise<boolean> {
-    const real = await this.realPath(path)
+    return this.overlapsRealShare(await this.realPath(path))
+  }
+
+  overlapsRealShare(real: string): boolean {
     return this.shares.values().some(share => overlapsReal(share.real, real))
   }
 
@@ -59,6 +62,7 @@ export class Destinations {
 
   /** Whether a path is a followed folder or a group folder, under any of its names. */
   async isFollowedPlace(path: string): Promise<boolean> {
+    if (this.follows.size + this.groupFolders.length === 0) return false
     const real = await this.realPath(path)
     for (const followed of this.follows) if ((await this.realPath(followed)) === real) return true
     return this.groupFolderName(real) !== undefined

@@ -5,6 +5,7 @@
 import { closeSync, existsSync, fsyncSync, openSync } from 'node:fs'
 import { type FileHandle, open, unlink } from 'node:fs/promises'
 import { dirname } from 'node:path'
+import { perTurn } from '../../node/timing/per-turn.ts'
 import { HeldFolder } from './held-folder.ts'
 import { renameFile, renameFileSync } from './rename.ts'
 
@@ -53,8 +54,13 @@ async function createPrivate(path: string): Promise<FileHandle> {
   }
 }
 
-/** Makes the names in a folder as durable as the files behind them. */
-export async function syncFolder(path: string): Promise<void> {
+/** Makes the names in a folder as durable as the files behind them. Simultaneous calls share one sync. */
+export const syncFolder = perTurn(async (paths: string[]) => {
+  const syncs = new Map(Array.from(new Set(paths), path => [path, syncNames(path)]))
+  return (path: string) => syncs.get(path)
+})
+
+async function syncNames(path: string): Promise<void> {
   try {
     const handle = await open(path, 'r')
     await handle.sync().finally(() => handle.close())

@@ -29,6 +29,7 @@ let mounts: Array<{ prefix: string; gate: DiskGate }> | undefined
 let mountPoints: string[] = []
 /** By device number. */
 let devices = new Map<number, Lasting>()
+let table: string | undefined
 let tableReadAt = -Infinity
 let isTableFresh = false
 
@@ -129,7 +130,10 @@ function networkMounts(): typeof mounts {
   const topmost = new Map<string, string | undefined>()
   const listed = new Map<number, Lasting>()
   try {
-    for (const line of readFileSync(MOUNT_TABLE, 'utf8').split('\n')) {
+    const text = readFileSync(MOUNT_TABLE, 'utf8')
+    if (text === table) return mounts
+    table = text
+    for (const line of text.split('\n')) {
       const [, , device = '', , escaped = '/', ...rest] = line.split(' ')
       const path = escaped.replace(/\\([0-7]{3})/g, (_, octal) =>
         String.fromCharCode(Number.parseInt(octal, 8))

@@ -18,6 +18,7 @@ import {
   type RowBlock,
   type RowState
 } from '../../node/placed/placed-index.ts'
+import { perTurn } from '../../node/timing/per-turn.ts'
 import { inTransaction, isDamage, isDiskFull } from './database.ts'
 import { DatabaseFile } from './database-file.ts'
 import { RowBlocks } from './row-blocks.ts'
@@ -27,7 +28,7 @@ const PAGE_ROWS = 500
 /** Sorts after every character. */
 const LAST = '\u{10ffff}'
 
-const SETTINGS = 'pragma journal_size_limit = 0; pragma cache_size = -4000'
+const SETTINGS = 'pragma journal_size_limit = 0; pragma cache_size = -4000; pragma temp_store = memory'
 
 const counting = (row: 'old' | 'new', sign: '+' | '-'): string => `
   update copies set
@@ -64,6 +65,14 @@ const SCHEMA = `
   ) strict;
 `
 
+const COUNT_ONLY_CONTENT = `
+  drop trigger file_changed;
+  create trigger file_changed after update of wanted, wanted_size, cid on files
+    begin ${counting('old', '-')} ${counting('new', '+')} end;
+`
+
+const MIGRATIONS = [SCHEMA, COUNT_ONLY_CONTENT]
+
 const COLUMNS = `path, key, is_folder, is_renamed, saved_as, wanted, wanted_size, cid, size, stamp, digests, placing, origin,
   is_users, state, note`
 const PUT = `insert into files (copy, source, ${COLUMNS}) values (${'?, '.repeat(17)}?)
@@ -86,7 +95,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
   /** @param onCorrupt - `path` is where the damaged file is now */
   constructor(path: string, onCorrupt?: (path: string, error: unknown) => void) {
     this.#file = new DatabaseFile(path, {
-      migrations: [SCHEMA],
+      migrations: MIGRATIONS,
       synchronous: 'normal',
       onOpen: connection => {
         connection.exec(SETTINGS)
@@ -135,7 +144,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
       this.#file.sql(sql).run(number, ...values)
     const next = { ...entry.copy, ...change.copy }
     this.#guarded(() => {
-      this.#file.connection.exec(`pragma synchronous = ${change.isDurable ? 'full' : 'normal'}`)
+      using _durable = change.isDurable ? this.#durably() : undefined
       inTransaction(this.#file.connection, () => {
         if (change.copy || change.isDurable)
           this.#file.sql('update copies set json = ? where number = ?').run(JSON.stringify(next), number)
@@ -158,6 +167,22 @@ export class SqlitePlacedIndex implements PlacedIndex {
       open.groups = undefined
     else if (open.groups !== undefined && share === undefined && next.share !== undefined)
       addToGroup(open.groups, `in ${next.share.id}`, entry.copy)
+  }
+
+  readonly sync = perTurn<void, void>(async () => {
+    this.#opened()
+    this.#guarded(() => {
+      using _durable = this.#durably()
+      // SQLite syncs its log only for a commit that writes a page.
+      this.#file.connection.exec(`pragma user_version = ${MIGRATIONS.length}`)
+    })
+    return () => undefined
+  })
+
+  #durably(): Disposable {
+    const { connection } = this.#file
+    connection.exec('pragma synchronous = full')
+    return { [Symbol.dispose]: () => connection.exec('pragma synchronous = normal') }
   }
 
   drop(id: string): void {

@@ -65,6 +65,8 @@ export class DownloadItem {
   work: Promise<void> = Promise.resolve()
   /** From when a run begins until what it came to is told. */
   isRunning = false
+  /** Its run only has to record the result, and takes no place in the queue. */
+  hasArrived = false
   /** When its last run began, by `steadyNow`. */
   startedAt = -Infinity
   /** Since when it waits only for peers at which other downloads have found no source. */
@@ -152,6 +154,10 @@ export class DownloadItem {
   /** Somebody reads it, or a sender waits. */
   get isUrgent(): boolean {
     return this.isRead || this.record.code !== undefined
+  }
+
+  get isSmallFile(): boolean {
+    return this.record.owner === 'user' && !this.isUnresolved && parseCid(this.record.cid).codec === 'raw'
   }
 
   /** The owner of its place has not told its cid yet. */
@@ -483,7 +489,9 @@ export class DownloadItem {
     if (this.diskPause !== undefined) return 'paused'
     if (this.isUnresolved) return 'finding'
     if (this.#isInLine) return 'queued'
-    return this.job?.state ?? (this.lacksSource && !this.isAwaited ? 'finding' : 'queued')
+    return (
+      (this.job ?? this.servingJob)?.state ?? (this.lacksSource && !this.isAwaited ? 'finding' : 'queued')
+    )
   }
 
   /** It runs, but its first answer waits behind the blocks of other downloads. */

@@ -17,6 +17,7 @@ export class DownloadList {
   readonly #options: DownloadsOptions
   readonly #items = new Map<string, DownloadItem>()
   readonly #reported = new WeakMap<DownloadItem, string>()
+  #ordered: readonly DownloadItem[] | undefined
   #lastPosition = 0
 
   constructor(options: DownloadsOptions) {
@@ -37,6 +38,7 @@ export class DownloadList {
       const isFollows = record.update !== undefined && this.#options.destinations.follows.has(record.target)
       item.isDormant = isFollows || record.recovery !== undefined || this.#options.resumes?.(record) === false
       this.#items.set(record.id, item)
+      this.#ordered = undefined
       this.#reported.set(item, item.revision)
     }
     this.dropUnused()
@@ -48,12 +50,16 @@ export class DownloadList {
   }
 
   /** In the order in which they start. */
-  inOrder(): DownloadItem[] {
-    return [...this.items()].sort(({ record: a }, { record: b }) => (a.position ?? 0) - (b.position ?? 0))
+  inOrder(): readonly DownloadItem[] {
+    this.#ordered ??= [...this.items()].sort(
+      ({ record: a }, { record: b }) => (a.position ?? 0) - (b.position ?? 0)
+    )
+    return this.#ordered
   }
 
   moveToFront({ record }: DownloadItem): void {
     record.position = Math.min(0, this.inOrder()[0]?.record.position ?? 0) - 1
+    this.#ordered = undefined
   }
 
   /** Hides a finished download. Its record stays, for its files and for updates. */
@@ -92,6 +98,7 @@ export class DownloadList {
   add(item: DownloadItem): void {
     item.record.position = ++this.#lastPosition
     this.#items.set(item.record.id, item)
+    this.#ordered &&= [...this.#ordered, item]
     this.report(item)
   }
 
@@ -99,6 +106,7 @@ export class DownloadList {
   async remove(item: DownloadItem, cleanUp?: () => Promise<void>): Promise<void> {
     if (!this.has(item)) return
     this.#items.delete(item.record.id)
+    this.#ordered &&= this.#ordered.filter(other => other !== item)
     if (item.isListed && !item.record.isCleared)
       this.#options.emit?.({ type: 'download:updated', download: item.view(), removed: true })
     await cleanUp?.()
@@ -126,6 +134,7 @@ export class DownloadList {
 
   /** Removes the finished downloads that `latest` outdates, and the oldest beyond the limit. */
   async prune(latest: DownloadRecord): Promise<void> {
+    if (latest.updated === undefined && this.#items.size <= MAX_FINISHED) return
     const finished = [...this.items()].filter(item => item.isListed && item.record.state === 'done')
     const outdated = finished.filter(({ record }) => isOutdatedBy(record, latest))
     const oldest = finished

@@ -15,6 +15,8 @@ const REFUSED_MS = 500
 const MAX_SEARCHING = 8
 /** Long enough for a DHT lookup and a relayed dial. */
 const SEARCH_TURN_MS = 30_000
+/** More than can start at once from the same sources. */
+const FRONT_LENGTH = 32
 const MAX_GROUPS = 10_000
 
 /** What is known about the downloads that have the same candidate sources. */
@@ -45,7 +47,9 @@ export class DownloadQueue {
   /** Also updates `peers`, `inLineAt`, `lacksSource` and `strandedAt` of each download. @param items - in the order of the list */
   next(items: readonly DownloadItem[], now: number): Turns {
     const isActive = (item: DownloadItem): boolean => item.isRunning && !isStarved(item, now)
-    const foreground = items.filter(item => !item.isReplica && (item.isRunning || item.isQueued))
+    const foreground = items.filter(
+      item => !item.isReplica && !item.hasArrived && (item.isRunning || item.isQueued)
+    )
     const running = foreground.filter(item => item.isRunning)
     noteDeliveries(running, now)
     this.#checkSources(foreground, now)
@@ -172,6 +176,18 @@ export class DownloadQueue {
     setMostRecent(this.#groups, key, group, MAX_GROUPS)
     return group
   }
+}
+
+/** Leaves out the downloads that cannot start before others with the same sources, so that a long queue is cheap to advance. */
+export function frontOf(items: readonly DownloadItem[]): DownloadItem[] {
+  const counts = new Map<string, number>()
+  return items.filter(item => {
+    if (!item.isQueued) return item.isRunning
+    if (item.lacksSource || item.isAwaited || item.isUrgent || item.isReplica) return true
+    const ahead = counts.get(item.candidates.key) ?? 0
+    if (ahead < FRONT_LENGTH) counts.set(item.candidates.key, ahead + 1)
+    return ahead < FRONT_LENGTH
+  })
 }
 
 function isStarved(item: DownloadItem, now: number): boolean {

@@ -108,17 +108,15 @@ export class DownloadRequests {
       for (const item of this.#list.at(destination.target)) await item.switchVersion(request)
     const { cid, place } = request.target
     const isEarlierVersion = ({ record, isRead }: DownloadItem): boolean =>
-      isSamePlace(record.place, place) &&
-      !isRead &&
-      record.state !== 'done' &&
-      !request.update &&
-      !record.update
+      isSamePlace(record.place, place) && !isRead && record.state !== 'done' && !record.update
     const isItsDestination = ({ record }: DownloadItem): boolean =>
       record.target === destination.target ||
       // The directory of a folder is chosen when its owner has answered.
       ((cid === '' || record.cid === '') && request.output === undefined && record.place?.isDefault === true)
     const isSame = (item: DownloadItem): boolean =>
-      ((cid !== '' && item.record.cid === cid) || isEarlierVersion(item)) && isItsDestination(item)
+      ((cid !== '' && item.record.cid === cid) ||
+        (place !== undefined && !request.update && isEarlierVersion(item))) &&
+      isItsDestination(item)
     const same = this.#list.items().filter(isSame)
     for (const item of [...same].reverse()) {
       await item.notEnding()

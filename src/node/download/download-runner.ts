@@ -5,12 +5,13 @@
 import { dirname, join } from 'node:path'
 import { problemOf } from '../../base/reasons.ts'
 import { isDiskPause, NodeError, nodeStops } from '../api/errors.ts'
+import { Gathering } from '../timing/gathering.ts'
 import { DISK_CHECK_MS, DiskPause, diskAt } from './disk-pause.ts'
 import type { DownloadItem } from './download-item.ts'
 import type { DownloadList } from './download-list.ts'
 import type { DownloadPlaces } from './download-places.ts'
 import type { DownloadsOptions } from './download-ports.ts'
-import { DownloadQueue } from './download-queue.ts'
+import { DownloadQueue, frontOf } from './download-queue.ts'
 import type { DownloadRecord } from './download-record.ts'
 import { exceedsOffer, isReceivedPrivately } from './download-record.ts'
 import { finishDownload } from './finish-download.ts'
@@ -23,12 +24,14 @@ import { localContentFor, publicOnly, refuseBlocked } from './sources/usable-con
 const LOOK_MS = 1_000
 /** Downloads without a source that are looked up in the catalog at each poll. */
 const LOOKUPS_PER_POLL = 100
+const ARRIVAL_GROUP = { size: 64, waitMs: 250 }
 
 export class DownloadRunner {
   readonly #list: DownloadList
   readonly #options: DownloadsOptions
   readonly #places: DownloadPlaces
   readonly #queue: DownloadQueue
+  readonly #arrivals: Gathering
   readonly #working = new Set<Promise<unknown>>()
   /** Downloads without a source that this round of lookups has not reached yet. */
   #toLookUp: DownloadItem[] = []
@@ -41,13 +44,14 @@ export class DownloadRunner {
     this.#places = places
     this.#list = list
     this.#options = options
+    this.#arrivals = new Gathering(options.clock, ARRIVAL_GROUP)
     this.#queue = new DownloadQueue(peer => (peer === options.self ? 0 : options.connectedAt?.(peer)))
   }
 
   async start(stopped: AbortSignal): Promise<void> {
     this.stopped = stopped
     this.folderAway = await this.#whyAway(this.#options.folder)
-    this.startWaiting()
+    this.startWaiting(this.#list.inOrder())
     // Also starts the next download when one has lost its sources.
     this.every(LOOK_MS, () => this.#retryMounts())
     this.every(LOOK_MS, () => this.#lookUpSources())
@@ -60,6 +64,7 @@ export class DownloadRunner {
   }
 
   async stop(): Promise<void> {
+    this.#arrivals.release()
     await Promise.all(this.#list.items().map(item => item.halt('stopped')))
     while (this.#working.size > 0) await Promise.all(this.#working)
   }
@@ -78,10 +83,11 @@ export class DownloadRunner {
     this.stopped.addEventListener('abort', cancelTimer)
   }
 
-  startWaiting(): void {
+  /** @param items - those to consider */
+  startWaiting(items: readonly DownloadItem[] = frontOf(this.#list.inOrder())): void {
     if (this.stopped.aborted) return
     const now = this.#options.clock.steadyNow()
-    const { start, suspend } = this.#queue.next(this.#list.inOrder(), now)
+    const { start, suspend } = this.#queue.next(items, now)
     for (const item of suspend) if (!item.isHalted) this.track(item.halt('it has no source'))
     for (const item of start) {
       item.begin(now)
@@ -129,6 +135,7 @@ export class DownloadRunner {
         (await this.#options.files.stat(record.target)) === undefined
       const { result, placement } = await item.run(await this.#portsFor(item))
       if (isNew) result.updated = undefined
+      await this.#joinGroup(item)
       await finishDownload(item, { result, placement }, this.#options)
       this.#queue.onFinished(item)
       this.track(this.#list.prune(record))
@@ -139,7 +146,18 @@ export class DownloadRunner {
     item.servingJob = undefined
     await this.#list.save(item)
     item.isRunning = false
+    item.hasArrived = false
     this.startWaiting()
+  }
+
+  /** Small files are recorded and reshared in groups, which share their writes. Meanwhile, the next ones start. */
+  async #joinGroup(item: DownloadItem): Promise<void> {
+    if (!item.isSmallFile || item.isUrgent) return
+    item.hasArrived = true
+    this.startWaiting()
+    const isComing = (other: DownloadItem): boolean =>
+      other.isRunning && !other.hasArrived && !other.lacksSource && other.isSmallFile
+    await this.#arrivals.join(this.#list.inOrder().some(isComing))
   }
 
   async #portsFor(item: DownloadItem): Promise<JobPorts> {
@@ -208,7 +226,7 @@ export class DownloadRunner {
         diskPause.isDataDiskFreed(await dataDisk)
       if (isOver && item.diskPause === diskPause) item.reopen()
     }
-    this.startWaiting()
+    if (dataDisk !== undefined) this.startWaiting()
   }
 
   /** Resumes the downloads whose disk is mounted again. */
@@ -220,7 +238,7 @@ export class DownloadRunner {
       const isBack = (await this.#whyAway(record.target)) === undefined
       if (isBack && item.diskPause === diskPause) item.reopen()
     }
-    this.startWaiting()
+    this.startWaiting(this.#list.inOrder())
   }
 
   #whyAway(path: string): Promise<string | undefined> {

@@ -23,7 +23,7 @@ import type { Holding } from '../holdings/holdings.ts'
 import type { FileFacts, HeldFile, Viewer } from '../holdings/ports.ts'
 import { FOLDER_MIME, folderPage, NO_CONTENT } from './folder-pages.ts'
 import type { FileIndex, FolderMatch } from './ports.ts'
-import { type Exposure, type Filter, filterFor, type Shelf, shelfOf } from './viewers.ts'
+import { type Exposure, entriesSection, type Filter, filterFor, type Shelf, shelfOf } from './viewers.ts'
 
 const STEP_MATCHES = 200
 
@@ -75,7 +75,9 @@ export class Library {
 
   add(shelf: Shelf): Disposable {
     this.#shelves.set(shelf.id, shelf)
-    this.refresh()
+    const hasRows = [shelf.id, entriesSection(shelf.id)].some(id => this.#ports.index.section(id))
+    // A refresh visits every shelf, and each download adds an empty one.
+    if (hasRows) this.refresh()
     return {
       [Symbol.dispose]: () => {
         if (this.#shelves.get(shelf.id) === shelf) this.#shelves.delete(shelf.id)

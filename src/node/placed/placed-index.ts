@@ -146,6 +146,8 @@ export interface PlacedIndex {
   create(copy: Copy): void
   /** One transaction. */
   write(id: string, change: IndexChange): void
+  /** Makes all changes survive a power cut. Simultaneous calls share one write. */
+  sync(): Promise<void>
   drop(id: string): void
   /** Of the files that are wanted, and the number that are written. */
   totals(id: string): { files: number; bytes: number; written: number }

@@ -70,27 +70,28 @@ export class Reshares {
       withdrawn: withdrawn.map(resolved),
       nodes: needsNodes ? placed.allNodes(copy.id) : undefined
     }
-    const overlapsShare = await destinations.overlapsShare(real)
+    const overlapsShare = destinations.overlapsRealShare(real)
     // The index also finds the blocks that other downloads can reuse.
     const cached = fetched.filter(
       ({ wasThere, manifest }) => !wasThere && (overlapsShare || manifest.blocks > 1)
     )
     await cacheHashes(cached, { scanner, cache: this.#ports.index })
-    const share = this.#list.all('share').find(each => containsReal(each.real, real))
-    const link = ({ saved: { id } }: Offer): boolean => {
+    const share = this.#list.around(real).find(({ saved }) => saved.kind === 'share')
+    const link = async ({ saved: { id } }: Offer): Promise<boolean> => {
       const next = { id, real: copy.isFolder ? real : dirname(real) }
-      const isNew = copy.share?.id !== id || copy.share.real !== next.real
-      if (isNew) placed.write(copy.id, { copy: { share: next }, isDurable: true })
-      return isNew
+      if (copy.share?.id === id && copy.share.real === next.real) return false
+      placed.write(copy.id, { copy: { share: next } })
+      await placed.sync()
+      return true
     }
-    if (share !== undefined && copy.share === undefined) link(share)
+    if (share !== undefined && copy.share === undefined) await link(share)
     if (share !== undefined) return await share.receive(arrival)
     const listed = this.#reshareAt(root)
     const isRecovered = listed !== undefined && copy.share?.id === UNKNOWN_SHARE
     if (!this.#isEnabled || (this.isUnshared(copy.id) && !isRecovered)) return
     const reshare = listed ?? (overlapsShare ? undefined : await this.#create(root, name, copy))
     if (reshare === undefined) return
-    const isNew = link(reshare)
+    const isNew = await link(reshare)
     // The reshare is saved, so stopping need not wait for its check.
     await abortable(reshare.receive(arrival, isNew), signal)
     if (isNew && reshare.isFolder) await this.#absorbInto(reshare)
@@ -108,9 +109,10 @@ export class Reshares {
 
   /** A file belongs to the reshare of a folder only if that folder has its path. */
   #reshareAt({ real, kind }: RootFacts): Reshare | undefined {
-    return this.#all().find(each =>
-      each.real === real ? each.isFolder === (kind === 'folder') : this.#hasFile(each, real)
-    )
+    return this.#list
+      .around(real)
+      .filter(offer => offer instanceof Reshare)
+      .find(each => (each.real === real ? each.isFolder === (kind === 'folder') : this.#hasFile(each, real)))
   }
 
   #hasFile(reshare: Reshare, real: string): boolean {

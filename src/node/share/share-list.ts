@@ -2,6 +2,7 @@
  * The list of shares and reshares. Every change of it is saved and reported here.
  */
 
+import { parse } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
 import type { Audience } from '../api/api.ts'
 import type { HoldTerms } from '../holdings/holdings.ts'
@@ -87,9 +88,17 @@ export class ShareList {
 
   /** Oldest first. */
   all(kind?: Kind): Offer[] {
-    return [...this.#saved.values()].flatMap(
-      saved => ((kind ?? saved.kind) === saved.kind && this.get(saved.id)) || []
-    )
+    const offers: Offer[] = []
+    for (const saved of this.#saved.values()) {
+      const offer = (kind ?? saved.kind) === saved.kind ? this.get(saved.id) : undefined
+      if (offer !== undefined) offers.push(offer)
+    }
+    return offers
+  }
+
+  /** Those at or above a real path, oldest first. */
+  around(real: string): Offer[] {
+    return this.all().filter(offer => containsReal(offer.real, real))
   }
 
   get(id: string): Offer | undefined {
@@ -148,8 +157,7 @@ export class ShareList {
     open: Open<Opened>,
     replaced: readonly SavedShare[] = []
   ): Promise<Opened> {
-    const others = new Set(this.#saved.values()).difference(new Set(replaced))
-    const name = shareName(real, kind, new Set(others.values().map(other => other.name)))
+    const name = shareName(real, kind, this.#namesLike(real, replaced))
     const id = Buffer.from(this.#ports.random.bytes(4)).toString('hex')
     const offer = this.#track({ id, path: real, name, network: this.network, ...terms }, open)
     this.#ports.emit({ type: 'share:added', share: offer.view() })
@@ -205,8 +213,7 @@ export class ShareList {
     const before = { path: saved.path, name: saved.name, given: saved.given }
     await this.#withdraw(offer)
     try {
-      const taken = new Set(this.#saved.values().flatMap(other => (other === saved ? [] : [other.name])))
-      Object.assign(saved, { path: real, name: shareName(real, kind, taken), given })
+      Object.assign(saved, { path: real, name: shareName(real, kind, this.#namesLike(real, [saved])), given })
       await this.save([saved])
       await this.compact()
     } catch (error) {
@@ -215,6 +222,15 @@ export class ShareList {
     } finally {
       await this.#reopen(saved)
     }
+  }
+
+  /** The names of other shares that a share at a path could get. */
+  #namesLike(real: string, except: readonly SavedShare[]): Set<string> {
+    const stem = parse(real).name.normalize()
+    const names = new Set<string>()
+    for (const saved of this.#saved.values())
+      if (saved.name.startsWith(stem) && !except.includes(saved)) names.add(saved.name)
+    return names
   }
 
   /** Offers a withdrawn share again, unless it was removed meanwhile. */

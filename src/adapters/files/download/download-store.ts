@@ -143,8 +143,11 @@ export class DownloadStore implements DownloadStorePort {
   async #write(name: string, content: string | Uint8Array, durable: boolean): Promise<void> {
     const path = join(this.#folder, name)
     try {
-      await makeFolder(this.#folder)
-      await writeAtomically(path, content, { durable })
+      await writeAtomically(path, content, { durable }).catch(async error => {
+        if (!isMissing(error)) throw error
+        await makeFolder(this.#folder)
+        await writeAtomically(path, content, { durable })
+      })
     } catch (error) {
       throw diskError(error, 'write', path)
     }

@@ -2,13 +2,14 @@
  * Remembers the mount points of disks that downloads were written to. When such a disk is unmounted, its mount point is an ordinary
  * folder: files written there would fill another disk, and be hidden once this one is back. A missing shared folder is treated alike.
  */
-import { readFileSync } from 'node:fs'
+
 import { basename, dirname, join } from 'node:path'
 import * as z from 'zod'
 import { NodeError } from '../../../node/api/errors.ts'
 import type { TopFolder } from '../../../node/destinations.ts'
 import { containsReal } from '../../../node/share/share-refusals.ts'
 import { isHungDisk } from '../../os/disk-gate.ts'
+import { mountOf } from '../../os/disks.ts'
 import { realpath, stat } from '../../os/user-fs.ts'
 import { isMissing } from '../common/disk-error.ts'
 import { JsonList, type StateFileOptions } from '../common/state-files.ts'
@@ -98,22 +99,10 @@ async function resolveExisting(path: string): Promise<{ real: string; existing: 
 }
 
 async function mountPointOf(real: string): Promise<string> {
-  if (process.platform === 'linux') return listedMountPoint(real)
+  // Device numbers would miss bind mounts and count Btrfs subvolumes.
+  if (process.platform === 'linux') return mountOf(real)
   const { dev } = await stat(real)
   let top = real
   while (dirname(top) !== top && (await stat(dirname(top))).dev === dev) top = dirname(top)
   return top
-}
-
-/** Device numbers would miss bind mounts and count Btrfs subvolumes. Format: fstab(5), with octal escapes. */
-function listedMountPoint(real: string): string {
-  let longest = '/'
-  // The kernel answers from memory, without waiting for any disk.
-  for (const line of readFileSync('/proc/self/mounts', 'utf8').split('\n')) {
-    const mount = (line.split(' ')[1] ?? '').replace(/\\([0-7]{3})/g, (_, octal) =>
-      String.fromCharCode(Number.parseInt(octal, 8))
-    )
-    if (mount.length > longest.length && containsReal(mount, real)) longest = mount
-  }
-  return longest
 }

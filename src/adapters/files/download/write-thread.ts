@@ -100,8 +100,20 @@ export class WriteThread {
   }
 
   async #placeOn(gate: DiskGate | undefined, files: FileToPlace[]): Promise<BatchAnswer['answers']> {
-    const batch = files.map(file => ({ ...file, isOnNetwork: gate !== undefined }))
-    const { answers, unmarked } = (await this.#ask(gate, batch)) as BatchAnswer
+    // One buffer is transferred, instead of one being cloned for each file.
+    const memory = Buffer.allocUnsafeSlow(files.reduce((sum, { bytes }) => sum + (bytes?.length ?? 0), 0))
+    let end = 0
+    const moved = (bytes: Uint8Array): Uint8Array => {
+      memory.set(bytes, end)
+      end += bytes.length
+      return memory.subarray(end - bytes.length, end)
+    }
+    const batch = files.map(file => ({
+      ...file,
+      bytes: file.bytes && moved(file.bytes),
+      isOnNetwork: gate !== undefined
+    }))
+    const { answers, unmarked } = (await this.#ask(gate, batch, [memory.buffer])) as BatchAnswer
     for (const reason of new Set(unmarked))
       this.#onError?.(new Error(`cannot mark a file as downloaded: ${reason}`))
     return answers

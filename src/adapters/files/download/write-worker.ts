@@ -123,6 +123,8 @@ async function placeAll(files: readonly FileToPlace[]): Promise<BatchAnswer> {
   const fault = noRoomFor(files)
   if (fault !== undefined) return { answers: files.map(() => ({ fault })), unmarked: [] }
   const written = files.map(file => attempt(file, () => prepare(file)))
+  // They share one buffer. See `writeBlock`.
+  ;(files[0]?.bytes?.buffer as ArrayBuffer | undefined)?.transfer(0)
   // A mark can change the modification time, so it comes before the traits.
   const unmarked = marks.mark(files.filter((_, i) => 'value' in written[i]!).map(({ part }) => part))
   for (const [i, step] of written.entries())
@@ -208,7 +210,8 @@ function setTraits(fd: number, traits: FileTraits): void {
   try {
     const head = Buffer.alloc(HEAD_BYTES)
     if (traits.executable) readSync(fd, head, 0, HEAD_BYTES, 0)
-    const { mode, date } = traitsToSet(traits, head, { mode: fstatSync(fd).mode, now: Date.now() })
+    const before = traits.executable || traits.private ? fstatSync(fd).mode : 0
+    const { mode, date } = traitsToSet(traits, head, { mode: before, now: Date.now() })
     if (mode !== undefined) fchmodSync(fd, mode)
     if (date !== undefined) futimesSync(fd, date, date)
   } catch {}

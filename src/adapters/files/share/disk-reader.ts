@@ -2,7 +2,6 @@
  * Reads held files in place, block by block, for as long as they are unchanged.
  */
 
-import type { BigIntStats } from 'node:fs'
 import { basename } from 'node:path'
 import {
   blockCount,
@@ -17,17 +16,23 @@ import { NodeError } from '../../../node/api/errors.ts'
 import type { FileFacts, FileReader, HeldFile, OnStale } from '../../../node/holdings/ports.ts'
 import { runInSlices } from '../../../node/timing/run-in-slices.ts'
 import type { ServedFile } from '../../../swarm/ports.ts'
+import type { FileTraits } from '../../../wire/file-message.ts'
 import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
 import { isHungDisk } from '../../os/disk-gate.ts'
+import { gateOfReal } from '../../os/disks.ts'
 import { stat } from '../../os/user-fs.ts'
 import { isMissing, meaning } from '../common/disk-error.ts'
 import type { OpenFiles } from '../common/open-files.ts'
-import { traitsOf } from '../download/file-traits.ts'
-import { isUnchanged } from './file-facts.ts'
+import { isUnchanged, traitsIfUnchanged } from './file-facts.ts'
 import { HandleCache } from './handle-cache.ts'
+import { batched } from './read-thread.ts'
 
 /** How long it may go unnoticed that a path names another file. The open file itself is checked with every block. */
 const PATH_CHECK_MS = 1_000
+/** Files up to this size are requested in groups, which the read thread handles in one message. */
+const MAX_GROUPED_BYTES = 64 * 1024
+
+const traitsInGroup = batched('traits', traitsOnDisk)
 
 /** Block digests of a file in its state, packed. Requested only for files of more than one block. */
 type Digests = (file: FileFacts) => Promise<Uint8Array> | Uint8Array | undefined
@@ -36,6 +41,7 @@ export class DiskReader implements FileReader, OpenFiles {
   readonly locate?: NonNullable<FileReader['locate']>
   readonly #digests: Digests
   readonly #handles = new HandleCache()
+  readonly #readInGroup = batched('content', (file: FileFacts) => this.#read(file, 0))
 
   constructor(digests: Digests, locate?: FileReader['locate']) {
     if (locate !== undefined) this.locate = locate
@@ -43,9 +49,9 @@ export class DiskReader implements FileReader, OpenFiles {
   }
 
   async open(held: HeldFile, onStale?: OnStale): Promise<ServedFile | undefined> {
-    const stats = await this.#statsOf(held.file)
-    if (stats === 'unknown') return undefined
-    if (stats !== undefined) return { ...this.#serve(held, onStale), ...traitsOf(stats), ...held.traits }
+    const traits = await this.#traitsOf(held.file)
+    if (traits === 'unknown') return undefined
+    if (traits !== undefined) return Object.assign(this.#serve(held, onStale), traits, held.traits)
     onStale?.(held.file.absolute)
     return undefined
   }
@@ -64,10 +70,9 @@ export class DiskReader implements FileReader, OpenFiles {
   }
 
   /** Undefined when it is not there, or not as it was. */
-  async #statsOf(file: FileFacts): Promise<BigIntStats | 'unknown' | undefined> {
+  async #traitsOf(file: FileFacts): Promise<FileTraits | 'unknown' | undefined> {
     try {
-      const stats = await stat(file.absolute, { bigint: true })
-      return isUnchanged(file, stats) ? stats : undefined
+      return await currentTraits(file)
     } catch (error) {
       // Gone, or not readable: the asker is told the same.
       return isHungDisk(error) ? 'unknown' : undefined
@@ -78,15 +83,23 @@ export class DiskReader implements FileReader, OpenFiles {
     const { cid: root, file } = held
     const name = basename(file.absolute).normalize('NFC')
     let checkedAt = performance.now()
+    const changed = (): ContentError => {
+      this.#handles.drop(file.absolute)
+      return new ContentError({ code: 'changed', name })
+    }
     const checkPath = async (): Promise<void> => {
       if (performance.now() - checkedAt < PATH_CHECK_MS) return
-      this.#check(file, name, await stat(file.absolute, { bigint: true }))
+      if ((await currentTraits(file)) === undefined) throw changed()
       checkedAt = performance.now()
     }
     const read = async (block: number, into?: Uint8Array): Promise<Uint8Array> => {
       try {
         await checkPath()
-        return await this.#read(file, name, block, into)
+        const bytes = await (block === 0 && isGrouped(file)
+          ? this.#readInGroup(file)
+          : this.#read(file, block, into))
+        if (bytes === undefined) throw changed()
+        return bytes
       } catch (error) {
         const failure = readError(error, name)
         if (failure instanceof ContentError) onStale?.(file.absolute)
@@ -126,27 +139,33 @@ export class DiskReader implements FileReader, OpenFiles {
     return nodes
   }
 
-  async #read(file: FileFacts, name: string, block: number, into?: Uint8Array): Promise<Uint8Array> {
+  /** Undefined if the file has changed. */
+  async #read(file: FileFacts, block: number, into?: Uint8Array): Promise<Uint8Array | undefined> {
     const length = blockLength(file, block)
     return await this.#handles.use(file.absolute, async handle => {
       const bytes = into ?? Buffer.allocUnsafeSlow(length)
       let read = 0
       while (read < length) {
         const { bytesRead } = await handle.read(bytes, read, length - read, block * BLOCK_BYTES + read)
-        if (bytesRead === 0) throw new ContentError({ code: 'changed', name })
+        if (bytesRead === 0) return undefined
         read += bytesRead
       }
       // After reading, not before: what was written up to now is seen, too.
-      this.#check(file, name, await handle.stat({ bigint: true }))
-      return bytes.subarray(0, length)
+      return isUnchanged(file, await handle.stat({ bigint: true })) ? bytes.subarray(0, length) : undefined
     })
   }
+}
 
-  #check(file: FileFacts, name: string, stats: Parameters<typeof isUnchanged>[1]): void {
-    if (isUnchanged(file, stats)) return
-    this.#handles.drop(file.absolute)
-    throw new ContentError({ code: 'changed', name })
-  }
+function isGrouped({ size, absolute }: FileFacts): boolean {
+  return size <= MAX_GROUPED_BYTES && gateOfReal(absolute) === undefined
+}
+
+function currentTraits(file: FileFacts): Promise<FileTraits | undefined> {
+  return isGrouped(file) ? traitsInGroup(file) : traitsOnDisk(file)
+}
+
+async function traitsOnDisk(file: FileFacts): Promise<FileTraits | undefined> {
+  return traitsIfUnchanged(file, await stat(file.absolute, { bigint: true }))
 }
 
 /** Names the file as peers know it, never its path. */

@@ -2,10 +2,12 @@
  * The state of a file, by which a change of its content is noticed.
  */
 
-import { type BigIntStats, openSync, readSync } from 'node:fs'
-import type { FileFacts } from '../../../node/share/share-ports.ts'
+import { type BigIntStats, constants, openSync, readSync } from 'node:fs'
+import type { FileFacts, RootFacts } from '../../../node/share/share-ports.ts'
+import type { FileTraits } from '../../../wire/file-message.ts'
 import { lastingOf } from '../../os/disks.ts'
 import { READ_FLAGS } from '../common/read-flags.ts'
+import { traitsOf } from '../download/file-traits.ts'
 import { inodeOf, stampOf } from '../download/stamp.ts'
 
 /** What a scan needs of `BigIntStats`. An array is the cheapest to pass between threads. */
@@ -61,6 +63,26 @@ export function isUnchanged(file: FileFacts, stats: BigIntStats): boolean {
     Number(stats.size) === file.size &&
     (file.isRenumbered === true || (inodeOf(stats) === file.inode && stats.birthtimeNs === file.birthtimeNs))
   )
+}
+
+export function traitsIfUnchanged(file: FileFacts, stats: BigIntStats): FileTraits | undefined {
+  return isUnchanged(file, stats) ? traitsOf(stats) : undefined
+}
+
+/** Undefined if it is neither a file nor a folder. */
+export function rootFactsOf(real: string, stats: BigIntStats): RootFacts | undefined {
+  if (!stats.isFile() && !stats.isDirectory()) return undefined
+  return {
+    kind: stats.isFile() ? 'file' : 'folder',
+    real,
+    inode: stats.ino,
+    birthtimeNs: stats.birthtimeNs,
+    ...(!lastingOf(stats).inode && { isRenumbered: true })
+  }
+}
+
+export function neededAccess({ kind }: RootFacts): number {
+  return kind === 'file' ? constants.R_OK : constants.R_OK | constants.X_OK
 }
 
 /** Opens a file to read it. Whether it is one, `isUnchanged` tells. */

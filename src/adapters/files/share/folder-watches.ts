@@ -2,6 +2,7 @@
  * The system's watches on single folders, each taken once however many want it.
  */
 
+import { MultiMap } from '../../../base/multi-map.ts'
 import type { DiskGate } from '../../os/disk-gate.ts'
 import { limitHeapGrowth } from '../../os/heap.ts'
 import { errorCode } from '../common/disk-error.ts'
@@ -20,6 +21,8 @@ class Watched implements FolderListener {
   readonly watcher: SystemWatch
   readonly #onHeard: () => void
   listeners: FolderListener[] = []
+  /** A folder of downloads has a listener for each of its files. */
+  named: MultiMap<string, FolderListener> | undefined
 
   constructor(key: string, onHeard: () => void, start: (listener: FolderListener) => SystemWatch) {
     this.key = key
@@ -29,11 +32,16 @@ class Watched implements FolderListener {
 
   onEvent(type: 'change' | 'rename', name: string | null): void {
     this.#onHeard()
-    for (const listener of this.listeners) listener.onEvent(type, name)
+    this.tell(type, name)
+  }
+
+  tell(type: 'change' | 'rename', name: string | null): void {
+    const named = name === null ? this.named?.values() : this.named?.get(name)
+    for (const listener of [...this.listeners, ...(named ?? [])]) listener.onEvent(type, name)
   }
 }
 
-export type FolderWatch = Pick<Watched, 'key' | 'watcher' | 'listeners'>
+export type FolderWatch = Pick<Watched, 'key' | 'watcher' | 'listeners' | 'named'>
 
 export class FolderWatches {
   readonly #watched = new Map<string, Watched>()
@@ -59,7 +67,11 @@ export class FolderWatches {
         gate ? startWatchOn(gate, folder, recursive, own) : startWatch(folder, recursive, own)
       )
     if (this.#watched.set(key, watched).size === MANY_FOLDERS) this.#heapLimit ??= limitHeapGrowth()
-    watched.listeners = watched.listeners.concat(listener)
+    if (listener.only === undefined) watched.listeners = watched.listeners.concat(listener)
+    else {
+      watched.named ??= new MultiMap()
+      watched.named.add(listener.only, listener)
+    }
     return watched
   }
 
@@ -73,7 +85,8 @@ export class FolderWatches {
 
   remove(watch: FolderWatch, listener: FolderListener): void {
     watch.listeners = watch.listeners.filter(each => each !== listener)
-    if (watch.listeners.length > 0) return
+    watch.named?.delete(listener.only ?? '', listener)
+    if (watch.listeners.length > 0 || watch.named?.size) return
     if (this.#watched.get(watch.key) === watch) this.#watched.delete(watch.key)
     watch.watcher.close()
     if (this.#watched.size > 0) return
@@ -89,8 +102,7 @@ export class FolderWatches {
     const heard = this.#heard
     this.#heard = 0
     if (heard < MANY_EVENTS) return
-    for (const { listeners } of [...this.#watched.values()])
-      for (const listener of listeners) listener.onEvent('rename', null)
+    for (const watched of [...this.#watched.values()]) watched.tell('rename', null)
   }
 }
 

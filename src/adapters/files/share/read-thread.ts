@@ -1,9 +1,13 @@
 /**
  * Threads that read the files of shares.
  */
+import { perTurn } from '../../../node/timing/per-turn.ts'
 import { AnsweringThread } from '../../os/answering-thread.ts'
 import { workerScript } from '../../os/workers.ts'
-import type { CallAnswer, CallRequest } from './read-worker.ts'
+import type { CallAnswer, CallName, CallRequest } from './read-worker.ts'
+
+/** Fewer calls are not worth a message, and fewer in total are not worth starting the thread. */
+const MIN_CALLS = { message: 8, start: 500 }
 
 export type ReadThread = AnsweringThread<CallRequest, CallAnswer<unknown>>
 
@@ -13,3 +17,28 @@ export function newReadThread(): ReadThread {
 
 /** For all short calls to local disks in this process, because each thread takes 20 MB. */
 export const sharedReadThread = newReadThread()
+
+/**
+ * The calls of one turn of the event loop share a message to that thread. Only for local disks.
+ *
+ * @param alone - makes the same call without the thread, while there are few
+ */
+export function batched<Item extends CallRequest['items'][number], Result>(
+  call: CallName,
+  alone?: (item: Item) => Promise<Result>
+): (item: Item) => Promise<Result> {
+  let callsWithout = 0
+  const isWorthIt = (calls: number): boolean => {
+    if (calls < MIN_CALLS.message) return false
+    callsWithout = sharedReadThread.isRunning ? 0 : callsWithout + calls
+    return sharedReadThread.isRunning || callsWithout >= MIN_CALLS.start
+  }
+  return perTurn(async (items: Item[]) => {
+    if (alone !== undefined && !isWorthIt(items.length)) return alone
+    const { results, failures } = await sharedReadThread.ask({ call, items })
+    return (_: Item, index: number) => {
+      if (failures.has(index)) throw Object.assign(new Error(), failures.get(index))
+      return results[index] as Result
+    }
+  })
+}

@@ -1,10 +1,29 @@
 /**
- * Worker thread: makes one synchronous call for each item of a batch, for a scan or for hashing.
+ * Worker thread: makes one synchronous call for each item of a batch, to scan, hash or serve files.
  */
 
-import { closeSync, lstatSync, readdirSync, readSync } from 'node:fs'
+import {
+  accessSync,
+  closeSync,
+  fstatSync,
+  lstatSync,
+  readdirSync,
+  readSync,
+  realpathSync,
+  statSync
+} from 'node:fs'
+import type { FileFacts, RootFacts } from '../../../node/share/share-ports.ts'
 import { answerRequests } from '../../os/answering-thread.ts'
-import { openToRead, type PackedStats, packStats } from './file-facts.ts'
+import {
+  isUnchanged,
+  neededAccess,
+  openToRead,
+  type PackedStats,
+  packStats,
+  readFully,
+  rootFactsOf,
+  traitsIfUnchanged
+} from './file-facts.ts'
 import { type FolderNames, namesOfBytes, namesOfText } from './folder-names.ts'
 import type { HashUnit } from './hash-pool.ts'
 import { hashUnit } from './hash-unit.ts'
@@ -14,7 +33,7 @@ export type CallName = keyof typeof CALLS
 
 export interface CallRequest {
   call: CallName
-  items: Array<string | HashUnit>
+  items: Array<string | HashUnit | FileFacts>
 }
 
 /** Both by the index of the item. */
@@ -31,6 +50,23 @@ const CALLS = {
   names: (path: string): FolderNames =>
     namesOfText(readdirSync(path)) ?? namesOfBytes(readdirSync(path, 'buffer')),
   exists: (path: string): boolean => lstatSync(path, { throwIfNoEntry: false }) !== undefined,
+  inspect(path: string): RootFacts | undefined {
+    const real = realpathSync.native(path)
+    const root = rootFactsOf(real, statSync(real, { bigint: true }))
+    if (root !== undefined) accessSync(real, neededAccess(root))
+    return root
+  },
+  traits: (file: FileFacts) => traitsIfUnchanged(file, statSync(file.absolute, { bigint: true })),
+  /** Undefined if the file has changed. */
+  content(file: FileFacts): Uint8Array | undefined {
+    const bytes = new Uint8Array(file.size)
+    const fd = openToRead(file.absolute)
+    try {
+      return readFully(fd, bytes, 0) && isUnchanged(file, fstatSync(fd, { bigint: true })) ? bytes : undefined
+    } finally {
+      closeSync(fd)
+    }
+  },
   isGroupBackup(path: string): boolean {
     const fd = openToRead(path)
     try {

@@ -11,8 +11,7 @@ import { readdir } from '../../os/user-fs.ts'
 import { isMissing } from '../common/disk-error.ts'
 import { type PackedStats, packStats } from './file-facts.ts'
 import { type FolderNames, namesOfBytes, namesOfText } from './folder-names.ts'
-import { sharedReadThread } from './read-thread.ts'
-import type { CallAnswer, CallName } from './read-worker.ts'
+import { batched } from './read-thread.ts'
 import { isGroupBackup } from './secrets.ts'
 
 /** A shorter scan would end before a worker has started. */
@@ -21,10 +20,10 @@ const HUGE_SCAN_FILES = 100_000
 
 /** Takes about half the CPU time of the one in `node:fs/promises`. */
 const fastLstat = promisify(lstatWithCallback)
-const lstatInWorker = batched<PackedStats>('lstat')
-const namesInWorker = batched<FolderNames>('names')
-const existsInWorker = batched<boolean>('exists')
-const isGroupBackupInWorker = batched<boolean>('isGroupBackup')
+const lstatInWorker = batched<string, PackedStats>('lstat')
+const namesInWorker = batched<string, FolderNames>('names')
+const existsInWorker = batched<string, boolean>('exists')
+const isGroupBackupInWorker = batched<string, boolean>('isGroupBackup')
 
 /** The limit stays, because the share is rescanned regularly. */
 let isHeapLimited = false
@@ -63,24 +62,5 @@ export class ScanCalls {
 
   isGroupBackup(path: string): Promise<boolean> {
     return this.isBatched(path) ? isGroupBackupInWorker(path) : isGroupBackup(path)
-  }
-}
-
-/** The calls of one turn of the event loop share a message. */
-function batched<Result>(call: CallName): (path: string) => Promise<Result> {
-  let batch: { paths: string[]; answer: Promise<CallAnswer<unknown>> } | undefined
-  const send = async (paths: string[]): Promise<CallAnswer<unknown>> => {
-    await new Promise(setImmediate)
-    batch = undefined
-    return await sharedReadThread.ask({ call, items: paths })
-  }
-  return path => {
-    const paths = batch?.paths ?? []
-    batch ??= { paths, answer: send(paths) }
-    const index = paths.push(path) - 1
-    return batch.answer.then(({ results, failures }) => {
-      if (failures.has(index)) throw Object.assign(new Error(), failures.get(index))
-      return results[index] as Result
-    })
   }
 }

@@ -15,15 +15,18 @@ import type {
   ShareScanner
 } from '../../../node/share/share-ports.ts'
 import { isHungDisk, rethrowIfHung } from '../../os/disk-gate.ts'
-import { lastingOf } from '../../os/disks.ts'
-import { access, constants, lstat, realpath, stat } from '../../os/user-fs.ts'
+import { gateOf } from '../../os/disks.ts'
+import { access, lstat, realpath, stat } from '../../os/user-fs.ts'
 import { diskError, isMissing } from '../common/disk-error.ts'
-import { factsOf, metadataOf } from './file-facts.ts'
+import { factsOf, metadataOf, neededAccess, rootFactsOf } from './file-facts.ts'
 import { HiddenFiles, type ListHidden, listHidden } from './hidden-files.ts'
 import { IGNORE_FILES, readIgnoreFiles, rulesDigest, rulesReader } from './ignore-rules.ts'
 import { mountPointsAmong } from './mount-points.ts'
+import { batched } from './read-thread.ts'
 import { ScanCalls } from './scan-calls.ts'
 import { ShareWalk } from './share-walk.ts'
+
+const inspectLocal = batched('inspect', inspect)
 
 export class Scanner implements ShareScanner {
   readonly #listHidden: ListHidden | undefined
@@ -36,17 +39,7 @@ export class Scanner implements ShareScanner {
 
   async inspect(path: string): Promise<RootFacts | 'missing' | 'unreadable' | 'special'> {
     try {
-      const real = await realpath(path)
-      const stats = await stat(real, { bigint: true })
-      if (!stats.isFile() && !stats.isDirectory()) return 'special'
-      await access(real, stats.isFile() ? constants.R_OK : constants.R_OK | constants.X_OK)
-      return {
-        kind: stats.isFile() ? 'file' : 'folder',
-        real,
-        inode: stats.ino,
-        birthtimeNs: stats.birthtimeNs,
-        ...(!lastingOf(stats).inode && { isRenumbered: true })
-      }
+      return (await ((await gateOf(path)) === undefined ? inspectLocal : inspect)(path)) ?? 'special'
     } catch (error) {
       return isMissing(error) ? 'missing' : 'unreadable'
     }
@@ -139,6 +132,13 @@ export class Scanner implements ShareScanner {
     this.#hidden.set(batch, hidden)
     return hidden
   }
+}
+
+async function inspect(path: string): Promise<RootFacts | undefined> {
+  const real = await realpath(path)
+  const root = rootFactsOf(real, await stat(real, { bigint: true }))
+  if (root !== undefined) await access(real, neededAccess(root))
+  return root
 }
 
 /** Without the mode and date of a file. */

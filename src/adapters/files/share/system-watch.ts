@@ -8,6 +8,8 @@ import { workerScript } from '../../os/workers.ts'
 
 /** An object, not a closure, because a node may watch a hundred thousand folders. */
 export interface FolderListener {
+  /** It receives no events of other names. */
+  readonly only?: string | undefined
   /** @param name - in the folder; null when the system does not say which */
   onEvent(type: 'change' | 'rename', name: string | null): void
 }

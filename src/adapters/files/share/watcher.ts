@@ -129,11 +129,9 @@ class TreeWatch implements ShareWatch {
   async watchFile(): Promise<void> {
     const name = basename(this.#root)
     const gate = await gateOf(this.#root, false)
-    const onEvent: OnEvent = (_prefix, _type, changed) => {
-      if (changed == null || changed === name) this.#note('', false)
-    }
+    const onEvent: OnEvent = () => this.#note('', false)
     const folder = new WatchedFolder('', new IgnoreRules(), onEvent, listener =>
-      this.#folders.add(dirname(this.#root), false, gate, listener)
+      this.#folders.add(dirname(this.#root), false, gate, Object.assign(listener, { only: name }))
     )
     this.#watched.set('', folder)
     await this.#folders.started(folder.watch, folder)

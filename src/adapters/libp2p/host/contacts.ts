@@ -40,7 +40,11 @@ interface HostContactsOptions {
   events: ContactEvents
 }
 
+const MAX_PARSED = 256
+
 export class HostContacts extends HostService<HostContactsOptions> implements Contacts {
+  /** Downloads ask about the same few peers many times a second. */
+  readonly #parsed = new Map<PeerKey, PeerId>()
   readonly #speakers = new Set<PeerKey>()
   /** A superpeer lists hundreds of connections whenever one opens. */
   readonly #places = new WeakMap<Connection, Pick<ContactView, 'address' | 'path'>>()
@@ -76,9 +80,9 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
   }
 
   connectedAt(peer: PeerKey): number | undefined {
-    return this.options.host
-      .getConnections(peerIdFromString(peer))
-      .findLast(({ status }) => status === 'open')?.timeline.open
+    const id = this.#parsed.get(peer) ?? peerIdFromString(peer)
+    setMostRecent(this.#parsed, peer, id, MAX_PARSED)
+    return this.options.host.getConnections(id).findLast(({ status }) => status === 'open')?.timeline.open
   }
 
   async dial(

@@ -31,6 +31,8 @@ import { type AskedBlock, SentMemory } from './sent-memory.ts'
 const IDLE_TIMEOUT_MS = 120_000
 /** Room before a block for the frame that announces it: about 30 bytes. */
 const HEADER_ROOM_BYTES = 64
+/** A large folder has thousands of small nodes, which are sent and compressed together. */
+const NODE_GROUP_BYTES = 32 * 1024
 
 export interface SessionPorts {
   uploads: Uploads
@@ -206,7 +208,7 @@ export class FileServerSession {
             node
           ]
         }
-        this.#queue.addNext(request, [...others.map(withHeader), end])
+        this.#queue.addNext(request, [...inGroups(others).map(group => group.flatMap(withHeader)), end])
         return withHeader(first)
       } catch (error) {
         return [header({ type: 'refused', id, reason: refusalFor(error) })]
@@ -311,6 +313,20 @@ export class FileServerSession {
   #tell(request: Request, message: FileAnswer): void {
     this.#queue.add({ request, cost: 0, prepare: () => [header(message)] })
   }
+}
+
+function inGroups(nodes: readonly Uint8Array[]): Uint8Array[][] {
+  const groups: Uint8Array[][] = []
+  let room = 0
+  for (const node of nodes) {
+    if (node.length > room || groups.length === 0) {
+      groups.push([])
+      room = NODE_GROUP_BYTES
+    }
+    groups.at(-1)?.push(node)
+    room -= node.length
+  }
+  return groups
 }
 
 function header(message: FileAnswer): Uint8Array {

@@ -54,7 +54,7 @@ export class FolderFiles {
       })
       for (const file of left) this.#begun.set(file, begun)
     }
-    await Promise.all(wanted.map(file => this.#begun.get(file)))
+    await Promise.all(new Set(wanted.map(file => this.#begun.get(file))))
   }
 
   async settled(): Promise<void> {

@@ -17,8 +17,10 @@ import type { FolderFiles } from './folder-files.ts'
 import type { WantedFile } from './folder-plan.ts'
 import { groupsOf, type Leaf, leafOf } from './small-files.ts'
 
-/** Groups of small files written at once. Each keeps all its files open until they are synced. */
+/** Groups that are copied from local files at once. */
 const CONCURRENT_GROUPS = 3
+/** A write keeps all its files open until they are synced. */
+const MAX_WRITTEN_TOGETHER = 256
 const TICK_MS = 250
 /** Small files that no source of the folder offers for this long are looked for one by one, ms. */
 const SWARM_PATIENCE_MS = 3_000
@@ -36,7 +38,8 @@ export class GroupFetcher {
   readonly #record: DownloadRecord
   readonly #files: FolderFiles
   readonly #ports: GroupPorts
-  readonly #writing = new TaskLanes(CONCURRENT_GROUPS)
+  readonly #writing = new TaskLanes(1)
+  #next: { leaves: Map<WantedFile, Leaf>; written?: Promise<void> } | undefined
   readonly #changes = new ChangeSignal()
 
   constructor(record: DownloadRecord, files: FolderFiles, ports: GroupPorts) {
@@ -57,11 +60,8 @@ export class GroupFetcher {
     const plan = files.small.plan(this.#record.cid, this.#record.sequential, {
       random,
       isMissing: ({ path }) => byPath.has(path) && files.isMissing(byPath.get(path) as WantedFile),
-      place: async fetched => {
-        const leaves = new Map([...fetched].map(([{ path }, leaf]) => [byPath.get(path) as WantedFile, leaf]))
-        const free = (): WantedFile[] => [...leaves.keys()].filter(file => files.isFree(file))
-        await this.#writing.run('', () => files.once(free(), left => this.#place(left, leaves)))
-      }
+      place: fetched =>
+        this.#write([...fetched].map(([{ path }, leaf]) => [byPath.get(path) as WantedFile, leaf]))
     })
     const onKept = (): void => this.#changes.notify()
     const runner = new SwarmRunner({ ...plan, isAlone: !files.plan.isShared }, pool, {
@@ -88,6 +88,20 @@ export class GroupFetcher {
       await this.#changes.after(this.#changes.count, limit.signal)
       signal.throwIfAborted()
     }
+  }
+
+  /** The groups that arrive during a write share the next one. Creating files in a directory is slow while others are being synced. */
+  #write(group: ReadonlyArray<[WantedFile, Leaf]>): Promise<void> {
+    if (this.#next === undefined || this.#next.leaves.size + group.length > MAX_WRITTEN_TOGETHER)
+      this.#next = { leaves: new Map() }
+    const batch = this.#next
+    for (const [file, leaf] of group) batch.leaves.set(file, leaf)
+    batch.written ??= this.#writing.run('', () => {
+      if (this.#next === batch) this.#next = undefined
+      const free = [...batch.leaves.keys()].filter(file => this.#files.isFree(file))
+      return this.#files.once(free, left => this.#place(left, batch.leaves))
+    })
+    return batch.written
   }
 
   /** Copies the small files that this node has elsewhere. */

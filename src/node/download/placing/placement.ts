@@ -149,7 +149,7 @@ export class Placement {
     const follow = this.copy.follow && { ...this.copy.follow, isAdopting: false }
     const copy = { ...change.copy, cid: this.#record.cid, origin: originOf(this.#record), follow }
     await writeInSlices(this.#ports.placed, this.copy.id, { ...change, copy, rows }, this.#signal)
-    await forEachLimit(wanted, CONCURRENT_FILES, step => this.#recognise(step))
+    if (!isEmpty) await forEachLimit(wanted, CONCURRENT_FILES, step => this.#recognise(step))
     for (const [step, donor] of moves) await this.#move(donor, step)
   }
 
@@ -237,7 +237,9 @@ export class Placement {
     const changed: string[] = []
     await this.#restoreEdited([...this.#wanted.values()])
     const placed = [...this.#wanted.values()].flatMap(step => (step.file ? { step, file: step.file } : []))
-    for (let first = 0; first < placed.length; first += CHECKED_AT_ONCE) {
+    const starts = [...placed.keys()].filter(i => i % CHECKED_AT_ONCE === 0)
+    // The write thread reads one slice while this one checks the other.
+    await forEachLimit(starts, 2, async first => {
       const some = placed.slice(first, first + CHECKED_AT_ONCE)
       const now = clock.now()
       const facts = await files.lstatAll(some.map(({ file }) => file.placed))
@@ -246,7 +248,7 @@ export class Placement {
         // An update lists the edit in its report.
         if (this.#record.update === undefined || step.action !== 'edited') changed.push(file.placed)
       })
-    }
+    })
     if (changed.length > 0 && this.copy.follow === undefined) {
       const message = `${listed(changed.sort())} changed or disappeared on this disk during the download; download it again`
       throw new NodeError({ code: 'incomplete', message })
@@ -278,10 +280,10 @@ export class Placement {
     const outcome = {
       copy: { hasFinished: true, origin: originOf(this.#record) },
       dropped: [...this.#gone.filter(isDropped).map(({ row }) => row), ...gone].map(({ source }) => source),
-      rows: [...steps, ...kept].values().map(each => ('action' in each ? this.#settled(each) : each)),
-      isDurable: true
+      rows: [...steps, ...kept].values().map(each => ('action' in each ? this.#settled(each) : each))
     }
     await writeInSlices(this.#ports.placed, this.copy.id, outcome, this.#signal)
+    await this.#ports.placed.sync()
   }
 
   /** Absolute paths that no longer hold a file of the version. */
