@@ -45,6 +45,7 @@ export class Fetching {
       findsName: true,
       mayWait: request.update !== true
     })
+    if (options.publicOnly && target.place) target.place.publicOnly = true
     const entriesOf = (peer: string, path: string): AsyncIterable<ListedEntry> =>
       this.#ports.peerFolders.entries(peer, path, { signal: options.signal })
     for await (const event of downloads.get({ ...request, target, entriesOf }, options))

@@ -83,7 +83,7 @@ export class Lookups {
         if (event.row <= MAX_LISTED_ROWS && (event.type === 'hit' || hits.has(event.row)))
           hits.set(event.row, event)
         const shown = event.providers.find(({ confirmed }) => confirmed) ?? event.providers[0]
-        rows.set(event.row, { ...event, from: shown?.peerId })
+        rows.set(event.row, { ...event, from: shown?.peerId, path: shown?.path ?? event.path })
         const peers = event.providers.map(({ peerId }) => peerId)
         const denied = event.providers.flatMap(provider => (provider.denied ? [provider.peerId] : []))
         this.#ports.finder.name(event.cid, peers, denied)

@@ -36,6 +36,8 @@ export interface SavedRow {
   restricted?: true | undefined
   /** The peer that was shown with it. */
   from?: PeerKey | undefined
+  /** In that peer's list. */
+  path?: string | undefined
   /** In which it was listed; none for a script. */
   terminal?: string | undefined
 }

@@ -178,6 +178,8 @@ export class Targets {
     const places =
       from !== undefined && listed !== undefined ? [{ peer: from, path: listed }] : this.#placesOf(target)
     if (places.length > 0) target.places = places
+    const listedAt = target.listedAt ?? (places.find(({ peer }) => peer === from) ?? places[0])?.path
+    if (listedAt !== undefined) target.listedAt = listedAt
     if (
       folder !== undefined ||
       from === undefined ||
@@ -189,8 +191,8 @@ export class Targets {
   }
 
   /** What is at a place now. @throws NodeError */
-  async atPlace({ peer, path, pinned = path }: Place, signal: AbortSignal): Promise<Target> {
-    return await this.#atPeer(peer, pinned, { signal, isQueued: true }).catch(error => {
+  async atPlace({ peer, path, pinned = path, publicOnly }: Place, signal: AbortSignal): Promise<Target> {
+    return await this.#atPeer(peer, pinned, { signal, publicOnly, isQueued: true }).catch(error => {
       if (reasonOf(error) !== 'path-missing') throw error
       const message = `${this.nickname(peer) ?? peer} does not share ${path}; it may have been renamed or removed`
       throw new NodeError({ code: 'not-found', reason: 'path-missing', message }, { cause: error })
@@ -221,7 +223,14 @@ export class Targets {
           isShare && from && (await this.#ports.uniqueName?.(from, { name, cid, hasNamesake }, options))
         if (unique) return await this.#atPeer(from, unique, options)
         const place = isShare && !restricted && from ? { peer: from, path: name, isFolder: true } : undefined
-        return { cid, name, restricted, from, ...(place && { place }) }
+        return {
+          cid,
+          name,
+          restricted,
+          from,
+          ...(row.path && { listedAt: row.path }),
+          ...(place && { place })
+        }
       }
       case 'peer':
         return await this.#atPeer(typed.peer, typed.path, options).catch(error =>
@@ -368,6 +377,7 @@ export class Targets {
     const from = isFolderOfPeer ? sources[0]?.peerId : undefined
     return {
       ...(await this.#linked(file.link)),
+      listedAt: file.path,
       ...(from !== undefined && { from }),
       ...(gaps.length > 0 && { gaps })
     }

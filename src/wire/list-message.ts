@@ -41,6 +41,8 @@ export interface Item extends Position, Sound, Pick<Entry, 'size' | 'mime' | 'mo
   restricted?: true | undefined
   /** The requester can see another share with the same name. */
   hasNamesake?: true | undefined
+  /** All those are copies, and its own share is not. */
+  keepsName?: true | undefined
   /** Its share is a download or a replica, so the provider is not its author. */
   isCopy?: true | undefined
 }
@@ -77,6 +79,7 @@ const ITEM = form.record<Item, pb.Item>(
     entries: form.list(ENTRY, MAX_FOLDER_ENTRIES),
     restricted: form.flag,
     hasNamesake: form.flag,
+    keepsName: form.flag,
     isCopy: form.flag,
     ...SOUND_FIELDS
   },
@@ -107,6 +110,11 @@ export function uniqueName(name: string, share: string, isFile: boolean): string
 export function uniquePath(item: Item): string {
   const [name = ''] = item.path.split('/', 1)
   return uniqueName(name, item.share, name === item.path && !isFolder(item)) + item.path.slice(name.length)
+}
+
+/** Whether its plain path may mean another share. */
+export function needsUniquePath({ hasNamesake, keepsName }: Item): boolean {
+  return hasNamesake === true && !keepsName
 }
 
 /** The name of a shared folder, from its `uniqueName`. */

@@ -48,6 +48,7 @@ export interface GetFlags extends OwnNodeFlags {
   only?: string[]
   update?: boolean
   yes?: boolean
+  parents?: boolean
   sequential?: boolean
   timeout?: string
 }
@@ -70,6 +71,7 @@ export function addTransferCommands(program: Command, run: Runner): void {
       'confirm an update that removes most files, exceeds the trash limit, or matches only by name'
     )
     .option('--only <pattern>', 'only matching files of a folder: *.jpg, docs/** (repeatable)', collect)
+    .option('--parents', 'keep the path below the share, such as Queen/Greatest Hits')
     .option('--sequential', 'download the blocks in order')
     .option(
       '--timeout <t>',
@@ -119,6 +121,7 @@ export function getRequest(target: string, flags: GetFlags, typist: Typist): Get
   if (only !== undefined) request.only = only
   if (flags.update === true) request.update = true
   if (flags.yes === true) request.yes = true
+  if (flags.parents === true) request.parents = true
   if (sequential === true) request.sequential = true
   if (timeout !== undefined) request.timeoutMs = parseDurationMs('--timeout', timeout, MAX_GET_MS)
   return request

@@ -156,6 +156,18 @@ export const getBodySchema = z.object({
     .enum(['rename', 'skip', 'overwrite', 'fail'])
     .optional()
     .meta({ examples: ['rename'] }),
+  parents: z
+    .boolean()
+    .optional()
+    .meta({ description: 'keeps the folders between the share and the target', examples: [false] }),
+  listedAt: z
+    .string()
+    .max(MAX_PATH_BYTES)
+    .optional()
+    .meta({
+      description: "for `parents` with a cid or link: the target's path in a search hit or listing",
+      examples: ['Photos/2024/summer.jpg']
+    }),
   sequential: z
     .boolean()
     .optional()

@@ -2,16 +2,21 @@
  * Where the result of a download is to be saved.
  */
 
+import { join, resolve } from 'node:path'
 import type { OnExists } from '../api/api.ts'
-import { NodeError } from '../api/errors.ts'
+import { badInput, NodeError } from '../api/errors.ts'
+import { containsReal, overlapsReal } from '../share/share-refusals.ts'
 import type { DownloadsOptions, PartFiles, TargetFacts } from './download-ports.ts'
 import type { Destination, DownloadRequest } from './download-record.ts'
 import { nativePath } from './native-path.ts'
+import { TRASH_FOLDER } from './placing/trash-rules.ts'
+
+type Ports = Pick<DownloadsOptions, 'folder' | 'files' | 'destinations' | 'dataFolder'>
 
 /** When `output` is a folder or ends with a slash, the result keeps its own name inside it. */
 export async function destinationOf(
   { target, output }: DownloadRequest,
-  { folder, files }: Pick<DownloadsOptions, 'folder' | 'files'>
+  { folder, files }: Pick<Ports, 'folder' | 'files'>
 ): Promise<Destination> {
   const sourceName = target.name ?? target.cid
   const name = files.safeName(sourceName)
@@ -20,6 +25,46 @@ export async function destinationOf(
   if (isExact) return { name, target: nativePath(output) }
   const parent = output?.replace(/[/\\]+$/, '') ?? folder
   return { name, target: nativePath(`${parent}/${name}`), ...(name !== sourceName && { sourceName }) }
+}
+
+/** For `parents`, with which `output` is always a folder. @throws NodeError `bad-input` */
+export async function destinationInTree(request: DownloadRequest, ports: Ports): Promise<Destination> {
+  const { files } = ports
+  const tree = resolve(request.output ?? ports.folder)
+  let folder = tree
+  for (const part of parentsOf(request)) folder = await parentIn(folder, files.safeName(part), ports)
+  const destination = await destinationOf({ target: request.target }, { folder, files })
+  await refuseDataFolder(destination.target, ports)
+  return { ...destination, tree }
+}
+
+/** The folders between a target's share and the target. Untrusted text. */
+export function parentsOf({ target, listedAt }: Pick<DownloadRequest, 'target' | 'listedAt'>): string[] {
+  const linked = target.folder && `share/${target.folder.path}`
+  const path = target.place?.path ?? listedAt ?? linked ?? target.listedAt ?? ''
+  return path.split('/').filter(Boolean).slice(1, -1)
+}
+
+/** A parent merges with the directory of its name. It gets a number if a file, a follow or the trash has that name. */
+async function parentIn(folder: string, name: string, { files, destinations }: Ports): Promise<string> {
+  for (let number = name.toLowerCase() === TRASH_FOLDER ? 2 : 1; ; number++) {
+    const path = join(folder, number === 1 ? name : files.numberedName(name, number))
+    if ((await files.stat(path))?.isFolder !== false && !(await destinations.isFollowedPlace(path)))
+      return path
+  }
+}
+
+async function refuseDataFolder(path: string, { destinations, dataFolder, folder }: Ports): Promise<void> {
+  if (dataFolder === undefined) return
+  const [real, data] = await Promise.all([destinations.realPath(path), destinations.realPath(dataFolder)])
+  if (!overlapsReal(data, real)) return
+  const downloads = await destinations.realPath(folder)
+  if (!containsReal(data, downloads) || !containsReal(downloads, real))
+    throw badInput(
+      'parents',
+      `${path} overlaps the data folder of this node; choose another folder with -o`,
+      'data-folder'
+    )
 }
 
 /** A file that is there and is to stay, instead of what was asked for. @throws NodeError `conflict` with policy `fail` */

@@ -77,7 +77,10 @@ export class DownloadPlaces {
     if (!item.isUnresolved) return await item.restart()
     await this.inTurn(record, async () => {
       if (record.place?.isDefault) {
-        const request: DownloadRequest = { target: { ...target, name: record.sourceName ?? record.name } }
+        const request: DownloadRequest = {
+          target: { ...target, name: record.sourceName ?? record.name },
+          parents: record.tree !== undefined
+        }
         Object.assign(record, await freeDestination(request, this.#list.records(), this.#options))
       }
       await this.#adopt(item, target)

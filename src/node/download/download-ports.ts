@@ -406,6 +406,8 @@ export interface Reshared {
   path: string
   /** The author's. */
   name: string
+  /** See `DownloadRecord.tree`. */
+  tree?: string | undefined
   copy: Copy
   /** Those that are new or changed. */
   files: readonly PlacedFile[]

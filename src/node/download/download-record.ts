@@ -14,6 +14,8 @@ export interface Place {
   /** The path with the id of its share, once the peer has told it. */
   pinned?: string | undefined
   isFolder?: boolean | undefined
+  /** An account has requested it. */
+  publicOnly?: true | undefined
   /** No destination was given for it. */
   isDefault?: boolean | undefined
 }
@@ -32,6 +34,8 @@ export interface Target {
   folder?: { share: string; path: string } | undefined
   /** It was asked for by its place, and not by its content. */
   place?: Place | undefined
+  /** The path under which the user has seen it. */
+  listedAt?: string | undefined
   /** Where peers list it. */
   places?: Array<{ peer: PeerKey; path: string }> | undefined
 }
@@ -106,6 +110,8 @@ export interface DownloadRecord extends FileTask {
   place?: Place | undefined
   /** Its place had other content when it was requested. */
   changed?: boolean | undefined
+  /** The directory below which it keeps its parent folders. */
+  tree?: string | undefined
   /** Its directory did not exist before. */
   madeFolder?: boolean | undefined
   /** In the queue; the lowest starts first. Absent in records of released versions. */
@@ -154,7 +160,7 @@ export interface DownloadRecord extends FileTask {
 }
 
 /** Where a request is saved, and under which name it is listed. */
-export type Destination = Pick<DownloadRecord, 'name' | 'target' | 'sourceName'>
+export type Destination = Pick<DownloadRecord, 'name' | 'target' | 'sourceName' | 'tree'>
 
 export function newRecord(
   id: string,

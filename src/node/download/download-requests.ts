@@ -2,8 +2,10 @@
  * Decides which download answers a request: a finished one, an unfinished one that it joins, or a new one.
  */
 
+import { resolve } from 'node:path'
 import { plainName } from '../../wire/list-message.ts'
 import { onlyFiles } from '../api/errors.ts'
+import { isInside } from '../share/share-refusals.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { destinationOf, fileToSkip } from './destination.ts'
 import { DownloadItem } from './download-item.ts'
@@ -49,8 +51,7 @@ export class DownloadRequests {
 
   /** The download that a request starts, joins or finds finished. */
   async itemFor(given: DownloadRequest): Promise<DownloadItem> {
-    const request =
-      given.update && !given.copy ? { ...given, target: this.#namedAsBefore(given.target) } : given
+    const request = given.update && !given.copy ? this.#asBefore(given) : given
     const find = async (): Promise<DownloadItem> => {
       const destination = await freeDestination(request, this.#list.records(), this.#options)
       return await this.#requests.run(`${request.target.cid} ${destination.target}`, () =>
@@ -93,6 +94,23 @@ export class DownloadRequests {
     }
   }
 
+  /** An update finds a download that has kept its parent folders, unless there is also one that has not. */
+  #asBefore(request: DownloadRequest): DownloadRequest {
+    const { target, output } = request
+    const { folder } = this.#options
+    const identity = identityOf(target)
+    const isEarlier = (record: DownloadRecord): boolean =>
+      (identity !== undefined && record.identity === identity) ||
+      isSamePlace(record.place, target.place) ||
+      record.places?.some(({ peer, path }) => peer === target.from && path === target.listedAt) === true
+    const earlier = this.#list
+      .records()
+      .filter(record => isEarlier(record) && isInside(folder, record.target))
+    const hadParents =
+      output === undefined && earlier.length > 0 && earlier.every(({ tree }) => tree === resolve(folder))
+    return { ...request, target: this.#namedAsBefore(target), parents: request.parents ?? hadParents }
+  }
+
   /** A share gains and loses the suffix of its name as others with that name come and go. */
   #namedAsBefore(target: Target): Target {
     const [identity, name = ''] = [identityOf(target), target.name]
@@ -112,7 +130,10 @@ export class DownloadRequests {
     const isItsDestination = ({ record }: DownloadItem): boolean =>
       record.target === destination.target ||
       // The directory of a folder is chosen when its owner has answered.
-      ((cid === '' || record.cid === '') && request.output === undefined && record.place?.isDefault === true)
+      ((cid === '' || record.cid === '') &&
+        request.output === undefined &&
+        record.place?.isDefault === true &&
+        record.tree === destination.tree)
     const isSame = (item: DownloadItem): boolean =>
       ((cid !== '' && item.record.cid === cid) ||
         (place !== undefined && !request.update && isEarlierVersion(item))) &&

@@ -70,6 +70,7 @@ export function resharedOf(record: DownloadRecord, { path }: DownloadResult, pla
   return {
     path,
     name: record.sourceName === undefined ? basename(record.target) : record.name,
+    tree: record.tree,
     copy: placement.copy,
     files: placement.files(),
     withdrawn: placement.withdrawn(),

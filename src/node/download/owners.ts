@@ -4,12 +4,12 @@
 import { basename, dirname, join, resolve } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
 import { badInput, conflict, NodeError } from '../api/errors.ts'
-import { destinationOf } from './destination.ts'
+import { destinationInTree, destinationOf } from './destination.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import type { Destination, DownloadRecord, DownloadRequest } from './download-record.ts'
 import { type SeparatePorts, separateFolder } from './separate-folders.ts'
 
-type Ports = Pick<DownloadsOptions, 'folder'> & SeparatePorts
+type Ports = Pick<DownloadsOptions, 'folder' | 'dataFolder'> & SeparatePorts
 
 /** Where a request is saved. @throws NodeError `bad-input`, or `conflict` when it would replace the files of a follow */
 export async function freeDestination(
@@ -22,10 +22,10 @@ export async function freeDestination(
   if (request.update && request.key !== undefined)
     throw badInput('update', '--update does not work with encrypted links')
   if (request.destination !== undefined) return request.destination
-  const named = await destinationOf(request, ports)
+  const named = await (request.parents ? destinationInTree : destinationOf)(request, ports)
   if (request.offer !== undefined) return await unusedDestination(request.target.cid, named, records, ports)
   const own = request.output === undefined ? await separateFolder(request, named, records, ports) : named
-  const destination = request.update ? earlierFolder(request, own, records) : own
+  const destination = request.update && !request.parents ? earlierFolder(request, own, records) : own
   if (!(await ports.destinations.isFollowedPlace(destination.target))) return destination
   const replaces = request.update || request.onExists === 'overwrite'
   for (const target of numbered(destination.target, ports.files)) {

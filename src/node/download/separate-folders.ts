@@ -1,9 +1,12 @@
 /**
  * Keeps different folders of one name in different directories: `Greatest Hits` and `Greatest Hits (Queen)`.
  */
+
 import { basename, dirname, join } from 'node:path'
+import { reasonOf } from '../../base/reasons.ts'
 import { plainName } from '../../wire/list-message.ts'
 import { isFolderRow, type PlacedIndex } from '../placed/placed-index.ts'
+import { containsReal, pathInside } from '../share/share-refusals.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import {
@@ -29,6 +32,8 @@ interface Occupant extends Pick<DownloadRecord, 'cid' | 'target' | 'identity' | 
   /** Undefined if the index has only a part of the folder. */
   copy: string | undefined
   isDone: boolean
+  /** It is this subfolder of its copy. */
+  inside?: string
 }
 
 /**
@@ -47,7 +52,10 @@ export async function separateFolder(
   if (!place?.isFolder && wanted.folder === undefined) return named
   const { files, destinations } = ports
   const parent = dirname(named.target)
-  const occupants = occupantsOf(records, ports.placed).filter(({ target }) => dirname(target) === parent)
+  const all = occupantsOf(records, ports.placed)
+  const occupants = all.flatMap(other =>
+    dirname(other.target) === parent ? other : subfolderAt(named.target, other, ports.placed)
+  )
   const isOwn = (other: Occupant): boolean =>
     other.identity !== undefined && other.identity === identityOf(wanted)
       ? true
@@ -66,10 +74,12 @@ export async function separateFolder(
     const exists = (await files.lstat(target)) !== undefined
     const here = within(target, occupants).filter(({ isDone }) => exists || !isDone)
     const last = here.at(-1)
-    if (last === undefined) return isPlain || !exists
     if (here.some(isSame)) return true
+    if (place !== undefined && (await mixesBelow(place, target, all, ports))) return false
+    if (last === undefined) return isPlain || !exists
     if (place === undefined || (last.place ?? last.identity) === undefined) return isPlain
-    return await areCopies(place, last, ports)
+    const likeness = await areCopies(place, last, ports)
+    return likeness === 'absent' ? last.inside !== undefined : likeness
   }
 
   const isApart = (other: Occupant): boolean => basename(other.target).startsWith(`${named.name} (`)
@@ -78,12 +88,52 @@ export async function separateFolder(
   )
   if (earlier !== undefined && (await isUsable(earlier.target))) return { ...named, target: earlier.target }
   if (place === undefined || (await isUsable(named.target))) return named
-  const label = place.path.split('/').at(-2) ?? ports.nicknameOf?.(place.peer) ?? place.peer.slice(-4)
+  const parentName = named.tree === undefined ? place.path.split('/').at(-2) : undefined
+  const label = parentName ?? ports.nicknameOf?.(place.peer) ?? place.peer.slice(-4)
   const labelled = join(parent, files.safeName(`${named.name} (${plainName(label)})`))
   for (let number = 1; ; number++) {
     const target = number === 1 ? labelled : `${labelled} (${number})`
     if (await isUsable(target)) return { ...named, target }
   }
+}
+
+/** The part of a larger download that is, or will be, at a path. */
+function subfolderAt(target: string, outer: Occupant, placed: PlacedIndex): Occupant[] {
+  if (outer.place === undefined || !containsReal(outer.target, target)) return []
+  const inside = pathInside(outer.target, target)
+  const isPlanned = placed.totals(outer.copy ?? '').files > 0
+  if (isPlanned && placed.at(outer.copy ?? '', inside).length === 0) return []
+  return [
+    {
+      cid: '',
+      target,
+      place: placeBelow(outer.place, inside),
+      copy: outer.copy,
+      isDone: outer.isDone,
+      inside
+    }
+  ]
+}
+
+/** Whether a subfolder of `place` would land on a different folder that was downloaded with its parents. */
+async function mixesBelow(
+  place: Place,
+  target: string,
+  all: readonly Occupant[],
+  ports: SeparatePorts
+): Promise<boolean> {
+  for (const other of all) {
+    if (other.place?.isDefault !== true || other.target === target || !containsReal(target, other.target))
+      continue
+    const ours = placeBelow(place, pathInside(target, other.target))
+    if (isSamePlace(ours, other.place) || (other.isDone && !(await ports.files.lstat(other.target)))) continue
+    if ((await areCopies(ours, other, ports)) === false) return true
+  }
+  return false
+}
+
+function placeBelow({ peer, path, pinned }: Place, inside: string): Place {
+  return { peer, path: `${path}/${inside}`, pinned: pinned && `${pinned}/${inside}` }
 }
 
 /** Oldest first. */
@@ -121,12 +171,12 @@ function within(target: string, occupants: readonly Occupant[]): Occupant[] {
   )
 }
 
-/** As for search results: more than half of the files of each are in the other. */
+/** As for search results: more than half of the files of each are in the other. `absent` if a peer has no such folder. */
 async function areCopies(
   place: Place,
   other: Occupant,
   { placed, places, clock, onError }: SeparatePorts
-): Promise<boolean> {
+): Promise<boolean | 'absent'> {
   using limit = timeLimit(clock, COMPARE_MS)
   const listed = async (at: Place, most = Infinity): Promise<Set<string>> => {
     const cids = new Set<string>()
@@ -135,7 +185,7 @@ async function areCopies(
   }
   try {
     const saved = new Set(
-      Iterator.from(placed.rows(other.copy ?? '')).flatMap(row =>
+      Iterator.from(placed.below(other.copy ?? '', other.inside ?? '')).flatMap(row =>
         isFolderRow(row) || row.wanted === null ? [] : [row.wanted.cid]
       )
     )
@@ -144,6 +194,6 @@ async function areCopies(
     return 2 * ours.intersection(theirs).size > Math.max(ours.size, theirs.size)
   } catch (error) {
     onError?.(error)
-    return false
+    return reasonOf(error) === 'path-missing' && 'absent'
   }
 }

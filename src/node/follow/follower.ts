@@ -264,12 +264,10 @@ export class Follower {
       this.#reached = undefined
       if (!(await this.#update(version, signal))) return
       isUpdated = true
-      // The first check examines every file, so it waits for what has changed during the first sync.
       if (saved.applied === undefined && this.copy.has(version)) {
         saved.applied = version.root
-        if (this.watch.latest?.root !== version.root) return
-      }
-      await this.copy.check(signal)
+        if (!(await this.#checkUnlessOutdated(version, signal))) return
+      } else await this.copy.check(signal)
     }
     this.#failure = undefined
     this.#earlierQuestion = undefined
@@ -292,6 +290,18 @@ export class Follower {
       .filter(peer => peer !== saved.author)
       .slice(0, MAX_PEERS)
     if (isUpdated) await this.#ports.save()
+  }
+
+  /** The first check examines and reshares every file, so a newer version does not wait for it. @returns false if there is one */
+  async #checkUnlessOutdated({ root }: SignedVersion, signal: AbortSignal): Promise<boolean> {
+    if (this.watch.latest?.root !== root) return false
+    const outdated = new AbortController()
+    const poll = (): void => void (this.watch.latest?.root !== root && outdated.abort())
+    using _poll = scoped(this.#ports.clock.timers.every(STALL_CHECK_MS, poll))
+    await this.copy.check(AbortSignal.any([signal, outdated.signal])).catch(error => {
+      if (error !== outdated.signal.reason) throw error
+    })
+    return !outdated.signal.aborted
   }
 
   /** After a crash, the files may be complete although their download was never recorded as done, or reshared. */

@@ -3,6 +3,7 @@
  */
 
 import { isAbsolute, join, sep } from 'node:path'
+import { folderTarget } from '../../base/hit-folders.ts'
 import { formatLink } from '../../content/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type {
@@ -32,6 +33,7 @@ import type {
 } from '../api/api.ts'
 import { badInput, forbidden, type NodeError, notFound } from '../api/errors.ts'
 import type { ReadRequest, ResumeOptions } from '../api/requests.ts'
+import { parentsOf } from '../download/destination.ts'
 import { parseDownloaded } from '../listings/downloaded-files.ts'
 import { ListedRows } from '../search/listed-rows.ts'
 import { withoutLink } from '../search/search-request.ts'
@@ -125,10 +127,19 @@ export class GuestNode implements GuestApi {
   async *get(request: GetRequest, options: AskOptions): AsyncGenerator<GetEvent> {
     if (request.update) throw badInput('update', 'only an administrator can update a download')
     refuseRendezvous(request)
-    const { target, name, gaps } = await this.#resolve(request.target, { ...options, findsName: true })
-    const output = await this.#outputFor(name)
+    const { target: link, resolved } = await this.#resolve(request.target, {
+      ...options,
+      findsName: true,
+      mayWait: true
+    })
+    const { place, name, gaps } = resolved ?? {}
+    const target = place ? folderTarget(place.peer, place.pinned ?? place.path) : link
+    const listedAt = request.listedAt ?? resolved?.listedAt
+    const parents = request.parents && resolved ? parentsOf({ target: resolved, listedAt }) : []
+    const output = await this.#outputFor(name, parents)
     const earlier = new Set(this.#parts.downloads.list().map(({ id }) => id))
-    for await (const event of this.#node.get({ ...request, target, output }, options)) {
+    const body = { ...request, target, output, listedAt, parents: resolved && request.parents }
+    for await (const event of this.#node.get(body, { ...options, publicOnly: true })) {
       const isStarter = !earlier.has(event.id)
       const hasSecret = isSecret(target) && isStarter
       await this.#parts.guestItems.add({ id: event.id, account: this.#account, hasSecret, isStarter })
@@ -210,14 +221,14 @@ export class GuestNode implements GuestApi {
     }
   }
 
-  /** Row numbers refer to this account's own lists. `name` is unknown for a code or an encrypted link. */
-  async #resolve(
-    given: string,
-    asked: ResolveOptions
-  ): Promise<{ target: string } & Pick<Resolved, 'name' | 'gaps'>> {
+  /** Row numbers refer to this account's own lists. A code or an encrypted link is not resolved. */
+  async #resolve(given: string, asked: ResolveOptions): Promise<{ target: string; resolved?: Resolved }> {
     if (isSecret(given)) return { target: given }
     const options = { ...asked, rows: this.#rows, publicOnly: true }
-    const { cid, name = cid, restricted, from, gaps } = await this.#parts.targets.resolve(given, options)
+    const resolved = await this.#parts.targets.resolve(given, options)
+    const { cid, name = cid, restricted, from } = resolved
+    // Its owner is offline.
+    if (cid === '') return { target: given, resolved }
     const addresses = from === undefined ? [] : [`/p2p/${from}`]
     // A row or a name would mean something else to the owner.
     const target =
@@ -227,14 +238,15 @@ export class GuestNode implements GuestApi {
     if (await this.#policy.isHidden(cid)) throw unavailable()
     // The node itself may be in the audience of a peer's restricted share. Its accounts are not.
     if (restricted && !(await this.#policy.mayRead(cid))) throw unavailable()
-    return { target, name, gaps }
+    return { target, resolved: { ...resolved, name } }
   }
 
   /** A download may be or contain a `.p2pignore`, so it must not land among the owner's shared files. */
-  async #outputFor(name: string | undefined): Promise<string | undefined> {
+  async #outputFor(name: string | undefined, parents: readonly string[]): Promise<string | undefined> {
     const { downloadsFolder, files, shares } = this.#parts
-    const path = name === undefined ? downloadsFolder : join(downloadsFolder, files.safeName(name))
-    const mayAddRules = IGNORE_FILE.test(name ?? '') || (await files.stat(path))?.isFolder === true
+    const top = parents[0] ?? name
+    const path = top === undefined ? downloadsFolder : join(downloadsFolder, files.safeName(top))
+    const mayAddRules = IGNORE_FILE.test(top ?? '') || (await files.stat(path))?.isFolder === true
     return mayAddRules && (await shares.overlaps(path))
       ? join(downloadsFolder, SEPARATE_FOLDER, sep)
       : undefined

@@ -55,6 +55,8 @@ export interface ListedShare extends ListedContent, Pick<Item, 'restricted' | 'i
   isUnlisted?: boolean | undefined
 }
 
+type Naming = Pick<Item, 'hasNamesake' | 'keepsName'>
+
 export function folderPage(
   visible: readonly ListedShare[],
   request: FolderRequest,
@@ -74,9 +76,14 @@ export function folderPage(
     (['scanning', 'partial'] as const).find(state => shares.some(share => share.listing === state)) ?? 'whole'
   const listsAt = (requested: string, depth: Depth): Array<Iterator<Item>> =>
     sharesAt(requested).map(share => {
-      const hasNamesake = byName.get(share.name)?.[1] && true
+      const namesakes = byName.get(share.name) ?? []
+      const isOnlyOriginal = !share.isCopy && namesakes.every(other => other === share || other.isCopy)
+      const naming: Naming = {
+        hasNamesake: namesakes[1] && true,
+        ...(namesakes[1] && isOnlyOriginal && { keepsName: true })
+      }
       const start = [share.name, ...requested.split('/').slice(1)].join('/')
-      return pathsIn(share, start, { ...request, depth }).flatMap(each => itemsAt(share, each, hasNamesake))
+      return pathsIn(share, start, { ...request, depth }).flatMap(each => itemsAt(share, each, naming))
     })
   const lists = [
     // The shares themselves are the children of the empty path.
@@ -118,10 +125,10 @@ function* pathsBelow(share: ListedShare, prefix: string, request: FolderRequest)
 }
 
 /** One or none. */
-function itemsAt(share: ListedShare, path: string, hasNamesake: true | undefined): Item[] {
+function itemsAt(share: ListedShare, path: string, naming: Naming): Item[] {
   const { id, name, restricted, isCopy } = share
   const inside = path.slice(name.length + 1)
-  const common = { path, share: id, restricted, isCopy, hasNamesake }
+  const common = { path, share: id, restricted, isCopy, ...naming }
   const file = share.fileAt(inside)
   if (file !== undefined) {
     const { cid, size, mime, modified } = file

@@ -5,7 +5,7 @@ import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { type CachedFolder, type EntryStore, EVERYTHING } from '../../catalog/index.ts'
 import type { Census } from '../../search/index.ts'
-import { type Item, isFolder, uniquePath } from '../../wire/list-message.ts'
+import { type Item, isFolder, needsUniquePath, uniquePath } from '../../wire/list-message.ts'
 import type { AskOptions } from '../api/api.ts'
 import { FOLDER_MIME } from '../library/folder-pages.ts'
 import { type NamedFolder, type Place, undecidedPlaces } from '../search/folder-results.ts'
@@ -152,10 +152,10 @@ function listedPlaces(folder: NamedFolder, items: ReadonlyMap<string, Item[]>): 
             share === item.share && [cid, ...entries.map(each => each.cid)].includes(hit.cid)
         ) === true
     const hits = shares.length === 1 ? folder.hits : folder.hits.filter(isIts)
-    const { files, size, restricted, hasNamesake } = item
+    const { files, size, restricted } = item
     // A peer does not list the files of its copy of a group folder.
     const totals = files > 0 && { files, size }
-    const path = hasNamesake ? uniquePath(item) : folder.path
+    const path = needsUniquePath(item) ? uniquePath(item) : folder.path
     return hits.length === 0 ? [] : { ...folder, path, hits, ...totals, restricted, isReachable: true }
   })
 }

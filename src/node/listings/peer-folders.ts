@@ -16,6 +16,7 @@ import {
   type FolderRequest,
   type Item,
   isFolder,
+  needsUniquePath,
   uniquePath
 } from '../../wire/list-message.ts'
 import { soundOf } from '../../wire/tags.ts'
@@ -72,6 +73,7 @@ export class PeerFolders {
     const readTops = async (): Promise<Item[]> => (await pageOf({ path, depth: 'item' })).items
     let count = 0
     let tops: Item[] | undefined
+    let meant: string | undefined
     for (let after: Item | undefined; ; await yieldTurn(undefined, { signal })) {
       if (peer !== self) connections.use(await reach(peer, signal))
       const page = await pageOf({ path, depth, after })
@@ -79,7 +81,9 @@ export class PeerFolders {
         tops ??= path === '' ? await readTops() : page.items.filter(item => pathWithin(path, item) === path)
       // A file that was moved between two pages may be in neither.
       else if (tops !== undefined && !isDeepStrictEqual(tops, await readTops())) page.listing = 'scanning'
-      yield peer === self ? page : await this.#admit(peer, page)
+      meant ??= page.items.find(item => item.keepsName && item.path === path)?.share
+      const shown = { ...page, items: page.items.filter(({ share }) => share === (meant ?? share)) }
+      yield peer === self ? shown : await this.#admit(peer, shown)
       if (!page.more) return
       after = page.items.at(-1)
       count += page.items.length
@@ -161,7 +165,7 @@ export class PeerFolders {
     const given = options.signal ?? new AbortController().signal
     using limit = timeLimit(this.#ports.clock, hasNamesake ? NAMESAKE_MS : NAME_MS, given)
     try {
-      for await (const { items } of this.pages(peer, name, 'item', { ...options, signal: limit.signal }))
+      for await (const [, items] of this.items(peer, [name], { ...options, signal: limit.signal }))
         return items
           .filter(isFolder)
           .map(entryOf)
@@ -219,14 +223,18 @@ export class PeerFolders {
 
 /** The cid of a folder that is not built is empty. */
 export function entryOf(item: Item): ListedEntry {
-  const { cid = '', path, size, mime, modified, restricted, hasNamesake } = item
+  const { cid = '', path, size, mime, modified, restricted } = item
   const entry = { cid, name: posix.basename(path), path, size, mime, modified, ...soundOf(item) }
-  return { ...entry, ...(restricted && { restricted }), ...(hasNamesake && { uniquePath: uniquePath(item) }) }
+  return {
+    ...entry,
+    ...(restricted && { restricted }),
+    ...(needsUniquePath(item) && { uniquePath: uniquePath(item) })
+  }
 }
 
 /** The item's path, beginning as `requested` does. Undefined if it is not at or below that. */
 export function pathWithin(requested: string, item: Item): string | undefined {
-  if (requested === '') return item.hasNamesake ? uniquePath(item) : item.path
+  if (requested === '') return needsUniquePath(item) ? uniquePath(item) : item.path
   return [item.path, uniquePath(item)].find(path => `${path}/`.startsWith(`${requested}/`))
 }
 

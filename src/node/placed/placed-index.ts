@@ -25,7 +25,14 @@ export interface Copy {
   follow?: FollowTerms | undefined
   shrinking?: Shrinking | undefined
   /** The share or reshare that offers its files, and `root` without symlinks. It stays after `unshare`, so that no update makes a new one. */
-  share?: { id: string; real: string } | undefined
+  share?: ShareLink | undefined
+}
+
+export interface ShareLink {
+  id: string
+  real: string
+  /** In a tree of downloads: the path of the downloaded file or folder inside it. */
+  branch?: string | undefined
 }
 
 /** The share of a copy whose record was lost. It may have been unshared, so only a reshare that is still listed offers it. */

@@ -1,11 +1,13 @@
 /**
  * Notices edits of downloaded files. A follow and the reshare of its folder use the same monitor, and so one watch.
  */
+import { setImmediate as yieldTurn } from 'node:timers/promises'
 import { nodeStops } from '../api/errors.ts'
 import type { Destinations } from '../destinations.ts'
 import { type CheckPorts, checkFiles, type SeenFile } from '../download/placing/local-changes.ts'
 import type { Copy } from '../placed/placed-index.ts'
 import { ShareWatching } from '../share/scan/share-watching.ts'
+import { isUnderAny } from '../share/share-files.ts'
 import type { ShareScanner, ShareWatcher } from '../share/share-ports.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 
@@ -16,6 +18,8 @@ export interface MonitorPorts extends CheckPorts {
 }
 
 export interface CopyObserver {
+  /** Its copies are branches of the root, which may also hold any number of unrelated files. */
+  readonly isTree?: boolean
   /** With real roots. */
   copies(): Copy[]
   /** A check begins. @returns whether to check `copies` */
@@ -36,15 +40,17 @@ export class CopyMonitors {
   }
 
   join(real: string, observer: CopyObserver): CopyMonitor {
-    const monitor = this.#byPath.get(real) ?? new CopyMonitor(real, this.#ports)
-    this.#byPath.set(real, monitor)
+    const { isTree = false } = observer
+    const monitor =
+      (isTree ? undefined : this.#byPath.get(real)) ?? new CopyMonitor(real, this.#ports, isTree)
+    if (!isTree) this.#byPath.set(real, monitor)
     monitor.observers.add(observer)
     return monitor
   }
 
   async leave(monitor: CopyMonitor, observer: CopyObserver): Promise<void> {
     if (!monitor.observers.delete(observer) || monitor.observers.size > 0) return
-    this.#byPath.delete(monitor.real)
+    if (!observer.isTree) this.#byPath.delete(monitor.real)
     await monitor.close()
   }
 }
@@ -57,20 +63,28 @@ export class CopyMonitor {
   readonly #turns = new TaskLanes<'all'>(1)
   readonly #closed = new AbortController()
   readonly #changed = new Set<string>()
+  readonly #isTree: boolean
+  #trusted = new Set<string>()
+  /** The check that has not begun. Later requests join it. */
+  #next: Promise<void> | undefined
   /** Of the root, while it is watched. */
   #inode: bigint | undefined
 
-  constructor(real: string, ports: MonitorPorts) {
+  constructor(real: string, ports: MonitorPorts, isTree: boolean) {
     this.real = real
+    this.#isTree = isTree
     this.#ports = ports
     this.watching = new ShareWatching(ports.watcher, paths => this.changed(paths))
   }
 
   /** Checks paths in the background. During an update that is put off, because each replaced file would look edited. */
   changed(paths: readonly string[] = ['']): void {
-    for (const path of paths) this.#changed.add(path)
+    this.note(paths)
     const copies = this.observers.values().flatMap(observer => observer.copies())
-    if (copies.some(({ id }) => this.#ports.destinations.isWriting(id))) return
+    if (
+      copies.some(copy => this.#ports.destinations.isWriting(copy.id) && this.#pathsIn(copy, this.#changed))
+    )
+      return
     void this.check([])
       .catch(this.#ports.onError)
       .then(() => {
@@ -78,17 +92,39 @@ export class CopyMonitor {
       })
   }
 
-  /** Also checks what has changed before. @param trusted - real paths of files that a download has just checked */
-  check(paths: readonly string[], trusted?: ReadonlySet<string>): Promise<void> {
-    return this.#turns.run('all', async () => {
-      const all = new Set([...this.#changed, ...paths])
-      this.#changed.clear()
-      await this.#check(all, trusted).catch(error => {
-        // A watch does not survive its disk, and files may change while that is elsewhere.
-        this.#inode = undefined
-        throw error
-      })
+  /** Leaves paths to the next check. @param trusted - real paths of files that a download has just checked */
+  note(paths: readonly string[], trusted: readonly string[] = []): void {
+    for (const path of paths) this.#changed.add(path)
+    for (const path of trusted) this.#trusted.add(path)
+  }
+
+  /** Also checks what has changed before. */
+  check(paths: readonly string[]): Promise<void> {
+    this.note(paths)
+    this.#next ??= this.#turns.run('all', () => this.#checkNext())
+    return this.#next
+  }
+
+  async #checkNext(): Promise<void> {
+    await yieldTurn()
+    const [paths, trusted] = [new Set(this.#changed), this.#trusted]
+    this.#changed.clear()
+    this.#trusted = new Set()
+    this.#next = undefined
+    await this.#check(paths, trusted).catch(error => {
+      // A watch does not survive its disk, and files may change while that is elsewhere.
+      this.#inode = undefined
+      throw error
     })
+  }
+
+  /** The paths of a copy that changes inside the root concern. Undefined if it is an unaffected branch. */
+  #pathsIn({ root, isFolder, share }: Copy, paths: ReadonlySet<string>): string[] | undefined {
+    if (!this.#isTree) return root === this.real ? [...paths] : ['']
+    const branch = share?.branch ?? ''
+    if (isUnderAny(branch, paths)) return ['']
+    const below = isFolder ? [...paths].filter(path => path.startsWith(`${branch}/`)) : []
+    return below.length > 0 ? below.map(path => path.slice(branch.length + 1)) : undefined
   }
 
   get isBusy(): boolean {
@@ -112,7 +148,7 @@ export class CopyMonitor {
     const root = await this.#ports.scanner.inspect(this.real)
     const inode = typeof root === 'string' ? undefined : root.inode
     if (inode === undefined || inode !== this.#inode || (paths.has('') && !this.watching.isWhole)) {
-      await (inode === undefined ? this.watching.close() : this.watching.turnTo(this.real))
+      await (inode === undefined ? this.watching.close() : this.watching.turnTo(this.real, this.#isTree))
       paths.add('')
     }
     this.#inode = inode
@@ -123,7 +159,9 @@ export class CopyMonitor {
     const copies = new Map(ready.flatMap(observer => observer.copies()).map(copy => [copy.id, copy]))
     for (const copy of copies.values()) {
       const onSeen = (files: SeenFile[]) => Promise.all(ready.map(observer => observer.onSeen?.(copy, files)))
-      const inside = copy.root === this.real ? [...paths] : ['']
+      const inside = this.#pathsIn(copy, paths)
+      if (inside === undefined) continue
+      if (this.#isTree) await this.watching.include(copy.share?.branch?.split('/', 1)[0] ?? '')
       await checkFiles(copy, inside, this.#ports, signal, { onSeen, trusted })
     }
     for (const observer of ready) await observer.onChecked(paths)

@@ -1,5 +1,5 @@
 /**
- * Offers one downloaded file or folder: the placed files that came from a public source, each for as long as it is intact.
+ * Offers a downloaded file or folder, or a tree of them: the placed files that came from a public source, each for as long as it is intact.
  */
 
 import { dirname, join } from 'node:path'
@@ -10,16 +10,16 @@ import type { SeenFile } from '../download/placing/local-changes.ts'
 import { type Copy, isPrivateCopy, isPublicFile, placeOf } from '../placed/placed-index.ts'
 import type { WholeFolder } from '../share/entries/fetched-folders.ts'
 import { RowMerge } from '../share/entries/row-merge.ts'
-import { type AnnouncedFolder, type EntriesPorts, ShareEntries } from '../share/entries/share-entries.ts'
+import { type EntriesPorts, type Originals, ShareEntries } from '../share/entries/share-entries.ts'
 import type { Arrival, Offer } from '../share/offer.ts'
 import { missingRoot, type RootPorts, ShareRoot } from '../share/scan/share-root.ts'
-import { ShareFiles } from '../share/share-files.ts'
+import { isUnderAny, ShareFiles } from '../share/share-files.ts'
 import type { ShareNews } from '../share/share-news.ts'
 import type { SavedShare, SharePorts } from '../share/share-ports.ts'
 import { containsReal, pathInside } from '../share/share-refusals.ts'
 import type { CopyMonitor, CopyMonitors, CopyObserver } from './copy-monitor.ts'
 import { completeRows, type MigrationPorts } from './migration.ts'
-import { editedFolders, storedFolders } from './stored-folders.ts'
+import { branchFolders, editedFolders, storedFolders } from './stored-folders.ts'
 
 const CHANGED = 'it has changed since it was downloaded; to share it as it is now: p2pnode share PATH'
 /** So few new files are cheap to check again, which finds an edit made before the watch began. */
@@ -82,9 +82,17 @@ export class Reshare implements Offer, CopyObserver {
     return this.saved.only !== undefined
   }
 
+  get isTree(): boolean {
+    return this.saved.isTree === true
+  }
+
   /** Only its folder is announced. Otherwise each of N members of a group folder would announce the files of all N. */
   get isUnlisted(): boolean {
-    return this.isFolder && this.#ports.destinations.groupFolderName(dirname(this.real)) !== undefined
+    return (
+      this.isFolder &&
+      !this.isTree &&
+      this.#ports.destinations.groupFolderName(dirname(this.real)) !== undefined
+    )
   }
 
   get isKnown(): boolean {
@@ -135,11 +143,26 @@ export class Reshare implements Offer, CopyObserver {
     const { placed, withdrawn } = arrival
     if (!this.#ports.isStarted()) return await this.#keepNodes([arrival])
     this.#arrivals.push(arrival)
-    const paths = isNew ? [''] : [...placed, ...withdrawn].map(path => pathInside(this.real, path))
-    await this.#monitor.check(
-      paths.length > 0 ? paths : [''],
-      new Set(placed.length > MAX_RECHECKED ? placed : [])
-    )
+    const paths = isNew ? [] : [...placed, ...withdrawn].map(path => pathInside(this.real, path))
+    const whole = this.isTree ? pathInside(this.real, arrival.real) : ''
+    this.#monitor.note(paths.length > 0 ? paths : [whole], placed.length > MAX_RECHECKED ? placed : [])
+    // A follow checks its first copy itself, after it has applied what changed in the meantime.
+    if (!(isNew && arrival.isFollowed)) await this.#monitor.check([])
+  }
+
+  async unshareBelow(real: string): Promise<boolean> {
+    const { placed } = this.#ports
+    const ended = this.#branchesBelow(new Set([pathInside(this.real, real)]))
+    if (ended.length === 0) return false
+    // As for a reshare that has left the list.
+    for (const { id, root } of ended) placed.write(id, { copy: { share: { id, real: root } } })
+    await placed.sync()
+    for (const { branch } of ended)
+      for (const rows of this.entries.rowsBelow(branch.normalize()))
+        for (const row of rows) this.entries.removeRow(row)
+    await this.entries.rows.flushed()
+    if (this.#ports.isStarted()) await this.#monitor.check(ended.map(({ branch }) => branch))
+    return true
   }
 
   changed(inside?: readonly string[]): void {
@@ -181,7 +204,7 @@ export class Reshare implements Offer, CopyObserver {
 
   async begin(): Promise<boolean> {
     const { scanner, files } = this.#ports
-    if (this.copies().length > 0 && this.copies().every(isPrivateCopy)) this.#ports.onEnded()
+    if (!this.isTree && this.copies().length > 0 && this.copies().every(isPrivateCopy)) this.#ports.onEnded()
     const root = await this.#root.inspect()
     if (root === 'missing' && (await this.#isDeleted())) {
       this.#ports.onEnded()
@@ -244,10 +267,36 @@ export class Reshare implements Offer, CopyObserver {
       if (error.message !== CHANGED) this.#files.addError(error)
       else if (this.entries.row(error.path) === undefined)
         this.#files.addError({ ...error, path: error.path || this.saved.name })
+    await this.#releaseDeleted(checked)
     const arrivals = this.#arrivals.splice(0)
     if (this.isFolder && (arrivals.length > 0 || !folder.isCurrent)) await this.#offerFolder(arrivals)
     this.#isChecked = true
     this.#report()
+  }
+
+  #branchesBelow(paths: ReadonlySet<string>): Array<{ id: string; root: string; branch: string }> {
+    return this.#ports.placed
+      .copies({ share: this.saved.id })
+      .flatMap(({ id, share }) =>
+        share?.branch && isUnderAny(share.branch, paths) ? { id, root: share.real, branch: share.branch } : []
+      )
+  }
+
+  /** A branch that was deleted or moved away leaves the tree, so that it is not checked again. */
+  async #releaseDeleted(checked: ReadonlySet<string>): Promise<void> {
+    const { files, placed, destinations, onError } = this.#ports
+    for (const { id, branch } of this.#branchesBelow(checked)) {
+      const [inside, path] = [branch.normalize(), join(this.real, branch)]
+      if (this.entries.row(inside) !== undefined || this.entries.hasFolder(inside)) continue
+      try {
+        await files.checkMounted(path)
+        const isGone = (await files.lstat(path)) === undefined && !destinations.isWriting(id)
+        if (isGone && placed.copy(id)?.share?.id === this.saved.id)
+          placed.write(id, { copy: { share: undefined } })
+      } catch (error) {
+        onError(error)
+      }
+    }
   }
 
   #take(
@@ -306,12 +355,16 @@ export class Reshare implements Offer, CopyObserver {
 
   async #offerFolder(arrivals: readonly Arrival[]): Promise<void> {
     const { holdings, placed, terms } = this.#ports
-    await this.entries.folder.build(async built => {
-      await this.#keepNodes(arrivals, built)
+    await this.entries.folder.build(async () => {
+      const builtAt = (path = ''): string | undefined => this.entries.folderAt(path.normalize())?.cid
+      await this.#keepNodes(arrivals, builtAt)
       if (this.#closed.signal.aborted) return
       // With the author's directory nodes, peers can fetch the intact files of an incomplete copy.
       const folders = this.#wholeCopies()
-        .filter(({ id, follow, cid }) => cid !== built && (follow || placed.withState(id, ['edited'], 1)[0]))
+        .filter(
+          ({ id, follow, cid, share }) =>
+            cid !== builtAt(share?.branch) && (follow || placed.withState(id, ['edited'], 1)[0])
+        )
         .flatMap(({ id }) => storedFolders(id, placed))
       using _before = this.#storedFolders
       this.#storedFolders = holdings.hold({ folders: this.#files.size > 0 ? folders : [] }, terms)
@@ -324,16 +377,28 @@ export class Reshare implements Offer, CopyObserver {
   }
 
   /** A folder with an edited file keeps its author's cid, so that a download gets that file elsewhere or reports it as missing. */
-  #originals(fetched: readonly WholeFolder[]): AnnouncedFolder[] {
+  #originals(fetched: readonly WholeFolder[]): Originals {
+    const { placed } = this.#ports
+    if (this.isTree)
+      return {
+        others: branchFolders(this.#wholeCopies(), fetched, { placed, folderAt: this.entries.folderAt })
+      }
     const exact = fetched.findLast(({ path, files }) => path === '' && files === this.#files.size)
     const copy = this.#wholeCopies().at(-1)
-    return exact ? [exact] : copy ? editedFolders(copy.id, this.#ports.placed) : []
+    const [root, ...inner] = exact ? [exact] : copy ? editedFolders(copy.id, placed) : []
+    return { root, others: [...inner, ...fetched] }
   }
 
-  /** @param built - the cid that the files yield */
-  async #keepNodes(arrivals: readonly Arrival[], built?: string): Promise<void> {
-    const { fetched } = this.entries
-    for (const arrival of arrivals) if (arrival.real === this.real) await fetched.add('', arrival, built)
+  /** @param builtAt - the cid that the files of a folder yield */
+  async #keepNodes(
+    arrivals: readonly Arrival[],
+    builtAt?: (path: string) => string | undefined
+  ): Promise<void> {
+    for (const arrival of arrivals) {
+      const path = pathInside(this.real, arrival.real).normalize()
+      if (path === '' || (this.isTree && arrival.nodes))
+        await this.entries.fetched.add(path, arrival, builtAt?.(path))
+    }
   }
 
   /** As opposed to being on a disk that is away. A follow decides for itself about its missing folder. */

@@ -3,6 +3,7 @@
  */
 
 import { basename, dirname, join, relative } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import { abortable } from '../../base/abort.ts'
 import { ContentError } from '../../content/index.ts'
 import { safeName } from '../../content/safe-name.ts'
@@ -16,6 +17,9 @@ import { containsReal, pathInside } from '../share/share-refusals.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { migrate } from './migration.ts'
 import { Reshare, type ResharePorts } from './reshare.ts'
+
+/** What peers see instead of the name of a tree's directory. */
+const TREE_NAME = 'Downloads'
 
 export class Reshares {
   readonly #isEnabled: boolean
@@ -52,7 +56,10 @@ export class Reshares {
     return this.#turns.run(download.path, () => this.#add(download, signal))
   }
 
-  async #add({ path, copy, name, files, withdrawn, isUpdate }: Reshared, signal: AbortSignal): Promise<void> {
+  async #add(
+    { path, copy, name, files, withdrawn, isUpdate, tree }: Reshared,
+    signal: AbortSignal
+  ): Promise<void> {
     const { scanner, placed, destinations } = this.#ports
     const root = await scanner.inspect(path)
     if (typeof root === 'string') throw new ContentError({ code: 'vanished', name: path })
@@ -66,6 +73,7 @@ export class Reshares {
     const arrival: Arrival = {
       real,
       isUpdate,
+      isFollowed: copy.follow !== undefined,
       placed: fetched.map(file => file.placed),
       withdrawn: withdrawn.map(resolved),
       nodes: needsNodes ? placed.allNodes(copy.id) : undefined
@@ -76,25 +84,33 @@ export class Reshares {
       ({ wasThere, manifest }) => !wasThere && (overlapsShare || manifest.blocks > 1)
     )
     await cacheHashes(cached, { scanner, cache: this.#ports.index })
+    const top = tree === undefined ? 'missing' : await scanner.inspect(tree)
     const share = this.#list.around(real).find(({ saved }) => saved.kind === 'share')
-    const link = async ({ saved: { id } }: Offer): Promise<boolean> => {
-      const next = { id, real: copy.isFolder ? real : dirname(real) }
-      if (copy.share?.id === id && copy.share.real === next.real) return false
+    const link = async ({ saved: { id, isTree }, real: top }: Offer): Promise<boolean> => {
+      const next = {
+        id,
+        real: copy.isFolder ? real : dirname(real),
+        ...(isTree && { branch: pathInside(top, real) })
+      }
+      if (isDeepStrictEqual(copy.share, next)) return false
       placed.write(copy.id, { copy: { share: next } })
       await placed.sync()
       return true
     }
     if (share !== undefined && copy.share === undefined) await link(share)
     if (share !== undefined) return await share.receive(arrival)
-    const listed = this.#reshareAt(root)
+    const listed = this.#reshareAt(root, copy)
     const isRecovered = listed !== undefined && copy.share?.id === UNKNOWN_SHARE
     if (!this.#isEnabled || (this.isUnshared(copy.id) && !isRecovered)) return
-    const reshare = listed ?? (overlapsShare ? undefined : await this.#create(root, name, copy))
-    if (reshare === undefined) return
+    if (listed === undefined && (overlapsShare || !Iterator.from(placed.rows(copy.id)).some(isPublicFile)))
+      return
+    // A symlink may lead out of the tree.
+    const isBranch = typeof top !== 'string' && top.real !== real && containsReal(top.real, real)
+    const reshare = listed ?? (await (isBranch ? this.#treeAt(top) : this.#create(root, name, copy)))
     const isNew = await link(reshare)
     // The reshare is saved, so stopping need not wait for its check.
     await abortable(reshare.receive(arrival, isNew), signal)
-    if (isNew && reshare.isFolder) await this.#absorbInto(reshare)
+    if (isNew && reshare.isFolder && !reshare.isTree) await this.#absorbInto(reshare)
   }
 
   isPublic(copy: Copy): boolean {
@@ -108,11 +124,26 @@ export class Reshares {
   }
 
   /** A file belongs to the reshare of a folder only if that folder has its path. */
-  #reshareAt({ real, kind }: RootFacts): Reshare | undefined {
-    return this.#list
-      .around(real)
-      .filter(offer => offer instanceof Reshare)
-      .find(each => (each.real === real ? each.isFolder === (kind === 'folder') : this.#hasFile(each, real)))
+  #reshareAt({ real, kind }: RootFacts, { share }: Copy): Reshare | undefined {
+    const fits = (each: Reshare): boolean => {
+      if (each.isTree) return each.saved.id === share?.id
+      return each.real === real ? each.isFolder === (kind === 'folder') : this.#hasFile(each, real)
+    }
+    return this.#around(real).find(fits)
+  }
+
+  #treeAt(top: RootFacts): Promise<Reshare> {
+    const terms = { kind: 'download', isTree: true, to: 'all', called: TREE_NAME } as const
+    return this.#turns.run(
+      '',
+      async () =>
+        this.#around(top.real).find(({ isTree, real }) => isTree && real === top.real) ??
+        (await this.#list.add(top, { ...terms, only: [], cids: [] }, this.#open))
+    )
+  }
+
+  #around(real: string): Reshare[] {
+    return this.#list.around(real).filter(offer => offer instanceof Reshare)
   }
 
   #hasFile(reshare: Reshare, real: string): boolean {
@@ -121,8 +152,7 @@ export class Reshares {
     return containsReal(reshare.real, real) && reshare.copies().some(isIn)
   }
 
-  async #create(root: RootFacts, name: string, copy: Copy): Promise<Reshare | undefined> {
-    if (!Iterator.from(this.#ports.placed.rows(copy.id)).some(isPublicFile)) return undefined
+  async #create(root: RootFacts, name: string, copy: Copy): Promise<Reshare> {
     const album = copy.follow && this.#ports.destinations.groupFolderName(dirname(root.real))
     const shown = (album ? safeName(`${album} (${name})`) : name).normalize()
     // A number after the name only keeps it apart from its neighbours on this disk.

@@ -6,7 +6,9 @@ import { posix } from 'node:path'
 import { ContentError } from '../../content/index.ts'
 import type { ServedFile } from '../../swarm/index.ts'
 import { servedFolder } from '../holdings/verified-folder.ts'
-import type { PlacedIndex } from '../placed/placed-index.ts'
+import type { ListedContent } from '../library/folder-pages.ts'
+import type { Copy, PlacedIndex } from '../placed/placed-index.ts'
+import type { WholeFolder } from '../share/entries/fetched-folders.ts'
 import type { AnnouncedFolder } from '../share/entries/share-entries.ts'
 
 export function storedFolders(copy: string, placed: PlacedIndex): ServedFile[] {
@@ -30,5 +32,25 @@ export function editedFolders(copy: string, placed: PlacedIndex): AnnouncedFolde
     const { wanted, path = '' } = placed.row(copy, source) ?? {}
     if (!wanted) return []
     return { cid: wanted.cid, path: path.normalize(), size: source ? wanted.size : placed.totals(copy).bytes }
+  })
+}
+
+/** The downloaded folders of a tree. One that also holds other downloads has only the cid that its files yield. */
+export function branchFolders(
+  copies: readonly Copy[],
+  fetched: readonly WholeFolder[],
+  { placed, folderAt }: { placed: PlacedIndex } & Pick<ListedContent, 'folderAt'>
+): AnnouncedFolder[] {
+  const latest = new Map(copies.map(copy => [copy.share?.branch?.normalize() ?? '', copy]))
+  return [...latest].flatMap(([path, { id, cid }]) => {
+    const found = folderAt(path)
+    if (found === undefined || cid === undefined) return []
+    if (found.cid === cid) return { cid, path, size: found.size }
+    const exact = fetched.findLast(each => each.path === path && each.files === found.files)
+    if (exact !== undefined) return exact
+    const hasOthers = found.files + placed.withState(id, ['edited']).length > placed.totals(id).files
+    return hasOthers
+      ? []
+      : editedFolders(id, placed).map(each => ({ ...each, path: posix.join(path, each.path) }))
   })
 }

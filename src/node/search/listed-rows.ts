@@ -56,7 +56,7 @@ export class ListedRows {
     const earlier = this.#searches.get(terminal)
     const rows = after !== undefined && after === earlier?.next ? [...earlier.rows] : []
     let isShown = false
-    const set = (row: number, { cid, name, size, restricted, from }: SavedRow): void => {
+    const set = (row: number, { cid, name, size, restricted, from, path }: SavedRow): void => {
       if (row > MAX_LISTED_ROWS || terminal === UNLISTED) return
       if (!isShown) this.#show(rows, terminal)
       isShown = true
@@ -66,6 +66,7 @@ export class ListedRows {
         size,
         ...(restricted && { restricted }),
         ...(from !== undefined && { from }),
+        ...(path !== undefined && { path }),
         ...(terminal === '' ? {} : { terminal })
       }
     }

@@ -11,6 +11,7 @@ import type { SavedShare } from './share-ports.ts'
 export interface Arrival extends FetchedFolder {
   real: string
   placed: string[]
+  isFollowed?: boolean
   /** These no longer hold a file of the version. */
   withdrawn: string[]
 }
@@ -40,6 +41,8 @@ export interface Offer {
   idle(withBusy?: boolean): Promise<void>
   /** Whether a path inside is left out because it was received privately. */
   isWithheld?(inside: string): boolean
+  /** Only for a tree of downloads: unshares those at and below a real path. @returns whether there were any */
+  unshareBelow?(real: string): Promise<boolean>
   /** Only if it can be followed: the unavailable paths of a folder inside. */
   marksIn?(path: string): string[]
   /** Ends its work. Its rows stay for the next run. */

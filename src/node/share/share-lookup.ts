@@ -94,7 +94,7 @@ export function withheldFrom(path: string, { saved }: Offer): string {
   return `${path} is left out of the share ${saved.path} because ${WITHHELD.private.message}`
 }
 
-/** Shares that a path lies in, each with the path inside it. */
+/** Shares that a path lies in, each with the path inside it. A tree of downloads counts only where it offers something. */
 export async function sharesAround(
   path: string,
   shares: readonly Offer[],
@@ -106,6 +106,10 @@ export async function sharesAround(
     shares
       .filter(({ real }) => containsReal(real, place))
       .map(share => ({ share, inside: pathInside(share.real, place) }))
+      .filter(
+        ({ share: { saved, entries }, inside }) =>
+          !saved.isTree || entries.hasFolder(inside.normalize()) || entries.row(inside.normalize())
+      )
   )
 }
 

@@ -148,8 +148,13 @@ export interface ShareWatcher {
    * Reports changes until closed, some 100 ms after the last one, and once every few seconds while they go on.
    *
    * @param changed - paths inside the share that may have changed; undefined when anything may have
+   * @param isSelective - only what `ShareWatch.include` names is watched
    */
-  watch(root: string, changed: (inside: string[] | undefined) => void): Promise<ShareWatch>
+  watch(
+    root: string,
+    changed: (inside: string[] | undefined) => void,
+    isSelective?: boolean
+  ): Promise<ShareWatch>
 }
 
 export interface ShareWatch {
@@ -159,6 +164,8 @@ export interface ShareWatch {
   isPartial(): boolean
   /** The folders inside that `warning` is about, each with all that is below it. Undefined: the whole share. */
   unwatched?(): string[] | undefined
+  /** Adds a file or folder directly inside the root to a selective watch. */
+  include?(name: string): Promise<void>
   close(): Promise<void>
 }
 
@@ -177,6 +184,8 @@ export interface SavedShare {
   called?: string | undefined
   /** `download`: a file or folder that this node fetched, shared from where it was written. */
   kind: 'share' | 'download'
+  /** It offers the downloads that have kept their parent folders below its path, and nothing else there. */
+  isTree?: true | undefined
   to: Audience
   /** The only network in which it is offered: a group's id, or `OPEN_NETWORK`. Earlier versions recorded none. */
   network?: string | undefined

@@ -2,7 +2,7 @@
  * What the user does with shares. Commands that name an item of the list also apply to reshares.
  */
 
-import { basename, dirname, join, resolve, sep } from 'node:path'
+import { basename, dirname, isAbsolute, join, resolve, sep } from 'node:path'
 import { abortable } from '../../base/abort.ts'
 import { quotable } from '../../base/quotable.ts'
 import type { Problem } from '../../base/reasons.ts'
@@ -343,6 +343,7 @@ export class Shares {
     const sync = await this.#list.add(root, terms, this.#open, replaced)
     if (options.includeReceived) await this.#updateIncluding()
     sync.changed()
+    await this.#unshareBranches(root.real)
     return { ...sync.view(), ...(isPrivate && { remarks: [RECEIVED_PRIVATELY] }) }
   }
 
@@ -405,13 +406,17 @@ export class Shares {
       await this.#list.remove(foreign)
       return new ShareFiles(foreign).view('paused')
     }
+    const real =
+      this.#list.get(target)?.real ??
+      (isAbsolute(target) ? await futureRealPath(target, this.#ports.scanner) : '')
+    const branch = await this.#unshareBranches(real)
     let sync: Offer
     try {
       sync = await this.#find(target)
     } catch (error) {
-      const arriving = reasonOf(error) === 'not-shared' ? this.#unshareArriving(target) : undefined
-      if (arriving === undefined) throw error
-      return new ShareFiles(arriving).view('paused')
+      const ended = reasonOf(error) === 'not-shared' ? (this.#unshareArriving(target) ?? branch) : undefined
+      if (ended === undefined) throw error
+      return new ShareFiles(ended).view('paused')
     }
     const share = sync.view()
     await this.#list.remove(sync.saved)
@@ -477,6 +482,7 @@ export class Shares {
       await this.#ledger.copyPaths(sync.real, root.real)
       for (const { real, saved } of this.#list.all('download'))
         if (containsReal(root.real, real)) await this.#list.remove(saved)
+      await this.#unshareBranches(root.real)
       await this.#list.move(sync, root, resolve(path) === root.real ? undefined : resolve(path))
       await this.#updateIncluding()
       return (await this.#find(id)).view()
@@ -526,6 +532,15 @@ export class Shares {
   /** Also one that is not served in this run. */
   hasId(id: string): boolean {
     return this.#list.hasId(id)
+  }
+
+  /** Unshares the downloads at and below a path that a tree around it offers. @returns them as one item, if there were any */
+  async #unshareBranches(real: string): Promise<SavedShare | undefined> {
+    let ended: SavedShare | undefined
+    for (const offer of this.#list.around(real))
+      if (offer.real !== real && (await offer.unshareBelow?.(real)))
+        ended = { id: '', path: real, name: basename(real), kind: 'download', to: offer.saved.to }
+    return ended
   }
 
   /** A first download has no reshare yet. It gets the id of one that is not listed, as if that had been unshared. */

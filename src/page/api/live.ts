@@ -1,10 +1,12 @@
 /**
  * The current state of the node, kept up to date by one event stream, which all visible tabs share. Only running uploads are polled.
  */
+
 import { batch, computed, effect, signal } from '@preact/signals'
 import type {
   Download,
   Follow,
+  GetRequest,
   GroupMember,
   NodeEvent,
   Peer,
@@ -363,10 +365,9 @@ export async function setInternet(on: boolean): Promise<void> {
   await refreshNetwork()
 }
 
-/** @param options - `only`: paths in a folder; `rendezvous`: the DHT of an Internet code */
 export async function download(
   target: string,
-  { signal, ...options }: { signal?: AbortSignal; only?: string[]; rendezvous?: string[] | undefined } = {}
+  { signal, ...options }: { signal?: AbortSignal } & Omit<GetRequest, 'target'> = {}
 ): Promise<Download> {
   const body = { target, ...options }
   return await applyResponse(ask('POST /downloads', { body, signal }), download => {

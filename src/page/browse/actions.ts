@@ -7,9 +7,12 @@ import { download } from '../api/live.ts'
 import { say } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 
-export async function getAll(items: readonly { name: string; target: string | null }[]): Promise<void> {
+export async function getAll(
+  items: readonly { name: string; path: string; target: string | null }[]
+): Promise<void> {
   const w = words.value
-  for (const { target } of items) if (target !== null) await download(target)
+  for (const { target, path } of items)
+    if (target !== null) await download(target, { parents: true, listedAt: path })
   say(w.browse.queued(w.items(items.map(({ name }) => name))))
 }
 

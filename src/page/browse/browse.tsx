@@ -319,7 +319,7 @@ interface ActionsProps extends Where {
 function Actions({ place, path, folder, selected, trash, canPlay, onClear, onPlay }: ActionsProps) {
   const w = words.value
   const isWhole = selected.length === 0
-  const wanted = isWhole ? [{ name: path.replace(/^.*\//s, ''), target: folder.target }] : selected
+  const wanted = isWhole ? [{ name: path.replace(/^.*\//s, ''), path, target: folder.target }] : selected
   const names = isWhole
     ? {}
     : { names: selected.map(item => item.path.slice(path === '' ? 0 : folder.path.length + 1)) }

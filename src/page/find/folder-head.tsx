@@ -30,7 +30,7 @@ export function FolderHead({ hit, isLoose = false }: { hit: ShownHit; isLoose?: 
     .slice(album ? 1 : 0)
     .slice(-MAX_PARTS)
   const get = (name: string, path: string): void => {
-    download(folderTarget(peerId, path)).then(() => say(w.browse.queued(name)), report)
+    download(folderTarget(peerId, path), { parents: true }).then(() => say(w.browse.queued(name)), report)
   }
   return (
     <li class="folder-head">

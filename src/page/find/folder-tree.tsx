@@ -91,7 +91,7 @@ export function FolderTree({
           type="button"
           class="main"
           disabled={isTooMuch || (typeof root !== 'string' && files === 0)}
-          onClick={() => search.get(hit.cid, patterns === undefined ? {} : { only: patterns })}
+          onClick={() => search.get(hit, patterns === undefined ? {} : { only: patterns })}
         >
           {files === 0 ? w.getThis.folder : w.getChosen(files, w.f.bytes(size))}
         </button>

@@ -46,7 +46,7 @@ export function Preview() {
           {isMine ? (
             <YouHaveIt hit={hit} />
           ) : (
-            <button type="button" class="main" onClick={() => search.get(hit.cid)}>
+            <button type="button" class="main" onClick={() => search.get(hit)}>
               {w.getThis[kind]}
             </button>
           )}

@@ -232,7 +232,7 @@ function HitAction({
       </button>
     )
   return (
-    <button type="button" aria-label={w.getNamed(hit.name)} onClick={() => search.get(hit.cid)}>
+    <button type="button" aria-label={w.getNamed(hit.name)} onClick={() => search.get(hit)}>
       {here > 0 ? w.get : w.getLater}
     </button>
   )

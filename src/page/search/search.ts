@@ -195,8 +195,8 @@ export async function fetchTarget({ target, bootstrap, rendezvous }: Fetch): Pro
 }
 
 /** @param only - paths in a folder */
-export function get(target: string, options: { only?: string[] } = {}): void {
-  download(target, options).catch(report)
+export function get({ cid, path }: Hit, options: { only?: string[] } = {}): void {
+  download(cid, { ...options, parents: true, listedAt: path }).catch(report)
 }
 
 function begin(next: Phase): AbortController {

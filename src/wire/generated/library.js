@@ -1260,6 +1260,10 @@ export var Item;
                     w.uint32(104);
                     w.uint32(obj.bitrate);
                 }
+                if ((obj.keepsName != null && obj.keepsName !== false)) {
+                    w.uint32(112);
+                    w.bool(obj.keepsName);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -1277,7 +1281,8 @@ export var Item;
                     hasNamesake: false,
                     isCopy: false,
                     duration: 0,
-                    bitrate: 0
+                    bitrate: 0,
+                    keepsName: false
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -1338,6 +1343,10 @@ export var Item;
                         }
                         case 13: {
                             obj.bitrate = reader.uint32();
+                            break;
+                        }
+                        case 14: {
+                            obj.keepsName = reader.bool();
                             break;
                         }
                         default: {
@@ -1451,6 +1460,13 @@ export var Item;
                             yield {
                                 field: `${prefix}.bitrate`,
                                 value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 14: {
+                            yield {
+                                field: `${prefix}.keepsName`,
+                                value: reader.bool()
                             };
                             break;
                         }

@@ -239,6 +239,7 @@ const ROWS = z.array(
     size: z.number(),
     restricted: z.literal(true).optional(),
     from: z.string().optional(),
+    path: z.string().optional(),
     terminal: z.string().optional()
   })
 )

@@ -24,10 +24,12 @@ const SCHEMA = z.looseObject({
       path: z.string(),
       pinned: z.string().optional(),
       isFolder: z.boolean().optional(),
+      publicOnly: z.literal(true).optional(),
       isDefault: z.boolean().optional()
     })
     .optional(),
   changed: z.boolean().optional(),
+  tree: z.string().optional(),
   madeFolder: z.boolean().optional(),
   position: z.number().optional(),
   isCleared: z.boolean().optional(),

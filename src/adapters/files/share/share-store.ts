@@ -14,6 +14,7 @@ const SHARE = z.object({
   name: z.string().min(1),
   called: z.string().min(1).optional(),
   kind: z.enum(['share', 'download']),
+  isTree: z.literal(true).optional(),
   to: z.union([z.enum(['all', 'lan']), z.array(z.string())]),
   network: z.string().optional(),
   only: z.array(z.string()).optional(),

@@ -70,10 +70,11 @@ export class Watcher implements ShareWatcher {
     return this.#folders.size
   }
 
-  async watch(root: string, changed: Changed): Promise<ShareWatch> {
+  async watch(root: string, changed: Changed, isSelective = false): Promise<ShareWatch> {
     const stats = await lstat(root)
     const { type } = await this.#statDisk(root)
     const tree = new TreeWatch(root, this.#folders, changed, networkDiskAt(root, type, stats.dev))
+    if (isSelective) tree.included = new Set()
     if (stats.isDirectory()) await tree.watchFolder()
     else await tree.watchFile()
     return tree
@@ -81,6 +82,8 @@ export class Watcher implements ShareWatcher {
 }
 
 class TreeWatch implements ShareWatch {
+  /** The only names directly inside the root that are watched. Undefined: all. */
+  included: Set<string> | undefined
   readonly #root: string
   readonly #folders: FolderWatches
   readonly #changed: Changed
@@ -124,6 +127,16 @@ class TreeWatch implements ShareWatch {
 
   async watchFolder(): Promise<void> {
     await this.#watchTree('', new IgnoreRules())
+  }
+
+  async include(name: string): Promise<void> {
+    if (this.included?.has(name) !== false) return
+    this.included.add(name)
+    await this.#rewatch(`${name}/`)
+  }
+
+  #isIncluded(inside: string): boolean {
+    return inside === '' || this.included?.has(inside.split('/', 1)[0] as string) !== false
   }
 
   async watchFile(): Promise<void> {
@@ -172,7 +185,8 @@ class TreeWatch implements ShareWatch {
       const count =
         gate === undefined && prefix.split('/').length <= CONCURRENT_LEVELS ? CONCURRENT_FOLDERS : 1
       await forEachLimit(below, count, async inside => {
-        if (!folder.rules.ignores(inside, true)) await this.#watchTree(`${inside}/`, folder.rules)
+        if (this.#isIncluded(inside) && !folder.rules.ignores(inside, true))
+          await this.#watchTree(`${inside}/`, folder.rules)
       })
     } catch (error) {
       // A folder that is gone or closed to us is the scanner's to tell.
@@ -189,7 +203,8 @@ class TreeWatch implements ShareWatch {
     // An event of the watched folder itself has an empty name.
     const inside = name == null ? undefined : (prefix + name.split(sep).join('/')).replace(/\/$/, '')
     if (inside == null || isIgnoreFile(basename(inside))) this.#noteAll()
-    else if (!this.#isIgnored(prefix, inside)) this.#note(inside, type === 'rename')
+    else if (this.#isIncluded(inside) && !this.#isIgnored(prefix, inside))
+      this.#note(inside, type === 'rename')
   }
 
   /** As a file and as a folder: rules can tell them apart, and what is gone was either. */

@@ -37,6 +37,11 @@ export interface EntriesPorts extends FetchedPorts {
 
 export type AnnouncedFolder = Omit<WholeFolder, 'files'>
 
+export interface Originals {
+  root?: AnnouncedFolder | undefined
+  others: readonly AnnouncedFolder[]
+}
+
 export interface EntriesOwner
   extends Pick<ShareState, 'saved' | 'files' | 'signal' | 'onChange'>,
     Partial<Pick<ShareState, 'published'>> {
@@ -44,8 +49,8 @@ export interface EntriesOwner
   terms(): string | undefined
   /** Its folder has been built. */
   onAnnounced?(): void
-  /** Folders to announce under their author's cid, in place of the cid that the files yield. The root comes first. */
-  originals?(fetched: readonly WholeFolder[]): AnnouncedFolder[]
+  /** The folders to announce under their author's cid. `root` replaces the cid that the files yield. Default: those that are given. */
+  originals?(fetched: readonly WholeFolder[]): Originals
 }
 
 export class ShareEntries implements ListedContent {
@@ -306,9 +311,9 @@ export class ShareEntries implements ListedContent {
       sizeOf: cid =>
         Iterator.from(this.#ports.index.withCid(cid)).find(row => row.section === this.#section.id)?.size
     })
-    const [root, ...inner] = originals?.(fetched) ?? []
+    const { root, others } = originals?.(fetched) ?? { others: fetched }
     this.#lacksFiles = root !== undefined && !fetched.some(whole => whole === root)
-    const folders = new Set([root ?? { cid, path: '', size }, ...inner, ...fetched])
+    const folders = new Set([root ?? { cid, path: '', size }, ...others])
     const entries = [...folders].map(({ cid, path: inside, size }): Entry => {
       const path = inside === '' ? this.#section.name : `${this.#section.name}/${inside}`
       return { cid, name: path.slice(path.lastIndexOf('/') + 1), path, size, mime: FOLDER_MIME, modified }

@@ -71,11 +71,11 @@ export class ShareWatching {
   }
 
   /** Watches a folder or file, and nothing else any more. */
-  async turnTo(real: string): Promise<void> {
+  async turnTo(real: string, isSelective = false): Promise<void> {
     await this.close()
     this.#failure = undefined
     try {
-      this.#watch = await this.#watcher.watch(real, this.#changed)
+      this.#watch = await this.#watcher.watch(real, this.#changed, isSelective)
     } catch (error) {
       const { message, reason } = problemOf(error)
       this.#failure = {
@@ -83,6 +83,11 @@ export class ShareWatching {
         message: `it cannot be watched (${message}): changes are noticed within a minute`
       }
     }
+  }
+
+  /** See `ShareWatch.include`. */
+  async include(name: string): Promise<void> {
+    await this.#watch?.include?.(name)
   }
 
   async close(): Promise<void> {
