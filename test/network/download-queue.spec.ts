@@ -3,6 +3,8 @@ import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { readdir, readFile, rename, rm } from 'node:fs/promises'
 import { basename, join, relative } from 'node:path'
+import { DatabaseSync } from 'node:sqlite'
+import { mock } from 'node:test'
 import { sample, seededRandom } from '../../src/base/random.ts'
 import type { Download, GetRequest } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -80,6 +82,19 @@ describe('The download queue', function () {
     )
     await eventually(() => running(ben).includes(rows[6] as string), WITHIN)
     assert.ok(!running(ben).includes(rows[4] as string))
+  })
+
+  it('records many small rows in groups, and keeps a download and a share for each', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await share(net, ana, 'Clips', films(40))
+    await eventually(async () => (await ben.search('ext:mkv')).hits.length === 40, WITHIN)
+    const exec = mock.method(DatabaseSync.prototype, 'exec')
+    using _spy = { [Symbol.dispose]: () => mock.restoreAll() }
+    await Promise.all(films(40).map((_, i) => ben.get({ target: String(i + 1) })))
+    assert.deepEqual([ben.api.downloads().length, ben.api.shares().length], [40, 40])
+    const syncs = exec.mock.calls.filter(call => call.arguments[0] === 'pragma synchronous = full')
+    assert.ok(syncs.length > 0 && syncs.length < 60, `${syncs.length} syncs; one at a time takes 80`)
   })
 
   it('completes 200 downloads from five peers that are slow, leave, return and edit, across a restart', async () => {

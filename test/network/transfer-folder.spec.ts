@@ -22,12 +22,12 @@ describe('a folder that is fetched', () => {
     ])
     const disk = diskPartFiles()
     const synced: Array<{ path: string; names: string[] }> = []
-    const opened: Array<boolean | undefined> = []
+    const opened: string[] = []
     await using getter = await startGetter([seed], {
       files: {
         ...disk,
         open: options => {
-          opened.push(options.syncsName)
+          opened.push(options.target)
           return disk.open(options)
         },
         syncFolder: async path => void synced.push({ path, names: (await readdir(path)).sort() })
@@ -40,7 +40,7 @@ describe('a folder that is fetched', () => {
       { path: join(getter.folder, 'files', folder.cid), names: ['1.bin', '2.bin', '3.bin'] }
     ])
     // Small ones are placed without being opened.
-    assert.deepEqual(opened, [false])
+    assert.equal(opened.length, 1)
     await disk.stop()
   })
 

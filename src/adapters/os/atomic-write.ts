@@ -2,15 +2,23 @@
  * Small files that are either the old ones or the new ones, never half of each.
  */
 
-import { closeSync, existsSync, fsyncSync, openSync } from 'node:fs'
-import { type FileHandle, open, unlink } from 'node:fs/promises'
+import { closeSync, existsSync, fsync, fsyncSync, open, openSync, writeFile, writeFileSync } from 'node:fs'
+import { unlink } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { perTurn } from '../../node/timing/per-turn.ts'
+import { promisify } from 'node:util'
 import { HeldFolder } from './held-folder.ts'
+import { perTurn } from './per-turn.ts'
 import { renameFile, renameFileSync } from './rename.ts'
 
 /** End of the name of a file that is being written. What is found at start with it can go. */
 export const TEMPORARY_SUFFIX = '.tmp'
+/** One page goes to the kernel's cache in less time than a call through the thread pool takes. */
+const PAGE_BYTES = 4_096
+
+// Descriptors take about half the CPU time of a `FileHandle`.
+const [openFd, writeFd] = [promisify(open), promisify(writeFile)]
+const syncFd = (fd: number): Promise<void> =>
+  new Promise((resolve, reject) => fsync(fd, error => (error ? reject(error) : resolve())))
 
 /**
  * Replaces the file at `path` with one of mode 0600. Two calls for one path must not overlap.
@@ -24,13 +32,13 @@ export async function writeAtomically(
 ): Promise<void> {
   HeldFolder.checkWritable(path)
   const temporary = path + TEMPORARY_SUFFIX
-  const handle = await createPrivate(temporary)
+  const fd = await createPrivate(temporary)
   try {
     try {
-      await handle.writeFile(content)
-      if (options.durable) await handle.sync()
+      await (content.length > PAGE_BYTES ? writeFd : writeFileSync)(fd, content)
+      if (options.durable) await syncFd(fd)
     } finally {
-      await handle.close()
+      closeSync(fd)
     }
     await renameFile(temporary, path)
   } catch (error) {
@@ -44,13 +52,13 @@ export async function writeAtomically(
 }
 
 /** A leftover is not reused: it may have a wider mode, or be a link. */
-async function createPrivate(path: string): Promise<FileHandle> {
+async function createPrivate(path: string): Promise<number> {
   try {
-    return await open(path, 'wx', 0o600)
+    return await openFd(path, 'wx', 0o600)
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
     await unlink(path)
-    return await open(path, 'wx', 0o600)
+    return await openFd(path, 'wx', 0o600)
   }
 }
 
@@ -62,8 +70,8 @@ export const syncFolder = perTurn(async (paths: string[]) => {
 
 async function syncNames(path: string): Promise<void> {
   try {
-    const handle = await open(path, 'r')
-    await handle.sync().finally(() => handle.close())
+    using opened = new DisposableStack()
+    await syncFd(opened.adopt(await openFd(path, 'r'), closeSync))
   } catch {
     // Windows opens no folders, some network disks sync none: the name is as durable there as it can be.
   }

@@ -18,7 +18,7 @@ import {
   type RowBlock,
   type RowState
 } from '../../node/placed/placed-index.ts'
-import { perTurn } from '../../node/timing/per-turn.ts'
+import { perTurn } from '../os/per-turn.ts'
 import { inTransaction, isDamage, isDiskFull } from './database.ts'
 import { DatabaseFile } from './database-file.ts'
 import { RowBlocks } from './row-blocks.ts'

@@ -364,6 +364,8 @@ export async function pathOf(node: ApiClient, target: string, world: World): Pro
   if (byId !== undefined) return byId.path
   const path = typedPath('path', target, world)
   if (shares.some(share => path === share.path || path.startsWith(share.path + sep))) return path
+  const download = shares.find(({ name, reshared }) => reshared && target.startsWith(`${name}/`))
+  if (download && !existsSync(path)) return join(download.path, target.slice(download.name.length))
   const [named, ...others] = shares.filter(({ name }) => name === target)
   if (others.length === 0) return named?.path ?? path
   const paths = [named as Share, ...others].map(share => share.path)

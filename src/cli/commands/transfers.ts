@@ -71,7 +71,7 @@ export function addTransferCommands(program: Command, run: Runner): void {
       'confirm an update that removes most files, exceeds the trash limit, or matches only by name'
     )
     .option('--only <pattern>', 'only matching files of a folder: *.jpg, docs/** (repeatable)', collect)
-    .option('--parents', 'keep the path below the share, such as Queen/Greatest Hits')
+    .option('--parents', 'also create the parent folders: ana/Music/Queen/Jazz is saved as Queen/Jazz')
     .option('--sequential', 'download the blocks in order')
     .option(
       '--timeout <t>',

@@ -5,9 +5,9 @@
 import { join, resolve } from 'node:path'
 import type { OnExists } from '../api/api.ts'
 import { badInput, NodeError } from '../api/errors.ts'
-import { containsReal, overlapsReal } from '../share/share-refusals.ts'
+import { containsReal, overlapsReal, pathInside } from '../share/share-refusals.ts'
 import type { DownloadsOptions, PartFiles, TargetFacts } from './download-ports.ts'
-import type { Destination, DownloadRequest } from './download-record.ts'
+import type { Destination, DownloadRecord, DownloadRequest } from './download-record.ts'
 import { nativePath } from './native-path.ts'
 import { TRASH_FOLDER } from './placing/trash-rules.ts'
 
@@ -28,11 +28,28 @@ export async function destinationOf(
 }
 
 /** For `parents`, with which `output` is always a folder. @throws NodeError `bad-input` */
-export async function destinationInTree(request: DownloadRequest, ports: Ports): Promise<Destination> {
+export async function destinationInTree(
+  request: DownloadRequest,
+  records: readonly DownloadRecord[],
+  ports: Ports
+): Promise<Destination> {
   const { files } = ports
   const tree = resolve(request.output ?? ports.folder)
+  const { from, place, listedAt } = request.target
+  const path = place?.path ?? request.listedAt ?? listedAt ?? ''
+  // A track joins its album, also where that was saved apart from a namesake.
+  const outer = records.findLast(
+    each =>
+      each.tree === tree &&
+      each.isFolder &&
+      each.place?.peer === from &&
+      path.startsWith(`${each.place?.path}/`)
+  )
+  const depth = (outer?.place?.path.split('/').length ?? 1) - 1
+  const above = outer && depth > 0 ? pathInside(tree, outer.target).split('/') : []
   let folder = tree
-  for (const part of parentsOf(request)) folder = await parentIn(folder, files.safeName(part), ports)
+  for (const part of [...above, ...parentsOf(request).slice(depth)])
+    folder = await parentIn(folder, files.safeName(part), ports)
   const destination = await destinationOf({ target: request.target }, { folder, files })
   await refuseDataFolder(destination.target, ports)
   return { ...destination, tree }

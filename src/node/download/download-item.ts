@@ -569,7 +569,9 @@ export async function* waitFor(
       await Promise.race([item.ended, sleep(clock, item.progressMs)])
     } else if (timeoutMs === undefined) await item.changes.after(told, signal)
     else {
-      using limit = timeLimit(clock, LOOK_MS, signal)
+      // The timeout does not run while it waits for its turn, and thousands may wait.
+      const waitsForTurn = item.isQueued && !item.lacksSource
+      using limit = timeLimit(clock, waitsForTurn ? Math.max(LOOK_MS, timeoutMs) : LOOK_MS, signal)
       await item.changes.after(told, limit.signal)
     }
     if (timeoutMs === undefined) continue

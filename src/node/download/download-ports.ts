@@ -176,7 +176,7 @@ export interface PartFile {
   /** What was written at a block's place; shorter than the block, or empty, when the file is. */
   read(block: number): Promise<Uint8Array>
   /**
-   * Flushes, closes and gives the file its final name.
+   * Flushes, closes and gives the file its final name, which `syncFolder` makes durable.
    *
    * @throws NodeError `conflict` with policy `fail`, when the name is taken
    */
@@ -244,7 +244,6 @@ export interface PartFiles {
   /**
    * Opens the part file of a download, or makes it.
    *
-   * @param options.syncsName - false: its name is made durable with `syncFolder`, later
    * @param options.key - blocks are encrypted with it; the file holds their plaintext
    * @throws NodeError `disk` when there is no room for it or the folder cannot be written
    */
@@ -252,7 +251,6 @@ export interface PartFiles {
     id: string
     target: string
     size?: number
-    syncsName?: boolean
     key?: Uint8Array | undefined
   }): Promise<PartFile>
   /** Small files are to come: what placing them needs begins now, since that takes as long as placing a hundred. */

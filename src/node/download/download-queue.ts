@@ -183,7 +183,7 @@ export function frontOf(items: readonly DownloadItem[]): DownloadItem[] {
   const counts = new Map<string, number>()
   return items.filter(item => {
     if (!item.isQueued) return item.isRunning
-    if (item.lacksSource || item.isAwaited || item.isUrgent || item.isReplica) return true
+    if (item.lacksSource || item.isUrgent || item.isReplica) return true
     const ahead = counts.get(item.candidates.key) ?? 0
     if (ahead < FRONT_LENGTH) counts.set(item.candidates.key, ahead + 1)
     return ahead < FRONT_LENGTH

@@ -2,6 +2,7 @@
  * Finishes a download whose run has placed its files: records them, and passes them on to be served.
  */
 
+import { dirname } from 'node:path'
 import { problemOf } from '../../base/reasons.ts'
 import type { DownloadItem, Finished } from './download-item.ts'
 import type { DownloadsOptions } from './download-ports.ts'
@@ -16,6 +17,7 @@ export async function finishDownload(
 ): Promise<void> {
   const { files, clock } = ports
   const { record } = item
+  if (!('files' in result) && result.outcome === 'written') await files.syncFolder(dirname(result.path))
   // In this order: a file that the index has settled is not part of a later result.
   if (isReceivedPrivately(record))
     await ports.ledger?.finish(record, await filesOf(record, result, files, item.halted))

@@ -22,7 +22,9 @@ export async function freeDestination(
   if (request.update && request.key !== undefined)
     throw badInput('update', '--update does not work with encrypted links')
   if (request.destination !== undefined) return request.destination
-  const named = await (request.parents ? destinationInTree : destinationOf)(request, ports)
+  const named = await (request.parents
+    ? destinationInTree(request, records, ports)
+    : destinationOf(request, ports))
   if (request.offer !== undefined) return await unusedDestination(request.target.cid, named, records, ports)
   const own = request.output === undefined ? await separateFolder(request, named, records, ports) : named
   const destination = request.update && !request.parents ? earlierFolder(request, own, records) : own

@@ -88,8 +88,11 @@ export async function separateFolder(
   )
   if (earlier !== undefined && (await isUsable(earlier.target))) return { ...named, target: earlier.target }
   if (place === undefined || (await isUsable(named.target))) return named
-  const parentName = named.tree === undefined ? place.path.split('/').at(-2) : undefined
-  const label = parentName ?? ports.nicknameOf?.(place.peer) ?? place.peer.slice(-4)
+  const parents = place.path.split('/').slice(0, -1)
+  // In a tree, the parent is the same for both.
+  const isSamePeer = within(named.target, occupants).at(-1)?.place?.peer === place.peer
+  const distinctName = named.tree === undefined ? parents.at(-1) : isSamePeer ? parents[0] : undefined
+  const label = distinctName ?? ports.nicknameOf?.(place.peer) ?? place.peer.slice(-4)
   const labelled = join(parent, files.safeName(`${named.name} (${plainName(label)})`))
   for (let number = 1; ; number++) {
     const target = number === 1 ? labelled : `${labelled} (${number})`

@@ -17,13 +17,15 @@ export interface MonitorPorts extends CheckPorts {
   destinations: Destinations
 }
 
+export type Inspected = Awaited<ReturnType<ShareScanner['inspect']>>
+
 export interface CopyObserver {
   /** Its copies are branches of the root, which may also hold any number of unrelated files. */
   readonly isTree?: boolean
   /** With real roots. */
   copies(): Copy[]
   /** A check begins. @returns whether to check `copies` */
-  begin(): Promise<boolean>
+  begin(root: Inspected): Promise<boolean>
   onSeen?(copy: Copy, files: SeenFile[]): Promise<void>
   /** @param paths - inside; the empty path means everything */
   onChecked(paths: ReadonlySet<string>): Promise<void> | void
@@ -154,7 +156,7 @@ export class CopyMonitor {
     this.#inode = inode
     if (paths.size === 0) return
     const observers = [...this.observers]
-    const isReady = await Promise.all(observers.map(observer => observer.begin()))
+    const isReady = await Promise.all(observers.map(observer => observer.begin(root)))
     const ready = observers.filter((_, i) => isReady[i])
     const copies = new Map(ready.flatMap(observer => observer.copies()).map(copy => [copy.id, copy]))
     for (const copy of copies.values()) {

@@ -17,7 +17,7 @@ import { isUnderAny, ShareFiles } from '../share/share-files.ts'
 import type { ShareNews } from '../share/share-news.ts'
 import type { SavedShare, SharePorts } from '../share/share-ports.ts'
 import { containsReal, pathInside } from '../share/share-refusals.ts'
-import type { CopyMonitor, CopyMonitors, CopyObserver } from './copy-monitor.ts'
+import type { CopyMonitor, CopyMonitors, CopyObserver, Inspected } from './copy-monitor.ts'
 import { completeRows, type MigrationPorts } from './migration.ts'
 import { branchFolders, editedFolders, storedFolders } from './stored-folders.ts'
 
@@ -153,7 +153,13 @@ export class Reshare implements Offer, CopyObserver {
   async unshareBelow(real: string): Promise<boolean> {
     const { placed } = this.#ports
     const ended = this.#branchesBelow(new Set([pathInside(this.real, real)]))
-    if (ended.length === 0) return false
+    const isOuter = ({ id, root, isFolder }: Copy): boolean =>
+      isFolder &&
+      root !== real &&
+      containsReal(root, real) &&
+      placed.at(id, pathInside(root, real)).length > 0
+    // A larger download would still offer them.
+    if (ended.length === 0 || this.copies().some(isOuter)) return false
     // As for a reshare that has left the list.
     for (const { id, root } of ended) placed.write(id, { copy: { share: { id, real: root } } })
     await placed.sync()
@@ -202,10 +208,9 @@ export class Reshare implements Offer, CopyObserver {
       .map(copy => ({ ...copy, root: copy.share?.real ?? copy.root }))
   }
 
-  async begin(): Promise<boolean> {
+  async begin(root: Inspected): Promise<boolean> {
     const { scanner, files } = this.#ports
     if (!this.isTree && this.copies().length > 0 && this.copies().every(isPrivateCopy)) this.#ports.onEnded()
-    const root = await this.#root.inspect()
     if (root === 'missing' && (await this.#isDeleted())) {
       this.#ports.onEnded()
       return false

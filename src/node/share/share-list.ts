@@ -157,7 +157,8 @@ export class ShareList {
     open: Open<Opened>,
     replaced: readonly SavedShare[] = []
   ): Promise<Opened> {
-    const name = shareName(real, kind, this.#namesLike(real, replaced))
+    const named = (terms.isTree && terms.called) || real
+    const name = shareName(named, kind, this.#namesLike(named, replaced))
     const id = Buffer.from(this.#ports.random.bytes(4)).toString('hex')
     const offer = this.#track({ id, path: real, name, network: this.network, ...terms }, open)
     this.#ports.emit({ type: 'share:added', share: offer.view() })

@@ -23,8 +23,8 @@ export class MountedDisks {
   readonly #onError: (error: unknown) => void
   readonly #topFolders: () => TopFolder[]
   #known: Promise<string[]> | undefined
-  /** The path that was checked last, unless it is on one of the known disks or in a top folder. */
-  #unwatched: string | undefined
+  /** The path that was checked last, and its folder if it is missing. Empty if it is on one of the known disks or in a top folder. */
+  #unwatched: string[] = []
 
   /** @param file - `<data>/disks.json` */
   constructor(
@@ -61,12 +61,11 @@ export class MountedDisks {
 
   /** As `check`, for further files of a download whose folder was checked when it began. */
   async recheck(path: string): Promise<void> {
-    if (path !== this.#unwatched) await this.check(path)
+    if (!this.#unwatched.includes(path)) await this.check(path)
   }
 
   /** A mount point or a top folder. */
   async #missingPlace(path: string): Promise<string | TopFolder | undefined> {
-    this.#unwatched = undefined
     this.#known ??= this.#list.load().then(disks => disks.map(disk => disk.path))
     const [known, { real, existing }] = await Promise.all([this.#known, resolveExisting(path)])
     const mount = await mountPointOf(existing)
@@ -74,7 +73,8 @@ export class MountedDisks {
     if (away === undefined && !known.includes(mount) && dirname(mount) !== mount)
       await this.#remember(mount, known)
     const tops = this.#topFolders().filter(top => containsReal(top.path, real))
-    if (tops.length === 0 && !known.some(disk => containsReal(disk, real))) this.#unwatched = path
+    const isWatched = tops.length > 0 || known.some(disk => containsReal(disk, real))
+    this.#unwatched = isWatched ? [] : real === existing ? [path] : [path, dirname(path)]
     return away ?? tops.find(top => !containsReal(top.path, existing))
   }
 

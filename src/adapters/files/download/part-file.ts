@@ -14,7 +14,7 @@ import type { DiskGate } from '../../os/disk-gate.ts'
 import { gateOf } from '../../os/disks.ts'
 import { type FileHandle, open, readdir, statfs, unlink } from '../../os/user-fs.ts'
 import { diskError, errorCode, isMissing } from '../common/disk-error.ts'
-import { makeFolder, syncFolder } from '../common/sync-folder.ts'
+import { makeFolder } from '../common/sync-folder.ts'
 import { applyKey } from './apply-key.ts'
 import { PRIVATE_FILE_MODE, whereModesExist } from './file-traits.ts'
 import { roomFault } from './free-room.ts'
@@ -34,8 +34,6 @@ export interface PartFileOptions {
   id: string
   /** Bytes of the finished file, when known: the disk must have room for them. */
   size?: number
-  /** False: many files come into one folder, and its names are synced when all are there. */
-  syncsName?: boolean
   /** Blocks are encrypted with this key, and the file holds their plaintext. */
   key?: Uint8Array | undefined
 }
@@ -78,7 +76,6 @@ export async function openPartFile(options: PartFileOptions, thread: WriteThread
 export class PartFile {
   readonly path: string
   readonly #target: string
-  readonly #syncsName: boolean
   readonly #key: Uint8Array | undefined
   readonly #handle: FileHandle
   readonly #thread: WriteThread
@@ -91,7 +88,7 @@ export class PartFile {
   /** Use `openPartFile`. */
   constructor(
     path: string,
-    { target, syncsName = true, key }: PartFileOptions,
+    { target, key }: PartFileOptions,
     handle: FileHandle,
     thread: WriteThread,
     gate?: DiskGate
@@ -99,7 +96,6 @@ export class PartFile {
     this.#gate = gate
     this.path = path
     this.#target = target
-    this.#syncsName = syncsName
     this.#key = key
     this.#handle = handle
     this.#thread = thread
@@ -152,7 +148,7 @@ export class PartFile {
   }
 
   /**
-   * Gives the complete file its name, durably unless others come into the same folder.
+   * Gives the complete file its name. The caller syncs the folder.
    *
    * @param size - bytes of the file; what an earlier attempt left behind them is cut off
    * @param traits - as its sources told them
@@ -166,7 +162,6 @@ export class PartFile {
       const file = { part: this.path, target: this.#target, onExists, traits, size }
       const [placed] = await this.#thread.place([file])
       if (placed === undefined || placed instanceof NodeError) throw placed
-      if (placed.placed && this.#syncsName) await syncFolder(dirname(placed.path))
       return placed
     } catch (error) {
       throw diskError(error, 'write', this.#target)

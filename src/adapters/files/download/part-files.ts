@@ -38,7 +38,10 @@ export function diskPartFiles(
   return {
     ...FILES,
     checkMounted,
-    open: options => checkMounted(dirname(options.target)).then(() => openPartFile(options, thread)),
+    async open(options) {
+      await disks?.recheck(dirname(options.target))
+      return await openPartFile(options, thread)
+    },
     openFolder: (path, isPrivate) => checkMounted(path).then(() => openFolder(path, isPrivate)),
     expectSmall: () => thread.start(),
     async place(files) {

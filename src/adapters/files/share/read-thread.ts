@@ -1,8 +1,9 @@
 /**
  * Threads that read the files of shares.
  */
-import { perTurn } from '../../../node/timing/per-turn.ts'
+
 import { AnsweringThread } from '../../os/answering-thread.ts'
+import { perTurn } from '../../os/per-turn.ts'
 import { workerScript } from '../../os/workers.ts'
 import type { CallAnswer, CallName, CallRequest } from './read-worker.ts'
 
@@ -34,7 +35,10 @@ export function batched<Item extends CallRequest['items'][number], Result>(
     return sharedReadThread.isRunning || callsWithout >= MIN_CALLS.start
   }
   return perTurn(async (items: Item[]) => {
-    if (alone !== undefined && !isWorthIt(items.length)) return alone
+    if (alone !== undefined && !isWorthIt(items.length)) {
+      const calls = new Map(Array.from(new Set(items), item => [item, alone(item)]))
+      return (item: Item) => calls.get(item) as Promise<Result>
+    }
     const { results, failures } = await sharedReadThread.ask({ call, items })
     return (_: Item, index: number) => {
       if (failures.has(index)) throw Object.assign(new Error(), failures.get(index))

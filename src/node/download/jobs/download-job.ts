@@ -343,7 +343,7 @@ export class DownloadJob implements Job {
     const isAlone = this.#options.folder === undefined
     const found = isAlone ? await this.#verifying(this.#plan(size)) : undefined
     if (found === undefined)
-      return await files.open({ id, target: this.#target, key, size: size ?? undefined, syncsName: isAlone })
+      return await files.open({ id, target: this.#target, key, size: size ?? undefined })
     this.#task.size = found.manifest.size
     this.#bytesDone = found.manifest.size
     this.#complete.resolve(found)

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import callbackFs, { fstatSync, statSync } from 'node:fs'
 import fs, { readdir, readFile, stat } from 'node:fs/promises'
 import { syncBuiltinESMExports } from 'node:module'
 import { z } from 'zod'
@@ -106,16 +107,13 @@ describe('A file of state', () => {
   it('is on the disk under its name when it is saved: the file is synced, renamed, and then its folder synced', async () => {
     await using folder = await temporaryFolder()
     const calls: string[] = []
-    const { open, rename } = fs
-    fs.open = async (path, ...rest) => {
-      const handle = await open(path, ...rest)
-      const sync = handle.sync.bind(handle)
-      handle.sync = async () => {
-        calls.push(`sync ${path}`)
-        await sync()
-      }
-      return handle
-    }
+    const [{ rename }, { fsync }] = [fs, callbackFs]
+    const draft = folder.join('shares.json.tmp')
+    callbackFs.fsync = ((fd, done) => {
+      const isIt = (path: string) => statSync(path, { throwIfNoEntry: false })?.ino === fstatSync(fd).ino
+      calls.push(`sync ${[draft, folder.path].find(isIt)}`)
+      fsync(fd, done)
+    }) as typeof fsync
     fs.rename = async (from, to) => {
       calls.push(`rename ${from}`)
       await rename(from, to)
@@ -124,10 +122,10 @@ describe('A file of state', () => {
     try {
       await new JsonShareStore(folder.join('shares.json')).update([SHARE])
     } finally {
-      Object.assign(fs, { open, rename })
+      fs.rename = rename
+      callbackFs.fsync = fsync
       syncBuiltinESMExports()
     }
-    const draft = folder.join('shares.json.tmp')
     assert.deepEqual(calls, [`sync ${draft}`, `rename ${draft}`, `sync ${folder.path}`])
   })
 
