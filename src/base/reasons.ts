@@ -79,6 +79,9 @@ export const REASONS = [
   'share-suspended',
   'contains-downloads',
   'folder-replaced',
+  'restricted-folder',
+  'files-withheld',
+  'unrelated-folder',
   'different-kind',
   // Groups
   'invalid-backup',

@@ -34,7 +34,7 @@ export function createFollows(
     history: new OwnHistory({
       random,
       store: new HistoryFile(context.dataFolder, context),
-      pathOf: id => shares.list().find(share => share.id === id)?.path ?? '',
+      pathOf: id => shares.historyKey(id),
       isShared: id => shares.hasId(id)
     }),
     forwarded: request => follows.forwarded(request),
@@ -79,6 +79,7 @@ export function createFollows(
   })
   const follows: Follows = new Follows({
     self,
+    reshares: base.reshares,
     store: new JsonFollowStore(inData('follows.json'), context),
     links,
     seal,

@@ -20,6 +20,7 @@ import {
   isOnNetworkDisk,
   JsonReplicaStore,
   JsonShareStore,
+  JsonWantStore,
   PutKeyFiles,
   Scanner,
   SeqFile
@@ -32,6 +33,7 @@ import { type SqliteLedgerStore, SqlitePublishedStore } from '../adapters/sqlite
 import type { PeerKey } from '../base/ports.ts'
 import { badInput, conflict, listed, NodeError } from '../node/api/errors.ts'
 import type { GroupBackup, RestoredGroup, RestoreOptions } from '../node/api/group-shapes.ts'
+import type { SavedFollow } from '../node/follow/ports.ts'
 import type { GroupState } from '../node/group/group-ports.ts'
 import { supersedes } from '../node/group/internet-option.ts'
 import { Membership } from '../node/group/membership.ts'
@@ -41,17 +43,20 @@ import type { SavedGroupFolder } from '../node/group-folders/folder-ports.ts'
 import { listingPaths, pathsListedIn } from '../node/share/privacy/released-records.ts'
 import { futureRealPath } from '../node/share/share-lookup.ts'
 import type { PublishedStore, SavedShare } from '../node/share/share-ports.ts'
-import { isInside } from '../node/share/share-refusals.ts'
+import { isInside, overlapsReal } from '../node/share/share-refusals.ts'
 import { inData, type StateName } from '../node/stored-state.ts'
 import { GroupFolder } from './group-folder.ts'
 import { ledgerStoreIn } from './ledger-store.ts'
 import type { Log } from './options.ts'
+import { savedNameIn } from './saved-settings.ts'
 
 /** A restored node dials these members, because they know only its former address. */
 const MAX_DIALED_MEMBERS = 16
 const MAX_ADDRESSES_PER_MEMBER = 8
 
 const statements = new Statements(GROUP_SEALS)
+
+type Moves = NonNullable<RestoreOptions['moved']>
 
 export interface RestorePlan {
   /** The node must be stopped. Its next start completes the change of network. */
@@ -80,12 +85,11 @@ export class GroupBackups {
     group: Membership,
     peers: PeerStore,
     replace: boolean,
-    live?: { published: PublishedStore; ledgerStore: SqliteLedgerStore }
+    live?: { published: PublishedStore; ledgerStore: SqliteLedgerStore; name?: string | undefined }
   ): Promise<GroupBackup> {
     const { id } = group.state
-    const shares = (await this.#shareStore().load()).filter(
-      ({ kind, network = id }) => kind === 'share' && network === id
-    )
+    const offers = await this.#shareStore().load()
+    const shares = offers.filter(({ kind, network = id }) => kind === 'share' && network === id)
     const real = await this.#realPath(path)
     if (isInside(await this.#realPath(this.#data), real))
       throw badInput('path', `${path} is inside the data folder; save the backup on another disk`)
@@ -108,11 +112,23 @@ export class GroupBackups {
       groupFolders: (await this.#folderFile().load()).filter(
         each => each.isJoined && each.group === group.view().id
       ),
-      follows: (await this.#followFile().load()).filter(each => each.groupFolder && each.network === id),
+      follows: await this.#follows(id, offers),
+      name: live?.name ?? (await savedNameIn(this.#data)),
+      // Accounts are not part of a backup.
+      wants: (await this.#wantFile().load()).filter(({ account }) => account === undefined),
       putKeys: await this.#putKeys()
     }
     await writeBackup(real, backup, replace)
     return { ...group.view(), path, peerId: self }
+  }
+
+  async #follows(network: string, offers: readonly SavedShare[]): Promise<SavedFollow[]> {
+    const follows = (await this.#followFile().load()).filter(each => each.network === network)
+    for (const follow of follows.filter(({ groupFolder, isNew }) => !groupFolder && !isNew)) {
+      const real = await this.#realPath(follow.path)
+      if (!offers.some(({ path, to }) => path === real && to === 'all')) follow.isUnshared = true
+    }
+    return follows
   }
 
   /** Checks a restore, and changes nothing. @throws NodeError */
@@ -140,7 +156,9 @@ export class GroupBackups {
       ? []
       : (await this.#folderFile().load()).filter(({ group }) => group === backup.group.id)
     const staying = existing.filter(({ id }) => !ended.some(({ share }) => share === id))
-    const { shares, skipped } = await this.#sharesAfter(staying, backup, addsShares, options.moved ?? [])
+    const { moved = [] } = options
+    checkMoves(backup, moved)
+    const { shares, skipped } = await this.#sharesAfter(staying, backup, addsShares, moved)
     await this.#refuseShared(path, shares, 'move it')
     const apply = async (): Promise<RestoredGroup> => {
       const replaced = !isSelf || current === undefined ? await this.#archive(isSelf) : undefined
@@ -166,7 +184,9 @@ export class GroupBackups {
       )
       await store.compact()
       if (ended.length > 0) await this.#forgetGroupFolders(new Set(ended.map(({ id }) => id)))
-      if (addsShares) await this.#addGroupFolders(backup, shares, options.moved ?? [])
+      const folders = await this.#addGroupFolders(backup, shares, moved, addsShares)
+      await this.#addFollows(backup, folders, moved, addsShares)
+      if (!hasNewerState) await this.#addNameAndSearches(backup)
       if (!isSelf) await this.#replaceIdentity(backup.key)
       return {
         ...state.view(),
@@ -230,25 +250,16 @@ export class GroupBackups {
     existing: readonly SavedShare[],
     backup: Backup,
     addsShares: boolean,
-    moved: NonNullable<RestoreOptions['moved']>
+    moved: Moves
   ): Promise<{ shares: SavedShare[]; skipped: string[] }> {
-    for (const { from } of moved)
-      if (!backup.shares.some(({ path }) => below(from, path) !== undefined))
-        throw badInput(
-          'moved',
-          `no share of the backup is in ${from} (the old path must be absolute); its shares are: ${listed(backup.shares.map(({ path }) => path))}`
-        )
     const data = await this.#realPath(this.#data)
     const shares = new Map(existing.map(share => [share.id, share]))
     const skipped: string[] = []
-    const longestFirst = moved.toSorted((a, b) => b.from.length - a.from.length)
     for (const saved of backup.shares as SavedShare[]) {
-      const move = longestFirst.find(({ from }) => below(from, saved.path) !== undefined)
+      const move = movedTo(saved.path, moved)
       const known = shares.get(saved.id)
       if (known === undefined ? !addsShares : move === undefined) continue
-      const path = await this.#realPath(
-        move ? join(move.to, ...(below(move.from, saved.path) ?? [])) : saved.path
-      )
+      const path = await this.#realPath(move ?? saved.path)
       const others = [...shares.values()].filter(({ id, kind }) => id !== saved.id && kind === 'share')
       const same = others.find(other => other.path === path)
       const overlaps = (other: string): boolean => isInside(other, path) || isInside(path, other)
@@ -343,39 +354,52 @@ export class GroupBackups {
   async #addGroupFolders(
     backup: Backup,
     shares: readonly SavedShare[],
-    moved: NonNullable<RestoreOptions['moved']>
-  ): Promise<void> {
+    moved: Moves,
+    adds: boolean
+  ): Promise<Map<string, SavedGroupFolder>> {
     const file = this.#folderFile()
     const folders = new Map((await file.load()).map(folder => [folder.id, folder]))
     for (const folder of backup.groupFolders ?? []) {
       const own = shares.find(({ id }) => id === folder.share)?.path
-      const move = moved.find(({ from }) => below(from, folder.path) !== undefined)
-      const place = move ? join(move.to, ...(below(move.from, folder.path) ?? [])) : folder.path
+      const move = movedTo(folder.path, moved)
+      const current = adds ? folder : folders.get(folder.id)
+      if (!current?.isJoined || (!adds && move === undefined)) continue
+      const place = move ?? folder.path
       const isHere = (await this.#scanner.inspect(place)) !== 'missing'
       const isInPlace = own === undefined || dirname(own) === (await this.#realPath(place))
       if (isHere ? isInPlace : move !== undefined || !folders.has(folder.id))
-        folders.set(folder.id, { ...folder, path: await this.#realPath(place) })
+        folders.set(folder.id, { ...current, path: await this.#realPath(place) })
     }
-    await file.save([...folders.values()])
-    await this.#addFollows(backup, folders)
+    if (adds || folders.size > 0) await file.save([...folders.values()])
+    return folders
   }
 
   /** Each starts like a new follow by a link to the version that it had applied, which explains the files that were copied. */
-  async #addFollows(backup: Backup, folders: ReadonlyMap<string, SavedGroupFolder>): Promise<void> {
+  async #addFollows(
+    backup: Backup,
+    folders: ReadonlyMap<string, SavedGroupFolder>,
+    moved: Moves,
+    adds: boolean
+  ): Promise<void> {
     const file = this.#followFile()
-    const follows = await file.load()
+    const follows = new Map((await file.load()).map(follow => [follow.id, follow]))
     for (const follow of backup.follows ?? []) {
-      const { groupFolder = '', author, applied } = follow
-      const folder = folders.get(groupFolder)
-      const path = folder?.isJoined && subfolderOf(folder, author)
-      if (!path || applied === undefined || follows.some(each => each.id === follow.id || each.path === path))
-        continue
-      follows.push({
+      const { id, groupFolder, author, applied } = follow
+      const [folder, move] = [folders.get(groupFolder ?? ''), movedTo(follow.path, moved)]
+      // The path of another system has to be moved first.
+      const isForeign = resolve(follow.path) !== follow.path
+      if (follows.has(id) || isForeign ? move === undefined : !adds) continue
+      const path = groupFolder
+        ? applied && folder?.isJoined && subfolderOf(folder, author)
+        : (move ?? follow.path)
+      if (!path || follows.values().some(each => overlapsReal(each.path, path))) continue
+      follows.set(id, {
         ...follow,
         path,
-        cid: applied,
+        cid: applied ?? follow.cid,
         isNew: true,
-        version: undefined,
+        // Without `folder`, only the version says which share is followed.
+        version: follow.folder ? undefined : follow.version,
         listed: undefined,
         forgotten: undefined,
         conflicts: [],
@@ -383,7 +407,21 @@ export class GroupBackups {
         renamed: []
       })
     }
-    if (follows.length > 0) await file.save(follows)
+    if (follows.size > 0) await file.save([...follows.values()])
+  }
+
+  async #addNameAndSearches({ name, wants = [] }: Backup): Promise<void> {
+    await savedNameIn(this.#data, name)
+    const file = this.#wantFile()
+    const here = await file.load()
+    const added = wants.filter(
+      ({ id, text }) => !here.some(each => each.id === id || (each.text === text && !each.account))
+    )
+    if (added.length > 0) await file.save([...here, ...added])
+  }
+
+  #wantFile(): JsonWantStore {
+    return new JsonWantStore(this.#in('wants.json'), this.#files)
   }
 
   #followFile(): JsonFollowStore {
@@ -468,6 +506,25 @@ async function memberAddresses(group: Membership, self: PeerKey, peers: PeerStor
     )
   }
   return members.flat()
+}
+
+/** @throws NodeError `bad-input` for a move that applies to nothing */
+function checkMoves({ shares, groupFolders = [], follows = [] }: Backup, moved: Moves): void {
+  const paths = [...shares, ...groupFolders, ...follows.filter(each => !each.groupFolder)].map(
+    ({ path }) => path
+  )
+  for (const { from } of moved)
+    if (!paths.some(path => below(from, path)))
+      throw badInput(
+        'moved',
+        `no share of the backup is in ${from} (the old path must be absolute); its shares and folders are: ${listed(paths)}`
+      )
+}
+
+/** By the most specific move; undefined if none applies. */
+function movedTo(path: string, moved: Moves): string | undefined {
+  const move = moved.toSorted((a, b) => b.from.length - a.from.length).find(({ from }) => below(from, path))
+  return move && resolve(move.to, ...(below(move.from, path) ?? []))
 }
 
 /** The names that lead from `folder` to `path`, both of any system. Undefined if it is not inside. */

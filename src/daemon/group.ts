@@ -217,7 +217,11 @@ export function createGroup(base: Base): Feature & { isChanging(): boolean } {
       events.emit({ type: 'group:changed', group: node().group.current() })
     },
     backup: (path, group, replace) =>
-      backups.write(path, group, host.peerStore, replace, { published, ledgerStore }),
+      backups.write(path, group, host.peerStore, replace, {
+        published,
+        ledgerStore,
+        name: settings.options().name
+      }),
     planRestore: async (path, restoring) => {
       await backups.plan(path, restoring)
       return async () => {
@@ -226,6 +230,7 @@ export function createGroup(base: Base): Feature & { isChanging(): boolean } {
         // Planned again, because the node may have stored more until it stopped.
         await restart(async () => {
           restored = await (await backups.plan(path, restoring)).apply()
+          await settings.reload()
         })
         events.emit({ type: 'group:changed', group: node().group.current() })
         return restored as RestoredGroup

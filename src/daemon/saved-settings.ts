@@ -6,7 +6,7 @@ import { homedir } from 'node:os'
 import { isAbsolute, resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import * as z from 'zod'
-import { JsonFile } from '../adapters/files/common/state-files.ts'
+import { JsonFile, type StateFileOptions } from '../adapters/files/common/state-files.ts'
 import { makeFolder } from '../adapters/files/common/sync-folder.ts'
 import { whyNotWritable } from '../adapters/system/machine-check.ts'
 import { MAX_RENDEZVOUS_NODES } from '../base/rendezvous-nodes.ts'
@@ -21,7 +21,30 @@ import { type NamedSetting, SETTING_ROWS, type Settings } from './settings.ts'
 const FILE = 'settings.json'
 const TEXTS = z.record(z.string(), z.union([z.string(), z.array(z.string())]))
 const ROWS = SETTING_ROWS.filter(({ savedAs }) => savedAs !== undefined)
+/** Resharing may have been off, and damage must not publish anything. */
+const AFTER_DAMAGE = { reshare: 'off' }
 const NOTHING = /^(none|off|unlimited|0)?$/i
+
+function settingsFileIn(data: string, options: StateFileOptions): JsonFile<z.infer<typeof TEXTS>> {
+  return new JsonFile(inData(data, FILE), { schema: TEXTS, empty: {} }, options)
+}
+
+/** Reads the name in the settings of a stopped node, after saving `fallback` if there is none. */
+export async function savedNameIn(data: string, fallback?: string): Promise<string | undefined> {
+  let isDamaged = false
+  const file = settingsFileIn(data, {
+    onCorrupt: () => {
+      isDamaged = true
+    }
+  })
+  const loaded = await file.load()
+  const texts: z.infer<typeof TEXTS> = {
+    ...(fallback && { name: fallback }),
+    ...(isDamaged ? AFTER_DAMAGE : loaded)
+  }
+  if (!isDeepStrictEqual(texts, loaded)) await file.save(texts)
+  return texts.name?.toString()
+}
 
 export class SavedSettings {
   /** What the starter of the node has set. It changes with the config file. */
@@ -36,8 +59,7 @@ export class SavedSettings {
       void this.#warnings.push(
         `the saved settings were damaged and set aside as ${path}; resharing is now off`
       )
-    const path = inData(given.mainData ?? given.data, FILE)
-    this.#file = new JsonFile(path, { schema: TEXTS, empty: {} }, { onCorrupt })
+    this.#file = settingsFileIn(given.mainData ?? given.data, { onCorrupt })
   }
 
   /** @throws NodeError `disk` */
@@ -106,6 +128,11 @@ export class SavedSettings {
     return row.name
   }
 
+  /** A restore may have saved a name. */
+  async reload(): Promise<void> {
+    this.#texts = { ...(await this.#file.load()) }
+  }
+
   async #load(): Promise<void> {
     this.#texts = { ...(await this.#file.load()) }
     try {
@@ -114,8 +141,7 @@ export class SavedSettings {
       this.#file.setAside(error)
     }
     if (this.#warnings.length === 0) return
-    // Resharing may have been off, and damage must not publish anything.
-    this.#texts = { reshare: 'off' }
+    this.#texts = AFTER_DAMAGE
     await this.#file.save(this.#texts)
   }
 

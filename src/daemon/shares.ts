@@ -21,7 +21,7 @@ import { PrivateLedger } from '../node/share/privacy/private-ledger.ts'
 import { ShareList } from '../node/share/share-list.ts'
 import type { SharePorts } from '../node/share/share-ports.ts'
 import { containsReal } from '../node/share/share-refusals.ts'
-import { sumsOf, troublesOf } from '../node/share/share-summary.ts'
+import { sumsOf, troublesOf, withheldOf } from '../node/share/share-summary.ts'
 import { Shares } from '../node/share/shares.ts'
 import type { Core } from './core.ts'
 import type { Feature } from './feature.ts'
@@ -135,8 +135,8 @@ export function createShares({ context, network, catalog, search, transfer, offe
     api: {
       ...apiOf(shares, 'list'),
       shares: () => shares.list(),
-      moveShare: (target, path) => shares.move(target, path),
-      confirmShares: target => shares.confirm(target),
+      moveShare: (target, path, ifRelated) => shares.move(target, path, ifRelated),
+      confirmShares: (replaced, scope) => shares.confirm(replaced, scope),
       previewShare: (path, options) => shares.preview(path, options)
     },
     services: {
@@ -156,6 +156,9 @@ export function createShares({ context, network, catalog, search, transfer, offe
       peers: [{ start: endUpgrade }]
     },
     stats: () => ({ shares: sumsOf(shares.list()), tags: tagPorts.reader.counts.toJSON() }),
-    warnings: () => [...ledger.warnings(), ...shares.warnings(), ...troublesOf(shares.list())]
+    warnings() {
+      const all = shares.list()
+      return [...ledger.warnings(), ...shares.warnings(), ...troublesOf(all), ...withheldOf(all)]
+    }
   }
 }

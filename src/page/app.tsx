@@ -180,7 +180,7 @@ function Notices() {
       )
     }
     // Each followed folder shows its own problem, and the question below asks for consent.
-    return reason !== 'follow-needs-attention' && reason !== 'internet-consent'
+    return reason !== 'follow-needs-attention' && reason !== 'files-withheld' && reason !== 'internet-consent'
   }
   const warnings =
     status.value?.warningDetails.filter(each => isNeeded(each) && !read.includes(each.message)) ?? []

@@ -56,7 +56,7 @@ describe('Data folders written by version 0.2.0', function () {
       names().filter(name => /letter|march|payroll/.test(name)),
       []
     )
-    assert.deepEqual(follower.status().warnings, [])
+    assert.match(follower.status().warnings.join('\n'), /^.*: letter.txt is withheld.*$/)
   })
 
   it('keep following, without losing the edited file', async () => {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
+import { runEverydaySequence } from '../network/model/everyday.ts'
 import { runSequence, STEP_NAMES, unavailableSteps } from '../network/model/sequences.ts'
 import { itUnprivileged } from '../support/unprivileged.ts'
 import { IS_SOAK } from './soak.ts'
@@ -22,6 +23,20 @@ describe('random user actions and faults', function () {
     if (only.length > 0) await runSequence(seed, 'each', { counts, only, isGroup: true, withFaults: true })
     assert.deepEqual([...STEP_NAMES.difference(skipped).difference(counts)], [])
     console.log(`      ${[...counts].map(([name, count]) => `${count} ${name}`).join(', ')}`)
+  })
+})
+
+describe('random everyday actions', function () {
+  this.timeout(20 * 60_000)
+
+  it('withhold nothing, ask nothing, and leave followers equal to the author', async () => {
+    const why = (await unavailableSteps()).get('fullDisk')
+    if (why !== undefined) console.log(`      skipped remount: ${why}`)
+    const end = performance.now() + (IS_SOAK ? 10 * 60_000 : 0)
+    let [seed, steps] = [fc.readConfigureGlobal().seed!, 0]
+    do steps += await runEverydaySequence(seed++, IS_SOAK ? 3 : 1)
+    while (performance.now() < end)
+    console.log(`      ${steps} steps`)
   })
 })
 

@@ -52,7 +52,9 @@ describe('A downloader in a crowd', () => {
         block = await (await find(file.manifest.root))?.read(0)
       }
       const getter = test.use(
-        await startGetter([seed], { reshares: { add, uses: () => false, isUnshared: () => false } })
+        await startGetter([seed], {
+          reshares: { add, uses: () => false, isPublic: () => false, isUnshared: () => false }
+        })
       )
       assert.equal((await fetched(getter, root)).error, null)
       assert.ok(block && Buffer.from(block).equals(file.bytes.subarray(0, MIB)))

@@ -214,6 +214,7 @@ export async function startGetter(
     reshares: {
       add: async download => void finished.push(download),
       uses: () => false,
+      isPublic: () => false,
       isUnshared: () => false
     },
     ...options,

@@ -128,10 +128,10 @@ describe('A followed folder', function () {
     await rename(join(original, 'old'), join(nodes.folder, 'old'))
     await reaches(ben, { state: 'needs-confirmation' })
     assert.equal(Object.keys(await filesIn(copy)).length, 31)
-    assert.match(ben.node.status().warnings.join(), /Photos is not being updated: .*p2pnode follows/)
+    assert.match(ben.node.status().warnings.join(), /Photos needs confirmation: .*p2pnode follows/)
     await ben.node.follows.confirm('Photos')
     await becomes({ 'stays.txt': 's' })
-    assert.doesNotMatch(ben.node.status().warnings.join(), /not being updated/)
+    assert.doesNotMatch(ben.node.status().warnings.join(), /needs confirmation/)
   })
 
   for (const answer of ['confirm', 'decline'] as const)

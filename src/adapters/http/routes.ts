@@ -51,7 +51,7 @@ export function nodeHandlers(answers: Answers, { contentPath, roleOf }: Callers)
     },
     'POST /shares/:id/move': async ({ params, body }, _reply, node) => {
       await checkHome(body)
-      return await node.moveShare(params.id, body.path)
+      return await node.moveShare(params.id, body.path, body.ifRelated)
     },
     'POST /shares/preview': ({ body: { path, ...options } }, reply, node) =>
       answers.stream(reply, signal => node.previewShare(path, { ...options, signal })),

@@ -45,7 +45,6 @@ export interface LedgerState {
   /** Counts the commits, so that an older copy can be recognised. */
   commits: number
   revision: string
-  arrivals: number
   hasRecords: boolean
   hasPaths: boolean
   doubt?: Doubt | undefined
@@ -55,7 +54,7 @@ export interface LedgerState {
 
 export class LedgerDatabase {
   /** Stored with the next commit. */
-  state: LedgerState = { commits: 0, revision: '', arrivals: 0, hasRecords: false, hasPaths: false }
+  state: LedgerState = { commits: 0, revision: '', hasRecords: false, hasPaths: false }
   readonly #file: DatabaseFile
   /** The file is locked only while it is used: in the outside node, whose ledger the main node reads, and after `close`. */
   #locksBriefly: boolean

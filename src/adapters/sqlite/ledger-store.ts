@@ -83,10 +83,6 @@ export class SqliteLedgerStore implements LedgerStore {
     return this.#database.state.hasPaths
   }
 
-  get arrivals(): number {
-    return this.#database.state.arrivals
-  }
-
   async open(): Promise<void> {
     const database = this.#database
     const commits = await this.#evidence.expectedCommits()
@@ -305,13 +301,15 @@ export class SqliteLedgerStore implements LedgerStore {
   }
 
   arrivalOf(cid: string): number | undefined {
-    return this.#database.read<[number]>('select number from arrivals where cid = ?', cid)[0]?.[0]
+    const [begun] = this.#database.read<[number]>('select number from arrivals where cid = ?', cid)[0] ?? []
+    // Releases recorded no arrivals. Then one file without a birth time leaves the time unknown.
+    const sql = `select min(iif(is_undated or born = '0', ?, cast(born as integer) / 1000000)) from files where cid = ? and cid <> ''`
+    const born = this.#database.read<[number | null]>(sql, begun ?? 0, cid)[0]?.[0] ?? begun
+    return born && Math.min(born, begun ?? born)
   }
 
-  addArrivals(cids: readonly string[]): void {
-    const { arrivals } = this
-    for (const cid of cids) this.#database.write('replace into arrivals values (?, ?)', [cid, arrivals])
-    if (cids.length > 0) this.#database.change({ arrivals: arrivals + 1 })
+  addArrivals(cids: readonly string[], at: number): void {
+    for (const cid of cids) this.#database.write('replace into arrivals values (?, ?)', [cid, at])
   }
 
   diskOf(path: string): string {

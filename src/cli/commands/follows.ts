@@ -187,7 +187,7 @@ function stateText({ id, state, asOf, pending, error }: Follow): string {
     'up-to-date': when === undefined ? 'up to date' : `up to date as of ${when}`,
     waiting: `waiting for the author${last}`,
     updating: `updating${pending?.bytes ? `, ${formatBytes(pending.bytes)} pending` : ''}${last}`,
-    'needs-confirmation': `waiting, because ${error}; to allow it: p2pnode follows --confirm ${id}; to keep the files: p2pnode follows --decline ${id}`,
+    'needs-confirmation': `waiting, because ${error} (other changes still arrive); to allow it: p2pnode follows --confirm ${id}; to keep the files: p2pnode follows --decline ${id}`,
     paused: `paused${error === null ? '' : `: ${error}`}${last}`,
     failed: `the update failed and will be retried: ${error}${last}`
   }

@@ -84,15 +84,15 @@ function printJoined({ out }: Context, verb: string, folder: GroupFolder): void 
 async function leave({ client, out }: Context, id: string): Promise<void> {
   const node = await client()
   const folder = await node.ask('POST /group/folders/:id/leave', { params: { id } })
-  out.result(folder, () => `${safe(`left ${folder.name}; its files stay in ${folder.path}`)}\n`)
+  const isLost = folder.own !== null && !existsSync(folder.own.path)
+  const kept = isLost ? '' : `; its files stay in ${folder.path}`
+  out.result(folder, () => `${safe(`left ${folder.name}${kept}`)}\n`)
   if (folder.own !== null)
     out.warn('files that have not been fetched yet are no longer delivered; the others keep what they have')
-  if (folder.own !== null && !existsSync(folder.own.path))
-    out.warn(
-      'your subfolder is missing, and joining again does not recover it; ask a member to send you its files'
-    )
+  if (isLost)
+    out.warn('your subfolder is missing; to get its files back from the other members, join the folder again')
   for (const { id, path } of (await node.ask('GET /shares')).shares)
-    if (folder.members.some(member => member.path === path))
+    if (folder.members.some(member => member.path === path) && existsSync(path))
       out.warn(safe(`${path} stays reshared with the group; to stop that: p2pnode unshare ${id}`))
 }
 

@@ -347,7 +347,7 @@ async function backup(context: Context, typed: string, { force = false }: Switch
   out.result(saved, () => `${t`saved the backup of ${safe(saved.name)} in ${safe(path)}`}\n`)
   out.note(t`keep it private: it is not encrypted, and anyone who has it can act as this node`)
   out.note(
-    t`it does not contain your files, follows, settings or accounts; repeat the backup after you invite, share, unshare or put`
+    t`it does not contain your files, accounts or settings other than the name; repeat the backup after you invite, share, unshare, follow or put`
   )
 }
 

@@ -22,6 +22,7 @@ import { peerName, peersNamed } from '../../typed/peer-name.ts'
 import { changeAudience } from '../audience-change.ts'
 import type { Context, Runner } from '../context.ts'
 import { askAboutHome, holdsHome } from '../home-question.ts'
+import { nextLine } from '../input/next-line.ts'
 import { typedPath } from '../input/paths.ts'
 import { collect } from '../input/values.ts'
 import { expandWildcards } from '../input/wildcards.ts'
@@ -58,7 +59,7 @@ interface ShareFlags {
 
 interface SharesFlags {
   forgetDisk?: string
-  confirm?: boolean
+  confirm?: true | string
   recover?: string
 }
 
@@ -99,7 +100,7 @@ export function addShareCommands(program: Command, run: Runner): void {
     .description('list what this node shares')
     .option('--forget-disk <path>', 'stop waiting for a disk inside a share; followers delete its files')
     .option(
-      '--confirm',
+      '--confirm [share]',
       'publish what is withheld after a restore or damage, or the deletions in a replaced folder'
     )
     .option('--recover <share>', 'after a restore, get back the files that followers have kept')
@@ -240,9 +241,22 @@ async function move(
   const [id, path] = [await pathOf(node, old, world), typedPath('path', typed, world)]
   const isHome = await holdsHome(path, world.home)
   if (isHome && flags.yes !== true) await askAboutHome(context, node, { path })
-  const moved = await node.ask('POST /shares/:id/move', {
-    params: { id },
-    body: { path, yes: isHome || flags.yes }
+  const request = (terms?: { ifRelated: true }): Promise<Share> =>
+    node.ask('POST /shares/:id/move', { params: { id }, body: { path, yes: isHome || flags.yes, ...terms } })
+  const moved = await request({ ifRelated: true }).catch(async error => {
+    if (reasonOf(error) !== 'unrelated-folder') throw error
+    out.warn(
+      t`${safe(path)} has none of the files of ${safe(id)}; the share's audience and followers will get its content`
+    )
+    if (world.stdin.isTTY === true && !out.json && flags.yes !== true) {
+      world.stderr.write(`${t('move the share?')} [y/N] `)
+      if (!/^y(es)?$/i.test((await nextLine(world)).trim()))
+        throw new CliError('bad-input', t`the share was not moved`, {
+          field: 'path',
+          reason: 'unrelated-folder'
+        })
+    }
+    return await request()
   })
   const shares = [flags.wait === true ? await hashed(context, node, moved) : moved]
   const known = await nicknames(node)
@@ -377,7 +391,7 @@ export async function pathOf(node: ApiClient, target: string, world: World): Pro
 
 async function shares({ client, out, world, dataFolder }: Context, flags: SharesFlags) {
   const node = await client()
-  if (flags.confirm === true) await node.ask('POST /shares/confirm')
+  const confirmed = flags.confirm === undefined ? undefined : await confirm(node, flags.confirm, world)
   if (flags.recover !== undefined)
     await node.ask('POST /shares/:id/recover', { params: { id: await pathOf(node, flags.recover, world) } })
   if (flags.forgetDisk !== undefined) {
@@ -390,15 +404,40 @@ async function shares({ client, out, world, dataFolder }: Context, flags: Shares
   const served = await alsoServed(node)
   const known = await nicknames(node)
   const tables = (): string[] => [
+    confirmed ? confirmedText(confirmed) : '',
     shareTable(list.shares, world.stdout, known),
     servedTable(served, world.stdout)
   ]
-  out.result({ ...list, ...served }, () => withInvocation(tables().filter(Boolean).join('\n'), world))
-  if (flags.confirm === true && list.shares.some(({ state }) => state === 'scanning'))
+  out.result({ ...list, ...served, ...(confirmed && { confirmed }) }, () =>
+    withInvocation(tables().filter(Boolean).join('\n'), world)
+  )
+  if (confirmed && list.shares.some(({ state }) => state === 'scanning'))
     out.note(t`note: confirmed files may still be listed as "not shared" until the scan finishes`)
   if ((await readApiFile(dataFolder))?.temporary) out.note(`note: ${TEMPORARY_NOTICE}`)
   else if (list.shares.length + Object.keys(served).length === 0)
     out.note('nothing is shared; share a folder with: p2pnode share PATH')
+}
+
+type Confirmed = NonNullable<Share['confirmed']>
+
+/** @returns absolute paths */
+async function confirm(node: ApiClient, scope: true | string, world: World): Promise<Confirmed> {
+  const body = scope === true ? undefined : { share: await pathOf(node, scope, world) }
+  const { shares } = await node.ask('POST /shares/confirm', { body })
+  // Until its next scan, a share still lists those files as withheld.
+  for (const { id, confirmed } of shares)
+    if (confirmed?.published.length) await node.ask('POST /shares/scan', { body: { id } })
+  const all = (list: keyof Confirmed): string[] =>
+    shares.flatMap(({ path, confirmed }) => confirmed?.[list].map(inside => join(path, inside)) ?? [])
+  return { published: all('published'), deleted: all('deleted') }
+}
+
+function confirmedText({ published, deleted }: Confirmed): string {
+  const lines = [
+    ...published.map(path => t`published: ${safe(path)}`),
+    ...deleted.map(path => t`removed from the share: ${safe(path)}`)
+  ]
+  return `${lines.join('\n') || t`no files were published or deleted`}\n`
 }
 
 /** The lists that are not empty. None from a node of an earlier version, or for an account that may not see them. */

@@ -172,6 +172,13 @@ export const SPANISH: Readonly<Record<string, string>> = {
   nobody: 'nadie',
   'everyone else': 'todos los demás',
   '{}. Nothing was changed; to confirm, add --yes': '{}. No se ha cambiado nada; para confirmar, añade --yes',
+  "{} has none of the files of {}; the share's audience and followers will get its content":
+    '{} no contiene ninguno de los archivos de {}; el público y los seguidores recibirán su contenido',
+  'move the share?': '¿mover lo compartido?',
+  'the share was not moved': 'no se ha movido lo compartido',
+  'published: {}': 'publicado: {}',
+  'removed from the share: {}': 'eliminado de lo compartido: {}',
+  'no files were published or deleted': 'no se ha publicado ni eliminado ningún archivo',
   'change the audience?': '¿cambiar el público?',
   'the audience was not changed': 'no se ha cambiado el público',
   '--with-secrets has no effect on an existing share': '--with-secrets no afecta a lo que ya se comparte',
@@ -425,8 +432,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'saved the backup of {} in {}': 'se guardó la copia de seguridad de {} en {}',
   'keep it private: it is not encrypted, and anyone who has it can act as this node':
     'mantenla en privado: no está cifrada, y quien la tenga puede actuar como este nodo',
-  'it does not contain your files, follows, settings or accounts; repeat the backup after you invite, share, unshare or put':
-    'no contiene tus archivos, carpetas seguidas, ajustes ni cuentas; repítela después de invitar, compartir, dejar de compartir o usar put',
+  'it does not contain your files, accounts or settings other than the name; repeat the backup after you invite, share, unshare, follow or put':
+    'no contiene tus archivos, cuentas ni ajustes, salvo el nombre; repítela después de invitar, compartir, dejar de compartir, seguir o usar put',
   '--moved must be OLD=NEW, such as /home/ana=/Users/ana':
     '--moved debe ser ANTES=AHORA, como /home/ana=/Users/ana',
   'restored the group {}; this node is {}': 'se restauró el grupo {}; este nodo es {}',

@@ -327,8 +327,12 @@ export interface NodeApi {
   unshare(target: string): Promise<Share>
   /** Changes the audience of a share in one step, and nothing else about it. */
   setAudience(target: string, to: Audience): Promise<Share>
-  /** Continues a share, named by its id or former path, at a new path. It keeps its id, audience, links and followers. */
-  moveShare(target: string, path: string): Promise<Share>
+  /**
+   * Continues a share, named by its id or former path, at a new path. It keeps its id, audience, links and followers.
+   *
+   * @param ifRelated - refuses a folder that has none of the share's files
+   */
+  moveShare(target: string, path: string, ifRelated?: boolean): Promise<Share>
   /** Starts fetching the files that followers have kept of a restored share. `Share.kept` ends when they are back. */
   recoverShare(target: string): Promise<Share>
   /** Declares the disk that was mounted at `path`, inside a share, gone for good: followers delete its files. */
@@ -337,8 +341,9 @@ export interface NodeApi {
    * After a restore, or damage to the list of private downloads: publishes the files that were withheld for that reason.
    *
    * @param replaced - a share whose top folder was replaced: publishes only its deletions instead
+   * @param scope - confirms only this share: its withheld files, or else its deletions
    */
-  confirmShares(replaced?: string): Promise<Share[]>
+  confirmShares(replaced?: string, scope?: string): Promise<Share[]>
   /** What this node serves besides its shares. */
   served(): Promise<Served>
   /** Looks for changes in one share or in all. Resolves when they are hashed. */

@@ -182,9 +182,9 @@ export const OPERATIONS = {
   },
   'POST /shares/:id/move': {
     summary: 'continues a share, by id or former path, at a new path',
-    handled: ['wait, reveals', 'moveShare', 'params.id', 'body.path'],
+    handled: ['wait, reveals', 'moveShare', 'params.id', 'body.path', 'body.ifRelated'],
     params: id,
-    body: requests.shareBodySchema.extend(requests.homeConfirmation).pick({ path: true, yes: true }),
+    body: requests.moveShareBodySchema,
     output: share
   },
   'POST /shares/:id/recover': {
@@ -213,7 +213,7 @@ export const OPERATIONS = {
   },
   'POST /shares/confirm': {
     summary: 'publishes what is withheld after a restore, or damage to the list of private downloads',
-    call: ['wait, reveals', 'confirmShares', 'body.id'],
+    call: ['wait, reveals', 'confirmShares', 'body.id', 'body.share'],
     body: requests.confirmSharesBodySchema,
     ...shareList
   },

@@ -522,7 +522,13 @@ export const confirmSharesBodySchema = z
       .min(1)
       .max(MAX_PARAM_LENGTH)
       .optional()
-      .meta({ description: 'publish only the deletions in the replaced folder of this share' })
+      .meta({ description: 'publish only the deletions in the replaced folder of this share' }),
+    share: z
+      .string()
+      .min(1)
+      .max(MAX_PARAM_LENGTH)
+      .optional()
+      .meta({ description: 'confirm only this share: its withheld files, or else its deletions' })
   })
   .nullish()
 
@@ -535,4 +541,12 @@ export const dropQuerySchema = z.object({
       description: 'the id of a drop to keep open instead, after its stream broke during an upload',
       examples: ['5f2c9a']
     })
+})
+
+export const moveShareBodySchema = shareBodySchema.pick({ path: true }).extend({
+  ...homeConfirmation,
+  ifRelated: z
+    .boolean()
+    .optional()
+    .meta({ description: "refuse a folder that has none of the share's files" })
 })

@@ -171,6 +171,8 @@ export const shareSchema = z
     kept: z.object({ files: z.number().nullable(), isFetching: z.boolean() }).optional(),
     /** It is a finished download. */
     reshared: z.literal(true).optional(),
+    /** Only in the answer to a confirmation: the paths that it has published, or published as deleted. */
+    confirmed: z.object({ published: z.array(z.string()), deleted: z.array(z.string()) }).optional(),
     /** Only in the answer to `unshare`: the config file still lists it, so it is public again at the next start. */
     configured: z.literal(true).optional()
   })

@@ -439,6 +439,7 @@ export interface DownloadsOptions extends TransferPorts {
   reshares?: {
     add(download: Reshared, signal: AbortSignal): Promise<void>
     uses(copy: Copy): boolean
+    isPublic(copy: Copy): boolean
     isUnshared(copy: string): boolean
   }
   emit?(event: NodeEvent): void

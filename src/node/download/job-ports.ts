@@ -44,7 +44,7 @@ export async function localPorts(
     options.files.manifestOf(path, size, limit, key)
   const ports = { ...options, files: { ...options.files, manifestOf }, earlier }
   const planFolder = async ({ path, isNew, listing }: PlannedFolder): Promise<Placement> => {
-    const opened = openCopy(record, ports, path)
+    const opened = openCopy(record, ports, path, isNew)
     if (opened.follow?.isAdopting && !isNew) {
       const spell = await spellingIn(path, options)
       for (const entry of [...listing.files, ...listing.allFolders, ...listing.folders])

@@ -2,7 +2,8 @@
  * Finds the rows of the index that a follow starts from: those of a released version, of an earlier download of the same folder, or
  * what hashing can explain after the index was lost.
  */
-import { basename, join, posix, relative, sep } from 'node:path'
+
+import { basename, dirname, join, posix, relative, sep } from 'node:path'
 import { setImmediate as yieldTurn } from 'node:timers/promises'
 import type { DownloadsOptions } from '../download/download-ports.ts'
 import { identityOf } from '../download/download-record.ts'
@@ -10,6 +11,7 @@ import type { Downloads } from '../download/downloads.ts'
 import { replacedBy } from '../download/owners.ts'
 import { entriesIn } from '../download/placing/local-changes.ts'
 import { isIntact, lookAt } from '../download/placing/on-disk.ts'
+import { inheritedUnshare } from '../download/placing/unshared.ts'
 import {
   type Copy,
   isFolderRow,
@@ -28,7 +30,8 @@ import type { SignedVersion } from './version-rules.ts'
 const SAMPLED_FILES = 100
 const CONCURRENT_FILES = 32
 
-export interface ClaimPorts extends Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | 'onError'> {
+export interface ClaimPorts
+  extends Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | 'reshares' | 'onError'> {
   downloads: Pick<Downloads, 'recordsAt'>
 }
 
@@ -51,8 +54,10 @@ export async function claimCopy(
   const isKept = earlier?.root === saved.path && placed.totals(earlier.id).written > 0
   const id = isKept ? earlier.id : `follow-${saved.id}`
   const rows: Row[] = []
-  if (!isKept && (await files.stat(saved.path))?.isFolder) {
-    const moved = saved.isNew ? await movedCopy(saved.path, { identity, name: saved.name }, ports) : undefined
+  const exists = (await files.stat(saved.path))?.isFolder === true
+  let moved: Copy | undefined
+  if (!isKept && exists) {
+    moved = saved.isNew ? await movedCopy(saved.path, { identity, name: saved.name }, ports) : undefined
     const other = placed.copies().findLast(copy => saved.isNew && copy.follow !== undefined && isSame(copy))
     // A file that equals an earlier version of the author's is outdated, not edited.
     let known = moved ? [...placed.rows(moved.id)] : await provenRows(saved, version, ports, signal)
@@ -67,7 +72,14 @@ export async function claimCopy(
     for (const row of placed.withState(id, ['pending', 'waiting'])) rows.push({ ...row, state: null })
   if (!saved.isNew) for (const row of unlistedRows(saved, id, ports)) rows.push(row)
   if (!isKept) {
-    const share = saved.isNew ? undefined : earlier ? earlier.share : { id: UNKNOWN_SHARE, real: saved.path }
+    // Moving a group folder ends its reshares, which is not the user's choice.
+    const isEarlier = (copy: Copy): boolean =>
+      !saved.groupFolder &&
+      copy.isFolder &&
+      (copy === moved || (copy.root === saved.path && (exists || isSame(copy))))
+    const unknown = { id: UNKNOWN_SHARE, real: saved.path }
+    const inherited = saved.isUnshared ? unknown : inheritedUnshare(saved.path, isEarlier, ports)
+    const share = saved.isNew ? inherited : earlier ? earlier.share : unknown
     placed.drop(id)
     placed.create({ id, target: saved.path, root: saved.path, isFolder: true, share })
   }
@@ -111,6 +123,43 @@ export async function movedCopy(
     }
   }
   return undefined
+}
+
+/** Where a missing copy is now, if it was renamed, or moved into a folder beside it. */
+export async function renamedTo(
+  copy: Copy,
+  ports: ClaimPorts,
+  signal: AbortSignal
+): Promise<string | undefined> {
+  const { files, placed, onError } = ports
+  const parent = dirname(copy.root)
+  const folders = [parent]
+  for (const folder of folders) {
+    signal.throwIfAborted()
+    const entries = (await files.list(folder).catch(onError)) ?? []
+    const isAlike = folder !== parent && entries.some(({ name }) => placed.at(copy.id, name).length > 0)
+    if (isAlike && (await hasMovedTo(folder, copy, ports))) return folder
+    if (folder === parent || dirname(folder) === parent)
+      for (const { name, isFolder } of entries)
+        if (isFolder && !/^[.$]/.test(name)) folders.push(join(folder, name))
+  }
+  return undefined
+}
+
+/** Most of its files must be there: the user may have saved a few, and deleted the rest. */
+async function hasMovedTo(
+  folder: string,
+  { id }: Copy,
+  { placed, files, onError }: ClaimPorts
+): Promise<boolean> {
+  const rows = Iterator.from(placed.rows(id)).filter(row => row.written && !isFolderRow(row))
+  let balance = 0
+  for (const row of rows.take(SAMPLED_FILES).toArray()) {
+    const facts = await files.lstat(join(folder, placeOf(row))).catch(onError)
+    if (!facts) balance--
+    else if (facts.stamp === row.written?.stamp && !facts.stamp?.startsWith('0 ')) balance++
+  }
+  return balance > 0
 }
 
 /** It has the same author and path. The share may be another one, as after the author has shared the folder again. */

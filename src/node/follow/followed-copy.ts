@@ -2,25 +2,29 @@
  * A follow's files on this disk: says how they differ from the author's, and ends conflicts.
  */
 
-import { isAbsolute, join, relative, sep } from 'node:path'
+import { dirname, isAbsolute, join, relative, sep } from 'node:path'
 import { abortable } from '../../base/abort.ts'
 import type { Follow } from '../api/api.ts'
-import { badInput, NodeError } from '../api/errors.ts'
+import { badInput, conflict, NodeError } from '../api/errors.ts'
 import { MAX_LISTED_DIFFERENCES } from '../api/limits.ts'
 import type { Destinations } from '../destinations.ts'
 import type { OldFile } from '../download/download-ports.ts'
+import type { Downloads } from '../download/downloads.ts'
 import { renamedIn } from '../download/finished-result.ts'
 import { unknownFiles } from '../download/placing/local-changes.ts'
 import {
   type Copy,
+  HELD,
   isFolderRow,
   isRescued,
   placeOf,
   type Row,
-  type RowState
+  type RowState,
+  UNKNOWN_SHARE
 } from '../placed/placed-index.ts'
 import type { CopyMonitor, CopyMonitors, CopyObserver } from '../reshare/copy-monitor.ts'
-import { type ClaimPorts, claimCopy } from './claim-copy.ts'
+import { isInside } from '../share/share-refusals.ts'
+import { type ClaimPorts, claimCopy, renamedTo } from './claim-copy.ts'
 import { type KeptPorts, KeptVersions } from './kept-versions.ts'
 import type { SavedFollow } from './ports.ts'
 import { type BackupPorts, TreeBackup } from './tree-backup.ts'
@@ -34,6 +38,9 @@ export interface CopyPorts extends ClaimPorts, BackupPorts {
   monitors: CopyMonitors
   holdings: KeptPorts['holdings']
   destinations: Destinations
+  downloads: Pick<Downloads, 'recordsAt' | 'cancelUnfinished'>
+  /** Durable when it resolves. */
+  save(): Promise<void>
 }
 
 export type Differences = Required<Pick<Follow, 'edited' | 'waiting' | 'unavailable' | 'extra' | 'kept'>>
@@ -84,10 +91,37 @@ export class FollowedCopy implements CopyObserver {
     this.#monitor?.changed()
   }
 
+  /**
+   * Continues at the new path of a renamed copy.
+   *
+   * @throws NodeError `conflict` if the follow cannot continue there
+   */
+  async #relocate(signal: AbortSignal): Promise<void> {
+    const { files, placed, destinations, downloads, reshares, save } = this.#ports
+    const [saved, copy] = [this.#saved, this.#copy()]
+    await files.checkMounted(saved.path)
+    if (copy === undefined || (await files.lstat(saved.path)) !== undefined) return
+    const path = await renamedTo(copy, this.#ports, signal)
+    if (path === undefined) return
+    const isTaken = [...destinations.follows].some(other => isInside(other, path) || isInside(path, other))
+    if (isTaken || destinations.groupFolderName(dirname(path)) || saved.groupFolder)
+      throw conflict(
+        `${saved.path} was moved to ${path}, where it cannot be updated; move it back`,
+        'path-missing'
+      )
+    await downloads.cancelUnfinished(saved.path)
+    destinations.follows.delete(saved.path)
+    destinations.follows.add(path)
+    saved.path = path
+    const share = copy.share && !reshares?.isPublic(copy) ? { id: UNKNOWN_SHARE, real: path } : undefined
+    placed.write(copy.id, { copy: { target: path, root: path, share, hasFinished: false }, isDurable: true })
+    await save()
+  }
+
   /** Call it before each update. @param isDeclined - the user has declined its deletions @returns the id of the copy */
   async prepare(version: SignedVersion, isDeclined: boolean, signal: AbortSignal): Promise<string> {
-    const { files, placed } = this.#ports
-    await files.checkMounted(this.#saved.path)
+    const { placed } = this.#ports
+    await this.#relocate(signal)
     let copy = this.#copy()
     if (copy === undefined) {
       copy = await claimCopy(this.#saved, version, { ...this.#ports, backup: this.backup }, signal)
@@ -184,9 +218,12 @@ export class FollowedCopy implements CopyObserver {
       isRescued
     )
     this.moreKept = Math.max(0, rescued.length - MAX_LISTED_DIFFERENCES)
+    const waiting = placed
+      .withState(copy.id, ['waiting'])
+      .filter(row => row.note !== HELD && !isFolderRow(row))
     this.differences = {
       edited: rows('edited').map(pathOf),
-      waiting: rows('waiting').map(row => ({
+      waiting: waiting.slice(0, MAX_LISTED_DIFFERENCES).map(row => ({
         path: pathOf(row),
         ...JSON.parse(row.note ?? '{"message":""}')
       })),

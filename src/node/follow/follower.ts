@@ -8,7 +8,7 @@ import { reasonOf, withReason } from '../../base/reasons.ts'
 import type { Download, Follow } from '../api/api.ts'
 import { isDiskPause, NodeError } from '../api/errors.ts'
 import type { Downloads } from '../download/downloads.ts'
-import { NeedsConfirmation } from '../download/placing/placement.ts'
+import { NeedsConfirmation } from '../download/placing/deletion-guard.ts'
 import type { ProviderFinder } from '../download/sources/provider-finder.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { timeLimit } from '../timing/time-limit.ts'
@@ -37,8 +37,6 @@ export interface FollowerPorts extends WatchPorts, Pick<LoopGuardPorts, 'loops'>
   >
   finder: Pick<ProviderFinder, 'name' | 'known'>
   nicknameOf(peer: PeerKey): string | undefined
-  /** Durable when it resolves. */
-  save(): Promise<void>
   onUpdated(follow: Follow): void
 }
 
@@ -199,8 +197,10 @@ export class Follower {
       // What failed while the author was away may succeed now.
       if (obstacle !== null && this.watch.obstacle === null) retryAt = 0
       obstacle = this.watch.obstacle
-      const mayRetry =
-        this.#ports.clock.timers.uptime() >= retryAt && !(this.#failure?.error instanceof NeedsConfirmation)
+      const onlyAsks =
+        this.#failure?.error instanceof NeedsConfirmation && this.copy.differences.waiting.length === 0
+      const mayRetry = this.#ports.clock.timers.uptime() >= retryAt && !onlyAsks
+      const answer = this.#answer
       try {
         if (latest !== undefined && this.watch.exclusion === undefined)
           await this.#loopGuard.check(latest, signal)
@@ -223,8 +223,8 @@ export class Follower {
         if (signal.aborted) return
         this.#ports.onError(error)
         this.#reached = undefined
-        // The user declined while this version was examined.
-        if (error instanceof NeedsConfirmation && this.#answer && this.#answer.root === undefined) continue
+        // The user answered while this version was examined.
+        if (error instanceof NeedsConfirmation && this.#answer !== answer) continue
         this.#failure = { root: latest?.root ?? '', error: error as Error }
         const isAway = error instanceof NodeError && 'isAway' in error.fault
         // A watch does not survive its disk, and files may change while that is elsewhere.

@@ -90,14 +90,15 @@ export class Follows implements FollowsApi {
     const [first, ...others] = this.list().flatMap(({ path, state, error, obstacle, groupFolder }) => {
       // Members may leave a group folder, and the others have nothing to do about it.
       if (obstacle === 'not-shared' && groupFolder === undefined)
-        return { path, error: 'the author does not share it with you' }
+        return { path, state, error: 'the author does not share it with you' }
       return error !== null && ['paused', 'needs-confirmation', 'failed'].includes(state)
-        ? { path, error }
+        ? { path, state, error }
         : []
     })
     if (first === undefined) return []
     const more = others.length === 0 ? '' : ` (${others.length + 1} followed folders need attention)`
-    const message = `${first.path} is not being updated: ${first.error}${more}; see: p2pnode follows`
+    const what = first.state === 'needs-confirmation' ? 'needs confirmation' : 'is not being updated'
+    const message = `${first.path} ${what}: ${first.error}${more}; see: p2pnode follows`
     return [{ message, reason: 'follow-needs-attention' }]
   }
 

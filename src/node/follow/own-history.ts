@@ -23,6 +23,7 @@ export interface OwnHistoryPorts {
   random: Random
   /** `save` is durable. */
   store: { load(): Promise<SavedHistory>; save(history: SavedHistory): Promise<void> }
+  /** See `SavedShare.historyKey`. */
   pathOf(share: string): string
   isShared(share: string): boolean
 }
@@ -61,7 +62,7 @@ export class OwnHistory {
     const path = this.#ports.pathOf(id)
     const { firstRunSeq, shares } = await this.#load()
     const known = shares.find(share => share.id === id)
-    // The folder at another path may be an older copy.
+    // Another directory may be an older copy.
     if (known !== undefined) return known.path === path ? known : { id, path, runs: [] }
     return { id, path, runs: firstRunSeq > 0 ? [{ run: FIRST_RUN, seq: firstRunSeq }] : [] }
   }

@@ -51,6 +51,8 @@ export interface SavedFollow
   forgotten?: SavedVersion[] | undefined
   /** It has no rows in the index yet, so it may adopt the files in its folder. */
   isNew?: true | undefined
+  /** It comes from a backup, and was not reshared with everyone then. */
+  isUnshared?: true | undefined
   /** It is paused as part of a loop, which was found in this way. */
   loop?: 'traced' | 'echo' | undefined
   /** Other peers that had the folder. */

@@ -153,10 +153,18 @@ export class GroupFolders implements GroupFoldersApi {
 
   leave(named: string): Promise<GroupFolder> {
     return this.#change(async () => {
-      const { shares } = this.#ports
+      const { shares, files } = this.#ports
       const [saved, view] = await this.#joinedNamed(named)
+      const { own } = view
+      // The others keep following a lost subfolder, so that rejoining can get its files back.
+      const isLost = own !== null && (own.kept !== undefined || !(await files.stat(own.path)))
       if (saved.share !== undefined && shares.hasId(saved.share)) await shares.unshare(saved.share)
-      await this.#store({ ...saved, isJoined: false, share: undefined })
+      await this.#store({
+        ...saved,
+        isJoined: false,
+        share: undefined,
+        forgottenShare: isLost ? saved.share : undefined
+      })
       await this.#sync()
       return view
     }, true)
@@ -213,7 +221,7 @@ export class GroupFolders implements GroupFoldersApi {
     const { id, isInbox, creator } = announced
     const saved = this.#saved.find(each => each.id === id)
     const forgottenShare = saved?.forgottenShare
-    const before = forgottenShare === undefined ? saved : undefined
+    const before = forgottenShare === undefined || saved?.subfolders.length ? saved : undefined
     const others = this.#joined().filter(each => each.id !== id)
     if (others.length >= MAX_GROUP_FOLDERS)
       throw badInput('name', `a device can join at most ${MAX_GROUP_FOLDERS} group folders; leave one first`)
@@ -268,6 +276,7 @@ export class GroupFolders implements GroupFoldersApi {
     const to = folder.isInbox ? [folder.creator] : 'all'
     let share: string | undefined
     try {
+      if (options.id !== undefined) await this.#ports.recreate(own)
       await files.openFolder(own)
       // With `includeReceived`, this returns a share that the subfolder already has, if the audience is the same.
       share = (

@@ -154,6 +154,8 @@ export class GroupFolderFiles {
       const rows = [...placed.rows(copy.id)].filter(row => !isFolderRow(row) && !/(^|\/)\./.test(row.path))
       await forEachLimit(rows, CONCURRENT_READS, async row => {
         const { state, written, placing } = row
+        const isWithdrawn = row.wanted === null && (state === 'waiting' || state === 'pending')
+        if (isWithdrawn) return void files.delete(row.path.normalize())
         const stamp = copy === current && state === null && written?.stamp
         for (const path of (written ?? placing) ? new Set([row.path, placeOf(row)]) : []) {
           const at = join(root, path)

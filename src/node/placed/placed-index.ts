@@ -44,6 +44,8 @@ export interface Shrinking {
   from: number
   /** When the series ends unless more files are removed, ms since the epoch. Null while it needs confirmation. */
   until: number | null
+  /** While it needs confirmation: how many files were removed before it did. */
+  lost?: number | undefined
   /** The user has declined a part of it, so every further deletion needs confirmation. */
   isDeclined?: boolean | undefined
 }
@@ -195,6 +197,8 @@ export function newRow(source: string, path: string): Row {
   }
 }
 
+/** The note of a `waiting` row whose change needs the user's confirmation. */
+export const HELD = 'held'
 export const RESTORED = 'restored'
 
 /** A file that its author has lost in a restore, so that this may be the only copy. */

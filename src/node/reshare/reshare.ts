@@ -321,7 +321,7 @@ export class Reshare implements Offer, CopyObserver {
       if (isNews) this.#ports.emit({ type: 'share:withheld', id: this.saved.id, path: absolute })
     } else if (file !== undefined && offered?.describes(file)) merge.keepRow(offered)
     else if (file !== undefined) {
-      const known = { path, file, merge, since: this.entries.since, foundAfter: 0 }
+      const known = { path, file, merge, since: this.entries.since }
       if (offered !== undefined) this.entries.outdate(offered)
       this.#files.add(known)
       this.entries.add(known, file, file.written.cid, { digests: file.written.digests ?? undefined })

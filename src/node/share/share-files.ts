@@ -7,7 +7,7 @@ import type { Share, ShareError } from '../api/api.ts'
 import { stampOf } from '../holdings/stamp.ts'
 import type { FileIndex, FileRow, Recalled, SectionKey } from '../library/ports.ts'
 import { shareError } from './left-out.ts'
-import { WITHHELD } from './privacy/verdicts.ts'
+import { withheldIn } from './privacy/verdicts.ts'
 import { foldersAbove, type PublishedPaths, type WaitReason } from './published-paths.ts'
 import { announcedName } from './share-name.ts'
 import type { FileFacts, FoundError, SavedShare } from './share-ports.ts'
@@ -33,8 +33,6 @@ export interface KnownFile {
   failed?: boolean
   /** Its state when it was found again while it was being hashed. */
   seen?: FileFacts | undefined
-  /** The ledger's `arrivals` when it was found. It is no copy of what arrived later. */
-  foundAfter: number
 }
 
 /** What each stage knows of the share that it works for. */
@@ -293,7 +291,7 @@ export class ShareFiles {
   *#allErrors(withWithheld: boolean): Generator<KnownError, undefined> {
     for (const errors of this.#errors.values()) yield* errors
     for (const { path, withheld } of withWithheld ? this.withheldAt('') : [])
-      if (withheld) yield { path, ...WITHHELD[withheld] }
+      if (withheld) yield { path, ...withheldIn(this.#saved.id, withheld) }
   }
 
   #isWithheld(path: string): boolean {

@@ -11,6 +11,7 @@ import { KEEP_ALIVE } from '../timing/timers.ts'
 import type { EntriesPorts } from './entries/share-entries.ts'
 import type { Offer } from './offer.ts'
 import { OfferShelf } from './offer-shelf.ts'
+import { isRootOf } from './privacy/restricted-roots.ts'
 import type { RootPorts } from './scan/share-root.ts'
 import { shareName } from './share-name.ts'
 import { ShareNews } from './share-news.ts'
@@ -105,6 +106,11 @@ export class ShareList {
     return this.#active.get(id)?.offer
   }
 
+  /** Also dormant ones. */
+  listed(): Iterable<SavedShare> {
+    return this.#saved.values()
+  }
+
   /** Not offered in this run. */
   dormant(kind: Kind): SavedShare[] {
     return [...this.#saved.values()].filter(saved => saved.kind === kind && !this.#active.has(saved.id))
@@ -159,7 +165,7 @@ export class ShareList {
   ): Promise<Opened> {
     const named = (terms.isTree && terms.called) || real
     const name = shareName(named, kind, this.#namesLike(named, replaced))
-    const id = Buffer.from(this.#ports.random.bytes(4)).toString('hex')
+    const id = this.#randomId()
     const offer = this.#track({ id, path: real, name, network: this.network, ...terms }, open)
     this.#ports.emit({ type: 'share:added', share: offer.view() })
     await this.save([offer.saved], replaced).catch(async error => {
@@ -167,6 +173,7 @@ export class ShareList {
       throw error
     })
     for (const saved of replaced) await this.#drop(saved)
+    if (terms.id !== undefined) await this.#ports.store.setRevoked(offer.saved, false).catch(this.#onError)
     return offer
   }
 
@@ -209,11 +216,14 @@ export class ShareList {
   }
 
   /** @throws NodeError `disk`, and the path is unchanged */
-  async move(offer: Offer, { real, kind }: RootFacts, given: string | undefined): Promise<void> {
+  async move(offer: Offer, root: RootFacts, given: string | undefined): Promise<void> {
+    const { real, kind } = root
     const { saved } = offer
-    const before = { path: saved.path, name: saved.name, given: saved.given }
+    const before = { path: saved.path, name: saved.name, given: saved.given, historyKey: saved.historyKey }
+    const isSame = real === saved.path || isRootOf(saved, root)
     await this.#withdraw(offer)
     try {
+      saved.historyKey = isSame ? (saved.historyKey ?? saved.path) : this.#randomId()
       Object.assign(saved, { path: real, name: shareName(real, kind, this.#namesLike(real, [saved])), given })
       await this.save([saved])
       await this.compact()
@@ -223,6 +233,10 @@ export class ShareList {
     } finally {
       await this.#reopen(saved)
     }
+  }
+
+  #randomId(): string {
+    return Buffer.from(this.#ports.random.bytes(4)).toString('hex')
   }
 
   /** The names of other shares that a share at a path could get. */

@@ -81,6 +81,8 @@ export interface ScanOptions {
   leaveOutSecrets?: boolean
   /** Whether an earlier scan has read this file in this state, and found no group backup. */
   isVetted?(path: string, file: FileFacts): boolean
+  /** Whether a directory belongs to a share with a smaller audience. It then comes as an error. */
+  isRestricted?: ((folder: Pick<RootFacts, 'inode' | 'birthtimeNs'>) => boolean) | undefined
   /** Called for a link that is broken, or whose target is ignored. */
   onDeadLink?(path: string): void
   /** Called for each folder that has ignore files, with what `ignoreDigests` gives for it. */
@@ -216,7 +218,11 @@ export interface SavedShare {
   inode?: string | undefined
   /** Creation time of a shared folder with that inode, ns, because inode numbers are reused. */
   born?: string | undefined
-  /** The ledger's doubt, which was confirmed while this share or a disk in it was missing, so that its files could not be checked. */
+  /** Stands for `path` in the history of its versions, once it has moved. It stays the same when its directory is only renamed. */
+  historyKey?: string | undefined
+  /** The directories of restricted shares that were found inside. See privacy/restricted-roots.ts. */
+  keptOut?: string[] | undefined
+  /** The ledger's doubt, which was confirmed without this share: for another one, or while it or a disk in it was missing. */
   doubt?: Doubt | undefined
   /** See scan/lacking-paths.ts. */
   isLacking?: true | undefined

@@ -1,7 +1,7 @@
 /**
  * All shares together: how much there is, and what is wrong.
  */
-import { type Problem, withReason } from '../../base/reasons.ts'
+import { type Problem, type Reason, withReason } from '../../base/reasons.ts'
 import type { Share } from '../api/api.ts'
 
 /** The remark on a restricted share whose cid is public. */
@@ -21,6 +21,26 @@ export function sumsOf(
     pending: sum(({ pending }) => pending),
     errors: sum(({ errors, moreErrors }) => errors.length + moreErrors)
   }
+}
+
+const WITHHOLDING: ReadonlySet<Reason | undefined> = new Set([
+  'received-privately',
+  'possible-secret',
+  'restricted-folder'
+])
+
+/** One warning for each share that withholds files to protect them. */
+export function withheldOf(shares: readonly Share[]): Problem[] {
+  return shares.flatMap(({ path, errors, moreErrors }) => {
+    const [first, ...others] = errors.filter(({ reason }) => WITHHOLDING.has(reason))
+    if (first === undefined) return []
+    const more =
+      others.length === 0 ? 'is' : `and ${moreErrors > 0 ? 'at least ' : ''}${others.length} more are`
+    return {
+      reason: 'files-withheld',
+      message: `${path}: ${first.path} ${more} withheld; for the reason, see: p2pnode shares`
+    }
+  })
 }
 
 /**

@@ -5,7 +5,7 @@
  *       └────────root missing──┴──▶ paused ──root back──▶ scanning
  */
 
-import { dirname } from 'node:path'
+import { dirname, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import type { Clock } from '../../base/ports.ts'
 import { problemOf } from '../../base/reasons.ts'
@@ -17,12 +17,13 @@ import { type EntriesPorts, ShareEntries } from './entries/share-entries.ts'
 import { type HashingPorts, ShareHashing } from './hashing/share-hashing.ts'
 import type { Arrival, Offer } from './offer.ts'
 import type { HashedAs } from './privacy/private-files.ts'
+import { isRootOf } from './privacy/restricted-roots.ts'
 import { CONFIRM_WITH_DISK, isWithheld, RECEIVED_PRIVATELY, type Verdict } from './privacy/verdicts.ts'
 import { foldersAbove, type OfferedRows, PublishedPaths, type WaitReason } from './published-paths.ts'
 import { type ScanPorts, ShareScan } from './scan/share-scan.ts'
 import { isSameState, type KnownFile, ShareFiles } from './share-files.ts'
 import type { ShareNews } from './share-news.ts'
-import type { FileFacts, PublishedStore, SavedShare } from './share-ports.ts'
+import type { FileFacts, PublishedStore, RootFacts, SavedShare } from './share-ports.ts'
 import { pathInside } from './share-refusals.ts'
 import type { TagPorts } from './tags/ports.ts'
 import { ShareTags } from './tags/share-tags.ts'
@@ -153,14 +154,14 @@ export class ShareSync implements Offer {
   }
 
   /** Asks the ledger about a file at a path inside. */
-  judge(path: string, file: FileFacts, cid: string, foundAfter?: number): Verdict {
+  judge(path: string, file: FileFacts, cid: string, since?: number | null): Verdict {
     const { saved, published } = this
     const { ledger, destinations } = this.#ports
     const groupFolder = saved.called ?? destinations.groupFolderName(dirname(saved.path))
     return ledger.judge(saved, {
       file,
       cid,
-      foundAfter,
+      since,
       isNamed: path === '',
       isContribution: groupFolder !== undefined,
       isFirstScan: !published.hasPublished,
@@ -172,8 +173,8 @@ export class ShareSync implements Offer {
   }
 
   #onHashed(known: KnownFile, file: FileFacts, cid: string, digests?: Uint8Array): void {
-    const foundAfter = isSameState(known.file, file) ? known.foundAfter : undefined
-    const verdict = this.judge(known.path, file, cid, foundAfter)
+    const since = isSameState(known.file, file) ? known.since : undefined
+    const verdict = this.judge(known.path, file, cid, since)
     this.entries.add(known, file, cid, { digests, withheld: isWithheld(verdict) ? verdict : undefined })
   }
 
@@ -229,7 +230,7 @@ export class ShareSync implements Offer {
     if (this.#kept !== undefined) view.kept = this.#kept
     if (this.#recoveryRemark !== undefined) view.remarks = [...view.remarks, this.#recoveryRemark]
     if (this.#ports.ledger.doubtIn(this.saved) !== undefined && this.#scan.disks.missing.size > 0)
-      view.remarks = [...view.remarks, CONFIRM_WITH_DISK]
+      view.remarks = [...view.remarks, `${CONFIRM_WITH_DISK} ${this.saved.id}`]
     if (this.#kept?.isFetching && this.saved.isLacking) view.warning = null
     const single = this.#files.get('') ?? this.entries.row('')
     if (single?.file !== undefined && this.#ports.ledger.has(single.file, single.cid ?? ''))
@@ -315,9 +316,29 @@ export class ShareSync implements Offer {
     this.changed()
   }
 
-  /** Publishes the files that a replaced top folder lacks as deleted. */
-  confirmLacking(): void {
-    if (!this.#scan.root.isMissing && this.#scan.lacking.confirm()) this.#onChange()
+  /** Publishes the files that a replaced top folder lacks as deleted. @returns their paths */
+  confirmLacking(): string[] {
+    const paths = this.isMissing ? [] : this.#scan.lacking.confirm()
+    if (paths.length > 0) this.#onChange()
+    return paths
+  }
+
+  /** The paths that are withheld only because of a restore, a copy or damage. */
+  unconfirmed(): string[] {
+    return [...this.#files.withheldAt('')].flatMap(({ path, withheld }) =>
+      withheld === 'private' ? [] : path
+    )
+  }
+
+  /** Whether a folder is another directory than the share's, and has none of its published paths. */
+  async isUnrelatedTo(root: RootFacts): Promise<boolean> {
+    if (root.kind !== 'folder' || isRootOf(this.saved, root)) return false
+    const has = async (path: string): Promise<boolean> =>
+      (await this.#ports.scanner.inspect(join(root.real, path))) !== 'missing'
+    const byFolder = Map.groupBy(this.published.paths(), path => dirname(path))
+    for (const [folder, paths] of byFolder)
+      for (const path of (await has(folder)) ? paths : []) if (await has(path)) return false
+    return byFolder.size > 0
   }
 
   /** Ends the work; what was announced stays so. */

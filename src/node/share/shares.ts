@@ -14,8 +14,10 @@ import type { Copy } from '../placed/placed-index.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { HashQueue } from './hashing/hash-queue.ts'
 import type { Offer } from './offer.ts'
+import type { Doubt } from './privacy/ports.ts'
 import type { PrivateLedger } from './privacy/private-ledger.ts'
-import { RECEIVED_PRIVATELY, type Verdict, WITHHELD } from './privacy/verdicts.ts'
+import { restrictionFor } from './privacy/restricted-roots.ts'
+import { RECEIVED_PRIVATELY, type Verdict, withheldIn } from './privacy/verdicts.ts'
 import { ShareFiles } from './share-files.ts'
 import type { ShareList } from './share-list.ts'
 import {
@@ -143,9 +145,14 @@ export class Shares {
   }
 
   warnings(): Problem[] {
-    const unconfirmed = this.#own().flatMap(({ saved: { path, doubt } }): Problem[] =>
-      doubt === undefined ? [] : [{ ...WITHHELD[doubt], message: `${path}: ${WITHHELD[doubt].message}` }]
-    )
+    const unconfirmed = this.#own().flatMap((sync): Problem[] => {
+      const { id, path, doubt: own } = sync.saved
+      const doubt = this.#doubtIn(sync)
+      // The ledger warns of its own doubt.
+      if (!doubt || (!own && (this.#ledger.doubt || sync.unconfirmed().length === 0))) return []
+      const { reason, message } = withheldIn(id, doubt)
+      return [{ reason, message: `${path}: ${message}` }]
+    })
     const suspended = this.suspended().map(
       ({ path, network }): Problem => ({
         reason: 'share-suspended',
@@ -216,7 +223,11 @@ export class Shares {
       )
     }
     await this.#ledger.refresh(root.real, signal)
-    yield* previewOf(root.real, this.#ports.scanner, { signal, leaveOutSecrets }, judge)
+    const isRestricted = restrictionFor(
+      shared?.saved ?? { to: 'all', network: this.#list.network },
+      this.#list.listed()
+    )
+    yield* previewOf(root.real, this.#ports.scanner, { signal, leaveOutSecrets, isRestricted }, judge)
   }
 
   #refuseOverlap(path: string, real: string, shares: ShareSync[], to?: Audience): void {
@@ -248,30 +259,50 @@ export class Shares {
   }
 
   /**
-   * Publishes what was withheld only because the ledger was damaged or restored. Otherwise, publishes the files that replaced
-   * top folders lack as deleted: confirming a restore must not delete anything. A share that is missing, or has an unmounted
-   * disk, needs another confirmation when that is back.
+   * Publishes what was withheld only because of a restore, a copy or damage. If none is unconfirmed, publishes the files that
+   * replaced top folders lack as deleted. A share that is missing, or has an unmounted disk, stays unconfirmed.
    *
-   * @param target - a share: only its deletions are published, and nothing that is withheld
+   * @param replaced - a share: only its deletions are published, and nothing that is withheld
+   * @param scope - a share; all by default
    * @throws NodeError `disk`, `not-found`
    */
-  async confirm(target?: string): Promise<Share[]> {
-    if (target !== undefined) {
-      const sync = await this.#find(target)
-      if (sync instanceof ShareSync) sync.confirmLacking()
-      return this.list()
-    }
-    const doubtful = this.#own().filter(({ saved }) => this.#ledger.doubtIn(saved) !== undefined)
-    let confirmsWithheld = this.#ledger.doubt !== undefined
+  async confirm(replaced?: string, scope?: string): Promise<Share[]> {
+    const target = replaced ?? scope
+    const named = target === undefined ? undefined : await this.#find(target)
+    const syncs = this.#own().filter(sync => (named ?? sync) === sync)
+    const isInDoubt =
+      (named === undefined && this.#ledger.isUnconfirmed) || syncs.some(sync => this.#doubtIn(sync))
+    const confirmed =
+      isInDoubt && replaced === undefined
+        ? await this.#confirmWithheld(syncs)
+        : new Map(syncs.map(sync => [sync.saved.id, { published: [], deleted: sync.confirmLacking() }]))
+    return this.list().map(share =>
+      confirmed.has(share.id) ? { ...share, confirmed: confirmed.get(share.id) } : share
+    )
+  }
+
+  /** The other shares take over the ledger's doubt. */
+  async #confirmWithheld(scope: readonly ShareSync[]): Promise<Map<string, Share['confirmed']>> {
+    const confirmed = new Map<string, Share['confirmed']>()
+    const doubtful = this.#own().filter(sync => this.#doubtIn(sync))
     for (const sync of doubtful) {
-      const isPresent = await sync.isPresent()
-      sync.saved.doubt = isPresent ? undefined : this.#ledger.doubtIn(sync.saved)
-      confirmsWithheld ||= isPresent
+      const isConfirmed = scope.includes(sync) && (await sync.isPresent())
+      if (isConfirmed) confirmed.set(sync.saved.id, { published: sync.unconfirmed(), deleted: [] })
+      sync.saved.doubt = isConfirmed ? undefined : this.#doubtIn(sync)
     }
     await this.#list.save(doubtful.map(({ saved }) => saved))
-    if (!confirmsWithheld) for (const sync of this.#own()) sync.confirmLacking()
     await this.#ledger.confirm()
-    return this.list()
+    return confirmed
+  }
+
+  #doubtIn({ saved, real }: ShareSync): Doubt | undefined {
+    return this.#ledger.doubtIn(saved) ?? (this.#ledger.isUnrecorded(real) ? 'restored' : undefined)
+  }
+
+  /** See `SavedShare.historyKey`. */
+  historyKey(id: string): string {
+    const offer = this.#list.get(id)
+    return offer?.saved.historyKey ?? offer?.view().path ?? ''
   }
 
   /** The real paths of all shares, also of those that are missing on disk. */
@@ -438,6 +469,7 @@ export class Shares {
     return await this.#changes.run(saved.id, async () => {
       if (to === 'lan') await this.#ports.useLan()
       await this.#list.setAudience(await this.#find(saved.id), to)
+      for (const sync of this.#own()) if (sync.saved.keptOut !== undefined) sync.changed()
       return (await this.#find(saved.id)).view()
     })
   }
@@ -446,9 +478,10 @@ export class Shares {
    * Continues a share at another path, with the same id and terms.
    *
    * @param target - its id or former path
+   * @param ifRelated - refuses a folder that has none of the share's files
    * @throws NodeError `not-found`; `conflict` for a group folder; otherwise as `share`, and the share is unchanged
    */
-  async move(target: string, path: string): Promise<Share> {
+  async move(target: string, path: string, ifRelated = false): Promise<Share> {
     const { destinations } = this.#ports
     const old = this.#list.get(target)?.real ?? (await destinations.realPath(target))
     const groupFolder = destinations.groupFolderName(old) ?? destinations.groupFolderName(dirname(old))
@@ -457,12 +490,12 @@ export class Shares {
         `${old} belongs to a group folder; move its whole directory, and run: p2pnode group folder join "${quotable(groupFolder, 'NAME')}" -o DIRECTORY`,
         'group-folder-place'
       )
-    const share = await this.setPath((await this.#find(target)).saved.id, path)
+    const share = await this.setPath((await this.#find(target)).saved.id, path, ifRelated)
     return old !== share.path && this.configured.has(old) ? { ...share, configured: true } : share
   }
 
   /** As `move`, also for the subfolder of a group folder. */
-  setPath(id: string, path: string): Promise<Share> {
+  setPath(id: string, path: string, ifRelated = false): Promise<Share> {
     return this.#changes.run(id, async () => {
       const root = await shareable(path, this.#ports.scanner, this.#options.dataFolder)
       const sync = await this.#find(id)
@@ -479,6 +512,8 @@ export class Shares {
           'already-shared'
         )
       this.#refuseOverlap(path, root.real, others)
+      if (ifRelated && (await sync.isUnrelatedTo(root)))
+        throw refusal(`${path} has none of the files of ${sync.real}`, 'unrelated-folder')
       await this.#ledger.copyPaths(sync.real, root.real)
       for (const { real, saved } of this.#list.all('download'))
         if (containsReal(root.real, real)) await this.#list.remove(saved)
@@ -572,6 +607,7 @@ export class Shares {
     new ShareSync(saved, {
       ...this.#list.portsOf(saved),
       queue: this.#queue,
+      listed: () => this.#list.listed(),
       ledger: this.#ledger,
       clock: this.#ports.clock,
       lastShared: () => this.#lastShared(saved)

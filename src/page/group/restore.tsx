@@ -34,7 +34,7 @@ export function Restore({ class: className = '', ...rest }: RestoreProps & { cla
 
 function Confirmation({ path, asksName, onDone, onClose }: RestoreProps & { path: string; onClose(): void }) {
   const { restore: w, welcome, f } = words.value
-  // A backup holds no settings. The restore's restart applies the name.
+  // Older backups hold no name. The restore's restart applies this one.
   const [name, setName] = useState('')
   const saveName = async (value: string | null): Promise<void> => {
     if (name.trim() !== '') await ask('PUT /settings/:name', { params: { name: 'name' }, body: { value } })

@@ -74,6 +74,9 @@ const CAUSES: Readonly<Record<Reason, string>> = {
   'received-privately': 'Se excluyó porque se recibió en privado',
   'private-list-damaged':
     'La lista de descargas privadas se dañó; los archivos nuevos o modificados se retienen hasta que lo confirmes',
+  'restricted-folder': 'Se excluyó porque esta carpeta se compartió con menos destinatarios',
+  'files-withheld': 'Algunos archivos de una carpeta compartida están retenidos',
+  'unrelated-folder': 'La carpeta no contiene ninguno de los archivos compartidos',
   'not-in-backup':
     'Los archivos que no se compartían al hacer la copia de seguridad se retienen hasta que lo confirmes',
   'share-suspended':

@@ -16,6 +16,7 @@ import { diskError, isMissing } from './disk-error.ts'
 import { FOLLOW } from './follow-files.ts'
 import { bytes, SAVED_GROUP } from './group-file.ts'
 import { GROUP_FOLDER } from './group-folder-file.ts'
+import { WANT } from './state-files.ts'
 
 const BEGIN = '-----BEGIN P2PNODE GROUP PRIVATE KEY-----'
 const END = '-----END P2PNODE GROUP PRIVATE KEY-----'
@@ -52,8 +53,10 @@ const BACKUP = z.object({
   blocks: z.array(blockSchema.loose()),
   versionSeq: z.int().min(0),
   groupFolders: z.array(GROUP_FOLDER.extend({ envelope: bytes })).optional(),
-  /** Of the group folders, with the versions that they had applied. */
+  /** With the versions that they had applied. */
   follows: z.array(FOLLOW).optional(),
+  name: z.string().optional(),
+  wants: z.array(WANT).optional(),
   putKeys: z.array(z.object({ copy: z.string().regex(/^\w[\w.-]*$/), key: bytes, name: z.string() }))
 })
 export type Backup = Omit<z.output<typeof BACKUP>, 'format'>

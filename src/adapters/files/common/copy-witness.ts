@@ -1,7 +1,8 @@
 /**
- * Detects that the whole data folder was copied, as when it is restored from a backup. A file states its own ctime, which no copy keeps.
+ * Detects that the whole data folder was copied, as when it is restored from a backup. A file states when it was written: a copy
+ * is created or written later. A new owner or mode changes only its ctime, which decides alone on disks without birth times.
  */
-import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, type Stats, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { inData } from '../../../node/stored-state.ts'
 
@@ -10,9 +11,17 @@ const TOLERANCE_MS = 3_000
 
 export function isCopied(data: string): boolean {
   const stats = statSync(pathIn(data), { throwIfNoEntry: false })
-  if (stats?.size) return Math.abs(stats.ctimeMs - Number(readFileSync(pathIn(data), 'utf8'))) > TOLERANCE_MS
-  markOriginal(data)
-  return false
+  if (!stats?.size) {
+    markOriginal(data)
+    return false
+  }
+  const { ctimeMs, mtimeMs, birthtimeMs } = stats
+  const [time, identity] = readFileSync(pathIn(data), 'utf8').split(' ')
+  const writtenAt = Number(time)
+  // Releases stated no identity.
+  const isOther = identity === undefined ? birthtimeMs > writtenAt : identity !== identityOf(stats)
+  const differs = (time: number): boolean => Math.abs(time - writtenAt) > TOLERANCE_MS
+  return differs(ctimeMs) && (differs(mtimeMs) || birthtimeMs === 0 || isOther)
 }
 
 export function markOriginal(data: string): void {
@@ -20,7 +29,13 @@ export function markOriginal(data: string): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
   // A network disk has its own clock.
   writeFileSync(path, '', { mode: 0o600 })
-  writeFileSync(path, String(statSync(path).ctimeMs))
+  const stats = statSync(path)
+  writeFileSync(path, `${stats.ctimeMs} ${identityOf(stats)}`)
+}
+
+/** On macOS and Windows, a copy can keep the birth time. */
+function identityOf({ ino, birthtimeMs }: Stats): string {
+  return `${ino}-${birthtimeMs}`
 }
 
 function pathIn(data: string): string {

@@ -21,6 +21,7 @@ export const FOLLOW = z.object({
   keepDeleted: z.boolean().optional(),
   groupFolder: z.string().optional(),
   isNew: z.literal(true).optional(),
+  isUnshared: z.literal(true).optional(),
   loop: z.enum(['traced', 'echo']).optional(),
   author: z.string(),
   nickname: z.string().optional(),

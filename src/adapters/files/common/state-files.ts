@@ -190,7 +190,7 @@ export class JsonValueStore extends JsonList<NamedValue> {
   }
 }
 
-const WANT = z.object({
+export const WANT = z.object({
   id: z.string(),
   text: z.string(),
   get: z.boolean(),

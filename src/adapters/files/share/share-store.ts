@@ -32,6 +32,8 @@ const SHARE = z.object({
   inode: z.string().optional(),
   born: z.string().optional(),
   doubt: z.enum(['damaged', 'restored']).optional(),
+  historyKey: z.string().optional(),
+  keptOut: z.array(z.string()).optional(),
   isLacking: z.literal(true).optional(),
   disks: z.array(z.string()).optional()
 })

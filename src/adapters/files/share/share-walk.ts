@@ -120,6 +120,7 @@ export class ShareWalk {
     const path = above.normalize('NFC')
     let ways: Way[]
     try {
+      if (await this.#isInRestricted(absolute)) return
       ways =
         absolute === dirname(link)
           ? [{ path: above, rules: await this.#rulesIn(above) }]
@@ -251,6 +252,7 @@ export class ShareWalk {
       const flaw = pathFlaw(path)
       if (flaw != null) return { kind: 'error', path: path.slice(0, MAX_INSIDE_BYTES), message: flaw }
       if (type === constants.S_IFLNK) return await this.#follow(path, absolute, ways, isPaired)
+      if (isFolder && this.#options.isRestricted?.(factsOf(absolute, stats))) return restrictedAt(path)
       if (isFolder) return this.#subfolder({ kind: 'unvisited', path, absolute, ways })
       if (type !== constants.S_IFREG) return { kind: 'error', path, message: 'neither a file nor a folder' }
       return await this.#file(path, absolute, stats, ways, isPaired)
@@ -282,6 +284,7 @@ export class ShareWalk {
     if (insideOf(real, link) != null) {
       return { kind: 'error', path, message: 'a link to a folder that contains it is not followed' }
     }
+    if (await this.#isInRestricted(real)) return restrictedAt(path)
     const stats = await stat(real, { bigint: true })
     this.#unmet.meet(path, stats.isDirectory())
     const along = await this.#ways(dirname(link), basename(link), path => this.#rulesIn(folderOf(path)))
@@ -295,6 +298,14 @@ export class ShareWalk {
     if (stats.isFile()) return await this.#file(path, real, packStats(stats), ways, isPaired)
     if (!stats.isDirectory()) return { kind: 'error', path, message: 'neither a file nor a folder' }
     return this.#subfolder({ kind: 'unvisited', path, absolute: real, ways, isLink: true })
+  }
+
+  /** For a real path inside that is reached without walking through the folders above it. */
+  async #isInRestricted(real: string): Promise<boolean> {
+    const { isRestricted } = this.#options
+    for (let at = real; isRestricted && at.length > this.#root.length; at = dirname(at))
+      if (isRestricted(factsOf(at, await this.#calls.lstat(at)))) return true
+    return false
   }
 
   #subfolder(folder: FoundFolder): FoundFolder | FoundError {
@@ -361,6 +372,12 @@ export class ShareWalk {
     const paths = (await pathsAlong(from, path)).flatMap(each => insideOf(this.#root, each) ?? [])
     return await Promise.all(paths.map(async each => ({ path: each, rules: await rulesOf(each) })))
   }
+}
+
+function restrictedAt(path: string): FoundError {
+  const message =
+    'this folder was shared with a smaller audience; move it out of this share, or, to publish its files here, move them into a new folder'
+  return { kind: 'error', path, reason: 'restricted-folder', message }
 }
 
 async function whyHidden(ways: readonly Way[], hidden: HiddenFiles): Promise<string | undefined> {

@@ -59,8 +59,9 @@ function withTrashed(
 /** A disk that is full or away pauses the download, which then resumes by itself. Any other fault of a single file fails it. */
 export function failureOf(plan: FolderPlan): NodeError | undefined {
   const all = plan.placement.failures()
-  const first = all.find(isAway) ?? all.find(error => reasonOf(error) === 'disk-full') ?? all[0]
-  if (first === undefined) return undefined
+  const { question } = plan.placement
+  const first = all.find(isAway) ?? all.find(error => reasonOf(error) === 'disk-full') ?? question ?? all[0]
+  if (first === question) return question
   if (!(first instanceof NodeError)) throw first
   const isLasting = first.fault.code === 'disk' && first.reason !== 'disk-full' && !isAway(first)
   return ofMany(

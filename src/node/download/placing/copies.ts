@@ -1,21 +1,23 @@
 /**
  * Which copy a download writes, and when a copy is forgotten.
  */
+
 import { basename, dirname, resolve } from 'node:path'
 import { type Copy, newRow, UNKNOWN_SHARE } from '../../placed/placed-index.ts'
-import { isInside } from '../../share/share-refusals.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import { Placement, type PlacementPorts } from './placement.ts'
+import { inheritedUnshare } from './unshared.ts'
 
 /** The source of the only row of a single file. */
 export const SINGLE_FILE = '.'
 
-/** An update continues the copy that its record names. Any other download has its own. @param folder - where the folder is */
+/** An update continues the copy that its record names. Any other download has its own. @param isNew - its folder was created just now */
 export function openCopy(
   record: DownloadRecord,
   { placed, reshares }: Pick<DownloadsOptions, 'placed' | 'reshares'>,
-  folder?: string
+  folder?: string,
+  isNew = false
 ): Copy {
   const isFolder = folder !== undefined
   const root = resolve(folder ?? dirname(record.target))
@@ -24,12 +26,19 @@ export function openCopy(
   const isLost = record.copy !== undefined && record.copy !== record.id && !placed.copy(record.copy)
   record.copy = known?.id ?? record.id
   if (known !== undefined) return known
-  // An update inside an unshared folder stays unshared.
-  const around =
-    record.update &&
-    placed.copies().findLast(each => each.isFolder && !isOrigin(each) && isInside(each.root, root))
-  const isUnshared = around !== undefined && reshares?.isUnshared(around.id) === true
-  const share = isLost || isUnshared ? { id: UNKNOWN_SHARE, real: root } : undefined
+  // Something unrelated may take the name of a deleted download.
+  const isEarlier = (each: Copy): boolean => {
+    if (each.isFolder ? each.root !== root : each.target !== record.target) return false
+    const isInPlace = each.isFolder ? !isNew : record.update !== undefined || record.onExists === 'overwrite'
+    return (
+      isInPlace ||
+      each.cid === record.cid ||
+      (each.identity !== undefined && each.identity === record.identity)
+    )
+  }
+  const share = isLost
+    ? { id: UNKNOWN_SHARE, real: root }
+    : inheritedUnshare(root, isEarlier, { placed, reshares })
   const copy = { id: record.id, target: record.target, root, isFolder, identity: record.identity, share }
   placed.drop(copy.id)
   placed.create(copy)

@@ -99,13 +99,20 @@ export function shrinkingAfter(
   update: FileCounts & { keepsDeleted: boolean },
   now: number
 ): Shrinking | undefined {
-  const { present, removed, keepsDeleted } = update
+  const { present, removed, added, keepsDeleted } = update
   const series = earlier !== undefined && (earlier.until ?? now) >= now ? earlier : undefined
   const until = now + SERIES_GAP_MS
-  if (removed === 0) return series?.until === null ? { ...series, until, isDeclined: keepsDeleted } : series
   const from = Math.max(present, series?.from ?? 0)
-  // New files do not answer an open question.
-  const added = series?.until === null ? 0 : update.added
-  const hasHalved = removed > added && isMassDeletion(from - present + removed - added, from)
-  return { ...series, from, until: series?.isDeclined || hasHalved || removesMost(update) ? null : until }
+  if (series?.until === null) {
+    const { lost = from - present, ...rest } = series
+    if (removed === 0) return { ...rest, until, isDeclined: keepsDeleted }
+    // New files do not answer an open question.
+    const isOpen = series.isDeclined || 2 * (lost + removed) > series.from || removesMost(update)
+    return isOpen ? { ...rest, lost } : { ...rest, from, until }
+  }
+  if (removed === 0) return series
+  const lost = from - present
+  const hasHalved = removed > added && isMassDeletion(lost + removed - added, from)
+  const asks = series?.isDeclined || hasHalved || removesMost(update)
+  return asks ? { ...series, from, until: null, lost } : { ...series, from, until }
 }

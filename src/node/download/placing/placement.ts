@@ -4,8 +4,8 @@
  * The plan is written before any file changes, and a file's cid before it gets its name. After a crash, the rows that are still
  * `pending` say what is left to do, and which files may be ours.
  */
+
 import { basename, dirname, join, posix, relative, sep } from 'node:path'
-import { formatBytes } from '../../../base/format-bytes.ts'
 import { problemOf } from '../../../base/reasons.ts'
 import type { Manifest } from '../../../content/index.ts'
 import type { FileTraits } from '../../../wire/file-message.ts'
@@ -13,6 +13,7 @@ import type { UpdateReport } from '../../api/api.ts'
 import { listed, NodeError } from '../../api/errors.ts'
 import {
   type Copy,
+  HELD,
   type IndexChange,
   isFolderRow,
   type Origin,
@@ -22,6 +23,7 @@ import {
   type Row
 } from '../../placed/placed-index.ts'
 import { writeInSlices } from '../../placed/write-in-slices.ts'
+import { foldersAbove } from '../../share/published-paths.ts'
 import type { FolderFile } from '../../share/share-ports.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type {
@@ -33,7 +35,7 @@ import type {
   TargetFacts
 } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
-import { type FileCounts, removesMost, shrinkingAfter } from './decide.ts'
+import { holdBack, type NeedsConfirmation } from './deletion-guard.ts'
 import type { EarlierFiles } from './earlier-files.ts'
 import {
   cidOf,
@@ -46,7 +48,8 @@ import {
 } from './on-disk.ts'
 import { mayReuse, originOf } from './origins.ts'
 import { Planner, type Step } from './plan.ts'
-import { MAX_TRASH_BYTES, TRASH_FOLDER } from './trash-rules.ts'
+import { TRASH_FOLDER } from './trash-rules.ts'
+import { unsharedInside } from './unshared.ts'
 
 const CONCURRENT_FILES = 32
 const CHECKED_AT_ONCE = 250
@@ -75,6 +78,8 @@ interface Settled extends Step {
 
 export class Placement {
   readonly copy: Copy
+  /** About the steps that are held back. */
+  question: NeedsConfirmation | undefined
   readonly #record: DownloadRecord
   readonly #ports: PlacementPorts
   readonly #signal: AbortSignal
@@ -121,16 +126,16 @@ export class Placement {
       await this.#planner.rescueReplaced(wanted)
     }
     for (const step of steps) if (step.row.placing !== null) await this.#recoverOrigin(step)
+    await this.#confirm(wanted)
     const donors = this.#donorsFor(wanted)
-    await this.#confirm(wanted, new Set(donors.values().flatMap(same => same.values())))
     // An interrupted version may have begun these.
     for (const { row } of this.#gone)
-      if (row.state === 'pending' || row.state === 'waiting')
+      if (row.state === 'pending' || (row.state === 'waiting' && row.note !== HELD))
         await this.#ports.files
           .remove({ id: this.#record.id, target: this.#absolute(placeOf(row)) })
           .catch(error => this.#ports.onError?.(error))
     if (await this.#clearTheWay(wanted, donors))
-      await this.#planner.examine(wanted.filter(({ action }) => action !== 'add' && action !== 'failed'))
+      await this.#planner.examine(wanted.filter(({ action }) => !['add', 'failed', 'held'].includes(action)))
     await this.#planner.nameCopies(wanted)
     const moves = new Map<Settled, Step>()
     for (const step of wanted) {
@@ -172,8 +177,9 @@ export class Placement {
     )
   }
 
-  isProtected(path: string): Promise<boolean> {
-    return this.#planner.isProtected(path)
+  /** Whether an empty folder must not be created. A held file may still have its name. */
+  isProtected(folder: string): Promise<boolean> {
+    return this.#planner.isProtected(this.question ? `${folder}/.` : folder)
   }
 
   /** Call it before fetched files get their names. @throws NodeError `disk` */
@@ -270,13 +276,16 @@ export class Placement {
     const steps = [...this.#wanted.values(), ...this.#gone.filter(step => !isDropped(step))]
     const [kept, gone] = [
       this.#folders.filter(({ wanted }) => wanted),
-      this.#folders.filter(({ wanted }) => !wanted)
+      // Those around held files stay pending.
+      this.#folders.filter(({ wanted }) => !wanted && !this.question)
     ]
     for (const row of kept)
       Object.assign(row, {
         state: null,
         written: row.wanted && { ...row.wanted, stamp: null, digests: null }
       })
+    const isUnshared = unsharedInside(this.copy, this.#ports)
+    for (const step of steps) if (isUnshared(step.row.path)) step.origin = 'local'
     const outcome = {
       copy: { hasFinished: true, origin: originOf(this.#record) },
       dropped: [...this.#gone.filter(isDropped).map(({ row }) => row), ...gone].map(({ source }) => source),
@@ -333,7 +342,7 @@ export class Placement {
   #donorsFor(wanted: readonly Step[]): Map<string, Step[]> {
     const spare = this.#gone.filter(({ action }) => action === 'remove' || action === 'kept')
     const needed = Map.groupBy(
-      spare.length > 0 ? wanted.filter(({ action }) => action !== 'keep') : [],
+      spare.length > 0 ? wanted.filter(({ action }) => !['keep', 'edited', 'held'].includes(action)) : [],
       ({ row }) => row.wanted?.cid
     )
     const donors = Map.groupBy(spare, ({ found }) => cidOf(found) as string)
@@ -341,43 +350,20 @@ export class Placement {
     return donors
   }
 
-  #countFiles(wanted: readonly Step[]): Pick<FileCounts, 'recorded' | 'present'> {
-    const isPart = this.#record.only !== undefined && this.copy.follow === undefined
-    const known = isPart
-      ? [...this.#gone, ...wanted.filter(({ row }) => row.written)]
-      : [...this.#gone, ...wanted].filter(({ row }) => row.written || row.placing !== null)
-    const recorded = isPart
-      ? known.length
-      : this.#ports.placed.totals(this.copy.id).written + known.filter(({ row }) => !row.written).length
-    return { recorded, present: recorded - known.filter(({ found }) => found === undefined).length }
-  }
-
-  async #confirm(wanted: readonly Step[], donors: ReadonlySet<Step>): Promise<void> {
-    const { files, placed } = this.#ports
-    const { id, root, follow, shrinking: earlier } = this.copy
-    if (earlier && this.#record.update?.isConfirmed) placed.write(id, { copy: { shrinking: undefined } })
-    if (this.#record.update?.isConfirmed !== false) return
-    const removed = this.#gone.filter(step => step.action === 'remove' && !donors.has(step))
-    const added = Math.max(0, wanted.filter(({ action }) => action === 'add').length - donors.size)
-    const counts = { ...this.#countFiles(wanted), removed: removed.length, added }
-    const shrinking =
-      follow && shrinkingAfter(earlier, { ...counts, keepsDeleted: follow.keepsDeleted }, this.#startedAt)
-    if (shrinking !== earlier) placed.write(id, { copy: { shrinking } })
-    if (removesMost(counts) || shrinking?.until === null) {
-      const from = shrinking?.from ?? 0
-      const before = from > counts.present ? `, which had ${from} files before recent deletions` : ''
-      throw new NeedsConfirmation(
-        `would remove ${removed.length} of ${counts.present} files from ${root}${before}`
-      )
-    }
-    const old = [...removed, ...wanted.filter(({ action }) => action === 'replace')]
-    if (old.length === 0) return
-    const trashed = await files.trash.prune(root, this.#startedAt, this.#startedAt)
-    const bytes = old.reduce((sum, { found }) => sum + (found as FoundFile).facts.size, trashed)
-    if (bytes > MAX_TRASH_BYTES)
-      throw new NeedsConfirmation(
-        `would fill the trash with ${formatBytes(bytes)}; beyond ${formatBytes(MAX_TRASH_BYTES)} its oldest files are deleted`
-      )
+  /** @throws NeedsConfirmation, except for a follow, which applies the rest */
+  async #confirm(wanted: readonly Step[]): Promise<void> {
+    const { copy } = this
+    const { update, only } = this.#record
+    if (copy.shrinking && update?.isConfirmed)
+      this.#ports.placed.write(copy.id, { copy: { shrinking: undefined } })
+    if (update?.isConfirmed !== false) return
+    const donors = new Set([...this.#donorsFor(wanted).values()].flat())
+    const isPart = only !== undefined && copy.follow === undefined
+    this.question = await holdBack(
+      { copy, wanted, gone: this.#gone, donors, isPart, now: this.#startedAt },
+      this.#ports
+    )
+    if (this.question !== undefined && copy.follow === undefined) throw this.question
   }
 
   /** A file that becomes a folder, the files of a folder that becomes a file, and a name that only changes its case. */
@@ -386,13 +372,15 @@ export class Placement {
     const taken = new Set(wanted.map(({ row }) => pathKey(row.path)))
     // After a failed run, only the rows of the failed files are left, without those of their folders.
     const needed = [
-      ...wanted.flatMap(({ row }) => parentsOf(row.path)),
+      ...wanted.flatMap(({ row }) => foldersAbove(row.path)),
       ...this.#folders.flatMap(({ path, wanted }) => (wanted ? path : []))
     ]
     const folders = new Map(needed.map(path => [pathKey(path), path]))
     const isInTheWay = (path: string): boolean =>
       folders.has(pathKey(path)) ||
-      [path, ...parentsOf(path)].some(at => taken.has(pathKey(at)) || (folders.get(pathKey(at)) ?? at) !== at)
+      [path, ...foldersAbove(path)].some(
+        at => taken.has(pathKey(at)) || (folders.get(pathKey(at)) ?? at) !== at
+      )
     const isSpare = (step: Step): boolean =>
       step.action === 'remove' ||
       (step.action === 'kept' && donors.get(cidOf(step.found) ?? '')?.includes(step) === true)
@@ -511,7 +499,7 @@ export class Placement {
         if (file === undefined) {
           const isTaken =
             (await files.lstat(path)) !== undefined ||
-            parentsOf(row.path).some(at => this.#wanted.has(this.#absolute(at)))
+            foldersAbove(row.path).some(at => this.#wanted.has(this.#absolute(at)))
           // The new version may need the name, or that of a folder above it.
           const to = isTaken ? this.#absolute(await this.#planner.freeName(posix.basename(row.path))) : path
           await files.move(trashed, to)
@@ -576,6 +564,7 @@ export class Placement {
     }
     // So that the file is recognised if the user undoes the edit.
     if (action === 'edited') row.written ??= row.wanted && { ...row.wanted, stamp: null, digests: null }
+    if (action === 'held') return { ...row, state: 'waiting', note: HELD }
     if (action === 'failed') return { ...row, state: 'waiting', note: JSON.stringify(problemOf(error)) }
     const state = (['edited', 'skipped', 'orphan', 'unavailable', 'kept'] as const).find(
       each => each === action
@@ -617,23 +606,5 @@ export class Placement {
 
   #inside(path: string): string {
     return this.copy.isFolder ? relative(this.copy.root, path).replaceAll(sep, '/') : basename(path)
-  }
-}
-
-function parentsOf(path: string): string[] {
-  const parent = posix.dirname(path)
-  return parent === '.' ? [] : [parent, ...parentsOf(parent)]
-}
-
-export class NeedsConfirmation extends NodeError {
-  /** The message without its advice. */
-  readonly summary: string
-
-  constructor(what: string) {
-    super({
-      code: 'conflict',
-      message: `the update ${what}. Nothing was changed. To confirm, add --yes; for a followed folder, see: p2pnode follows`
-    })
-    this.summary = `the update ${what}`
   }
 }

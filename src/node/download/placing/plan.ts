@@ -30,8 +30,8 @@ const PROTECTED_NAMES = new Set(['.git', '.p2pignore', '.p2pignore.txt', TRASH_F
 
 export interface Step {
   row: Row
-  /** `failed`: see `error`. */
-  action: Action | 'failed'
+  /** `failed`: see `error`. `held`: it needs confirmation. */
+  action: Action | 'failed' | 'held'
   /** What is where the author's file belongs. */
   found: Found
   /** For a conflict: the file that keeps the name. */

@@ -94,8 +94,6 @@ export interface LedgerStore {
   readonly doubt: Doubt | undefined
   /** No earlier version's downloads are left to import from the placed index. */
   readonly hasPaths: boolean
-  /** The number that the next arrival gets. */
-  readonly arrivals: number
 
   open(): Promise<void>
   flush(): Promise<void>
@@ -134,9 +132,9 @@ export interface LedgerStore {
   expect(download: string, cids: readonly string[]): void
   forgetExpected(download: string): void
 
+  /** When the first private download of a cid began, or its oldest private file was created if that is earlier; ms. */
   arrivalOf(cid: string): number | undefined
-  /** Gives these cids the next number. */
-  addArrivals(cids: readonly string[]): void
+  addArrivals(cids: readonly string[], at: number): void
 
   /** The mount point of a real path. */
   diskOf(path: string): string

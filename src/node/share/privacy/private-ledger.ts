@@ -12,12 +12,13 @@ import type { Destinations } from '../../destinations.ts'
 import type { Holdings } from '../../holdings/holdings.ts'
 import type { FileFacts } from '../../holdings/ports.ts'
 import { storedInode } from '../../holdings/stamp.ts'
+import type { Recalled } from '../../library/ports.ts'
 import type { PlacedIndex } from '../../placed/placed-index.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import { inBatches } from '../../timing/run-in-slices.ts'
 import { futureRealPath } from '../share-lookup.ts'
 import type { HashCache, SavedShare, ShareScanner } from '../share-ports.ts'
-import { containsReal } from '../share-refusals.ts'
+import { containsReal, overlapsReal } from '../share-refusals.ts'
 import { Places } from './places.ts'
 import type { Doubt, LedgerStore, PrivateFile, PrivatePath, Receipt } from './ports.ts'
 import { type HashedAs, isDated, PrivateFiles } from './private-files.ts'
@@ -32,7 +33,7 @@ const NOTHING: Known = { records: [], copies: [], expected: [], path: undefined 
 export interface LedgerPorts {
   store: LedgerStore
   scanner: Pick<ShareScanner, 'inspect' | 'facts'>
-  cache: Pick<HashCache, 'find'>
+  cache: Pick<HashCache, 'recall'>
   holdings: Pick<Holdings, 'isPublic' | 'isSharedAt'>
   placed: PlacedIndex
   clock: Clock
@@ -52,8 +53,8 @@ export interface Candidate {
   isContribution?: boolean
   /** The share has published nothing yet. */
   isFirstScan?: boolean
-  /** `arrivals` when the share found it in this state. */
-  foundAfter?: number | undefined
+  /** When the share found it in this state, if the index does not have it yet; ms. */
+  since?: number | null | undefined
   /** Whether the share has published this content before. */
   wasPublished(where: 'here' | 'anywhere'): boolean
 }
@@ -125,9 +126,14 @@ export class PrivateLedger {
     return this.doubt ?? share.doubt
   }
 
-  /** Grows whenever cids become private, also across restarts. */
-  get arrivals(): number {
-    return this.#ports.store.arrivals
+  /** A restore, a copy or damage awaits confirmation. */
+  get isUnconfirmed(): boolean {
+    return this.doubt !== undefined || this.#unrecorded !== undefined
+  }
+
+  /** Whether a real path may contain private downloads that this copy of the data folder does not know. */
+  isUnrecorded(real: string): boolean {
+    return this.#unrecorded !== undefined && overlapsReal(this.#unrecorded.folder, real)
   }
 
   warnings(): Problem[] {
@@ -183,7 +189,9 @@ export class PrivateLedger {
   /** Whether a file is a private download or a copy of one, whatever the shares allow. */
   has(file: FileFacts, cid = this.#recall(file)): boolean {
     const { records, copies, path } = this.#known(file, cid)
-    return records.length > 0 || copies.length > 0 || path !== undefined
+    return (
+      records.length > 0 || path !== undefined || (copies.length > 0 && !this.#wasHereFirst({ file, cid }))
+    )
   }
 
   /** As `has`, for a path. */
@@ -378,11 +386,21 @@ export class PrivateLedger {
     return isDated(file) || records.some(record => record.cid === cid) || !wasPublished('here')
   }
 
-  #isCopy(share: ShareTerms, { cid, foundAfter = Infinity, wasPublished }: Candidate, known: Known): boolean {
+  #isCopy(share: ShareTerms, candidate: Candidate, known: Known): boolean {
     const receipts = [...known.copies, ...known.expected]
     if (receipts.length === 0 || receipts.some(receipt => isAllowedIn(share, receipt))) return false
-    const wasHereFirst = foundAfter <= (this.#ports.store.arrivalOf(cid) ?? -1)
-    return !wasHereFirst && !wasPublished('anywhere')
+    return !candidate.wasPublished('anywhere') && !this.#wasHereFirst(candidate)
+  }
+
+  /** Whether a file had its content before that first arrived privately. Its mtime proves nothing: downloads keep the author's. */
+  #wasHereFirst({ file, cid, since }: Pick<Candidate, 'file' | 'cid' | 'since'>): boolean {
+    const arrivedAt = this.#ports.store.arrivalOf(cid) ?? -Infinity
+    const ctimeNs = Number.parseInt(file.status ?? '', 10)
+    if (isDated(file) && ctimeNs > 0 && Math.max(ctimeNs, Number(file.birthtimeNs)) / 1e6 < arrivedAt)
+      return true
+    const indexed = this.#indexed(file)
+    const foundAt = indexed === undefined ? since : indexed.cid === cid ? (indexed.since ?? since) : undefined
+    return (foundAt ?? Infinity) < arrivedAt
   }
 
   #mayBeIncoming(
@@ -406,7 +424,7 @@ export class PrivateLedger {
 
   #noteArrivals(cids: readonly string[]): void {
     const isNew = (cid: string): boolean => !this.hasContent(cid) && this.#paths.expecting(cid).length === 0
-    this.#ports.store.addArrivals(cids.filter(isNew))
+    this.#ports.store.addArrivals(cids.filter(isNew), this.#ports.clock.now())
   }
 
   /** Resolves each folder only once. */
@@ -421,11 +439,15 @@ export class PrivateLedger {
 
   /** Empty if the file is not in the hash cache. */
   #recall(file: FileFacts): string {
+    const indexed = this.#indexed(file)
+    return indexed?.isCertain ? indexed.cid : ''
+  }
+
+  #indexed(file: FileFacts): Recalled | undefined {
     try {
-      return this.#ports.cache.find(file) ?? ''
+      return this.#ports.cache.recall(file)
     } catch (error) {
-      this.#ports.onError(error)
-      return ''
+      return void this.#ports.onError(error)
     }
   }
 

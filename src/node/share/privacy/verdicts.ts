@@ -1,6 +1,7 @@
 /**
  * What the ledger decides about a file, and how a share explains it.
  */
+import type { Reason } from '../../../base/reasons.ts'
 import type { ShareError } from '../../api/api.ts'
 import type { Doubt } from './ports.ts'
 
@@ -28,6 +29,15 @@ export const WITHHELD = {
     message: `files that were not shared when the restored backup was made are withheld, because they may be private; ${CONFIRM}`
   }
 } as const satisfies Record<string, Partial<ShareError>>
+
+/** With advice that names the share, so that following it confirms nothing else. */
+export function withheldIn(
+  share: string,
+  verdict: keyof typeof WITHHELD
+): Pick<ShareError, 'message'> & { reason: Reason } {
+  const { reason, message } = WITHHELD[verdict]
+  return { reason, message: verdict === 'private' ? message : `${message} ${share}` }
+}
 
 export function isWithheld(verdict: Verdict): verdict is keyof typeof WITHHELD {
   return verdict in WITHHELD

@@ -17,7 +17,7 @@ export class LackingPaths {
     const [first] = this.#paths
     return (
       first &&
-      `this folder was replaced, and lacks ${this.#paths.size} of its published files, such as ${first}; followers keep their copies. Put the files back, or publish them as deleted with: p2pnode shares --confirm`
+      `this folder was replaced, and lacks ${this.#paths.size} of its published files, such as ${first}; followers keep their copies. Put the files back, or publish them as deleted with: p2pnode shares --confirm ${this.#saved.id}`
     )
   }
 
@@ -34,11 +34,11 @@ export class LackingPaths {
     if (this.#paths.delete(path) && this.#paths.size === 0) this.#set([])
   }
 
-  /** They count as deleted from now on. @returns whether there were any */
-  confirm(): boolean {
-    if (this.#paths.size === 0) return false
-    this.#set([])
-    return true
+  /** They count as deleted from now on. @returns them */
+  confirm(): string[] {
+    const paths = [...this.#paths]
+    if (paths.length > 0) this.#set([])
+    return paths
   }
 
   #set(paths: readonly string[]): void {

@@ -12,6 +12,7 @@ import type { ShareEntries } from '../entries/share-entries.ts'
 import type { ShareHashing } from '../hashing/share-hashing.ts'
 import type { PrivatePath } from '../privacy/ports.ts'
 import type { PrivateLedger } from '../privacy/private-ledger.ts'
+import { restrictionFor } from '../privacy/restricted-roots.ts'
 import { isWithheld, type Verdict } from '../privacy/verdicts.ts'
 import { isSameState, isUnderAny, type KnownFile, type ShareState, stageOf } from '../share-files.ts'
 import type {
@@ -19,6 +20,7 @@ import type {
   FoundError,
   FoundFile,
   RootFacts,
+  SavedShare,
   ScanOptions,
   ShareScanner,
   ShareWatcher
@@ -40,6 +42,8 @@ const EVERYTHING: ReadonlySet<string> = new Set([''])
 export interface ScanPorts extends RootPorts {
   scanner: ShareScanner
   watcher: ShareWatcher
+  /** All shares, also dormant ones. */
+  listed(): Iterable<SavedShare>
   ledger: PrivateLedger
   maxFiles?: number
 }
@@ -250,9 +254,9 @@ export class ShareScan {
     const scope = new Set([...changed, ...links])
     const merge = this.#begin(scope)
     files.clearErrors(scope)
+    const common = { ...this.#options(), batch: paths }
     await forEachLimit([...new Set([...paths, ...links])], CONCURRENT_PATHS, async inside => {
-      const options = { ...this.#options(), inside, batch: paths }
-      for await (const found of this.#ports.scanner.scan(root.real, options)) {
+      for await (const found of this.#ports.scanner.scan(root.real, { ...common, inside })) {
         if (found.kind !== 'remark') this.#take(found, merge)
         if (this.#entries.rows.isFull) await this.#entries.rows.room()
       }
@@ -315,6 +319,7 @@ export class ShareScan {
     const { signal, saved, files } = this.#share
     return {
       signal,
+      isRestricted: restrictionFor(saved, this.#ports.listed(), this.#ports.onSaved),
       isVetted: (path, file) => this.#isVetted(path, file),
       onDeadLink: path => files.deadLinks.add(path),
       onRules: (folder, digest) => {
@@ -381,8 +386,7 @@ export class ShareScan {
     }
     this.disks.onFile(path)
     const since = earlier?.since === undefined ? this.#entries.since : earlier.since
-    const foundAfter = this.#ports.ledger.arrivals
-    this.#hashing.add({ path, place: this.#placeOf(found), file, since, earlier, merge, foundAfter })
+    this.#hashing.add({ path, place: this.#placeOf(found), file, since, earlier, merge })
     onProgress()
   }
 

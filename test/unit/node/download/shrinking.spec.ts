@@ -39,13 +39,14 @@ describe('a series of deletions', () => {
   })
 
   it('does not expire while it needs confirmation', () => {
-    const asked = { from: 100, until: null }
+    const asked = { from: 100, until: null, lost: 40 }
     assert.deepEqual(shrinkingAfter(asked, update(60, 20), 1e12), asked)
   })
 
   it('still needs confirmation after the author has added other files', () => {
-    const asked = { from: 100, until: null }
+    const asked = { from: 100, until: null, lost: 40 }
     assert.deepEqual(shrinkingAfter(asked, { ...update(60, 20), added: 30 }, 0), asked)
+    assert.deepEqual(shrinkingAfter(asked, update(200, 20), 0), asked)
   })
 
   it('needs confirmation for any deletion in the ten minutes after a decline', () => {

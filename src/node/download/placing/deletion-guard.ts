@@ -1,0 +1,142 @@
+/**
+ * Finds the steps of an update that need confirmation: a large deletion, whatever overflows the trash, and what depends on those.
+ */
+import { formatBytes } from '../../../base/format-bytes.ts'
+import { NodeError } from '../../api/errors.ts'
+import { type Copy, type PlacedIndex, pathKey, placeOf } from '../../placed/placed-index.ts'
+import { foldersAbove } from '../../share/published-paths.ts'
+import type { DownloadsOptions } from '../download-ports.ts'
+import { type FileCounts, removesMost, shrinkingAfter } from './decide.ts'
+import { cidOf, type FoundFile } from './on-disk.ts'
+import type { Step } from './plan.ts'
+import { MAX_TRASH_BYTES } from './trash-rules.ts'
+
+export interface PlannedUpdate {
+  copy: Copy
+  wanted: readonly Step[]
+  gone: readonly Step[]
+  /** Those of `gone` that move to another name. */
+  donors: ReadonlySet<Step>
+  /** Only the files that `--only` selects are counted. */
+  isPart: boolean
+  now: number
+}
+
+export class NeedsConfirmation extends NodeError {
+  /** The message without its advice. */
+  readonly summary: string
+
+  constructor(what: string, { follow }: Copy) {
+    const advice = follow
+      ? 'Other changes were applied. To confirm or decline, see: p2pnode follows'
+      : 'Nothing was changed. To confirm, add --yes'
+    super({ code: 'conflict', message: `the update ${what}. ${advice}` })
+    this.summary = `the update ${what}`
+  }
+}
+
+/** Sets the action of those steps to `held`, and records the series of deletions. @returns the question, if there is one */
+export async function holdBack(
+  update: PlannedUpdate,
+  { files, placed }: Pick<DownloadsOptions, 'files' | 'placed'>
+): Promise<NeedsConfirmation | undefined> {
+  const { copy, wanted, gone, donors, now } = update
+  const removals = (): Step[] => gone.filter(step => step.action === 'remove' && !donors.has(step))
+  const lost = lostFiles(update, placed)
+  const large = largeDeletion(
+    update,
+    countsOf(update, lost.length, removals().length - lost.length, placed),
+    placed
+  )
+  if (large !== undefined) hold(lost)
+  const reasons = large === undefined ? [] : [large]
+  const replaced = wanted.filter(({ action }) => action === 'replace')
+  const old = [...removals(), ...replaced]
+  let used = old.length === 0 ? 0 : await files.trash.prune(copy.root, now, now)
+  const bytes = old.reduce((sum, step) => sum + sizeOf(step), used)
+  if (bytes > MAX_TRASH_BYTES) {
+    reasons.push(
+      `would fill the trash with ${formatBytes(bytes)}; beyond ${formatBytes(MAX_TRASH_BYTES)} its oldest files are deleted`
+    )
+    hold(removals())
+    for (const step of replaced.sort((a, b) => sizeOf(a) - sizeOf(b))) {
+      used += sizeOf(step)
+      if (used > MAX_TRASH_BYTES) hold([step])
+    }
+  }
+  if (reasons.length === 0) return undefined
+  // A file whose new name is held stays too, and may in turn be in the way of another.
+  do hold(blockedBy(update))
+  while (hold(lostFiles(update, placed)))
+  return new NeedsConfirmation(reasons.join(', and '), copy)
+}
+
+function hold(steps: readonly Step[]): boolean {
+  for (const step of steps) step.action = 'held'
+  return steps.length > 0
+}
+
+function sizeOf({ found }: Step): number {
+  return (found as FoundFile).facts.size
+}
+
+/** The removals whose content does not remain under another name. */
+function lostFiles({ copy, wanted, gone }: PlannedUpdate, placed: PlacedIndex): Step[] {
+  const removed = Map.groupBy(
+    gone.filter(({ action }) => action === 'remove'),
+    ({ found }) => cidOf(found) as string
+  )
+  if (removed.size === 0) return []
+  const changing = new Set([...wanted, ...gone].map(({ row }) => row.source))
+  for (const { row, action } of wanted)
+    if (action !== 'held' && action !== 'edited') removed.delete(row.wanted?.cid ?? '')
+  const remains = (cid: string): boolean =>
+    placed.withCid(copy.id, cid).some(row => row.state === null && !changing.has(row.source))
+  return [...removed].flatMap(([cid, steps]) => (remains(cid) ? [] : steps))
+}
+
+/** The additions that need the name of a held file, or of its folder. */
+function blockedBy({ wanted, gone }: PlannedUpdate): Step[] {
+  const files = new Set(gone.flatMap(({ row, action }) => (action === 'held' ? pathKey(placeOf(row)) : [])))
+  const folders = new Set([...files].flatMap(path => foldersAbove(path)))
+  return wanted.filter(({ row, action }) => {
+    const key = pathKey(row.path)
+    return action !== 'keep' && (folders.has(key) || [key, ...foldersAbove(key)].some(at => files.has(at)))
+  })
+}
+
+type Counts = FileCounts & { duplicates: number }
+
+/** Removed duplicates count as if they had never been there. */
+function countsOf(
+  { copy, wanted, gone, donors, isPart }: PlannedUpdate,
+  removed: number,
+  duplicates: number,
+  placed: PlacedIndex
+): Counts {
+  const known = isPart
+    ? [...gone, ...wanted.filter(({ row }) => row.written)]
+    : [...gone, ...wanted].filter(({ row }) => row.written || row.placing !== null)
+  const all = isPart
+    ? known.length
+    : placed.totals(copy.id).written + known.filter(({ row }) => !row.written).length
+  const recorded = all - duplicates
+  const present = recorded - known.filter(({ found }) => found === undefined).length
+  const added = Math.max(0, wanted.filter(({ action }) => action === 'add').length - donors.size)
+  return { recorded, present, removed, added, duplicates }
+}
+
+function largeDeletion(
+  { copy, now }: PlannedUpdate,
+  counts: Counts,
+  placed: PlacedIndex
+): string | undefined {
+  const { id, root, follow, shrinking: stored } = copy
+  const { removed, present, duplicates } = counts
+  const earlier = stored?.until && duplicates > 0 ? { ...stored, from: stored.from - duplicates } : stored
+  const shrinking = follow && shrinkingAfter(earlier, { ...counts, keepsDeleted: follow.keepsDeleted }, now)
+  if (shrinking !== stored) placed.write(id, { copy: { shrinking } })
+  if (!removesMost(counts) && shrinking?.until !== null) return undefined
+  const before = shrinking?.lost ? `, which had ${shrinking.from} files before recent deletions` : ''
+  return `would remove ${removed} of ${present} files from ${root}${before}`
+}

@@ -1,0 +1,53 @@
+/**
+ * Keeps the directory of a restricted share out of a share with a wider audience, wherever on its disk it is moved.
+ */
+import type { RootFacts, SavedShare, ScanOptions } from '../share-ports.ts'
+
+type Directory = Pick<RootFacts, 'inode' | 'birthtimeNs'>
+type Outer = Pick<SavedShare, 'to' | 'network' | 'keptOut'>
+
+/** Undefined without a birth time, because inode numbers are reused. */
+function identityOf({ inode, birthtimeNs }: Directory): string | undefined {
+  return birthtimeNs ? `${BigInt.asUintN(64, inode)}-${birthtimeNs}` : undefined
+}
+
+function rootOf({ inode = '', born = '' }: SavedShare): string | undefined {
+  const isKnown = /^-?\d+ \d+$/.test(`${inode} ${born}`)
+  return isKnown ? identityOf({ inode: BigInt(inode), birthtimeNs: BigInt(born) }) : undefined
+}
+
+export function isRootOf(share: SavedShare, directory: Directory): boolean {
+  return identityOf(directory) !== undefined && identityOf(directory) === rootOf(share)
+}
+
+function admitsReadersOf({ to, network }: SavedShare, outer: Outer): boolean {
+  if (network !== outer.network) return false
+  if (to === 'all' || to === outer.to) return true
+  return Array.isArray(to) && Array.isArray(outer.to) && outer.to.every(peer => to.includes(peer))
+}
+
+/**
+ * The test for one scan of `outer`; undefined if nothing is restricted. What it finds is added to `keptOut`, so that ending the
+ * restricted share, or putting another directory at its path, publishes nothing.
+ */
+export function restrictionFor(
+  outer: Outer,
+  all: Iterable<SavedShare>,
+  onSaved?: () => void
+): ScanOptions['isRestricted'] {
+  const restricted = new Set(outer.keptOut)
+  for (const share of all) {
+    const root = rootOf(share)
+    if (root !== undefined) restricted[admitsReadersOf(share, outer) ? 'delete' : 'add'](root)
+  }
+  if (restricted.size === 0) return undefined
+  return directory => {
+    const identity = identityOf(directory)
+    if (identity === undefined || !restricted.has(identity)) return false
+    if (onSaved !== undefined && !outer.keptOut?.includes(identity)) {
+      outer.keptOut = [...(outer.keptOut ?? []), identity]
+      onSaved()
+    }
+    return true
+  }
+}

@@ -1,0 +1,258 @@
+import assert from 'node:assert/strict'
+import { chmodSync, cpSync, existsSync, mkdirSync, renameSync, rmSync, statSync, symlinkSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as wait } from 'node:timers/promises'
+import { eventually } from '../../src/testnet/index.ts'
+import { type BackupNode, BackupNodes } from './backup-nodes.ts'
+
+const WITHIN = { within: 15_000 }
+const { signal } = new AbortController()
+const numbered = (name: string, count: number) => Array.from({ length: count }, (_, i) => `${name}${i}`)
+
+describe('Safeguards', () => {
+  let net: BackupNodes
+  let ana: BackupNode
+  let ben: BackupNode
+
+  beforeEach(async () => {
+    net = await BackupNodes.create()
+    ana = await net.start('ana')
+    ben = await net.start('ben')
+  })
+  afterEach(() => net[Symbol.asyncDispose]())
+
+  async function run(node: BackupNode, ...words: string[]) {
+    const result = await node.cli(...words)
+    assert.equal(result.code, 0, result.err)
+    return result
+  }
+  async function write(root: string, paths: string[]) {
+    for (const path of paths) await net.write(`${root}/${path}`)
+  }
+  async function share(root: string, paths: string[], ...flags: string[]) {
+    await write(root, paths)
+    await run(ana, 'share', '--wait', net.path(root), ...flags)
+  }
+  async function offered(node: BackupNode) {
+    await node.api.scan(undefined, { signal })
+    return node.api
+      .entries()
+      .flatMap(({ path, mime }) => (mime === 'inode/directory' ? [] : path))
+      .sort()
+  }
+  const linkOf = async (root: string) => (await ana.link(net.path(root))).link
+  const move = (from: string, to: string) => renameSync(net.path(from), net.path(to))
+  const remove = (path: string) => rmSync(net.path(path), { recursive: true })
+  const holds = (root: string, paths: string[], state = 'up-to-date') =>
+    eventually(async () => {
+      const found = Object.keys(await net.read(root)).filter(path => !path.startsWith('.'))
+      assert.deepEqual(found.sort(), paths.toSorted())
+      assert.partialDeepStrictEqual(await ben.follows(), [{ state, pending: null }])
+    }, WITHIN)
+  const COPY = 'ben/downloads/Photos'
+  async function follow(paths: string[]) {
+    await share('Photos', paths)
+    await ben.follow({ target: await linkOf('Photos') })
+    await holds(COPY, paths)
+  }
+  async function formGroup() {
+    await ana.group.create('club')
+    await ben.group.join((await ana.group.invite('ben')).link)
+  }
+  async function album(paths: string[]) {
+    await formGroup()
+    const { id } = await ana.api.groupFolders.create('Trip')
+    await write('ana/downloads/Trip/ana', paths)
+    await eventually(() => ben.api.groupFolders.join('Trip'), WITHIN)
+    await holds('ben/downloads/Trip/ana', paths)
+    return id
+  }
+
+  it('hold back only a large deletion and what needs it, however many files are added', async () => {
+    const [good, bad, added] = [numbered('good', 10), numbered('bad/', 15), numbered('new', 20)]
+    await follow([...good, ...bad])
+    move('Photos/bad', 'bad')
+    await holds(COPY, [...good, ...bad], 'needs-confirmation')
+    await net.write('Photos/good0', 'edited')
+    await write('Photos', ['bad', ...added])
+    await holds(COPY, [...good, ...bad, ...added], 'needs-confirmation')
+    await ben.kill()
+    ben = await net.start('ben')
+    await write('Photos', ['last'])
+    await holds(COPY, [...good, ...bad, ...added, 'last'], 'needs-confirmation')
+    assert.equal((await net.read(COPY)).good0, 'edited')
+    await run(ben, 'follows', '--confirm', 'Photos')
+    await holds(COPY, [...good, 'bad', ...added, 'last'])
+  })
+
+  it('do not count content that remains under another name as deleted', async () => {
+    await follow([...numbered('raw/best/', 22), 'raw/a', 'raw/b'])
+    cpSync(net.path('Photos/raw/best'), net.path('Photos/best'), { recursive: true })
+    await holds(COPY, [...numbered('raw/best/', 22), 'raw/a', 'raw/b', ...numbered('best/', 22)])
+    move('Photos/raw', 'raw')
+    await holds(COPY, numbered('best/', 22))
+    remove('Photos/best/21')
+    await holds(COPY, numbered('best/', 21))
+  })
+
+  it('hide the photos that wait for deletion from an album', async () => {
+    const paths = ['good', ...numbered('oops/', 22)]
+    const id = await album(paths)
+    move('ana/downloads/Trip/ana/oops', 'oops')
+    await holds('ben/downloads/Trip/ana', paths, 'needs-confirmation')
+    const listing = JSON.stringify(
+      await ben.api.list({ place: `group-folder:${id}`, path: 'ana' }, { signal })
+    )
+    assert.match(listing, /good/)
+    assert.doesNotMatch(listing, /oops/)
+  })
+
+  it('keep a download unshared through another get, a follow and a rename', async () => {
+    await share('Photos', ['a'])
+    await run(ben, 'get', await linkOf('Photos'))
+    await run(ben, 'unshare', net.path(COPY))
+    await write('Photos', ['b'])
+    await offered(ana)
+    await run(ben, 'get', await linkOf('Photos'))
+    assert.deepEqual(await offered(ben), [])
+    await ben.follow({ target: await linkOf('Photos') })
+    await holds(COPY, ['a', 'b'])
+    move(COPY, `${COPY} of Ana`)
+    await write('Photos', ['c'])
+    await holds(`${COPY} of Ana`, ['a', 'b', 'c'])
+    assert.deepEqual(await offered(ben), [])
+  })
+
+  it('keep a download unshared when the folder around it is downloaded', async () => {
+    await share('Music', ['Queen/Hits/a', 'Queen/Jazz/b'])
+    await eventually(() => run(ben, 'get', '--parents', 'ana/Music/Queen/Hits'), WITHIN)
+    await run(ben, 'unshare', net.path('ben/downloads/Queen/Hits'))
+    await run(ben, 'get', '--parents', 'ana/Music/Queen')
+    assert.deepEqual(await offered(ben), ['Downloads/Queen/Jazz/b'])
+  })
+
+  it('keep a restricted share out of a public one, even after it is unshared', async () => {
+    await share('Documents', ['flyer'])
+    await share('Taxes', ['2025/payslip'], '--to', 'ben')
+    move('Taxes', 'Documents/Old')
+    if (process.platform !== 'win32') symlinkSync('Old/2025/payslip', net.path('Documents/link'))
+    await offered(ana)
+    await run(ana, 'unshare', 'Taxes')
+    await ana.kill()
+    ana = await net.start('ana')
+    assert.deepEqual(await offered(ana), ['Documents/flyer'])
+    await write('Documents', ['Old/2025/new', 'later'])
+    await eventually(() => ana.api.entries().some(({ name }) => name === 'later'), WITHIN)
+    assert.ok(!ana.api.entries().some(({ name }) => name === 'new'))
+    assert.match(ana.api.status().warnings.join(), /Documents: .* withheld/)
+  })
+
+  it('keep the history of a renamed share, and warn of an unrelated folder', async () => {
+    await follow(['a', 'b', 'c'])
+    move('Photos', 'Renamed')
+    remove('Renamed/a')
+    await net.write('Renamed/b', 'edited')
+    assert.equal((await run(ana, 'share', '--moved', 'Photos', net.path('Renamed'))).err, '')
+    await holds(COPY, ['b', 'c'])
+    await write('Other', ['x'])
+    assert.match(
+      (await run(ana, 'share', '--moved', 'Renamed', net.path('Other'))).err,
+      /has none of the files/
+    )
+  })
+
+  it("continue in a follower's renamed copy", async () => {
+    await follow(['a', 'sub/b'])
+    const { ino } = statSync(net.path(`${COPY}/a`))
+    mkdirSync(net.path('ben/downloads/Friends'))
+    move(COPY, 'ben/downloads/Friends/Ana')
+    await write('Photos', ['c'])
+    await holds('ben/downloads/Friends/Ana', ['a', 'sub/b', 'c'])
+    assert.equal(statSync(net.path('ben/downloads/Friends/Ana/a')).ino, ino)
+    assert.ok(!existsSync(net.path(COPY)))
+    await eventually(async () => assert.equal((await offered(ben)).length, 3), WITHIN)
+    assert.deepEqual(
+      ben.api.shares().map(({ path }) => path),
+      [net.path('ben/downloads/Friends/Ana')]
+    )
+  })
+
+  it('recover a lost album after leaving and rejoining it', async () => {
+    await album(['a', 'b'])
+    remove('ana/downloads/Trip')
+    await ana.api.groupFolders.leave('Trip')
+    await wait(1_000)
+    await ana.api.groupFolders.join('Trip')
+    await holds('ana/downloads/Trip/ana', ['a', 'b'])
+    await ana.kill()
+    assert.equal((await offered(await net.start('ana', {}, []))).length, 2)
+  })
+
+  it("share one's own file after a copy has arrived privately, but no copy of that", async () => {
+    await net.write('Course/sheet', 'Work/sheet')
+    await share('Work', ['sheet', 'answer'], '--to', 'ben')
+    await run(ben, 'get', await linkOf('Work'))
+    cpSync(net.path('ben/downloads/Work/answer'), net.path('Course/answer'), { preserveTimestamps: true })
+    await run(ben, 'share', net.path('Course'))
+    assert.deepEqual(await offered(ben), ['Course/sheet'])
+    assert.match(ben.api.status().warnings.join(), /Course: answer is withheld/)
+  })
+
+  it('ignore a new mode of the data folder, and confirm a copied one share by share', async () => {
+    for (const root of ['ana/downloads/A', 'ana/downloads/B', 'Photos']) await share(root, ['old', 'x', 'y'])
+    await ana.kill()
+    // Longer than the tolerance for coarse timestamps.
+    await wait(3_200)
+    chmodSync(join(ana.data, 'witnesses/original'), 0o600)
+    await write('ana/downloads/A', ['after chmod'])
+    ana = await net.start('ana')
+    assert.ok((await offered(ana)).includes('A/after chmod'))
+
+    await ana.kill()
+    move('ana/data', 'data')
+    cpSync(net.path('data'), ana.data, { recursive: true, preserveTimestamps: true })
+    await write('ana/downloads', ['A/new', 'B/new'])
+    move('Photos', 'Former')
+    await write('Photos', ['old'])
+    ana = await net.start('ana')
+    const news = async () => (await offered(ana)).filter(path => path.endsWith('/new'))
+    assert.deepEqual(await news(), [])
+    assert.equal(ana.api.status().warnings.filter(text => /shares --confirm \w{8}$/.test(text)).length, 3)
+    const confirm = async (...scope: string[]) =>
+      JSON.parse((await run(ana, '--json', 'shares', '--confirm', ...scope)).out).confirmed
+    assert.deepEqual(await confirm('A'), { published: [net.path('ana/downloads/A/new')], deleted: [] })
+    assert.deepEqual(await news(), ['A/new'])
+    assert.deepEqual(await confirm(), { published: [net.path('ana/downloads/B/new')], deleted: [] })
+    assert.deepEqual(await confirm('Photos'), {
+      published: [],
+      deleted: [net.path('Photos/x'), net.path('Photos/y')]
+    })
+  })
+
+  it('restore the name, follows, saved searches and a moved inbox from a group backup', async () => {
+    await formGroup()
+    await follow(['a'])
+    await ben.api.groupFolders.create('Essays', { inbox: true })
+    await run(ben, 'want', 'add', 'rare record')
+    await run(ben, 'unshare', 'Photos')
+    await run(ben, 'group', 'backup', net.path('backup.key'))
+    await ben.kill()
+    move('ben/downloads', 'disk')
+    ben = await net.start('laptop', { name: undefined }, [])
+    await run(
+      ben,
+      'group',
+      'restore',
+      net.path('backup.key'),
+      '--moved',
+      `${net.path('ben/downloads')}=${net.path('disk')}`
+    )
+    assert.equal(ben.api.status().nickname, 'ben')
+    assert.match((await run(ben, 'want', 'ls')).out, /rare record/)
+    assert.equal((await ben.api.groupFolders.list())[0]?.path, net.path('disk/Essays'))
+    await eventually(() => ben.connect(ana.api.status().addresses[0]!), WITHIN)
+    await write('Photos', ['b'])
+    await holds('disk/Photos', ['a', 'b'])
+    assert.deepEqual(await offered(ben), [])
+  })
+})
