@@ -113,7 +113,7 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
       [true, false, true]
     )
     await page.getByRole('button', { name: 'Get selected' }).dblclick({ delay: 100 })
-    await eventually(async () => (await saved('')).join() === 'IMG_1.png,IMG_10.png', within)
+    await eventually(async () => (await saved('Lisbon')).join() === 'IMG_1.png,IMG_10.png', within)
 
     await page.getByRole('link', { name: /^Transfers/ }).click()
     await lists('.transfers .head b', ['IMG_10.png', 'IMG_1.png'])
@@ -122,7 +122,7 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
     const opened = await opening
     await opened.locator('img').waitFor()
     await opened.close()
-    await rm(join(own.folder, 'downloads/IMG_1.png'))
+    await rm(join(own.folder, 'downloads/Lisbon/IMG_1.png'))
     await page.getByRole('button', { name: 'Open: IMG_1.png' }).click()
     await page.getByText('IMG_1.png was moved, changed or deleted').waitFor()
   })
@@ -176,7 +176,7 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
     await page.getByRole('link', { name: /^Transfers/ }).click()
     await page.getByRole('link', { name: 'Open: Night Ferry' }).click()
     await lists('.items .name', TRACKS)
-    assert.deepEqual(await saved('Night Ferry'), TRACKS.toSorted())
+    assert.deepEqual(await saved('Band/Night Ferry'), TRACKS.toSorted())
 
     await page.evaluate(`window.played = []
       addEventListener('playing', () => played.push(document.querySelector('.album b').textContent), true)`)

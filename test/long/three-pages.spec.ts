@@ -129,7 +129,7 @@ describe(`the pages of three nodes${chromium === undefined ? ' [skipped: no chro
     await find('budget')
     await page.getByRole('button', { name: 'Get budget.txt' }).click()
     await page.getByText('You have it').first().waitFor()
-    assert.equal(await readFile(join(asker.folder, 'downloads/budget.txt'), 'utf8'), 'all gone')
+    assert.equal(await readFile(join(asker.folder, 'downloads/notes/budget.txt'), 'utf8'), 'all gone')
 
     await find('geyser')
     await page.getByRole('button', { name: 'geyser.webm', exact: true }).click()
@@ -137,10 +137,10 @@ describe(`the pages of three nodes${chromium === undefined ? ' [skipped: no chro
     await eventually(() => page.evaluate("document.querySelector('video')?.currentTime > 0.5"), {
       within: WITHIN_MS
     })
-    assert.deepEqual(await readdir(join(asker.folder, 'downloads')), ['budget.txt'])
+    assert.deepEqual(await readdir(join(asker.folder, 'downloads')), ['notes'])
     assert.deepEqual(
       (await asker.shares()).map(({ name }) => name),
-      ['budget.txt']
+      ['Downloads']
     )
 
     await page.getByRole('button', { name: 'Get geyser.webm' }).click()

@@ -1,11 +1,23 @@
 import assert from 'node:assert/strict'
-import { chmodSync, cpSync, existsSync, mkdirSync, renameSync, rmSync, statSync, symlinkSync } from 'node:fs'
+import {
+  chmodSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  truncateSync
+} from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
+import { MAX_TRASH_BYTES } from '../../src/node/download/placing/trash-rules.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { type BackupNode, BackupNodes } from './backup-nodes.ts'
+import { requires } from '../support/platform.ts'
+import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
 
-const WITHIN = { within: 15_000 }
 const { signal } = new AbortController()
 const numbered = (name: string, count: number) => Array.from({ length: count }, (_, i) => `${name}${i}`)
 
@@ -83,6 +95,25 @@ describe('Safeguards', () => {
     assert.equal((await net.read(COPY)).good0, 'edited')
     await run(ben, 'follows', '--confirm', 'Photos')
     await holds(COPY, [...good, 'bad', ...added, 'last'])
+  })
+
+  it('hold back a replacement that would overflow the trash, but no addition', async function () {
+    // The trash is filled with a sparse file.
+    requires(this, 'Linux')
+    await follow(['a', 'b'])
+    remove('Photos/b')
+    await holds(COPY, ['a'])
+    const trashed = Object.keys(await net.read(COPY)).find(path => path.endsWith('/b'))
+    truncateSync(net.path(`${COPY}/${trashed}`), MAX_TRASH_BYTES)
+    await net.write('Photos/a', 'edited')
+    await write('Photos', ['new'])
+    const textOf = (name: string) => readFileSync(net.path(`${COPY}/${name}`), 'utf8')
+    await eventually(async () => {
+      assert.match((await ben.follows())[0]?.error ?? '', /would fill the trash/)
+      assert.deepEqual([textOf('a'), textOf('new')], ['Photos/a', 'Photos/new'])
+    }, WITHIN)
+    await eventually(() => ben.api.follows.confirm('Photos'), WITHIN)
+    await eventually(() => textOf('a') === 'edited', WITHIN)
   })
 
   it('do not count content that remains under another name as deleted', async () => {

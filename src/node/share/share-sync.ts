@@ -227,7 +227,9 @@ export class ShareSync implements Offer {
   view(): Share {
     const view = { ...this.#files.view(this.#state()), ...this.#scan.notes, ...this.#waiting() }
     if (this.saved.includeReceived) view.includeReceived = true
-    if (this.#kept !== undefined) view.kept = this.#kept
+    // An offer without a number applies only while the folder is missing.
+    if (this.#kept && (this.#kept.files !== null || this.#kept.isFetching || this.isMissing))
+      view.kept = this.#kept
     if (this.#recoveryRemark !== undefined) view.remarks = [...view.remarks, this.#recoveryRemark]
     if (this.#ports.ledger.doubtIn(this.saved) !== undefined && this.#scan.disks.missing.size > 0)
       view.remarks = [...view.remarks, `${CONFIRM_WITH_DISK} ${this.saved.id}`]

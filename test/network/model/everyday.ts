@@ -48,7 +48,7 @@ class EverydaySteps {
     for (let i = 0; i < FILES; i++) this.add(i)
     const [author, followers] = [this.#world.node(AUTHOR), HOLDERS.map(index => this.#world.node(index))]
     await author.share(this.#root, isRestricted ? { to: followers.map(({ peerId }) => peerId) } : {})
-    const { link } = await author.link(this.#root)
+    const { link } = await eventually(() => author.link(this.#root), SOON)
     for (const follower of followers) await follower.follow({ target: link })
   }
 
@@ -123,7 +123,7 @@ class EverydaySteps {
     mkdirSync(drafts)
     for (const path of [join(drafts, name), copy]) writeFileSync(path, name)
     await pupil.share(copy, { to: [author.peerId] })
-    await author.get({ target: (await pupil.link(copy)).link })
+    await author.get({ target: (await eventually(() => pupil.link(copy), SOON)).link })
     renameSync(drafts, join(this.#root, name))
   }
 
