@@ -158,7 +158,10 @@ describe('Safeguards', () => {
     await share('Music', ['Queen/Hits/a', 'Queen/Jazz/b'])
     await eventually(() => run(ben, 'get', '--parents', 'ana/Music/Queen/Hits'), WITHIN)
     await run(ben, 'unshare', net.path('ben/downloads/Queen/Hits'))
+    await write('Music', ['Queen/Hits/new'])
+    await offered(ana)
     await run(ben, 'get', '--parents', 'ana/Music/Queen')
+    assert.ok(existsSync(net.path('ben/downloads/Queen/Hits/new')))
     assert.deepEqual(await offered(ben), ['Downloads/Queen/Jazz/b'])
   })
 
