@@ -6,18 +6,25 @@
  */
 import type { Browser, Page } from 'playwright-core'
 import { buildApi } from '../src/adapters/http/index.ts'
-import { aHit, anEntry, aPeer } from '../test/support/api-samples.ts'
+import { aDownload, aHit, aPeer } from '../test/support/api-samples.ts'
 import { findChromium, launchChromium } from '../test/support/chromium.ts'
 import { FakeNode } from '../test/support/fake-node.ts'
 
 const HITS = 10_000
-const FILES = 50_000
+const QUEUED = 5_000
 const PEERS = 1_000
 const OPENED = 5
 const TOKEN = 'bench'
 /** For the page to come to rest after the last thing was done, ms. */
 const REST_MS = 1_500
 const ROWS = 'li, tbody tr'
+const QUEUE_CLICKS = {
+  'open Transfers': 'nav a[href="#/transfers"]',
+  'next page': '.pages button:last-child',
+  'show a group': '.group-head [aria-expanded]',
+  'start next': '.row [aria-label^="Start next"]',
+  cancel: '.row [aria-label^="Cancel"]'
+}
 
 interface TraceEvent {
   name: string
@@ -47,18 +54,13 @@ export async function main(): Promise<void> {
   const [{ peerId = '' } = {}] = node.contacts
   const providers = [{ peerId, nickname: 'peer 0', how: 'known', confirmed: true }] as const
   const hits = Array.from({ length: HITS }, (_, i) =>
-    aHit({ row: i + 1, cid: cidOf(i), name: nameOf(i), path: `all/${nameOf(i)}`, providers: [...providers] })
-  )
-  const folder = aHit({
-    row: 1,
-    cid: cidOf(0),
-    name: 'all',
-    path: 'all',
-    mime: 'inode/directory',
-    providers: [...providers]
-  })
-  node.own = Array.from({ length: FILES }, (_, i) =>
-    anEntry({ cid: cidOf(i), name: nameOf(i), path: `all/${i % 300}/${nameOf(i)}` })
+    aHit({
+      row: i + 1,
+      cid: cidOf(i),
+      name: nameOf(i),
+      path: `all/${i % 3_000}/${nameOf(i)}`,
+      providers: [...providers]
+    })
   )
   const api = buildApi({ node, token: TOKEN })
   await api.listen({ host: '127.0.0.1', port: 0 })
@@ -108,18 +110,38 @@ export async function main(): Promise<void> {
     await measured('filters over 10,000 hits', find, async page => {
       await page.locator('.filters .tabs input').nth(5).dispatchEvent('click')
       await page.locator('.filters .check input').dispatchEvent('click')
-      await page.locator('.pages button').last().dispatchEvent('click')
+      await page.locator('.headings .col-name button').dispatchEvent('click')
     })
-    node.hits = [folder]
-    await measured('folder with 50,000 files', find, async page => {
-      await page.locator('.hit .name').dispatchEvent('click')
-      await page.locator('.tree li').first().waitFor()
-      await page.locator('.tree input').first().dispatchEvent('click')
-    })
+    node.running = Array.from({ length: QUEUED }, (_, i) =>
+      aDownload({
+        id: `d${i}`,
+        cid: cidOf(i),
+        name: nameOf(i),
+        path: `/downloads/${i % 500}/${nameOf(i)}`,
+        state: 'queued',
+        position: i
+      })
+    )
+    const page = await opened(browser, `http://127.0.0.1:${port}`)
+    for (const [what, selector] of Object.entries(QUEUE_CLICKS)) {
+      await page.waitForTimeout(REST_MS)
+      console.log(`5,000 queued, ${what}: drawn after ${(await answerMs(page, selector)).toFixed(0)} ms`)
+    }
   } finally {
     await browser.close()
     await api.close()
   }
+}
+
+/** From a click until the changed queue has been drawn. */
+function answerMs(page: Page, selector: string): Promise<number> {
+  return page.evaluate(`new Promise(resolve => {
+    const text = () => document.querySelector('.queue')?.textContent
+    const [before, start] = [text(), performance.now()]
+    const check = () => text() === before ? requestAnimationFrame(check) : setTimeout(() => resolve(performance.now() - start))
+    document.querySelector(${JSON.stringify(selector)}).click()
+    requestAnimationFrame(check)
+  })`)
 }
 
 /** From the address on until somebody can type and sees who is there, in a browser that has nothing of it yet. */

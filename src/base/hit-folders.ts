@@ -44,3 +44,8 @@ export function folderOf(path: string): string {
 export function folderTarget(peerId: string, path: string): string {
   return `${peerId}/${path}`
 }
+
+/** The folder above a disc such as `CD1`; any other folder is its own album. */
+export function albumOf(path: string): string {
+  return /(^|\/)(cd|dis[ck]o?)[ _-]?\d{1,2}\b[^/]*$/i.test(path) ? folderOf(path) : path
+}

@@ -11,6 +11,7 @@ import { CopySearch } from '../node/listings/copy-search.ts'
 import { DownloadedFiles } from '../node/listings/downloaded-files.ts'
 import { GroupFolderFiles } from '../node/listings/group-folder-files.ts'
 import { Listings } from '../node/listings/listings.ts'
+import { NewFolders } from '../node/listings/new-folders.ts'
 import { PeerFolders } from '../node/listings/peer-folders.ts'
 import type { SourceError } from '../swarm/index.ts'
 import type { Base } from './downloads.ts'
@@ -75,7 +76,25 @@ export function createListings(base: Omit<Base, 'fetching'>): Listed {
     nameOf,
     onError: err => base.context.log.debug({ err }, 'cannot look up the name of a share')
   })
+  const held = (cids: readonly string[], isGuest: boolean): Set<string> => {
+    base.downloads.recheck(new Set(cids))
+    return new Set(
+      cids.filter(cid => catalog.library.find(isGuest ? 'account' : 'owner', cid).some(() => true))
+    )
+  }
+  const newFolders = new NewFolders({
+    connected: () =>
+      node()
+        .peers()
+        .map(({ peerId }) => peerId),
+    folders: peerFolders,
+    held,
+    clock,
+    stopped: stopping.signal,
+    onError: err => log.debug({ err }, 'a peer has not listed its new folders')
+  })
   const listings = new Listings({
+    held,
     self,
     peerNamed: text => targets.peer(text),
     folders: peerFolders,
@@ -86,7 +105,8 @@ export function createListings(base: Omit<Base, 'fetching'>): Listed {
   })
   const forgetChanged = (event: NodeEvent): void => {
     if (event.type.startsWith('share:')) listings.forget(self)
-    if (event.type === 'catalogue:changed') listings.forget(event.provider)
+    if (event.type === 'catalogue:changed')
+      for (const each of [listings, newFolders]) each.forget(event.provider)
     else if (GROUP_FOLDER_NEWS.has(event.type)) listings.forgetGroupFolders()
   }
   return {
@@ -96,7 +116,11 @@ export function createListings(base: Omit<Base, 'fetching'>): Listed {
       open: (file, isGuest) => (file.isGroupFolder ? grouped : downloaded).open(file, isGuest)
     },
     peerFolders,
-    api: { ...apiOf(listings), selectFiles: (selection, options) => listings.select(selection, options) },
+    api: {
+      ...apiOf(listings),
+      ...apiOf(newFolders),
+      selectFiles: (selection, options) => listings.select(selection, options)
+    },
     services: {
       work: [
         listings,

@@ -1,6 +1,7 @@
 import { DiskReader, HashPool } from '../adapters/files/index.ts'
 import { FileServer } from '../adapters/libp2p/transfer/file-server.ts'
 import { hungDisks } from '../adapters/os/disks.ts'
+import { folderOf } from '../base/hit-folders.ts'
 import { problemOf } from '../base/reasons.ts'
 import type { TransferRates } from '../node/api/api.ts'
 import { DownloadLimit } from '../node/download/sources/download-limit.ts'
@@ -53,6 +54,11 @@ export function createTransfer({
     bytesPerSecond: rates.upload ?? undefined,
     peerBytesPerSecond: rates.peerUpload ?? undefined,
     offers: (peer, root) => catalog.store.byCid(root).some(({ provider }) => provider === peer),
+    folderOf: (peer, root) => {
+      const [open] = library.entriesWith('public', root)
+      const folder = folderOf((open ?? library.entriesWith({ peer }, root)[0])?.path ?? '')
+      return folder === '' ? {} : { folder, ...(open === undefined && { restricted: true }) }
+    },
     onBegan: upload => events.emit({ type: 'upload:began', ...upload })
   })
   const partial = (): Offer['partial'] => offers.all(offer => offer.partial)[0]

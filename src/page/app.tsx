@@ -9,16 +9,17 @@ import { isAdmin, isViewer, session } from './api/client.ts'
 import { arrivals, decisions, groupSubfolders, hasFolders } from './api/folders.ts'
 import { found, link, moving, peers, shares, shownName, status, wasStopped } from './api/live.ts'
 import { Closed } from './closed.tsx'
+import { Field, SearchLink } from './find/field.tsx'
 import { Find } from './find/find.tsx'
 import { Consent } from './group/consent.tsx'
 import { OfferQuestions } from './group/offers.tsx'
-import { Network } from './network/network.tsx'
-import { text as searched } from './search/search.ts'
+import { GetQuestion } from './list/actions.tsx'
+import { playlist } from './player/playback.ts'
+import { text as searched, isShown as showsResults } from './search/search.ts'
 import { Settings } from './settings.tsx'
 import { DropProgress, DropZone } from './shares/drop-zone.tsx'
 import { FolderPicker } from './shares/folder-picker.tsx'
 import { picking } from './shares/picking.ts'
-import { MyShares } from './shares/shares.tsx'
 import { Transfers } from './transfers/transfers.tsx'
 import { explainMessage } from './ui/attempt.ts'
 import { lazy } from './ui/lazy.tsx'
@@ -28,11 +29,13 @@ import { Message, say } from './ui/toast.tsx'
 import { inAddress } from './ui/typed.ts'
 import { words } from './words/words.ts'
 
+const Player = lazy(async () => (await import('./player/player.tsx')).Player)
+
 const VIEWS = {
   find: Find,
   transfers: Transfers,
-  myShares: MyShares,
-  network: Network,
+  myShares: lazy(async () => (await import('./shares/shares.tsx')).MyShares),
+  network: lazy(async () => (await import('./network/network.tsx')).Network),
   browse: lazy(async () => (await import('./browse/browse.tsx')).Browse),
   settings: lazy(async () => (await import('./manage/manage.tsx')).Manage),
   group: lazy(async () => (await import('./group/group.tsx')).GroupView)
@@ -58,6 +61,8 @@ export function App() {
       <main id="content" tabIndex={-1}>
         <View />
       </main>
+      {playlist.value !== 'none' && <Player />}
+      <GetQuestion />
       <DropZone />
       {picking.value !== undefined && <FolderPicker key={picking.value} />}
     </>
@@ -117,6 +122,7 @@ function Header() {
           </a>
         ))}
       </nav>
+      {!isViewer.value && (place.value !== 'find' || showsResults.value) && <Field />}
       {status.value !== undefined && <NetworkLink group={status.value.group ?? undefined} />}
       {status.value !== undefined && (
         <button type="button" class="node" onClick={() => setOpen(true)} aria-haspopup="dialog">
@@ -206,12 +212,19 @@ function Notices() {
           </button>
         </p>
       ))}
-      {found.value.slice(-1).map(({ match }) => (
-        <p key={match.cid}>
+      {[...new Map(found.value.map(each => [each.id, each])).values()].map(({ id, text, match }) => (
+        <p key={id}>
           <b>
             <bdi>{w.appeared(match.name)}</bdi>
           </b>{' '}
-          <button type="button" class="link" onClick={() => (found.value = [])}>
+          <SearchLink text={text}>
+            <bdi>{w.showMatches(text)}</bdi>
+          </SearchLink>{' '}
+          <button
+            type="button"
+            class="link"
+            onClick={() => (found.value = found.value.filter(each => each.id !== id))}
+          >
             {w.close}
           </button>
         </p>

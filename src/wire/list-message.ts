@@ -7,9 +7,12 @@ import * as form from './form.ts'
 import type * as pb from './generated/library.js'
 import { MAX_ALSO_PATHS, MAX_FOUND_ENTRIES, MAX_PATH_BYTES, MAX_SHARE_ID_BYTES } from './limits.ts'
 import { LISTING, type ListingState } from './listing.ts'
-import { SOUND_FIELDS, type Sound } from './tags.ts'
+import { SOUND_FIELDS, type Sound, TAGS, type Tags } from './tags.ts'
 
 export const MAX_FOLDER_ENTRIES = 16
+/** The limits of an answer to `newest`. */
+export const MAX_NEW_FOLDERS = 20
+export const MAX_NEW_BYTES = 8_192
 const DEPTHS = ['item', 'children', 'all'] as const
 
 export type Depth = (typeof DEPTHS)[number]
@@ -29,6 +32,8 @@ export interface FolderRequest {
   publicOnly?: boolean | undefined
   /** Further paths, whose items are listed without their content. Version 0.4.0 ignores them. */
   also?: string[] | undefined
+  /** With the empty path: lists the newest folders instead, whatever `depth` and `after` are. Version 0.4.0 ignores it. */
+  newest?: boolean | undefined
 }
 
 /** A file, or a folder with the totals of the files below it. */
@@ -45,6 +50,9 @@ export interface Item extends Position, Sound, Pick<Entry, 'size' | 'mime' | 'mo
   keepsName?: true | undefined
   /** Its share is a download or a replica, so the provider is not its author. */
   isCopy?: true | undefined
+  tags?: Tags | undefined
+  /** Only in an answer to `newest`: when the newest file directly in the folder was first shared, ms since the epoch. */
+  since?: number | undefined
 }
 
 export interface FolderPage {
@@ -65,6 +73,7 @@ export const LIST = form.record<FolderRequest, pb.List>({
   depth: form.word(DEPTHS),
   after: form.optional(form.record<Position, pb.Position>(POSITION)),
   publicOnly: form.flag,
+  newest: form.flag,
   also: form.orEmpty(form.list(REQUESTED_PATH, MAX_ALSO_PATHS), [])
 })
 
@@ -81,6 +90,8 @@ const ITEM = form.record<Item, pb.Item>(
     hasNamesake: form.flag,
     keepsName: form.flag,
     isCopy: form.flag,
+    tags: form.optional(TAGS),
+    since: form.orEmpty(form.count, 0),
     ...SOUND_FIELDS
   },
   item => (isFolder(item) ? item.entries.every(({ path }) => path === item.path) : item.cid !== undefined)

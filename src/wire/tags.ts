@@ -33,7 +33,7 @@ const TEXT = form.orEmpty(
   form.checked(form.text(MAX_TAG_BYTES), text => !text.includes('\0')),
   form.NO_BYTES
 )
-const TAGS = form.record<Tags, pb.Tags>({ artist: TEXT, album: TEXT, title: TEXT })
+export const TAGS = form.record<Tags, pb.Tags>({ artist: TEXT, album: TEXT, title: TEXT })
 export const SOUND_FIELDS = { duration: form.orEmpty(form.uint32, 0), bitrate: form.orEmpty(form.uint32, 0) }
 const SOUND = form.record<Sound, pb.Sound>(SOUND_FIELDS)
 

@@ -189,9 +189,17 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
     await page.goto(`${ana.api}/#/`)
     await page.getByText('Online: node1.').waitFor()
     await searchFor(page, 'Holiday')
-    await eventually(async () => assert.equal(await page.locator('.hit .mine').count(), 15), within)
-    assert.equal(await page.locator('.hit').count(), 16)
-    assert.equal(await page.locator('#hits').getByRole('button', { name: /^Get/ }).count(), 0)
+    await eventually(
+      async () => assert.equal(await page.locator('.hit a.name[href*=group-folder]').count(), 1),
+      within
+    )
+    assert.deepEqual(
+      await page
+        .locator('.hit')
+        .filter({ has: page.getByRole('button', { name: /^Get/ }) })
+        .allInnerTexts(),
+      []
+    )
     await look(page, 'search')
 
     await using spanish = await openPage(browser, ana, faults, { locale: 'es-ES' })

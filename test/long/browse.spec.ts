@@ -59,10 +59,15 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
       ...within,
       what: names.join()
     })
+  const browse = async (peer: string, ...folders: string[]): Promise<void> => {
+    await page.locator('.islands').getByRole('link', { name: peer }).click()
+    for (const name of folders) await page.locator('.browse').getByRole('link', { name }).click()
+  }
   const saved = (path: string): Promise<string[]> =>
     readdir(join(own.folder, 'downloads', path)).catch(() => [])
 
-  it('shows the main actions without scrolling on a laptop', async () => {
+  it('shows the main actions without scrolling on a laptop, if nothing is new', async () => {
+    await using page = await openPage(browser, musician, faults)
     for (const name of [
       'Find',
       'Connect by',
@@ -77,9 +82,7 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
   })
 
   it('walks through the folders of a peer, shows its pictures, and gets a selection', async () => {
-    await page.getByRole('link', { name: 'node0' }).click()
-    await page.getByRole('link', { name: 'Pictures' }).click()
-    await page.getByRole('link', { name: HOSTILE }).click()
+    await browse('node0', 'Pictures', HOSTILE)
     await page.locator('.tiles img').waitFor()
     await page.locator('.tabs').getByText('List').click()
     await lists('.items .name', [`${HOSTILE}.png`])
@@ -128,7 +131,7 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
   })
 
   it('closes a picture with Back, and leaves no history entry for it', async () => {
-    for (const name of ['node0', 'Pictures', 'Lisbon']) await page.getByRole('link', { name }).click()
+    await browse('node0', 'Pictures', 'Lisbon')
     for (const view of ['List', 'Pictures']) await page.locator('.tabs').getByText(view).click()
     const grid = page.url()
     for (const close of [() => page.goBack(), () => page.keyboard.press('Escape')]) {
@@ -143,7 +146,7 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
   })
 
   it('names a failed ZIP download after the archive', async () => {
-    for (const name of ['node0', 'Pictures', 'Lisbon']) await page.getByRole('link', { name }).click()
+    await browse('node0', 'Pictures', 'Lisbon')
     await page.getByRole('heading', { name: 'Lisbon' }).waitFor()
     const json = { path: `/api/v1/content/zip:${'0'.repeat(32)}` }
     await page.route('**/archives', route => route.fulfill({ json }), { times: 1 })
@@ -167,11 +170,10 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
     await eventually(async () => (await own.search('tide')).hits.length === TRACKS.length, within)
     await searchFor(page, 'tid')
     await page.getByText('No exact match for “tid”.').waitFor()
-    await lists('.hit .name', TRACKS)
+    await lists('.hit .name', ['Night Ferry', ...TRACKS])
     await page.reload()
     await page.getByText('Folders', { exact: true }).click()
-    await lists('.hit', [])
-    await lists('.folder-head a', ['node2', 'Music', 'Band', 'Night Ferry'])
+    await lists('.hit a', ['Night Ferry', 'Band', 'node2'])
     await page.getByRole('button', { name: 'Get folder Night Ferry' }).click()
     await page.getByRole('link', { name: /^Transfers/ }).click()
     await page.getByRole('link', { name: 'Open: Night Ferry' }).click()
@@ -179,13 +181,13 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
     assert.deepEqual(await saved('Band/Night Ferry'), TRACKS.toSorted())
 
     await page.evaluate(`window.played = []
-      addEventListener('playing', () => played.push(document.querySelector('.album b').textContent), true)`)
+      addEventListener('playing', () => played.push(document.querySelector('.player b').textContent), true)`)
     await page.getByRole('button', { name: 'Play all' }).click()
     await eventually(() => page.evaluate('new Set(played).size === 3'), within)
     assert.deepEqual(await page.evaluate('[...new Set(played)]'), TRACKS)
 
     await page.getByRole('link', { name: 'p2pnode' }).click()
-    for (const name of ['node2', 'Music', 'Demos']) await page.getByRole('link', { name }).click()
+    await browse('node2', 'Music', 'Demos')
     await lists('.items .name', ['1 broken.wav', '2 good.wav'])
     await page.getByRole('button', { name: 'Play all' }).click()
     await page.getByText('Skipped 1 broken.wav').waitFor()
@@ -198,7 +200,7 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
     await page.getByText('The search failed. The connection to p2pnode was lost.').waitFor()
     assert.equal(await page.getByText('No results for').count(), 0)
     await page.getByRole('button', { name: 'Retry' }).click()
-    await lists('.hit .name', TRACKS)
+    await lists('.hit .name', ['Night Ferry', ...TRACKS])
     await page.goBack()
     await page.getByRole('heading', { name: 'Drop files here' }).waitFor()
   })

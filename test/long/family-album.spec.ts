@@ -208,6 +208,7 @@ describe(`a family album${chromium === undefined ? ' [skipped: no chromium in PA
     await ana.page.getByRole('dialog').waitFor({ state: 'detached' })
     await ana.page.keyboard.press('/')
     await ana.page.locator('[type=search]:focus').waitFor()
+    await visit(ana.page, 'p2pnode')
     for (const person of [ana, ben]) {
       await see(person.page, person.w.folders.states.removed)
       await look(person, 'home')

@@ -141,10 +141,9 @@ describe(`groups and follows on the page${chromium === undefined ? ' [skipped: n
       await button(ben, `${w.follow.stop}: Notes`).waitFor()
       await visit(ben, w.home.title)
       await enter(ben.getByRole('searchbox'), 'photos')
-      await press(ben, `${w.choose}: ${FOLDER}`)
-      await ben.locator('.preview .tree').waitFor()
+      await ben.getByLabel(w.browse.select(FOLDER)).press('Space')
       await look(ben, 'hits')
-      await button(ben.locator('.preview'), `${w.follow.follow}: ${FOLDER}`).press('Enter')
+      await button(ben, `${w.follow.follow}: ${FOLDER}`).press('Enter')
       await visit(ben, w.transfers)
       await ben.getByRole('link', { name: `${w.open}: ${FOLDER}` }).waitFor()
       const copy = (await member.follows()).find(({ name }) => name === FOLDER)!.path

@@ -81,7 +81,7 @@ describe(`the page and a large peer${chromium === undefined ? ' [skipped: no chr
     await page.getByLabel(`Select note ${FILES}.txt`).focus()
     for (let i = 1; i <= 60; i++) {
       await page.getByLabel(`Select note ${FILES - i}.txt`).waitFor()
-      for (const _ of ['name', 'checkbox']) await page.keyboard.press('Shift+Tab')
+      for (const _ of ['get', 'name', 'checkbox']) await page.keyboard.press('Shift+Tab')
     }
     assert.equal(await page.evaluate('document.activeElement.ariaLabel'), `Select note ${FILES - 60}.txt`)
     await page.getByRole('link', { name: 'Transfers' }).dispatchEvent('click')

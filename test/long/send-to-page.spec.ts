@@ -21,6 +21,8 @@ describe(`sending to a device on the page${chromium === undefined ? ' [skipped: 
     const send = async (): Promise<void> => {
       await sender.getByRole('link', { name: 'family' }).click()
       await sender.getByRole('button', { name: `${en.offers.send}: ` }).click()
+      await sender.getByRole('heading', { name: en.pickSend('node1') }).waitFor()
+      assert.ok(await sender.getByRole('button', { name: /^Send the folder .* to node1$/ }).isDisabled())
       await sender.getByRole('dialog').locator('input[type=file]').setInputFiles(pages.path(0, 'ticket.pdf'))
       await sender.getByText(/Waiting for .* to accept/).waitFor()
     }

@@ -118,8 +118,8 @@ describe('Tags of music', () => {
     await page.getByRole('link', { name: 'p2pnode' }).click()
     await searchFor(page, 'artist:nina')
     await page.getByText(`Nina - ${title} (E)`).waitFor()
-    await page.locator('.hit').getByRole('link', { name: 'Music / E' }).waitFor()
-    assert.equal(await page.locator('.folder-head, .hit img').count(), 0)
+    await page.locator('.hit').getByRole('link', { name: 'E', exact: true }).waitFor()
+    assert.equal(await page.locator('.expand, .hit img').count(), 0)
 
     const peer = (await net.add([0])) as ProcessNode
     await net.caughtUp(6)

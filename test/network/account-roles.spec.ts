@@ -1,11 +1,13 @@
 /**
  * What accounts without administrator rights can reach on a real node.
  */
+
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import { dirname, join } from 'node:path'
 import { contentTicket } from '../../src/adapters/http/guard.ts'
 import { Sessions, SessionsFile } from '../../src/adapters/http/index.ts'
+import { cidText } from '../../src/content/index.ts'
 import type { RunningNode } from '../../src/daemon.ts'
 import { formatEncryptedLink } from '../../src/encryption/index.ts'
 import type { Audience } from '../../src/node/api/api.ts'
@@ -142,6 +144,41 @@ describe('accounts', () => {
     const events = await user.listen('GET', 'events')
     assert.equal((await user.call('DELETE', `downloads/${started.json.id}`)).status, 200)
     await until(() => events.text.includes('"removed":true'))
+  })
+
+  it('reorder and clear only their own downloads', async () => {
+    const guest = await owner.account('finn', 'user')
+    const queue = async (caller: Caller, text: string) =>
+      (
+        await caller.call('POST', 'downloads', {
+          target: cidText('raw', createHash('sha256').update(text).digest())
+        })
+      ).json.id
+    const [owners, first, second] = [
+      await queue(owner, 'a'),
+      await queue(guest, 'b'),
+      await queue(guest, 'c')
+    ]
+    await guest.call('POST', `downloads/${second}/resume?first=true`)
+    assert.deepEqual(
+      ana.node
+        .downloads()
+        .slice(-3)
+        .map(({ id }) => id),
+      [owners, second, first]
+    )
+    for (const id of [owners, first, second]) await ana.node.cancel(id)
+
+    const before = ana.node.downloads().map(({ id }) => id)
+    await guest.call('POST', 'downloads', {
+      target: (await ben.node.link(await share(ben, 'finns.txt', 'all'))).link
+    })
+    await until(() => ana.node.downloads().at(-1)?.state === 'done')
+    assert.equal((await guest.call('POST', 'downloads/clear')).json.downloads.length, 1)
+    assert.deepEqual(
+      ana.node.downloads().map(({ id }) => id),
+      before
+    )
   })
 
   it('keep what they receive with a code, and their saved searches, from other accounts', async () => {

@@ -62,6 +62,6 @@ export async function post<Answer>(node: ProcessNode, path: string, body: object
 }
 
 export async function searchFor(page: Page, text: string): Promise<void> {
-  await page.getByRole('searchbox').fill(text)
+  await page.getByRole('searchbox').first().fill(text)
   await page.keyboard.press('Enter')
 }

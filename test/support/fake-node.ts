@@ -124,6 +124,10 @@ export class FakeNode implements NodeApi {
     return { path: '', total: 0, offset: 0, size: 0, target: null, counts, items: [] }
   }
 
+  async news() {
+    return { folders: [], unanswered: [] }
+  }
+
   async selectFiles() {
     return []
   }

@@ -180,12 +180,13 @@ describe('the page', () => {
     await page.getByRole('searchbox').fill('summer')
     await page.keyboard.press('Enter')
     const rows = page.locator('.hit')
+    await page.getByRole('button', { name: 'Contents of Summer' }).click()
     // The folder is one, too.
     await eventually(async () => (await rows.count()) === HOSTILE.length + 2, {
       within: WITHIN_MS,
       what: 'all hits'
     })
-    for (const row of await rows.all()) {
+    for (const row of (await rows.all()).slice(1)) {
       await row.locator('.name').click()
       await page.locator('.preview h2').waitFor()
     }

@@ -9,7 +9,14 @@ import type { Arrival } from './arrival-shapes.ts'
 import type { FollowsApi } from './follow-shapes.ts'
 import type { GroupFoldersApi } from './group-folder-shapes.ts'
 import type { GroupApi, GroupTrashApi } from './group-shapes.ts'
-import type { BrowseSummary, Listing, ListingRequest, SelectedFile, Selection } from './listing-shapes.ts'
+import type {
+  BrowseSummary,
+  Listing,
+  ListingRequest,
+  News,
+  SelectedFile,
+  Selection
+} from './listing-shapes.ts'
 import type { OffersApi } from './offer-shapes.ts'
 import type { ReceiveEvent, ReceiveRequest } from './receive-shapes.ts'
 import type {
@@ -81,7 +88,7 @@ export type {
   Stranded,
   SwitchOptions
 } from './group-shapes.ts'
-export type { Listing, ListingItem, ListingRequest, Selection } from './listing-shapes.ts'
+export type { Listing, ListingItem, ListingRequest, News, Selection } from './listing-shapes.ts'
 export type { Offer, OfferList, OfferSender, OffersApi } from './offer-shapes.ts'
 export type { ReceiveEvent, ReceiveRequest } from './receive-shapes.ts'
 export type {
@@ -275,6 +282,8 @@ export type GuestApi = Pick<
   | 'browse'
   | 'list'
   | 'selectFiles'
+  | 'news'
+  | 'clearDownloads'
   | 'get'
   | 'openContent'
   | 'downloads'
@@ -381,6 +390,8 @@ export interface NodeApi {
   list(request: ListingRequest, options: AskOptions): Promise<Listing>
   /** Every file at or below some items of such a folder. */
   selectFiles(selection: Selection, options: AskOptions): Promise<SelectedFile[]>
+  /** The folders that the connected peers have shared most recently. */
+  news(options: AskOptions): Promise<News>
 
   /** Starts a download or joins an unfinished one, and tells its progress until it is done. Throws NodeError when it fails. */
   get(request: GetRequest, options: AskOptions): AsyncIterable<GetEvent>

@@ -3,8 +3,9 @@
  */
 
 import * as z from 'zod'
+import { SORTS } from '../../base/item-order.ts'
 import { MAX_PARAM_LENGTH } from './limits.ts'
-import { soundFields } from './search-shapes.ts'
+import { hitSchema, soundFields } from './search-shapes.ts'
 
 /** Items of one response. */
 const MAX_LISTING_LIMIT = 200
@@ -27,7 +28,7 @@ const folderSchema = z.object({
 
 export const listingQuerySchema = folderSchema.extend({
   sort: z
-    .enum(['name', 'size', 'modified'])
+    .enum(SORTS)
     .optional()
     .meta({ examples: ['name'] }),
   order: z
@@ -38,6 +39,14 @@ export const listingQuerySchema = folderSchema.extend({
     .enum(['image', 'audio', 'video'])
     .optional()
     .meta({ description: 'only files of this kind', examples: ['image'] }),
+  filter: z
+    .string()
+    .max(MAX_PARAM_LENGTH)
+    .optional()
+    .meta({
+      description: 'only items whose names contain all these words, ignoring case and accents',
+      examples: ['live']
+    }),
   album: z
     .stringbool()
     .optional()
@@ -90,6 +99,35 @@ export const browseSummarySchema = z.object({
 })
 export type BrowseSummary = z.infer<typeof browseSummarySchema>
 
+const contentFields = {
+  cid: z.string().optional().meta({ description: "of a peer's item, if the peer has stated it" }),
+  have: z.literal(true).optional().meta({ description: 'this node has the same content' })
+}
+
+export const newsSchema = z
+  .object({
+    folders: z
+      .array(
+        z.object({
+          peerId: z.string(),
+          path: z.string(),
+          files: z.number(),
+          size: z.number(),
+          since: z.number().meta({
+            description: 'when the newest file directly in it was first shared, by the clock of the peer'
+          }),
+          restricted: z.literal(true).optional(),
+          ...contentFields
+        })
+      )
+      .meta({ description: 'newest first; up to 20 for each peer' }),
+    unanswered: z
+      .array(z.string())
+      .meta({ description: 'peers that have not answered yet; their folders are missing or outdated' })
+  })
+  .meta({ id: 'News' })
+export type News = z.infer<typeof newsSchema>
+
 const listingItemSchema = z
   .object({
     name: z.string(),
@@ -103,6 +141,8 @@ const listingItemSchema = z
     /** For `get` and `openContent`. Null for a folder that is already on this node. */
     target: z.string().nullable(),
     restricted: z.literal(true).optional(),
+    ...contentFields,
+    tags: hitSchema.shape.tags,
     ...soundFields,
     /** Of a file in a group folder. There, `modified` is when a photo was taken, if it says so. */
     author: z.object({ peerId: z.string(), name: z.string() }).optional(),

@@ -16,6 +16,7 @@ import {
   browseSummarySchema,
   listingQuerySchema,
   listingSchema,
+  newsSchema,
   selectionSchema
 } from './listing-shapes.ts'
 import * as offers from './offer-shapes.ts'
@@ -276,6 +277,12 @@ export const OPERATIONS = {
     maxBodyBytes: MAX_VALUES_BYTES,
     output: requests.contentPathSchema
   },
+  'GET /news': {
+    summary: 'the folders that the connected peers have shared most recently',
+    call: ['wait, reveals', 'news', 'options'],
+    role: 'user',
+    output: newsSchema
+  },
   'GET /wants': {
     summary: 'saved searches and their latest matches',
     call: ['read', 'wants'],
@@ -319,6 +326,7 @@ export const OPERATIONS = {
   'POST /downloads/clear': {
     summary: 'hides the finished downloads, and returns them; their files stay shared',
     call: ['wait', 'clearDownloads'],
+    role: 'user',
     ...downloadList
   },
   'POST /downloads/:id/pause': {

@@ -279,6 +279,10 @@ export const downloadSchema = z
     reason: reasonSchema.optional(),
     /** While it is queued or has no source: up to three busy or offline peers that have it. */
     waitingFor: z.array(z.object({ peerId, nickname: z.string() })).optional(),
+    /** Until it is done: the lowest starts first. */
+    position: z.number().optional(),
+    /** If it was requested as `PEER/PATH`. */
+    place: z.object({ peerId, path: z.string(), isFolder: z.boolean() }).optional(),
     /** Its owner changed it after it was requested, and this is the new version. */
     changed: z.boolean().optional(),
     /** It is finished, but was no longer at `path` when a search last found it. */
@@ -435,7 +439,11 @@ export const uploadSchema = z
     /** Its place in our queue, from 1, while it waits. */
     position: z.number().nullable(),
     /** When the last bytes went out; none while it waits. */
-    sentAt: time.optional()
+    sentAt: time.optional(),
+    /** A folder in which that peer can list the file. */
+    folder: z.string().optional(),
+    /** That folder is not public. */
+    restricted: z.literal(true).optional()
   })
   .meta({ id: 'Upload' })
 export type Upload = z.infer<typeof uploadSchema>

@@ -469,6 +469,14 @@ export class DownloadItem {
       error: problem?.message ?? record.error,
       ...withReason(problem?.reason ?? this.#reason),
       ...(waitingFor.length > 0 && { waitingFor }),
+      ...(record.state !== 'done' && { position: record.position }),
+      ...(record.place && {
+        place: {
+          peerId: record.place.peer,
+          path: record.place.path,
+          isFolder: record.place.isFolder === true
+        }
+      }),
       ...(record.changed && { changed: true }),
       ...(this.isMissing && { missing: true }),
       ...(pieces === undefined ? {} : { pieces }),
@@ -504,7 +512,7 @@ export class DownloadItem {
   #waitingFor(sources: readonly DownloadSource[]): NonNullable<Download['waitingFor']> {
     const isWaiting =
       this.isQueued ||
-      this.#isInLine ||
+      this.#state() === 'queued' ||
       (this.#state() === 'finding' && (this.lacksSource || this.isUnresolved))
     const refusing = sources.flatMap(({ peerId, state }) => (isRefusal(state) || isBan(state) ? peerId : []))
     return (isWaiting ? this.peers : [])

@@ -13,6 +13,9 @@ import { migrate } from './placing/migration.ts'
 /** Finished downloads that are remembered. The oldest goes. */
 const MAX_FINISHED = 1_000
 
+/** Far below the distance of 1 between the positions of two requests. */
+const JUST_BEFORE = 2 ** -20
+
 export class DownloadList {
   readonly #options: DownloadsOptions
   readonly #items = new Map<string, DownloadItem>()
@@ -57,8 +60,13 @@ export class DownloadList {
     return this.#ordered
   }
 
-  moveToFront({ record }: DownloadItem): void {
-    record.position = Math.min(0, this.inOrder()[0]?.record.position ?? 0) - 1
+  /** @param among - it only moves ahead of the unfinished downloads with these ids */
+  moveToFront({ record }: DownloadItem, among?: (id: string) => boolean): void {
+    const first = this.inOrder().find(
+      ({ record: { id, state } }) => !among || (state === 'unfinished' && among(id))
+    )
+    const { position = 0 } = first?.record ?? record
+    record.position = among ? position - JUST_BEFORE : Math.min(0, position) - 1
     this.#ordered = undefined
   }
 

@@ -255,10 +255,11 @@ export class Downloads implements BlockSource, FollowedDownloads {
   }
 
   /** Hides the finished downloads. @returns those @throws NodeError `disk` */
-  async clearDownloads(): Promise<Download[]> {
+  async clearDownloads(among?: (id: string) => boolean): Promise<Download[]> {
     const done = this.#list
       .inOrder()
       .filter(({ isListed, record }) => isListed && record.state === 'done' && !record.isCleared)
+      .filter(({ record }) => among?.(record.id) ?? true)
     for (const item of done) if (this.#list.has(item)) await this.#list.clear(item)
     return done.map(item => item.view())
   }
@@ -297,10 +298,14 @@ export class Downloads implements BlockSource, FollowedDownloads {
     return item.view()
   }
 
-  /** Also for failed ones. @throws as `pause` */
-  async resume(id: string, { first }: ResumeOptions = {}): Promise<Download> {
+  /** Also for failed ones. @param among - limits `first` to some downloads @throws as `pause` */
+  async resume(
+    id: string,
+    { first }: ResumeOptions = {},
+    among?: (id: string) => boolean
+  ): Promise<Download> {
     const item = this.#unfinished(id)
-    if (first) this.#list.moveToFront(item)
+    if (first) this.#list.moveToFront(item, among)
     item.diskFaults = 0
     item.reopen()
     this.#runner.startWaiting()

@@ -19,6 +19,7 @@ import type {
   LinkView,
   Listing,
   ListingRequest,
+  News,
   NumberedEvent,
   SearchEvent,
   SearchOptions,
@@ -124,6 +125,10 @@ export class GuestNode implements GuestApi {
     return await this.#node.selectFiles(selection, { signal, publicOnly: true })
   }
 
+  async news({ signal }: AskOptions): Promise<News> {
+    return await this.#node.news({ signal, publicOnly: true })
+  }
+
   async *get(request: GetRequest, options: AskOptions): AsyncGenerator<GetEvent> {
     if (request.update) throw badInput('update', 'only an administrator can update a download')
     refuseRendezvous(request)
@@ -186,8 +191,12 @@ export class GuestNode implements GuestApi {
   }
 
   async resume(id: string, options?: ResumeOptions): Promise<Download> {
-    if (options?.first) throw badInput('first', 'only an administrator can reorder the queue')
-    return await this.#node.resume(this.#own(id))
+    return await this.#parts.downloads.resume(this.#own(id), options, each => this.#policy.mayChange(each))
+  }
+
+  async clearDownloads(): Promise<Download[]> {
+    const own = new Set(this.downloads().flatMap(({ id, readOnly }) => (readOnly ? [] : id)))
+    return await this.#parts.downloads.clearDownloads(id => own.has(id))
   }
 
   async cancel(id: string): Promise<Download> {
@@ -195,7 +204,10 @@ export class GuestNode implements GuestApi {
   }
 
   uploads(): Upload[] {
-    return this.#node.uploads().filter(({ cid }) => this.#parts.holdings.isShared(cid))
+    return this.#node
+      .uploads()
+      .filter(({ cid }) => this.#parts.holdings.isShared(cid))
+      .map(upload => (upload.restricted ? { ...upload, folder: undefined } : upload))
   }
 
   wants(): Want[] {

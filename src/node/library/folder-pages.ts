@@ -2,6 +2,7 @@
  * Answers `list` from the trees of the shares that the requester may see. A page costs as much as its items. Pure.
  */
 
+import { albumOf } from '../../base/hit-folders.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { MAX_FOUND_ENTRIES, MAX_LIBRARY_FRAME_BYTES } from '../../wire/limits.ts'
 import {
@@ -10,16 +11,21 @@ import {
   type FolderPage,
   type FolderRequest,
   type Item,
+  isFolder,
   MAX_FOLDER_ENTRIES,
+  MAX_NEW_BYTES,
+  MAX_NEW_FOLDERS,
   uniqueName
 } from '../../wire/list-message.ts'
 import type { ListingState } from '../../wire/listing.ts'
-import { type Sound, soundOf } from '../../wire/tags.ts'
+import { type Music, tagTexts, withTags } from '../../wire/tags.ts'
 
 /** The item that exceeds it still fits into the frame. */
 const PAGE_BYTES = MAX_LIBRARY_FRAME_BYTES / 2
 /** An item takes about this much beside its text. */
 const ITEM_BYTES = 80
+/** Folders that are read for each new one, because the discs of an album count as one. */
+const DISCS = 4
 
 /** The media type of an entry that is a folder. */
 export const FOLDER_MIME = 'inode/directory'
@@ -37,7 +43,8 @@ export interface ListedContent {
   /** The empty path if the share is a file. */
   fileAt(inside: string): Entry | undefined
   /** Only for a share with tags. */
-  soundAt?: ((inside: string) => Sound | undefined) | undefined
+  musicAt?: ((inside: string) => Music | undefined) | undefined
+  newestFolders?: ((limit: number) => Array<[inside: string, since: number]>) | undefined
 }
 
 export const NO_CONTENT: ListedContent = {
@@ -74,14 +81,18 @@ export function folderPage(
   const shares = sharesAt(path)
   const listing =
     (['scanning', 'partial'] as const).find(state => shares.some(share => share.listing === state)) ?? 'whole'
+  const namingOf = (share: ListedShare): Naming => {
+    const namesakes = byName.get(share.name) ?? []
+    const isOnlyOriginal = !share.isCopy && namesakes.every(other => other === share || other.isCopy)
+    return { hasNamesake: namesakes[1] && true, ...(namesakes[1] && isOnlyOriginal && { keepsName: true }) }
+  }
+  if (request.newest && path === '') {
+    const items = newestItems(all, namingOf).filter(({ cid }) => cid === undefined || !isBlocked(cid))
+    return { items: withinNewLimits(items).sort(comparePositions), more: false, listing }
+  }
   const listsAt = (requested: string, depth: Depth): Array<Iterator<Item>> =>
     sharesAt(requested).map(share => {
-      const namesakes = byName.get(share.name) ?? []
-      const isOnlyOriginal = !share.isCopy && namesakes.every(other => other === share || other.isCopy)
-      const naming: Naming = {
-        hasNamesake: namesakes[1] && true,
-        ...(namesakes[1] && isOnlyOriginal && { keepsName: true })
-      }
+      const naming = namingOf(share)
       const start = [share.name, ...requested.split('/').slice(1)].join('/')
       return pathsIn(share, start, { ...request, depth }).flatMap(each => itemsAt(share, each, naming))
     })
@@ -102,8 +113,40 @@ export function folderPage(
   return { items, more: false, listing }
 }
 
-export function itemBytes({ path, mime, entries }: Item): number {
-  return (1 + entries.length) * (ITEM_BYTES + Buffer.byteLength(path) + mime.length)
+export function itemBytes({ path, mime, entries, tags }: Item): number {
+  const tagBytes = Buffer.byteLength(tagTexts(tags).join(''))
+  return tagBytes + (1 + entries.length) * (ITEM_BYTES + Buffer.byteLength(path) + mime.length)
+}
+
+/** The first items that fit into an answer to `newest`. */
+export function withinNewLimits(items: IteratorObject<Item>): Item[] {
+  let bytes = 0
+  return [...items.take(MAX_NEW_FOLDERS)].filter(item => {
+    bytes += itemBytes(item)
+    return bytes <= MAX_NEW_BYTES
+  })
+}
+
+/** Newest first. A download or a replica is not new to the network. */
+function* newestItems(
+  shares: readonly ListedShare[],
+  namingOf: (share: ListedShare) => Naming
+): Generator<Item, undefined> {
+  const folders = shares
+    .filter(({ isCopy, isUnlisted }) => !isCopy && !isUnlisted)
+    .flatMap(share => {
+      const albums = Map.groupBy(share.newestFolders?.(DISCS * MAX_NEW_FOLDERS) ?? [], ([inside]) =>
+        albumOf(inside)
+      )
+      return [...albums].map(([inside, [newest]]) => ({ share, inside, since: newest?.[1] ?? 0 }))
+    })
+  for (const { share, inside, since } of folders.sort((a, b) => b.since - a.since))
+    for (const item of itemsAt(
+      share,
+      inside === '' ? share.name : `${share.name}/${inside}`,
+      namingOf(share)
+    ))
+      if (isFolder(item)) yield { ...item, entries: [], since }
 }
 
 function* pathsIn(share: ListedShare, path: string, request: FolderRequest): Generator<string> {
@@ -133,7 +176,7 @@ function itemsAt(share: ListedShare, path: string, naming: Naming): Item[] {
   if (file !== undefined) {
     const { cid, size, mime, modified } = file
     return [
-      { ...common, cid, size, mime, modified, files: 1, entries: [], ...soundOf(share.soundAt?.(inside)) }
+      withTags({ ...common, cid, size, mime, modified, files: 1, entries: [] }, share.musicAt?.(inside))
     ]
   }
   const folder = share.folderAt(inside)

@@ -37,7 +37,7 @@ export async function readFolder(
       if (path === requested) heads.push(item)
       if (item.share !== (heads[0] ?? item).share) continue
       reading.isUnfinished ||= listing === 'scanning' && item.cid === undefined
-      const entry = { ...entryOf(item), path, name: posix.basename(path) }
+      const entry = { ...entryOf(item), path, name: posix.basename(path), tags: item.tags }
       if (!isFolder(item)) root.add(entry)
       else root.addFolder(entry, depth === 'children' && path !== requested ? item : undefined)
     }

@@ -1,7 +1,8 @@
 /**
  * A flat list of files as a tree of folders, sorted on demand. Pure.
  */
-import { compareNames } from '../../base/hit-folders.ts'
+import { itemOrder } from '../../base/item-order.ts'
+import { fold } from '../../catalog/index.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
 import type { Listing, ListingItem, ListingRequest } from '../api/listing-shapes.ts'
 import { FOLDER_MIME } from '../library/folder-pages.ts'
@@ -9,7 +10,7 @@ import { FOLDER_MIME } from '../library/folder-pages.ts'
 const KINDS = ['image', 'audio', 'video'] as const
 
 export type TreeEntry = ListedEntry &
-  Pick<ListingItem, 'author'> & {
+  Pick<ListingItem, 'author' | 'tags'> & {
     /** Another member of its group folder has the same content, and an album shows that file. */
     isRepeat?: true
   }
@@ -21,6 +22,8 @@ export class TreeFolder {
   readonly mime = FOLDER_MIME
   /** Its own entries: none for a subfolder, several when shares have the same name. */
   readonly entries: ListedEntry[] = []
+  /** Empty unless its provider has stated it. */
+  cid = ''
   /** Of all files below it. */
   size = 0
   files = 0
@@ -58,6 +61,8 @@ export class TreeFolder {
   /** On the root. @param totals - of its files, if those are not added */
   addFolder(entry: TreeEntry, totals?: Pick<TreeFolder, 'files' | 'size' | 'modified'>): void {
     const way = this.#makeWay(entry.path.split('/'), entry)
+    const own = way.at(-1) as TreeFolder
+    own.cid = entry.cid
     if (totals !== undefined) for (const folder of way) folder.#count(totals, totals.files)
   }
 
@@ -91,21 +96,24 @@ export class TreeFolder {
   }
 
   /** Folders first. */
-  items({ sort = 'name', order = 'asc', kind, album = false }: Omit<ListingRequest, 'place'>): TreeItem[] {
+  items({
+    sort = 'name',
+    order = 'asc',
+    kind,
+    album = false,
+    filter = ''
+  }: Omit<ListingRequest, 'place'>): TreeItem[] {
     const key = `${sort} ${order} ${kind} ${album}`
-    const sign = order === 'asc' ? 1 : -1
-    const compare = (a: TreeItem, b: TreeItem): number =>
-      sign *
-      ((sort === 'name' ? 0 : a[sort] - b[sort]) ||
-        compareNames(a.name, b.name) ||
-        compareNames(a.path, b.path))
+    const compare = itemOrder(sort, order)
     const unsorted = (): TreeItem[][] =>
       album
         ? [this.#filesOf(kind, true).filter(({ mime }) => /^(image|video)\//.test(mime))]
         : [kind === undefined ? [...this.#folders.values()] : [], this.#filesOf(kind)]
     const sorted = this.#sorted.get(key) ?? unsorted().flatMap(items => items.sort(compare))
     this.#sorted.set(key, sorted)
-    return sorted
+    const words = fold(filter).split(/\s+/).filter(Boolean)
+    const isMatch = (name: string): boolean => words.every(word => name.includes(word))
+    return words.length === 0 ? sorted : sorted.filter(({ name }) => isMatch(fold(name)))
   }
 
   /** @param isDeep - counts the files of all subfolders instead of the subfolders */

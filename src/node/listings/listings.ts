@@ -45,6 +45,8 @@ export interface ListingPorts {
   folders: Pick<PeerFolders, 'pages' | 'wholeList'>
   /** Null when the peer does not answer. */
   serves(peer: PeerKey, cid: string, signal: AbortSignal): Promise<boolean | null>
+  /** Those cids whose content this node has. */
+  held(cids: readonly string[], isGuest: boolean): ReadonlySet<string>
   clock: Clock
   /** @throws NodeError `not-found` */
   ofDownload(id: string, uneditedOnly: boolean): Promise<ListedEntry[]>
@@ -86,6 +88,12 @@ export class Listings {
     const reading = await this.#read(place, path, request.album ? 'all' : 'children', options)
     const folder = folderIn(reading, path)
     const items = folder.items(request)
+    const page = items.slice(offset, offset + limit).map(item => itemOf(place, item))
+    const own = this.#ports.held(
+      page.flatMap(({ cid }) => cid ?? []),
+      options.publicOnly === true
+    )
+    const folders = request.filter && { folders: items.filter(item => item instanceof TreeFolder).length }
     return {
       path: folder.path,
       total: items.length,
@@ -94,8 +102,8 @@ export class Listings {
       size: folder.size,
       target: targetOf(place, folder),
       ...(reading.listing !== 'whole' && { incomplete: reading.listing }),
-      counts: folder.counts(request.album),
-      items: items.slice(offset, offset + limit).map(item => itemOf(place, item))
+      counts: { ...folder.counts(request.album), ...folders },
+      items: page.map(item => (own.has(item.cid ?? '') ? { ...item, have: true } : item))
     }
   }
 
@@ -270,6 +278,8 @@ function itemOf(place: string, item: TreeItem): ListingItem {
     files,
     target: targetOf(place, item),
     restricted,
+    ...(isPeerId(place) && item.cid && { cid: item.cid }),
+    ...(!isFolder && item.tags && { tags: item.tags }),
     ...(!isFolder && soundOf(item)),
     ...(!isFolder && author && { author, version: item.cid })
   }

@@ -23,6 +23,7 @@ import { soundOf } from '../../wire/tags.ts'
 import { below, byPath } from '../announce/browse.ts'
 import type { AskOptions, BrowseOptions } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
+import { withinNewLimits } from '../library/folder-pages.ts'
 import type { RestrictedCids } from '../restricted/restricted-cids.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
@@ -37,6 +38,8 @@ const MAX_ITEMS = 3_000_000
 const NAME_MS = 2_000
 /** The same where the answer is required. `get` with several rows shows no progress meanwhile. */
 const NAMESAKE_MS = 8_000
+/** A peer that ignores `newest` has nothing to list after this position. */
+const END = { path: '\uffff', share: 'z' }
 
 export interface PeerFoldersPorts {
   clock: Clock
@@ -123,6 +126,19 @@ export class PeerFolders {
     }
   }
 
+  /** The newest folders of a connected peer. @throws NodeError `unreachable` or `bad-content` */
+  async newest(peer: PeerKey, { signal, publicOnly }: AskOptions): Promise<Item[]> {
+    const page = await this.#ask(
+      peer,
+      { path: '', depth: 'item', newest: true, after: END, publicOnly },
+      signal
+    )
+    const items = withinNewLimits(
+      page.items.values().filter(item => isFolder(item) && item.since !== undefined)
+    )
+    return (await this.#admit(peer, { ...page, items })).items
+  }
+
   async *wholeList(peer: PeerKey, options: AskOptions): AsyncGenerator<ListedEntry> {
     await using _connection = await this.#ports.reach(peer, options.signal)
     yield* this.#ports.wholeList(peer, options)
@@ -203,6 +219,7 @@ export class PeerFolders {
       const message = `${nameOf(peer)} ${request.after ? 'stopped sending its file list' : 'cannot be reached'}`
       throw new NodeError({ code: 'unreachable', reason: 'peer-unreachable', message }, { cause })
     }
+    if (answer.type === 'unsupported' && request.newest) return { items: [], more: false, listing: 'whole' }
     if (answer.type === 'unsupported' && request.after === undefined) throw new ListUnsupported()
     if (answer.type === 'listed' && answers(answer, request)) return answer
     throw new NodeError({ code: 'bad-content', message: `${nameOf(peer)} sent an invalid file list` })
@@ -238,9 +255,12 @@ export function pathWithin(requested: string, item: Item): string | undefined {
   return [item.path, uniquePath(item)].find(path => `${path}/`.startsWith(`${requested}/`))
 }
 
-function answers({ items }: FolderPage, { path, also = [], after, publicOnly }: FolderRequest): boolean {
+function answers(
+  { items }: FolderPage,
+  { path, also = [], after, publicOnly, newest }: FolderRequest
+): boolean {
   return items.every((item, i) => {
-    const previous = items[i - 1] ?? after
+    const previous = items[i - 1] ?? (newest ? undefined : after)
     const isInOrder = previous === undefined || comparePositions(previous, item) < 0
     return (
       isInOrder &&

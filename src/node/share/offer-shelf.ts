@@ -41,9 +41,9 @@ export class OfferShelf implements Shelf {
 
   listed(): ListedShare[] {
     const { saved, entries, listing, marksIn } = this.#offer
-    const { folders, fileAt, folderAt, namesIn } = entries
+    const { folders, fileAt, folderAt, namesIn, newestFolders } = entries
     const isCopy = marksIn === undefined || undefined
-    const soundAt = saved.tags ? (inside: string) => entries.row(inside)?.tags : undefined
+    const musicAt = saved.tags ? (inside: string) => entries.row(inside)?.tags : undefined
     return [
       {
         id: this.id,
@@ -52,9 +52,10 @@ export class OfferShelf implements Shelf {
         isCopy,
         folders,
         fileAt,
-        soundAt,
+        musicAt,
         folderAt,
-        namesIn
+        namesIn,
+        newestFolders
       }
     ]
   }

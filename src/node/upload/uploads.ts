@@ -39,6 +39,7 @@ export interface UploadOptions {
   peerBytesPerSecond?: number | undefined
   /** Whether a peer says that it has a file itself. */
   offers?: ((peer: PeerKey, root: string) => boolean) | undefined
+  folderOf?: ((peer: PeerKey, root: string) => Pick<Upload, 'folder' | 'restricted'>) | undefined
   /** Something goes out again, after a pause. */
   onBegan?: ((upload: Pick<Upload, 'peerId' | 'cid' | 'name'>) => void) | undefined
 }
@@ -55,6 +56,8 @@ interface Line {
   /** `movedAt` as a date, ms since the epoch. */
   sentAt: number
   hasArrived: boolean
+  /** Looked up when it is first listed. */
+  place?: Pick<Upload, 'folder' | 'restricted'> | undefined
 }
 
 interface UploadedFile {
@@ -212,7 +215,8 @@ export class Uploads {
       if (state === 'sending' && now - movedAt > UPLOAD_IDLE_MS) this.#lines.delete(key)
       else {
         const rate = Math.round(meter.rate(now))
-        sent.push({ peerId, cid, name, bytes, rate, state, position: null, sentAt })
+        line.place ??= this.#options.folderOf?.(peerId, cid)
+        sent.push({ peerId, cid, name, bytes, rate, state, position: null, sentAt, ...line.place })
       }
     }
     const queue = this.#slots.queue(now)
@@ -220,7 +224,16 @@ export class Uploads {
       const file = this.#waiting.get(peerId)
       if (file === undefined) return []
       return [
-        { peerId, cid: file.root, name: file.name, bytes: 0, rate: 0, state: 'waiting', position: i + 1 }
+        {
+          peerId,
+          cid: file.root,
+          name: file.name,
+          bytes: 0,
+          rate: 0,
+          state: 'waiting',
+          position: i + 1,
+          ...this.#options.folderOf?.(peerId, file.root)
+        }
       ]
     })
     const isWaiting = new Set(waiting.map(({ peerId, cid }) => `${peerId} ${cid}`))

@@ -3,6 +3,7 @@
  */
 
 import { batch, computed, effect, signal } from '@preact/signals'
+import { folderTarget } from '../../base/hit-folders.ts'
 import type {
   Download,
   Follow,
@@ -54,7 +55,11 @@ export const hiddenDevices = computed(
     )
 )
 export const shares = signal<readonly Share[]>([])
-export const downloads = signal<readonly Download[]>([])
+/** The map is changed in place, so that an event costs the same in a queue of any length. */
+const downloadIndex = signal({ byId: new Map<string, Download>() })
+export const downloads = computed<readonly Download[]>(() => [...downloadIndex.value.byId.values()])
+/** When this page saw a download finish, by each of its `namesOfDownload`. Clearing the list does not change it. */
+export const finishedAt = new Map<string, number>()
 export const uploads = signal<readonly Upload[]>([])
 /** Empty for roles other than admin. */
 export const follows = signal<readonly Follow[]>([])
@@ -230,7 +235,8 @@ export async function refresh(): Promise<void> {
     set(status, newStatus)
     set(peers, newPeers.peers)
     set(shares, newShares.shares)
-    set(downloads, newDownloads.downloads)
+    if (downloadIndex.peek().byId.size > 0) newDownloads.downloads.forEach(noteFinished)
+    set(downloadIndex, { byId: new Map(newDownloads.downloads.map(each => [each.id, each])) })
     set(uploads, newUploads.uploads)
     set(follows, newFollows.follows)
     replicaChanges.value++
@@ -372,7 +378,10 @@ export async function download(
   const body = { target, ...options }
   return await applyResponse(ask('POST /downloads', { body, signal }), download => {
     // A cleared download returns when it is requested again.
-    if (download.state === 'done') removed.delete(download.id)
+    if (download.state === 'done') {
+      removed.delete(download.id)
+      downloadIndex.peek().byId.delete(download.id)
+    }
     tell(download)
   })
 }
@@ -402,14 +411,44 @@ export async function pauseOrResumeAll(verb: 'pause' | 'resume'): Promise<void> 
   await applyResponse(ask(`POST /downloads/${verb}`), all => all.downloads.forEach(tell))
 }
 
-/** Adds or updates a download. */
-function tell(download: Download): void {
-  if (!removed.has(download.id)) downloads.value = withItem(downloads.value, download)
+export async function startNext(id: string): Promise<void> {
+  await applyResponse(ask('POST /downloads/:id/resume', { params: { id }, query: { first: true } }), tell)
 }
 
-export function forget(id: string): void {
+export async function cancel(id: string): Promise<void> {
+  await ask('DELETE /downloads/:id', { params: { id } })
+  forget(id)
+}
+
+export async function clearFinished(): Promise<void> {
+  await applyResponse(ask('POST /downloads/clear'), cleared => {
+    for (const { id } of cleared.downloads) forget(id)
+  })
+}
+
+/** The cid and the `PEER/PATH` whose whole content a download fetches. */
+export function namesOfDownload({ cid, place, filtered, skipped }: Download): string[] {
+  return filtered || skipped?.length
+    ? []
+    : [cid, place ? folderTarget(place.peerId, place.path) : ''].filter(Boolean)
+}
+
+/** Adds or updates a download. */
+function tell(download: Download): void {
+  if (removed.has(download.id)) return
+  noteFinished(download)
+  downloadIndex.value = { byId: downloadIndex.peek().byId.set(download.id, download) }
+}
+
+function noteFinished(download: Download): void {
+  if (download.state === 'done' && downloadIndex.peek().byId.get(download.id)?.state !== 'done')
+    for (const name of namesOfDownload(download)) finishedAt.set(name, Date.now())
+}
+
+function forget(id: string): void {
+  const { byId } = downloadIndex.peek()
   removed.add(id)
-  downloads.value = downloads.value.filter(download => download.id !== id)
+  if (byId.delete(id)) downloadIndex.value = { byId }
 }
 
 function withItem<Item extends { id: string }>(items: readonly Item[], item: Item): readonly Item[] {

@@ -5,30 +5,36 @@
 import type { ComponentChildren } from 'preact'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { folderTarget } from '../../base/hit-folders.ts'
-import type { Listing, ListingItem, ListingRequest } from '../../node/api/listing-shapes.ts'
+import { SORTS } from '../../base/item-order.ts'
+import type { Listing, ListingRequest } from '../../node/api/listing-shapes.ts'
 import { catalogChanges, downloads, nameOf, peers, shares, status, versionOf } from '../api/live.ts'
 import { FollowButton } from '../follow/follow-button.tsx'
+import { getAll, saveZip } from '../list/actions.tsx'
+import { FileList, type Order, SortMenu } from '../list/file-list.tsx'
+import { folderRow, isPeer, isTrack, type Line, linesOf, outermost, type Row } from '../list/rows.ts'
+import type { Selection } from '../list/selection.ts'
+import { SelectionBar } from '../list/selection-bar.tsx'
+import { VirtualList } from '../list/virtual-list.tsx'
+import { play } from '../player/playback.ts'
 import { hits } from '../search/search.ts'
 import { explain } from '../ui/attempt.ts'
-import { kindOf } from '../ui/kinds.ts'
 import { Island, Wave } from '../ui/parts.tsx'
 import { go, parameters, pathTo, pathToFolder } from '../ui/places.ts'
 import { report } from '../ui/toast.tsx'
+import { isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
-import { getAll, saveZip } from './actions.ts'
-import { Album, type Playing } from './album.tsx'
 import { useCloseOnBack } from './close-on-back.ts'
 import { AddToFolder, GROUP_FOLDER, useGroupFolder } from './group-folder.tsx'
-import { Line, Tile } from './items.tsx'
 import { Namesakes } from './namesakes.tsx'
-import { indexOf, type Located, type Pager, usePager } from './pager.ts'
-import { useSelection } from './tracking.ts'
+import { type Located, type Pager, usePager } from './pager.ts'
+import { Tile } from './tile.tsx'
+import { useFolderSelection } from './tracking.ts'
 import { DeleteButton, type Trash, TrashOutcome, useTrash } from './trash.tsx'
 import { Viewer } from './viewer.tsx'
-import { VirtualList } from './virtual-list.tsx'
 import { albumWords } from './words.ts'
 
-const SORTS = ['name', 'size', 'modified'] as const
+/** The patterns that one follow may have. */
+const MAX_PATTERNS = 64
 /** The node reuses a listing for at least two seconds, ms. */
 const REFRESH_MS = 2_500
 const DOWNLOAD = 'download:'
@@ -45,7 +51,6 @@ export function Browse() {
   const version = at.startsWith(FOLLOW) ? versionOf(at.slice(FOLLOW.length)) : undefined
   const stable = at === status.value?.peerId ? 'shares' : at
   const place = version === undefined ? stable : DOWNLOAD + version.id
-  const [playing, setPlaying] = useState<Playing>()
   if (place.startsWith(FOLLOW))
     return status.value === undefined ? null : (
       <div class="closed">
@@ -56,13 +61,12 @@ export function Browse() {
     )
   return (
     <div class="browse">
-      <Folder key={`${stable}/${path}`} at={stable} place={place} path={path} onPlay={setPlaying} />
-      {playing !== undefined && <Album playing={playing} onChange={setPlaying} />}
+      <Folder key={`${stable}/${path}`} at={stable} place={place} path={path} />
     </div>
   )
 }
 
-function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playing: Playing): void }) {
+function Folder({ at, place, path }: Where & { at: string }) {
   const w = words.value
   const given = parameters.value
   const isGroupRoot = place.startsWith(GROUP_FOLDER) && path === ''
@@ -72,7 +76,15 @@ function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playin
   const isAlbum = isGroupRoot && (isChosen ? given.view === 'pictures' : suitsGrid !== false)
   const sort = SORTS.find(one => one === given.sort) ?? (isAlbum ? 'modified' : 'name')
   const order = (given.order ?? (isAlbum ? 'desc' : 'asc')) === 'desc' ? 'desc' : 'asc'
-  const query: ListingRequest = { place, path, sort, order, ...(isAlbum && { album: true }) }
+  const [filter, setFilter] = useState('')
+  const query: ListingRequest = {
+    place,
+    path,
+    sort,
+    order,
+    ...(filter.trim() && { filter }),
+    ...(isAlbum && { album: true })
+  }
   const pager = usePager(query, at)
   const groupFolder = useGroupFolder(place, pager)
   useEffect(() => pager.want(0, 1), [pager])
@@ -88,11 +100,12 @@ function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playin
     : isChosen
       ? given.view === 'pictures'
       : (suitsGrid ?? isMostlyPictures) === true
-  const otherFiles = isAlbum && listing !== undefined ? listing.counts.files - listing.total : 0
+  const otherFiles =
+    isAlbum && listing !== undefined && !query.filter ? listing.counts.files - listing.total : 0
   // The controls stay, and keep the focus, while another order loads.
   const latest = useRef<Listing>(undefined)
   latest.current = isGone ? undefined : (listing ?? latest.current)
-  const [selected, setSelected] = useSelection(query, pager.revision.value)
+  const selection = useFolderSelection(query, pager)
   const [viewed, setViewed] = useState<Located>()
   const closeViewer = useCloseOnBack(viewed !== undefined, () => setViewed(undefined))
   const hasNoFiles = isGone || (listing !== undefined && listing.total <= listing.counts.folders)
@@ -100,25 +113,34 @@ function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playin
     if (hasNoFiles) closeViewer()
   }, [hasNoFiles])
   const trash = useTrash(groupFolder?.id ?? '', () => pager.refresh())
-  const toggle = (item: ListingItem): void => {
-    const next = new Map(selected)
-    if (!next.delete(item.path)) next.set(item.path, item)
-    setSelected(next)
+  const rows = pager.rows.value
+  const hrefOf = (row: Row): string => pathTo('browse', { ...given, path: row.path })
+  const open = ({ row, index, depth }: Pick<Line, 'row' | 'index' | 'depth'>): boolean => {
+    if (row !== undefined && isTrack(row) && isWide.value) play([row])
+    else if (row !== undefined && depth === 0) setViewed({ index, item: row })
+    else return false
+    return true
   }
-  const play = async (track?: string): Promise<void> => {
-    const tracks: ListingRequest = { place, path, kind: 'audio' }
-    onPlay({ query: tracks, index: track === undefined ? 0 : ((await indexOf(tracks, track)) ?? 0) })
-  }
-  const drawn = (item: ListingItem, index: number) => {
-    const props = {
-      item,
-      href: pathTo('browse', { ...given, path: item.path }),
-      isSelected: selected.has(item.path),
-      onToggle: () => toggle(item),
-      onOpen: () =>
-        kindOf(item.mime) === 'sound' ? void play(item.path).catch(report) : setViewed({ index, item })
-    }
-    return isGrid ? <Tile {...props} isRemote={isPeer(place)} /> : <Line {...props} />
+  const drawTile = (index: number) => {
+    const row = rows[index]
+    return (
+      row && (
+        <Tile
+          item={row}
+          href={hrefOf(row)}
+          isRemote={isPeer(place)}
+          isSelected={selection.selected.has(row.key)}
+          onSelect={isRange =>
+            selection.toggle(
+              linesOf(rows, () => undefined),
+              index,
+              isRange
+            )
+          }
+          onOpen={() => open({ row, index, depth: 0 })}
+        />
+      )
+    )
   }
   const folder = latest.current
   return (
@@ -128,34 +150,21 @@ function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playin
       </Heading>
       {folder !== undefined && (
         <div class="tools">
-          <div class="doing">
-            <p role="status">
-              {selected.size > 0
-                ? w.browse.selected(
-                    selected.size,
-                    w.f.bytes([...selected.values()].reduce((sum, { size }) => sum + size, 0))
-                  )
-                : `${w.filesAndFolders(folder.counts.files, folder.counts.folders)}, ${w.f.bytes(folder.size)}`}{' '}
-              {selected.size > 0 && (
-                <button type="button" class="link" onClick={() => setSelected(new Map())}>
-                  {w.browse.clear}
-                </button>
-              )}
-            </p>
-            <Actions
+          {selection.selected.size > 0 ? (
+            <SelectionActions place={place} path={path} selection={selection} trash={trash} />
+          ) : (
+            <FolderActions
               place={place}
               path={path}
               folder={folder}
-              canPlay={!isAlbum && folder.counts.audio > 0}
-              selected={[...selected.values()]}
-              trash={trash}
-              onClear={() => setSelected(new Map())}
-              onPlay={() => void play().catch(report)}
+              matches={query.filter ? folder.total : undefined}
+              canPlay={!isAlbum && folder.counts.audio + folder.counts.folders > 0}
             />
-          </div>
+          )}
           <Arrangement
-            sort={sort}
-            order={order}
+            order={{ sort, order }}
+            filter={filter}
+            onFilter={setFilter}
             isGrid={isGrid}
             hasGrid={isGroupRoot || isGrid || folder.counts.image + folder.counts.video > 0}
             listLabel={isGroupRoot ? albumWords.value.byMember : w.browse.list}
@@ -178,12 +187,13 @@ function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playin
         </p>
       )}
       {listing?.incomplete && <p class="others">{w.browse[listing.incomplete]}</p>}
+      {listing?.total === 0 && query.filter && <p class="empty">{w.noMatch}</p>}
       {otherFiles > 0 && (
         <p class="others">
           <a href={pathTo('browse', { at, view: 'list' })}>{albumWords.value.otherFiles(otherFiles)}</a>
         </p>
       )}
-      {listing?.total === 0 && !listing.incomplete && (
+      {listing?.total === 0 && !listing.incomplete && !query.filter && (
         <p class="empty">
           {isGroupRoot
             ? albumWords.value[otherFiles > 0 ? 'noPictures' : 'empty']
@@ -192,9 +202,29 @@ function Folder({ at, place, path, onPlay }: Where & { at: string; onPlay(playin
               : w.emptyFolder}
         </p>
       )}
-      {listing !== undefined && listing.total > 0 && (
-        <VirtualList pager={pager} total={listing.total} isGrid={isGrid} label={w.browse.items}>
-          {drawn}
+      {folder !== undefined && folder.total > 0 && !isGrid && (
+        <FileList
+          label={w.browse.items}
+          kind="folder"
+          rows={rows}
+          selection={selection}
+          order={{ sort, order }}
+          onOrder={arrange}
+          marked={filter}
+          hrefOf={hrefOf}
+          onOpen={open}
+          onDrawn={pager.want}
+        />
+      )}
+      {listing !== undefined && listing.total > 0 && isGrid && (
+        <VirtualList
+          total={listing.total}
+          isGrid
+          label={w.browse.items}
+          onDrawn={pager.want}
+          keyOf={index => rows[index]?.key ?? index}
+        >
+          {drawTile}
         </VirtualList>
       )}
       {listing !== undefined && viewed !== undefined && (
@@ -246,10 +276,6 @@ function hasMostlyPictures(
   isGroupRoot: boolean
 ): boolean {
   return (image > 0 || isGroupRoot) && 2 * (image + video) > files + folders
-}
-
-function isPeer(place: string): boolean {
-  return place !== 'shares' && !place.startsWith(DOWNLOAD) && !place.startsWith(GROUP_FOLDER)
 }
 
 function titleOf(place: string): string {
@@ -306,61 +332,79 @@ function Heading({
   )
 }
 
-interface ActionsProps extends Where {
-  folder: Listing
-  selected: readonly ListingItem[]
-  trash: Trash
-  canPlay: boolean
-  onClear(): void
-  onPlay(): void
+function SelectionActions({ place, path, selection, trash }: Where & { selection: Selection; trash: Trash }) {
+  const rows = outermost([...selection.selected.values()])
+  return (
+    <SelectionBar selection={selection}>
+      {isPeer(place) && path !== '' && rows.length <= MAX_PATTERNS && (
+        <FollowButton
+          target={folderTarget(place, path)}
+          name={path.replace(/^.*\//s, '')}
+          only={rows.map(row => row.path.slice(path.length))}
+        />
+      )}
+      <DeleteButton trash={trash} items={rows} />
+    </SelectionBar>
+  )
 }
 
-/** They apply to the selection, or else to the whole folder. */
-function Actions({ place, path, folder, selected, trash, canPlay, onClear, onPlay }: ActionsProps) {
+/** They apply to the whole folder, so a filter hides them. @param matches - of the filter */
+function FolderActions({
+  place,
+  path,
+  folder,
+  matches,
+  canPlay
+}: Where & { folder: Listing; matches: number | undefined; canPlay: boolean }) {
   const w = words.value
-  const isWhole = selected.length === 0
-  const wanted = isWhole ? [{ name: path.replace(/^.*\//s, ''), path, target: folder.target }] : selected
-  const names = isWhole
-    ? {}
-    : { names: selected.map(item => item.path.slice(path === '' ? 0 : folder.path.length + 1)) }
-  if (folder.counts.files + folder.counts.folders === 0) return null
+  const { counts, size } = folder
+  const row = folderRow(place, path, 0, folder)
   return (
-    <div class="acts">
-      {isPeer(place) && wanted.every(({ target }) => target !== null) && (
-        <button type="button" class="main" onClick={() => void getAll(wanted).then(onClear, report)}>
-          {isWhole ? w.getFolder : w.browse.getSelected}
-        </button>
-      )}
-      {isPeer(place) && isWhole && path !== '' && (
-        <FollowButton target={folderTarget(place, path)} name={path.replace(/^.*\//s, '')} />
-      )}
-      <button
-        type="button"
-        onClick={() => void saveZip({ place, path, ...names }, isPeer(place)).catch(report)}
-      >
-        {w.browse.zip}
-      </button>
-      <DeleteButton trash={trash} items={selected} />
-      {canPlay && (
-        <button type="button" onClick={onPlay}>
-          {w.browse.playAll}
-        </button>
+    <div class="doing">
+      <p role="status">
+        {matches === undefined
+          ? `${w.filesAndFolders(counts.files, counts.folders)}, ${w.f.bytes(size)}`
+          : w.list.matches(matches)}
+      </p>
+      {counts.files + counts.folders > 0 && matches === undefined && (
+        <div class="acts">
+          {row.target !== null && (
+            <>
+              <button type="button" class="main" onClick={() => void getAll([row])}>
+                {w.getFolder}
+              </button>
+              <FollowButton target={row.target} name={row.name} />
+            </>
+          )}
+          <button type="button" onClick={() => void saveZip({ place, path }).catch(report)}>
+            {w.browse.zip}
+          </button>
+          {canPlay && (
+            <button type="button" onClick={() => play([row])}>
+              {w.browse.playAll}
+            </button>
+          )}
+        </div>
       )}
     </div>
   )
 }
 
+function arrange(changed: Order | { view: string }): void {
+  go('browse', { ...parameters.value, ...changed })
+}
+
 interface ArrangementProps {
-  sort: (typeof SORTS)[number]
-  order: 'asc' | 'desc'
+  order: Order
+  filter: string
+  onFilter(text: string): void
   isGrid: boolean
   hasGrid: boolean
   listLabel: string
 }
 
-function Arrangement({ sort, order, isGrid, hasGrid, listLabel }: ArrangementProps) {
+function Arrangement({ order, filter, onFilter, isGrid, hasGrid, listLabel }: ArrangementProps) {
   const w = words.value
-  const change = (changed: Record<string, string>): void => go('browse', { ...parameters.value, ...changed })
   return (
     <div class="filters">
       {hasGrid && (
@@ -372,27 +416,23 @@ function Arrangement({ sort, order, isGrid, hasGrid, listLabel }: ArrangementPro
                 type="radio"
                 name="view"
                 checked={grid === isGrid}
-                onChange={() => change({ view: grid ? 'pictures' : 'list' })}
+                onChange={() => arrange({ view: grid ? 'pictures' : 'list' })}
               />
               <span>{grid ? w.kinds.picture : listLabel}</span>
             </label>
           ))}
         </fieldset>
       )}
-      <select
-        aria-label={w.browse.sort}
-        value={`${sort} ${order}`}
-        onChange={({ currentTarget }) => {
-          const [by = '', direction = ''] = currentTarget.value.split(' ')
-          change({ sort: by, order: direction })
-        }}
-      >
-        {Object.entries(w.browse.orders).map(([value, label]) => (
-          <option key={value} value={value}>
-            {label}
-          </option>
-        ))}
-      </select>
+      <input
+        type="text"
+        aria-label={w.list.filter}
+        placeholder={w.list.filter}
+        value={filter}
+        maxLength={200}
+        autocapitalize="off"
+        onInput={({ currentTarget }) => onFilter(currentTarget.value)}
+      />
+      <SortMenu kind="folder" order={order} onOrder={arrange} />
     </div>
   )
 }

@@ -6,7 +6,7 @@ import { useEffect, useState } from 'preact/hooks'
 import type { Hit } from '../../node/api/api.ts'
 import { read, ticket } from '../api/client.ts'
 import { type Explanation, explain } from '../ui/attempt.ts'
-import { viewOf } from '../ui/kinds.ts'
+import { kindOf, viewOf } from '../ui/kinds.ts'
 import { Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 import { isHeic, showsHeic } from './heic.ts'
@@ -22,7 +22,8 @@ export const PICTURE_BYTES = 40e6
 /** `cid` is any target that the node can read. */
 type Shown = Pick<Hit, 'cid' | 'name' | 'size' | 'mime'> & { version?: string | undefined }
 
-export function View({ hit }: { hit: Shown }) {
+/** @param onPlay - hands an audio file to the player */
+export function View({ hit, onPlay }: { hit: Shown; onPlay(): void }) {
   const w = words.value
   const view = viewOf(hit.mime)
   const [isPlaying, setPlaying] = useState(false)
@@ -30,7 +31,11 @@ export function View({ hit }: { hit: Shown }) {
   if (view === 'text') return <Text hit={hit} />
   if (view === 'player' && !isPlaying)
     return (
-      <button type="button" class="stage" onClick={() => setPlaying(true)}>
+      <button
+        type="button"
+        class="stage"
+        onClick={() => (kindOf(hit.mime) === 'sound' ? onPlay() : setPlaying(true))}
+      >
         {w.playNow}
       </button>
     )

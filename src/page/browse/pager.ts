@@ -1,10 +1,12 @@
 /**
  * A folder listing that is fetched page by page, as its items come into view.
  */
-import { batch, signal } from '@preact/signals'
+
+import { batch, computed, signal } from '@preact/signals'
 import { useEffect, useMemo } from 'preact/hooks'
 import type { Listing, ListingItem, ListingRequest } from '../../node/api/listing-shapes.ts'
 import { ask } from '../api/client.ts'
+import { type Row, rowOf } from '../list/rows.ts'
 
 const PAGE_ITEMS = 100
 const MAX_PAGES = 20
@@ -16,23 +18,40 @@ export class Pager {
   /** The number of the latest refresh that has been answered. */
   readonly revision = signal(0)
   #query: ListingRequest
-  readonly #pages = signal<ReadonlyMap<number, readonly ListingItem[]>>(new Map())
+  readonly #pages = signal<ReadonlyMap<number, readonly Row[]>>(new Map())
+  /** Undefined where they are not loaded. */
+  readonly rows = computed(() =>
+    Array.from(
+      { length: this.listing.value?.total ?? 0 },
+      (_, i) => this.#pages.value.get(Math.floor(i / PAGE_ITEMS))?.[i % PAGE_ITEMS]
+    )
+  )
   readonly #loading = new Map<number, AbortController>()
   /** Pages that are shown until they have been fetched again. */
   #stale = new Set<number>()
   #refreshes = 0
+  readonly #closed = new AbortController()
   #wanted: readonly number[] = []
 
   constructor(query: ListingRequest) {
     this.#query = query
   }
 
-  item(index: number): ListingItem | undefined {
-    return this.#pages.value.get(Math.floor(index / PAGE_ITEMS))?.[index % PAGE_ITEMS]
+  /** The rows from `from` up to `to`, whether or not they are loaded. */
+  between = async (from: number, to: number): Promise<Row[]> => {
+    const rows: Row[] = []
+    for await (const item of itemsOf({ ...this.#query, offset: from }, this.#closed.signal))
+      if (rows.push(this.rowOf(item)) === to - from) break
+    return rows
+  }
+
+  /** Its key stays when the folder moves to its next version. */
+  rowOf(item: ListingItem): Row {
+    return { ...rowOf(item, this.#query.place, Date.now()), key: item.path }
   }
 
   /** Fetches the items from `from` up to `to`, and stops fetching others. */
-  want(from: number, to: number): void {
+  want = (from: number, to: number): void => {
     const first = Math.floor(from / PAGE_ITEMS)
     const last = Math.max(first, Math.floor((to - 1) / PAGE_ITEMS))
     this.#wanted = Array.from({ length: last - first + 1 }, (_, i) => first + i)
@@ -60,6 +79,7 @@ export class Pager {
   }
 
   close(): void {
+    this.#closed.abort()
     this.#wanted = []
     this.#update()
   }
@@ -88,7 +108,10 @@ export class Pager {
       // When the folder has changed, the items of older pages have moved.
       const kept = listing.total === this.listing.peek()?.total ? [...this.#pages.peek()] : []
       batch(() => {
-        this.#pages.value = new Map([...kept.slice(1 - MAX_PAGES), [page, listing.items]])
+        this.#pages.value = new Map([
+          ...kept.slice(1 - MAX_PAGES),
+          [page, listing.items.map(item => this.rowOf(item))]
+        ])
         this.listing.value = listing
         this.revision.value = Math.max(this.revision.peek(), refreshes)
       })
@@ -108,6 +131,18 @@ export function usePager(query: ListingRequest, identity = query.place): Pager {
   useEffect(() => pager.moveTo(query.place), [pager, query.place])
   useEffect(() => () => pager.close(), [pager])
   return pager
+}
+
+/** All items of a listing, from its `offset` on. */
+export async function* itemsOf(query: ListingRequest, signal: AbortSignal): AsyncGenerator<ListingItem> {
+  for (let { offset = 0 } = query; ; offset += PAGE_ITEMS) {
+    const { items, total } = await ask('GET /listing', {
+      query: { ...query, offset, limit: PAGE_ITEMS },
+      signal
+    })
+    yield* items
+    if (offset + PAGE_ITEMS >= total) return
+  }
 }
 
 /** The position of a file in a listing; undefined when it is not there any more. */

@@ -1,37 +1,36 @@
 /**
  * The selection and the viewed file, which follow their paths while a folder changes. `revision` is that of its pager.
  */
+
 import { useEffect, useState } from 'preact/hooks'
 import type { Listing, ListingItem, ListingRequest } from '../../node/api/listing-shapes.ts'
 import { ask } from '../api/client.ts'
-import { indexOf, type Located, locate } from './pager.ts'
+import { type Selected, type Selection, useSelection } from '../list/selection.ts'
+import { indexOf, type Located, locate, type Pager } from './pager.ts'
 
 /** Listed on each side of the viewed file. */
 const NEIGHBOURS = 50
 
-type Selection = ReadonlyMap<string, ListingItem>
-
-export function useSelection(
-  query: ListingRequest,
-  revision: number
-): [Selection, (next: Selection) => void] {
-  const [selected, setSelected] = useState<Selection>(new Map())
+/** Rows of expanded subfolders are not in the listing, and stay as they are. */
+export function useFolderSelection(query: ListingRequest, pager: Pager): Selection {
+  const selection = useSelection(pager.between)
   useEffect(() => {
-    const checked = new Set(selected.keys())
+    const checked = new Set([...selection.selected].flatMap(([key, { path }]) => (key === path ? key : [])))
     const ended = new AbortController()
-    const update = (now: Selection, found: Map<string, Located>): Selection => {
-      const items = [...now].flatMap(([path, item]) =>
-        checked.has(path) ? (found.get(path)?.item ?? []) : item
-      )
-      return new Map(items.map(item => [item.path, item]))
+    const update = (now: Selected, found: Map<string, Located>): Selected => {
+      const rows = [...now].flatMap(([key, row]) => {
+        const item = found.get(key)?.item
+        return item ? pager.rowOf(item) : checked.has(key) ? [] : row
+      })
+      return new Map(rows.map(row => [row.key, row]))
     }
-    locate(query, checked, ended.signal).then(
-      found => setSelected(now => update(now, found)),
+    locate({ ...query, filter: undefined }, checked, ended.signal).then(
+      found => selection.update(now => update(now, found)),
       error => console.debug('the selection could not be checked', error)
     )
     return () => ended.abort()
-  }, [revision, query.album])
-  return [selected, setSelected]
+  }, [pager.revision.value, query.album])
+  return selection
 }
 
 interface Position {

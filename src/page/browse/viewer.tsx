@@ -3,11 +3,12 @@
  */
 import { useEffect, useState } from 'preact/hooks'
 import type { Listing, ListingRequest } from '../../node/api/listing-shapes.ts'
-import { isOwnMachine, ticket } from '../api/client.ts'
+import { getAll, saveAll } from '../list/actions.tsx'
+import { rowOf } from '../list/rows.ts'
+import { play } from '../player/playback.ts'
 import { explain, useAttempt } from '../ui/attempt.ts'
 import { Dialog, Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
-import { getAll, save } from './actions.ts'
 import { View } from './file-view.tsx'
 import type { Located } from './pager.ts'
 import { versionKey } from './thumbnails.ts'
@@ -42,6 +43,7 @@ export function Viewer({ query, revision, listing, start, trash, isRemote, onClo
     return () => removeEventListener('keydown', onKey)
   }, [])
   const target = item?.target ?? undefined
+  const rows = item === undefined ? [] : [rowOf(item, query.place, 0)]
   const failure = error === undefined ? trouble : explain(error)
   return (
     <Dialog title={w.preview} class="viewer" onClose={onClose}>
@@ -57,7 +59,11 @@ export function Viewer({ query, revision, listing, start, trash, isRemote, onClo
         {item === undefined || target === undefined ? (
           failure === '' && <Wave />
         ) : (
-          <View key={versionKey({ ...item, target })} hit={{ ...item, cid: target }} />
+          <View
+            key={versionKey({ ...item, target })}
+            hit={{ ...item, cid: target }}
+            onPlay={() => play(rows)}
+          />
         )}
       </div>
       {item?.author !== undefined && (
@@ -85,17 +91,17 @@ export function Viewer({ query, revision, listing, start, trash, isRemote, onClo
           <div class="acts">
             <span>{w.f.bytes(item.size)}</span>
             <DeleteButton trash={trash} items={[item]} />
-            {!(isRemote && isOwnMachine) && (
-              <button type="button" onClick={() => attempt(ticket(target).then(save))}>
-                {w.browse.save}
-              </button>
-            )}
+            <button type="button" onClick={() => attempt(saveAll(rows))}>
+              {w.browse.save}
+            </button>
             {isRemote && (
               <button
                 type="button"
                 class="main"
                 aria-disabled={queued === target}
-                onClick={() => queued !== target && attempt(getAll([item]).then(() => setQueued(target)))}
+                onClick={() =>
+                  queued !== target && attempt(getAll(rows).then(isQueued => isQueued && setQueued(target)))
+                }
               >
                 {queued === target ? w.browse.added : w.get}
               </button>

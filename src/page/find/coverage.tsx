@@ -36,11 +36,6 @@ export function Coverage() {
       ))}
       {offline.length > 0 && (
         <bdi> {w.offlineMembers(namesOf({ peers: offline, count: offline.length }))} </bdi>
-      )}
-      {next !== undefined && (
-        <button type="button" class="link" onClick={() => void search.more()}>
-          {w.findMore}
-        </button>
       )}{' '}
       {has('withheld')
         ? again(w.coverage.askPeers, { network: true })

@@ -2,12 +2,13 @@
  * The filters that are added to the query.
  */
 
-import type { Filter } from '../search/hits.ts'
-import { isNarrowed, NO_FILTER } from '../search/hits.ts'
+import type { ComponentChildren } from 'preact'
+import type { Filter } from '../search/filter.ts'
+import { isNarrowed, NO_FILTER } from '../search/filter.ts'
 import { filter, narrow } from '../search/search.ts'
 import { words } from '../words/words.ts'
 
-export function Filters() {
+export function Filters({ children }: { children: ComponentChildren }) {
   const w = words.value
   const set = (change: Partial<Filter>): void => {
     narrow({ ...filter.value, ...change })
@@ -47,6 +48,7 @@ export function Filters() {
           </option>
         ))}
       </select>
+      {children}
       {isNarrowed(filter.value) && (
         <button type="button" class="link" onClick={() => narrow(NO_FILTER)}>
           {w.showAll}

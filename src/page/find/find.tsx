@@ -3,35 +3,31 @@
  */
 
 import { signal } from '@preact/signals'
-import { useLayoutEffect, useRef } from 'preact/hooks'
+import { useLayoutEffect } from 'preact/hooks'
 import { isViewer } from '../api/client.ts'
-import { peers } from '../api/live.ts'
-import { isNarrowed } from '../search/hits.ts'
+import { type Order, SortMenu } from '../list/file-list.tsx'
+import { isNarrowed } from '../search/filter.ts'
 import * as search from '../search/search.ts'
-import { divertInvitation } from '../ui/invitation.ts'
 import { kindOf } from '../ui/kinds.ts'
 import { Wave } from '../ui/parts.tsx'
-import { go, parameters, pathTo, place } from '../ui/places.ts'
+import { parameters, pathTo } from '../ui/places.ts'
 import { inAddress, readTyped } from '../ui/typed.ts'
-import { isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
 import { Coverage } from './coverage.tsx'
+import { Field } from './field.tsx'
+import { Filters } from './filters.tsx'
 import { FirstPage } from './first-page.tsx'
-import { Preview } from './preview.tsx'
 import { Results } from './results.tsx'
 import { WantLine } from './want-line.tsx'
 
-const isSearchWanted = signal(false)
-
-addEventListener('keydown', event => {
-  const { key, ctrlKey, metaKey, target } = event
-  const isTyping = target instanceof Element && target.closest('input, textarea, select') !== null
-  if (key !== '/' || ctrlKey || metaKey || isTyping || isViewer.value) return
-  if (document.querySelector('dialog[open]') !== null) return
-  event.preventDefault()
-  if (place.value !== 'find') go('find', { q: inAddress(search.text.value) })
-  isSearchWanted.value = true
+const order = signal<Order>({ sort: undefined, order: 'asc' })
+// Another text starts with its best match.
+search.text.subscribe(() => {
+  order.value = { sort: undefined, order: 'asc' }
 })
+const setOrder = (next: Order): void => {
+  order.value = next
+}
 
 export function Find() {
   const asked = isViewer.value ? '' : (parameters.value.q ?? '')
@@ -42,86 +38,19 @@ export function Find() {
     if (readTyped(asked).action !== 'search') search.clear()
     else void search.search(asked)
   }, [asked])
-  const isFirst = search.phase.value === 'none' || search.phase.value === 'fetching'
-  if (isFirst) return <FirstPage field={<Field isLarge />} />
+  if (!search.isShown.value) return <FirstPage field={<Field isLarge />} />
   return (
     <div class="found">
       <h1 class="unseen">{words.value.findTitle}</h1>
-      <Field />
+      {(search.hits.value.length > 0 || isNarrowed(search.filter.value)) && (
+        <Filters>
+          <SortMenu kind="results" order={order.value} onOrder={setOrder} />
+        </Filters>
+      )}
       <Life />
-      <Results />
-      {isWide.value && <Preview />}
+      <Results key={search.startedAt.value} order={order.value} onOrder={setOrder} />
     </div>
   )
-}
-
-function Field({ isLarge = false }: { isLarge?: boolean }) {
-  const w = words.value
-  const input = useRef<HTMLInputElement>(null)
-  const submit = async (event: Event): Promise<void> => {
-    event.preventDefault()
-    if (divertInvitation(input.current?.value ?? '')) return
-    const typed = readTyped(input.current?.value ?? '', peers.value)
-    // A code or a link is a secret, and stays out of the history.
-    go('find', { q: typed.action === 'search' ? inAddress(typed.text) : '' })
-    if (typed.action === 'search') await search.search(typed.text)
-    else if (typed.action !== 'fetch') search.clear()
-    else if (await search.fetchTarget(typed)) go('transfers')
-  }
-  const text = search.text.value
-  useLayoutEffect(() => {
-    if (input.current !== null) input.current.value = text
-  }, [text])
-  useLayoutEffect(() => {
-    if (!isSearchWanted.value) return
-    input.current?.focus()
-    input.current?.select()
-    isSearchWanted.value = false
-  }, [isSearchWanted.value])
-  const isFetching = search.phase.value === 'fetching'
-  return (
-    <>
-      <search>
-        <form class={isLarge ? 'field large' : 'field'} onSubmit={event => void submit(event)}>
-          <input
-            ref={input}
-            type="search"
-            name="text"
-            placeholder={w.findHint}
-            aria-keyshortcuts="/"
-            aria-label={w.findHint}
-            autocomplete="off"
-            autocapitalize="off"
-            spellcheck={false}
-            maxLength={8192}
-          />
-          <button type="submit" class="main">
-            {w.find}
-          </button>
-        </form>
-      </search>
-      {isLarge && isFetching && (
-        <p class="life" role="status">
-          <Wave /> {lookupText(input.current?.value ?? '')}{' '}
-          <button type="button" class="link" onClick={search.clear}>
-            {w.stop}
-          </button>
-        </p>
-      )}
-      {isLarge && search.failure.value !== '' && (
-        <p class="trouble" role="alert">
-          {search.failure.value}
-        </p>
-      )}
-    </>
-  )
-}
-
-function lookupText(text: string): string {
-  const w = words.value
-  const typed = readTyped(text)
-  if (typed.action !== 'fetch' || !typed.isCode) return w.linkSearch
-  return typed.rendezvous === undefined ? w.codeSearch : w.internet.codeSearch
 }
 
 /** How the search goes, in one sentence. */
@@ -129,7 +58,7 @@ function Life() {
   const w = words.value
   const count = search.hits.value.length
   const folders = search.hits.value.filter(({ mime }) => kindOf(mime) === 'folder').length
-  const counted = w.filesAndFolders(count - folders, folders)
+  const counted = w.filesAndFolders(count - folders, count === folders ? folders : 0)
   const isAsking = search.phase.value === 'asking'
   const isUnfiltered = !isNarrowed(search.filter.value)
   return (

@@ -8,6 +8,7 @@ import { isAdmin, isViewer } from '../api/client.ts'
 import { arrivals, groupFolders, hasFolders } from '../api/folders.ts'
 import { devices, peers, shownName, status } from '../api/live.ts'
 import { firstRun } from '../home/first-run.ts'
+import { NewFolders, useNewFolders } from '../home/news.tsx'
 import { ReceiveOffer, SendActions, ShareActions } from '../shares/actions.tsx'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { lazy } from '../ui/lazy.tsx'
@@ -53,10 +54,12 @@ function Home({ field }: { field: ComponentChildren }) {
   )
   const summary = others.some(({ peerId }) => inAlbums.has(peerId)) ? w.folders.online : w.shared
   const hasHoldings = hasFolders.value || Boolean(arrivals.value?.length)
+  const newFolders = useNewFolders()
+  const isFilled = hasHoldings || newFolders.length > 0
   const group = status.value?.group
   const title = hasFolders.value ? (group?.name ?? w.home.title) : w.findTitle
   return (
-    <div class={hasHoldings ? 'first home' : 'first'}>
+    <div class={isFilled ? 'first home' : 'first'}>
       <section class="hero">
         <div class="say">
           <h1>
@@ -118,8 +121,9 @@ function Home({ field }: { field: ComponentChildren }) {
           ))}
         </ul>
       </section>
+      {newFolders.length > 0 && <NewFolders rows={newFolders} />}
       {hasHoldings && <Holdings />}
-      <Coast {...(isLow.value || hasHoldings ? COASTS.low : isWide.value ? COASTS.wide : COASTS.narrow)} />
+      <Coast {...(isLow.value || isFilled ? COASTS.low : isWide.value ? COASTS.wide : COASTS.narrow)} />
       <section class="shore">
         {!isViewer.value && (
           <div>

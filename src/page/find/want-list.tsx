@@ -5,11 +5,11 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { Want } from '../../node/api/api.ts'
 import { ask, isViewer } from '../api/client.ts'
-import { link } from '../api/live.ts'
+import { found, link } from '../api/live.ts'
+import { Some } from '../ui/lines.tsx'
 import { report } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
-
-const SHOWN = 10
+import { SearchLink } from './field.tsx'
 
 export function WantList() {
   const w = words.value
@@ -23,15 +23,19 @@ export function WantList() {
         error => console.debug('the saved searches could not be read', error)
       )
     return () => over.abort()
-  }, [isThere])
+  }, [isThere, found.value])
   const end = async (id: string): Promise<void> => {
     await ask('DELETE /wants/:id', { params: { id } })
     setWants(current => current.filter(want => want.id !== id))
   }
-  return wants.slice(0, SHOWN).map(({ id, text, count }) => (
+  const items = wants.map(({ id, text, count }) => (
     <p key={id}>
       <bdi>{w.waitingFor(text)}</bdi>
-      {count > 0 && `: ${w.over(w.entries(count))}`}{' '}
+      {count > 0 && (
+        <>
+          : <SearchLink text={text}>{w.over(w.entries(count))}</SearchLink>
+        </>
+      )}{' '}
       {!isViewer.value && (
         <button
           type="button"
@@ -44,4 +48,5 @@ export function WantList() {
       )}
     </p>
   ))
+  return <Some items={items} />
 }

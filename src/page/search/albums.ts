@@ -1,12 +1,12 @@
 /**
  * Recognises the parts of joined group folders, which the network knows as one share for each device.
  */
+
 import { computed } from '@preact/signals'
-import type { Hit } from '../../node/api/api.ts'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import { groupFolders } from '../api/folders.ts'
 import { shares, status } from '../api/live.ts'
-import { kindOf } from '../ui/kinds.ts'
+import { folderRow, type Row } from '../list/rows.ts'
 
 /** By the cid of each subfolder on this disk. */
 export const albumsByCid = computed(() => {
@@ -35,12 +35,21 @@ export function albumAt(peerId: string | undefined, path: string): GroupFolder |
   return another === undefined ? album : undefined
 }
 
-/** The group folder of which a hit is a whole subfolder. */
-export function albumOf({ cid, mime, path, providers }: Hit): GroupFolder | undefined {
-  if (kindOf(mime) !== 'folder' || path.includes('/')) return undefined
-  return albumsByCid.value.get(cid) ?? albumAt(providers[0]?.peerId, path)
-}
-
-export function oneOfEachAlbum<H extends Hit>(hits: Iterable<H>): H[] {
-  return [...Map.groupBy(hits, hit => albumOf(hit) ?? hit).values()].flatMap(parts => parts.slice(0, 1))
+/** Replaces the subfolders of each group folder by one row that leads to it. */
+export function withAlbums(rows: readonly Row[]): Row[] {
+  const shown = rows.map((row): Row => {
+    const { place, path, isFolder, showsMatches } = row
+    const album = isFolder
+      ? (albumsByCid.value.get(row.cid ?? '') ??
+        albumAt(place === 'shares' ? status.value?.peerId : place, path))
+      : undefined
+    if (album === undefined) return row
+    if (path.includes('/') || showsMatches) return { ...row, target: null }
+    return {
+      ...folderRow(`group-folder:${album.id}`, '', row.listedAt, {}),
+      name: album.name,
+      modified: row.modified
+    }
+  })
+  return [...Map.groupBy(shown, ({ key }) => key).values()].flatMap(same => same.slice(0, 1))
 }

@@ -2,17 +2,15 @@
  * The search that runs, or ran last. It goes on while somebody looks at another place.
  */
 
-import { signal } from '@preact/signals'
+import { batch, computed, signal } from '@preact/signals'
 import { asPrefixQuery } from '../../base/prefix-query.ts'
-import type { Hit, SearchEvent, SearchQuery } from '../../node/api/api.ts'
+import type { FolderResult, Hit, SearchEvent, SearchQuery } from '../../node/api/api.ts'
 import { ApiError, ask, stream } from '../api/client.ts'
 import { download } from '../api/live.ts'
 import { type Explanation, explain } from '../ui/attempt.ts'
-import { report } from '../ui/toast.tsx'
 import type { Fetch } from '../ui/typed.ts'
-import { oneOfEachAlbum } from './albums.ts'
+import { type Filter, filtered, NO_FILTER } from './filter.ts'
 import { FAR, isWatched, keepFlood } from './floods.ts'
-import { byFolder, type Filter, filtered, NO_FILTER, type ShownHit } from './hits.ts'
 
 /** Results of each further page. */
 const MORE = 200
@@ -23,8 +21,12 @@ export type Phase = 'none' | 'asking' | 'over' | 'fetching'
 
 export const text = signal('')
 export const phase = signal<Phase>('none')
-export const hits = signal<readonly ShownHit[]>([])
-export const chosen = signal<Hit | undefined>(undefined)
+/** Results take the place of Home. */
+export const isShown = computed(() => phase.value === 'asking' || phase.value === 'over')
+export const hits = signal<readonly Hit[]>([])
+/** Of the pages that have ended. */
+export const folders = signal<readonly FolderResult[]>([])
+export const startedAt = signal(0)
 export const filter = signal(NO_FILTER)
 export const failure = signal<Explanation>('')
 /** The prefix query whose hits are shown because the words themselves found nothing. */
@@ -33,12 +35,8 @@ export const similar = signal('')
 export const suggestions = signal<readonly string[]>([])
 /** The user ended the search, so an empty list proves nothing. */
 export const isStopped = signal(false)
-/** They stand in the order of the end, or there is none yet. */
-export const isSorted = signal(true)
 /** How the last page ended. */
 export const done = signal<Extract<SearchEvent, { type: 'done' }> | undefined>(undefined)
-/** Somebody reads or points at the list: nothing in it may move. */
-export const isRead = signal(false)
 
 /** By the id of their download, so that a folder among them can be followed. */
 export const pastedLinks = new Map<string, string>()
@@ -56,14 +54,18 @@ export function stop(): void {
 }
 
 export function clear(): void {
+  reset('')
+}
+
+function reset(words: string): void {
   stop()
   isStopped.value = false
   similar.value = ''
   suggestions.value = []
   done.value = undefined
-  text.value = ''
+  text.value = words
   hits.value = []
-  chosen.value = undefined
+  folders.value = []
   failure.value = ''
   phase.value = 'none'
 }
@@ -73,14 +75,11 @@ export async function search(
   options: Pick<SearchQuery, 'wide' | 'network'> = {},
   narrowed: Filter = NO_FILTER
 ): Promise<void> {
-  clear()
+  reset(words)
   const { signal } = begin('asking')
-  text.value = words
   filter.value = narrowed
   lastOptions = options
-  isSorted.value = true
-  // The list that the pointer or the focus was in is gone.
-  isRead.value = false
+  startedAt.value = Date.now()
   await finish(signal, async () => {
     await collect(words, options, signal)
     suggestions.value = done.value?.suggestions ?? []
@@ -131,11 +130,7 @@ async function collect(words: string, options: SearchQuery, signal: AbortSignal)
   const draw = (): void => {
     clearTimeout(timer)
     timer = undefined
-    if (signal.aborted) return
-    const sorted = byFolder(oneOfEachAlbum<ShownHit>(byRow.values()))
-    const rows = isRead.value ? new Set([...hits.value, ...sorted].map(({ row }) => row)) : undefined
-    hits.value = rows === undefined ? sorted : [...rows].flatMap(row => byRow.get(row) ?? [])
-    isSorted.value = hits.value.every((hit, i) => hit === sorted[i])
+    if (!signal.aborted) hits.value = [...byRow.values()]
   }
   const query = {
     ...filtered(words, filter.value),
@@ -147,26 +142,22 @@ async function collect(words: string, options: SearchQuery, signal: AbortSignal)
   try {
     for await (const { data } of stream('GET /search', { query, signal })) {
       if (data.type === 'done') {
-        done.value = data
-        for (const folder of data.folders ?? [])
-          for (const hit of folder.rows.flatMap(row => byRow.get(row) ?? []))
-            byRow.set(hit.row, { ...hit, folder })
+        batch(() => {
+          done.value = data
+          folders.value = [...folders.value, ...(data.folders ?? [])]
+          draw()
+        })
         lastRow = [...byRow.keys()].reduce((last, row) => Math.max(last, row), 0)
         if (options.after === undefined) keepFlood({ text: words, ttl: FAR }, byRow.values(), data)
         return
       }
-      byRow.set(data.row, { ...data, folder: byRow.get(data.row)?.folder })
+      byRow.set(data.row, data)
       timer ??= setTimeout(draw, TOGETHER_MS)
     }
     throw new ApiError('offline', '')
   } finally {
     draw()
   }
-}
-
-export function sort(): void {
-  hits.value = byFolder(hits.value)
-  isSorted.value = true
 }
 
 /** Fetches what a code or a link names. False when that could not begin. */
@@ -192,11 +183,6 @@ export async function fetchTarget({ target, bootstrap, rendezvous }: Fetch): Pro
   if (signal.aborted) return false
   phase.value = 'none'
   return isOver
-}
-
-/** @param only - paths in a folder */
-export function get({ cid, path }: Hit, options: { only?: string[] } = {}): void {
-  download(cid, { ...options, parents: true, listedAt: path }).catch(report)
 }
 
 function begin(next: Phase): AbortController {

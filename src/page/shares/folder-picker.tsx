@@ -7,6 +7,7 @@ import { useEffect, useRef, useState } from 'preact/hooks'
 import type { Audience } from '../../node/api/api.ts'
 import type { Folder } from '../../node/api/file-shapes.ts'
 import { ask, isOwnMachine } from '../api/client.ts'
+import { shownName } from '../api/live.ts'
 import { type Explanation, explain } from '../ui/attempt.ts'
 import { Badge, Dialog } from '../ui/parts.tsx'
 import { go } from '../ui/places.ts'
@@ -20,6 +21,7 @@ import { mayReplaceSend, send, takeRecipient } from './sending.ts'
 export function FolderPicker() {
   const w = words.value
   const isSend = picking.value === 'send'
+  const member = pickedDevice.value && shownName(pickedDevice.value)
   const [chosen, setChosen] = useState<Folder>()
   const close = (): void => {
     picking.value = undefined
@@ -42,8 +44,9 @@ export function FolderPicker() {
   }
   return (
     <PlacePicker
-      title={isSend ? w.pickSend : w.pickFolder}
-      label={isSend ? w.sendHere : w.pickHere}
+      title={isSend ? w.pickSend(member) : w.pickFolder}
+      label={isSend ? name => w.sendHere(name, member) : w.pickHere}
+      refusesHome={isSend}
       onFolder={isSend ? ({ path }) => sendPath(path) : setChosen}
       onFile={isSend ? sendPath : undefined}
       onClose={close}
@@ -68,6 +71,8 @@ interface PlacePickerProps {
   title: string
   /** Of the button that chooses the open folder. */
   label?(name: string): string
+  /** The home folder and those above it cannot be chosen. */
+  refusesHome?: boolean
   /** Without it, only a file can be chosen. The dialog shows the failure of either. */
   onFolder?(folder: Folder): Promise<void> | void
   /** Without it, files are not listed. */
@@ -77,7 +82,15 @@ interface PlacePickerProps {
   children?: ComponentChildren
 }
 
-export function PlacePicker({ title, label, onFolder, onFile, onClose, children }: PlacePickerProps) {
+export function PlacePicker({
+  title,
+  label,
+  refusesHome,
+  onFolder,
+  onFile,
+  onClose,
+  children
+}: PlacePickerProps) {
   const w = words.value
   const [path, setPath] = useState<string>()
   const [listing, setListing] = useState<Folder>()
@@ -134,7 +147,12 @@ export function PlacePicker({ title, label, onFolder, onFile, onClose, children 
       </ul>
       <p class="acts">
         {listing !== undefined && onFolder !== undefined && (
-          <button type="button" class="main" onClick={() => watch(onFolder(listing))}>
+          <button
+            type="button"
+            class="main"
+            disabled={refusesHome && listing.holdsHome}
+            onClick={() => watch(onFolder(listing))}
+          >
             <bdi>{label?.(listing.name)}</bdi>
           </button>
         )}

@@ -4,16 +4,19 @@
 
 import { useState } from 'preact/hooks'
 import type { Download, Upload } from '../../node/api/api.ts'
-import { ApiError, ask, checkTicket, isAdmin, isViewer, ticket } from '../api/client.ts'
+import { ApiError, checkTicket, isAdmin, isViewer, ticket } from '../api/client.ts'
 import { groupSubfolders } from '../api/folders.ts'
 import {
+  cancel,
+  clearFinished,
   downloads,
-  forget,
   isFollowed,
   isMoving,
   isOnline,
   nameOf,
   pauseOrResume,
+  startNext,
+  status,
   uploads
 } from '../api/live.ts'
 import { FollowButton } from '../follow/follow-button.tsx'
@@ -21,20 +24,19 @@ import { albumsByCid } from '../search/albums.ts'
 import { pastedLinks } from '../search/search.ts'
 import { Explained, explainMessage } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
+import { Confirm } from '../ui/confirm.tsx'
 import { labelOf } from '../ui/kinds.ts'
 import { lazy } from '../ui/lazy.tsx'
 import { Lines } from '../ui/lines.tsx'
-import { Pages, partOf } from '../ui/pages.tsx'
-import { Badge, Island, Strip } from '../ui/parts.tsx'
+import { Badge, Strip } from '../ui/parts.tsx'
 import { pathTo, pathToFolder } from '../ui/places.ts'
 import { report } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { AllDownloads } from './all-downloads.tsx'
 import { Graph } from './graph.tsx'
+import { GroupList } from './group-list.tsx'
+import { downloadGroups, type Group, parentOf, uploadGroups } from './groups.ts'
 import { awaitedSources, piecesOf, progressOf } from './progress.ts'
-
-/** That go out, or went, and are listed. */
-const SHOWN = 50
 
 const Followed = lazy(async () => (await import('../follow/followed.tsx')).Followed)
 
@@ -42,78 +44,87 @@ export function Transfers() {
   const w = words.value
   // A follow reports its own outcome, and retries by itself.
   const listed = downloads.value.filter(one => !(['done', 'failed'].includes(one.state) && isFollowed(one)))
-  const coming = listed.filter(({ state }) => state !== 'done').reverse()
-  const done = listed.filter(({ state }) => state === 'done').reverse()
   const named = uploads.value.map(one => ({ ...one, name: albumsByCid.value.get(one.cid)?.name ?? one.name }))
-  const going = named.filter(({ state }) => state === 'sending' || state === 'waiting').reverse()
-  const gone = named.filter(({ state }) => state === 'sent' || state === 'arrived').reverse()
-  const [page, setPage] = useState(0)
-  const { from, visible } = partOf([...coming, ...done], page)
+  const mayClear = !isViewer.value && listed.some(({ state, readOnly }) => state === 'done' && !readOnly)
   return (
     <div class="transfers">
       <h1 class="unseen">{w.transfers}</h1>
-      <Graph />
       <section>
         <div class="head">
           <h2>{w.comingIn}</h2>
-          {isAdmin.value && coming.length > 0 && <AllDownloads />}
+          {isAdmin.value && listed.some(({ state }) => state !== 'done') && <AllDownloads />}
+          {mayClear && (
+            <button type="button" onClick={() => void clearFinished().catch(report)}>
+              {w.queue.clear}
+            </button>
+          )}
         </div>
-        {coming.length + done.length === 0 && (
+        {listed.length === 0 && (
           <p class="empty">
             {w.nothingIn} {!isViewer.value && <a href={pathTo('find')}>{w.findSome}</a>}
           </p>
         )}
-        <ul class="rows">
-          {visible.map(download => (
-            <DownloadRow key={download.id} download={download} />
-          ))}
-        </ul>
-        <Pages label={w.comingIn} from={from} count={coming.length + done.length} onTurn={setPage} />
+        <GroupList
+          label={w.comingIn}
+          groups={downloadGroups(listed, status.value?.downloads ?? '')}
+          actions={group => <GroupActions group={group} />}
+        >
+          {(download, { stage }) => (
+            <DownloadRow key={download.id} download={download} isWaiting={stage === 'waiting'} />
+          )}
+        </GroupList>
       </section>
       <section>
+        <Graph />
         <h2>{w.goingOut}</h2>
-        {going.length === 0 && <p class="empty">{w.nothingOut}</p>}
-        <ul class="rows">
-          {going.slice(0, SHOWN).map(upload => (
-            <UploadRow key={`${upload.peerId} ${upload.cid}`} upload={upload} />
-          ))}
-        </ul>
-        {gone.length > 0 && (
-          <>
-            <h3>{w.gotFromYou}</h3>
-            <ul class="people">
-              {gone.slice(0, SHOWN).map(({ peerId, cid, name, sentAt }) => (
-                <li key={`${peerId} ${cid}`}>
-                  <Island seed={peerId} size={28} />
-                  <span>
-                    <b>
-                      <BrowseLink at={peerId}>
-                        <bdi>{nameOf(peerId)}</bdi>
-                      </BrowseLink>
-                    </b>{' '}
-                    {w.got} <bdi>{name}</bdi>
-                  </span>
-                  <span>{sentAt !== undefined && w.f.time(sentAt)}</span>
-                </li>
-              ))}
-            </ul>
-          </>
+        {!named.some(({ state }) => state === 'sending' || state === 'waiting') && (
+          <p class="empty">{w.nothingOut}</p>
         )}
+        <GroupList label={w.goingOut} groups={uploadGroups(named)}>
+          {upload => <UploadRow key={`${upload.peerId} ${upload.cid}`} upload={upload} />}
+        </GroupList>
       </section>
       {isAdmin.value && <Followed />}
     </div>
   )
 }
 
-function DownloadRow({ download }: { download: Download }) {
+function GroupActions({ group: { stage, peer, folder, items } }: { group: Group<Download> }) {
+  const w = words.value
+  const [cancelled, setCancelled] = useState<readonly Download[]>()
+  const own = items.filter(({ readOnly }) => !readOnly)
+  const name = folder || nameOf(peer)
+  // The last comes first: a moved download passes the others, and a cancelled one lets none of them start.
+  const forAll = async (all: readonly Download[], change: (id: string) => Promise<void>): Promise<void> => {
+    for (const { id } of all.toReversed())
+      if (downloads.value.some(each => each.id === id && each.state !== 'done')) await change(id)
+  }
+  if (stage !== 'waiting' || isViewer.value || (own.length < 2 && !cancelled)) return null
+  return (
+    <>
+      <Act label={w.queue.startNext} name={name} onClick={() => forAll(own, startNext)} />
+      <Act label={w.cancel} name={name} onClick={async () => setCancelled(own)} />
+      {cancelled && (
+        <Confirm
+          title={w.sure(w.queue.cancelAll(cancelled.length))}
+          action={w.queue.cancelNow}
+          run={() => forAll(cancelled, cancel)}
+          onClose={() => setCancelled(undefined)}
+        >
+          <p>
+            <bdi>{w.items(cancelled.map(each => each.name))}</bdi>
+          </p>
+        </Confirm>
+      )}
+    </>
+  )
+}
+
+function DownloadRow({ download, isWaiting }: { download: Download; isWaiting: boolean }) {
   const w = words.value
   const { id, state, readOnly } = download
   const { name } = groupSubfolders.value.get(download.path) ?? download
-  const isFolder = download.isFolder === true
-  const end = async (): Promise<void> => {
-    await ask('DELETE /downloads/:id', { params: { id } })
-    forget(id)
-  }
+  const isFolder = download.isFolder ?? download.place?.isFolder
   const link = pastedLinks.get(id)
   const givers = download.sources.filter(({ rate }) => rate > 0)
   const queued = download.sources.find(({ position }) => position !== undefined)
@@ -133,6 +144,9 @@ function DownloadRow({ download }: { download: Download }) {
           </b>
           {!isViewer.value && (
             <span class="acts">
+              {!readOnly && isWaiting && state !== 'failed' && (
+                <Act label={w.queue.startNext} name={name} onClick={() => startNext(id)} />
+              )}
               {!readOnly && isMoving(download) && (
                 <Act label={w.pause} name={name} onClick={() => pauseOrResume(id, 'pause')} />
               )}
@@ -154,7 +168,11 @@ function DownloadRow({ download }: { download: Download }) {
                 <Act label={w.retry} name={name} onClick={() => pauseOrResume(id, 'resume')} />
               )}
               {!readOnly && (
-                <Act label={state === 'done' ? w.removeShort : w.cancel} name={name} onClick={end} />
+                <Act
+                  label={state === 'done' ? w.removeShort : w.cancel}
+                  name={name}
+                  onClick={() => cancel(id)}
+                />
               )}
             </span>
           )}
@@ -163,7 +181,7 @@ function DownloadRow({ download }: { download: Download }) {
           <Saved download={download} />
         ) : (
           <>
-            <Strip pieces={piecesOf(download)} />
+            {(!isWaiting || download.bytesDone > 0) && <Strip pieces={piecesOf(download)} />}
             <p class={state === 'failed' ? 'trouble' : ''}>
               <bdi>{progressOf(download, w, awaitedSources(download, isOnline)?.map(nameOf))}</bdi>{' '}
               {download.error !== null && (
@@ -195,7 +213,7 @@ function DownloadRow({ download }: { download: Download }) {
 
 /** The browser shows the file if it can, and otherwise saves it. */
 async function openFile({ id, path }: Download): Promise<void> {
-  const name = path.slice(folderOf(path).length + 1)
+  const name = path.slice(parentOf(path).length + 1)
   try {
     const url = await ticket(`download:${id}/${name}`)
     await checkTicket(url)
@@ -211,13 +229,13 @@ function Saved({ download: { size, path, renamed = [], skipped = [] } }: { downl
   const w = words.value
   const notes = [...skipped.map(w.skippedFile), ...renamed.map(file => w.savedAs(file.name, file.path))]
   const lines = [
-    skipped.length > 0 ? w.savedPartly(folderOf(path)) : w.arrived(w.f.bytes(size ?? 0), folderOf(path)),
+    skipped.length > 0 ? w.savedPartly(parentOf(path)) : w.arrived(w.f.bytes(size ?? 0), parentOf(path)),
     ...notes
   ]
   return <Lines lines={lines} />
 }
 
-function UploadRow({ upload: { name, peerId, bytes, rate, position } }: { upload: Upload }) {
+function UploadRow({ upload: { name, state, bytes, rate, position, sentAt = 0 } }: { upload: Upload }) {
   const w = words.value
   return (
     <li class="row">
@@ -227,13 +245,8 @@ function UploadRow({ upload: { name, peerId, bytes, rate, position } }: { upload
           <bdi>{name}</bdi>
         </b>
         <p>
-          <b>
-            <BrowseLink at={peerId}>
-              <bdi>{w.to(nameOf(peerId))}</bdi>
-            </BrowseLink>
-          </b>{' '}
           {position === null
-            ? `${w.sentNow(w.f.bytes(bytes))}, ${w.f.bytes(rate)}/s.`
+            ? `${w.sentNow(w.f.bytes(bytes))}, ${state === 'sending' ? `${w.f.bytes(rate)}/s` : w.f.time(sentAt)}.`
             : w.waitsInQueue(position)}
         </p>
       </div>
@@ -253,8 +266,4 @@ function Act({ label, name, onClick }: { label: string; name: string; onClick():
       {label}
     </button>
   )
-}
-
-function folderOf(path: string): string {
-  return path.replace(/[\\/][^\\/]*$/, '')
 }

@@ -27,6 +27,7 @@ export const parameters = computed<Parameters>(() =>
 )
 
 addEventListener('hashchange', () => {
+  if (history.state?.scrollY === undefined) scrollTo(0, 0)
   hash.value = location.hash
 })
 

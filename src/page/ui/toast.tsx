@@ -17,9 +17,13 @@ export function say(text: string): void {
   message.value = { text, isTrouble: false }
 }
 
+export function warn(text: Explanation): void {
+  message.value = { text, isTrouble: true }
+}
+
 /** Shows the failure of an action that has no place of its own for one. */
 export function report(error: unknown): void {
-  message.value = { text: explain(error), isTrouble: true }
+  warn(explain(error))
 }
 
 export function Message() {

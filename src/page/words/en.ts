@@ -520,6 +520,7 @@ export const en = {
   sendWant: 'Keep asking other nodes',
   waitingFor: (text: string) => `Waiting for “${text}”`,
   appeared: (name: string) => `${name} is now available.`,
+  showMatches: (text: string) => `Show the matches for “${text}”`,
   notAQuery: 'A code or a link cannot be used as a search. Paste it under Find.',
   codeSearch: 'Looking for the sender. Their p2pnode must be running…',
   linkSearch: 'Looking for sources…',
@@ -539,25 +540,15 @@ export const en = {
   sizes: { any: 'Any size', small: 'Under 10 MB', medium: '10 MB to 1 GB', large: 'Over 1 GB' },
   noMatch: 'No results match the filters.',
   showAll: 'Show all',
-  sort: 'Group by folder',
   pageOf: (from: number, to: number, n: number) => `${f.number(from)} to ${f.number(to)} of ${f.number(n)}`,
   previous: 'Previous',
   next: 'Next',
   inFolder: (path: string) => `in ${path}`,
-  hereNow: (here: number, all: number) =>
-    here === 0
-      ? 'Nobody online'
-      : all === 1
-        ? 'Online'
-        : here === all
-          ? `All ${all} online`
-          : `${here} of ${all} online`,
   goneHit: 'This file is no longer available.',
   onThisComputer: 'on this computer',
   youHaveIt: 'You have it',
   get: 'Get',
   getLater: 'Get later',
-  choose: 'Choose',
   getNamed: (name: string) => `Get ${name}`,
   getThis: {
     folder: 'Get the whole folder',
@@ -578,9 +569,6 @@ export const en = {
   tooLarge: 'Too large to preview.',
   textStart: 'Start of the file:',
   folderLoading: 'Loading the file list…',
-  folderAway: 'This folder cannot be listed, because none of its sources is online.',
-  getChosen: (n: number, bytes: string) => `Get ${files(n)}, ${bytes}`,
-  tooManyChoices: 'Too many files selected. Select whole folders instead.',
   refusedHelp: 'You do not have permission to open this. Ask the administrator for access.',
   similar: (text: string, prefixes: string) =>
     `No exact match for “${text}”. These are the matches for “${prefixes}”.`,
@@ -590,17 +578,73 @@ export const en = {
     shared: 'Its music can be found by artist, album and title.',
     suggested: 'This is mostly music. Share its tags so that others can find it by artist, album and title.'
   },
-  otherResults: 'Other results',
-  openFolder: 'open the folder',
   didYouMean: 'Did you mean:',
   offlineMembers: (names: string) => `Offline: ${names}.`,
-  folderTotals: (n: number, size: string, holders: number) =>
-    `${files(n)}, ${size}${holders > 1 ? `, on ${holders} nodes` : ''}`,
   getFolder: 'Get folder',
   getFolderNamed: (name: string) => `Get folder ${name}`,
   previewFailed: 'This file could not be downloaded, or this browser cannot display it.',
   fromPeers: 'From',
   all: { pause: 'Pause all', resume: 'Resume all' },
+
+  list: {
+    columns: {
+      name: 'Name',
+      holders: 'Sources',
+      modified: 'Modified',
+      format: 'Format',
+      duration: 'Duration',
+      size: 'Size'
+    },
+    bestFirst: 'Best match first',
+    sortsLoaded:
+      'Only the results found so far are sorted. Choose “Find more” below the list to load the rest.',
+    filter: 'Filter by name',
+    fewer: 'Show fewer',
+    savingSeveral: (n: number) =>
+      `Your browser is saving ${files(n)}, one per source. Allow multiple downloads if it asks.`,
+    selectAll: 'Select all',
+    expand: (name: string) => `Contents of ${name}`,
+    matches: (n: number) => (n === 1 ? '1 match' : `${f.number(n)} matches`),
+    more: (n: number) => `Open the folder to see ${f.number(n)} more`,
+    hasPart: 'You have some of these files',
+    states: { queued: 'Queued', finding: 'Waiting', paused: 'Paused', failed: 'Failed' },
+    large: (n: number, size: string) => `This will download ${files(n)} (${size}).`,
+    unknownSize: 'The size is unknown because the peer has not responded. The download may be large.',
+    queuing: (n: number, all: number) =>
+      `Adding ${f.number(n)} of ${f.number(all)} to Transfers. Keep this page open.`,
+    notQueued: (names: string) => `Could not add ${names} to Transfers.`
+  },
+
+  player: {
+    title: 'Player',
+    play: 'Play',
+    playNamed: (name: string) => `Play ${name}`,
+    seek: 'Playback position',
+    volume: 'Volume',
+    loading: 'Loading…',
+    looking: 'Looking for tracks…',
+    position: (n: number, all: number, hasMore: boolean) =>
+      `${f.number(n)} of ${f.number(all)}${hasMore ? '+' : ''} ·`,
+    noTracks: 'No audio files found.',
+    skipped: (name: string) => `Skipped ${name}: it is unavailable, or this browser cannot play it.`,
+    skips: (n: number) => `${f.number(n)} skipped ·`
+  },
+
+  news: {
+    title: 'New from your peers',
+    since: 'First shared',
+    limit: 'Showing up to 20 folders per connected peer.',
+    unanswered: (names: string) => `No response yet from ${names}.`
+  },
+
+  queue: {
+    stages: { running: 'Active', waiting: 'Waiting', finished: 'Finished' },
+    noPeer: 'No known source',
+    startNext: 'Start next',
+    clear: 'Clear finished',
+    cancelAll: (n: number) => `Remove ${f.number(n)} downloads from the queue`,
+    cancelNow: 'Remove them'
+  },
 
   browse: {
     path: 'Parent folders',
@@ -616,7 +660,13 @@ export const en = {
       'size desc': 'Largest first',
       'size asc': 'Smallest first',
       'modified desc': 'Newest first',
-      'modified asc': 'Oldest first'
+      'modified asc': 'Oldest first',
+      'format asc': 'Format, A to Z',
+      'format desc': 'Format, Z to A',
+      'duration desc': 'Longest first',
+      'duration asc': 'Shortest first',
+      'holders desc': 'Most sources first',
+      'holders asc': 'Fewest sources first'
     },
     select: (name: string) => `Select ${name}`,
     selected: (n: number, size: string) => `${f.number(n)} selected, ${size}`,
@@ -630,11 +680,8 @@ export const en = {
     previous: 'Previous',
     next: 'Next',
     playAll: 'Play all',
-    player: 'Player',
     savingZip: 'Your browser is saving the ZIP file.',
-    zipNeedsPeer: 'The peer must stay online until it finishes.',
-    skipped: (name: string) => `Skipped ${name}: it could not be played.`,
-    notPlayed: 'This track could not be played.'
+    zipNeedsPeer: 'The peer must stay online until it finishes.'
   },
 
   receive: {
@@ -738,7 +785,6 @@ export const en = {
   removeShort: 'Remove',
   progress: (percent: number, size: string, left: string) => `${percent} % of ${size}${left}`,
   left: (duration: string) => `, ${duration} left.`,
-  to: (name: string) => `To ${name}.`,
   states: {
     queued: 'Queued.',
     finding: 'Looking for sources.',
@@ -760,8 +806,6 @@ export const en = {
   skippedFile: (path: string) => `${path} already exists and was not replaced`,
   sentNow: (size: string) => `${size} sent`,
   waitsInQueue: (place: number) => `Queued at position ${place}.`,
-  gotFromYou: 'Recent uploads',
-  got: 'downloaded',
 
   youShare: (n: number) =>
     n === 0 ? 'You share nothing yet' : n === 1 ? '1 share' : `${f.number(n)} shares`,
@@ -921,10 +965,11 @@ export const en = {
     dropAll: 'Delete all these copies'
   },
 
+  pickSend: (member?: string) => `Choose what to send${member ? ` to ${member}` : ''}`,
+  sendHere: (name: string, member?: string) =>
+    member ? `Send the folder “${name}” to ${member}` : `Send ${name}`,
   pickFolder: 'Choose a folder to share',
-  pickSend: 'Choose what to send',
   pickHere: (name: string) => `Share ${name}`,
-  sendHere: (name: string) => `Send ${name}`,
   up: 'Up',
   emptyFolder: 'This folder is empty.',
   moreFiles: (n: number) => `And ${f.number(n)} more.`,

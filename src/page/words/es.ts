@@ -523,6 +523,7 @@ export const es: Words = {
   sendWant: 'Seguir preguntando a otros nodos',
   waitingFor: text => `Esperando «${text}»`,
   appeared: name => `Ha aparecido ${name}.`,
+  showMatches: text => `Ver los resultados de «${text}»`,
   notAQuery: 'Los códigos y enlaces no se buscan. Pégalo en Buscar.',
   codeSearch: 'Buscando a la otra persona. Su p2pnode tiene que estar enviando ahora…',
   linkSearch: 'Buscando fuentes…',
@@ -547,25 +548,15 @@ export const es: Words = {
   },
   noMatch: 'Ninguno coincide con los filtros.',
   showAll: 'Ver todos',
-  sort: 'Agrupar por carpeta',
   pageOf: (from, to, n) => `${f.number(from)} a ${f.number(to)} de ${f.number(n)}`,
   previous: 'Anteriores',
   next: 'Siguientes',
   inFolder: path => `en ${path}`,
-  hereNow: (here, all) =>
-    here === 0
-      ? 'Nadie en línea'
-      : all === 1
-        ? 'En línea'
-        : here === all
-          ? `Los ${all} en línea`
-          : `${here} de ${all} en línea`,
   goneHit: 'Ya nadie tiene este archivo.',
   onThisComputer: 'en este equipo',
   youHaveIt: 'Ya lo tienes',
   get: 'Obtener',
   getLater: 'Más tarde',
-  choose: 'Elegir',
   getNamed: name => `Obtener ${name}`,
   getThis: {
     folder: 'Obtener toda la carpeta',
@@ -586,9 +577,6 @@ export const es: Words = {
   tooLarge: 'Demasiado grande para la vista previa.',
   textStart: 'El principio:',
   folderLoading: 'Leyendo la lista de archivos…',
-  folderAway: 'No se puede listar esta carpeta, porque ninguna de sus fuentes está en línea.',
-  getChosen: (n, bytes) => `Obtener ${files(n)}, ${bytes}`,
-  tooManyChoices: 'Demasiados archivos seleccionados. Selecciona carpetas enteras.',
   refusedHelp: 'Tu cuenta no puede abrir esto. Quien administra este nodo puede darte más permisos.',
   similar: (text, prefixes) =>
     `No hay coincidencias exactas con «${text}». Estos son los resultados de «${prefixes}».`,
@@ -599,16 +587,72 @@ export const es: Words = {
     suggested:
       'Contiene sobre todo música. Comparte sus etiquetas para que otros la encuentren por artista, álbum y título.'
   },
-  otherResults: 'Otros resultados',
-  openFolder: 'abrir la carpeta',
   didYouMean: 'Quizá quisiste decir:',
   offlineMembers: names => `Sin conexión: ${names}.`,
-  folderTotals: (n, size, holders) => `${files(n)}, ${size}${holders > 1 ? `, en ${holders} nodos` : ''}`,
   getFolder: 'Obtener carpeta',
   getFolderNamed: name => `Obtener carpeta ${name}`,
   previewFailed: 'No se pudo obtener este archivo, o este navegador no puede mostrarlo.',
   fromPeers: 'De',
   all: { pause: 'Pausar todo', resume: 'Reanudar todo' },
+
+  list: {
+    columns: {
+      name: 'Nombre',
+      holders: 'Fuentes',
+      modified: 'Modificado',
+      format: 'Formato',
+      duration: 'Duración',
+      size: 'Tamaño'
+    },
+    bestFirst: 'Por relevancia',
+    sortsLoaded:
+      'Solo se ordenan los resultados encontrados hasta ahora. Elige «Buscar más» al final de la lista para cargar el resto.',
+    filter: 'Filtrar por nombre',
+    fewer: 'Ver menos',
+    savingSeveral: n =>
+      `Tu navegador está guardando ${files(n)}, uno por fuente. Permite varias descargas si te lo pide.`,
+    selectAll: 'Seleccionar todo',
+    expand: name => `Contenido de ${name}`,
+    matches: n => (n === 1 ? '1 coincidencia' : `${f.number(n)} coincidencias`),
+    more: n => `Abre la carpeta para ver ${f.number(n)} más`,
+    hasPart: 'Ya tienes algunos de estos archivos',
+    states: { queued: 'En cola', finding: 'En espera', paused: 'En pausa', failed: 'Error' },
+    large: (n, size) => `Vas a descargar ${files(n)} (${size}).`,
+    unknownSize: 'Se desconoce el tamaño porque el otro nodo no ha respondido. La descarga puede ser grande.',
+    queuing: (n, all) =>
+      `Añadiendo ${f.number(n)} de ${f.number(all)} a Transferencias. No cierres esta página.`,
+    notQueued: names => `No se pudo añadir ${names} a Transferencias.`
+  },
+
+  player: {
+    title: 'Reproductor',
+    play: 'Reproducir',
+    playNamed: name => `Reproducir ${name}`,
+    seek: 'Posición de reproducción',
+    volume: 'Volumen',
+    loading: 'Cargando…',
+    looking: 'Buscando pistas…',
+    position: (n, all, hasMore) => `${f.number(n)} de ${f.number(all)}${hasMore ? '+' : ''} ·`,
+    noTracks: 'No se encontraron archivos de audio.',
+    skipped: name => `Se omitió ${name}: no está disponible o este navegador no puede reproducirlo.`,
+    skips: n => `${f.number(n)} ${n === 1 ? 'omitida' : 'omitidas'} ·`
+  },
+
+  news: {
+    title: 'Novedades de otros nodos',
+    since: 'Compartido el',
+    limit: 'Se muestran hasta 20 carpetas por cada nodo conectado.',
+    unanswered: names => `Aún no hay respuesta de ${names}.`
+  },
+
+  queue: {
+    stages: { running: 'En curso', waiting: 'En espera', finished: 'Terminadas' },
+    noPeer: 'Sin fuente conocida',
+    startNext: 'Priorizar',
+    clear: 'Quitar terminadas',
+    cancelAll: n => `Quitar ${f.number(n)} descargas de la cola`,
+    cancelNow: 'Quitarlas'
+  },
 
   browse: {
     path: 'Carpetas superiores',
@@ -624,25 +668,28 @@ export const es: Words = {
       'size desc': 'Más grandes primero',
       'size asc': 'Más pequeños primero',
       'modified desc': 'Más recientes primero',
-      'modified asc': 'Más antiguos primero'
+      'modified asc': 'Más antiguos primero',
+      'format asc': 'Formato, de A a Z',
+      'format desc': 'Formato, de Z a A',
+      'duration desc': 'Más largos primero',
+      'duration asc': 'Más cortos primero',
+      'holders desc': 'Con más fuentes',
+      'holders asc': 'Con menos fuentes'
     },
     select: name => `Seleccionar ${name}`,
     selected: (n, size) => `${f.number(n)} ${n === 1 ? 'seleccionado' : 'seleccionados'}, ${size}`,
     clear: 'Deseleccionar',
     getSelected: 'Obtener selección',
     zip: 'Guardar ZIP',
-    save: 'Guardar archivo',
+    save: 'Guardar aquí',
     queued: name => `Añadido a Transferencias: ${name}`,
     added: 'Añadido',
     position: (n, all) => `${f.number(n)} de ${f.number(all)}`,
     previous: 'Anterior',
     next: 'Siguiente',
     playAll: 'Reproducir todo',
-    player: 'Reproductor',
     savingZip: 'Tu navegador está guardando el archivo ZIP.',
-    zipNeedsPeer: 'El otro nodo debe seguir en línea hasta que termine.',
-    skipped: name => `Se omitió ${name}: no se pudo reproducir.`,
-    notPlayed: 'No se pudo reproducir esta pista.'
+    zipNeedsPeer: 'El otro nodo debe seguir en línea hasta que termine.'
   },
 
   receive: {
@@ -773,7 +820,6 @@ export const es: Words = {
   removeShort: 'Quitar',
   progress: (percent, size, left) => `${percent} % de ${size}${left}`,
   left: duration => `, listo en ${duration}.`,
-  to: name => `Para ${name}.`,
   states: {
     queued: 'En cola.',
     finding: 'Buscando fuentes.',
@@ -796,8 +842,6 @@ export const es: Words = {
   skippedFile: path => `${path} ya existe y no se reemplazó`,
   sentNow: size => `${size} enviados`,
   waitsInQueue: place => `En espera, número ${place} de la cola.`,
-  gotFromYou: 'Subidas recientes',
-  got: 'descargó',
 
   youShare: n =>
     n === 0
@@ -966,10 +1010,10 @@ export const es: Words = {
     dropAll: 'Eliminar todas estas copias'
   },
 
+  pickSend: member => `Elige qué enviar${member ? ` a ${member}` : ''}`,
+  sendHere: (name, member) => (member ? `Enviar la carpeta «${name}» a ${member}` : `Enviar ${name}`),
   pickFolder: 'Elige una carpeta para compartir',
-  pickSend: 'Elige qué enviar',
   pickHere: name => `Compartir ${name}`,
-  sendHere: name => `Enviar ${name}`,
   up: 'Subir',
   emptyFolder: 'No hay nada en esta carpeta.',
   moreFiles: n => `Y ${f.number(n)} más.`,

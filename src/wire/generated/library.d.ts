@@ -167,6 +167,10 @@ export declare namespace LibraryMessage {
         index: number;
         value: Uint8Array<ArrayBuffer>;
     }
+    interface LibraryMessageListNewestFieldEvent {
+        field: '$.list.newest';
+        value: boolean;
+    }
     interface LibraryMessageListedItemsPathFieldEvent {
         field: '$.listed.items[].path';
         value: Uint8Array<ArrayBuffer>;
@@ -257,6 +261,26 @@ export declare namespace LibraryMessage {
         value: boolean;
         index: number;
     }
+    interface LibraryMessageListedItemsTagsArtistFieldEvent {
+        field: '$.listed.items[].tags.artist';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface LibraryMessageListedItemsTagsAlbumFieldEvent {
+        field: '$.listed.items[].tags.album';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface LibraryMessageListedItemsTagsTitleFieldEvent {
+        field: '$.listed.items[].tags.title';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface LibraryMessageListedItemsSinceFieldEvent {
+        field: '$.listed.items[].since';
+        value: number;
+        index: number;
+    }
     interface LibraryMessageListedMoreFieldEvent {
         field: '$.listed.more';
         value: boolean;
@@ -267,7 +291,7 @@ export declare namespace LibraryMessage {
     }
     function encode(obj: Partial<LibraryMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<LibraryMessage>): LibraryMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<LibraryMessage>): Generator<LibraryMessageFindTextFieldEvent | LibraryMessageFindCursorFieldEvent | LibraryMessageFindLimitFieldEvent | LibraryMessageFindSuggestFieldEvent | LibraryMessageFoundEntriesCidFieldEvent | LibraryMessageFoundEntriesPathFieldEvent | LibraryMessageFoundEntriesSizeFieldEvent | LibraryMessageFoundEntriesMimeFieldEvent | LibraryMessageFoundEntriesModifiedFieldEvent | LibraryMessageFoundCursorFieldEvent | LibraryMessageFoundListingFieldEvent | LibraryMessageFoundFilesFieldEvent | LibraryMessageFoundTagsArtistFieldEvent | LibraryMessageFoundTagsAlbumFieldEvent | LibraryMessageFoundTagsTitleFieldEvent | LibraryMessageFoundSoundsDurationFieldEvent | LibraryMessageFoundSoundsBitrateFieldEvent | LibraryMessageFoundNearEntriesCidFieldEvent | LibraryMessageFoundNearEntriesPathFieldEvent | LibraryMessageFoundNearEntriesSizeFieldEvent | LibraryMessageFoundNearEntriesMimeFieldEvent | LibraryMessageFoundNearEntriesModifiedFieldEvent | LibraryMessageFoundNearTagsArtistFieldEvent | LibraryMessageFoundNearTagsAlbumFieldEvent | LibraryMessageFoundNearTagsTitleFieldEvent | LibraryMessageFoundNearSoundsDurationFieldEvent | LibraryMessageFoundNearSoundsBitrateFieldEvent | LibraryMessageBusyRetryMsFieldEvent | LibraryMessageListPathFieldEvent | LibraryMessageListDepthFieldEvent | LibraryMessageListAfterPathFieldEvent | LibraryMessageListAfterShareFieldEvent | LibraryMessageListPublicOnlyFieldEvent | LibraryMessageListAlsoFieldEvent | LibraryMessageListedItemsPathFieldEvent | LibraryMessageListedItemsShareFieldEvent | LibraryMessageListedItemsCidFieldEvent | LibraryMessageListedItemsSizeFieldEvent | LibraryMessageListedItemsMimeFieldEvent | LibraryMessageListedItemsModifiedFieldEvent | LibraryMessageListedItemsFilesFieldEvent | LibraryMessageListedItemsEntriesCidFieldEvent | LibraryMessageListedItemsEntriesPathFieldEvent | LibraryMessageListedItemsEntriesSizeFieldEvent | LibraryMessageListedItemsEntriesMimeFieldEvent | LibraryMessageListedItemsEntriesModifiedFieldEvent | LibraryMessageListedItemsRestrictedFieldEvent | LibraryMessageListedItemsHasNamesakeFieldEvent | LibraryMessageListedItemsIsCopyFieldEvent | LibraryMessageListedItemsDurationFieldEvent | LibraryMessageListedItemsBitrateFieldEvent | LibraryMessageListedItemsKeepsNameFieldEvent | LibraryMessageListedMoreFieldEvent | LibraryMessageListedListingFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<LibraryMessage>): Generator<LibraryMessageFindTextFieldEvent | LibraryMessageFindCursorFieldEvent | LibraryMessageFindLimitFieldEvent | LibraryMessageFindSuggestFieldEvent | LibraryMessageFoundEntriesCidFieldEvent | LibraryMessageFoundEntriesPathFieldEvent | LibraryMessageFoundEntriesSizeFieldEvent | LibraryMessageFoundEntriesMimeFieldEvent | LibraryMessageFoundEntriesModifiedFieldEvent | LibraryMessageFoundCursorFieldEvent | LibraryMessageFoundListingFieldEvent | LibraryMessageFoundFilesFieldEvent | LibraryMessageFoundTagsArtistFieldEvent | LibraryMessageFoundTagsAlbumFieldEvent | LibraryMessageFoundTagsTitleFieldEvent | LibraryMessageFoundSoundsDurationFieldEvent | LibraryMessageFoundSoundsBitrateFieldEvent | LibraryMessageFoundNearEntriesCidFieldEvent | LibraryMessageFoundNearEntriesPathFieldEvent | LibraryMessageFoundNearEntriesSizeFieldEvent | LibraryMessageFoundNearEntriesMimeFieldEvent | LibraryMessageFoundNearEntriesModifiedFieldEvent | LibraryMessageFoundNearTagsArtistFieldEvent | LibraryMessageFoundNearTagsAlbumFieldEvent | LibraryMessageFoundNearTagsTitleFieldEvent | LibraryMessageFoundNearSoundsDurationFieldEvent | LibraryMessageFoundNearSoundsBitrateFieldEvent | LibraryMessageBusyRetryMsFieldEvent | LibraryMessageListPathFieldEvent | LibraryMessageListDepthFieldEvent | LibraryMessageListAfterPathFieldEvent | LibraryMessageListAfterShareFieldEvent | LibraryMessageListPublicOnlyFieldEvent | LibraryMessageListAlsoFieldEvent | LibraryMessageListNewestFieldEvent | LibraryMessageListedItemsPathFieldEvent | LibraryMessageListedItemsShareFieldEvent | LibraryMessageListedItemsCidFieldEvent | LibraryMessageListedItemsSizeFieldEvent | LibraryMessageListedItemsMimeFieldEvent | LibraryMessageListedItemsModifiedFieldEvent | LibraryMessageListedItemsFilesFieldEvent | LibraryMessageListedItemsEntriesCidFieldEvent | LibraryMessageListedItemsEntriesPathFieldEvent | LibraryMessageListedItemsEntriesSizeFieldEvent | LibraryMessageListedItemsEntriesMimeFieldEvent | LibraryMessageListedItemsEntriesModifiedFieldEvent | LibraryMessageListedItemsRestrictedFieldEvent | LibraryMessageListedItemsHasNamesakeFieldEvent | LibraryMessageListedItemsIsCopyFieldEvent | LibraryMessageListedItemsDurationFieldEvent | LibraryMessageListedItemsBitrateFieldEvent | LibraryMessageListedItemsKeepsNameFieldEvent | LibraryMessageListedItemsTagsArtistFieldEvent | LibraryMessageListedItemsTagsAlbumFieldEvent | LibraryMessageListedItemsTagsTitleFieldEvent | LibraryMessageListedItemsSinceFieldEvent | LibraryMessageListedMoreFieldEvent | LibraryMessageListedListingFieldEvent>;
 }
 export interface Find {
     text: Uint8Array<ArrayBuffer>;
@@ -512,6 +536,7 @@ export interface List {
     after?: Position;
     publicOnly: boolean;
     also: Uint8Array<ArrayBuffer>[];
+    newest: boolean;
 }
 export declare namespace List {
     const codec: () => Codec<List>;
@@ -540,9 +565,13 @@ export declare namespace List {
         index: number;
         value: Uint8Array<ArrayBuffer>;
     }
+    interface ListNewestFieldEvent {
+        field: '$.newest';
+        value: boolean;
+    }
     function encode(obj: Partial<List>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<List>): List;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<List>): Generator<ListPathFieldEvent | ListDepthFieldEvent | ListAfterPathFieldEvent | ListAfterShareFieldEvent | ListPublicOnlyFieldEvent | ListAlsoFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<List>): Generator<ListPathFieldEvent | ListDepthFieldEvent | ListAfterPathFieldEvent | ListAfterShareFieldEvent | ListPublicOnlyFieldEvent | ListAlsoFieldEvent | ListNewestFieldEvent>;
 }
 export interface Position {
     path: Uint8Array<ArrayBuffer>;
@@ -659,6 +688,26 @@ export declare namespace Listed {
         value: boolean;
         index: number;
     }
+    interface ListedItemsTagsArtistFieldEvent {
+        field: '$.items[].tags.artist';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface ListedItemsTagsAlbumFieldEvent {
+        field: '$.items[].tags.album';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface ListedItemsTagsTitleFieldEvent {
+        field: '$.items[].tags.title';
+        value: Uint8Array<ArrayBuffer>;
+        index: number;
+    }
+    interface ListedItemsSinceFieldEvent {
+        field: '$.items[].since';
+        value: number;
+        index: number;
+    }
     interface ListedMoreFieldEvent {
         field: '$.more';
         value: boolean;
@@ -669,7 +718,7 @@ export declare namespace Listed {
     }
     function encode(obj: Partial<Listed>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Listed;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Generator<ListedItemsPathFieldEvent | ListedItemsShareFieldEvent | ListedItemsCidFieldEvent | ListedItemsSizeFieldEvent | ListedItemsMimeFieldEvent | ListedItemsModifiedFieldEvent | ListedItemsFilesFieldEvent | ListedItemsEntriesCidFieldEvent | ListedItemsEntriesPathFieldEvent | ListedItemsEntriesSizeFieldEvent | ListedItemsEntriesMimeFieldEvent | ListedItemsEntriesModifiedFieldEvent | ListedItemsRestrictedFieldEvent | ListedItemsHasNamesakeFieldEvent | ListedItemsIsCopyFieldEvent | ListedItemsDurationFieldEvent | ListedItemsBitrateFieldEvent | ListedItemsKeepsNameFieldEvent | ListedMoreFieldEvent | ListedListingFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Generator<ListedItemsPathFieldEvent | ListedItemsShareFieldEvent | ListedItemsCidFieldEvent | ListedItemsSizeFieldEvent | ListedItemsMimeFieldEvent | ListedItemsModifiedFieldEvent | ListedItemsFilesFieldEvent | ListedItemsEntriesCidFieldEvent | ListedItemsEntriesPathFieldEvent | ListedItemsEntriesSizeFieldEvent | ListedItemsEntriesMimeFieldEvent | ListedItemsEntriesModifiedFieldEvent | ListedItemsRestrictedFieldEvent | ListedItemsHasNamesakeFieldEvent | ListedItemsIsCopyFieldEvent | ListedItemsDurationFieldEvent | ListedItemsBitrateFieldEvent | ListedItemsKeepsNameFieldEvent | ListedItemsTagsArtistFieldEvent | ListedItemsTagsAlbumFieldEvent | ListedItemsTagsTitleFieldEvent | ListedItemsSinceFieldEvent | ListedMoreFieldEvent | ListedListingFieldEvent>;
 }
 export interface Item {
     path: Uint8Array<ArrayBuffer>;
@@ -686,6 +735,8 @@ export interface Item {
     duration: number;
     bitrate: number;
     keepsName: boolean;
+    tags?: Tags;
+    since: number;
 }
 export declare namespace Item {
     const codec: () => Codec<Item>;
@@ -766,9 +817,25 @@ export declare namespace Item {
         field: '$.keepsName';
         value: boolean;
     }
+    interface ItemTagsArtistFieldEvent {
+        field: '$.tags.artist';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface ItemTagsAlbumFieldEvent {
+        field: '$.tags.album';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface ItemTagsTitleFieldEvent {
+        field: '$.tags.title';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface ItemSinceFieldEvent {
+        field: '$.since';
+        value: number;
+    }
     function encode(obj: Partial<Item>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Item>): Item;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Item>): Generator<ItemPathFieldEvent | ItemShareFieldEvent | ItemCidFieldEvent | ItemSizeFieldEvent | ItemMimeFieldEvent | ItemModifiedFieldEvent | ItemFilesFieldEvent | ItemEntriesCidFieldEvent | ItemEntriesPathFieldEvent | ItemEntriesSizeFieldEvent | ItemEntriesMimeFieldEvent | ItemEntriesModifiedFieldEvent | ItemRestrictedFieldEvent | ItemHasNamesakeFieldEvent | ItemIsCopyFieldEvent | ItemDurationFieldEvent | ItemBitrateFieldEvent | ItemKeepsNameFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Item>): Generator<ItemPathFieldEvent | ItemShareFieldEvent | ItemCidFieldEvent | ItemSizeFieldEvent | ItemMimeFieldEvent | ItemModifiedFieldEvent | ItemFilesFieldEvent | ItemEntriesCidFieldEvent | ItemEntriesPathFieldEvent | ItemEntriesSizeFieldEvent | ItemEntriesMimeFieldEvent | ItemEntriesModifiedFieldEvent | ItemRestrictedFieldEvent | ItemHasNamesakeFieldEvent | ItemIsCopyFieldEvent | ItemDurationFieldEvent | ItemBitrateFieldEvent | ItemKeepsNameFieldEvent | ItemTagsArtistFieldEvent | ItemTagsAlbumFieldEvent | ItemTagsTitleFieldEvent | ItemSinceFieldEvent>;
 }
 export interface Entry {
     cid: Uint8Array<ArrayBuffer>;

@@ -875,6 +875,10 @@ export var List;
                         w.bytes(value);
                     }
                 }
+                if ((obj.newest != null && obj.newest !== false)) {
+                    w.uint32(48);
+                    w.bool(obj.newest);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -883,7 +887,8 @@ export var List;
                     path: uint8ArrayAlloc(0),
                     depth: 0,
                     publicOnly: false,
-                    also: []
+                    also: [],
+                    newest: false
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -912,6 +917,10 @@ export var List;
                                 throw new MaxLengthError('Decode error - repeated field "also" had too many elements');
                             }
                             obj.also.push(reader.bytes());
+                            break;
+                        }
+                        case 6: {
+                            obj.newest = reader.bool();
                             break;
                         }
                         default: {
@@ -966,6 +975,13 @@ export var List;
                                 value: reader.bytes()
                             };
                             obj.also++;
+                            break;
+                        }
+                        case 6: {
+                            yield {
+                                field: `${prefix}.newest`,
+                                value: reader.bool()
+                            };
                             break;
                         }
                         default: {
@@ -1264,6 +1280,14 @@ export var Item;
                     w.uint32(112);
                     w.bool(obj.keepsName);
                 }
+                if (obj.tags != null) {
+                    w.uint32(122);
+                    Tags.codec().encode(obj.tags, w);
+                }
+                if ((obj.since != null && obj.since !== 0)) {
+                    w.uint32(128);
+                    w.uint64Number(obj.since);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -1282,7 +1306,8 @@ export var Item;
                     isCopy: false,
                     duration: 0,
                     bitrate: 0,
-                    keepsName: false
+                    keepsName: false,
+                    since: 0
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -1347,6 +1372,16 @@ export var Item;
                         }
                         case 14: {
                             obj.keepsName = reader.bool();
+                            break;
+                        }
+                        case 15: {
+                            obj.tags = Tags.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.tags
+                            });
+                            break;
+                        }
+                        case 16: {
+                            obj.since = reader.uint64Number();
                             break;
                         }
                         default: {
@@ -1467,6 +1502,19 @@ export var Item;
                             yield {
                                 field: `${prefix}.keepsName`,
                                 value: reader.bool()
+                            };
+                            break;
+                        }
+                        case 15: {
+                            yield* Tags.codec().stream(reader, reader.uint32(), `${prefix}.tags`, {
+                                limits: opts.limits?.tags
+                            });
+                            break;
+                        }
+                        case 16: {
+                            yield {
+                                field: `${prefix}.since`,
+                                value: reader.uint64Number()
                             };
                             break;
                         }

@@ -101,6 +101,24 @@ describe('The hashes in the file index', () => {
     assert.equal(index.recall({ ...file, absolute: '/s/twin' }), undefined)
   })
 
+  it('keep the time of a renamed file on a disk that renumbers files', async () => {
+    await using index = openIndex()
+    const at = (path: string, since: number) =>
+      rowOf(section, path, {
+        file: { ...smallFile, absolute: `${section.root}/${path}`, isRenumbered: true },
+        cid: small.root,
+        since
+      })
+    await index.write(section, [at('a/song', 1)], [])
+    await index.write(section, [at('b/song', 2)], ['a/song'])
+    await index.write(section, [at('c/song', 3)], [])
+    await index.buildFolders(section)
+    assert.deepEqual(index.newestFolders(section.id, 20).sort(), [
+      ['b', 1],
+      ['c', 1]
+    ])
+  })
+
   it('are forgotten a day after their row, unless something still needs them', async () => {
     let now = 0
     await using index = await filled(undefined, { now: () => now })

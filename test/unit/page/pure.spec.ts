@@ -1,72 +1,16 @@
 import assert from 'node:assert/strict'
 import { EventParser } from '../../../src/base/event-parser.ts'
-import { drawnRange, MAX_DRAWN } from '../../../src/page/browse/rows.ts'
-import {
-  ALL,
-  type Branch,
-  fill,
-  isChosen,
-  isPartly,
-  patternsOf,
-  sumOf,
-  toggled
-} from '../../../src/page/find/choice.ts'
-import { byFolder, filtered, NO_FILTER, presence } from '../../../src/page/search/hits.ts'
+import { drawnRange, MAX_DRAWN } from '../../../src/page/list/drawn-range.ts'
+import { filtered, NO_FILTER } from '../../../src/page/search/filter.ts'
 import { leftOutText } from '../../../src/page/shares/left-out.ts'
 import { graphPaths } from '../../../src/page/transfers/graph-paths.ts'
 import { kindOf, marked, viewOf } from '../../../src/page/ui/kinds.ts'
 import { islandPath, stripPaths } from '../../../src/page/ui/shapes.ts'
 import { en } from '../../../src/page/words/en.ts'
 import { es } from '../../../src/page/words/es.ts'
-import { aHit, hitsToOrder, PEER } from '../../support/api-samples.ts'
-
-describe('a folder to choose from', () => {
-  const file = (name: string, size: number) => ({ name, size, files: 1, isFolder: false })
-  const root = fill({ name: 'Iceland', path: '', size: 15, files: 4 }, [
-    { name: 'Day 1', size: 3, files: 2, isFolder: true },
-    { name: 'Day 2', size: 4, files: 1, isFolder: true },
-    file('list.txt', 8)
-  ])
-  fill(root.children!.get('Day 1')!, [file('a.jpg', 1), file('b.jpg', 2)])
-
-  it('is wanted whole at first', () => {
-    assert.deepEqual(sumOf(ALL, root), { files: 4, size: 15 })
-    assert.equal(patternsOf(ALL), undefined)
-  })
-
-  it('leaves out one file, and takes it back', () => {
-    const without = toggled(ALL, root, 'Day 1/a.jpg')
-    assert.deepEqual([...without].sort(), ['Day 1/b.jpg', 'Day 2', 'list.txt'])
-    assert.deepEqual(sumOf(without, root), { files: 3, size: 14 })
-    assert.deepEqual(patternsOf(without)?.sort(), ['/Day 1/b.jpg', '/Day 2', '/list.txt'])
-    const day = root.children?.get('Day 1') as Branch
-    assert.ok(isPartly(without, day) && !isChosen(without, 'Day 1'))
-    assert.equal(sumOf(toggled(without, root, 'Day 1/a.jpg'), root).files, 4)
-    assert.equal(sumOf(toggled(without, root, 'Day 1'), root).files, 4)
-  })
-
-  it('can be wanted in no part', () => {
-    assert.equal(sumOf(toggled(ALL, root, ''), root).files, 0)
-  })
-})
+import { PEER } from '../../support/api-samples.ts'
 
 describe('the hits of the page', () => {
-  it('end in the order of the command line', () => {
-    assert.deepEqual(
-      byFolder(hitsToOrder()).map(({ row }) => row),
-      [2, 3, 1]
-    )
-  })
-
-  it('say who is here', () => {
-    const [provider] = aHit().providers
-    const away = { ...provider, peerId: 'away', nickname: 'jo', how: 'known', confirmed: false } as const
-    const hit = aHit({ providers: [away, ...aHit().providers] })
-    assert.equal(presence(hit, 'me', new Set()).here, 1)
-    assert.equal(presence(hit, 'me', new Set(['away'])).here, 2)
-    assert.deepEqual(presence(aHit(), PEER, new Set()), { people: [], here: 0, isGone: false, isMine: true })
-  })
-
   it('are filtered by the node, as part of the query', () => {
     const query = (change: object) => filtered('night', { ...NO_FILTER, ...change })
     assert.deepEqual(query({}), { text: 'night' })

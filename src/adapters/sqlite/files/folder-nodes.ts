@@ -84,11 +84,11 @@ function* buildFolder(database: DatabaseFile, id: number): Generator<void, void>
     : buildDirectory(entriesIn(database, id, false))
   const earlier = differs ? buildDirectory(entriesIn(database, id, true), wasSharded) : undefined
   const newest = database
-    .sql('select max(modified) as time from file where folder = ? and withheld is null')
+    .sql('select max(modified) as time, max(since) as since from file where folder = ? and withheld is null')
     .get(id)
   database
     .sql(
-      'update folder set cid = ?, dag_size = ?, earlier = ?, earlier_dag_size = ?, is_sharded = ?, modified = ? where id = ?'
+      'update folder set cid = ?, dag_size = ?, earlier = ?, earlier_dag_size = ?, is_sharded = ?, modified = ?, since = ? where id = ?'
     )
     .run(
       folder?.files || folder?.path === '' ? built.cid : '',
@@ -97,6 +97,7 @@ function* buildFolder(database: DatabaseFile, id: number): Generator<void, void>
       earlier?.dagSize ?? null,
       Number(takesShards),
       subfolders.reduce((time, each) => Math.max(time, each[5]), Number(newest?.time)),
+      newest?.since ?? null,
       id
     )
 }

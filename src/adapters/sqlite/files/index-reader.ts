@@ -183,6 +183,12 @@ export class IndexReader {
     }
   }
 
+  newestFolders(id: string, limit: number): Array<[path: string, since: number]> {
+    const sql =
+      'select path, since from folder where section = ? and since is not null and files > 0 order by since desc limit +?'
+    return this.select(sql, this.#numberOf(id), limit)
+  }
+
   hasFolderNamed(id: string, name: string): boolean {
     const sql = "select 1 from folder where name = ? and section = ? and files > 0 and path <> '' limit 1"
     return this.select(sql, storedName(name), this.#numberOf(id)).length > 0

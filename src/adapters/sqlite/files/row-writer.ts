@@ -1,6 +1,7 @@
 /**
  * Changes the rows of one section inside a transaction, and keeps everything that is derived from them in step.
  */
+import { sep } from 'node:path'
 import { fitsPage } from '../../../catalog/index.ts'
 import { fileDagSize, linkBytes, rootSlotOf } from '../../../content/index.ts'
 import { stampOf } from '../../../node/holdings/stamp.ts'
@@ -184,7 +185,7 @@ export class RowWriter {
       file.written?.stamp ?? null,
       file.absolute === absoluteOf(this.#section.root, path) ? null : file.absolute,
       row.place ?? null,
-      replaced === undefined || replaced.withheld !== undefined ? row.since : replaced.since,
+      replaced === undefined || replaced.withheld !== undefined ? this.#firstShared(row) : replaced.since,
       isTrack ? (tags ? JSON.stringify(tags) : UNREAD) : null,
       withheld ?? null
     ]
@@ -192,6 +193,17 @@ export class RowWriter {
     rememberContent(this.#database, cid, row.digests)
     this.#count(file.size, 1, withheld !== undefined, isTrack)
     this.#countIn(folder, name, entry, 1, withheld !== undefined)
+  }
+
+  /** On a disk whose inode numbers do not last, only its content identifies a renamed file. */
+  #firstShared({ file, cid, since }: NewRow): number | null {
+    if (!file.isRenumbered || file.written || since === null) return since
+    const { number, root } = this.#section
+    const earlier = this.#database
+      .sql(`select since from file where key = ?1 and cid = ?2 and +id between ?3 and ?4 and withheld is null
+        union all select since from hashed where cid = ?2 and inode is null and was_shared and instr(absolute, ?5) = 1 limit 1`)
+      .get(keyOf(cid), cid, ...idsOf(number), root + sep)
+    return earlier === undefined ? since : (earlier.since as number | null)
   }
 
   /** @param facts - the columns from `stamp` on */

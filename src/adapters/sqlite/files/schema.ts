@@ -90,6 +90,14 @@ const SCHEMA = `
   create table blocked (key integer primary key) strict;
 `
 
+/** A migration. folder.since: the latest of its own files, as of its last build. */
+const FOLDER_TIMES = `
+  alter table folder add since integer;
+  update folder set since = (select max(file.since) from file where file.folder = folder.id and withheld is null);
+  create index folder_by_since on folder (section, since) where since is not null;
+  create index hashed_by_cid on hashed (cid) where inode is null;
+`
+
 /** A commit of random keys rewrites many index pages, so the log is checkpointed late. */
 const SETTINGS = `
   pragma wal_autocheckpoint = 8192;
@@ -102,7 +110,7 @@ export function indexDatabase(
 ): DatabaseFile {
   return new DatabaseFile(path, {
     ...options,
-    migrations: [SCHEMA, reindexWords],
+    migrations: [SCHEMA, reindexWords, FOLDER_TIMES],
     synchronous: 'normal',
     onOpen: connection => connection.exec(SETTINGS)
   })

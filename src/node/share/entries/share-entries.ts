@@ -167,6 +167,9 @@ export class ShareEntries implements ListedContent {
 
   namesIn: ListedContent['namesIn'] = (path, from) => this.#ports.index.names(this.#section.id, path, from)
 
+  newestFolders: ListedContent['newestFolders'] = limit =>
+    this.#ports.index.newestFolders(this.#section.id, limit)
+
   /** Whether there are files below a path. */
   hasFolder(path: string): boolean {
     return path === '' || this.folderAt(path) !== undefined

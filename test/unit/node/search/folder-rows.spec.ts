@@ -3,9 +3,8 @@ import { matchingFolderOf, parseQuery } from '../../../../src/catalog/index.ts'
 import type { Hit } from '../../../../src/node/api/api.ts'
 import { folderResults, namedFolders } from '../../../../src/node/search/folder-results.ts'
 import { hitFolderRows } from '../../../../src/node/search/folder-rows.ts'
-import { headingKeys } from '../../../../src/page/search/hits.ts'
 
-function foldersShown(text: string, paths: string[]): { terminal: string[]; page: string[] } {
+function foldersShown(text: string, paths: string[]): string[] {
   const hits = paths.map(
     (path, i): Hit => ({
       row: i + 1,
@@ -22,23 +21,17 @@ function foldersShown(text: string, paths: string[]): { terminal: string[]; page
   )
   const places = namedFolders(hits, parseQuery(text, 0)).map(folder => ({ ...folder, isReachable: true }))
   const shown = folderResults(places).map(({ path }) => path)
-  return {
-    terminal: hitFolderRows(hits).flatMap(({ row, path }) => (shown.includes(path) ? `${row} ${path}` : [])),
-    page: [...new Set(headingKeys(hits))].filter(Boolean)
-  }
+  return hitFolderRows(hits).flatMap(({ row, path }) => (shown.includes(path) ? `${row} ${path}` : []))
 }
 
 describe('Folders in search results', () => {
   it('omits folders with a single hit, and ancestors that do not match', () => {
     const paths = Array.from({ length: 20 }, (_, i) => `Music/Band ${i}/Album/rain.mp3`)
-    assert.deepEqual(foldersShown('rain', paths), { terminal: [], page: [] })
+    assert.deepEqual(foldersShown('rain', paths), [])
   })
 
   it('shows folders that group several hits or match the query', () => {
     const paths = ['M/A/rain 1.mp3', 'M/A/rain 2.mp3', 'M/B/Rain/1.mp3', 'M/Rain/C/1.mp3']
-    assert.deepEqual(foldersShown('rain', paths), {
-      terminal: ['6 M/A', '8 M/B/Rain', '9 M/Rain'],
-      page: ['ana/M/A', 'ana/M/B/Rain']
-    })
+    assert.deepEqual(foldersShown('rain', paths), ['6 M/A', '8 M/B/Rain', '9 M/Rain'])
   })
 })

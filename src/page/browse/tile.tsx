@@ -1,10 +1,12 @@
 /**
- * One item of a folder, as a line or as a tile.
+ * One item of a folder, as a tile.
  */
+
 import type { RefObject } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { ListingItem } from '../../node/api/listing-shapes.ts'
 import { isOwnMachine } from '../api/client.ts'
+import { Select } from '../list/row-line.tsx'
 import { kindOf, labelOf, viewOf } from '../ui/kinds.ts'
 import { Badge } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
@@ -21,35 +23,11 @@ interface Props {
   href: string
   item: ListingItem
   isSelected: boolean
-  onToggle(): void
+  onSelect(isRange: boolean): void
   onOpen(): void
 }
 
-export function Line({ item, href, isSelected, onToggle, onOpen }: Props) {
-  const w = words.value
-  const { name, isFolder, mime, size, files, modified } = item
-  return (
-    <>
-      <Select name={name} isSelected={isSelected} onToggle={onToggle} />
-      <Badge kind={isFolder ? 'folder' : kindOf(mime)} label={labelOf(name)} />
-      {isFolder ? (
-        <a class="name" href={href} title={name}>
-          <bdi>{name}</bdi>
-        </a>
-      ) : (
-        <button type="button" class="name" title={name} onClick={onOpen}>
-          <bdi>{name}</bdi>
-        </button>
-      )}
-      <p>
-        <span>{isFolder ? `${w.files(files)}, ${w.f.bytes(size)}` : w.f.bytes(size)}</span>
-        <span>{files > 0 && w.f.date(modified)}</span>
-      </p>
-    </>
-  )
-}
-
-export function Tile({ item, href, isRemote, isSelected, onToggle, onOpen }: Props & { isRemote: boolean }) {
+export function Tile({ item, href, isRemote, isSelected, onSelect, onOpen }: Props & { isRemote: boolean }) {
   const w = words.value
   const { name, isFolder, mime, files, modified, author } = item
   const button = useRef<HTMLButtonElement>(null)
@@ -93,21 +71,8 @@ export function Tile({ item, href, isRemote, isSelected, onToggle, onOpen }: Pro
           )}
         </button>
       )}
-      <Select name={name} isSelected={isSelected} onToggle={onToggle} />
+      <Select name={name} isSelected={isSelected} onSelect={onSelect} />
     </>
-  )
-}
-
-function Select({ name, isSelected, onToggle }: { name: string } & Pick<Props, 'isSelected' | 'onToggle'>) {
-  return (
-    <label class="select">
-      <input
-        type="checkbox"
-        aria-label={words.value.browse.select(name)}
-        checked={isSelected}
-        onChange={onToggle}
-      />
-    </label>
   )
 }
 

@@ -3,27 +3,29 @@
  */
 import type { ComponentChildren } from 'preact'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import type { ListingItem } from '../../node/api/listing-shapes.ts'
 import { hash } from '../ui/places.ts'
-import type { Pager } from './pager.ts'
-import { drawnRange } from './rows.ts'
+import { isWide } from '../ui/wide.ts'
+import { drawnRange } from './drawn-range.ts'
 
 /** Px. */
-const ROW_HEIGHT = 56
+const ROW_HEIGHT = { wide: 34, narrow: 60 }
 const TILE_WIDTH = 168
 const MIN_COLUMNS = 3
 /** Pages that are scrolled past faster than this are not fetched, ms. */
 const SETTLE_MS = 60
 
 interface Props {
-  pager: Pager
   total: number
-  isGrid: boolean
+  isGrid?: boolean
   label: string
-  children(item: ListingItem, index: number): ComponentChildren
+  /** The items from `from` up to `to` are drawn. Called again when it changes. */
+  onDrawn(from: number, to: number): void
+  onKeyDown?(event: KeyboardEvent): void
+  keyOf(index: number): string | number
+  children(index: number): ComponentChildren
 }
 
-export function VirtualList({ pager, total, isGrid, label, children }: Props) {
+export function VirtualList({ total, isGrid = false, label, onDrawn, onKeyDown, keyOf, children }: Props) {
   const list = useRef<HTMLUListElement>(null)
   const [{ scrolled, width, height }, setView] = useState({ scrolled: 0, width: 0, height: 0 })
   useLayoutEffect(() => {
@@ -33,18 +35,25 @@ export function VirtualList({ pager, total, isGrid, label, children }: Props) {
     }
     const ended = new AbortController()
     for (const event of ['scroll', 'resize']) addEventListener(event, measure, { signal: ended.signal })
+    // Content above the list moves it without scrolling.
+    const watcher = new ResizeObserver(() => requestAnimationFrame(measure))
+    watcher.observe(document.body)
     measure()
-    return () => ended.abort()
+    return () => {
+      ended.abort()
+      watcher.disconnect()
+    }
   }, [])
   const isMeasured = width > 0
   useScrollRestoration(isMeasured)
   const columns = isGrid ? Math.max(MIN_COLUMNS, Math.floor(width / TILE_WIDTH)) : 1
-  const rowHeight = isGrid && isMeasured ? Math.floor(width / columns) : ROW_HEIGHT
+  const rowHeight =
+    isGrid && isMeasured ? Math.floor(width / columns) : ROW_HEIGHT[isWide.value ? 'wide' : 'narrow']
   const [from, to] = drawnRange({ total, columns, rowHeight, scrolled, height, spare: isGrid ? 1 : 8 })
   useEffect(() => {
-    const timer = setTimeout(() => pager.want(from, to), SETTLE_MS)
+    const timer = setTimeout(() => onDrawn(from, to), SETTLE_MS)
     return () => clearTimeout(timer)
-  }, [pager, from, to])
+  }, [onDrawn, from, to])
   const style = {
     height: `${Math.ceil(total / columns) * rowHeight}px`,
     paddingTop: `${(from / columns) * rowHeight}px`,
@@ -52,17 +61,18 @@ export function VirtualList({ pager, total, isGrid, label, children }: Props) {
     gridAutoRows: `${rowHeight}px`
   }
   return (
-    <ul ref={list} class={isGrid ? 'items tiles' : 'items lines'} style={style} aria-label={label}>
+    <ul
+      ref={list}
+      class={isGrid ? 'items tiles' : 'items lines'}
+      style={style}
+      aria-label={label}
+      onKeyDown={onKeyDown}
+    >
       {Array.from({ length: isMeasured ? to - from : 0 }, (_, i) => {
         const index = from + i
-        const item = pager.item(index)
         return (
-          <li
-            key={item === undefined ? index : `${item.isFolder} ${item.path}`}
-            aria-posinset={index + 1}
-            aria-setsize={total}
-          >
-            {item !== undefined && children(item, index)}
+          <li key={keyOf(index)} aria-posinset={index + 1} aria-setsize={total}>
+            {children(index)}
           </li>
         )
       })}
@@ -75,7 +85,7 @@ function useScrollRestoration(isReady: boolean): void {
   const at = hash.value
   useLayoutEffect(() => {
     if (!isReady) return undefined
-    scrollTo(0, history.state?.scrollY ?? 0)
+    if (history.state?.scrollY !== undefined) scrollTo(0, history.state.scrollY)
     const save = (): void => {
       if (location.hash === at) history.replaceState({ scrollY }, '')
     }

@@ -1,0 +1,25 @@
+/**
+ * The orders of a list of files and folders, the same in the node and on the page.
+ */
+import { compareNames } from './hit-folders.ts'
+
+export const SORTS = ['name', 'size', 'modified', 'format', 'duration'] as const
+export type Sort = (typeof SORTS)[number]
+
+interface Sortable {
+  name: string
+  path: string
+  size: number
+  modified: number
+  mime: string
+  duration?: number | undefined
+}
+
+export function itemOrder(sort: Sort, order: 'asc' | 'desc'): (a: Sortable, b: Sortable) => number {
+  const sign = order === 'asc' ? 1 : -1
+  const compare = (a: Sortable, b: Sortable): number => {
+    if (sort === 'name') return 0
+    return sort === 'format' ? compareNames(a.mime, b.mime) : (a[sort] ?? 0) - (b[sort] ?? 0)
+  }
+  return (a, b) => sign * (compare(a, b) || compareNames(a.name, b.name) || compareNames(a.path, b.path))
+}

@@ -1,0 +1,112 @@
+/**
+ * The search field: large on Home, and in the header of every other view.
+ */
+
+import { signal } from '@preact/signals'
+import type { ComponentChildren } from 'preact'
+import { useLayoutEffect, useRef } from 'preact/hooks'
+import { isViewer } from '../api/client.ts'
+import { found, peers } from '../api/live.ts'
+import * as search from '../search/search.ts'
+import { divertInvitation } from '../ui/invitation.ts'
+import { Wave } from '../ui/parts.tsx'
+import { go, pathTo } from '../ui/places.ts'
+import { inAddress, readTyped } from '../ui/typed.ts'
+import { words } from '../words/words.ts'
+
+const isSearchWanted = signal(false)
+/** The code or link that is being looked up. Home shows it, wherever it was typed. */
+let pasted = ''
+
+addEventListener('keydown', event => {
+  const { key, ctrlKey, metaKey, target } = event
+  const isTyping = target instanceof Element && target.closest('input, textarea, select') !== null
+  if (key !== '/' || ctrlKey || metaKey || isTyping || isViewer.value) return
+  if (document.querySelector('dialog[open]') !== null) return
+  event.preventDefault()
+  isSearchWanted.value = true
+})
+
+export function Field({ isLarge = false }: { isLarge?: boolean }) {
+  const w = words.value
+  const input = useRef<HTMLInputElement>(null)
+  const submit = async (event: Event): Promise<void> => {
+    event.preventDefault()
+    if (divertInvitation(input.current?.value ?? '')) return
+    const typed = readTyped(input.current?.value ?? '', peers.value)
+    pasted = typed.action === 'fetch' ? (input.current?.value ?? '') : ''
+    // A code or a link is a secret, and stays out of the history.
+    go('find', { q: typed.action === 'search' ? inAddress(typed.text) : '' })
+    if (typed.action === 'search') await search.search(typed.text)
+    else if (typed.action !== 'fetch') search.clear()
+    else if (await search.fetchTarget(typed)) go('transfers')
+  }
+  const text = search.text.value
+  useLayoutEffect(() => {
+    if (input.current !== null)
+      input.current.value = text || (search.phase.value === 'fetching' ? pasted : '')
+  }, [text])
+  useLayoutEffect(() => {
+    if (!isSearchWanted.value) return
+    input.current?.focus()
+    input.current?.select()
+    isSearchWanted.value = false
+  }, [isSearchWanted.value])
+  const isFetching = search.phase.value === 'fetching'
+  return (
+    <>
+      <search>
+        <form class={isLarge ? 'field large' : 'field'} onSubmit={event => void submit(event)}>
+          <input
+            ref={input}
+            type="search"
+            name="text"
+            placeholder={w.findHint}
+            aria-keyshortcuts="/"
+            aria-label={w.findHint}
+            autocomplete="off"
+            autocapitalize="off"
+            spellcheck={false}
+            maxLength={8192}
+          />
+          <button type="submit" class="main">
+            {w.find}
+          </button>
+        </form>
+      </search>
+      {isLarge && isFetching && (
+        <p class="life" role="status">
+          <Wave /> {lookupText(pasted)}{' '}
+          <button type="button" class="link" onClick={search.clear}>
+            {w.stop}
+          </button>
+        </p>
+      )}
+      {isLarge && search.failure.value !== '' && (
+        <p class="trouble" role="alert">
+          {search.failure.value}
+        </p>
+      )}
+    </>
+  )
+}
+
+function lookupText(text: string): string {
+  const w = words.value
+  const typed = readTyped(text)
+  if (typed.action !== 'fetch' || !typed.isCode) return w.linkSearch
+  return typed.rendezvous === undefined ? w.codeSearch : w.internet.codeSearch
+}
+
+/** Runs a saved search, and closes its notice. A doubtful text stays out of the address. */
+export function SearchLink({ text, children }: { text: string; children: ComponentChildren }) {
+  const show = (): void => {
+    found.value = found.value.filter(each => each.text !== text)
+    void search.search(text)
+  }
+  return (
+    <a href={pathTo('find', { q: inAddress(text) })} onClick={show}>
+      {children}
+    </a>
+  )
+}

@@ -1,0 +1,105 @@
+/**
+ * Getting rows of a list: to the node, or to the device that shows the page.
+ */
+
+import { signal } from '@preact/signals'
+import { folderOf } from '../../base/hit-folders.ts'
+import type { Selection } from '../../node/api/listing-shapes.ts'
+import { ask, resolve, ticket } from '../api/client.ts'
+import { download } from '../api/live.ts'
+import { explain, joined } from '../ui/attempt.ts'
+import { Confirm } from '../ui/confirm.tsx'
+import { say, warn } from '../ui/toast.tsx'
+import { words } from '../words/words.ts'
+import { downloadOf, pendingOf } from './row-downloads.ts'
+import { isPeer, needsConfirmation, type Row, totalsOf } from './rows.ts'
+
+/** For the totals of a folder that a search has not counted, ms. */
+const COUNT_MS = 3_000
+
+const question = signal<{ rows: readonly Row[]; answer(isYes: boolean): void } | undefined>(undefined)
+
+/** Queues the rows, and reports the outcome. One failure does not stop the others. @returns whether all were queued */
+export async function getAll(wanted: readonly Row[]): Promise<boolean> {
+  const w = words.value
+  const rows = await Promise.all(wanted.filter(({ target }) => target !== null).map(counted))
+  if (needsConfirmation(rows)) {
+    const { promise, resolve: answer } = Promise.withResolvers<boolean>()
+    question.value = { rows, answer }
+    const isYes = await promise
+    question.value = undefined
+    if (!isYes) return false
+  }
+  // A second download into a queued folder would save a numbered duplicate.
+  const included = new Set(rows.filter(row => pendingOf(row) && pendingOf(row) !== downloadOf(row)))
+  const failed: Array<{ name: string; error: unknown }> = []
+  for (const [i, row] of rows.entries()) {
+    const { target, name, path } = row
+    if (included.has(row)) continue
+    if (rows.length > 1) say(w.list.queuing(i + 1, rows.length))
+    await download(target as string, { parents: true, listedAt: path }).catch(error =>
+      failed.push({ name, error })
+    )
+  }
+  if (failed[0] === undefined) say(w.browse.queued(namesOf(rows)))
+  else warn(joined(w.list.notQueued(namesOf(failed)), explain(failed[0].error)))
+  return failed.length === 0
+}
+
+export function GetQuestion() {
+  const w = words.value
+  if (question.value === undefined) return null
+  const { rows, answer } = question.value
+  const { files, size, isUncounted } = totalsOf(rows)
+  return (
+    <Confirm
+      title={w.sure(w.getNamed(namesOf(rows)))}
+      action={w.get}
+      run={async () => answer(true)}
+      onClose={() => answer(false)}
+    >
+      <p>{isUncounted ? w.list.unknownSize : w.list.large(files, w.f.bytes(size))}</p>
+    </Confirm>
+  )
+}
+
+function namesOf(rows: readonly { name: string }[]): string {
+  return words.value.items(rows.map(({ name }) => name))
+}
+
+async function counted(row: Row): Promise<Row> {
+  if (!row.isUncounted) return row
+  const query = { place: row.place, path: row.path, limit: 1 }
+  const listing = await ask('GET /listing', { query, signal: AbortSignal.timeout(COUNT_MS) }).catch(error =>
+    console.debug('the folder could not be counted', error)
+  )
+  return listing?.files ? { ...row, files: listing.files, size: listing.size, isUncounted: false } : row
+}
+
+/** One file as itself; otherwise one ZIP for each place. */
+export async function saveAll(rows: readonly Row[]): Promise<void> {
+  const byPlace = Map.groupBy(rows, row => row.place)
+  for (const [place, some] of byPlace) {
+    const [first] = some as [Row]
+    if (some.length === 1 && !first.isFolder && first.target !== null) {
+      save(await ticket(first.target), first.name)
+      continue
+    }
+    let path = folderOf(first.path)
+    while (path !== '' && !some.every(row => row.path.startsWith(`${path}/`))) path = folderOf(path)
+    await saveZip({ place, path, names: some.map(row => row.path.slice(path === '' ? 0 : path.length + 1)) })
+  }
+  if (byPlace.size > 1) say(words.value.list.savingSeveral(byPlace.size))
+}
+
+export async function saveZip(body: Selection): Promise<void> {
+  const name = (body.names?.length === 1 ? body.names[0] : body.path)?.split('/').at(-1) || 'files'
+  save(resolve((await ask('POST /archives', { body })).path), `${name}.zip`)
+  const { browse } = words.value
+  say(isPeer(body.place) ? `${browse.savingZip} ${browse.zipNeedsPeer}` : browse.savingZip)
+}
+
+/** Unlike a navigation, this leaves the page's streams open. @param name - used if the response has none, as when it fails */
+function save(href: string, name: string): void {
+  Object.assign(document.createElement('a'), { href, download: name }).click()
+}

@@ -1,0 +1,54 @@
+/**
+ * Expands the folders of a list in place.
+ */
+import { useEffect, useMemo, useState } from 'preact/hooks'
+import { ask } from '../api/client.ts'
+import { type Branch, type Line, linesOf, type Row, rowOf } from './rows.ts'
+
+/** A larger folder ends with a link to its own view. */
+const MAX_ROWS = 200
+
+export function useBranches(
+  rows: ReadonlyArray<Row | undefined>
+): [lines: Line[], toggle: (line: Line) => void] {
+  const [branches, setBranches] = useState<ReadonlyMap<string, Branch | 'matches' | 'closed'>>(new Map())
+  const [ended] = useState(() => new AbortController())
+  useEffect(() => () => ended.abort(), [])
+  const lines = useMemo(
+    () =>
+      linesOf(rows, (key, { startsOpen, matches = [] }) => {
+        const branch = branches.get(key) ?? (startsOpen ? 'matches' : 'closed')
+        return branch === 'closed' ? undefined : branch === 'matches' ? { rows: matches } : branch
+      }),
+    [rows, branches]
+  )
+  const toggle = ({ key, row, isOpen }: Line): void => {
+    if (!row?.isFolder) return
+    const next = isOpen ? 'closed' : row.showsMatches ? 'matches' : ({ rows: [], lack: 'loading' } as const)
+    setBranches(now => new Map(now).set(key, next))
+    if (typeof next === 'object')
+      void list(row, ended.signal).then(branch =>
+        setBranches(now => (now.get(key) === next ? new Map(now).set(key, branch) : now))
+      )
+  }
+  return [lines, toggle]
+}
+
+/** The hits of a folder stand in for a listing that fails. */
+async function list({ place, path, matches = [] }: Row, signal: AbortSignal): Promise<Branch> {
+  const askedAt = Date.now()
+  try {
+    const { items, total, incomplete } = await ask('GET /listing', {
+      query: { place, path, limit: MAX_ROWS },
+      signal
+    })
+    const hits = new Map(matches.map(match => [match.cid, match]))
+    const rows = items.map(item => {
+      const row = rowOf(item, place, askedAt)
+      return { ...row, holders: hits.get(item.cid)?.holders ?? row.holders }
+    })
+    return { rows, lack: total > items.length ? { more: total - items.length } : incomplete }
+  } catch (error) {
+    return { rows: matches, lack: { error } }
+  }
+}

@@ -1,0 +1,214 @@
+/**
+ * The list of files and folders: its column headings, its keys, and the preview of a row.
+ */
+import { useCallback, useState } from 'preact/hooks'
+import type { Sort } from '../../base/item-order.ts'
+import { explain } from '../ui/attempt.ts'
+import { Wave } from '../ui/parts.tsx'
+import { pathToFolder } from '../ui/places.ts'
+import { words } from '../words/words.ts'
+import { useBranches } from './branches.ts'
+import { Preview } from './preview.tsx'
+import { RowLine } from './row-line.tsx'
+import type { Line, Row } from './rows.ts'
+import type { Selection } from './selection.ts'
+import { VirtualList } from './virtual-list.tsx'
+
+export interface Order {
+  /** Undefined: as the rows were found. */
+  sort: Sort | 'holders' | undefined
+  order: 'asc' | 'desc'
+}
+
+interface Props {
+  label: string
+  /** Undefined for a row that is not loaded. */
+  rows: ReadonlyArray<Row | undefined>
+  /** `folder`: all rows have one holder and one parent. `news`: each has a date. */
+  kind: 'results' | 'folder' | 'news'
+  selection: Selection
+  order?: Order
+  onOrder?(next: Order): void
+  /** Words to mark in names. */
+  marked?: string
+  hrefOf?(folder: Row): string
+  /** Returns false to leave a file to the preview. */
+  onOpen?(line: Line): boolean
+  onDrawn?(from: number, to: number): void
+}
+
+export function FileList(props: Props) {
+  const { label, rows, kind, selection, marked = '', onOpen, onDrawn } = props
+  const { hrefOf = ({ place, path }) => pathToFolder(place, path) } = props
+  const [lines, toggle] = useBranches(rows)
+  const [chosen, choose] = useState<Line>()
+  const previewed = chosen && (lines.find(({ key }) => key === chosen.key) ?? chosen).row
+  const onLinesDrawn = useCallback(
+    (from: number, to: number) => onDrawn?.(lines[from]?.index ?? 0, (lines[to - 1]?.index ?? 0) + 1),
+    [lines, onDrawn]
+  )
+  const draw = (at: number) => {
+    const line = lines[at] as Line
+    const { row, lack } = line
+    if (row === undefined) return null
+    if (lack !== undefined) return <Lack lack={lack} href={hrefOf(row)} />
+    return (
+      <RowLine
+        row={row}
+        line={line}
+        kind={kind}
+        href={hrefOf(row)}
+        marked={marked}
+        isChosen={line.key === chosen?.key}
+        isSelected={selection.has(row)}
+        onSelect={isRange => selection.toggle(lines, at, isRange)}
+        onExpand={() => toggle(line)}
+        onOpen={() => onOpen?.(line) || choose(line)}
+      />
+    )
+  }
+  return (
+    <div class={`file-list of-${kind}`}>
+      <div class="table">
+        <Headings {...props} lines={lines} />
+        <VirtualList
+          total={lines.length}
+          label={label}
+          onDrawn={onLinesDrawn}
+          onKeyDown={event => onKey(event, lines, selection, toggle) && event.preventDefault()}
+          keyOf={at => lines[at]?.key ?? at}
+        >
+          {draw}
+        </VirtualList>
+      </div>
+      {previewed && <Preview row={previewed} onClose={() => choose(undefined)} />}
+    </div>
+  )
+}
+
+/** @returns whether the key was used */
+function onKey(
+  event: KeyboardEvent,
+  lines: readonly Line[],
+  selection: Selection,
+  toggle: (line: Line) => void
+): boolean {
+  const { key, shiftKey, altKey, ctrlKey, metaKey } = event
+  const item = (event.target as Element).closest('li')
+  const at = Number(item?.getAttribute('aria-posinset')) - 1
+  const line = lines[at]
+  if (line === undefined || altKey || (ctrlKey || metaKey) !== (key === 'a')) return false
+  if (key === 'a') selection.set(lines, true)
+  else if (key === 'Escape') selection.clear()
+  else if (key === (line.isOpen ? 'ArrowLeft' : 'ArrowRight') && !line.lack) toggle(line)
+  else if (key === 'ArrowDown' || key === 'ArrowUp') {
+    const step = key === 'ArrowDown' ? 1 : -1
+    let to = at + step
+    while (lines[to]?.lack) to += step
+    const next = lines[to]
+    item?.parentElement?.querySelector<HTMLElement>(`[aria-posinset="${to + 1}"] input`)?.focus()
+    if (shiftKey && next?.row) extend(selection, line, next, lines)
+  } else return false
+  return true
+}
+
+/** Moving back onto a selected row shrinks the selection. */
+function extend(selection: Selection, from: Line, to: Line, all: readonly Line[]): void {
+  const isBack = [from, to].every(({ row }) => selection.selected.has(row?.key ?? ''))
+  selection.set(isBack ? [from] : [from, to], !isBack, all)
+}
+
+function Headings({ kind, order, onOrder, selection, lines }: Props & { lines: readonly Line[] }) {
+  const w = words.value
+  const columns = ['name', 'holders', 'modified', 'format', 'duration', 'size'] as const
+  const isAny = selection.selected.size > 0
+  return (
+    <div class="line headings">
+      <label class="select">
+        <input
+          type="checkbox"
+          aria-label={w.list.selectAll}
+          checked={isAny}
+          indeterminate={isAny && selection.selected.size < lines.filter(({ lack }) => !lack).length}
+          onChange={() => (isAny ? selection.clear() : selection.set(lines, true))}
+        />
+        <span aria-hidden="true">{w.list.selectAll}</span>
+      </label>
+      {columns.map(sort => {
+        const label = kind === 'news' && sort === 'modified' ? w.news.since : w.list.columns[sort]
+        const now = order?.sort === sort ? order.order : undefined
+        const isUp = now === undefined ? sort === 'name' || sort === 'format' : now === 'desc'
+        return (
+          <span key={sort} class={`col-${sort}`}>
+            {onOrder === undefined ? (
+              label
+            ) : (
+              <button
+                type="button"
+                class="link"
+                data-repeats
+                data-order={now}
+                aria-pressed={now !== undefined}
+                onClick={() => onOrder({ sort, order: isUp ? 'asc' : 'desc' })}
+              >
+                {label}
+              </button>
+            )}
+          </span>
+        )
+      })}
+    </div>
+  )
+}
+
+/** The orders of the column headings, which a phone and a grid do not show. */
+export function SortMenu({
+  kind,
+  order: { sort, order },
+  onOrder
+}: Required<Pick<Props, 'kind' | 'order' | 'onOrder'>>) {
+  const w = words.value
+  const absent = kind === 'folder' ? 'holders' : 'modified'
+  return (
+    <select
+      aria-label={w.browse.sort}
+      value={sort === undefined ? '' : `${sort} ${order}`}
+      onChange={({ currentTarget }) => {
+        const [by, direction = 'asc'] = currentTarget.value.split(' ')
+        onOrder({ sort: by || undefined, order: direction } as Order)
+      }}
+    >
+      {kind === 'results' && <option value="">{w.list.bestFirst}</option>}
+      {Object.entries(w.browse.orders).map(
+        ([value, label]) =>
+          !value.startsWith(absent) && (
+            <option key={value} value={value}>
+              {label}
+            </option>
+          )
+      )}
+    </select>
+  )
+}
+
+function Lack({ lack, href }: { lack: NonNullable<Line['lack']>; href: string }) {
+  const w = words.value
+  if (lack === 'loading')
+    return (
+      <p class="lack">
+        <Wave /> {w.folderLoading}
+      </p>
+    )
+  if (typeof lack === 'string') return <p class="lack">{w.browse[lack]}</p>
+  if ('more' in lack)
+    return (
+      <p class="lack">
+        <a href={href}>{w.list.more(lack.more)}</a>
+      </p>
+    )
+  return (
+    <p class="lack trouble" role="alert">
+      {explain(lack.error)}
+    </p>
+  )
+}

@@ -1,0 +1,77 @@
+/**
+ * Gets a row, or shows how far this node has it.
+ */
+
+import { folderTarget } from '../../base/hit-folders.ts'
+import type { Download } from '../../node/api/api.ts'
+import { finishedAt, status } from '../api/live.ts'
+import { albumAt } from '../search/albums.ts'
+import { partOf, progressOf } from '../transfers/progress.ts'
+import { pathTo, pathToFolder } from '../ui/places.ts'
+import { words } from '../words/words.ts'
+import { getAll } from './actions.tsx'
+import { downloadOf, pendingOf } from './row-downloads.ts'
+import { foldersAbove, isPeer, type Row } from './rows.ts'
+
+/** @param label - for a prominent button */
+export function GetButton({ row, label }: { row: Row; label?: string }) {
+  const w = words.value
+  const { name, target, isFolder } = row
+  const download = downloadOf(row)
+  if (hasIt(row, download)) return <YouHaveIt row={row} download={download} />
+  if (target === null || !isPeer(row.place)) return null
+  const pending = download?.state === 'failed' ? download : pendingOf(row)
+  if (pending !== undefined && pending.state !== 'done') {
+    const { state } = pending
+    return (
+      <a
+        class={state === 'failed' ? 'trouble' : ''}
+        href={pathTo('transfers')}
+        title={progressOf(pending, w)}
+      >
+        {state === 'downloading' || state === 'verifying'
+          ? `${Math.floor(partOf(pending) * 100)} %`
+          : w.list.states[state]}
+      </a>
+    )
+  }
+  const named = isFolder ? w.getFolderNamed(name) : w.getNamed(name)
+  return (
+    <>
+      {row.hasPart && <span class="part" role="img" aria-label={w.list.hasPart} title={w.list.hasPart} />}
+      <button
+        type="button"
+        class={label && 'main'}
+        aria-label={label === undefined ? named : undefined}
+        onClick={() => void getAll([row])}
+      >
+        {label ?? (row.holders.some(({ state }) => state === 'here') ? w.get : w.getLater)}
+      </button>
+    </>
+  )
+}
+
+/** The node checks the finished downloads of the cids that it lists. Any other counts only if it has finished since then. */
+function hasIt({ have, cid = '', place, path, listedAt }: Row, download: Download | undefined): boolean {
+  if (have || (download?.state === 'done' && download.cid === cid && !download.missing)) return true
+  const names = [cid, folderTarget(place, path), ...foldersAbove({ place, path })]
+  return names.some(name => (finishedAt.get(name) ?? 0) > listedAt)
+}
+
+/** Leads to the finished download, or to the share or group folder that has the row, if that is known. */
+function YouHaveIt({ row: { ownFolder }, download }: { row: Row; download: Download | undefined }) {
+  const album = albumAt(status.value?.peerId, ownFolder ?? '')
+  const shared = album
+    ? pathToFolder(`group-folder:${album.id}`)
+    : ownFolder !== undefined && pathToFolder('shares', ownFolder)
+  const href =
+    download?.state === 'done' && !download.missing ? pathToFolder(`download:${download.id}`) : shared
+  const text = words.value.youHaveIt
+  return href ? (
+    <a class="mine" href={href}>
+      {text}
+    </a>
+  ) : (
+    <span class="mine">{text}</span>
+  )
+}

@@ -1,0 +1,109 @@
+/**
+ * The chosen file: its content, who has it, and how to get it. Beside the list, or above it on a phone.
+ */
+import type { ComponentChildren } from 'preact'
+import { folderOf } from '../../base/hit-folders.ts'
+import { soundLine, tagLine } from '../../base/tag-line.ts'
+import { nameOf } from '../api/live.ts'
+import { useCloseOnBack } from '../browse/close-on-back.ts'
+import { View } from '../browse/file-view.tsx'
+import { play } from '../player/playback.ts'
+import { useAttempt } from '../ui/attempt.ts'
+import { BrowseLink } from '../ui/browse-link.tsx'
+import { kindOf } from '../ui/kinds.ts'
+import { Trouble } from '../ui/loaded.tsx'
+import { Dialog, Island } from '../ui/parts.tsx'
+import { isWide } from '../ui/wide.ts'
+import { words } from '../words/words.ts'
+import { saveAll } from './actions.tsx'
+import { GetButton } from './get-button.tsx'
+import type { Row } from './rows.ts'
+
+interface Props {
+  row: Row
+  onClose(): void
+}
+
+export function Preview({ row, onClose }: Props) {
+  if (isWide.value) return <Details row={row} onClose={onClose} />
+  return <InDialog onClose={onClose}>{close => <Details row={row} onClose={close} />}</InDialog>
+}
+
+function InDialog({
+  onClose,
+  children
+}: {
+  onClose(): void
+  children(close: () => void): ComponentChildren
+}) {
+  const close = useCloseOnBack(true, onClose)
+  return (
+    <Dialog title={words.value.preview} onClose={close}>
+      {children(close)}
+    </Dialog>
+  )
+}
+
+function Details({ row, onClose }: Props) {
+  const w = words.value
+  const [trouble, attempt] = useAttempt()
+  const { name, holders, target, tags } = row
+  const folder = folderOf(row.path)
+  const isReadable = row.have || holders.length === 0 || holders.some(({ state }) => state === 'here')
+  return (
+    <section class="preview" aria-label={w.preview}>
+      <header>
+        <h2 title={name}>
+          <bdi>{name}</bdi>
+        </h2>
+        <button type="button" class="link" onClick={onClose}>
+          {w.close}
+        </button>
+      </header>
+      {isReadable && target !== null && (
+        <View key={target} hit={{ ...row, cid: target }} onPlay={() => play([row])} />
+      )}
+      {tags && (
+        <p>
+          <bdi>{tagLine(tags)}</bdi>
+        </p>
+      )}
+      <p>
+        {[w.f.bytes(row.size), soundLine(row)].filter(Boolean).join(', ')}
+        {folder !== '' && (
+          <>
+            ,{' '}
+            <BrowseLink at={row.place} path={folder}>
+              <bdi>{w.inFolder(folder.replaceAll('/', ' / '))}</bdi>
+            </BrowseLink>
+          </>
+        )}
+      </p>
+      <div class="acts">
+        <GetButton row={row} label={w.getThis[kindOf(row.mime)]} />
+        {isReadable && (
+          <button type="button" onClick={() => attempt(saveAll([row]))}>
+            {w.browse.save}
+          </button>
+        )}
+      </div>
+      <Trouble text={trouble} />
+      <ul class="people">
+        {holders.map(({ peerId, nickname, state }) => (
+          <li key={peerId}>
+            <Island seed={peerId} size={28} />
+            <BrowseLink at={peerId}>
+              <bdi>{nickname || nameOf(peerId)}</bdi>
+            </BrowseLink>
+            <span>{w[state]}</span>
+          </li>
+        ))}
+      </ul>
+      <details>
+        <summary>{w.details}</summary>
+        <p class="code">{row.cid}</p>
+        <p class="code">{row.path}</p>
+      </details>
+    </section>
+  )
+}

@@ -1,0 +1,187 @@
+/**
+ * One file or folder of the list.
+ */
+
+import { folderOf } from '../../base/hit-folders.ts'
+import { soundLine, tagLine } from '../../base/tag-line.ts'
+import { nameOf } from '../api/live.ts'
+import { play, track } from '../player/playback.ts'
+import { Icon } from '../ui/icon.tsx'
+import { labelOf, marked as markedParts } from '../ui/kinds.ts'
+import { pathToFolder } from '../ui/places.ts'
+import { isWide } from '../ui/wide.ts'
+import { words } from '../words/words.ts'
+import { GetButton } from './get-button.tsx'
+import { isTrack, type Line, type Row } from './rows.ts'
+
+const NAMED_HOLDERS = 2
+
+interface Props {
+  row: Row
+  line: Line
+  kind: 'results' | 'folder' | 'news'
+  /** Where a folder leads. */
+  href: string
+  marked: string
+  isChosen: boolean
+  isSelected: boolean
+  onSelect(isRange: boolean): void
+  onExpand(): void
+  onOpen(): void
+}
+
+export function RowLine({
+  row,
+  line,
+  kind,
+  href,
+  marked,
+  isChosen,
+  isSelected,
+  onSelect,
+  onExpand,
+  onOpen
+}: Props) {
+  const w = words.value
+  const { name, isFolder, tags, matches = [] } = row
+  const above = kind === 'folder' || line.depth > 0 ? '' : folderOf(row.path)
+  const mayPlay = isFolder
+    ? matches.length === 0 || matches.length < row.files || matches.some(isTrack)
+    : isTrack(row)
+  const isPlaying = track.value?.place === row.place && track.value.path === row.path
+  return (
+    <div
+      class={`line ${kind === 'results' ? 'hit' : ''} ${isChosen ? 'chosen' : ''} ${isPlaying ? 'playing' : ''}`}
+      style={{ '--depth': line.depth }}
+    >
+      <Select name={name} isSelected={isSelected} onSelect={onSelect} />
+      <div class="col-name">
+        {isFolder && (
+          <button
+            type="button"
+            class="icon expand"
+            aria-label={w.list.expand(name)}
+            aria-expanded={line.isOpen}
+            onClick={onExpand}
+          >
+            <Icon name="expand" />
+          </button>
+        )}
+        {isFolder ? (
+          <a class="name" href={href} title={name}>
+            <Marked text={name} words={marked} />
+          </a>
+        ) : (
+          <button type="button" class="name" title={name} onClick={onOpen}>
+            <Marked text={name} words={marked} />
+          </button>
+        )}
+        {above !== '' && (
+          <a class="in-folder" href={minorLink(row.place, above)} title={above}>
+            <Marked
+              text={above
+                .split('/')
+                .slice(above.includes('/') ? 1 : 0)
+                .slice(-2)
+                .join(' / ')}
+              words={marked}
+            />
+          </a>
+        )}
+        {row.showsMatches && <span class="matches">{w.list.matches(matches.length)}</span>}
+        {tags && (
+          <span class="music-tags">
+            <Marked text={tagLine(tags)} words={marked} />
+          </span>
+        )}
+      </div>
+      <p class="facts">
+        <Holders row={row} />
+        <span class="col-modified">{w.f.date(row.modified)}</span>
+        <span class="col-format">{formatOf(row)}</span>
+        <span class="col-duration">{soundLine({ duration: row.duration })}</span>
+        <span class="col-size">
+          {!row.isUncounted && `${isFolder ? `${w.files(row.files)}, ` : ''}${w.f.bytes(row.size)}`}
+        </span>
+      </p>
+      <span class="col-play">
+        {mayPlay && (
+          <button
+            type="button"
+            class="icon"
+            aria-label={w.player.playNamed(name)}
+            title={w.player.play}
+            onClick={() => play([row])}
+          >
+            <Icon name="play" />
+          </button>
+        )}
+      </span>
+      <span class="col-get">
+        <GetButton row={row} />
+      </span>
+    </div>
+  )
+}
+
+export function Select({
+  name,
+  isSelected,
+  onSelect
+}: { name: string } & Pick<Props, 'isSelected' | 'onSelect'>) {
+  return (
+    <label class="select">
+      <input
+        type="checkbox"
+        aria-label={words.value.browse.select(name)}
+        checked={isSelected}
+        onClick={({ shiftKey }) => onSelect(shiftKey)}
+      />
+    </label>
+  )
+}
+
+function Holders({ row: { holders, have } }: { row: Row }) {
+  const w = words.value
+  const present = holders.filter(({ state }) => state !== 'denied')
+  const named = present
+    .toSorted((a, b) => Number(b.state === 'here') - Number(a.state === 'here'))
+    .map(({ peerId, nickname, state }) => ({
+      peerId,
+      name: `${nickname || nameOf(peerId)}${state === 'away' ? ` (${w.group.offline})` : ''}`
+    }))
+  return (
+    <span class="col-holders" title={named.map(({ name }) => name).join(', ')}>
+      {named.length === 0 && (have || holders.length === 0 ? w.onThisComputer : w.goneHit)}
+      {named.slice(0, NAMED_HOLDERS).map(({ peerId, name }) => (
+        <a key={peerId} href={minorLink(peerId)}>
+          <bdi>{name}</bdi>
+        </a>
+      ))}
+      {named.length > NAMED_HOLDERS && `+${named.length - NAMED_HOLDERS}`}
+    </span>
+  )
+}
+
+/** On a phone these links would be too small to tap. */
+function minorLink(place: string, path?: string): string | undefined {
+  return isWide.value ? pathToFolder(place, path) : undefined
+}
+
+/** `MP3 320`. A folder has the formats of its matching tracks. */
+function formatOf({ name, bitrate, isFolder, matches = [] }: Row): string {
+  if (!isFolder) return `${labelOf(name)}${bitrate ? ` ${Math.round(bitrate / 1_000)}` : ''}`
+  return [
+    ...new Set((matches.some(isTrack) ? matches.filter(isTrack) : matches).map(match => labelOf(match.name)))
+  ].join(' ')
+}
+
+function Marked({ text, words: wanted }: { text: string; words: string }) {
+  return (
+    <bdi>
+      {markedParts(text, wanted).map(({ part, isMeant }, i) =>
+        isMeant ? <mark key={i}>{part}</mark> : part
+      )}
+    </bdi>
+  )
+}

@@ -1,0 +1,146 @@
+/**
+ * The rows of the list that shows search results, folders and what is new. Pure.
+ */
+import { folderOf, folderTarget } from '../../base/hit-folders.ts'
+import type { ListingItem } from '../../node/api/listing-shapes.ts'
+import { kindOf } from '../ui/kinds.ts'
+
+/** A larger download needs a confirmation. */
+const MANY_FILES = 1_000
+const MANY_BYTES = 5e9
+
+export interface Holder {
+  peerId: string
+  nickname?: string | undefined
+  state: 'here' | 'away' | 'denied'
+}
+
+export interface Row extends ListingItem {
+  key: string
+  /** Where `path` can be listed. */
+  place: string
+  /** Other nodes that have it. */
+  holders: readonly Holder[]
+  /** When the node reported `have`, ms since the epoch. */
+  listedAt: number
+  /** Its folder in this node's shares. */
+  ownFolder?: string | undefined
+  /** This node has some of its files. */
+  hasPart?: boolean | undefined
+  /** Its holder has not reported `files` and `size`. */
+  isUncounted?: boolean | undefined
+  /** The hits directly in a folder. */
+  matches?: readonly Row[] | undefined
+  /** It expands to its `matches` instead of its listing. */
+  showsMatches?: boolean | undefined
+  startsOpen?: boolean | undefined
+}
+
+/** The content of an expanded folder. */
+export interface Branch {
+  rows: readonly Row[]
+  /** Why `rows` is not all of it. */
+  lack?: 'loading' | { error: unknown } | { more: number } | 'scanning' | 'partial' | undefined
+}
+
+export interface Line {
+  key: string
+  /** The index of the top-level row that it is, or is below. */
+  index: number
+  depth: number
+  /** Undefined until its page has loaded. With `lack`, the folder that the line is about. */
+  row: Row | undefined
+  isOpen?: boolean
+  lack?: Branch['lack']
+}
+
+export function isPeer(place: string): boolean {
+  return place !== 'shares' && !place.includes(':')
+}
+
+export function rowOf(item: ListingItem, place: string, listedAt: number): Row {
+  const holders: Holder[] = isPeer(place) ? [{ peerId: place, state: 'here' }] : []
+  return { ...item, key: folderTarget(place, item.path), place, holders, listedAt }
+}
+
+export function folderRow(
+  place: string,
+  path: string,
+  listedAt: number,
+  totals: Partial<Pick<Row, 'files' | 'size'>>
+): Row {
+  const { files = 0, size = 0 } = totals
+  const name = path.slice(path.lastIndexOf('/') + 1)
+  const target = isPeer(place) && path !== '' ? folderTarget(place, path) : null
+  const item = { name, path, isFolder: true, mime: 'inode/directory', modified: 0, files, size, target }
+  return { ...rowOf(item, place, listedAt), isUncounted: totals.files === undefined }
+}
+
+/** A playlist has an audio type, but no sound. */
+export function isTrack({ mime }: Pick<Row, 'mime'>): boolean {
+  return kindOf(mime) === 'sound' && !/mpegurl|scpls/.test(mime)
+}
+
+/** Each row, followed by its content if it is expanded. @param branchOf - undefined for a collapsed folder */
+export function linesOf(
+  rows: ReadonlyArray<Row | undefined>,
+  branchOf: (key: string, row: Row) => Branch | undefined
+): Line[] {
+  const lines: Line[] = []
+  const add = (row: Row, above: string, index: number, depth: number): void => {
+    const key = `${above}\0${row.key}`
+    const branch = row.isFolder ? branchOf(key, row) : undefined
+    lines.push({ key, index, depth, row, isOpen: branch !== undefined })
+    for (const child of branch?.rows ?? []) add(child, key, index, depth + 1)
+    if (branch?.lack) lines.push({ key: `${key}\0`, index, depth: depth + 1, row, lack: branch.lack })
+  }
+  for (const [index, row] of rows.entries())
+    if (row === undefined) lines.push({ key: String(index), index, depth: 0, row })
+    else add(row, '', index, 0)
+  return lines
+}
+
+/** `PLACE/PATH` of each folder above a row. */
+export function foldersAbove({ place, path }: Pick<Row, 'place' | 'path'>): string[] {
+  const above = folderOf(path)
+  return above === '' ? [] : [folderTarget(place, above), ...foldersAbove({ place, path: above })]
+}
+
+/** @returns whether a row is inside one of these */
+export function insideOf(rows: Iterable<Row>): (row: Row) => boolean {
+  const folders = new Set(
+    [...rows].flatMap(({ isFolder, place, path }) => (isFolder ? folderTarget(place, path) : []))
+  )
+  return row => folders.size > 0 && foldersAbove(row).some(folder => folders.has(folder))
+}
+
+/** Leaves out the rows that are inside another of them. */
+export function outermost(rows: readonly Row[]): Row[] {
+  const isInside = insideOf(rows)
+  return rows.filter(row => !isInside(row))
+}
+
+/** A selection without some rows and their content. A selected folder above them gives way to its other rows among `shown`. */
+export function without(selected: readonly Row[], removed: readonly Row[], shown: readonly Row[]): Row[] {
+  const keys = new Set(removed.map(({ key }) => key))
+  const above = new Set(removed.flatMap(foldersAbove))
+  const isAbove = ({ isFolder, place, path }: Row): boolean =>
+    isFolder && above.has(folderTarget(place, path))
+  const isBelow = insideOf(removed)
+  return [...selected, ...shown.filter(insideOf(selected.filter(isAbove)))].filter(
+    row => !keys.has(row.key) && !isAbove(row) && !isBelow(row)
+  )
+}
+
+export function totalsOf(rows: readonly Row[]): { files: number; size: number; isUncounted: boolean } {
+  return {
+    files: rows.reduce((sum, { files }) => sum + files, 0),
+    size: rows.reduce((sum, { size }) => sum + size, 0),
+    isUncounted: rows.some(({ isUncounted }) => isUncounted)
+  }
+}
+
+export function needsConfirmation(rows: readonly Row[]): boolean {
+  const { files, size, isUncounted } = totalsOf(rows)
+  return isUncounted || files > MANY_FILES || size > MANY_BYTES
+}

@@ -1,0 +1,58 @@
+/**
+ * What can be done with the selected rows.
+ */
+import type { ComponentChildren } from 'preact'
+import { play } from '../player/playback.ts'
+import { useAction } from '../ui/attempt.ts'
+import { report } from '../ui/toast.tsx'
+import { words } from '../words/words.ts'
+import { getAll, saveAll } from './actions.tsx'
+import { isPeer, isTrack, outermost, totalsOf } from './rows.ts'
+import type { Selection } from './selection.ts'
+
+/** @param children - further actions */
+export function SelectionBar({
+  selection: { selected, clear },
+  children
+}: {
+  selection: Selection
+  children?: ComponentChildren
+}) {
+  const w = words.value
+  const { isBusy, run } = useAction()
+  const rows = outermost([...selected.values()])
+  const remote = rows.filter(({ place, target }) => isPeer(place) && target !== null)
+  const { size, isUncounted } = totalsOf(rows)
+  if (rows.length === 0) return null
+  return (
+    <div class="doing selected">
+      <p role="status">
+        {w.browse.selected(rows.length, `${isUncounted ? '> ' : ''}${w.f.bytes(size)}`)}{' '}
+        <button type="button" class="link" onClick={clear}>
+          {w.browse.clear}
+        </button>
+      </p>
+      <div class="acts">
+        {remote.length > 0 && (
+          <button
+            type="button"
+            class="main"
+            aria-disabled={isBusy}
+            onClick={() => run(async () => (await getAll(remote)) && clear())}
+          >
+            {w.browse.getSelected}
+          </button>
+        )}
+        {rows.some(row => row.isFolder || isTrack(row)) && (
+          <button type="button" onClick={() => play(rows)}>
+            {w.player.play}
+          </button>
+        )}
+        <button type="button" onClick={() => void saveAll(rows).catch(report)}>
+          {rows.length === 1 && !rows[0]?.isFolder ? w.browse.save : w.browse.zip}
+        </button>
+        {children}
+      </div>
+    </div>
+  )
+}

@@ -1,0 +1,59 @@
+/**
+ * The selected rows of a list or grid. Shift selects a range, including rows that are not loaded yet.
+ */
+import { useMemo, useRef, useState } from 'preact/hooks'
+import { report } from '../ui/toast.tsx'
+import { insideOf, type Line, type Row, without } from './rows.ts'
+
+export type Selected = ReadonlyMap<string, Row>
+
+export interface Selection {
+  /** By key. */
+  selected: Selected
+  /** Also if a folder above it is selected. */
+  has(row: Row | undefined): boolean
+  update(change: (now: Selected) => Selected): void
+  clear(): void
+  /** With `isRange`, all lines since the last toggled one get the new state of this one. */
+  toggle(lines: readonly Line[], at: number, isRange: boolean): void
+  /** @param all - every line of the list */
+  set(lines: readonly Line[], isOn: boolean, all?: readonly Line[]): void
+}
+
+/** @param load - the top-level rows from `from` up to `to` */
+export function useSelection(load?: (from: number, to: number) => Promise<Row[]>): Selection {
+  const [selected, update] = useState<Selected>(new Map())
+  const anchor = useRef<string>(undefined)
+  const anchorIndex = useRef(-1)
+  const isInside = useMemo(() => insideOf(selected.values()), [selected])
+  const has = (row: Row | undefined): boolean => row !== undefined && (selected.has(row.key) || isInside(row))
+  const set = (lines: readonly Line[], isOn: boolean, all = lines): void => {
+    const apply = (rows: readonly Row[]): void =>
+      update(now => {
+        const next = isOn ? [...now.values(), ...rows] : without([...now.values()], rows, rowsOf(all))
+        return new Map(next.map(row => [row.key, row]))
+      })
+    const known = rowsOf(lines)
+    const missing = lines.filter(({ row }) => row === undefined)
+    const [first, last] = [missing[0], missing.at(-1)]
+    if (first && last && load)
+      load(first.index, last.index + 1).then(rows => apply([...known, ...rows]), report)
+    else apply(known)
+  }
+  const toggle = (lines: readonly Line[], at: number, isRange: boolean): void => {
+    const { key, row, index } = lines[at] as Line
+    // The page of the anchor may have been unloaded since.
+    const isAnchor = (line: Line): boolean =>
+      line.row ? line.key === anchor.current : line.index === anchorIndex.current
+    const from = isRange ? lines.findIndex(isAnchor) : -1
+    const other = from < 0 ? at : from
+    anchor.current = key
+    anchorIndex.current = index
+    set(lines.slice(Math.min(at, other), Math.max(at, other) + 1), !has(row), lines)
+  }
+  return { selected, has, update, clear: () => update(new Map()), toggle, set }
+}
+
+function rowsOf(lines: readonly Line[]): Row[] {
+  return lines.flatMap(({ row, lack }) => (lack ? [] : (row ?? [])))
+}

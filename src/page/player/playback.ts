@@ -1,0 +1,97 @@
+/**
+ * What is being played. It belongs to no view.
+ */
+import { batch, computed, signal } from '@preact/signals'
+import { explain, joined } from '../ui/attempt.ts'
+import { warn } from '../ui/toast.tsx'
+import { words } from '../words/words.ts'
+import { siblingsOf, type Track, tracksOf } from './tracks.ts'
+
+/** Tracks that are listed ahead of the current one. */
+const AHEAD = 100
+
+export const tracks = signal<readonly Track[]>([])
+/** Equal to the number of tracks while the next one is being looked for. */
+export const index = signal(0)
+/** `partial`: more tracks may follow. */
+export const playlist = signal<'none' | 'partial' | 'whole'>('none')
+export const track = computed(() => tracks.value[index.value])
+export const hasNext = computed(
+  () => index.value < tracks.value.length - (playlist.value === 'partial' ? 0 : 1)
+)
+/** The names of what could not be played. */
+export const skipped = signal<readonly string[]>([])
+
+let running: AbortController | undefined
+let onMoved: (() => void) | undefined
+
+/** A single track continues with the rest of its folder. */
+export function play(items: readonly Track[]): void {
+  stop()
+  running = new AbortController()
+  playlist.value = 'partial'
+  const [first] = items
+  void (items.length === 1 && first?.isFolder === false
+    ? addFolderOf(first, running.signal)
+    : addAll(items, running.signal))
+}
+
+export function stop(): void {
+  running?.abort()
+  onMoved?.()
+  batch(() => {
+    playlist.value = 'none'
+    tracks.value = []
+    index.value = 0
+    skipped.value = []
+  })
+}
+
+export function step(by: 1 | -1): void {
+  if (by === 1 ? !hasNext.value : index.value === 0) return
+  index.value += by
+  onMoved?.()
+}
+
+/** Reports a track or folder that is left out. */
+export function skip(name: string, error?: unknown): void {
+  skipped.value = [...new Set([...skipped.value, name])]
+  const text = words.value.player.skipped(name)
+  warn(error === undefined ? text : joined(text, explain(error)))
+}
+
+async function addAll(items: readonly Track[], signal: AbortSignal): Promise<void> {
+  for await (const next of tracksOf(items, signal, skip)) {
+    while (!signal.aborted && tracks.value.length > index.value + AHEAD)
+      await new Promise<void>(resume => {
+        onMoved = resume
+      })
+    if (signal.aborted) return
+    tracks.value = [...tracks.value, { ...next }]
+  }
+  if (signal.aborted) return
+  if (tracks.value.length + skipped.value.length === 0) warn(words.value.player.noTracks)
+  finish()
+}
+
+async function addFolderOf(given: Track, signal: AbortSignal): Promise<void> {
+  // A new object restarts a track that is already playing.
+  const first = { ...given }
+  tracks.value = [first]
+  const all = await siblingsOf(first, signal).catch(error =>
+    console.debug('the folder of the track could not be listed', error)
+  )
+  if (signal.aborted) return
+  const at = all?.findIndex(({ path }) => path === first.path) ?? -1
+  if (all && at >= 0)
+    batch(() => {
+      tracks.value = all.with(at, first)
+      index.value += at
+    })
+  finish()
+}
+
+function finish(): void {
+  if (track.value === undefined) stop()
+  else playlist.value = 'whole'
+}

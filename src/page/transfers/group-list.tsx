@@ -1,0 +1,87 @@
+/**
+ * Groups of transfers, a page at a time. A large group shows its first items, so that it does not bury the others.
+ */
+import type { ComponentChild } from 'preact'
+import { useState } from 'preact/hooks'
+import { nameOf } from '../api/live.ts'
+import { BrowseLink } from '../ui/browse-link.tsx'
+import { Pages, partOf } from '../ui/pages.tsx'
+import { Island } from '../ui/parts.tsx'
+import { words } from '../words/words.ts'
+import type { Group } from './groups.ts'
+
+const SHOWN = 5
+
+interface Props<Item> {
+  label: string
+  groups: ReadonlyArray<Group<Item>>
+  actions?(group: Group<Item>): ComponentChild
+  /** An `li` with a key. */
+  children(item: Item, group: Group<Item>): ComponentChild
+}
+
+export function GroupList<Item>({ label, groups, actions, children }: Props<Item>) {
+  const w = words.value
+  const [page, setPage] = useState(0)
+  const [open, setOpen] = useState<readonly string[]>([])
+  const lines = groups.flatMap(group =>
+    (open.includes(group.key) ? group.items : group.items.slice(0, SHOWN)).map(item => ({ item, group }))
+  )
+  const { from, visible } = partOf(lines, page)
+  const heading = (group: Group<Item>) => {
+    const { key, peer, folder, items } = group
+    const isOpen = open.includes(key)
+    return (
+      <li key={key} class="group-head">
+        {peer !== '' && <Island seed={peer} size={22} />}
+        <p>
+          {peer === '' ? (
+            w.queue.noPeer
+          ) : (
+            <BrowseLink at={peer}>
+              <bdi>{nameOf(peer)}</bdi>
+            </BrowseLink>
+          )}
+          {folder !== '' && (
+            <>
+              {' '}
+              · <bdi>{folder}</bdi>
+            </>
+          )}
+        </p>
+        {items.length > SHOWN && (
+          <button
+            type="button"
+            class="link"
+            aria-expanded={isOpen}
+            onClick={() => setOpen(isOpen ? open.filter(each => each !== key) : [...open, key])}
+          >
+            {isOpen ? w.list.fewer : w.group.showAll(items.length)}
+          </button>
+        )}
+        {actions?.(group)}
+      </li>
+    )
+  }
+  return (
+    <>
+      {/* One flat list, so that a row keeps the focus when it changes its group. */}
+      <ul class="queue">
+        {visible.flatMap(({ item, group }, i) => {
+          const before = visible[i - 1]?.group
+          const stage = (
+            <li key={group.stage}>
+              <h3>{w.queue.stages[group.stage]}</h3>
+            </li>
+          )
+          return [
+            ...(group.stage === before?.stage ? [] : [stage]),
+            ...(group === before ? [] : [heading(group)]),
+            children(item, group)
+          ]
+        })}
+      </ul>
+      <Pages label={label} from={from} count={lines.length} onTurn={setPage} />
+    </>
+  )
+}

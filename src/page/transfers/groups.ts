@@ -1,0 +1,81 @@
+/**
+ * Orders transfers by stage, and groups them by peer and folder. Pure.
+ */
+import type { Download, Upload } from '../../node/api/api.ts'
+
+const STAGES = ['running', 'waiting', 'finished'] as const
+export type Stage = (typeof STAGES)[number]
+
+export interface Group<Item> {
+  key: string
+  stage: Stage
+  /** Empty if no source is known. */
+  peer: string
+  folder: string
+  items: Item[]
+}
+
+type Placed<Item> = Omit<Group<Item>, 'key' | 'items'> & { item: Item }
+
+/** In the order of the queue; of the finished ones, the latest first. @param root - the downloads folder */
+export function downloadGroups(downloads: readonly Download[], root: string): Array<Group<Download>> {
+  const open = downloads
+    .filter(({ state }) => state !== 'done')
+    .sort((a, b) => (a.position ?? 0) - (b.position ?? 0))
+  const done = downloads.filter(({ state }) => state === 'done').reverse()
+  return grouped(
+    [...open, ...done].map(item => {
+      const { state, sources, waitingFor, place, path } = item
+      const folder = parentOf(path)
+      const isRunning =
+        state === 'downloading' || state === 'verifying' || (state === 'finding' && waitingFor === undefined)
+      return {
+        item,
+        stage: state === 'done' ? 'finished' : isRunning ? 'running' : 'waiting',
+        peer: (place ?? waitingFor?.[0] ?? sources[0])?.peerId ?? '',
+        folder:
+          path.startsWith(root) && /[\\/]/.test(path[root.length] ?? '')
+            ? folder.slice(root.length + 1)
+            : folder
+      }
+    })
+  )
+}
+
+export function uploadGroups(uploads: readonly Upload[]): Array<Group<Upload>> {
+  // The node lists them by their last activity, which would keep reordering the running ones.
+  const running = uploads
+    .filter(({ state }) => state === 'sending')
+    .sort((a, b) => a.name.localeCompare(b.name))
+  const waiting = uploads.filter(({ state }) => state === 'waiting')
+  const finished = uploads.filter(({ state }) => state === 'sent' || state === 'arrived').reverse()
+  const byStage = { running, waiting, finished }
+  return grouped(
+    STAGES.flatMap(stage =>
+      byStage[stage].map(item => ({ item, stage, peer: item.peerId, folder: item.folder ?? '' }))
+    )
+  )
+}
+
+export function parentOf(path: string): string {
+  return path.slice(0, Math.max(0, path.lastIndexOf('/'), path.lastIndexOf('\\')))
+}
+
+function grouped<Item>(all: ReadonlyArray<Placed<Item>>): Array<Group<Item>> {
+  return STAGES.flatMap(stage =>
+    [
+      ...Map.groupBy(
+        all.filter(each => each.stage === stage),
+        ({ peer }) => peer
+      )
+    ].flatMap(([peer, ofPeer]) =>
+      [...Map.groupBy(ofPeer, ({ folder }) => folder)].map(([folder, some]) => ({
+        key: `${stage} ${peer} ${folder}`,
+        stage,
+        peer,
+        folder,
+        items: some.map(({ item }) => item)
+      }))
+    )
+  )
+}

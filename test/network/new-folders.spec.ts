@@ -1,0 +1,94 @@
+import assert from 'node:assert/strict'
+import { readdir, rename, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { GuestApi } from '../../src/node/api/api.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import { perTest } from '../support/per-test.ts'
+import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
+
+describe('the new folders of peers', function () {
+  this.timeout(90_000)
+  const test = perTest()
+  const options = { signal: new AbortController().signal }
+  let nodes: BackupNodes
+  let ana: BackupNode
+  let ben: BackupNode
+  const lists = async (api: GuestApi, ...paths: string[]) => {
+    await eventually(async () => {
+      const { folders, unanswered } = await api.news(options)
+      assert.deepEqual([folders.map(({ path }) => path), unanswered], [paths, []])
+    }, WITHIN)
+    return (await api.news(options)).folders
+  }
+  const add = async (...paths: string[]) => {
+    for (const path of paths) await nodes.write(path)
+    await ana.cli('scan')
+  }
+
+  beforeEach(async () => {
+    nodes = test.use(await BackupNodes.create())
+    ana = await nodes.start('ana')
+    ben = await nodes.start('ben')
+    await nodes.write('Music/Old/1.mp3')
+    await ana.cli('share', '--wait', nodes.path('Music'))
+  })
+
+  it('keep their times through a rescan, rename and restart, and have none after the index is rebuilt', async () => {
+    await add('Music/New/CD1/1.mp3', 'Music/New/Disc 2/1.mp3')
+    const times = (await lists(ben.api, 'Music/New', 'Music/Old')).map(({ since }) => since)
+    await rename(nodes.path('Music/Old'), nodes.path('Music/Older'))
+    await add()
+    await lists(ben.api, 'Music/New', 'Music/Older')
+    await ana.kill()
+    await lists(ben.api)
+    await rename(nodes.path('Music/Older'), nodes.path('Music/Oldest'))
+    ana = await nodes.start('ana')
+    assert.deepEqual(
+      (await lists(ben.api, 'Music/New', 'Music/Oldest')).map(({ since }) => since),
+      times
+    )
+
+    await ana.kill()
+    for (const name of await readdir(ana.data))
+      if (name.startsWith('files.db')) await rm(join(ana.data, name))
+    ana = await nodes.start('ana')
+    await add()
+    await add('Music/Newest/1.mp3')
+    await lists(ben.api, 'Music/Newest')
+  })
+
+  it('exclude downloads, and mark what the node has', async () => {
+    const [before] = await lists(ben.api, 'Music/Old')
+    assert.equal(before?.have, undefined)
+    await ben.get({ target: `${ana.peerId}/Music/Old`, parents: true })
+    await eventually(async () => (await lists(ben.api, 'Music/Old'))[0]?.have === true, WITHIN)
+    await lists(ana.api)
+  })
+
+  it('hide a restricted folder from other peers and from accounts, also among the uploads', async () => {
+    const cleo = await nodes.start('cleo')
+    await nodes.write('Tax/2025/return.txt')
+    await ana.share(nodes.path('Tax'), { to: [ben.peerId] })
+    await add()
+    await lists(ben.api, 'Tax/2025', 'Music/Old')
+    await lists(ben.api.asGuest('dan'), 'Music/Old')
+    await lists(cleo.api, 'Music/Old')
+    for (const path of ['Music/Old/1.mp3', 'Tax/2025/return.txt'])
+      await ben.get({ target: `${ana.peerId}/${path}` })
+    const folders = (api: GuestApi) => api.uploads().map(({ folder }) => folder)
+    assert.deepEqual(folders(ana.api), ['Music/Old', 'Tax/2025'])
+    assert.deepEqual(folders(ana.api.asGuest('dan')), ['Music/Old', undefined])
+  })
+
+  for (const [length, count] of [
+    [10, 20],
+    [240, 9]
+  ] as const)
+    it(`take less than 16 KB with names of ${length} characters`, async () => {
+      await add(
+        ...Array.from({ length: 60 }, (_, i) => `Music/${`${String(i).padEnd(length, 'x')}/`.repeat(3)}1.mp3`)
+      )
+      await eventually(async () => assert.equal((await ben.api.news(options)).folders.length, count), WITHIN)
+      assert.ok(JSON.stringify(await ben.api.news(options)).length < 16_000)
+    })
+})

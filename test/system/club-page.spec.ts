@@ -1,0 +1,279 @@
+/**
+ * A club's day on the page: three overlapping libraries, one large and one behind a slow line.
+ */
+import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
+import { readdir, readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { Browser, Page } from 'playwright-core'
+import { eventually, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
+import { findChromium, launchChromium, openPage, PHONE, post, searchFor } from '../support/chromium.ts'
+import { button, inspect, SOON } from '../support/group-pages.ts'
+import { picture, writeFiles } from '../support/page-samples.ts'
+import { taggedMp3 } from '../support/tagged-mp3.ts'
+
+const LAPTOP = { width: 1366, height: 768 }
+const MARKUP = '<img src=x><i>'
+const chromium = await findChromium()
+
+function album(artist: string, name: string, tracks = 10, frames = 5): Record<string, Buffer> {
+  return Object.fromEntries(
+    Array.from({ length: tracks }, (_, i) => [
+      `${artist}/${name}/${i + 1} Song.mp3`,
+      taggedMp3({ artist, album: name, title: `Song ${i + 1}` }, frames)
+    ])
+  )
+}
+
+const QUEUED = [
+  ['Aurora', 'Greatest Hits'],
+  ['Borealis', 'Greatest Hits'],
+  ['Cascade', 'Greatest Hits Live']
+] as const
+const NEW_ALBUM = {
+  'Meadowlark/Björk Covers/cover.png': picture(200),
+  'Meadowlark/Björk Covers/CD1/1 Dawn.mp3': taggedMp3(
+    { artist: 'Meadowlark', album: MARKUP, title: 'Dawn' },
+    9_000
+  ),
+  'Meadowlark/Björk Covers/CD1/2 Broken.mp3': 'noise',
+  'Meadowlark/Björk Covers/CD2/1 Dusk.mp3': taggedMp3({ artist: 'Meadowlark', title: 'Dusk' }, 9_000)
+}
+
+describe(`a club's page${chromium === undefined ? ' [skipped: no chromium in PATH]' : ''}`, function () {
+  this.timeout(120_000)
+  const resources = new AsyncDisposableStack()
+  const faults: string[] = []
+  let browser: Browser
+  let ana: ProcessNode
+  let ben: ProcessNode
+  let cleo: ProcessNode
+  let page: Page
+
+  before(async function () {
+    if (chromium === undefined) this.skip()
+    const net = resources.use(await Testnet.start({ nodes: 0, isolation: 'process' }))
+    ben = (await net.add([], { name: 'ben' })) as ProcessNode
+    ana = (await net.add([0], { name: 'ana' })) as ProcessNode
+    cleo = (await net.add([0], { name: 'cleo' })) as ProcessNode
+    const large = Array.from({ length: 300 }, (_, i) => album(`Band ${i}`, `Harbour Lights ${i}`))
+    const films = Object.fromEntries([1, 2, 3, 4].map(i => [`Films/${i}.bin`, randomBytes(8e6)]))
+    for (const [node, albums] of [
+      [ana, large],
+      [ben, [large[0], album('Band 1', 'Harbour Lights 1', 7)]],
+      [
+        cleo,
+        [
+          ...large.slice(0, 20),
+          ...QUEUED.map(([artist, name]) => album(artist, name, 3)),
+          films,
+          { 'Lullaby.mp3': taggedMp3({}, 500) }
+        ]
+      ]
+    ] as const)
+      await node.cli(
+        'share',
+        '--wait',
+        '--tags',
+        await writeFiles(join(node.folder, 'Music'), Object.assign({}, ...albums))
+      )
+    await cleo.cli('config', 'set', 'upload-rate', '200KB')
+    browser = resources.use(await launchChromium(chromium))
+    page = await openPage(browser, ben, faults, { viewport: LAPTOP, bypassCSP: true })
+  })
+  afterEach(() => assert.deepEqual(faults.splice(0), []))
+  after(() => resources.disposeAsync())
+
+  const row = (on: Page, name: string) =>
+    on.locator('.lines li').filter({ has: on.getByLabel(`Select ${name}`, { exact: true }) })
+  const shows = (on: Page, selector: string, texts: string[]) =>
+    eventually(async () => assert.deepEqual(await on.locator(selector).allTextContents(), texts), SOON)
+  const time = (on: Page) => on.evaluate<number>("document.querySelector('audio')?.currentTime ?? 0")
+  const plays = async (on: Page, title: string) => {
+    await shows(on, '.player b', [title])
+    const before = await time(on)
+    await eventually(async () => (await time(on)) > before, SOON)
+  }
+  /** Rows that are entirely above the player. */
+  const visibleRows = (on: Page) =>
+    on.evaluate<number>(`[...document.querySelectorAll('.lines li')].map(row => row.getBoundingClientRect())
+      .filter(({ top, bottom }) => top >= 0 && bottom <= document.querySelector('.player').offsetTop).length`)
+  const check = async (view: string) => {
+    await inspect(page, `club-${view}`)
+    await page.setViewportSize(LAPTOP)
+  }
+  const saved = (...path: string[]) => readdir(join(ben.folder, 'downloads', ...path))
+
+  it('shows a new album on Home, and links a saved search to its matches', async () => {
+    await searchFor(page, 'meadowlark')
+    await button(page, 'Notify me').click()
+    await page.getByText('This page will notify you').waitFor()
+    await page.getByRole('link', { name: 'p2pnode' }).click()
+    await writeFiles(join(ana.folder, 'Music'), NEW_ALBUM)
+    await row(page, 'Björk Covers').getByText('4 files').waitFor()
+    await check('home')
+    await page.getByRole('link', { name: 'Show the matches for “meadowlark”' }).click()
+    await row(page, 'Meadowlark').waitFor()
+  })
+
+  it('corrects a typo, and plays an album with its subfolders in every view', async () => {
+    await page.evaluate(`window.keys = {}
+      navigator.mediaSession.setActionHandler = function (name, handler) {
+        keys[name] = handler
+        MediaSession.prototype.setActionHandler.call(this, name, handler)
+      }; undefined`)
+    await searchFor(page, 'meadowlerk')
+    await page.getByRole('link', { name: 'meadowlark', exact: true }).click()
+    await button(page, 'Play Meadowlark').click()
+    await plays(page, 'Dawn')
+    await page.locator('.player').getByText(`Meadowlark · ${MARKUP}`).waitFor()
+    await eventually(() => page.evaluate("document.querySelector('img.cover')?.naturalWidth === 640"), SOON)
+    await page.getByLabel('Playback position').fill('100')
+    for (const name of ['Transfers', 'My shares', 'Network']) {
+      await page.getByRole('link', { name: RegExp(`^${name}`) }).click()
+      await page.getByLabel('A word or a code').waitFor()
+      await plays(page, 'Dawn')
+    }
+    assert.ok((await time(page)) > 100)
+    await page.evaluate('keys.nexttrack()')
+    await page.getByText('Skipped 2 Broken.mp3').waitFor()
+    await plays(page, 'Dusk')
+    assert.equal(await page.evaluate('navigator.mediaSession.metadata.title'), 'Dusk')
+    await page.evaluate('keys.previoustrack()')
+    await plays(page, 'Dawn')
+    await button(page.locator('.toast'), 'Close').click()
+  })
+
+  it('shows 14 results at once, sorts and expands them, and marks what the node has', async () => {
+    await searchFor(page, 'harbour lights')
+    await button(page, 'Find more').waitFor()
+    assert.ok((await visibleRows(page)) >= 14)
+    await check('results')
+    await searchFor(page, '"harbour lights 1"')
+    await row(page, 'Harbour Lights 1').getByLabel('You have some of these files').waitFor()
+    await button(page, 'Contents of Harbour Lights 1').click()
+    await row(page, '7 Song.mp3').getByText('You have it').waitFor()
+    await button(page, 'Get 8 Song.mp3').click()
+    await row(page, '8 Song.mp3').getByText('You have it').waitFor()
+    await check('expanded')
+    await searchFor(page, 'greatest')
+    for (let i = 0; i < 2; i++) await button(page, 'Name').click()
+    await shows(page, '.in-folder', ['Cascade', 'Borealis', 'Aurora'])
+  })
+
+  it('filters a folder, selects with the keyboard, and asks before a large download', async () => {
+    await page.goto(`${ben.api}/#/browse?at=${ana.peerId}&path=Music`)
+    await row(page, 'Band 0').getByText('You have it').waitFor()
+    await page.getByLabel('Select Band 1', { exact: true }).focus()
+    for (const key of [
+      'Space',
+      'Shift+ArrowDown',
+      'Shift+ArrowDown',
+      'Shift+ArrowDown',
+      'Shift+ArrowUp',
+      'ArrowRight'
+    ])
+      await page.keyboard.press(key)
+    await page.getByText(/^3 selected/).waitFor()
+    await row(page, 'Harbour Lights 3').waitFor()
+    await check('folder')
+    await page.keyboard.press('Control+a')
+    await page.getByText(/^301 selected/).waitFor()
+    await button(page, 'Get selected').click()
+    await page.getByRole('dialog').getByText('3,004 files').waitFor()
+    await button(page, 'Cancel').click()
+    await button(page, 'Clear').click()
+    await page.getByLabel('Filter by name').fill('LÄRK')
+    await shows(page, '.lines .name', ['Meadowlark'])
+    assert.equal((await ben.downloads()).length, 1)
+  })
+
+  it('queues three albums, moves one forward, and saves each under its artist', async () => {
+    for (const i of [1, 2, 3, 4])
+      await post(ben, '/downloads', { target: `${cleo.peerId}/Music/Films/${i}.bin` })
+    await searchFor(page, 'greatest hits')
+    await page.getByText('9 files found.').waitFor()
+    await button(page, 'Name').click()
+    await page.locator('.lines input').first().click()
+    await page
+      .locator('.lines input')
+      .last()
+      .click({ modifiers: ['Shift'] })
+    await button(page, 'Get selected').click()
+    await page.getByRole('link', { name: /^Transfers/ }).click()
+    await button(page, 'Clear finished').click()
+    await button(page, 'Start next: Greatest Hits Live').click()
+    await eventually(async () => assert.equal((await ben.downloads())[0]?.name, 'Greatest Hits Live'), SOON)
+    await eventually(async () => {
+      const heads = await page.locator('.group-head p').allTextContents()
+      assert.deepEqual(
+        heads.filter(text => text.includes('·')),
+        ['Cascade', 'Aurora', 'Borealis'].map(name => `cleo · ${name}`)
+      )
+    }, SOON)
+    assert.equal(await page.locator('.queue h3').first().textContent(), 'Active')
+    await check('transfers')
+    for (const i of [1, 2, 3, 4]) await button(page, `Cancel: ${i}.bin`).click()
+    await shows(page, '.queue h3', ['Finished'])
+    for (const [artist, name] of QUEUED) {
+      assert.equal((await saved(artist, name)).length, 3)
+      for (const [path, bytes] of Object.entries(album(artist, name, 3)))
+        assert.deepEqual(await readFile(join(ben.folder, 'downloads', path)), bytes)
+    }
+    await using uploader = await openPage(browser, cleo, faults)
+    await uploader.getByRole('link', { name: /^Transfers/ }).click()
+    await uploader.getByText('ben · Music/Aurora/Greatest Hits').waitFor()
+  })
+
+  it('skips a track whose only source has gone offline', async () => {
+    await searchFor(page, 'lullaby')
+    await button(page, 'Play Lullaby.mp3').waitFor()
+    await cleo.stop()
+    await button(page, 'Play Lullaby.mp3').click()
+    await page.getByText('Skipped Lullaby.mp3').waitFor()
+  })
+
+  it('continues on a phone with an account, while a member is offline', async () => {
+    await post(ben, '/users', { name: 'ben', password: 'correct horse', role: 'user' })
+    await using phone = await browser.newPage({ ...PHONE, locale: 'en-GB', bypassCSP: true })
+    phone.on('pageerror', error => faults.push(error.message))
+    await phone.goto(ben.api)
+    await phone.getByText('I have an account on this node').tap()
+    await phone.getByLabel('Name').fill('ben')
+    await phone.getByLabel('Password').fill('correct horse')
+    await phone.keyboard.press('Enter')
+    await button(phone, 'Play Björk Covers').tap()
+    await plays(phone, 'Dawn')
+    await searchFor(phone, 'harbour lights')
+    await button(phone, 'Find more').waitFor()
+    assert.ok((await visibleRows(phone)) >= 7)
+
+    await searchFor(phone, 'dusk')
+    await button(phone, '1 Dusk.mp3').tap()
+    const saving = phone.waitForEvent('download')
+    await button(phone, 'Save to this device').tap()
+    assert.equal((await saving).suggestedFilename(), '1 Dusk.mp3')
+    assert.deepEqual(await readFile(await (await saving).path()), Object.values(NEW_ALBUM).at(-1))
+    await button(phone, 'Close').tap()
+    await phone.getByRole('link', { name: 'p2pnode' }).tap()
+    await button(phone, 'Get folder Björk Covers').tap()
+    await row(phone, 'Björk Covers').getByText('You have it').waitFor()
+    assert.deepEqual(await saved('Meadowlark', 'Björk Covers'), ['CD1', 'CD2', 'cover.png'])
+    await phone.getByRole('link', { name: /^Transfers/ }).tap()
+    await button(phone, 'Clear finished').tap()
+    await eventually(async () => (await ben.downloads()).length === QUEUED.length, SOON)
+    await plays(phone, 'Dawn')
+  })
+
+  it('fits in Spanish', async () => {
+    await searchFor(page, 'harbour lights')
+    await button(page, 'Find more').waitFor()
+    await page.locator('.node').click()
+    await page.getByLabel('Language').selectOption('es')
+    await page.keyboard.press('Escape')
+    await page.getByLabel('Ordenar por').waitFor()
+    assert.ok((await visibleRows(page)) >= 14)
+    await page.locator('.lines input').first().click()
+    await check('spanish')
+  })
+})
