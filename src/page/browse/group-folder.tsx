@@ -5,10 +5,10 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import { groupFolders, isMember } from '../api/folders.ts'
 import { follows, shares, shownName, status } from '../api/live.ts'
+import type { Pager } from '../files/pager.ts'
 import { dropTarget } from '../shares/dropped.ts'
 import { Receive, UPLOAD_LINK_MS } from '../shares/receive.tsx'
 import { words } from '../words/words.ts'
-import type { Pager } from './pager.ts'
 
 export const GROUP_FOLDER = 'group-folder:'
 /** The least time between two listings, ms. */

@@ -2,8 +2,8 @@
  * Links to a path in each of several shares with the same name.
  */
 import { useEffect } from 'preact/hooks'
+import { usePager } from '../files/pager.ts'
 import { pathToFolder } from '../ui/places.ts'
-import { usePager } from './pager.ts'
 
 export function Namesakes({ at, path }: { at: string; path: string }) {
   const pager = usePager({ place: at })

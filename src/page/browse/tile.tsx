@@ -6,14 +6,14 @@ import type { RefObject } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { ListingItem } from '../../node/api/listing-shapes.ts'
 import { isOwnMachine } from '../api/client.ts'
+import { PICTURE_BYTES } from '../files/file-view.tsx'
+import { isHeic, showsHeic } from '../files/heic.ts'
+import { albumWords } from '../files/words.ts'
 import { Select } from '../list/row-line.tsx'
 import { kindOf, labelOf, viewOf } from '../ui/kinds.ts'
 import { Badge } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
-import { PICTURE_BYTES } from './file-view.tsx'
-import { isHeic, showsHeic } from './heic.ts'
 import { cachedThumbnail, fromEmbedded, fromWhole, mayEmbedThumbnail, type Thumbnail } from './thumbnails.ts'
-import { albumWords } from './words.ts'
 
 /** Tiles that are scrolled past faster than this are not fetched, ms. */
 const SETTLE_MS = 100

@@ -5,8 +5,8 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { Listing, ListingItem, ListingRequest } from '../../node/api/listing-shapes.ts'
 import { ask } from '../api/client.ts'
+import { indexOf, type Located, locate, type Pager } from '../files/pager.ts'
 import { type Selected, type Selection, useSelection } from '../list/selection.ts'
-import { indexOf, type Located, locate, type Pager } from './pager.ts'
 
 /** Listed on each side of the viewed file. */
 const NEIGHBOURS = 50

@@ -5,10 +5,10 @@ import { useState } from 'preact/hooks'
 import type { ListingItem } from '../../node/api/listing-shapes.ts'
 import { ask } from '../api/client.ts'
 import { status } from '../api/live.ts'
+import { albumWords } from '../files/words.ts'
 import { type Explanation, useAction } from '../ui/attempt.ts'
 import { Trouble } from '../ui/loaded.tsx'
 import { words } from '../words/words.ts'
-import { albumWords } from './words.ts'
 
 export interface Trash {
   outcome: string

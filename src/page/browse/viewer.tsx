@@ -3,18 +3,18 @@
  */
 import { useEffect, useState } from 'preact/hooks'
 import type { Listing, ListingRequest } from '../../node/api/listing-shapes.ts'
+import { View } from '../files/file-view.tsx'
+import type { Located } from '../files/pager.ts'
+import { rowOf } from '../files/rows.ts'
+import { albumWords } from '../files/words.ts'
 import { getAll, saveAll } from '../list/actions.tsx'
-import { rowOf } from '../list/rows.ts'
 import { play } from '../player/playback.ts'
 import { explain, useAttempt } from '../ui/attempt.ts'
 import { Dialog, Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
-import { View } from './file-view.tsx'
-import type { Located } from './pager.ts'
 import { versionKey } from './thumbnails.ts'
 import { useViewed } from './tracking.ts'
 import { DeleteButton, type Trash, TrashOutcome } from './trash.tsx'
-import { albumWords } from './words.ts'
 
 interface Props {
   query: ListingRequest

@@ -7,12 +7,12 @@ import { folderOf } from '../../base/hit-folders.ts'
 import type { Selection } from '../../node/api/listing-shapes.ts'
 import { ask, resolve, ticket } from '../api/client.ts'
 import { download } from '../api/live.ts'
+import { isPeer, needsConfirmation, type Row, totalsOf } from '../files/rows.ts'
 import { explain, joined } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { say, warn } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { downloadOf, pendingOf } from './row-downloads.ts'
-import { isPeer, needsConfirmation, type Row, totalsOf } from './rows.ts'
 
 /** For the totals of a folder that a search has not counted, ms. */
 const COUNT_MS = 3_000

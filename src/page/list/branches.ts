@@ -3,7 +3,7 @@
  */
 import { useEffect, useMemo, useState } from 'preact/hooks'
 import { ask } from '../api/client.ts'
-import { type Branch, type Line, linesOf, type Row, rowOf } from './rows.ts'
+import { type Branch, type Line, linesOf, type Row, rowOf } from '../files/rows.ts'
 
 /** A larger folder ends with a link to its own view. */
 const MAX_ROWS = 200

@@ -3,6 +3,7 @@
  */
 import { useCallback, useState } from 'preact/hooks'
 import type { Sort } from '../../base/item-order.ts'
+import type { Line, Row } from '../files/rows.ts'
 import { explain } from '../ui/attempt.ts'
 import { Wave } from '../ui/parts.tsx'
 import { pathToFolder } from '../ui/places.ts'
@@ -10,7 +11,6 @@ import { words } from '../words/words.ts'
 import { useBranches } from './branches.ts'
 import { Preview } from './preview.tsx'
 import { RowLine } from './row-line.tsx'
-import type { Line, Row } from './rows.ts'
 import type { Selection } from './selection.ts'
 import { VirtualList } from './virtual-list.tsx'
 

@@ -5,13 +5,13 @@
 import { folderTarget } from '../../base/hit-folders.ts'
 import type { Download } from '../../node/api/api.ts'
 import { finishedAt, status } from '../api/live.ts'
+import { foldersAbove, isPeer, type Row } from '../files/rows.ts'
 import { albumAt } from '../search/albums.ts'
 import { partOf, progressOf } from '../transfers/progress.ts'
 import { pathTo, pathToFolder } from '../ui/places.ts'
 import { words } from '../words/words.ts'
 import { getAll } from './actions.tsx'
 import { downloadOf, pendingOf } from './row-downloads.ts'
-import { foldersAbove, isPeer, type Row } from './rows.ts'
 
 /** @param label - for a prominent button */
 export function GetButton({ row, label }: { row: Row; label?: string }) {

@@ -4,7 +4,7 @@
 import { computed } from '@preact/signals'
 import type { Download } from '../../node/api/api.ts'
 import { downloads, namesOfDownload } from '../api/live.ts'
-import { foldersAbove, type Row } from './rows.ts'
+import { foldersAbove, type Row } from '../files/rows.ts'
 
 const latest = computed(
   () =>

@@ -5,6 +5,7 @@
 import { folderOf } from '../../base/hit-folders.ts'
 import { soundLine, tagLine } from '../../base/tag-line.ts'
 import { nameOf } from '../api/live.ts'
+import { isTrack, type Line, type Row } from '../files/rows.ts'
 import { play, track } from '../player/playback.ts'
 import { Icon } from '../ui/icon.tsx'
 import { labelOf, marked as markedParts } from '../ui/kinds.ts'
@@ -12,7 +13,6 @@ import { pathToFolder } from '../ui/places.ts'
 import { isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
 import { GetButton } from './get-button.tsx'
-import { isTrack, type Line, type Row } from './rows.ts'
 
 const NAMED_HOLDERS = 2
 

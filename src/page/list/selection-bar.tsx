@@ -2,12 +2,12 @@
  * What can be done with the selected rows.
  */
 import type { ComponentChildren } from 'preact'
+import { isPeer, isTrack, outermost, totalsOf } from '../files/rows.ts'
 import { play } from '../player/playback.ts'
 import { useAction } from '../ui/attempt.ts'
 import { report } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { getAll, saveAll } from './actions.tsx'
-import { isPeer, isTrack, outermost, totalsOf } from './rows.ts'
 import type { Selection } from './selection.ts'
 
 /** @param children - further actions */

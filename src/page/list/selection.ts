@@ -2,8 +2,8 @@
  * The selected rows of a list or grid. Shift selects a range, including rows that are not loaded yet.
  */
 import { useMemo, useRef, useState } from 'preact/hooks'
+import { insideOf, type Line, type Row, without } from '../files/rows.ts'
 import { report } from '../ui/toast.tsx'
-import { insideOf, type Line, type Row, without } from './rows.ts'
 
 export type Selected = ReadonlyMap<string, Row>
 

@@ -4,8 +4,8 @@
 import { albumOf, folderOf } from '../../base/hit-folders.ts'
 import type { ListingItem } from '../../node/api/listing-shapes.ts'
 import { ask } from '../api/client.ts'
-import { itemsOf } from '../browse/pager.ts'
-import { isTrack, type Row } from '../list/rows.ts'
+import { itemsOf } from '../files/pager.ts'
+import { isTrack, type Row } from '../files/rows.ts'
 import { viewOf } from '../ui/kinds.ts'
 
 const COVER_NAME = /^(cover|folder|front|album)/i

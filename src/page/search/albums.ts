@@ -6,7 +6,7 @@ import { computed } from '@preact/signals'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import { groupFolders } from '../api/folders.ts'
 import { shares, status } from '../api/live.ts'
-import { folderRow, type Row } from '../list/rows.ts'
+import { folderRow, type Row } from '../files/rows.ts'
 
 /** By the cid of each subfolder on this disk. */
 export const albumsByCid = computed(() => {

@@ -3,7 +3,7 @@
  */
 import { compareNames, folderOf, folderTarget, placeOf, placesOf } from '../../base/hit-folders.ts'
 import type { FolderResult, Hit } from '../../node/api/api.ts'
-import { folderRow, type Holder, isTrack, type Row, rowOf } from '../list/rows.ts'
+import { folderRow, type Holder, isTrack, type Row, rowOf } from '../files/rows.ts'
 import { kindOf } from '../ui/kinds.ts'
 import type { Filter } from './filter.ts'
 

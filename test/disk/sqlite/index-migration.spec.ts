@@ -18,15 +18,17 @@ describe('A file index with the first schema', () => {
       await using index = openIndex(path)
       await index.write(
         section,
-        [rowOf(section, 'Week 01/Lab3.mp3', { isMusic: true, tags: { artist: 'Ana' } })],
+        [rowOf(section, 'Week 01/Lab3.mp3', { since: 7, isMusic: true, tags: { artist: 'Ana' } })],
         []
       )
     }
     {
       using database = new DatabaseSync(path)
+      database.exec('drop index folder_by_since; drop index hashed_by_cid; alter table folder drop since')
       database.exec("insert into words (words) values ('delete-all'); pragma user_version = 1")
     }
     const index = stack.use(openIndex(path))
+    assert.deepEqual(index.newestFolders(section.id, 1), [['Week 01', 7]])
     const found: string[] = []
     const query = parseQuery('course week 1 lab 3', 0)
     index.search({

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { folderRow, linesOf, needsConfirmation, outermost, without } from '../../../src/page/list/rows.ts'
+import { folderRow, linesOf, needsConfirmation, outermost, without } from '../../../src/page/files/rows.ts'
 import { NO_FILTER } from '../../../src/page/search/filter.ts'
 import { resultRows } from '../../../src/page/search/result-rows.ts'
 import { downloadGroups } from '../../../src/page/transfers/groups.ts'

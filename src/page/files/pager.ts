@@ -6,7 +6,7 @@ import { batch, computed, signal } from '@preact/signals'
 import { useEffect, useMemo } from 'preact/hooks'
 import type { Listing, ListingItem, ListingRequest } from '../../node/api/listing-shapes.ts'
 import { ask } from '../api/client.ts'
-import { type Row, rowOf } from '../list/rows.ts'
+import { type Row, rowOf } from './rows.ts'
 
 const PAGE_ITEMS = 100
 const MAX_PAGES = 20
