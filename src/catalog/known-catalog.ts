@@ -142,7 +142,14 @@ export class KnownCatalog {
   }
 
   /** A head that a peer pushed. `hops`: between that peer and the provider, as it says. */
-  onHead(signed: SignedHead, hops: number, from: PeerKey, now: number, noPages = false): HeadVerdict {
+  onHead(
+    signed: SignedHead,
+    hops: number,
+    from: PeerKey,
+    now: number,
+    noPages = false,
+    ageS = 0
+  ): HeadVerdict {
     // Nobody else is at distance 0, so a teller that says so is at least next to it.
     const told = from === signed.head.provider ? 1 : Math.max(hops, 1) + 1
     if (told > MAX_HEAD_HOPS && !noPages) return this.#refuse('too-far')
@@ -150,7 +157,7 @@ export class KnownCatalog {
     const distance = told > MAX_HEAD_HOPS ? (this.hops(signed.head.provider) ?? MAX_HEAD_HOPS) : told
     this.clocks.onHead(from, signed.head.seq, now, false)
     return this.#learn(
-      { signed, distance, from, teller: { peer: from, hops: told - 1, hasPages: !noPages } },
+      { signed, distance, from, ageS, teller: { peer: from, hops: told - 1, hasPages: !noPages } },
       now
     )
   }
@@ -246,7 +253,12 @@ export class KnownCatalog {
       if (hasHead && !isNearer) continue
       if (known.tellUntil <= now || !(hasPages || pageless?.has(provider))) known.owed = true
       else
-        heads.push({ envelope: known.signed.envelope, hops: known.hops, ...(!hasPages && { noPages: true }) })
+        heads.push({
+          envelope: known.signed.envelope,
+          hops: known.hops,
+          ...(!hasPages && { noPages: true }),
+          ...ageOf(known, now)
+        })
     }
     return { heads, version: this.#heads.version }
   }
@@ -390,4 +402,9 @@ export class KnownCatalog {
 /** Its provider offers nothing, and is not about to. */
 function isEmpty({ files, listing = 'whole' }: Head): boolean {
   return files === 0 && listing === 'whole'
+}
+
+function ageOf({ signed, expiresAt }: KnownHead, now: number): Pick<HeadNotice, 'ageS'> {
+  const ageS = signed.head.ttlS - Math.ceil((expiresAt - now) / 1_000)
+  return ageS > 0 ? { ageS } : {}
 }

@@ -65,6 +65,8 @@ export interface ToldHead {
   distance: number
   from: PeerKey
   teller: Teller
+  /** As the teller says. */
+  ageS?: number
 }
 
 export type Hearing =
@@ -202,16 +204,22 @@ export class KnownHeads {
     return undefined
   }
 
-  #put({ signed, distance, from, teller }: ToldHead, before: KnownHead | undefined, now: number): void {
+  #put(
+    { signed, distance, from, teller, ageS = 0 }: ToldHead,
+    before: KnownHead | undefined,
+    now: number
+  ): void {
     const { head, envelope } = signed
     const lifeMs = head.ttlS * 1_000
+    // No honest node tells an older head. With half its lifetime left, it outlasts the next renewal.
+    const startedAt = now - Math.min(ageS * 1_000, lifeMs / 2)
     const version = ++this.#version
     this.#heads.set(head.provider, {
       // A copy: what came may be a part of a frame that holds a hundred of them.
       signed: { head, envelope: envelope.slice() },
       hops: distance,
-      expiresAt: now + lifeMs,
-      tellUntil: now + lifeMs / 2,
+      expiresAt: startedAt + lifeMs,
+      tellUntil: startedAt + lifeMs / 2,
       tellers: [teller],
       introducedBy: before?.introducedBy ?? from,
       version,

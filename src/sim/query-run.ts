@@ -196,7 +196,7 @@ export class QueryRun {
       now: () => network.now,
       random: seededRandom(mixed(world.saltedSeed('decoys'), asker, 0)),
       census: () => census,
-      knownNodes: () => graph.nodes,
+      knownNodes: () => census.providers.length,
       neighbours: () =>
         neighbours.map(peer => ({
           peer: names.peerOf(peer),

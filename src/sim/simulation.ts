@@ -40,7 +40,7 @@ export interface SimProgress {
 const SHOWN_ROWS = 10
 /** Queries of each class for a flood, up to this ttl and beyond: one that reaches everybody costs the same each time. */
 const FLOOD_QUERIES = 20
-const FEW_HOPS = 4
+const FEW_HOPS = 3
 const TOGETHER_APART_MS = 1_000
 const FAR_FLOOD_QUERIES = 2
 

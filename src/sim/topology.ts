@@ -21,16 +21,16 @@ export class Graph {
   }
 }
 
-/** Neighbours that a node of p2pnode keeps by choice. */
-export const MIN_DEGREE = 6
-const MAX_DEGREE = 12
+/** Neighbours of real nodes: each chooses up to 12, and accepts up to 32. */
+export const MIN_DEGREE = 12
+const MAX_DEGREE = 32
 /** Exponent measured in Gnutella of 2001; few links at least, and at most twice what a node accepts. */
 const POWER_LAW = { exponent: 2.3, min: 4, max: 64 }
 
 export function buildTopology(name: TopologyName, nodes: number, random: Random): Graph {
   const range = (length: number): number[] => Array.from({ length }, (_, i) => i)
   // So few that each would be linked with all.
-  if (nodes <= MAX_DEGREE + 1 && (name === 'random' || name === 'power-law')) return complete(nodes)
+  if (nodes <= MIN_DEGREE + 1 && (name === 'random' || name === 'power-law')) return complete(nodes)
   switch (name) {
     case 'line':
       return new Graph(

@@ -19,6 +19,8 @@ export interface HeadNotice {
   hops: number
   /** The sender cannot serve this head's pages. */
   noPages?: true
+  /** How much of the head's lifetime has passed at the sender and at those before it. */
+  ageS?: number | undefined
 }
 
 export type CatalogMessage =
@@ -40,7 +42,8 @@ const hashes = { toWire: hashesToBytes, fromWire: hashesFromBytes }
 const NOTICE = form.record<HeadNotice, pb.HeadNotice>({
   envelope,
   hops: form.whole(0, MAX_HEAD_HOPS),
-  noPages: form.flag
+  noPages: form.flag,
+  ageS: form.orEmpty(form.uint32, 0)
 })
 
 const MESSAGE = form.oneOf<CatalogMessage, pb.CatalogMessage>({

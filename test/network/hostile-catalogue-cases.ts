@@ -331,7 +331,8 @@ export const BAD_REQUESTS: Array<{
       const heads = Array.from({ length: 101 }, () => ({
         envelope: Uint8Array.from([1]),
         hops: 0,
-        noPages: false
+        noPages: false,
+        ageS: 0
       }))
       return frameOf(pb.CatalogMessage.encode({ heads: { heads, last: false } }))
     },
@@ -343,7 +344,7 @@ export const BAD_REQUESTS: Array<{
     bytes: () =>
       frameOf(
         pb.CatalogMessage.encode({
-          heads: { heads: [{ envelope: Uint8Array.from([1]), hops: 8, noPages: true }], last: false }
+          heads: { heads: [{ envelope: Uint8Array.from([1]), hops: 8, noPages: true, ageS: 0 }], last: false }
         })
       ),
     strikes: 1,

@@ -181,7 +181,7 @@ export class TimedNet implements AsyncDisposable {
         find: (peer, request, { onSent }) => this.#find(index, peer, request, onSent)
       },
       seal: receiptSeal(privateKey),
-      knownNodes: () => this.#options.nodes,
+      knownNodes: () => 0,
       links: {
         neighbours: () => links.neighbours().map(({ peer }) => ({ peer, ...factsOf(peer) })),
         factsOf,

@@ -115,7 +115,12 @@ export class HostileProvider {
   /** Pushes heads to the node; resolves when it has taken or refused them. */
   async push(envelopes: Uint8Array[], hops = 0): Promise<void> {
     const stream = await this.host.open(CATALOG)
-    const heads = envelopes.map(envelope => ({ envelope: Uint8Array.from(envelope), hops, noPages: false }))
+    const heads = envelopes.map(envelope => ({
+      envelope: Uint8Array.from(envelope),
+      hops,
+      noPages: false,
+      ageS: 0
+    }))
     stream.sendFrame(pb.CatalogMessage.encode({ heads: { heads, last: false } }))
     await stream.close()
     await stream.ended

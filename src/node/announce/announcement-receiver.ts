@@ -63,7 +63,7 @@ export class AnnouncementReceiver {
   async onHeads(from: PeerKey, heads: readonly HeadNotice[]): Promise<void> {
     const { known, opener, clock, onVerdict } = this.#init
     let checks = 0
-    for (const { envelope, hops, noPages } of heads) {
+    for (const { envelope, hops, noPages, ageS } of heads) {
       if (!opener.knows(envelope)) {
         if (!this.#headRates.of(from, clock.now()).take(1, clock.now())) {
           this.counts.add('head-over-rate')
@@ -77,7 +77,7 @@ export class AnnouncementReceiver {
         return
       }
       if (this.#init.isBlocked?.(opened.signed.head.provider)) continue
-      const verdict = known.onHead(opened.signed, hops, from, clock.now(), noPages)
+      const verdict = known.onHead(opened.signed, hops, from, clock.now(), noPages, ageS)
       if (verdict.kind !== 'refused') onVerdict(verdict, false)
     }
   }

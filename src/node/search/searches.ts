@@ -422,6 +422,7 @@ export class Searches {
       restrictedProviders: () => (publicOnly ? [] : (restricted?.providers() ?? [])),
       isConnected: peer => library.isConnected(peer),
       canDial: library.canDial,
+      isBackground,
       mayFlood: () => !isBackground || this.#backgroundFloods.take(1, this.#now()),
       ask: (...query) => this.#ask(...query),
       cancel: id => this.#perform(this.#engine.cancel(id, this.#now())),

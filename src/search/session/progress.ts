@@ -22,6 +22,8 @@ export class SearchProgress {
   local: { cursor?: string | undefined } | undefined = {}
   /** The neighbours were probed, and the word index was asked. */
   hasLookedUp = false
+  /** In a large network, it has gone on as `wide` does. */
+  isWidened = false
   /** A flood to everybody has ended, with this outcome. */
   flood: { truncated: boolean; busy: boolean; released: boolean } | undefined
   pages = 0

@@ -51,6 +51,10 @@ export class ProviderRequests {
   #singleFloods = 0
   /** In a large network, providers with more files are asked. At first those of which the index holds less than half. */
   #indexedFiles = 2 * MAX_PUBLISHED_ITEMS
+  /** The index lacks the files of providers that direct requests cannot cover. */
+  #needsWidening = false
+  /** The providers that were to be asked when it widened. They wait for no flood, and add to the dials of the page. */
+  #largest: ReadonlySet<Source> = new Set()
   /** Providers whose answer this page has accepted. */
   readonly answered = new Set<Source>()
 
@@ -69,8 +73,17 @@ export class ProviderRequests {
 
   /** Every provider is to be asked. A large network is searched through the word index instead. */
   get asksAll(): boolean {
-    const { wide, strategy, from } = this.#options
-    return !this.#around.isLarge || wide || strategy === 'flood' || from !== undefined
+    const { strategy, from } = this.#options
+    return !this.#around.isLarge || this.isWide || strategy === 'flood' || from !== undefined
+  }
+
+  get isWide(): boolean {
+    return this.#options.wide || this.#progress.isWidened
+  }
+
+  /** It will ask every provider, unless the neighbours and the index fill the page. */
+  get willWiden(): boolean {
+    return this.#needsWidening && !this.asksAll
   }
 
   get isFlooding(): boolean {
@@ -120,13 +133,24 @@ export class ProviderRequests {
       else if (absence !== undefined) source.state = absence.reason
     }
     this.#sources = new Set(coverage.uncovered().filter(({ state }) => state === 'open'))
+    this.#needsWidening = this.#exceedsDials()
     if (!this.asksAll) this.#keepLargest()
+  }
+
+  widen(now: number): void {
+    this.#progress.isWidened = true
+    this.#largest = new Set([...this.#dialled, ...this.#sources])
+    this.#reopenSkipped(now)
   }
 
   /** The index has found nothing: every provider that exceeds its allowance may be asked. */
   distrustIndex(now: number): void {
     if (this.asksAll || this.#indexedFiles === MAX_PUBLISHED_ITEMS) return
     this.#indexedFiles = MAX_PUBLISHED_ITEMS
+    this.#reopenSkipped(now)
+  }
+
+  #reopenSkipped(now: number): void {
     for (const source of this.#progress.coverage.uncovered())
       if (source.state === 'horizon') source.state = 'open'
     this.update(now)
@@ -167,7 +191,7 @@ export class ProviderRequests {
     for (const source of inOrder(this.unanswered.filter(each => !this.#open.has(each)))) {
       if (now < (this.#retryAt.get(source) ?? 0) || (wanted <= 0 && source.answers > 0)) continue
       this.#retryAt.delete(source)
-      const way = this.#wayTo(source, isRestDue, now)
+      const way = this.#wayTo(source, isRestDue || this.#largest.has(source), now)
       if (way === undefined || open[way] >= MAX_OPEN[way]) continue
       if (way === 'flood' && !this.#around.mayFlood()) {
         this.#onBusy(source, BUSY_RETRY_MS, now)
@@ -306,15 +330,17 @@ export class ProviderRequests {
     const isOld = source.isReleased && from === undefined
     const mayDial = strategy !== 'flood' && !isOld && this.#around.canDial && !source.isUndialable
     if (mayDial && !absences.hasFailedDial(source.peer, now))
-      return this.#dialled.size < MAX_PAGE_DIALS || this.#dialled.has(source) ? 'dial' : undefined
-    if (this.isFlooding && !source.answersFloods) return undefined
+      return this.#dialled.size < MAX_PAGE_DIALS + this.#largest.size || this.#dialled.has(source)
+        ? 'dial'
+        : undefined
+    if (this.willWiden || (this.isFlooding && !source.answersFloods)) return undefined
     const { flood } = this.#progress
     const canFlood = this.asksAll && !source.isReleased && this.#around.neighbours().length > 0
     const hasRoom = this.#singleFloods < MAX_PAGE_FLOODS
     if (canFlood && (source.answersFloods || source.answers > 0)) return hasRoom ? 'flood' : undefined
     if (canFlood && hasRoom && strategy !== 'flood' && flood?.truncated !== false) return 'flood'
     if (isOld) source.state = 'old-version'
-    else this.#giveUp(source, flood, flood?.truncated !== true, now)
+    else this.#giveUp(source, flood, this.asksAll && flood?.truncated !== true, now)
     return undefined
   }
 
@@ -350,6 +376,20 @@ export class ProviderRequests {
     source.setback = reason
     if (retryAt < this.#startedAt + this.#options.timeoutMs) this.#retryAt.set(source, retryAt)
     else source.state = reason
+  }
+
+  #exceedsDials(): boolean {
+    const { strategy, isByCid } = this.#options
+    const { isBackground, canDial, isConnected } = this.#around
+    if (strategy !== 'auto' || isByCid || isBackground) return false
+    const unindexed = this.#progress.coverage
+      .all()
+      .filter(({ files, hasTags }) => files > MAX_PUBLISHED_ITEMS || hasTags)
+    const unasked = unindexed.filter(
+      ({ state, answers }) => (state === 'open' || state === 'horizon') && answers === 0
+    )
+    const isTooMany = unasked.length + unindexed.filter(({ answers }) => answers > 0).length > MAX_PAGE_DIALS
+    return unasked.some(({ peer, isReleased }) => isTooMany || isReleased || !(canDial || isConnected(peer)))
   }
 
   /** The word index has the files of the smaller providers, but not their tags. */

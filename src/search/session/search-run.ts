@@ -45,7 +45,7 @@ import type { StoreSearch } from './store-search.ts'
 export interface SearchPorts
   extends Pick<
     Surroundings,
-    'census' | 'neighbours' | 'restrictedProviders' | 'isConnected' | 'mayFlood' | 'canDial'
+    'census' | 'neighbours' | 'restrictedProviders' | 'isConnected' | 'mayFlood' | 'canDial' | 'isBackground'
   > {
   /** ms, of the clock by which answers are waited for. */
   now(): number

@@ -54,6 +54,8 @@ export interface Surroundings {
   isConnected(peer: PeerKey): boolean
   /** Takes the permission for one flood. False: a search in the background has to wait. */
   mayFlood(): boolean
+  /** No user waits for it. */
+  isBackground?: boolean | undefined
   canDial: boolean
   /** Providers can be asked whether they have what they are said to have. */
   canConfirm: boolean

@@ -3,6 +3,7 @@
  *
  *   catalog ─┬─ usual network ─▶ uncovered providers, by find and flood ───────────────────▶ done
  *            └─ large network ─▶ neighbours and word index ─▶ largest providers ─▶ flood ──▶ done
+ *                                                         └─ too many to dial ─▶ as in a usual network
  *
  * In a usual network, the page first collects one answer of every provider, and then shows the best hits. Otherwise it shows hits
  * as they arrive. It ends early when the page is full or the time is over; `progress` then holds what the next page continues from.
@@ -44,6 +45,8 @@ const MIN_HOLDERS = 2
 const MAX_IDLE_PAGES = 2
 /** Among more providers, bare receipts are acted on at the next tick: each decision looks at all of them. */
 const MANY_PROVIDERS = 64
+/** Of the time limit: how long the neighbours and the index may delay the flood of a search that widens. */
+const LOOKUP_SHARE = 0.15
 /** Gaps that a classic flood has by design, and that do not make it `truncated`. */
 const BEYOND_A_FLOOD: readonly GapReason[] = ['horizon', 'old-version', 'joining']
 
@@ -120,6 +123,7 @@ export class SearchSession {
     // Whoever asks for more than usual has not enough with the usual.
     return (
       !this.#requests.asksAll &&
+      !this.#requests.willWiden &&
       this.#page.results.counted >= (limit > DEFAULT_LIMIT ? limit : ENOUGH_RESULTS)
     )
   }
@@ -345,6 +349,9 @@ export class SearchSession {
     if (!this.#hasBegun) this.#begin(now)
     this.#continueLookup(now)
     const isLookupOver = !this.#isLookingUp && !this.#trust.isWaiting
+    const isLookupSlow = now >= this.#startedAt + this.#options.timeoutMs * LOOKUP_SHARE
+    if (this.#requests.willWiden && this.#wanted > 0 && (isLookupOver || isLookupSlow))
+      this.#requests.widen(now)
     if (isLookupOver && !this.#hasFound) this.#requests.distrustIndex(now)
     // Slow dials must not take the time of the flood.
     const isLate = now >= this.#startedAt + this.#options.timeoutMs / 2
@@ -434,12 +441,12 @@ export class SearchSession {
   }
 
   #askProvidersForHits(now: number): void {
-    const { wide, strategy, isByCid } = this.#options
+    const { strategy, isByCid } = this.#options
     const requests = this.#requests
     const wanted = this.#wanted
     if (wanted <= 0 && !this.#isCollecting) return
     // A cid may also be that of a subfolder or of a code, which no catalog lists.
-    const isAsked = wide || strategy === 'flood' || isByCid === true
+    const isAsked = requests.isWide || strategy === 'flood' || isByCid === true
     if (requests.asksAll && (isAsked || this.#isJoining || requests.needsFlood))
       this.#send(requests.floodAll(now), now)
     for (const command of requests.next({ wanted, isProbing: this.#probeEndsAt !== undefined }, now)) {
@@ -461,11 +468,12 @@ export class SearchSession {
   }
 
   #isWaiting(now: number): boolean {
-    const { wide, strategy, trace, isByCid } = this.#options
+    const { strategy, trace, isByCid } = this.#options
     const requests = this.#requests
     const needsMore = this.#wanted > 0
     if (this.#isReading || this.#isLookingUp || requests.isAsking) return true
-    if (needsMore && (this.#progress.local !== undefined || requests.willRetry)) return true
+    if (needsMore && (this.#progress.local !== undefined || requests.willRetry || requests.willWiden))
+      return true
     if (
       this.#isJoining &&
       needsMore &&
@@ -475,7 +483,7 @@ export class SearchSession {
       return true
     if (this.#floods.size === 0 || (isByCid && !needsMore)) return false
     const isOpenEnded =
-      wide ||
+      requests.isWide ||
       strategy === 'flood' ||
       trace ||
       isByCid ||
@@ -652,12 +660,12 @@ export class SearchSession {
 
   /** Gaps that concern providers of which this node may not know. */
   #unknownGaps(): GapReason[] {
-    const { from, isWithheld, strategy, wide } = this.#options
+    const { from, isWithheld, strategy } = this.#options
     if (from !== undefined) return []
     const { isJoining, hasHorizon } = this.#around.census()
     const wasNeeded =
       !this.#progress.hasLookedUp ||
-      (this.#requests.isFlooding && (wide || strategy === 'flood' || !this.#hasFound))
+      (this.#requests.isFlooding && (this.#requests.isWide || strategy === 'flood' || !this.#hasFound))
     const reasons: Array<GapReason | false> = [
       this.#isTimeout && wasNeeded && 'timeout',
       !this.#isTimeout &&
@@ -666,6 +674,7 @@ export class SearchSession {
         strategy !== 'flood' &&
         !isWithheld &&
         'more',
+      this.#requests.willWiden && 'more',
       isJoining && 'joining',
       hasHorizon && 'horizon',
       isWithheld === true && 'withheld'

@@ -183,6 +183,11 @@ export declare namespace CatalogMessage {
         value: boolean;
         index: number;
     }
+    interface CatalogMessageHeadsHeadsAgeSFieldEvent {
+        field: '$.heads.heads[].ageS';
+        value: number;
+        index: number;
+    }
     interface CatalogMessageHeadsLastFieldEvent {
         field: '$.heads.last';
         value: boolean;
@@ -218,12 +223,13 @@ export declare namespace CatalogMessage {
     }
     function encode(obj: Partial<CatalogMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<CatalogMessage>): CatalogMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<CatalogMessage>): Generator<CatalogMessageHeadsHeadsEnvelopeFieldEvent | CatalogMessageHeadsHeadsHopsFieldEvent | CatalogMessageHeadsHeadsNoPagesFieldEvent | CatalogMessageHeadsLastFieldEvent | CatalogMessageGetPageListProviderFieldEvent | CatalogMessagePageListEnvelopeFieldEvent | CatalogMessagePageListHashesFieldEvent | CatalogMessageGetPagesProviderFieldEvent | CatalogMessageGetPagesHashesFieldEvent | CatalogMessageGetPagesSingleFieldEvent | CatalogMessagePageEncodedFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<CatalogMessage>): Generator<CatalogMessageHeadsHeadsEnvelopeFieldEvent | CatalogMessageHeadsHeadsHopsFieldEvent | CatalogMessageHeadsHeadsNoPagesFieldEvent | CatalogMessageHeadsHeadsAgeSFieldEvent | CatalogMessageHeadsLastFieldEvent | CatalogMessageGetPageListProviderFieldEvent | CatalogMessagePageListEnvelopeFieldEvent | CatalogMessagePageListHashesFieldEvent | CatalogMessageGetPagesProviderFieldEvent | CatalogMessageGetPagesHashesFieldEvent | CatalogMessageGetPagesSingleFieldEvent | CatalogMessagePageEncodedFieldEvent>;
 }
 export interface HeadNotice {
     envelope: Uint8Array<ArrayBuffer>;
     hops: number;
     noPages: boolean;
+    ageS: number;
 }
 export declare namespace HeadNotice {
     const codec: () => Codec<HeadNotice>;
@@ -239,9 +245,13 @@ export declare namespace HeadNotice {
         field: '$.noPages';
         value: boolean;
     }
+    interface HeadNoticeAgeSFieldEvent {
+        field: '$.ageS';
+        value: number;
+    }
     function encode(obj: Partial<HeadNotice>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<HeadNotice>): HeadNotice;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<HeadNotice>): Generator<HeadNoticeEnvelopeFieldEvent | HeadNoticeHopsFieldEvent | HeadNoticeNoPagesFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<HeadNotice>): Generator<HeadNoticeEnvelopeFieldEvent | HeadNoticeHopsFieldEvent | HeadNoticeNoPagesFieldEvent | HeadNoticeAgeSFieldEvent>;
 }
 export interface Heads {
     heads: HeadNotice[];
@@ -264,13 +274,18 @@ export declare namespace Heads {
         value: boolean;
         index: number;
     }
+    interface HeadsHeadsAgeSFieldEvent {
+        field: '$.heads[].ageS';
+        value: number;
+        index: number;
+    }
     interface HeadsLastFieldEvent {
         field: '$.last';
         value: boolean;
     }
     function encode(obj: Partial<Heads>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Heads>): Heads;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Heads>): Generator<HeadsHeadsEnvelopeFieldEvent | HeadsHeadsHopsFieldEvent | HeadsHeadsNoPagesFieldEvent | HeadsLastFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Heads>): Generator<HeadsHeadsEnvelopeFieldEvent | HeadsHeadsHopsFieldEvent | HeadsHeadsNoPagesFieldEvent | HeadsHeadsAgeSFieldEvent | HeadsLastFieldEvent>;
 }
 export interface GetPageList {
     provider: Uint8Array<ArrayBuffer>;

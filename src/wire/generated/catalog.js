@@ -784,6 +784,10 @@ export var HeadNotice;
                     w.uint32(24);
                     w.bool(obj.noPages);
                 }
+                if ((obj.ageS != null && obj.ageS !== 0)) {
+                    w.uint32(32);
+                    w.uint32(obj.ageS);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -791,7 +795,8 @@ export var HeadNotice;
                 const obj = {
                     envelope: uint8ArrayAlloc(0),
                     hops: 0,
-                    noPages: false
+                    noPages: false,
+                    ageS: 0
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -807,6 +812,10 @@ export var HeadNotice;
                         }
                         case 3: {
                             obj.noPages = reader.bool();
+                            break;
+                        }
+                        case 4: {
+                            obj.ageS = reader.uint32();
                             break;
                         }
                         default: {
@@ -839,6 +848,13 @@ export var HeadNotice;
                             yield {
                                 field: `${prefix}.noPages`,
                                 value: reader.bool()
+                            };
+                            break;
+                        }
+                        case 4: {
+                            yield {
+                                field: `${prefix}.ageS`,
+                                value: reader.uint32()
                             };
                             break;
                         }

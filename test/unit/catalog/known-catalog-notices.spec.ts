@@ -151,6 +151,15 @@ describe('KnownCatalog', () => {
       assert.deepEqual(catalogue.notices(NEIGHBOUR, version, NOW).heads, [])
     })
 
+    it('passes on the age of a head, so that newcomers do not extend its lifetime', async () => {
+      const { catalogue } = known()
+      const { signed } = await publishAll(provider('ana'), NOW)
+      catalogue.onHead(signed, 1, peer('cy'), NOW, true, TTL_S / 4)
+      const agesAfter = (s: number) =>
+        catalogue.notices(peer('bob'), 0, NOW + s * 1_000, WITH_LIBRARY).heads.map(({ ageS }) => ageS)
+      assert.deepEqual([agesAfter(10), agesAfter(TTL_S / 4)], [[TTL_S / 4 + 10], []])
+    })
+
     it('does not tell what only the topic said, nor what is in the second half of its life', async () => {
       const { catalogue } = known()
       const published = await publishAll(provider('ana'), NOW)

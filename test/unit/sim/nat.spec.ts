@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { seededRandom } from '../../../src/base/random.ts'
-import { MIN_NEIGHBOURS } from '../../../src/node/peers/supervisor.ts'
+import { MAX_CHOSEN_NEIGHBOURS } from '../../../src/node/peers/supervisor.ts'
 import {
   DEFAULT_RELAY_BYTES,
   MAX_PUBLIC_NEIGHBOURS,
@@ -27,7 +27,7 @@ describe('a virtual network with NAT', () => {
     for (const guest of network.guests) {
       const neighbours = [...network.graph.neighboursOf(guest)]
       const relays = network.reservationsOf(guest)
-      assert.equal(new Set(neighbours).size, MIN_NEIGHBOURS)
+      assert.equal(new Set(neighbours).size, MAX_CHOSEN_NEIGHBOURS)
       assert.ok(neighbours.every(node => network.routers.isPublic(node)))
       assert.equal(relays.length, RESERVATIONS_PER_GUEST)
       assert.ok(relays.every(relay => neighbours.includes(relay)))

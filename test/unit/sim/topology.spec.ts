@@ -28,12 +28,12 @@ describe('virtual topologies', () => {
     })
   }
 
-  it('give a node of a random network 6 to 12 neighbours, hardly fewer', () => {
+  it('give a node of a random network 12 to 32 neighbours, hardly fewer', () => {
     const all = degrees(buildTopology('random', 5_000, seededRandom(1)))
-    assert.ok(Math.max(...all) <= 12)
-    assert.ok(all.filter(degree => degree < 6).length < 25)
+    assert.ok(Math.max(...all) <= 32)
+    assert.ok(all.filter(degree => degree < 12).length < 25)
     const mean = all.reduce((sum, degree) => sum + degree, 0) / all.length
-    assert.ok(mean > 8.9 && mean < 9.1, `${mean}`)
+    assert.ok(mean > 21.7 && mean < 22.3, `${mean}`)
   })
 
   it('have hubs when they follow a power law', () => {

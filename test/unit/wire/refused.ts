@@ -126,7 +126,8 @@ export const REFUSED: Case[] = [
     'a head over 7 hops away',
     'out-of-range',
     'hops',
-    () => inCatalog({ heads: { heads: [{ envelope: zeros(9), hops: 8, noPages: true }], last: false } })
+    () =>
+      inCatalog({ heads: { heads: [{ envelope: zeros(9), hops: 8, noPages: true, ageS: 0 }], last: false } })
   ],
   [
     'an empty envelope',

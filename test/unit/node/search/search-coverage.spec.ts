@@ -476,19 +476,53 @@ describe('Searches in a large network', () => {
   }
 
   /** The heads of 40 providers claim 5,002 to 5,041 files. */
-  function largeNet(): VirtualSearches {
-    const net = behindHub(40, { optionsOf: node => (node === 0 ? { index } : {}) })
+  function largeNet(options?: VirtualSearchesOptions): VirtualSearches {
+    const net = behindHub(40, { ...options, optionsOf: node => (node === 0 ? { index } : {}) })
     for (const [number, head] of net.node(0).heads) head.files = 5_000 + number
     return net
   }
 
-  it('asks the 32 largest providers, and reports the others as beyond the horizon', async () => {
+  it('asks only the 32 largest providers in the background, and reports the others as beyond the horizon', async () => {
     await using net = largeNet()
-    const { done } = await net.search({ ...SONG, limit: 100 })
+    const { done } = await net.search({ ...SONG, limit: 100 }, { isBackground: true })
     assert.deepEqual([askedOf(net).length, Math.min(...askedOf(net))], [32, 10])
     assert.deepEqual(
       [done.hits, done.gaps.map(({ reason, count }) => [reason, count])],
       [32, [['horizon', 8]]]
+    )
+  })
+
+  it('continues with a flood if the index lacks more providers than it can dial', async () => {
+    await using net = largeNet()
+    assert.deepEqual(outcomeOf(await net.search(SONG)), [40])
+    assert.deepEqual(
+      net.floods.map(({ ttl }) => ttl),
+      [1, 7]
+    )
+  })
+
+  it('still asks the providers that a background search could not dial', async () => {
+    await using net = largeNet(NO_DIAL)
+    for (const [number, head] of net.node(0).heads) if (number > 4) head.files = 30
+    await net.search({ text: 'whale' }, { isBackground: true })
+    assert.deepEqual(outcomeOf(await net.search(SONG)), [40])
+  })
+
+  it('leaves that flood to the next page if the first one is full', async () => {
+    await using net = largeNet()
+    net.node(0).share(entries(50, 'own/song'))
+    const { done } = await net.search(SONG)
+    assert.deepEqual([done.hits, net.floods], [50, []])
+    assert.deepEqual(outcomeOf(await net.search({ after: done.next })), [40])
+  })
+
+  it('asks a few large providers directly, without a flood', async () => {
+    await using net = largeNet()
+    for (const [number, head] of net.node(0).heads) if (number > 4) head.files = 30
+    assert.equal((await net.search(SONG)).done.hits, 3)
+    assert.deepEqual(
+      net.floods.map(({ ttl }) => ttl),
+      [1]
     )
   })
 
