@@ -96,7 +96,7 @@ export function onlyFile(name: string, { files, gaps }: NamedFiles, what: 'file'
   if (hasMore(gaps) && second === undefined)
     throw badInput(
       'target',
-      `the search for ${name} did not finish; give a longer path, or pick a row from: p2pnode search WORDS`,
+      `the search for ${name} did not finish; use a longer path, or pick a row from: p2pnode search WORDS`,
       'ambiguous-name'
     )
   if (first === undefined) {

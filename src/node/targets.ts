@@ -317,7 +317,7 @@ export class Targets {
     if (path === '')
       throw badInput(
         'target',
-        'this names a peer; add a path (PEER/PATH), or list its files with: p2pnode browse PEER'
+        'this is a peer name; add a path (PEER/PATH), or list its files with: p2pnode browse PEER'
       )
     const target = await this.#ports.resolveFolder(peer, path, {
       signal,
@@ -477,7 +477,7 @@ export class Targets {
       ? `${text} is this node, not a peer; list what it shares with: p2pnode shares`
       : this.#ports.isRemovedFromGroup?.()
         ? `${text} cannot be reached: this node was removed from the group`
-        : `no known peer is called ${text}; \`p2pnode peers\` lists them`
+        : `no known peer is called ${text}; see: p2pnode peers`
     return notFound(message)
   }
 }

@@ -156,7 +156,7 @@ function entriesOf(peer: PeerKey, page: Uint8Array): Entry[] {
   try {
     return decodePage(page)
   } catch (cause) {
-    throw badContent(`${peer} sent a page that cannot be read`, cause as Error)
+    throw badContent(`${peer} sent an unreadable page of its file list`, cause as Error)
   }
 }
 

@@ -17,7 +17,7 @@ const name = z
   .normalize()
   .refine(
     text => NAME.test(text),
-    failsWith('invalid-user-name', 'must be 1 to 32 letters, digits, and . _ - between them')
+    failsWith('invalid-user-name', 'must be 1 to 32 letters or digits, optionally separated by . _ or -')
   )
   .meta({ pattern: NAME.source, description: 'name of the account', examples: ['ana'] })
 const newPassword = z
@@ -33,7 +33,7 @@ const newPassword = z
     examples: ['correct horse battery staple']
   })
 const role = z.enum(ROLES).meta({
-  description: 'viewer: view-only; user: also searches, downloads and adds files; admin: everything',
+  description: 'viewer: read-only; user: can also search, download and add files; admin: full access',
   examples: ['user']
 })
 
@@ -70,6 +70,6 @@ const codeBodySchema = z.object({
     .meta({ description: 'the code from `p2pnode open`', examples: ['p5v6Xb0cV3hQ2m1sT8yR9w'] })
 })
 export const loginBodySchema = z.union([codeBodySchema, credentialsSchema], {
-  error: 'give a code, or user and password'
+  error: 'provide either a code, or a user name and password'
 })
 export const sessionSchema = z.object({ token: z.string(), endsAt: z.number(), role: z.enum(ROLES) })

@@ -136,7 +136,7 @@ const SOURCE_REASONS = {
 } as const
 
 export const RANDOM_PORTS =
-  'both sides are behind routers that use random ports, which rules out a direct connection; move one side to another network, or connect both to a node with a public address'
+  'both sides are behind routers that use random ports, which prevents a direct connection; move one side to another network, or connect both to a node with a public address'
 
 /** @param who - one who has it */
 export function noSource(name: string, trouble: SourceTrouble, who = 'somebody'): NodeError {

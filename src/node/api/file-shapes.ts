@@ -23,14 +23,14 @@ export const addFileQuerySchema = z.object({
     .string()
     .min(1)
     .max(MAX_PARAM_LENGTH)
-    .meta({ description: 'the file name, optionally preceded by folders', examples: ['Iceland/lake.jpg'] }),
+    .meta({ description: 'the file name or a relative path', examples: ['Iceland/lake.jpg'] }),
   groupFolder: z
     .string()
     .min(1)
     .max(MAX_PARAM_LENGTH)
     .optional()
     .meta({
-      description: 'the id of a group folder to add the file to instead; administrators only',
+      description: 'add the file to the group folder with this id; administrators only',
       examples: ['5f2c9a']
     }),
   modified: z.coerce
@@ -57,7 +57,7 @@ export const folderQuerySchema = z.object({
     .max(MAX_PARAM_LENGTH)
     .refine(isAbsolute, failsWith('relative-path', 'must be an absolute path'))
     .optional()
-    .meta({ description: 'the home folder by default', examples: ['/home/ana'] })
+    .meta({ description: 'the folder to list; the home folder by default', examples: ['/home/ana'] })
 })
 export const folderSchema = z
   .object({

@@ -76,7 +76,7 @@ export const followParamsSchema = z.object({
     .string()
     .min(1)
     .max(MAX_PARAM_LENGTH)
-    .meta({ description: 'its id, name or path', examples: ['Photos'] })
+    .meta({ description: 'the id, name or path of the followed folder', examples: ['Photos'] })
 })
 
 export const resolveBodySchema = z.strictObject({
@@ -85,7 +85,7 @@ export const resolveBodySchema = z.strictObject({
     .min(1)
     .max(MAX_PARAM_LENGTH)
     .meta({
-      description: 'either file of the conflict: absolute, or inside its followed folder',
+      description: 'the path of either conflicting file: absolute, or relative to the followed folder',
       examples: ['notes.txt']
     }),
   keep: z.enum(['mine', 'theirs'])

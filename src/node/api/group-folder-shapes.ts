@@ -12,7 +12,8 @@ import { shareSchema } from './shapes.ts'
 
 const placeSchema = z.strictObject({
   output: absolutePath.optional().meta({
-    description: 'its directory, or an existing one to create it in; by default in the downloads folder',
+    description:
+      "the group folder's directory, or an existing parent directory; the downloads folder by default",
     examples: ['/home/ana/Pictures']
   }),
   yes: z
@@ -24,7 +25,10 @@ export type GroupFolderPlace = z.infer<typeof placeSchema>
 
 export const groupFolderCreateSchema = placeSchema.extend({
   name: groupLabelSchema.shape.label,
-  inbox: z.boolean().optional().meta({ description: 'only this device receives what the others add' })
+  inbox: z
+    .boolean()
+    .optional()
+    .meta({ description: 'only this device receives the files that other members add' })
 })
 export const groupFolderJoinSchema = placeSchema.nullish()
 export const groupFolderParamsSchema = z.object({
@@ -32,11 +36,14 @@ export const groupFolderParamsSchema = z.object({
     .string()
     .min(1)
     .max(MAX_PARAM_LENGTH)
-    .meta({ description: 'its id or name', examples: ['Holiday'] })
+    .meta({ description: 'the id or name of the group folder', examples: ['Holiday'] })
 })
 export const groupFolderMoveSchema = z
   .strictObject({
-    paths: z.array(absolutePath).optional().meta({ description: 'of its strays; all by default' })
+    paths: z
+      .array(absolutePath)
+      .optional()
+      .meta({ description: 'the unshared files to move; all by default' })
   })
   .nullish()
 

@@ -21,7 +21,7 @@ const link = z.string().max(MAX_LINK_LENGTH)
 const force = z
   .boolean()
   .optional()
-  .meta({ description: 'proceed even if a last copy would become unreachable' })
+  .meta({ description: 'proceed even if the last copy of a file would become unreachable' })
 
 export const rendezvousChoice = z
   .array(z.string().refine(isRendezvousNode, 'must be HOST:PORT, with a host name or an IPv4 address'))
@@ -29,7 +29,7 @@ export const rendezvousChoice = z
   .max(MAX_RENDEZVOUS_NODES)
   .optional()
   .meta({
-    description: 'bootstrap nodes of a private DHT, in place of the setting rendezvous',
+    description: 'bootstrap nodes of a private DHT; overrides the `rendezvous` setting',
     examples: [['dht.example.org:49737']]
   })
 export interface DhtChoice {
@@ -47,7 +47,7 @@ export const groupInternetBodySchema = z.strictObject({
   rendezvous: rendezvousChoice,
   on: z
     .boolean()
-    .meta({ description: 'the founder decides for the group; any other member decides for this node' })
+    .meta({ description: 'applies to the whole group if set by the founder, otherwise only to this node' })
 })
 export const groupLabelSchema = z.strictObject({ label: name })
 export const groupMemberParamsSchema = z.strictObject({
@@ -56,17 +56,17 @@ export const groupMemberParamsSchema = z.strictObject({
     .trim()
     .min(1, 'must not be empty')
     .max(MAX_PARAM_LENGTH)
-    .meta({ description: 'a label, the id of an invitation, or the name of one of its devices' })
+    .meta({ description: "an invitation's label or id, or the name of a device that uses it" })
 })
 export const groupRemoveQuerySchema = z.object({
   force: z
     .stringbool()
     .optional()
-    .meta({ description: 'proceed even if a last copy would become unreachable' })
+    .meta({ description: 'proceed even if the last copy of a file would become unreachable' })
 })
 export const groupHideSchema = z.strictObject({
   device: groupMemberParamsSchema.shape.label.meta({
-    description: 'its name or PeerId',
+    description: 'the name or PeerId of the device',
     examples: ['ana~7f3k']
   })
 })
@@ -87,7 +87,7 @@ export const groupBackupBodySchema = z.strictObject({
 export const groupRestoreBodySchema = z.strictObject({
   path: file,
   force,
-  shares: z.boolean().optional().meta({ description: 'false: do not restore the shares' }),
+  shares: z.boolean().optional().meta({ description: 'set to false to skip restoring the shares' }),
   moved: z
     .array(z.strictObject({ from: z.string().min(1).max(MAX_PARAM_LENGTH), to: file }))
     .optional()

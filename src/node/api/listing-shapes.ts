@@ -16,14 +16,18 @@ const folderSchema = z.object({
     .min(1)
     .max(MAX_PARAM_LENGTH)
     .meta({
-      description: 'a peer, shares, download:ID for a finished download, or group-folder:ID',
+      description:
+        'what to list: a peer, `shares`, `download:ID` for a finished download, or `group-folder:ID`',
       examples: ['shares']
     }),
   path: z
     .string()
     .max(MAX_PARAM_LENGTH)
     .optional()
-    .meta({ description: 'a folder, as browse prints it; the root by default', examples: ['Music/Albums'] })
+    .meta({
+      description: 'a folder path, as printed by `browse`; the root by default',
+      examples: ['Music/Albums']
+    })
 })
 
 export const listingQuerySchema = folderSchema.extend({
@@ -51,7 +55,7 @@ export const listingQuerySchema = folderSchema.extend({
     .stringbool()
     .optional()
     .meta({
-      description: 'the pictures and videos of the folder and of all its subfolders, in one list',
+      description: 'list all pictures and videos in the folder, including its subfolders',
       examples: ['true']
     }),
   offset: z.coerce
@@ -75,7 +79,7 @@ export const selectionSchema = folderSchema.extend({
     .array(z.string().min(1).max(MAX_PARAM_LENGTH))
     .min(1)
     .optional()
-    .meta({ description: 'items of the folder; all by default', examples: [['cover.jpg']] })
+    .meta({ description: 'the items to include; all by default', examples: [['cover.jpg']] })
 })
 export type Selection = z.infer<typeof selectionSchema>
 
@@ -90,17 +94,17 @@ export const browseQuerySchema = z.object({
     .int()
     .min(0)
     .optional()
-    .meta({ description: 'with more files than this, list only the first level', examples: [1000] })
+    .meta({ description: 'list only the top level if there are more files than this', examples: [1000] })
 })
 export const browseSummarySchema = z.object({
   incomplete,
   collapsed: z.literal(true).optional(),
-  path: z.string().optional().meta({ description: 'what was listed, if it is inside a share' })
+  path: z.string().optional().meta({ description: 'the listed path, if it is inside a share' })
 })
 export type BrowseSummary = z.infer<typeof browseSummarySchema>
 
 const contentFields = {
-  cid: z.string().optional().meta({ description: "of a peer's item, if the peer has stated it" }),
+  cid: z.string().optional().meta({ description: "the cid of a peer's item, if the peer reported one" }),
   have: z.literal(true).optional().meta({ description: 'this node has the same content' })
 }
 
@@ -114,7 +118,8 @@ export const newsSchema = z
           files: z.number(),
           size: z.number(),
           since: z.number().meta({
-            description: 'when the newest file directly in it was first shared, by the clock of the peer'
+            description:
+              "when the folder's newest file (excluding subfolders) was first shared, according to the peer's clock"
           }),
           restricted: z.literal(true).optional(),
           ...contentFields

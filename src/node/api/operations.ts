@@ -100,139 +100,144 @@ const entries = {
 export const OPERATIONS = {
   // The node
   'GET /status': {
-    summary: 'a summary of the node',
+    summary: "get the node's status",
     call: ['read', 'status'],
     role: 'viewer',
     output: shapes.statusSchema
   },
   'GET /stats': {
-    summary: 'counters of sent and dropped messages',
+    summary: 'get counts of sent and dropped messages',
     call: ['read', 'stats'],
     role: 'viewer',
     output: shapes.statsSchema
   },
   'GET /doctor': {
-    summary: 'checks for problems',
+    summary: 'run diagnostic checks',
     call: ['wait', 'doctor', 'options'],
     role: 'viewer',
     ...listOf('checks', shapes.checkSchema)
   },
   'GET /events': {
-    summary: 'events, live',
+    summary: 'stream events',
     handled: ['read', 'events'],
     role: 'viewer',
     query: requests.eventsQuerySchema,
     events: z.intersection(shapes.nodeEventSchema, z.object({ at: z.number() }))
   },
   'POST /leave': {
-    summary: 'withdraws the announcements of the node and stops it',
+    summary: "withdraw the node's announcements and stop it",
     status: 202,
     output: z.object({ leaving: z.literal(true) })
   },
   'POST /restart': {
-    summary: 'restarts the node inside its process, with the saved settings',
+    summary: 'restart the node in the same process with the saved settings',
     handled: ['wait', 'restart'],
     output: z.object({ restarted: z.literal(true) })
   },
-  'GET /service': { summary: 'whether the node starts at login', output: loginStateSchema },
+  'GET /service': { summary: 'check whether the node starts at login', output: loginStateSchema },
   'PUT /service': {
-    summary: 'adds or removes the login and menu entries; the node keeps running',
+    summary: 'add or remove the login and menu entries without stopping the node',
     body: z.strictObject({ on: z.boolean() }),
     output: loginStateSchema
   },
   'GET /settings': {
-    summary: 'settings that can be saved, and what overrides them',
+    summary: 'list settings and their overrides',
     call: ['read', 'settings.list'],
     ...listOf('settings', settingSchema)
   },
   'PUT /settings/:name': {
-    summary: 'saves a setting',
+    summary: 'save a setting',
     call: ['wait', 'settings.set', 'params.name', 'body.value'],
     params: settingParamsSchema,
     body: settingBodySchema,
     output: settingSchema
   },
-  'GET /openapi.json': { summary: 'this API', role: 'viewer', output: z.custom<object>(), isHidden: true },
+  'GET /openapi.json': {
+    summary: 'get the OpenAPI document',
+    role: 'viewer',
+    output: z.custom<object>(),
+    isHidden: true
+  },
 
   // Shares
-  'GET /shares': { summary: 'shares of this node', call: ['read', 'shares'], role: 'viewer', ...shareList },
+  'GET /shares': { summary: 'list shares', call: ['read', 'shares'], role: 'viewer', ...shareList },
   'POST /shares': {
-    summary: 'shares a folder or file',
+    summary: 'share a file or folder',
     handled: ['wait, reveals', 'share', 'body.path', 'body'],
     body: requests.shareBodySchema.extend(requests.homeConfirmation),
     status: 201,
     output: share
   },
   'GET /served': {
-    summary: 'what this node serves besides its shares',
+    summary: 'list content served in addition to shares',
     call: ['wait', 'served'],
     output: shapes.servedSchema
   },
   'PATCH /shares/:id': {
-    summary: 'changes the audience of a share',
+    summary: "change a share's audience",
     call: ['wait, reveals', 'setAudience', 'params.id', 'body.to'],
     params: id,
     body: requests.audienceBodySchema,
     output: share
   },
   'DELETE /shares/:id': {
-    summary: 'stops sharing, by id or path',
+    summary: 'remove a share by id or path',
     call: ['wait', 'unshare', 'params.id'],
     params: id,
     output: share
   },
   'POST /shares/:id/move': {
-    summary: 'continues a share, by id or former path, at a new path',
+    summary: 'update the location of a moved share, given its id or old path',
     handled: ['wait, reveals', 'moveShare', 'params.id', 'body.path', 'body.ifRelated'],
     params: id,
     body: requests.moveShareBodySchema,
     output: share
   },
   'POST /shares/:id/recover': {
-    summary: 'starts fetching the files that followers have kept of a restored share',
+    summary: "start recovering a restored share's files from its followers",
     call: ['wait, reveals', 'recoverShare', 'params.id'],
     params: id,
     output: share
   },
   'POST /shares/scan': {
-    summary: 'rescans shares; responds when everything is hashed',
+    summary: 'rescan shares and wait for hashing to finish',
     call: ['wait, reveals', 'scan', 'body.id', 'options'],
     body: requests.scanBodySchema,
     ...shareList
   },
   'POST /shares/preview': {
-    summary: 'lists what would be shared or left out, and shares nothing',
+    summary: 'preview which files would be shared or excluded',
     handled: ['stream', 'previewShare'],
     body: requests.previewBodySchema,
     events: shapes.previewSchema
   },
   'POST /shares/forget-disk': {
-    summary: 'publishes the files of a missing disk inside a share as deleted',
+    summary: 'treat the files of a missing disk inside a share as deleted',
     call: ['wait', 'forgetDisk', 'body.path'],
     body: requests.shareBodySchema.pick({ path: true }),
     output: share
   },
   'POST /shares/confirm': {
-    summary: 'publishes what is withheld after a restore, or damage to the list of private downloads',
+    summary: 'publish files withheld after a restore or after damage to the list of private downloads',
     call: ['wait, reveals', 'confirmShares', 'body.id', 'body.share'],
     body: requests.confirmSharesBodySchema,
     ...shareList
   },
-  'POST /shares/pause': { summary: 'pauses hashing', call: ['now', 'pauseHashing'], ...shareList },
+  'POST /shares/pause': { summary: 'pause hashing', call: ['now', 'pauseHashing'], ...shareList },
   'POST /shares/resume': {
-    summary: 'resumes hashing',
+    summary: 'resume hashing',
     call: ['now, reveals', 'resumeHashing'],
     ...shareList
   },
   'GET /link': {
-    summary: 'a link to a shared file or folder',
+    summary: 'get a link to a shared file or folder',
     call: ['wait', 'link', 'query.target', 'options'],
     role: 'user',
     query: requests.linkQuerySchema,
     output: shapes.linkSchema
   },
   'GET /entries': {
-    summary: 'files and folders that this node shares',
+    summary: "list this node's shared files and folders",
     handled: ['now', 'entries'],
     role: 'viewer',
     ...entries
@@ -240,7 +245,7 @@ export const OPERATIONS = {
 
   // Search
   'GET /search': {
-    summary: 'searches',
+    summary: 'search for files',
     handled: ['stream, reveals', 'search', 'query', 'options'],
     role: 'user',
     query: requests.searchQuerySchema,
@@ -248,13 +253,13 @@ export const OPERATIONS = {
     events: searchEventSchema
   },
   'GET /lookup': {
-    summary: 'the distinct files with a given name',
+    summary: 'find distinct files by name',
     role: 'user',
     query: requests.lookupQuerySchema,
     output: z.object({ files: z.array(namedFileSchema), gaps: z.array(gapSchema) })
   },
   'GET /browse/:peer': {
-    summary: 'files that a peer shares',
+    summary: "list a peer's shared files",
     handled: ['stream, reveals', 'browse'],
     role: 'user',
     params: peer,
@@ -263,14 +268,14 @@ export const OPERATIONS = {
     output: browseSummarySchema.extend({ entries: z.array(entrySchema) })
   },
   'GET /listing': {
-    summary: 'one page of a folder of a peer, of the shares, or of a finished download',
+    summary: "list one page of a peer's folder, a share or a finished download",
     call: ['wait, reveals', 'list', 'query', 'options'],
     role: 'user',
     query: listingQuerySchema,
     output: listingSchema
   },
   'POST /archives': {
-    summary: 'a path that needs no token and returns a ZIP of items of such a folder',
+    summary: 'create a ZIP download URL that needs no API token',
     handled: ['wait, reveals', 'selectFiles'],
     role: 'user',
     body: selectionSchema,
@@ -278,19 +283,19 @@ export const OPERATIONS = {
     output: requests.contentPathSchema
   },
   'GET /news': {
-    summary: 'the folders that the connected peers have shared most recently',
+    summary: 'list folders recently shared by connected peers',
     call: ['wait, reveals', 'news', 'options'],
     role: 'user',
     output: newsSchema
   },
   'GET /wants': {
-    summary: 'saved searches and their latest matches',
+    summary: 'list saved searches and their latest matches',
     call: ['read', 'wants'],
     role: 'viewer',
     ...listOf('wants', shapes.wantSchema)
   },
   'POST /wants': {
-    summary: 'saves a search',
+    summary: 'save a search',
     call: ['wait, reveals', 'addWant', 'body.text', 'body'],
     role: 'user',
     body: requests.wantBodySchema,
@@ -298,7 +303,7 @@ export const OPERATIONS = {
     output: shapes.wantSchema
   },
   'DELETE /wants/:id': {
-    summary: 'deletes a saved search',
+    summary: 'delete a saved search',
     call: ['wait', 'removeWant', 'params.id'],
     role: 'user',
     params: id,
@@ -307,13 +312,13 @@ export const OPERATIONS = {
 
   // Transfers
   'GET /downloads': {
-    summary: 'downloads, including finished ones',
+    summary: 'list downloads, including finished ones',
     call: ['read', 'downloads'],
     role: 'viewer',
     ...downloadList
   },
   'POST /downloads': {
-    summary: 'downloads a file: progress as events, or 202 while the download continues in the background',
+    summary: 'start a download, and either stream its progress or return 202 and continue in the background',
     handled: ['stream, reveals', 'get', 'body', 'options'],
     role: 'user',
     body: requests.getBodySchema,
@@ -321,23 +326,23 @@ export const OPERATIONS = {
     output: download,
     events: shapes.getEventSchema
   },
-  'POST /downloads/pause': { summary: 'pauses all downloads', ...downloadList },
-  'POST /downloads/resume': { summary: 'resumes all paused downloads', ...downloadList },
+  'POST /downloads/pause': { summary: 'pause all downloads', ...downloadList },
+  'POST /downloads/resume': { summary: 'resume all paused downloads', ...downloadList },
   'POST /downloads/clear': {
-    summary: 'hides the finished downloads, and returns them; their files stay shared',
+    summary: 'clear finished downloads from the list and return them; their files stay shared',
     call: ['wait', 'clearDownloads'],
     role: 'user',
     ...downloadList
   },
   'POST /downloads/:id/pause': {
-    summary: 'pauses a download',
+    summary: 'pause a download',
     call: ['wait', 'pause', 'params.id'],
     role: 'user',
     params: id,
     output: download
   },
   'POST /downloads/:id/resume': {
-    summary: 'resumes a download',
+    summary: 'resume a download',
     call: ['wait, reveals', 'resume', 'params.id', 'query'],
     role: 'user',
     params: id,
@@ -345,75 +350,75 @@ export const OPERATIONS = {
     output: download
   },
   'DELETE /downloads/:id': {
-    summary: 'cancels a download, or removes a finished one from the list',
+    summary: 'cancel a download, or remove a finished one from the list',
     call: ['wait', 'cancel', 'params.id'],
     role: 'user',
     params: id,
     output: download
   },
   'POST /sends': {
-    summary: 'sends files to the holder of a code or to a device, while the client stays connected',
+    summary: 'send files with a code or to a device; the client must stay connected',
     call: ['stream, reveals', 'send', 'body', 'options'],
     body: requests.sendBodySchema,
     maxBodyBytes: MAX_SEND_BODY_BYTES,
     events: shapes.sendEventSchema
   },
   'GET /offers': {
-    summary: 'files that members offer to this device, and the devices that are always accepted',
+    summary: 'list incoming offers and the devices whose offers are accepted automatically',
     call: ['read', 'offers.list'],
     output: offers.offerListSchema
   },
   'POST /offers/:id/accept': {
-    summary: 'starts the download of an offer',
+    summary: 'accept an offer and start its download',
     call: ['wait, reveals', 'offers.accept', 'params.id', 'body'],
     params: id,
     body: offers.acceptBodySchema.nullish(),
     output: download
   },
   'DELETE /offers/:id': {
-    summary: 'declines an offer',
+    summary: 'decline an offer',
     call: ['wait', 'offers.decline', 'params.id'],
     params: id,
     output: offers.offerSchema
   },
   'DELETE /offers/senders/:id': {
-    summary: 'stops always accepting a device, given by name or PeerId',
+    summary: 'stop automatically accepting offers from a device, given its name or PeerId',
     call: ['wait', 'offers.askAgain', 'params.id'],
     params: id,
     output: offers.offerSenderSchema
   },
   'POST /receives': {
-    summary: 'opens an upload page for browsers on the LAN, while the client stays connected',
+    summary: 'open an upload page for browsers on the LAN; the client must stay connected',
     call: ['stream', 'receive', 'body', 'options'],
     body: receiveBodySchema.nullish(),
     events: receiveEventSchema
   },
   'GET /arrivals': {
-    summary: 'recent downloads, updates of followed folders, and uploads from browsers',
+    summary: 'list recent downloads, updates to followed folders, and browser uploads',
     call: ['read', 'arrivals'],
     ...listOf('arrivals', arrivalSchema)
   },
   'GET /uploads': {
-    summary: 'what peers are downloading from this node',
+    summary: 'list uploads to peers',
     call: ['read', 'uploads'],
     role: 'viewer',
     ...listOf('uploads', shapes.uploadSchema)
   },
   'GET /content/:cid': {
-    summary: 'the bytes of a file, or a range of them, downloaded as needed',
+    summary: 'read a file or byte range, downloading it on demand',
     handled: ['wait, reveals', 'openContent'],
     role: 'user',
     params: requests.contentParamsSchema,
     query: requests.contentQuerySchema
   },
   'POST /content/:cid/receipt': {
-    summary: 'reports to the sender of a code that the file was read and saved',
+    summary: 'confirm receipt of a file sent with a code',
     params: requests.contentParamsSchema,
     query: requests.contentQuerySchema.pick({ timeoutMs: true, rendezvous: true }),
     output: z.object({ confirmed: z.literal(true) })
   },
   'GET /content/:cid/ticket': {
-    summary: 'a path to the content that needs no token, for players',
+    summary: 'create a streaming URL that needs no API token',
     role: 'user',
     params: requests.ticketParamsSchema,
     output: requests.contentPathSchema
@@ -421,12 +426,12 @@ export const OPERATIONS = {
 
   // Followed folders
   'GET /follows': {
-    summary: 'followed folders',
+    summary: 'list followed folders',
     call: ['read', 'follows.list'],
     ...listOf('follows', followSchema)
   },
   'POST /follows': {
-    summary: 'follows a folder, which the node then keeps up to date',
+    summary: 'follow a folder to keep a local copy up to date',
     call: ['wait, reveals', 'follows.add', 'body', 'options'],
     body: requests.getBodySchema
       .pick({ target: true, output: true, only: true })
@@ -435,25 +440,25 @@ export const OPERATIONS = {
     output: followSchema
   },
   'POST /follows/resolve': {
-    summary: 'resolves a conflict in a followed folder; the other version goes to the trash',
+    summary: 'resolve a conflict in a followed folder and move the other version to the trash',
     call: ['wait, reveals', 'follows.resolve', 'body'],
     body: resolveBodySchema,
     output: followSchema
   },
   'POST /follows/:id/decline': {
-    summary: 'applies an update that would remove most of a folder, but keeps those files',
+    summary: 'apply a pending update without its deletions',
     call: ['wait, reveals', 'follows.decline', 'params.id'],
     params: followParamsSchema,
     output: followSchema
   },
   'POST /follows/:id/confirm': {
-    summary: 'allows an update that removes most of a folder or exceeds the trash limit',
+    summary: 'confirm an update that removes most of a folder or exceeds the trash limit',
     call: ['wait, reveals', 'follows.confirm', 'params.id'],
     params: followParamsSchema,
     output: followSchema
   },
   'DELETE /follows/:id': {
-    summary: 'stops following; the files stay',
+    summary: 'stop following a folder and keep its files',
     call: ['wait', 'follows.remove', 'params.id'],
     params: followParamsSchema,
     output: followSchema
@@ -461,14 +466,14 @@ export const OPERATIONS = {
 
   // Values
   'GET /values': {
-    summary: 'values of this node',
+    summary: "list this node's values",
     call: ['read', 'values', 'query.name'],
     role: 'viewer',
     query: requests.valuesQuerySchema,
     ...valueList
   },
   'POST /values': {
-    summary: 'adds values atomically',
+    summary: 'add values atomically',
     call: ['wait, reveals', 'addValues', 'body.name', 'body.values'],
     role: 'user',
     body: requests.addValuesBodySchema,
@@ -477,7 +482,7 @@ export const OPERATIONS = {
     ...valueList
   },
   'DELETE /values': {
-    summary: 'removes the values in the body or the query atomically',
+    summary: 'atomically remove the values given in the body or query string',
     handled: ['wait', 'removeValues', 'body.name', 'body.values'],
     role: 'user',
     query: requests.removeValuesQuerySchema,
@@ -485,7 +490,7 @@ export const OPERATIONS = {
     ...valueList
   },
   'GET /aggregate': {
-    summary: 'computes an aggregate over the whole network',
+    summary: 'compute an aggregate over the whole network',
     call: ['wait, reveals', 'aggregate', 'query', 'options'],
     role: 'user',
     query: requests.aggregateQuerySchema,
@@ -494,19 +499,19 @@ export const OPERATIONS = {
 
   // Peers
   'GET /peers': {
-    summary: 'connected peers',
+    summary: 'list connected peers',
     call: ['read', 'peers'],
     role: 'viewer',
     ...listOf('peers', shapes.peerSchema)
   },
   'POST /peers': {
-    summary: 'connects to an address',
+    summary: 'connect to an address',
     call: ['wait, reveals', 'connect', 'body.address', 'options'],
     body: requests.connectBodySchema,
     output: shapes.contactSchema
   },
   'DELETE /peers/:peer': {
-    summary: 'closes the connections to a peer',
+    summary: 'disconnect from a peer',
     call: ['wait', 'disconnect', 'params.peer'],
     params: peer,
     output: shapes.contactSchema
@@ -514,19 +519,19 @@ export const OPERATIONS = {
 
   // Uploads from a browser or script
   'GET /folders': {
-    summary: 'lists a folder of this machine',
+    summary: 'list a local folder',
     query: files.folderQuerySchema,
     output: files.folderSchema
   },
   'POST /drops': {
-    summary: 'opens a private upload area, while the client stays connected',
+    summary: 'open a private upload area (a drop); the client must stay connected',
     call: ['stream', 'drops.open', 'options', 'query.resume'],
     query: requests.dropQuerySchema,
     role: 'user',
     events: shapes.dropEventSchema
   },
   'POST /drops/:id/share': {
-    summary: 'shares each file or folder of a drop',
+    summary: 'share each file or folder in a drop',
     handled: ['wait, reveals', 'drops.share'],
     role: 'user',
     params: id,
@@ -534,7 +539,7 @@ export const OPERATIONS = {
     output: shapes.sharedDropSchema
   },
   'PUT /drops/:id/files': {
-    summary: 'adds the body to a drop as a file, and shares nothing',
+    summary: 'upload a file to a drop without sharing it',
     handled: ['wait', 'drops.add'],
     role: 'user',
     params: id,
@@ -544,7 +549,7 @@ export const OPERATIONS = {
     output: files.droppedFileSchema
   },
   'PUT /files': {
-    summary: 'saves the body as a file among the downloads, and shares it',
+    summary: 'upload a file to the downloads folder and share it',
     handled: ['wait, reveals', 'addFile'],
     role: 'user',
     query: files.addFileQuerySchema,
@@ -556,35 +561,35 @@ export const OPERATIONS = {
 
   // Access
   'GET /blocks': {
-    summary: 'blocked peers, subnets and cids',
+    summary: 'list blocked peers, subnets and cids',
     call: ['read', 'access.blocks'],
     ...listOf('blocks', blockSchema)
   },
   'POST /blocks': {
-    summary: 'blocks a peer, a subnet or a cid',
+    summary: 'block a peer, subnet or cid',
     call: ['wait', 'access.block', 'body.target'],
     body: blockTarget,
     output: blockSchema
   },
   'DELETE /blocks/:target': {
-    summary: 'removes a block',
+    summary: 'unblock a peer, subnet or cid',
     call: ['wait, reveals', 'access.unblock', 'params.target'],
     params: blockTarget,
     output: blockSchema
   },
   'GET /lan': {
-    summary: 'present and trusted local networks',
+    summary: 'list current and trusted local networks',
     call: ['wait', 'access.lan'],
     output: lanSchema
   },
   'POST /lan/trust': {
-    summary: 'trusts a network that this machine is on',
+    summary: 'trust a network that this machine is connected to',
     call: ['wait, reveals', 'access.trustLan', 'body.subnet'],
     body: subnet,
     output: lanSchema
   },
   'POST /lan/forget': {
-    summary: 'stops trusting a network',
+    summary: 'stop trusting a network',
     call: ['wait', 'access.forgetLan', 'body.subnet'],
     body: subnet,
     output: lanSchema
@@ -592,116 +597,116 @@ export const OPERATIONS = {
 
   // Groups
   'POST /group': {
-    summary: 'creates a group, and moves the node into it',
+    summary: 'create a group and join it',
     call: ['wait', 'group.create', 'body.name', 'body'],
     body: group.groupCreateSchema,
     status: 201,
     output: group.groupSchema
   },
   'PUT /group/internet': {
-    summary: 'turns the Internet option on or off, which lets members meet through a DHT',
+    summary: 'enable or disable the Internet option, which lets members find each other through a DHT',
     call: ['wait', 'group.setInternet', 'body.on', 'body'],
     body: group.groupInternetBodySchema,
     output: group.groupSchema
   },
   'POST /group/invitations': {
-    summary: 'creates a secret invitation link',
+    summary: 'create a secret invitation link',
     call: ['wait', 'group.invite', 'body.label'],
     body: group.groupLabelSchema,
     status: 201,
     output: group.invitationSchema
   },
   'POST /group/preview': {
-    summary: 'what joining a group would expose or make unreachable',
+    summary: 'preview what joining a group would expose or make unreachable',
     call: ['wait', 'group.preview', 'body.link'],
     body: group.groupPreviewBodySchema,
     output: group.groupPreviewSchema
   },
   'POST /group/join': {
-    summary: 'moves the node into a group',
+    summary: 'join a group',
     call: ['wait', 'group.join', 'body.link', 'body'],
     body: group.groupJoinSchema,
     output: group.joinedGroupSchema
   },
   'GET /group/members': {
-    summary: 'invitations, and the devices of each with their online state',
+    summary: 'list invitations with their devices and online status',
     call: ['wait', 'group.members'],
     role: 'viewer',
     ...listOf('members', group.groupMemberSchema)
   },
   'DELETE /group/members/:label': {
-    summary: 'revokes an invitation',
+    summary: 'revoke an invitation',
     call: ['wait', 'group.remove', 'params.label', 'query'],
     params: group.groupMemberParamsSchema,
     query: group.groupRemoveQuerySchema,
     output: group.groupMemberSchema
   },
   'POST /group/hide': {
-    summary: "hides an offline device from this node's lists, until it is online again",
+    summary: "hide an offline device from this node's lists until it is back online",
     call: ['wait', 'group.hide', 'body.device'],
     body: group.groupHideSchema,
     output: group.groupDeviceSchema
   },
   'GET /group/folders': {
-    summary: 'the group folders that this device has joined or could join',
+    summary: 'list joined and available group folders',
     call: ['wait', 'groupFolders.list'],
     ...listOf('folders', folders.groupFolderSchema)
   },
   'POST /group/folders': {
-    summary: 'creates a group folder, and joins it',
+    summary: 'create a group folder and join it',
     call: ['wait, reveals', 'groupFolders.create', 'body.name', 'body'],
     body: folders.groupFolderCreateSchema,
     status: 201,
     output: folders.groupFolderSchema
   },
   'POST /group/folders/:id/join': {
-    summary: "shares this device's subfolder, and follows those of the others",
+    summary: "join a group folder: share this device's subfolder and follow the others",
     call: ['wait, reveals', 'groupFolders.join', 'params.id', 'body'],
     params: folders.groupFolderParamsSchema,
     body: folders.groupFolderJoinSchema,
     output: folders.groupFolderSchema
   },
   'POST /group/folders/:id/leave': {
-    summary: 'stops sharing and receiving; all files stay',
+    summary: 'leave a group folder and keep its files',
     call: ['wait', 'groupFolders.leave', 'params.id'],
     params: folders.groupFolderParamsSchema,
     output: folders.groupFolderSchema
   },
   'POST /group/folders/:id/move': {
-    summary: "moves files that are not shared into this device's subfolder",
+    summary: "move unshared files into this device's subfolder",
     call: ['wait, reveals', 'groupFolders.move', 'params.id', 'body.paths'],
     params: folders.groupFolderParamsSchema,
     body: folders.groupFolderMoveSchema,
     output: folders.movedStraysSchema
   },
   'POST /group/folders/:id/trash': {
-    summary: "moves files of this device's subfolder to its trash",
+    summary: "move files from this device's subfolder to the trash",
     call: ['wait', 'groupTrash.add', 'params.id', 'body.paths'],
     params: folders.groupFolderParamsSchema,
     body: group.trashPathsSchema,
     output: group.trashPathsSchema
   },
   'POST /group/folders/:id/untrash': {
-    summary: 'takes files out of that trash, and overwrites nothing',
+    summary: 'restore files from the trash without overwriting existing files',
     call: ['wait, reveals', 'groupTrash.restore', 'params.id', 'body.paths'],
     params: folders.groupFolderParamsSchema,
     body: group.trashPathsSchema,
     output: group.trashPathsSchema
   },
   'POST /group/backup': {
-    summary: 'writes the identity and the group to a private file on this machine',
+    summary: "back up the node's identity and group membership to a private local file",
     call: ['wait', 'group.backup', 'body.path', 'body'],
     body: group.groupBackupBodySchema,
     output: group.groupBackupSchema
   },
   'POST /group/restore': {
-    summary: 'restores the identity and the group from a backup file',
+    summary: "restore the node's identity and group membership from a backup",
     call: ['wait', 'group.restore', 'body.path', 'body'],
     body: group.groupRestoreBodySchema,
     output: group.restoredGroupSchema
   },
   'POST /group/leave': {
-    summary: 'returns to the open network, with nothing shared',
+    summary: 'leave the group and return to the open network with nothing shared',
     call: ['wait', 'group.leave', 'body'],
     body: group.groupLeaveSchema,
     output: group.groupSchema
@@ -709,33 +714,33 @@ export const OPERATIONS = {
 
   // Replicas
   'GET /replicas': {
-    summary: 'replicas of this node on peers, and of peers on this node',
+    summary: 'list copies stored on peers and copies held for peers',
     handled: ['wait', 'replicas.list', 'query.cid'],
     role: 'viewer',
     query: requests.replicasQuerySchema,
     output: replicas.replicasSchema
   },
   'POST /replicas': {
-    summary: 'shares a file or folder, and stores copies on peers',
+    summary: 'share a file or folder and store copies on peers',
     handled: ['stream, reveals', 'replicas.put', 'body', 'options'],
     body: requests.putBodySchema.extend(requests.homeConfirmation),
     isAlwaysPublic: true,
     events: replicas.putEventSchema
   },
   'POST /replicas/restore': {
-    summary: 'downloads everything that this node has put from its holders',
+    summary: 'restore all content that this node has stored on peers',
     call: ['stream, reveals', 'replicas.restore', 'body', 'options'],
     body: replicas.restoreBodySchema,
     events: replicas.restoreEventSchema
   },
   'DELETE /replicas/:target': {
-    summary: 'drops the copies of a cid, of an author, or all that are held for others',
+    summary: 'drop copies by cid or author, or all copies held for peers',
     call: ['wait, reveals', 'replicas.drop', 'params.target'],
     params: requests.dropParamsSchema,
     ...listOf('replicas', replicas.replicaSchema)
   },
   'POST /hand-over': {
-    summary: 'copies to peers what only this node holds',
+    summary: 'hand over content that only this node holds to peers',
     call: ['stream, reveals', 'replicas.handOver', 'body', 'options'],
     body: requests.handOverBodySchema.nullish(),
     events: replicas.handOverEventSchema
@@ -743,26 +748,26 @@ export const OPERATIONS = {
 
   // DHT
   'GET /dht/table': {
-    summary: 'the routing table of this node',
+    summary: 'get the routing table',
     call: ['read', 'dht.table'],
     role: 'viewer',
     output: shapes.dhtTableSchema
   },
   'GET /dht/ring': {
-    summary: 'known peers in the order of their ids',
+    summary: 'list known peers, sorted by id',
     call: ['read', 'dht.ring'],
     role: 'viewer',
     output: shapes.ringSchema
   },
   'GET /dht/closest': {
-    summary: 'looks up the peers closest to a key',
+    summary: 'look up the peers closest to a key',
     call: ['wait, reveals', 'dht.closest', 'query.key', 'options'],
     role: 'user',
     query: requests.keyQuerySchema,
     ...dhtPeerList
   },
   'GET /dht/providers': {
-    summary: 'looks up the providers of a cid',
+    summary: 'look up the providers of a cid',
     call: ['wait, reveals', 'dht.providers', 'query.cid', 'options'],
     role: 'user',
     query: requests.cidQuerySchema,
@@ -771,44 +776,44 @@ export const OPERATIONS = {
 
   // Sessions and accounts
   'POST /login/codes': {
-    summary: 'a single-use code that signs in a browser within a minute, and the URL of the page',
+    summary: 'create a single-use sign-in code, valid for one minute, and return it with the page URL',
     status: 201,
     output: z.object({ code: z.string(), url: z.string() })
   },
   'POST /login': {
-    summary: 'exchanges a code, or a name and password, for a session token',
+    summary: 'exchange a code, or a user name and password, for a session token',
     body: accounts.loginBodySchema,
     output: accounts.sessionSchema
   },
   'POST /logout': {
-    summary: 'ends the calling session and its tickets',
+    summary: 'end the current session and revoke its tickets',
     role: 'viewer',
     output: z.object({ ended: z.boolean() })
   },
   'POST /tickets': {
-    summary: 'a path to content that needs no token, for players and pictures',
+    summary: 'create a media URL that needs no API token',
     role: 'user',
     body: z.object({ target: requests.ticketParamsSchema.shape.cid }),
     output: requests.contentPathSchema
   },
   'GET /users': {
-    summary: 'accounts of this node',
+    summary: 'list accounts',
     ...listOf('users', accounts.userSchema)
   },
   'POST /users': {
-    summary: 'adds an account',
+    summary: 'add an account',
     body: accounts.addUserBodySchema,
     status: 201,
     output: accounts.userSchema
   },
   'DELETE /users/:name': {
-    summary: 'removes an account, and ends its sessions',
+    summary: 'remove an account and end its sessions',
     handled: ['wait', 'drops.sharedBy'],
     params: accounts.userParamsSchema,
     output: accounts.removedUserSchema
   },
   'PUT /users/:name/password': {
-    summary: 'changes a password, and ends the sessions of the account',
+    summary: "change an account's password and end its sessions",
     params: accounts.userParamsSchema,
     body: accounts.passwordBodySchema,
     output: accounts.userSchema

@@ -19,7 +19,7 @@ export const receiveBodySchema = z.strictObject({
     .max(WEEK_MS)
     .optional()
     .meta({
-      description: 'after this time, no new upload is accepted; by default the address does not expire',
+      description: 'stop accepting new uploads after this time; by default the address does not expire',
       examples: [900_000]
     })
 })

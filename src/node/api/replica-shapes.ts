@@ -114,7 +114,7 @@ export const restoreBodySchema = z.object({
     .max(MAX_PARAM_LENGTH)
     .refine(isAbsolute, failsWith('relative-path', 'must be an absolute path'))
     .meta({
-      description: 'where the files are saved; nothing in it is overwritten',
+      description: 'the destination folder; existing files are never overwritten',
       examples: ['/home/ana/restored']
     })
 })

@@ -82,7 +82,7 @@ export const searchQuerySchema = z
       .min(hops.min)
       .max(hops.max)
       .optional()
-      .meta({ description: 'hop limit of the flood', examples: [4] }),
+      .meta({ description: "the query's hop limit", examples: [4] }),
     strategy: z
       .enum(['auto', 'flood', 'index'])
       .optional()
@@ -98,7 +98,10 @@ export const searchQuerySchema = z
     trace: z
       .stringbool()
       .optional()
-      .meta({ description: 'ask every node that the flood reaches to report', examples: ['true'] }),
+      .meta({
+        description: 'request a trace report from every node that the query reaches',
+        examples: ['true']
+      }),
     limit: z.coerce
       .number()
       .int()
@@ -147,7 +150,7 @@ export const getBodySchema = z.object({
     .min(1)
     .max(MAX_PARAM_LENGTH)
     .meta({
-      description: 'a cid, a p2p: link, a row of the last search, or the code of a send',
+      description: 'a cid, a p2p: link, a row number from the last search, or a code',
       examples: [EXAMPLE_CID]
     }),
   /** With a trailing slash, or when it is a folder, the folder to put the result in. */
@@ -159,7 +162,7 @@ export const getBodySchema = z.object({
   parents: z
     .boolean()
     .optional()
-    .meta({ description: 'keeps the folders between the share and the target', examples: [false] }),
+    .meta({ description: "recreate the target's parent folders, up to the share", examples: [false] }),
   listedAt: z
     .string()
     .max(MAX_PATH_BYTES)
@@ -176,14 +179,14 @@ export const getBodySchema = z.object({
     .boolean()
     .optional()
     .meta({
-      description: 'brings an earlier download at the same path up to date; excludes onExists',
+      description: 'update an earlier download at the same path; cannot be combined with `onExists`',
       examples: [false]
     }),
   yes: z
     .boolean()
     .optional()
     .meta({
-      description: 'confirms an update that removes most of a folder or exceeds the trash limit',
+      description: 'confirm an update that removes most of a folder or exceeds the trash limit',
       examples: [false]
     }),
   /** Without a slash they mean names at any depth; a folder means all in it. */
@@ -192,7 +195,10 @@ export const getBodySchema = z.object({
     .min(1)
     .max(MAX_PATTERNS)
     .optional()
-    .meta({ description: 'patterns of the files to download from a folder', examples: [['*.jpg']] }),
+    .meta({
+      description: 'download only the files in a folder that match these patterns',
+      examples: [['*.jpg']]
+    }),
   timeoutMs: z
     .number()
     .int()
@@ -209,7 +215,7 @@ export const resumeQuerySchema = z.object({
   first: z
     .stringbool()
     .optional()
-    .meta({ description: 'also moves the download to the front of the queue', examples: ['true'] })
+    .meta({ description: 'also move the download to the front of the queue', examples: ['true'] })
 })
 export type ResumeOptions = z.infer<typeof resumeQuerySchema>
 
@@ -226,23 +232,29 @@ export const contentQuerySchema = z.object({
     .stringbool()
     .optional()
     .meta({
-      description: 'with a code: false leaves the confirmation to POST /content/{cid}/receipt',
+      description: 'for a code: set to false to confirm receipt later with POST /content/{cid}/receipt',
       examples: ['false']
     }),
   preview: z
     .stringbool()
     .optional()
-    .meta({ description: 'neither keeps nor shares the file', examples: ['true'] }),
+    .meta({ description: 'do not keep or share the file', examples: ['true'] }),
   sparse: z
     .stringbool()
     .optional()
-    .meta({ description: 'with preview: fetches only the blocks of the range', examples: ['true'] }),
+    .meta({
+      description: 'with `preview`: fetch only the blocks in the requested range',
+      examples: ['true']
+    }),
   rendezvous: z
     .string()
     .transform(text => text.split(','))
     .pipe(rendezvous.unwrap())
     .optional()
-    .meta({ description: 'as for a download, separated by commas', examples: ['dht.example.org:49737'] }),
+    .meta({
+      description: 'comma-separated bootstrap nodes of a private DHT',
+      examples: ['dht.example.org:49737']
+    }),
   ticket: z.string().optional().meta({ description: 'a ticket for this content, used instead of the token' })
 })
 export type ReadRequest = Pick<GetRequest, 'target'> & Omit<z.infer<typeof contentQuerySchema>, 'ticket'>
@@ -255,7 +267,10 @@ export const ticketParamsSchema = z.object({
 export const contentPathSchema = z.object({ path: z.string() })
 
 export const shareBodySchema = z.object({
-  path: absolutePath.meta({ description: 'a folder or file of this machine', examples: ['/home/ana/music'] }),
+  path: absolutePath.meta({
+    description: 'the path of a local file or folder',
+    examples: ['/home/ana/music']
+  }),
   to: z
     .union([z.enum(['all', 'lan']), z.array(peerName).min(1).max(MAX_AUDIENCE)])
     .optional()
@@ -271,15 +286,15 @@ export const shareBodySchema = z.object({
     .boolean()
     .optional()
     .meta({
-      description: 'also include files that were received privately; inside a share, releases them',
+      description:
+        'also include files that were received privately; for a path inside an existing share, stop withholding them',
       examples: [false]
     }),
   tags: z
     .boolean()
     .optional()
     .meta({
-      description:
-        'whether music in the share, new or existing, is also searchable by artist, album and title',
+      description: 'whether music in this new or existing share is searchable by artist, album and title',
       examples: [false]
     }),
   includeReceived: z
@@ -298,7 +313,7 @@ export const homeConfirmation = {
   yes: z
     .union([z.boolean(), z.stringbool()])
     .optional()
-    .meta({ description: 'confirms a path that contains the entire home folder', examples: [false] })
+    .meta({ description: 'confirm sharing a path that contains the entire home folder', examples: [false] })
 }
 
 export const sendBodySchema = z.object({
@@ -306,14 +321,14 @@ export const sendBodySchema = z.object({
     .array(absolutePath)
     .min(1)
     .max(MAX_SENT_PATHS)
-    .meta({ description: 'files and folders of this machine', examples: [['/home/ana/summer.jpg']] }),
+    .meta({ description: 'paths of local files and folders', examples: [['/home/ana/summer.jpg']] }),
   to: z
     .string()
     .min(1)
     .max(256)
     .optional()
     .meta({
-      description: 'offer them to this device of the group: its name or PeerId',
+      description: 'the name or PeerId of the group device to offer the files to',
       examples: ['desktop']
     }),
   keep: z
@@ -328,18 +343,18 @@ export const sendBodySchema = z.object({
   internet: z
     .boolean()
     .optional()
-    .meta({ description: 'a code that works from any network, through a DHT', examples: [false] }),
+    .meta({ description: 'create a code that works from any network, through a DHT', examples: [false] }),
   outside: z
     .boolean()
     .optional()
-    .meta({ description: 'in a group: a code for a non-member on this network', examples: [false] }),
+    .meta({ description: 'in a group: create a code for a non-member on this network', examples: [false] }),
   rendezvous
 })
 export type SendRequest = z.infer<typeof sendBodySchema>
 
 export const putBodySchema = z.object({
   path: absolutePath.meta({
-    description: 'a file or folder of this machine',
+    description: 'the path of a local file or folder',
     examples: ['/home/ana/summer.jpg']
   }),
   replicas: z
@@ -347,11 +362,14 @@ export const putBodySchema = z.object({
     .min(1)
     .max(MAX_COPIES)
     .optional()
-    .meta({ description: 'copies on other nodes; 3 by default', examples: [3] }),
+    .meta({ description: 'number of copies to store on other nodes; 3 by default', examples: [3] }),
   encrypt: z
     .boolean()
     .optional()
-    .meta({ description: 'only holders of the link can read it; for files, not folders', examples: [true] })
+    .meta({
+      description: 'encrypt the file so that it can be read only with its link; not supported for folders',
+      examples: [true]
+    })
 })
 export type PutRequest = z.infer<typeof putBodySchema>
 
@@ -361,7 +379,7 @@ export const replicasQuerySchema = z.object({
     .min(1)
     .max(MAX_PARAM_LENGTH)
     .optional()
-    .meta({ description: 'only the replicas of this cid', examples: [EXAMPLE_CID] })
+    .meta({ description: 'list only copies of this cid', examples: [EXAMPLE_CID] })
 })
 
 export const dropParamsSchema = z.object({
@@ -384,7 +402,7 @@ export const handOverBodySchema = z.object({
     .int()
     .min(1)
     .optional()
-    .meta({ description: 'time limit; the rarest files go first', examples: [600_000] })
+    .meta({ description: 'time limit; the rarest files are copied first', examples: [600_000] })
 })
 export type HandOverRequest = z.infer<typeof handOverBodySchema>
 
@@ -395,7 +413,7 @@ export const linkQuerySchema = z.object({
     .string()
     .min(1)
     .max(MAX_PARAM_LENGTH)
-    .meta({ description: 'a cid, or the absolute path of something shared', examples: [EXAMPLE_CID] })
+    .meta({ description: 'a cid, or the absolute path of a shared file or folder', examples: [EXAMPLE_CID] })
 })
 
 export const lookupQuerySchema = z.object({
@@ -429,7 +447,7 @@ const valueName = z
 const decimals = z
   .array(z.string().max(MAX_BODY_BYTES))
   .min(1)
-  .meta({ description: 'decimals, as text', examples: [['12', '-3.5']] })
+  .meta({ description: 'decimal numbers, as strings', examples: [['12', '-3.5']] })
 
 export const valuesQuerySchema = z.object({ name: valueName })
 export const addValuesBodySchema = z.object({ name: valueName, values: decimals })
@@ -437,7 +455,7 @@ export const removeValuesBodySchema = z.object({
   name: valueName,
   values: z
     .union([z.literal('all'), decimals])
-    .meta({ description: 'the values to remove, one occurrence of each, or `all`', examples: [['12']] })
+    .meta({ description: 'the values to remove (one occurrence each), or `all`', examples: [['12']] })
 })
 
 /** Many clients and proxies drop the body of a DELETE. */
@@ -446,7 +464,7 @@ export const removeValuesQuerySchema = z.object({
   values: z
     .union([z.string(), z.array(z.string())])
     .optional()
-    .meta({ description: 'as in the body; repeat the parameter for each value', examples: ['12'] })
+    .meta({ description: 'the values to remove; repeat the parameter for each value', examples: ['12'] })
 })
 
 export const aggregateQuerySchema = z.object({
@@ -468,7 +486,9 @@ export const aggregateQuerySchema = z.object({
 export type AggregateRequest = z.infer<typeof aggregateQuerySchema>
 
 export const scanBodySchema = z
-  .object({ id: peerName.optional().meta({ description: 'one share; all by default', examples: ['s1'] }) })
+  .object({
+    id: peerName.optional().meta({ description: 'limit to this share; all by default', examples: ['s1'] })
+  })
   .nullish()
 
 export const connectBodySchema = z.object({
@@ -510,7 +530,7 @@ export const eventsQuerySchema = z.object({
     .min(0)
     .optional()
     .meta({
-      description: 'replays the events after this id; the Last-Event-ID header takes precedence',
+      description: 'replay events after this id; the Last-Event-ID header takes precedence',
       examples: [1_767_225_600_017]
     })
 })
@@ -522,13 +542,13 @@ export const confirmSharesBodySchema = z
       .min(1)
       .max(MAX_PARAM_LENGTH)
       .optional()
-      .meta({ description: 'publish only the deletions in the replaced folder of this share' }),
+      .meta({ description: "publish only the deletions caused by replacing this share's folder" }),
     share: z
       .string()
       .min(1)
       .max(MAX_PARAM_LENGTH)
       .optional()
-      .meta({ description: 'confirm only this share: its withheld files, or else its deletions' })
+      .meta({ description: "confirm only this share's withheld files or, if there are none, its deletions" })
   })
   .nullish()
 
@@ -538,7 +558,8 @@ export const dropQuerySchema = z.object({
     .max(64)
     .optional()
     .meta({
-      description: 'the id of a drop to keep open instead, after its stream broke during an upload',
+      description:
+        'the id of an existing drop to reconnect to after its stream was interrupted during an upload',
       examples: ['5f2c9a']
     })
 })

@@ -8,8 +8,11 @@ import type { ListedEntry } from '../../wire/entry.ts'
 import type { FolderResult, Gap, Hit, Provider, SearchEvent, StageReport } from './api.ts'
 
 export const soundFields = {
-  duration: z.number().optional().meta({ description: 'in seconds; for music in a share with tags' }),
-  bitrate: z.number().optional().meta({ description: 'in bit/s; for music in a share with tags' })
+  duration: z
+    .number()
+    .optional()
+    .meta({ description: 'duration in seconds; for music in a share with tags' }),
+  bitrate: z.number().optional().meta({ description: 'bitrate in bit/s; for music in a share with tags' })
 }
 
 export const entrySchema = z
@@ -37,7 +40,7 @@ const providerSchema = z
     denied: z.literal(true).optional(),
     path: z.string().optional().meta({
       description:
-        "the file's path at this provider; absent if unknown, or for this node if same as the hit's"
+        "the file's path at this provider; omitted if unknown, or if the provider is this node and the path equals the hit's"
     })
   })
   .meta({ id: 'Provider' }) satisfies z.ZodType<Provider>
@@ -58,7 +61,7 @@ export const hitSchema = z
     matchingFolder: z
       .string()
       .optional()
-      .meta({ description: 'the topmost folder above it that matches the query by itself' }),
+      .meta({ description: 'the topmost ancestor folder that itself matches the query' }),
     providers: z.array(providerSchema),
     restricted: z.literal(true).optional(),
     stage: stageSchema,
@@ -122,10 +125,12 @@ export const gapSchema = z
     reason: z.enum(GAP_REASONS),
     count: z
       .number()
-      .meta({ description: 'number of known providers affected; 0 if only unknown providers may be' }),
+      .meta({
+        description: 'number of known providers affected; 0 if only unknown providers may be affected'
+      }),
     peers: z
       .array(z.object({ peerId: z.string(), nickname: z.string() }))
-      .meta({ description: 'the first ten of them' })
+      .meta({ description: 'the first ten affected providers' })
   })
   .meta({ id: 'Gap' }) satisfies z.ZodType<Gap>
 
@@ -143,7 +148,7 @@ const folderResultSchema = z
     row: z.number(),
     name: z.string(),
     ...folderFields,
-    target: z.string().meta({ description: 'PEER/PATH of the first holder, for a download' }),
+    target: z.string().meta({ description: 'PEER/PATH of the first provider, usable as a download target' }),
     restricted: z.literal(true).optional(),
     holders: z
       .array(
@@ -174,7 +179,7 @@ const searchDoneSchema = z
       .object({ providers: z.number(), covered: z.number(), files: z.number(), filesCovered: z.number() })
       .meta({
         description:
-          'known providers (including this node) and their public files: totals, and how many were fully searched'
+          'total and fully searched counts of known providers (including this node) and their public files'
       }),
     gaps: z
       .array(gapSchema)
@@ -190,7 +195,7 @@ const searchDoneSchema = z
     suggestions: z
       .array(z.string())
       .optional()
-      .meta({ description: 'if nothing matches: similar queries that do' }),
+      .meta({ description: 'similar queries that have matches, if this query has none' }),
     folders: z
       .array(folderResultSchema)
       .optional()

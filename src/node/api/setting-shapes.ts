@@ -14,7 +14,7 @@ export type SettingValue = z.infer<typeof valueSchema>
 export const settingParamsSchema = z.object({ name: text.meta({ examples: ['upload-rate'] }) })
 export const settingBodySchema = z.object({
   value: valueSchema.meta({
-    description: 'in the format of its flag; null restores the default',
+    description: 'the value, in the same format as the command-line flag; null restores the default',
     examples: ['2MB']
   })
 })
@@ -42,7 +42,9 @@ export interface SettingsApi {
 }
 
 export const loginStateSchema = z.object({
-  available: z.boolean().meta({ description: 'false if this node or this system cannot start at login' }),
+  available: z
+    .boolean()
+    .meta({ description: 'false if starting at login is not supported for this node or system' }),
   on: z.boolean()
 })
 export type LoginState = z.infer<typeof loginStateSchema>

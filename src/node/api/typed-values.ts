@@ -102,7 +102,7 @@ export function checkMultiaddr(field: string, text: string, example: string): st
       text,
       /^wss?:/i.test(given)
         ? 'wss://HOST or wss://HOST:PORT, without a path'
-        : 'HOST:PORT, or an address as `p2pnode id` prints it',
+        : 'HOST:PORT, or an address printed by `p2pnode id`',
       example,
       'invalid-address'
     )

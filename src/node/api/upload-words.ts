@@ -6,15 +6,15 @@ const ENGLISH = {
   title: 'Send to',
   addTo: 'Add to',
   audience: {
-    group: 'Everyone in {name} can get the files and texts that you send here.',
-    inbox: '{name} receives the files and texts that you send here.',
+    group: 'Everyone in {name} can access the files and text that you send here.',
+    inbox: '{name} receives the files and text that you send here.',
     share:
-      'The files and texts that you send here go into a shared folder. Everyone with access to it can get them.'
+      'The files and text that you send here go into a shared folder. Everyone with access to it can download them.'
   },
   converted:
     'An iPhone or iPad may convert photos and videos before sending them, which can lower their quality or remove their date. Check the copies before you delete the originals.',
   choose: 'Choose files',
-  text: 'Or send a text',
+  text: 'Or send text',
   sendText: 'Send text',
   needsScript: 'This page needs JavaScript.',
   waiting: 'Waiting',
@@ -22,11 +22,11 @@ const ENGLISH = {
   saved: 'Saved',
   savedAs: 'Saved as',
   retry: 'Retry',
-  full: 'Not saved: the disk of the computer is full. Free some space there, then retry.',
+  full: "Not saved: the computer's disk is full. Free some space there, then retry.",
   unmounted: 'Not saved: the disk is not connected to the computer.',
   disk: 'Not saved: the computer cannot write to its disk.',
   busy: 'Not saved: too many uploads are in progress.',
-  limit: 'Not saved: this page has reached its limit of files. Ask for a new address.',
+  limit: 'Not saved: this page has reached its file limit. Ask for a new address.',
   name: 'Not saved: the name is empty or too long.',
   broken: 'Not saved: the upload was interrupted.',
   stopped: 'Not saved: the computer has stopped receiving.',
@@ -40,7 +40,7 @@ const ENGLISH = {
   failedCount: 'Failed: {n}.',
   omittedCount: 'Left out: {n}.',
   offline:
-    'The connection was lost, or the computer has stopped receiving. Keep this page open: it continues when the computer is back.',
+    'The connection was lost, or the computer has stopped receiving. Keep this page open: uploads resume when the computer is available again.',
   hasExpired: 'This address has expired. To send more, ask for a new one.',
   folder: 'Folder',
   item: 'Dropped item',

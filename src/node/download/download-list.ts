@@ -90,7 +90,7 @@ export class DownloadList {
     if (item !== undefined) return item
     throw new NodeError({
       code: 'not-found',
-      message: `there is no download ${id}; \`p2pnode downloads\` lists them`
+      message: `there is no download ${id}; see: p2pnode downloads`
     })
   }
 

@@ -59,11 +59,7 @@ export class DownloadReading implements BlockReader {
   ): Promise<DownloadReading> {
     const reading = new DownloadReading(item, cid, ports, timeoutMs)
     try {
-      reading.#manifest = await reading.#until(
-        signal,
-        file => reading.#manifestOf(file),
-        'the list of blocks'
-      )
+      reading.#manifest = await reading.#until(signal, file => reading.#manifestOf(file), 'the block list')
       return reading
     } catch (error) {
       reading.close()

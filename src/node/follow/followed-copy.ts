@@ -264,7 +264,7 @@ export class FollowedCopy implements CopyObserver {
     if (!isDone)
       throw new NodeError({
         code: 'conflict',
-        message: `${loser} was saved just now, and is kept; check it, then retry`
+        message: `${loser} was just modified, so it was kept; check it, then retry`
       })
     const next: Row = { ...row, savedAs: null, state: keep === 'mine' ? 'edited' : 'pending' }
     placed.write(copy.id, {

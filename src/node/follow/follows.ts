@@ -195,7 +195,7 @@ export class Follows implements FollowsApi {
       return same.view()
     }
     if (this.#followers.size >= MAX_FOLLOWS)
-      throw badInput('target', `a node follows at most ${MAX_FOLLOWS} folders`)
+      throw badInput('target', `a node can follow at most ${MAX_FOLLOWS} folders`)
     const follower = this.#track(saved)
     await this.#save().catch(error => {
       this.#followers.delete(saved.id)
@@ -211,7 +211,7 @@ export class Follows implements FollowsApi {
       const follower = this.#find(named)
       const name = this.#ports.destinations.groupFolderName(follower.saved.groupFolder ?? '')
       if (name === undefined) return await this.#remove(follower)
-      const message = `${named} is part of the group folder ${name}; to stop it: p2pnode group folder leave NAME`
+      const message = `${named} is part of the group folder ${name}; to leave it: p2pnode group folder leave NAME`
       throw new NodeError({ code: 'conflict', reason: 'group-folder-place', message })
     })
   }
@@ -282,7 +282,7 @@ export class Follows implements FollowsApi {
     if (author === undefined)
       throw badInput(
         'target',
-        `${name} has no known author; use its author's link, PEER/PATH, or a row of search or browse`
+        `${name} has no known author; use its author's link, PEER/PATH, or a row number from search or browse`
       )
     const path = await this.#placeFor({ ...target, from: author }, output)
     const [real, data] = [await destinations.realPath(path), await destinations.realPath(dataFolder)]
@@ -384,7 +384,7 @@ export class Follows implements FollowsApi {
       ? new NodeError({ code: 'not-found', message: `${named} is not followed; see: p2pnode follows` })
       : new NodeError({
           code: 'conflict',
-          message: `several follows are named ${named}; use the id from: p2pnode follows`
+          message: `several followed folders are named ${named}; use the id from: p2pnode follows`
         })
   }
 }

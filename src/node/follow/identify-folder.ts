@@ -29,7 +29,7 @@ export async function identifyFolder(
   const advice = folder.listed === undefined ? ', or use PEER/PATH from: p2pnode browse PEER' : ''
   throw badInput(
     'target',
-    `${folder.name} could mean several folders of its author; ask for a new link${advice}`,
+    `${folder.name} matches several of its author's folders; ask for a new link${advice}`,
     'ambiguous-name'
   )
 }

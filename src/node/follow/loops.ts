@@ -42,7 +42,7 @@ export interface LoopPorts extends Pick<WatchPorts, 'links' | 'clock' | 'onError
 export type Trace = 'loop' | 'none' | 'incomplete' | 'unreachable'
 
 export function followLoop(name: string): NodeError {
-  const message = `following ${name} here forms a loop: its author gets files from this folder too, so copies would multiply. Remove one of the follows, or follow into a folder that you do not share. To exchange files in both directions, use a group folder; create one with: p2pnode group folder create NAME`
+  const message = `following ${name} here forms a loop: its author gets files from this folder too, so copies would multiply. Unfollow one of the folders, or follow into a folder that you do not share. To exchange files in both directions, use a group folder; create one with: p2pnode group folder create NAME`
   return new NodeError({ code: 'conflict', reason: 'follow-loop', message })
 }
 

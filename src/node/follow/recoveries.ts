@@ -113,8 +113,8 @@ export class Recoveries {
     if (facts === undefined) {
       const groupFolder = destinations.groupFolderName(dirname(path))
       const advice = groupFolder
-        ? `get it back with: p2pnode group folder join "${quotable(groupFolder, 'NAME')}"`
-        : `first create it, or name another folder with: p2pnode share --moved ${id} PATH`
+        ? `recover it with: p2pnode group folder join "${quotable(groupFolder, 'NAME')}"`
+        : `create it first, or choose another folder with: p2pnode share --moved ${id} PATH`
       throw conflict(`${path} is missing; ${advice}`, 'path-missing')
     }
     const [scanned] = await shares.scan(id, this.#stopped)
@@ -124,7 +124,7 @@ export class Recoveries {
     const { saved, keepers } = this.#stateOf(id)
     if (hasVersion && !saved.wanted && keepers.size > 0 && keepers.values().every(({ kept }) => kept === 0))
       throw conflict(
-        `no follower has reported files that ${path} lost in a restore; files that you deleted are not recovered`
+        `no follower has reported files missing from ${path} after a restore; files that you deleted are not recovered`
       )
     await this.want(id, isMissing ? 'folder' : 'files')
     return await shares.find(id)

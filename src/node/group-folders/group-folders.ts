@@ -131,8 +131,7 @@ export class GroupFolders implements GroupFoldersApi {
     return this.#change(async () => {
       const { seal, random } = this.#ports
       const { data: name, error } = groupFolderCreateSchema.shape.name.safeParse(typed)
-      if (name === undefined)
-        throw badInput('name', `the name of a group folder: ${error.issues[0]?.message}`)
+      if (name === undefined) throw badInput('name', `invalid group folder name: ${error.issues[0]?.message}`)
       if ((await this.#known()).some(other => nameKey(other.name) === nameKey(name)))
         throw conflict(
           `the group already has a folder named ${name}; join it, or choose another name`,
@@ -311,7 +310,7 @@ export class GroupFolders implements GroupFoldersApi {
     const path = returns ? earlier : await this.#directories.placeFor({ id, name, isInbox, creator }, output)
     if (before?.isJoined && path !== before.path && (await files.stat(before.path)))
       throw conflict(
-        `${name} is already joined in ${before.path}; to move it, move that directory first, or leave the folder`,
+        `this device has already joined ${name} at ${before.path}; to move it, move that directory first, or leave the folder`,
         'group-folder-place'
       )
     const subfolders =
@@ -505,7 +504,7 @@ export class GroupFolders implements GroupFoldersApi {
     if (await this.#ports.files.stat(path)) return undefined
     return {
       reason: 'own-subfolder-unshared',
-      message: `${path} is missing; move it back, name the folder's new directory with -o, or get its files back from the other members with: p2pnode group folder join ${shortFolderId(folder)}`
+      message: `${path} is missing; move it back, specify the folder's new directory with -o, or recover its files from the other members with: p2pnode group folder join ${shortFolderId(folder)}`
     }
   }
 

@@ -46,7 +46,7 @@ export class GroupTrash implements GroupTrashApi {
           if (originOf(root, path) !== undefined) throw badInput('paths', `${path} is already in the trash`)
           const trashed = await files.trash.prepare(root, path, { at, size: expected.size })
           if (!(await files.trash.add(root, path, { ...expected, trashed })))
-            throw conflict(`${path} is being changed; try again`, 'file-in-use')
+            throw conflict(`${path} is being modified; try again`, 'file-in-use')
           done.push(trashed)
         }
       } catch (error) {

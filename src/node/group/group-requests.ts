@@ -321,7 +321,7 @@ export class GroupRequests implements GroupApi {
       if (member.id === membership.invitation)
         throw badInput(
           'label',
-          'this is the invitation of this node; to revoke it, first move this node to a new one (p2pnode group invite NEW-LABEL, then p2pnode group join LINK) and repeat this command; to leave the group: p2pnode group leave'
+          'this node uses that invitation; to revoke it, first move this node to a new one (p2pnode group invite NEW-LABEL, then p2pnode group join LINK) and repeat this command; to leave the group: p2pnode group leave'
         )
       const puts = await this.#lastCopiesAt(member)
       const lastCopies = puts.map(({ cid, name }) => ({
@@ -334,7 +334,7 @@ export class GroupRequests implements GroupApi {
         throw new NodeError({
           code: 'conflict',
           field: 'force',
-          message: `removing ${label} would make a last copy unreachable: no other node is known to have your ${this.#withRemedy(stranded)}; to proceed anyway, use --force`
+          message: `removing ${label} would make the last copy of a file unreachable: no other node is known to have your ${this.#withRemedy(stranded)}; to proceed anyway, use --force`
         })
       const ids = new Set([...membership.removed, member.id])
       await membership.merge([await this.#ports.statements.removalList(secret, ids)])
@@ -366,7 +366,7 @@ export class GroupRequests implements GroupApi {
     const absent = puts.flatMap(put => (put.state === 'lost' ? this.#sourcesOf(put).map(peerName) : []))
     const wait =
       absent.length === 0 ? '' : `${listed([...new Set(absent)])} cannot be reached now; once connected, `
-    return `${listed(puts.map(({ name }) => name))} (${wait}get them back with: p2pnode replicas --restore DIR)`
+    return `${listed(puts.map(({ name }) => name))} (${wait}restore them with: p2pnode replicas --restore DIR)`
   }
 
   async #untilConfirmed(membership: Membership, removed: PeerKey): Promise<void> {
@@ -419,7 +419,7 @@ export class GroupRequests implements GroupApi {
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
     return this.#turns.run('all', async () => {
       if (this.#activity !== undefined)
-        throw conflict('the node has just changed its network; see: p2pnode group')
+        throw conflict('the node has just switched networks; see: p2pnode group')
       return await work()
     })
   }
@@ -493,7 +493,7 @@ export class GroupRequests implements GroupApi {
       throw new NodeError({
         code: 'conflict',
         field: 'force',
-        message: `changing the network would make a last copy unreachable: ${reasons.join('; ')}; to proceed anyway, use --force`
+        message: `switching networks would make the last copy of a file unreachable: ${reasons.join('; ')}; to proceed anyway, use --force`
       })
   }
 }

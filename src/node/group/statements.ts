@@ -46,7 +46,7 @@ export class Statements {
     if (kind !== 'invitation')
       throw badInput(
         'link',
-        `this is not an invitation to a group; those begin with ${INVITATION_SCHEME}`,
+        `this is not an invitation to a group; invitations begin with ${INVITATION_SCHEME}`,
         'invalid-invitation'
       )
     let link: InvitationLink

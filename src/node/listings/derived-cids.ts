@@ -30,7 +30,7 @@ export function refuseMergedShares(root: TreeFolder, { path }: TreeItem): void {
 
 function ambiguous(what: 'files' | 'shares', path: string, entries: readonly ListedEntry[]): NodeError {
   const choices = entries.map(entry => `${entry.cid} (${formatBytes(entry.size)})`)
-  return ambiguousPath(what, path, 'get one by its cid', choices)
+  return ambiguousPath(what, path, 'download one by its cid', choices)
 }
 
 export function* cidOf(folder: TreeFolder): Generator<void, string> {

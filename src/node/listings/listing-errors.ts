@@ -32,6 +32,6 @@ export function ambiguousPath(
 }
 
 export function tooManyItems(limit: number): NodeError {
-  const message = `more than ${limit} items cannot be listed at once; choose a subfolder, or search`
+  const message = `cannot list more than ${limit} items at once; choose a subfolder, or search`
   return new NodeError({ code: 'bad-content', message })
 }

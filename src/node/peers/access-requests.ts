@@ -63,7 +63,7 @@ export class AccessRequests implements AccessApi {
     // Unknown text is not repeated, because it may be a secret.
     const peers = this.#knownPeers().map(({ target, name }) => ({ peerId: target, nickname: name }))
     const name = target ?? (peersNamed(text, peers).map(peerName).join(', ') || 'that name')
-    throw notFound(`there is no block for ${name}; see: p2pnode blocks`)
+    throw notFound(`${name} is not blocked; see: p2pnode blocks`)
   }
 
   #knownPeers(): Named[] {

@@ -61,7 +61,7 @@ export class Blocks {
       const earlier = this.#list.find(({ target }) => target === block.target)
       if (earlier !== undefined) return earlier
       if (this.#list.length >= MAX_BLOCKS)
-        throw badInput('target', `the limit of ${MAX_BLOCKS} blocks is reached; unblock something first`)
+        throw badInput('target', `the blocklist is full (${MAX_BLOCKS} entries); remove an entry first`)
       return await this.#commit([...this.#list, block], block)
     })
   }

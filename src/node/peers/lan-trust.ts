@@ -8,7 +8,7 @@ import { badInput, conflict, notFound } from '../api/errors.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { containsSubnet, parseSubnet } from './subnet.ts'
 
-const UNKNOWN_GATEWAY = 'the hardware address of its router cannot be read'
+const UNKNOWN_GATEWAY = "its router's MAC address cannot be read"
 
 /** A network that this machine is on. */
 export interface LocalNetwork {
@@ -154,7 +154,7 @@ export class LanTrust {
           : present.filter(({ subnet }) => containsSubnet(checked(text), subnet))
       if (chosen.length === 0) {
         const which = text === undefined ? 'a private network' : checked(text)
-        throw badInput('subnet', `this machine is not on ${which}; name a subnet from: p2pnode lan ls`)
+        throw badInput('subnet', `this machine is not on ${which}; choose a subnet from: p2pnode lan ls`)
       }
       const others = this.#saved.networks.filter(saved => !chosen.some(network => isSame(saved, network)))
       return [...others, ...chosen.map(network => this.#record(network))]
@@ -245,7 +245,7 @@ export class LanTrust {
         .map(
           ({ subnet }): Problem => ({
             reason: 'public-network-trusted',
-            message: `the public network ${subnet} is trusted as a LAN and may contain strangers; choose: p2pnode lan forget ${subnet}, or p2pnode lan trust ${subnet}`
+            message: `the public network ${subnet} is trusted as a LAN and may include unknown devices; to stop trusting it: p2pnode lan forget ${subnet}; to keep trusting it: p2pnode lan trust ${subnet}`
           })
         )
     ]

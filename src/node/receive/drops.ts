@@ -201,7 +201,7 @@ export class Drops implements DropsApi {
       if (found.kind !== 'remark' && /^\.p2pignore/i.test(found.path))
         throw badInput(
           'id',
-          'a .p2pignore would not apply to items that are shared one by one: drop its folder instead'
+          'a .p2pignore would not apply to items that are shared individually: drop its folder instead'
         )
       if (found.kind === 'error' || found.kind === 'ignored') leftOut.push(leftOutError(found))
       else if (found.kind === 'file') {
@@ -212,7 +212,7 @@ export class Drops implements DropsApi {
     if (items.size > MAX_ITEMS)
       throw badInput(
         'id',
-        `a drop can share at most ${MAX_ITEMS} items: put them into a folder, and drop that`
+        `a drop can share at most ${MAX_ITEMS} items: put them in a folder and drop the folder`
       )
     return { items, files, leftOut }
   }

@@ -143,7 +143,7 @@ export class IncomingFiles {
     const { scanner, groupFolders } = this.#ports
     const { own, problem } = (await groupFolders()).find(each => each.id === id) ?? {}
     if (problem !== undefined) throw new NodeError({ code: 'conflict', ...problem })
-    if (own?.share == null) throw notFound(`this device does not contribute to the group folder ${id}`)
+    if (own?.share == null) throw notFound(`this device has no shared subfolder in the group folder ${id}`)
     if ((await scanner.inspect(own.path)) === 'missing')
       throw notFound(`${own.path} was not found`, 'path-missing')
     return await futureRealPath(own.path, scanner)

@@ -227,7 +227,7 @@ class Inbox {
     source.onPause = bytes => report({ ...progress, bytes, paused: true })
     try {
       if (number === MAX_UPLOADS) {
-        const message = `one upload page accepts at most ${MAX_UPLOADS} files; open a new one`
+        const message = `an upload page accepts at most ${MAX_UPLOADS} files; open a new one`
         throw new NodeError({ code: 'forbidden', message })
       }
       const saved = await incoming.keepPrivate({

@@ -73,7 +73,7 @@ export class Caretaker {
   /** Why a file has too few verified copies, for people. */
   reasonFor(file: KeptFile): string {
     const underWay = file.holders.filter(isUnderWay)
-    if (file.holders.some(({ polledAt }) => polledAt === undefined)) return 'waiting for holders to answer'
+    if (file.holders.some(({ polledAt }) => polledAt === undefined)) return 'waiting for holders to respond'
     if (underWay.some(({ bytes }) => bytes < file.order.size)) return 'holders are fetching it'
     if (underWay.length > 0) return 'verifying the copies'
     if (this.#placer.isPlacing(file)) return 'looking for holders'
@@ -82,7 +82,9 @@ export class Caretaker {
       return `a holder could not store an intact copy, and ${noRoom}`
     if (file.holders.some(({ peer }) => this.#ports.isExcluded(peer)))
       return `a holder is blocked or was removed from the group, and ${noRoom}`
-    return file.holders.some(({ awayMs }) => awayMs > 0) ? `a holder does not answer, and ${noRoom}` : noRoom
+    return file.holders.some(({ awayMs }) => awayMs > 0)
+      ? `a holder is not responding, and ${noRoom}`
+      : noRoom
   }
 
   /** Whether the number of verified copies of a file is still expected to change. */

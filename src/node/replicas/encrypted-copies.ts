@@ -88,7 +88,7 @@ export class EncryptedCopies {
       const bytes = await files.readBlock(absolute, block)
       const now = await scanner.facts(absolute)
       if (now === undefined || stampOf(now) !== stampOf(file))
-        throw conflict(`${absolute} changed while it was encrypted: put it again`)
+        throw conflict(`${absolute} changed while it was being encrypted: put it again`)
       yield cipher(bytes)
     }
   }

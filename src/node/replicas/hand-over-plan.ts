@@ -67,7 +67,8 @@ export class HandOverPlan {
   async addShares(inTime: AbortSignal): Promise<void> {
     await forEachLimit(this.#ports.shares.list(), CONCURRENT_PATHS, async share => {
       const { path, name, to } = share
-      if (to !== 'all') return void this.excluded.set(path, 'a restricted share: its copies would be public')
+      if (to !== 'all')
+        return void this.excluded.set(path, 'the share is restricted, and its copies would be public')
       await this.#attempt({ path, name }, inTime, () => this.#addShare(share, inTime))
     })
   }
@@ -90,7 +91,7 @@ export class HandOverPlan {
       const now = await originals.locate(path)
       if (now?.cid === order.cid) await this.#cover(now, signal)
       else if (now !== undefined && replicas.orders.get(now.cid) === undefined)
-        this.excluded.set(path, 'the changes since it was put')
+        this.excluded.set(path, 'changes made since the last put')
     }
   }
 
@@ -127,7 +128,10 @@ export class HandOverPlan {
     const { replicas, originals } = this.#ports
     const wasPut = (file: KeptFile): boolean => (cid === null ? file.path === path : file.order.cid === cid)
     if ((await originals.isMissing(path)) && this.files().some(wasPut))
-      return void this.excluded.set(path, 'the original is missing; only the version that was put has copies')
+      return void this.excluded.set(
+        path,
+        'the original is missing; only the version from the last put has copies'
+      )
     const original = await originals.current(path, signal).catch(error => {
       if (!originals.isEmptyShare(path)) throw error
     })
@@ -169,7 +173,7 @@ export class HandOverPlan {
     try {
       await work()
     } catch (error) {
-      if (inTime.aborted) this.losses.push({ path, name, reason: 'there was no time to hash and check it' })
+      if (inTime.aborted) this.losses.push({ path, name, reason: 'verification timed out' })
       else if (error instanceof NodeError) this.losses.push({ path, name, reason: error.message })
       else throw error
     }

@@ -84,11 +84,20 @@ async function unconfirmed(
       losses.push({
         name,
         path: isOld === true ? `${path} (old version ${cid})` : path,
-        reason: `${reason}; to give it up: p2pnode replicas --drop ${cid}`
+        reason: `${reason}; to discard it: p2pnode replicas --drop ${cid}`
       })
     else if (file.copy?.hasAll === false)
-      losses.push({ name, path, reason: 'the copy here is damaged, and no other holder has confirmed one' })
-    else losses.push({ name, path, reason: isLate ? 'the time ran out' : replicas.caretaker.reasonFor(file) })
+      losses.push({
+        name,
+        path,
+        reason: 'the local copy is damaged, and no other holder has confirmed an intact copy'
+      })
+    else
+      losses.push({
+        name,
+        path,
+        reason: isLate ? 'the hand-over timed out' : replicas.caretaker.reasonFor(file)
+      })
   }
   return losses
 }

@@ -55,14 +55,14 @@ export async function* put(
       yield { type: 'progress', ...view, ...(last === undefined && outcome) }
     last = view
   }
-  if (!files.isActive(file)) throw conflict(`${original.name} was dropped while it was being put`)
+  if (!files.isActive(file)) throw conflict(`${original.name} was dropped before the put finished`)
   const replica = await replicas.view(file)
   if (replica.state === 'lost') {
     const wasCopied = file.holders.some(
       ({ bytes, checkedAt }) => bytes >= original.size || checkedAt !== null
     )
     if (isNew && !wasCopied) await orders.cancel(file)
-    throw conflict(`${original.name} has changed or was deleted before it was copied: put it again`)
+    throw conflict(`${original.name} was changed or deleted before it was copied: put it again`)
   }
   const isOriginalPublic = encrypt && (await originals.isPublic(path))
   yield { type: 'done', ...replica, ...outcome, ...(isOriginalPublic && { isOriginalPublic }) }

@@ -15,7 +15,7 @@ import type { Replica } from '../api/api.ts'
 import type { Caretaker } from './caretaker.ts'
 import type { KeptFiles } from './kept-files.ts'
 
-export const LOST_REASON = 'this node no longer shares it, and no holder that answers has an intact copy'
+export const LOST_REASON = 'this node no longer shares it, and no reachable holder has an intact copy'
 
 export interface ViewPorts {
   files: KeptFiles

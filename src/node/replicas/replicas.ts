@@ -236,7 +236,7 @@ export class Replicas implements ReplicaServer {
           order.cid === target || (copy !== undefined && (target === 'all' || order.author === target))
       )
     if (dropped.length === 0 && target !== 'all') {
-      const message = `this node has no replica for ${target}; see: p2pnode replicas`
+      const message = `this node has no copies for ${target}; see: p2pnode replicas`
       throw notFound(message)
     }
     const views: Replica[] = []

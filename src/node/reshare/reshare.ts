@@ -21,7 +21,7 @@ import type { CopyMonitor, CopyMonitors, CopyObserver, Inspected } from './copy-
 import { completeRows, type MigrationPorts } from './migration.ts'
 import { branchFolders, editedFolders, storedFolders } from './stored-folders.ts'
 
-const CHANGED = 'it has changed since it was downloaded; to share it as it is now: p2pnode share PATH'
+const CHANGED = 'it has changed since it was downloaded; to share the current version: p2pnode share PATH'
 /** So few new files are cheap to check again, which finds an edit made before the watch began. */
 const MAX_RECHECKED = 200
 

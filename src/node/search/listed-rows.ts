@@ -168,9 +168,9 @@ export class ListedRows {
 }
 
 function refusal(number: number, rows: readonly SavedRow[] | undefined): string {
-  if (rows === undefined) return 'this terminal has no search results yet: search here first, or give a cid'
-  if (rows.length === 0) return `there is no row ${number}: search first, or give a cid`
+  if (rows === undefined) return 'this terminal has no search results yet: run a search first, or use a cid'
+  if (rows.length === 0) return `there is no row ${number}: search first, or use a cid`
   if (rows.length === MAX_LISTED_ROWS)
-    return `only the first ${rows.length} rows have a number that get accepts: narrow the search, or give PEER/PATH or a cid`
-  return `there is no row ${number}: the last list has ${rows.length}`
+    return `only the first ${rows.length} rows can be selected by number: narrow the search, or use PEER/PATH or a cid`
+  return `there is no row ${number}: the last list ends at row ${rows.length}`
 }

@@ -33,9 +33,9 @@ export function checkSearch(request: SearchQuery, now: number, frequency: WordFr
     throw badInput('strategy', `strategy must be one of ${STRATEGIES.join(', ')}; got "${strategy}"`)
   }
   if (from !== undefined && strategy !== 'auto')
-    throw badInput('from', 'a search of one peer requires the strategy auto')
+    throw badInput('from', 'searching a single peer requires the "auto" strategy')
   if (typeof text !== 'string')
-    throw badInput('text', 'text must be words to search for, such as: holiday ext:jpg')
+    throw badInput('text', 'text must contain words to search for, such as: holiday ext:jpg')
   const { query, isDoubtful } = checkText(text, now)
   return {
     query,
@@ -116,7 +116,7 @@ export function withoutLink(typed: string): string {
 
 export function checkText(text: string, now: number): { query: ParsedQuery; isDoubtful: boolean } {
   if (!text.isWellFormed())
-    throw badInput('text', 'text must be valid Unicode, and it contains half a surrogate pair')
+    throw badInput('text', 'text must be valid Unicode, but contains an unpaired surrogate')
   const words = withoutLink(text)
   const isDoubtful = checkQueryText('text', words)
   try {

@@ -125,7 +125,7 @@ export class Wants {
       return await this.#allowNetwork(same.saved)
     if (same !== undefined) throw conflict(`this search is already saved, as ${same.saved.id}: ${text}`)
     if (this.#items.size >= MAX_WANTS)
-      throw conflict(`the limit of ${MAX_WANTS} saved searches is reached; remove one first`)
+      throw conflict(`the limit of ${MAX_WANTS} saved searches has been reached; remove one first`)
     const id = Buffer.from(this.#ports.random.bytes(4)).toString('hex')
     const createdAt = this.#ports.clock.now()
     const saved = {

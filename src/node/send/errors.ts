@@ -18,6 +18,6 @@ export class FilesChanged extends NodeError {
 }
 
 export function senderStopped(): NodeError {
-  const message = 'the sender has stopped: nobody is sending with this code any more; ask for a new code'
+  const message = 'the sender has stopped, so nobody is sending with this code; ask for a new code'
   return new NodeError({ code: 'no-source', reason: 'sender-stopped', message })
 }

@@ -90,7 +90,10 @@ export class IncomingOffers implements OffersApi {
   async askAgain(device: string): Promise<OfferSender> {
     const { alwaysAccepted } = this.list()
     if (peersNamed(device, alwaysAccepted).length === 0)
-      throw notFound(`${device} is not always accepted; see: p2pnode offers`, 'unknown-name')
+      throw notFound(
+        `offers from ${device} are not accepted automatically; see: p2pnode offers`,
+        'unknown-name'
+      )
     const sender = recipientNamed(device, alwaysAccepted)
     await this.#ports.senders.remove(sender.peerId).finally(this.#ports.onChange)
     return sender
@@ -185,7 +188,7 @@ export class IncomingOffers implements OffersApi {
   #find(id: string): Entry {
     const entry = this.#pending().find(each => each.id === id)
     if (entry !== undefined) return entry
-    throw notFound(`offer ${id} is not waiting: it may have been answered or withdrawn; see: p2pnode offers`)
+    throw notFound(`offer ${id} is not pending: it may have been answered or withdrawn; see: p2pnode offers`)
   }
 
   #view({ id, peer, proposal: { name, size, files, names }, isOverLimit }: Entry): Offer {

@@ -50,7 +50,7 @@ export async function select(
   signal: AbortSignal
 ): Promise<Selection> {
   if (paths.length === 0 || paths.length > MAX_SENT_PATHS)
-    throw badInput('paths', `name 1 to ${MAX_SENT_PATHS} paths, or the folder that contains them`)
+    throw badInput('paths', `specify 1 to ${MAX_SENT_PATHS} paths, or the folder that contains them`)
   const named = withUniqueNames([...new Set(paths)])
   const first = named[0]?.name ?? ''
   const isSingle = named.length === 1

@@ -168,7 +168,7 @@ function whyNot(
       if (unreached.length > 0)
         return {
           reason: 'sender-not-found',
-          message: `the sender was not found, and this node cannot reach the bootstrap ${unreached.length === 1 ? 'address' : 'addresses'} ${unreached.join(', ')}: check the address, that its node is running, and its firewall${contacts === 0 ? '' : '; otherwise check the code, and that `p2pnode send` is still running'}`
+          message: `the sender was not found, and this node cannot reach the bootstrap ${unreached.length === 1 ? 'address' : 'addresses'} ${unreached.join(', ')}: check the address and firewall of the bootstrap node, and make sure it is running${contacts === 0 ? '' : '; otherwise check the code, and that `p2pnode send` is still running'}`
         }
       return contacts === 0
         ? {
@@ -179,7 +179,7 @@ function whyNot(
         : {
             reason: 'unknown-code',
             message:
-              'nobody is sending with this code: check its number and first word, that no word is missing, and that `p2pnode send` is still running'
+              'nobody is sending with this code: check its number and first word, and make sure that no word is missing and `p2pnode send` is still running'
           }
   }
 }

@@ -30,7 +30,7 @@ export const IDLE_MS = 30_000
 /** Left-out paths repeated in each progress event. The first and the last event list all. */
 const MAX_REPEATED_ERRORS = 100
 const MODES_IGNORED =
-  'its older p2pnode ignores private modes, so other users of that machine may be able to read the files'
+  "the receiver's older version of p2pnode ignores private file permissions, so other users of that machine may be able to read the files"
 
 type OfferState = NonNullable<SendProgress['offer']>['state']
 
@@ -244,9 +244,9 @@ export class Sending {
       case 'partial':
         return 'the receiver did not save every file (--only, --on-exists skip or --update)'
       case 'unverified':
-        return 'the receiver kept an existing file, and its older p2pnode does not report whether that is identical'
+        return 'the receiver kept an existing file, and its older version of p2pnode does not report whether the file is identical'
       case 'no-empty-folders':
-        return `the receiver saved every file, but its older p2pnode drops empty folders: ${listed(this.#emptyFolders)}`
+        return `the receiver saved every file, but its older version of p2pnode skips empty folders: ${listed(this.#emptyFolders)}`
       default:
         return undefined
     }

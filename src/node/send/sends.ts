@@ -125,7 +125,7 @@ export class Sends {
   #recipientOf(request: SendRequest): Device | undefined {
     if (request.to === undefined) return undefined
     const other = (['keep', 'web', 'internet', 'outside'] as const).find(option => request[option])
-    if (other !== undefined) throw badInput(other, `a send to one device cannot be combined with --${other}`)
+    if (other !== undefined) throw badInput(other, `sending to a device cannot be combined with --${other}`)
     const to = recipientNamed(request.to, this.#ports.devices())
     checkRecipient(to, this.#ports)
     return to
@@ -143,7 +143,10 @@ export class Sends {
     const files = new SentFiles(await select(request, this.#ports, ended.signal), this.#ports, ended)
     ended.signal.throwIfAborted()
     if (this.#open.size >= MAX_SENDS)
-      throw new NodeError({ code: 'busy', message: `${MAX_SENDS} codes are already open` })
+      throw new NodeError({
+        code: 'busy',
+        message: `${MAX_SENDS} codes are already active; stop a send first`
+      })
     const code = this.#newCode(request.internet ? 'internet' : 'lan')
     const endsAt = clock.now() + CODE_MS
     const guard = new CodeGuard({ secret: code.secret, self, keep, endsAt, random }, clock.now())

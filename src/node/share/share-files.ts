@@ -136,7 +136,7 @@ export class ShareFiles {
   leaveOut(path: string, maxFiles: number): void {
     const folder = foldersAbove(path).at(-1)
     const what = folder === undefined ? 'it is' : 'files in this folder are'
-    const message = `${what} left out: a share holds at most ${maxFiles} files`
+    const message = `${what} left out: a share can contain at most ${maxFiles} files`
     this.#isCut = true
     // As for an unreadable path, followers keep their copies.
     this.addError({ path: folder ?? path, message, isUnreadable: true })

@@ -81,7 +81,7 @@ export async function entryAt(
     throw new NodeError({ code: 'not-found', reason: 'left-out', message: withheldFrom(path, first.share) })
   throw new NodeError(
     isHashing
-      ? { code: 'conflict', message: `${path} is not hashed yet: try again later` }
+      ? { code: 'conflict', message: `${path} has not been hashed yet: try again later` }
       : {
           code: 'not-found',
           reason: 'left-out',

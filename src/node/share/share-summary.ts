@@ -5,7 +5,7 @@ import { type Problem, type Reason, withReason } from '../../base/reasons.ts'
 import type { Share } from '../api/api.ts'
 
 /** The remark on a restricted share whose cid is public. */
-export const DOWNLOADS_UNSHARED = 'the downloads inside it are no longer offered either'
+export const DOWNLOADS_UNSHARED = 'the downloads inside it are no longer shared either'
 export const ALSO_PUBLIC = 'the same content is also shared with everyone; see: p2pnode shares'
 
 export function sumsOf(

@@ -156,7 +156,7 @@ export class Shares {
     const suspended = this.suspended().map(
       ({ path, network }): Problem => ({
         reason: 'share-suspended',
-        message: `${path} was ${network === this.#list.network ? 'unshared or given another audience after this list of shares was saved' : 'shared in another network'}, so it is not offered. To offer it: p2pnode share PATH; to forget it: p2pnode unshare PATH`
+        message: `${path} was ${network === this.#list.network ? 'unshared or given another audience after this list of shares was saved' : 'shared in another network'}, so it is suspended. To share it again: p2pnode share PATH; to remove it: p2pnode unshare PATH`
       })
     )
     return [...unconfirmed, ...suspended]
@@ -343,7 +343,7 @@ export class Shares {
       throw refusal(`${path} is a file; only a folder can include received files`, 'not-a-folder')
     if (options.includeReceived === true && (await this.#containsDownloads(root.real)))
       throw refusal(
-        `${path} contains the downloads folder, so it would publish everything that you receive; to share single files: p2pnode share --with-private PATH`,
+        `${path} contains the downloads folder, so it would publish everything that you receive; to share individual files: p2pnode share --with-private PATH`,
         'contains-downloads'
       )
     const existing = this.#changedBy(root.real, options)
@@ -503,7 +503,7 @@ export class Shares {
         throw refusal(`${sync.real} is a download; to share it from its new path, run: p2pnode share PATH`)
       // Backups of version 0.3.0 do not record that a share is a folder.
       if (root.kind === 'folder' ? !sync.isFolder && !sync.isMissing : sync.isFolder)
-        throw refusal(`${path} is a ${root.kind}, unlike the share ${sync.real}`, 'different-kind')
+        throw refusal(`${path} is a ${root.kind}, but the share ${sync.real} is not`, 'different-kind')
       const others = this.#own().filter(other => other !== sync)
       const occupant = others.find(({ real }) => real === root.real)
       if (occupant !== undefined)
@@ -513,7 +513,7 @@ export class Shares {
         )
       this.#refuseOverlap(path, root.real, others)
       if (ifRelated && (await sync.isUnrelatedTo(root)))
-        throw refusal(`${path} has none of the files of ${sync.real}`, 'unrelated-folder')
+        throw refusal(`${path} has none of the files from ${sync.real}`, 'unrelated-folder')
       await this.#ledger.copyPaths(sync.real, root.real)
       for (const { real, saved } of this.#list.all('download'))
         if (containsReal(root.real, real)) await this.#list.remove(saved)

@@ -69,7 +69,7 @@ export class Values {
       if (held.length + added.length > MAX_NODE_VALUES) {
         throw badInput(
           'values',
-          `a node holds at most ${MAX_NODE_VALUES} values, and this one has ${held.length}`
+          `a node can store at most ${MAX_NODE_VALUES} values, and this one has ${held.length}`
         )
       }
       return [...held, ...added]
@@ -129,7 +129,7 @@ export function checkName(name: string): string {
     Buffer.byteLength(composed) <= MAX_VALUE_NAME_BYTES &&
     !/\p{C}|^\s|\s$/u.test(composed)
   if (isGood) return composed
-  const message = `a name is 1 to ${MAX_VALUE_NAME_BYTES} bytes without control characters, such as: temperature; got ${shown(name)}`
+  const message = `a name must be 1 to ${MAX_VALUE_NAME_BYTES} bytes without control characters, such as: temperature; got ${shown(name)}`
   throw badInput('name', message)
 }
 
@@ -141,7 +141,7 @@ function checkOwnName(name: string | undefined): string {
 }
 
 function checkValues(texts: readonly string[]): Decimal[] {
-  if (texts.length === 0) throw badInput('values', 'at least one value is needed, such as: 12 -3.5')
+  if (texts.length === 0) throw badInput('values', 'at least one value is required, such as: 12 -3.5')
   return texts.map(text => {
     try {
       return parseDecimal(text)

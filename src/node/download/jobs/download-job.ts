@@ -355,7 +355,7 @@ export class DownloadJob implements Job {
     const { name, target, onExists } = this.#task
     // Better now than when all of it has come: waiting does not help.
     if (onExists === 'overwrite' && (await this.#ports.files.stat(target))?.isFolder) {
-      const message = `${target} is a folder: it cannot be overwritten by a file`
+      const message = `${target} is a folder and cannot be overwritten by a file`
       throw new NodeError({ code: 'conflict', message })
     }
     const placement = await this.#ports.plan({ size })
@@ -365,7 +365,10 @@ export class DownloadJob implements Job {
     this.#target = missing?.target ?? target
     if (missing !== undefined) return undefined
     if (there !== undefined) return { path: there.placed, manifest: there.manifest, outcome: 'found' }
-    throw new NodeError({ code: 'conflict', message: `updates never change ${name}; use --on-exists` })
+    throw new NodeError({
+      code: 'conflict',
+      message: `${name} is excluded from updates; use --on-exists instead`
+    })
   }
 
   /** Which blocks an earlier run left in the part file. */

@@ -17,7 +17,7 @@ export class LackingPaths {
     const [first] = this.#paths
     return (
       first &&
-      `this folder was replaced, and lacks ${this.#paths.size} of its published files, such as ${first}; followers keep their copies. Put the files back, or publish them as deleted with: p2pnode shares --confirm ${this.#saved.id}`
+      `this folder was replaced and is missing ${this.#paths.size} of its published files, such as ${first}; followers keep their copies. Put the files back, or publish them as deleted with: p2pnode shares --confirm ${this.#saved.id}`
     )
   }
 

@@ -16,7 +16,7 @@ import type { TagPorts } from './ports.ts'
 /** Files per request to the reader, and per transaction. */
 const BATCH = 200
 const RETRY_MS = 60_000
-const UNREAD = 'some tags could not be read or saved; this is retried every minute'
+const UNREAD = 'some tags could not be read or saved; retrying every minute'
 /** With fewer music files, tags are not suggested. */
 const MIN_SUGGESTED = 5
 /** Audio, except playlists and scores. */
