@@ -22,10 +22,10 @@ export class QueryError extends Error {
 function describe(fault: QueryFault): string {
   switch (fault.code) {
     case 'empty':
-      return 'nothing to search for: give at least one word or filter, such as: holiday ext:jpg'
+      return 'nothing to search for: enter at least one word or filter, such as: holiday ext:jpg'
     case 'too-long':
-      return `the query takes ${fault.bytes} bytes, at most ${fault.limit} are allowed`
+      return `the query is too long: ${fault.bytes} bytes (limit: ${fault.limit})`
     case 'bad-filter':
-      return `cannot read "${fault.value}" as ${fault.field}: write it like ${fault.example}`
+      return `invalid ${fault.field} filter "${fault.value}"; for example: ${fault.example}`
   }
 }

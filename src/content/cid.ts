@@ -75,7 +75,7 @@ export function parseCid(text: string): CidFacts {
     // In base32 and base36 capitals are the same letters.
     cid = CID.parse(/^[bk]/i.test(text) ? text.toLowerCase() : text)
   } catch (cause) {
-    throw new ContentError({ code: 'bad-cid', text, reason: 'expected one like bafkrei…' }, { cause })
+    throw new ContentError({ code: 'bad-cid', text, reason: 'expected a cid such as bafkrei…' }, { cause })
   }
   const facts = readCid(cid)
   if (facts == null) throw bad('expected sha2-256 of a raw leaf (bafkrei…) or of a dag-pb node (bafybei…)')

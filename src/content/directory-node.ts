@@ -68,7 +68,7 @@ export function decodeDirectoryNode(bytes: Uint8Array): DirectoryNode {
   const shards: DirectoryLink[] = []
   for (const link of links) {
     if (!/^[0-9A-F]+$/.test(link.name.slice(0, digits)) || link.name.length < digits)
-      throw new NodeFlawError('not-unixfs', `a link of a shard is called ${JSON.stringify(link.name)}`)
+      throw new NodeFlawError('not-unixfs', `invalid shard link name ${JSON.stringify(link.name)}`)
     if (link.name.length === digits) shards.push(link)
     else entries.push({ ...link, name: link.name.slice(digits) })
   }
@@ -176,7 +176,7 @@ function readUnixfs(data: Uint8Array | undefined): { type: number | undefined; s
     if ((key.value & 7) === 2) at += value.value
     if (key.value === 0x08) found.type = value.value
     if (key.value === 0x30) found.slots = value.value
-    if (at > data.length) throw new NodeFlawError('not-unixfs', 'its UnixFS message ends too early')
+    if (at > data.length) throw new NodeFlawError('not-unixfs', 'its UnixFS message is truncated')
   }
   return found
 }
@@ -190,5 +190,5 @@ function readVarint(data: Uint8Array, from: number): { value: number; next: numb
     value += (byte & 0x7f) * factor
     if (byte < 0x80 && Number.isSafeInteger(value)) return { value, next: at + 1 }
   }
-  throw new NodeFlawError('not-unixfs', 'a number in it cannot be read')
+  throw new NodeFlawError('not-unixfs', 'it contains an invalid varint')
 }

@@ -52,12 +52,13 @@ export class DirectoryVerifier {
 
   #take(bytes: Uint8Array): void {
     const wanted = this.#wanted[this.#next]
-    if (wanted == null) fail('unexpected', 'all nodes are there')
+    if (wanted == null) fail('unexpected', 'all nodes were already received')
     if (bytes.length > MAX_DIRECTORY_NODE_BYTES) fail('too-long', `${bytes.length} bytes`)
-    if (!equals(sha256(bytes), wanted.digest)) fail('wrong-hash', 'its hash is not the one asked for')
+    if (!equals(sha256(bytes), wanted.digest))
+      fail('wrong-hash', 'its hash does not match the requested hash')
     const { entries, shards } = decodeDirectoryNode(bytes)
     if (shards.length > 0 && wanted.depth >= MAX_SHARD_DEPTH)
-      fail('not-this-profile', 'its shards go too deep')
+      fail('not-this-profile', 'its shards are nested too deeply')
     if (this.#entries.length + entries.length + this.#wanted.length + shards.length > MAX_DIRECTORY_ENTRIES)
       fail('too-many-entries', `more than ${MAX_DIRECTORY_ENTRIES} entries`)
     this.#entries.push(...entries)

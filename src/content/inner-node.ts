@@ -109,7 +109,7 @@ function decodeSizes(data: Uint8Array): number[] {
     sum += size
   }
   if (sum !== fileSize)
-    throw new NodeFlawError('not-this-profile', `sizes of ${sum} in a file of ${fileSize} bytes`)
+    throw new NodeFlawError('not-this-profile', `block sizes total ${sum} in a file of ${fileSize} bytes`)
   return sizes
 }
 
@@ -118,15 +118,15 @@ function readVarint(input: { data: Uint8Array; at: number }): number {
   let value = 0
   for (let factor = 1; ; factor *= 0x80) {
     const byte = input.data[input.at++]
-    if (byte == null) throw new NodeFlawError('not-unixfs', 'its UnixFS message ends too early')
+    if (byte == null) throw new NodeFlawError('not-unixfs', 'its UnixFS message is truncated')
     value += (byte & 0x7f) * factor
-    if (!Number.isSafeInteger(value)) throw new NodeFlawError('not-unixfs', 'a number in it is too large')
+    if (!Number.isSafeInteger(value)) throw new NodeFlawError('not-unixfs', 'a varint is too large')
     if (byte < 0x80) {
-      if (byte === 0 && factor > 1) throw new NodeFlawError('not-unixfs', 'a number in it is padded')
+      if (byte === 0 && factor > 1) throw new NodeFlawError('not-unixfs', 'a varint is not minimally encoded')
       return value
     }
     // A long row of 0x80 adds nothing and would pass the check above.
-    if (factor > Number.MAX_SAFE_INTEGER) throw new NodeFlawError('not-unixfs', 'a number in it is too long')
+    if (factor > Number.MAX_SAFE_INTEGER) throw new NodeFlawError('not-unixfs', 'a varint is too long')
   }
 }
 

@@ -74,10 +74,10 @@ export class ManifestVerifier {
   }
 
   #take(bytes: Uint8Array): void {
-    if (this.done) fail('unexpected', 'all nodes are there')
+    if (this.done) fail('unexpected', 'all nodes were already received')
     if (bytes.length > MAX_DIRECTORY_NODE_BYTES) fail('too-long', `${bytes.length} bytes`)
     if (!equals(sha256(bytes), this.#wanted.at(this.#next)))
-      fail('wrong-hash', 'its hash is not the one asked for')
+      fail('wrong-hash', 'its hash does not match the requested hash')
     // A folder may be asked for as a file by somebody who has only its cid; its node may be longer than those of files.
     if (bytes.length > MAX_INNER_NODE_BYTES && !isDirectoryNode(bytes))
       fail('too-long', `${bytes.length} bytes`)
@@ -94,7 +94,7 @@ export class ManifestVerifier {
     const size = links.reduce((sum, link) => sum + link.size, 0)
     if (size > MAX_FILE_BYTES) fail('too-many-blocks', `${size} bytes`)
     const levels = innerLevels(blockCount(size))
-    if (levels === 0) fail('not-this-profile', `an inner node above ${size} bytes`)
+    if (levels === 0) fail('not-this-profile', `unexpected inner node for a file of ${size} bytes`)
     this.#level = levels
     return size
   }
@@ -115,7 +115,7 @@ export class ManifestVerifier {
     if (this.#level === 1) {
       const manifest = buildManifest(wanted.bytes(), this.#size as number)
       // What is left to be wrong are tree sizes and odd encodings: the same file built here has another cid then.
-      if (manifest.root !== this.#root) fail('not-this-profile', `the same leaves make ${manifest.root}`)
+      if (manifest.root !== this.#root) fail('not-this-profile', `its leaves hash to ${manifest.root}`)
       this.#manifest = manifest
     }
     this.#wanted = wanted

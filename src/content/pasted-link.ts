@@ -34,7 +34,7 @@ export function readPasted(text: string): Link {
   const told = decodeWhole(linksIn(text)[0] ?? text.trim())
   if (isLink(told)) return parseLink(told.includes('?') ? told : inOldForm(told))
   const [, cid = told, path = ''] = IPFS.exec(told) ?? []
-  if (/\/[^/]/.test(path)) throw bad(`it names something inside a folder; use ${cid} with --only`)
+  if (/\/[^/]/.test(path)) throw bad(`it points to a path inside a folder; use ${cid} with --only`)
   return { cid: parseCid(cid).text, addresses: [] }
 }
 
@@ -44,7 +44,7 @@ function decodeWhole(link: string): string {
   try {
     return decodeURIComponent(link)
   } catch {
-    throw bad('it contains a % that encodes nothing')
+    throw bad('it contains invalid percent-encoding')
   }
 }
 

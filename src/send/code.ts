@@ -73,5 +73,5 @@ export function addressCid({ address }: Pick<SendCode, 'address'>): string {
 function wordMeant(typed: string): string {
   const meant = nearestWord(typed)
   if (meant !== undefined) return meant
-  throw new CodeError(`"${typed}" is not a word that codes use: check the spelling`, 'misspelled-code')
+  throw new CodeError(`"${typed}" is not a valid code word: check the spelling`, 'misspelled-code')
 }

@@ -68,7 +68,7 @@ function costPanel({ strategies }: SimReport): Panel {
   const most = Math.max(10, ...strategies.flatMap(({ classes }) => classes.map(({ messages }) => messages)))
   const decades = Math.ceil(Math.log10(most))
   return {
-    title: 'messages per query, in the whole network',
+    title: 'messages per query, network-wide',
     top: TOP,
     place: value => Math.log10(Math.max(1, value)) / decades,
     ticks: Array.from({ length: decades + 1 }, (_, i) => ({
@@ -82,7 +82,7 @@ function costPanel({ strategies }: SimReport): Panel {
 
 function successPanel(): Panel {
   return {
-    title: 'queries that found what was meant (those for nothing: that showed nothing)',
+    title: 'successful queries (target found, or no hits if there is no target)',
     top: TOP + PANEL_HEIGHT + GAP,
     place: value => value,
     ticks: [0, 0.25, 0.5, 0.75, 1].map(value => ({ value, label: `${100 * value} %` })),

@@ -21,7 +21,7 @@ export class SourceError extends Error {
   readonly fault: SourceFault
 
   constructor(fault: SourceFault, options?: ErrorOptions) {
-    super(fault.code === 'timeout' ? `no answer within ${fault.afterMs} ms` : fault.reason, options)
+    super(fault.code === 'timeout' ? `no response within ${fault.afterMs} ms` : fault.reason, options)
     this.fault = fault
   }
 }

@@ -37,7 +37,7 @@ export async function runDemo({ nodes, json, out, signal }: DemoOptions): Promis
   const say = (step: string, text: string, facts: Record<string, unknown> = {}): void =>
     out(json ? JSON.stringify({ type: 'step', step, ...facts }) : text)
 
-  say('start', `Starting ${nodes} nodes, each a process of its own …`, { nodes })
+  say('start', `Starting ${nodes} nodes, each in its own process …`, { nodes })
   await using net = await Testnet.start({ nodes, isolation: 'process', signal, ...DEMO_SHAPE })
   const shown = show(net, say)
   // When it is ended early, the nodes go in the middle of something; that is no news.
@@ -56,12 +56,16 @@ async function show(net: Testnet, say: Say): Promise<void> {
   const holders = holdersOf(net.edges, last.index).map(index => net.node(index))
   for (const node of holders) await shareSong(node, song)
   const entries = nodes + holders.length
-  say('share', `Every node shares a note; ${holders.map(nameOf).join(' and ')} a song of 96 MiB.`, {
-    entries
-  })
+  say(
+    'share',
+    `Every node shares a note; ${holders.map(nameOf).join(' and ')} also ${holders.length === 1 ? 'shares' : 'share'} a 96 MiB song.`,
+    {
+      entries
+    }
+  )
   // Each lies in a folder, which is an entry, too.
   await net.caughtUp(2 * entries, KNOWN_MS + KNOWN_PER_NODE_MS * nodes)
-  say('known', `By gossip, every node knows all ${entries} files by now.`, { entries })
+  say('known', `Every node has learned of all ${entries} files through gossip.`, { entries })
 
   const { hits, done } = await last.search('harbour song')
   const hit = hits[0]
@@ -69,7 +73,7 @@ async function show(net: Testnet, say: Say): Promise<void> {
   const providers = hit.providers.map(({ nickname }) => nickname).join(', ')
   say(
     'search',
-    `${nameOf(last)} searches "harbour song": ${hit.name}, from ${providers}, after ${hit.elapsedMs} ms.`,
+    `${nameOf(last)} searches for "harbour song": ${hit.name}, from ${providers}, after ${hit.elapsedMs} ms.`,
     {
       hits: hits.length,
       elapsedMs: done.elapsedMs
@@ -77,14 +81,15 @@ async function show(net: Testnet, say: Say): Promise<void> {
   )
   const flood = await last.search({ text: 'note', strategy: 'flood', ttl: 7 })
   const messages = flood.done.stages.reduce((sum, stage) => sum + stage.messages, 0)
-  say('flood', `A flood for "note" finds ${flood.hits.length} with ${messages} messages.`, {
+  say('flood', `A flood search for "note" returns ${flood.hits.length} hits using ${messages} messages.`, {
     hits: flood.hits.length,
     messages
   })
 
   const path = await fetchWhileDying(last, hit.cid, holders, say)
-  if (sha256(await readFile(path)) !== sha256(song)) throw new Error('the song is not what was shared')
-  say('verified', 'The copy is the same, byte for byte (sha256). Cleaning up.', { sha256: sha256(song) })
+  if (sha256(await readFile(path)) !== sha256(song))
+    throw new Error('the downloaded song differs from the original')
+  say('verified', 'The download matches the original (SHA-256). Cleaning up.', { sha256: sha256(song) })
 }
 
 /**

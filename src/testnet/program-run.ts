@@ -94,7 +94,7 @@ export class ProgramRun implements AsyncDisposable {
    */
   async line<T = Printed>(isWanted: (line: Printed) => boolean, within: number): Promise<T> {
     const late = Promise.withResolvers<never>()
-    using _timer = setTimeout(() => late.reject(new Error(`no such line within ${within} ms`)), within)
+    using _timer = setTimeout(() => late.reject(new Error(`no matching line within ${within} ms`)), within)
     try {
       return (await Promise.race([this.#first(isWanted), late.promise])) as T
     } catch (cause) {
@@ -117,7 +117,7 @@ export class ProgramRun implements AsyncDisposable {
   async #first(isWanted: (line: Printed) => boolean): Promise<Printed> {
     for await (const line of this.printed()) if (isWanted(line)) return line
     const { code, signal } = await this.ended
-    throw new Error(`it ended with ${signal ?? code}`)
+    throw new Error(`it exited with ${signal ?? code}`)
   }
 
   #take(text: string): void {

@@ -127,7 +127,7 @@ export async function lastOf<T>(events: AsyncIterable<T>, onEvent?: (event: T) =
     onEvent?.(event)
     last = event
   }
-  if (last === undefined) throw new Error('nothing was told')
+  if (last === undefined) throw new Error('the stream ended without any events')
   return last
 }
 

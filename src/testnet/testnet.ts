@@ -103,7 +103,8 @@ export class Testnet implements AsyncDisposable {
 
   node(index: number): TestNode {
     const node = this.nodes[index]
-    if (node === undefined) throw new RangeError(`there is no node ${index} of ${this.nodes.length}`)
+    if (node === undefined)
+      throw new RangeError(`there is no node ${index} (network size: ${this.nodes.length})`)
     return node
   }
 
@@ -151,7 +152,7 @@ export class Testnet implements AsyncDisposable {
     const { id } = await node.share(path)
     const hashed = async (): Promise<SharedFile> => {
       const share = (await node.shares()).find(each => each.id === id)
-      if (share?.cid == null) throw new Error(`the share is ${inspect(share)}`)
+      if (share?.cid == null) throw new Error(`the share has no cid yet: ${inspect(share)}`)
       return { cid: share.cid, name: share.name, path, size: share.bytes }
     }
     return await eventually(hashed, { ...options, what: `node ${index} to hash ${name}` })
@@ -214,7 +215,7 @@ export class Testnet implements AsyncDisposable {
   async heal(options: WaitOptions = {}): Promise<void> {
     this.#checkRunning()
     if (typeof options === 'number')
-      throw new RangeError('heal ends all cuts; to end one, call restore(a, b)')
+      throw new RangeError('heal() restores all links; to restore one, call restore(a, b)')
     this.#links.restoreAll()
     await this.partition()
     await this.linked(options)
@@ -344,7 +345,7 @@ function usesSockets({ isolation, node }: TestnetOptions): boolean {
 }
 
 function needsMemory(feature: string): Error {
-  return new Error(`${feature} needs nodes in memory: omit the options isolation and node.listen`)
+  return new Error(`${feature} needs in-memory nodes: omit the options isolation and node.listen`)
 }
 
 function nameOf({ index }: TestNode): string {

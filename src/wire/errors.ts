@@ -32,6 +32,6 @@ function describe({ code, field, limit }: WireFault): string {
     case 'out-of-range':
       return `${field} is out of range${limit === undefined ? '' : `: the limit is ${limit}`}`
     case 'unknown-message':
-      return 'the message is of no known kind'
+      return 'unknown message type'
   }
 }

@@ -69,8 +69,8 @@ const LOGIN_ROUTE = '/login'
 const CONTENT_ROUTE = '/content/:cid'
 const METRICS_PATH = '/metrics'
 const DESCRIPTION =
-  'Local control of a node. When a stream of events fails, its last two events are `failed` and `error`, with the same data: ' +
-  'the EventSource of browsers has an event `error` of its own. The ids of `/events` increase by one; where they jump, some ' +
+  'Local control of a node. When an event stream fails, it ends with `failed` and `error` events that carry the same data, ' +
+  'because EventSource also uses `error` for connection errors. Event ids in `/events` are consecutive; a gap means that events ' +
   'were missed or are hidden from the account, or the node was restarted.'
 const OPEN_PATHS = new Set(['/healthz', '/readyz', LOGIN_ROUTE, `${API_PATH}${LOGIN_ROUTE}`, ...PAGE_PATHS])
 /** Routes that may end the caller's own session, and still have to answer. */
@@ -164,11 +164,11 @@ export function buildApi(options: ApiOptions): Api {
     done()
   })
   app.setNotFoundHandler((request, reply) => {
-    const message = `there is no ${request.method} ${request.url.split('?', 1)[0]}`
+    const message = `no route for ${request.method} ${request.url.split('?', 1)[0]}`
     const allowed = methods.of(request.url)
     if (allowed.length === 0) throw new HttpError('not-found', message)
     reply.header('allow', allowed.join(', '))
-    throw new HttpError('method-not-allowed', `${message}, only ${allowed.join(' and ')}`)
+    throw new HttpError('method-not-allowed', `${message}; use ${allowed.join(' or ')}`)
   })
   app.setErrorHandler((error, request, reply) => answerError(error, request, reply, onError))
 
@@ -241,7 +241,7 @@ export function buildApi(options: ApiOptions): Api {
           'GET /service': async () => (await options.login?.state()) ?? { available: false, on: false },
           'PUT /service': ({ body }) => {
             if (options.login !== undefined) return options.login.set(body.on)
-            throw conflict('only a node that runs as p2pnode start can start at login')
+            throw conflict('only a node started with p2pnode start can start at login')
           },
           'GET /openapi.json': () => app.swagger()
         }

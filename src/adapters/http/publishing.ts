@@ -24,6 +24,7 @@ export async function checkHome({ path, yes }: { path: string; yes?: boolean | u
 export async function refuseAudience({ query, body }: Pick<FastifyRequest, 'query' | 'body'>): Promise<void> {
   for (const fields of [query, body]) {
     const { to = 'all' } = (fields ?? {}) as { to?: unknown }
-    if (to !== 'all') throw badInput('to', 'this call cannot restrict its audience; use POST /api/v1/shares')
+    if (to !== 'all')
+      throw badInput('to', 'this endpoint cannot restrict the audience; use POST /api/v1/shares')
   }
 }

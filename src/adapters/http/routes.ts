@@ -109,7 +109,7 @@ export function nodeHandlers(answers: Answers, { contentPath, roleOf }: Callers)
     },
     'POST /content/:cid/receipt': async (request, reply, node) => {
       if (parseTarget(request.params.cid).kind !== 'code')
-        throw badInput('cid', 'a receipt requires the code of a send')
+        throw badInput('cid', 'a receipt requires a send code')
       const content = await node.openContent(
         { target: request.params.cid, ...request.query },
         { signal: answers.signal(reply) }

@@ -59,7 +59,7 @@ function why(code: string | undefined, host: string, port: number, error: unknow
     return `the API cannot listen on ${address}: the port is in use; try --api ${host}:0 for any free port`
   }
   if (code === 'EACCES')
-    return `the API may not listen on ${address}: ports below 1024 need administrator privileges`
+    return `the API cannot listen on ${address}: ports below 1024 need administrator privileges`
   return `the API cannot listen on ${address}: ${(error as Error).message}; for example: 127.0.0.1:4800`
 }
 

@@ -31,7 +31,7 @@ export async function readCertificate(files: TlsFiles): Promise<Certificate> {
     createPrivateKey(key)
   )
   if (!certificate.checkPrivateKey(privateKey))
-    throw badInput('api-key', `the key in ${files.key} does not belong to the certificate in ${files.cert}`)
+    throw badInput('api-key', `the key in ${files.key} does not match the certificate in ${files.cert}`)
   const isFor = (name: string): boolean =>
     (isIP(name) ? certificate.checkIP(name) : certificate.checkHost(name)) !== undefined
   const [, name] = /(?:^|, )DNS:([^*",]+)/.exec(certificate.subjectAltName ?? '') ?? []

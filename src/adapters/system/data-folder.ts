@@ -207,7 +207,7 @@ export async function explained(path: string, error: Error): Promise<NodeError> 
   const reason = reasonOf(error)
   const isLocked = reason.code === 'LEVEL_LOCKED' && !NO_LOCKS.test(reason.message)
   if (!isLocked && !(error instanceof StoreInUse)) {
-    const advice = reason.code === 'LEVEL_LOCKED' ? '; choose one on a disk of this machine with --data' : ''
+    const advice = reason.code === 'LEVEL_LOCKED' ? '; choose a folder on a local disk with --data' : ''
     const message = `the data folder ${path} cannot be used: ${reason.message}${advice}`
     return new NodeError({ code: 'disk', message }, { cause: error })
   }

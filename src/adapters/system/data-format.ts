@@ -20,7 +20,7 @@ export async function checkFormat(folder: string): Promise<boolean> {
   if (format <= DATA_FORMAT) return format === DATA_FORMAT
   const message =
     `the data folder ${folder} was written by a newer p2pnode: it has format ${format}, and version ${packageVersion()} ` +
-    `reads up to ${DATA_FORMAT}; use the newer program, or choose another folder with --data`
+    `supports formats up to ${DATA_FORMAT}; upgrade p2pnode, or choose another folder with --data`
   throw conflict(message)
 }
 

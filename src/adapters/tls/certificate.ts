@@ -47,12 +47,12 @@ export async function peerOfCertificate(
   if (certificate.issuerCertificate !== undefined) refuse('the peer presented more than one certificate')
   // The start date is not checked. Other implementations set it to an hour before their own time, so it would only reject
   // peers whose clock is ahead of ours; the signatures below prove the identity.
-  if (certificate.validToDate.getTime() < Date.now()) refuse('the certificate of the peer has expired')
-  if (!certificate.verify(certificate.publicKey)) refuse('the certificate of the peer is not self-signed')
+  if (certificate.validToDate.getTime() < Date.now()) refuse('the peer certificate has expired')
+  if (!certificate.verify(certificate.publicKey)) refuse('the peer certificate is not self-signed')
   const { certificateKey, peerKey, signature } = proofIn(certificate.raw)
   const key = readKey(peerKey)
   if (!(await key.verify(Buffer.concat([Buffer.from(SIGNED_PREFIX), certificateKey]), signature)))
-    refuse('the certificate of the peer is not signed by its identity key')
+    refuse('the peer certificate is not signed by its identity key')
   const peer = peerIdFromPublicKey(key)
   if (expected?.equals(peer) === false) throw new UnexpectedPeerError()
   return peer
@@ -69,19 +69,19 @@ function proofIn(raw: Uint8Array): PeerProof {
     const id = Buffer.from(fields.find(({ tag }) => tag === TAG.object)?.content ?? []).toString('hex')
     // A third field says `critical`, and false is never written.
     if (id === PEER_EXTENSION) proof = fields.find(({ tag }) => tag === TAG.octets)?.content
-    else if (fields.length > 2) refuse('the certificate of the peer has an unknown critical extension')
+    else if (fields.length > 2) refuse('the peer certificate has an unknown critical extension')
   }
   const [sequence] = readDer(proof ?? new Uint8Array())
   const [peerKey, signature] = readDer(sequence?.content ?? new Uint8Array())
   const certificateKey = parts[KEY_PLACE]
   if (peerKey === undefined || signature === undefined || certificateKey?.tag !== TAG.sequence)
-    refuse('the certificate of the peer contains no peer identity')
+    refuse('the peer certificate contains no peer identity')
   return { certificateKey: certificateKey.whole, peerKey: peerKey.content, signature: signature.content }
 }
 
 function readKey(protobuf: Uint8Array): PublicKey {
   if (ECDSA_KEY.equals(protobuf.subarray(0, ECDSA_KEY.length)))
-    refuse('the other side has an ECDSA key; peers need one of Ed25519, secp256k1 or RSA')
+    refuse('the peer has an ECDSA key; only Ed25519, secp256k1 and RSA are supported')
   return publicKeyFromProtobuf(protobuf)
 }
 

@@ -28,7 +28,7 @@ export function readDer(bytes: Uint8Array): DerValue[] {
     const lengthBytes = short < 0x80 ? [] : [...bytes.subarray(at + 2, at + 2 + (short & 0x7f))]
     const start = at + 2 + lengthBytes.length
     const end = start + (short < 0x80 ? short : lengthBytes.reduce((sum, byte) => sum * 256 + byte, 0))
-    if (end > bytes.length) throw new InvalidCryptoExchangeError('the certificate of the peer is damaged')
+    if (end > bytes.length) throw new InvalidCryptoExchangeError('the peer certificate is malformed')
     values.push({ tag, content: bytes.subarray(start, end), whole: bytes.subarray(at, end) })
     at = end
   }

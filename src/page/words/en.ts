@@ -33,8 +33,7 @@ export const en = {
   stopped: 'The node has stopped.',
   goneHelp: 'Start it again, and this page will reconnect.',
   closed: 'Log in to use this node',
-  closedHelp:
-    'Open p2pnode from the applications menu of this computer. If it is not in the menu, this command opens it:',
+  closedHelp: 'Open p2pnode from this computer’s applications menu, or run this command:',
   account: 'I have an account on this node',
   closedElsewhere: 'Log in to this node',
   noAccount: 'Ask the administrator for an account.',
@@ -63,19 +62,19 @@ export const en = {
     `${name} tested its public address (${time}) and ${succeeded ? 'connected' : 'got no response'}.`,
   accounts: {
     title: 'Accounts',
-    help: 'Other people log in to this page with an account. To change a password, type the name of its account.',
+    help: 'Other people log in to this page with an account. To change a password, enter the account name.',
     role: 'Role',
     roles: { user: 'Search, download and upload', viewer: 'View only', admin: 'Administrator' },
     add: 'Add account',
     setPassword: 'Change password',
-    passwordChanged: (name: string) => `The password of ${name} was changed.`,
+    passwordChanged: (name: string) => `The password for ${name} was changed.`,
     remove: (name: string) => `Remove the account ${name}`
   },
   sure: (action: string) => `${action}?`,
   details: 'Details',
   languageLabel: 'Language',
   colours: 'Colours',
-  colourNames: { auto: 'Same as the system', light: 'Light', dark: 'Dark' },
+  colourNames: { auto: 'System default', light: 'Light', dark: 'Dark' },
   downloadsFolder: 'Downloads are saved in',
   version: 'Version',
   leave: 'Log out',
@@ -125,8 +124,8 @@ export const en = {
     memberHelp:
       'This node is in a private group. Only members can connect to it, so “everyone” means all members.',
     removedHelp:
-      'The founder has removed this node from the group, so it cannot connect to any member. Your files stay. Join with a new invitation, or leave the group.',
-    alone: 'No member is connected now. The node keeps trying.',
+      'The founder has removed this node from the group, so it cannot connect to any member. Your files are kept. Join with a new invitation, or leave the group.',
+    alone: 'No members are connected. The node will keep trying to connect.',
     adminOnly: 'Only an administrator of this node can create, join or leave a group.',
     founderOnly: 'Only the founder can invite and remove members.',
     createTitle: 'Create a group',
@@ -139,32 +138,32 @@ export const en = {
     backUp: 'Afterwards, choose “Save a backup” on this page.',
     backupTitle: 'Backup',
     backupHelp:
-      'Only this computer has the key of the group. ' +
-      'If it is lost with no backup, nobody can be invited or removed.',
-    backupMember: 'With a backup, a new computer can take the place of this one.',
+      'Only this computer has the group key. ' +
+      'If you lose it and have no backup, nobody can be invited or removed.',
+    backupMember: 'With a backup, a new computer can replace this one.',
     hide: 'Hide',
     hideNamed: (name: string) => `Hide ${name}?`,
     hideHelp:
-      'Use this for a replaced device. It is hidden on this computer until it is online again. It keeps its access, and its files stay.',
+      'Use this for a replaced device. It is hidden on this computer until it is online again. Its access and files are not affected.',
     hidden: 'Its devices are hidden.',
     backup: 'Save a backup',
     backupWhere: 'Choose where to save the backup',
-    backupSaved: (path: string) => `Saved as ${path}. Keep it secret, and on another disk.`,
+    backupSaved: (path: string) => `Saved as ${path}. Keep it secret and store it on another disk.`,
     toFolders: 'Go to the group folders',
     willSee: 'Members will see:',
-    seeNothing: 'You share nothing yet, so members will see no files.',
+    seeNothing: 'You are not sharing anything yet, so members will see no files.',
     onlyLan: 'only on trusted local networks',
     onlyNamed: 'only the peers that you selected',
     values: (names: string) => `Members can aggregate your values: ${names}.`,
     showAll: (n: number) => `Show all ${f.number(n)}`,
-    stranding: 'Changing the network would put the last copy of a file out of reach.',
-    strandedOwn: (name: string) => `Only other nodes have your ${name}.`,
+    stranding: 'Switching networks would make the last copy of a file unreachable.',
+    strandedOwn: (name: string) => `${name} is stored only on other nodes.`,
     strandedHeld: (name: string) => `This node may hold the last copy of ${name}.`,
     restore: 'Get my files back',
     restored: (folder: string) => `Your files are in ${folder}.`,
     handOver: 'Pass the copies to other nodes',
     handedOver: 'Other nodes now have the copies.',
-    notHandedOver: (names: string) => `No other node has taken ${names}.`,
+    notHandedOver: (names: string) => `No other node accepted ${names}.`,
     force: 'Proceed anyway, and accept that these files may be lost',
     joinTitle: 'Join a group',
     joinHelp: 'Paste your invitation. Before you join, you can review what members will see.',
@@ -175,18 +174,19 @@ export const en = {
     joinNow: 'Join the group',
     joined: (name: string) => `You joined “${name}”, and a member has admitted this node.`,
     notReached: (name: string) =>
-      `This node is now in “${name}”, but no member could be reached, so the invitation is not confirmed yet. The node keeps trying.`,
+      `This node is now in “${name}”, but no member could be reached, so the invitation is not confirmed yet. The node will keep trying.`,
     inviteTitle: 'Invite someone',
     label: 'Name of the person',
     invite: 'Invite',
     invitationFor: (label: string) => `Invitation for ${label}`,
     secret: 'This link is a secret: anyone who has it can join.',
     secretHelp:
-      'It works for all of this person’s devices, and is shown only now. They paste it into the search field of their own p2pnode.',
+      'It works for all of this person’s devices and is shown only once. Ask them to paste it into the search field in p2pnode.',
     alreadyInvited: (label: string) => `${label} already has an invitation`,
-    renewUnused: 'No device has been seen with it. A new link replaces it, and the old link stops working.',
+    renewUnused:
+      'No device is known to have used it. A new link replaces it, and the old link stops working.',
     renewUsed:
-      'It is in use, and stays valid. A new link, for example for another device, is listed as a separate member.',
+      'It is in use and remains valid. A new link, for example for another device, is listed as a separate member.',
     members: 'Members',
     you: 'You',
     founder: 'Founder',
@@ -201,7 +201,7 @@ export const en = {
     removeNamed: (label: string) => `Remove ${label}?`,
     removeNow: 'Remove from the group',
     removeHelp:
-      'The invitation is permanently revoked, and all of its devices are disconnected. They keep the files that they have downloaded. A member that is offline now still admits them until it learns of the removal.',
+      'The invitation is permanently revoked, and all of its devices are disconnected. They keep the files that they have downloaded. Members who are offline will still accept these devices until they learn of the removal.',
     removeStrands: 'This member holds the last copy of one of your files.',
     confirmed: (n: number, all: number) =>
       `${f.number(n)} of ${f.number(all)} other members confirmed the removal.`,
@@ -215,7 +215,7 @@ export const en = {
     leaveNamed: (name: string) => `Leave “${name}”?`,
     leaveNow: 'Leave',
     leaveHelp:
-      'This node returns to the open network and stops sharing everything. Your files stay on disk. Unfinished downloads and followed folders are paused. To come back, you need an invitation link.',
+      'This node returns to the open network and stops sharing everything. Your files stay on disk. Unfinished downloads and followed folders are paused. To rejoin, you need an invitation link.',
     leaveFounder:
       'You are the founder: nobody can be invited or removed while you are away. The group key stays in the data folder, so joining with any valid invitation makes this node the founder again.',
     left: 'You left the group. Nothing is shared until you share it again.'
@@ -227,14 +227,14 @@ export const en = {
     notice: (nodes: readonly string[] = []) =>
       `With the Internet option, members find each other through ${dht(nodes)}, a directory that sees IP addresses but no names or files.`,
     on: 'On: members connect from anywhere.',
-    off: 'Off: members meet on a local network, or through a member with a public address.',
+    off: 'Off: members connect over a local network or through a member with a public address.',
     declined: 'On for the group, but declined for this node.',
     founderOnly: 'Only the founder can turn it on.',
     turnOn: 'Turn on',
     turnOff: 'Turn off',
     turnOffTitle: 'Turn the Internet option off?',
     turnOffHelp:
-      'Members in other networks may lose their connection, and need a new invitation if you turn it on again. Members that are offline keep using the DHT until they meet another member.',
+      'Members on other networks may be disconnected and need a new invitation if you turn it on again. Members that are offline keep using the DHT until they connect to another member.',
     question: 'The founder has turned on the Internet option. Allow it for this node?',
     adminAnswers:
       'The founder has turned on the Internet option. An administrator of this node can allow it.',
@@ -246,12 +246,12 @@ export const en = {
     linkWorks: 'This link works from anywhere.',
     linkLocal: 'This link works only on this network.',
     replaceHelp:
-      'For someone elsewhere, turn on the Internet option. This link is then revoked and replaced.',
+      'To invite someone on another network, turn on the Internet option. This link will be revoked and replaced.',
     replace: 'Turn on and replace the link',
     alreadyJoined: (label: string) =>
       `The Internet option is on. ${label} has already joined with this link, so it stays valid, and they will be asked to allow the option.`,
-    seeGroup: 'For members elsewhere, see the Internet option on the group’s page.',
-    sendInstead: 'For someone elsewhere, send it with a code for “Anywhere”.',
+    seeGroup: 'For members on other networks, see the Internet option on the group’s page.',
+    sendInstead: 'For someone on another network, send it with a code for “Anywhere”.',
     recipient: 'Code for',
     recipients: {
       network: 'Someone on this network',
@@ -260,15 +260,16 @@ export const en = {
     },
     member: 'A member of the group',
     sendNotice: (nodes: readonly string[] = []) =>
-      `You meet through ${dht(nodes)}, a directory that sees IP addresses but no files.`,
+      `The recipient finds you through ${dht(nodes)}, a directory that sees IP addresses but no files.`,
     codeWorks: 'This code works from anywhere.',
     codeLocal: 'This code works only on this network.',
     codeMembers: 'This code works only for members of the group.',
     codeLocalMembers: 'This code works only for members of the group on this network.',
-    resendHelp: 'A code for anywhere uses a public DHT, a directory that sees IP addresses but no files.',
+    resendHelp: 'A code for “Anywhere” uses a public DHT, a directory that sees IP addresses but no files.',
     resendInternet: 'Get a code for anywhere',
     resendOutside: 'Get a code for a non-member here',
-    pasteCommand: 'They need the same DHT, so they paste this whole line into their search field:',
+    pasteCommand:
+      'The recipient must use the same DHT. Ask them to paste this whole line into their search field:',
     copyCommand: 'Copy the line',
     codeSearch: 'Looking for the sender through the DHT, which sees IP addresses but no files…'
   },
@@ -279,8 +280,8 @@ export const en = {
     following: 'Following',
     started: (name: string) => `Following ${name}. It is now on your home page.`,
     title: 'Followed folders',
-    none: 'Follow a peer’s folder, and its new files arrive automatically.',
-    byLink: 'Link of a folder',
+    none: 'Follow a peer’s folder to download its new files automatically.',
+    byLink: 'Folder link',
     asOf: (when: string) => `Up to date as of ${when}.`,
     last: (when: string) => `Last up to date: ${when}.`,
     pending: (size: string) => `${size} pending.`,
@@ -295,15 +296,15 @@ export const en = {
     },
     obstacles: {
       'author-unreachable': 'The author cannot be reached.',
-      unsupported: 'The author’s p2pnode is too old to be followed, or is not fully running.',
+      unsupported: 'The author’s p2pnode is too old to support following, or their node is not ready.',
       'not-shared':
         'The author does not share this folder with you. It may have been withdrawn, or the link may be outdated. Ask for a new link.',
       unavailable:
-        'The author’s folder is being scanned, is empty, or was renamed or deleted, or the author’s disk is full or not mounted.',
+        'The author’s folder is unavailable. It may be empty, renamed, deleted or still being scanned, or its disk may be full or not mounted.',
       unreadable: 'Some of the author’s files are temporarily unavailable. All other files are updated.',
-      blocked: 'You have blocked the author. Updates resume when you remove the block.',
-      removed: 'The author was removed from the group. Updates resume if they join again.',
-      'other-network': 'It was followed in another network.'
+      blocked: 'You have blocked the author. Updates resume when you unblock them.',
+      removed: 'The author was removed from the group. Updates resume if they rejoin.',
+      'other-network': 'You followed this folder in a different network.'
     },
     where: (author: string, path: string) => `From ${author}, in ${path}`,
     only: (patterns: string) => `Only ${patterns}`,
@@ -331,7 +332,7 @@ export const en = {
     stop: 'Stop following',
     stopNamed: (name: string) => `Stop following ${name}?`,
     stopHelp: (path: string) => `The folder will no longer be updated. The files stay in ${path}`,
-    stopPending: 'The running update is cancelled, so the folder may be incomplete.',
+    stopPending: 'The update in progress will be cancelled, so the folder may be incomplete.',
     noVersion: 'This folder is not followed, or its first version has not arrived yet.'
   },
 
@@ -339,7 +340,7 @@ export const en = {
     title: 'Replacing a computer?',
     start: 'Restore a backup',
     choose: 'Choose the backup file (.key)',
-    help: 'This computer takes the place of the old one in its group, and shares the same folders. No files are deleted. Do not run p2pnode on the old computer again.',
+    help: 'This computer replaces the old one in its group and shares the same folders. No files are deleted. Do not run p2pnode on the old computer again.',
     now: 'Restore',
     done: (group: string) => `Restored. This computer is now in ${group}.`,
     skipped: (paths: string) =>
@@ -351,13 +352,13 @@ export const en = {
     getBack: 'Get it back from the others',
     kept: (n: number | null) =>
       n === null
-        ? 'Others may have files of yours that are missing here.'
-        : `Others have ${f.number(n)} of your files that this computer lacks.`,
+        ? 'Other devices may have some of your missing files.'
+        : `Other devices have ${f.number(n)} of your missing files.`,
     recover: 'Get them back',
-    recovering: 'Getting your files back. A device that has them must be online.',
+    recovering: 'Recovering your files. A device that has them must be online.',
     locate: 'Locate it',
     where: (name: string) => `Where is “${name}” now?`,
-    here: (name: string) => `It is “${name}”`,
+    here: (name: string) => `Select “${name}”`,
     sure: (path: string, audience: string) => `Share ${path} in its place? Visible to: ${audience}.`,
     notHere: (subfolder: string) => `Wrong folder: it has no subfolder “${subfolder}”.`,
     confirm: 'Confirm the deletions',
@@ -366,11 +367,11 @@ export const en = {
   welcome: {
     title: 'Welcome to p2pnode',
     name: 'What is your name?',
-    nameHelp: 'Others see it beside what you share. You can change it in the settings.',
+    nameHelp: 'It appears next to the files you share. You can change it in the settings.',
     hello: (name: string) => `Hello, ${name}. Where would you like to start?`,
     send: ['Send a file', 'To one person, with a short code.'],
     share: ['Share a folder', 'You choose who can see it.'],
-    group: ['Create or join a group', 'A family, a class or a team, with albums that everyone adds to.'],
+    group: ['Create or join a group', 'Share albums with your family, class or team.'],
     paste: 'Did someone give you a code or an invitation? Paste it here.',
     later: 'Not now'
   },
@@ -389,48 +390,48 @@ export const en = {
 
   folders: {
     title: 'Group folders',
-    none: 'Create an album, and every member can add photos to it.',
+    none: 'Create an album that every member can add photos to.',
     create: 'New group folder',
     createNow: 'Create the folder',
     name: 'Name of the folder',
-    kind: 'Kind of folder',
+    kind: 'Folder type',
     album: 'Album',
-    albumHelp: (group: string) => `Everyone in ${group} can add files, and get everyone else’s.`,
+    albumHelp: (group: string) => `Everyone in ${group} can add files and download everyone else’s.`,
     inbox: 'Inbox',
     inboxHelp: 'Members hand in files, and only you receive them.',
     defaultPlace: 'It is saved in your downloads folder.',
     place: (path: string) => `It is saved in ${path}.`,
     changePlace: 'Choose another place',
     placeHere: (name: string) => `Save in ${name}`,
-    existing: 'Your folder there already contains files. Agree to share them, or choose another place.',
+    existing: 'Your folder in that location already contains files. Share them, or choose another location.',
     frozen: 'No longer updated, because this node was removed from the group.',
     shareExisting: 'Share the files that are already there',
     albumBy: (name: string) => `An album by ${name}. You have not joined it.`,
     inboxBy: (name: string) => `An inbox created by ${name}. You have not joined it.`,
-    forGroup: (group: string) => `Everyone in ${group} can get what you add.`,
+    forGroup: (group: string) => `Everyone in ${group} can download what you add.`,
     forCreator: (name: string) => `Only ${name} receives what you add.`,
     forYou: 'Only you receive what the members add.',
     join: 'Join',
     joinNamed: (name: string) => `Join “${name}”?`,
-    joinHelp: 'The files of the other members are downloaded to this computer, and kept up to date.',
+    joinHelp: 'The other members’ files are downloaded to this computer and kept up to date.',
     joinNow: 'Join the folder',
     addPhotos: 'Add photos',
     addFiles: 'Add files',
     own: (path: string) => `Your folder: ${path}`,
     nobody: 'Nobody else has joined yet.',
     states: {
-      empty: 'Has added nothing yet.',
+      empty: 'No files added yet.',
       offline: 'Offline.',
-      left: 'Has left. Their files stay.',
-      removed: 'Was removed from the group. Their files stay.'
+      left: 'Left the folder. Their files are kept.',
+      removed: 'Removed from the group. Their files are kept.'
     },
-    strays: (n: number) => `${entries(n)} ${n === 1 ? 'is' : 'are'} outside your folder, and not shared:`,
+    strays: (n: number) => `${entries(n)} ${n === 1 ? 'is' : 'are'} outside your folder and not shared:`,
     move: 'Move into my folder',
     moved: (n: number) => `${entries(n)} moved into your folder.`,
     /** By reason. */
     problems: {
       'own-subfolder-unshared':
-        'Your folder was moved or is no longer shared, so the others get none of your new files.',
+        'Your folder was moved or is no longer shared, so other members do not receive your new files.',
       'inbox-closed': 'The creator has left this inbox, so nobody receives your files.'
     } as Readonly<Record<string, string>>,
     creatorOffline: (name: string) =>
@@ -441,13 +442,13 @@ export const en = {
     online: (names: string[], more: number) =>
       `Online: ${f.list(more > 0 ? [...names, others(more)] : names)}.`,
     leaveReshares:
-      'The other members’ files stay available to the group from this device, until you stop sharing them in My shares.',
+      'The other members’ files stay available to the group from this device until you stop sharing them in My shares.',
     shareAgain: 'Share it again',
     leave: 'Leave',
     leaveNamed: (name: string) => `Leave “${name}”?`,
     leaveNow: 'Leave the folder',
     leaveHelp: (path: string) =>
-      `You stop sharing and receiving. Files that have not been fetched yet are not delivered. The others keep what they have, and all files stay in ${path}`,
+      `You will stop sharing and receiving files, and pending files will not be delivered. Other members keep their copies, and all files stay in ${path}`,
     leaveInbox: 'The members can no longer hand in files.'
   },
 
@@ -456,22 +457,21 @@ export const en = {
   shared: (names: string[], more: number, n: number) => {
     const all = f.list(more > 0 ? [...names, others(more)] : names)
     const isOne = names.length + more === 1
-    if (n === 0)
-      return `${all} ${isOne ? 'is' : 'are'} connected, and ${isOne ? 'shares' : 'share'} nothing yet.`
+    if (n === 0) return `${all} ${isOne ? 'is' : 'are'} connected but not sharing anything yet.`
     return `${all} ${isOne ? 'shares' : 'share'} ${entries(n)} with you.`
   },
   nobodyYet: 'No peers are connected yet. Nodes on the same Wi-Fi appear automatically within seconds.',
   invite: 'Connect by address',
-  inviteHelp: 'They choose “Connect by address” on their own page, and paste this address:',
+  inviteHelp: 'Ask the other person to choose “Connect by address” and paste this address:',
   inviteUnreachable:
-    'This node has no public address, so people elsewhere cannot connect to it. Send with a code for “Anywhere”, use a group with the Internet option, or connect both nodes to one that has a public address.',
+    'This node has no public address, so people on other networks cannot connect to it. Send with a code for “Anywhere”, use a group with the Internet option, or connect both nodes to one that has a public address.',
   inviteLan: 'This address works only on your local network:',
   joinHelp: 'Or paste the address of their node:',
   join: 'Connect',
   joined: 'Connected.',
   dropTitle: 'Drop files here to share them',
   dropHelp:
-    'First you choose who can see them. Dropped files are copied; a folder that you choose is shared in place.',
+    'You will be asked who can see them. Dropped files are copied; a folder that you choose is shared in place.',
   userDropHelp: 'Dropped files are copied to this node and shared with everyone.',
   chooseFolder: 'Choose a folder',
   handTitle: 'Send a file to one person',
@@ -482,7 +482,7 @@ export const en = {
   sendFiles: 'Upload and send',
   sendText: 'Send text',
   textFile: 'message.txt',
-  textHelp: (name: string) => `Your text. It arrives as the file ${name}.`,
+  textHelp: (name: string) => `Your text is sent as the file ${name}.`,
   getCode: 'Get a code',
 
   filesAndFolders,
@@ -494,7 +494,7 @@ export const en = {
   findMore: 'Find more',
   coverage: {
     all: (n: number, nodes: number) =>
-      `Searched all ${files(n)} of ${nodes === 1 ? '1 node' : `${f.number(nodes)} nodes`}.`,
+      `Searched ${n > 1 ? 'all ' : ''}${files(n)} on ${nodes === 1 ? '1 node' : `${f.number(nodes)} nodes`}.`,
     nodes: (names: readonly string[], others: number) =>
       names.length === 0 ? 'some nodes' : f.list(others > 0 ? [...names, `${f.number(others)} more`] : names),
     gaps: {
@@ -503,7 +503,7 @@ export const en = {
       timeout: (who: string) => `Timed out waiting for ${who}.`,
       unreachable: (who: string) => `Could not reach ${who}.`,
       'old-version': (who: string) => `An older version of p2pnode prevented a full search of ${who}.`,
-      unlisted: (who: string) => `Some files of ${who} are not indexed.`,
+      unlisted: (who: string) => `Some files on ${who} are not indexed.`,
       joining: (_: string) => 'This node is still joining the network.',
       horizon: (who: string) => `The search did not cover ${who}.`,
       withheld: (_: string) => 'This text may be part of a secret, so it was not sent to other nodes.'
@@ -561,7 +561,7 @@ export const en = {
   playNow: 'Play now',
   open: 'Open',
   here: 'online',
-  away: 'away',
+  away: 'offline',
   denied: 'no longer has it',
   preview: 'Preview',
   loadingPreview: 'Loading the preview…',
@@ -576,7 +576,8 @@ export const en = {
     start: 'Share music tags',
     stop: 'Stop sharing music tags',
     shared: 'Its music can be found by artist, album and title.',
-    suggested: 'This is mostly music. Share its tags so that others can find it by artist, album and title.'
+    suggested:
+      'This folder contains mostly music. Share its tags so that others can find it by artist, album and title.'
   },
   didYouMean: 'Did you mean:',
   offlineMembers: (names: string) => `Offline: ${names}.`,
@@ -708,12 +709,12 @@ export const en = {
     open: 'Settings and checks',
     /** Label and hint, by the node's name for the setting. */
     settings: {
-      name: ['Node name', 'What peers see.'],
+      name: ['Node name', 'The name shown to peers.'],
       downloads: ['Downloads folder', 'A folder on the computer that runs the node.'],
-      'upload-rate': ['Upload limit', 'Per second, for all peers together. For example: 2MB'],
+      'upload-rate': ['Upload limit', 'Per second, across all peers. For example: 2MB'],
       'peer-upload-rate': ['Upload limit per peer', 'Per second. For example: 500KB'],
       'download-rate': ['Download limit', 'Per second. For example: 10MB'],
-      reshare: ['Reshare downloads', 'Lets peers get public files that you have downloaded.'],
+      reshare: ['Reshare downloads', 'Lets peers download public files that you have downloaded.'],
       pledge: [
         'Space for copies',
         'Disk space that peers may use for copies of their files. For example: 10GB'
@@ -807,8 +808,7 @@ export const en = {
   sentNow: (size: string) => `${size} sent`,
   waitsInQueue: (place: number) => `Queued at position ${place}.`,
 
-  youShare: (n: number) =>
-    n === 0 ? 'You share nothing yet' : n === 1 ? '1 share' : `${f.number(n)} shares`,
+  youShare: (n: number) => (n === 0 ? 'No shares yet' : n === 1 ? '1 share' : `${f.number(n)} shares`),
   shareHelp: 'Drop files anywhere here, or choose a folder to share it in place.',
   seenBy: 'Visible to',
   audience: {
@@ -832,7 +832,7 @@ export const en = {
     release: 'Share it anyway',
     releaseAll: 'Share the received files',
     releaseSure: (name: string) =>
-      `Everyone who can see ${name} will get the files in it that you received privately. Continue?`,
+      `Everyone who can see ${name} will be able to download the privately received files in it. Continue?`,
     include: 'Include future received files',
     includeSure: (name: string) =>
       `Files that you receive from now on will be shared as soon as they are in ${name}. Continue?`,
@@ -852,10 +852,11 @@ export const en = {
     },
     kept: 'Followers keep their copy.',
     more: (count: number) => `More waiting files: ${count}`,
-    forget: 'The disk is gone for good',
+    forget: 'Forget this disk',
     forgetSure: (path: string) => `Followers will delete their copies of the files in ${path}. Continue?`
   },
-  uploadPaused: (name: string) => `The connection was lost. The upload of ${name} resumes when it is back.`,
+  uploadPaused: (name: string) =>
+    `The connection was lost. The upload of ${name} will resume when the connection is restored.`,
   awayShare: 'Not found on disk. If it is on an external drive, connect the drive.',
   hashingPaused: 'Hashing is paused.',
   unshare: 'Stop sharing',
@@ -866,7 +867,7 @@ export const en = {
   notShared: (n: number) =>
     n === 1 ? '1 file could not be shared' : `${f.number(n)} files could not be shared`,
   tryNow: 'Retry now',
-  dropHere: { share: 'Drop, then choose who may see it', send: 'Drop to get a code for one person' },
+  dropHere: { share: 'Drop files, then choose who can see them', send: 'Drop to get a code for one person' },
   items: ([first = '', ...rest]: string[]) =>
     rest.length === 0 ? first : `${first} and ${f.number(rest.length)} more`,
   ask: {
@@ -903,7 +904,7 @@ export const en = {
       'Nothing was shared. Dropped files are stored in your downloads folder, which is shared with another audience. Stop sharing that folder, or send the files with a code.',
     insideShare:
       'Nothing was shared. Dropped files are stored in a folder that is already shared, so they cannot have their own audience. Stop sharing that folder, or send the files with a code.',
-    empty: 'Nothing was shared. The drop contains no files.',
+    empty: 'Nothing was shared. The dropped items contain no files.',
     viewer: 'Nothing was shared. Your account is view-only.'
   },
   adding: (name: string, percent: number) => `Copying ${name}: ${percent} %`,
@@ -936,9 +937,9 @@ export const en = {
     ownTitle: 'Copies on other computers',
     putAt: (time: string) => `Version from ${time}.`,
     old: 'A newer version exists.',
-    changed: 'The original has changed since.',
+    changed: 'The original has since changed.',
     damaged: 'has a damaged or incomplete copy.',
-    leftOut: (names: string) => `Not in the copies: ${names}`,
+    leftOut: (names: string) => `Not included in the copies: ${names}`,
     ownHelp:
       'Copies stay available for up to 90 days while you are offline. Anyone in the network can find and read them, unless they are encrypted.',
     stayPublic: 'Copies kept by other nodes stay public until you choose “Delete the copies”.',
@@ -949,13 +950,13 @@ export const en = {
       safe: '',
       copying: 'Copying…',
       short:
-        'No other computer has space right now. Its owner can offer some in Settings, under “Space for copies”.',
+        'No other computer has space right now. Peers can offer space in Settings, under “Space for copies”.',
       lost: 'Unavailable: this node no longer shares this version, and no reachable holder has an intact copy.'
     },
     holders: {
-      here: (since: string) => `has had it since ${since}.`,
+      here: (since: string) => `has had a copy since ${since}.`,
       coming: (since: string) => `has been downloading it since ${since}.`,
-      away: (since: string) => `has had it since ${since}, but is offline.`
+      away: (since: string) => `has had a copy since ${since}, but is offline.`
     },
     checked: (time: string) => `Last checked: ${time}.`,
     keptFor: (size: string, name: string) => `${size}, for ${name}.`,
@@ -976,7 +977,7 @@ export const en = {
 
   sending: 'Sending',
   tellCode: 'Give this code to the recipient',
-  typeIt: 'They type it into the search field of their own p2pnode.',
+  typeIt: 'Ask them to enter it in the search field in p2pnode.',
   scanTitle: 'Or scan it with a phone',
   scanHelp:
     'The phone needs no app, but must be on this Wi-Fi. Others on this Wi-Fi could read the file, too.',
@@ -990,9 +991,9 @@ export const en = {
   friendGets: (name: string) => `${name} is downloading it.`,
   friendHas: (name: string) => `${name} received everything.`,
   notSent: 'Not sent:',
-  sentToPhone: 'Sent to the phone. Check there that it was saved.',
+  sentToPhone: 'Sent to the phone. Check the phone to confirm that it was saved.',
   sendOver: 'Transfer complete.',
-  sendStopped: 'The send ended because the node stopped.',
+  sendStopped: 'The transfer ended because the node stopped.',
   offers: {
     send: 'Send',
     wantsToSend: 'wants to send you',
@@ -1001,15 +1002,15 @@ export const en = {
     accept: 'Accept',
     decline: 'Decline',
     always: 'Always accept this device',
-    askAgain: 'Stop always accepting',
+    askAgain: 'Stop accepting automatically',
     keepOpen: 'Keep this page open.',
     states: {
       connecting: (name: string) => `Connecting to ${name}.`,
       offline: (name: string) => `Waiting for ${name}, which is offline or unreachable.`,
-      busy: (name: string) => `Waiting until ${name} can take another offer.`,
+      busy: (name: string) => `Waiting until ${name} can accept another transfer.`,
       pending: (name: string) => `Waiting for ${name} to accept.`,
       accepted: (name: string) => `${name} has accepted.`,
-      'needs-code': (name: string) => `${name} has an older p2pnode, so it needs the code.`
+      'needs-code': (name: string) => `${name} runs an older version of p2pnode and needs the code.`
     }
   },
   guesses: (n: number) => (n === 1 ? 'One wrong code was tried.' : `${n} wrong codes were tried.`),
@@ -1031,12 +1032,12 @@ export const en = {
   },
   disconnect: 'Disconnect',
   sumTitle: 'Network-wide aggregates',
-  sumHelp: 'Each computer holds numbers entered by its owner. Query their sum across the network.',
-  sumViewer: 'Each computer holds numbers entered by its owner.',
+  sumHelp: 'Each node stores numeric values entered by its owner. Query their sum across the network.',
+  sumViewer: 'Each node stores numeric values entered by its owner.',
   operations: { sum: 'Sum', count: 'Count', mean: 'Mean', min: 'Minimum', max: 'Maximum' },
   of: 'of',
   operation: 'Operation',
-  valueName: 'Name of the numbers',
+  valueName: 'Value name',
   askAll: 'Query all nodes',
   askingAll: 'Querying all nodes…',
   onComputers: (n: number) => (n === 1 ? 'on 1 computer.' : `on ${f.number(n)} computers.`),
@@ -1044,7 +1045,7 @@ export const en = {
     n === 1
       ? '1 connection failed, so some nodes may be missing.'
       : `${f.number(n)} connections failed, so some nodes may be missing.`,
-  noNumbers: 'No node has numbers with this name.',
+  noNumbers: 'No node has values with this name.',
   ownNumbers: 'Your own numbers',
   ownHelp: 'Other nodes can include them in their queries.',
   add: 'Add',

@@ -182,7 +182,7 @@ export const es: Words = {
     invitationFor: label => `Invitación para ${label}`,
     secret: 'Este enlace es secreto: cualquiera que lo tenga puede unirse.',
     secretHelp:
-      'Sirve para todos los dispositivos de esta persona y solo se muestra ahora. Debe pegarlo en el campo de búsqueda de su propio p2pnode.',
+      'Sirve para todos los dispositivos de esta persona y solo se muestra una vez. Debe pegarlo en el campo de búsqueda de su propio p2pnode.',
     alreadyInvited: label => `${label} ya tiene una invitación`,
     renewUnused:
       'No se ha visto ningún dispositivo con ella. Un enlace nuevo la sustituye y el anterior deja de funcionar.',
@@ -248,12 +248,12 @@ export const es: Words = {
     linkWorks: 'Este enlace funciona desde cualquier lugar.',
     linkLocal: 'Este enlace solo funciona en esta red.',
     replaceHelp:
-      'Para alguien que esté en otro lugar, activa la opción de Internet. Este enlace se revocará y se sustituirá por otro.',
+      'Para invitar a alguien de otra red, activa la opción de Internet. Este enlace se revocará y se sustituirá por otro.',
     replace: 'Activar y sustituir el enlace',
     alreadyJoined: label =>
       `La opción de Internet está activada. ${label} ya se unió con este enlace, que sigue siendo válido, y se le pedirá que la permita.`,
-    seeGroup: 'Para miembros de otros lugares, consulta la opción de Internet en la página del grupo.',
-    sendInstead: 'Para alguien que esté en otro lugar, envíalo con un código para «Cualquier lugar».',
+    seeGroup: 'Para miembros de otras redes, consulta la opción de Internet en la página del grupo.',
+    sendInstead: 'Para alguien de otra red, envíalo con un código para «Cualquier lugar».',
     recipient: 'Código para',
     recipients: {
       network: 'Alguien de esta red',
@@ -298,11 +298,11 @@ export const es: Words = {
     },
     obstacles: {
       'author-unreachable': 'No se puede contactar con el autor.',
-      unsupported: 'El p2pnode del autor es demasiado antiguo para seguirlo, o no funciona por completo.',
+      unsupported: 'El p2pnode del autor es demasiado antiguo para seguirlo, o su nodo no está listo.',
       'not-shared':
         'El autor no comparte esta carpeta contigo. Quizá la retiró, o el enlace es antiguo. Pide un enlace nuevo.',
       unavailable:
-        'La carpeta del autor se está examinando, está vacía, se ha renombrado o borrado, o el disco del autor está lleno o sin montar.',
+        'La carpeta del autor no está disponible. Puede que esté vacía, se haya renombrado o borrado o aún se esté examinando, o que su disco esté lleno o sin montar.',
       unreadable: 'El autor no puede ofrecer algunos archivos ahora. Los demás se actualizan.',
       blocked: 'Has bloqueado al autor. Las actualizaciones se reanudan cuando lo desbloquees.',
       removed: 'El autor fue expulsado del grupo. Las actualizaciones se reanudan si vuelve a unirse.',
@@ -357,7 +357,7 @@ export const es: Words = {
     recovering: 'Recuperando tus archivos. Un dispositivo que los tenga debe estar en línea.',
     locate: 'Buscar su nueva ubicación',
     where: name => `¿Dónde está ahora «${name}»?`,
-    here: name => `Es «${name}»`,
+    here: name => `Elegir «${name}»`,
     sure: (path, audience) => `¿Compartir ${path} en su lugar? Visible para: ${audience}.`,
     notHere: subfolder => `No es esa carpeta: no tiene la subcarpeta «${subfolder}».`,
     confirm: 'Confirmar las eliminaciones',
@@ -370,7 +370,7 @@ export const es: Words = {
     hello: name => `Hola, ${name}. ¿Por dónde quieres empezar?`,
     send: ['Enviar un archivo', 'A una persona, con un código corto.'],
     share: ['Compartir una carpeta', 'Tú eliges quién puede verla.'],
-    group: ['Crear un grupo o unirse a uno', 'Una familia, una clase o un equipo, con álbumes en común.'],
+    group: ['Crear un grupo o unirse a uno', 'Comparte álbumes con tu familia, tu clase o tu equipo.'],
     paste: '¿Te han dado un código o una invitación? Pégalo aquí.',
     later: 'Ahora no'
   },
@@ -422,8 +422,8 @@ export const es: Words = {
     states: {
       empty: 'Aún no ha añadido nada.',
       offline: 'Sin conexión.',
-      left: 'Ha salido. Sus archivos se quedan.',
-      removed: 'Ya no está en el grupo. Sus archivos se quedan.'
+      left: 'Ha salido. Sus archivos se conservan.',
+      removed: 'Ya no está en el grupo. Sus archivos se conservan.'
     },
     strays: n =>
       `${entries(n)} ${n === 1 ? 'está' : 'están'} fuera de tu carpeta y no se ${n === 1 ? 'comparte' : 'comparten'}:`,
@@ -462,7 +462,7 @@ export const es: Words = {
   },
   nobodyYet: 'Todavía no hay nadie más. En la misma wifi, los demás aparecen solos en unos segundos.',
   invite: 'Conectar por dirección',
-  inviteHelp: 'La otra persona pega esta dirección en esta misma ventana de su p2pnode:',
+  inviteHelp: 'Pide a la otra persona que elija «Conectar por dirección» y pegue esta dirección:',
   inviteUnreachable:
     'Este nodo no tiene dirección pública, así que nadie puede conectarse a él desde fuera. Envía con un código para «Cualquier lugar», usa un grupo con la opción de Internet o conecta ambos nodos a uno con dirección pública.',
   inviteLan: 'Esta dirección solo funciona en tu red local:',
@@ -482,7 +482,7 @@ export const es: Words = {
   sendFiles: 'Subir y enviar',
   sendText: 'Enviar texto',
   textFile: 'mensaje.txt',
-  textHelp: name => `Tu texto. Llega como el archivo ${name}.`,
+  textHelp: name => `Tu texto se envía como el archivo ${name}.`,
   getCode: 'Obtener un código',
 
   filesAndFolders,
@@ -569,7 +569,7 @@ export const es: Words = {
   playNow: 'Reproducir ya',
   open: 'Abrir',
   here: 'en línea',
-  away: 'ausente',
+  away: 'sin conexión',
   denied: 'ya no lo tiene',
   preview: 'Vista previa',
   loadingPreview: 'Cargando la vista previa…',
@@ -715,7 +715,7 @@ export const es: Words = {
     title: 'Ajustes',
     open: 'Ajustes y comprobaciones',
     settings: {
-      name: ['Nombre del nodo', 'Lo que ven los demás.'],
+      name: ['Nombre del nodo', 'El nombre que ven los demás.'],
       downloads: ['Carpeta de descargas', 'Una carpeta del equipo donde funciona el nodo.'],
       'upload-rate': ['Límite de subida', 'Por segundo, para todos los nodos juntos. Por ejemplo: 2MB'],
       'peer-upload-rate': ['Límite de subida por nodo', 'Por segundo. Por ejemplo: 500KB'],
@@ -891,7 +891,7 @@ export const es: Words = {
     },
     kept: 'Los seguidores conservan su copia.',
     more: count => `Más archivos en espera: ${count}`,
-    forget: 'El disco ya no volverá',
+    forget: 'Olvidar este disco',
     forgetSure: path => `Los seguidores borrarán sus copias de los archivos de ${path}. ¿Continuar?`
   },
   uploadPaused: name => `Se ha perdido la conexión. La subida de ${name} seguirá al reconectar.`,
@@ -994,7 +994,8 @@ export const es: Words = {
     states: {
       safe: '',
       copying: 'Copiando…',
-      short: 'Ningún otro equipo tiene espacio ahora. Su dueño puede ofrecerlo en los ajustes.',
+      short:
+        'Ningún otro equipo tiene espacio ahora. Los demás pueden ofrecerlo en Ajustes, en «Espacio para copias».',
       lost: 'No disponible: este nodo ya no comparte esta versión y ningún equipo accesible tiene una copia intacta.'
     },
     holders: {
@@ -1020,7 +1021,7 @@ export const es: Words = {
 
   sending: 'Enviando',
   tellCode: 'Dile este código a la otra persona',
-  typeIt: 'Lo escribe en el campo de búsqueda de su propio p2pnode.',
+  typeIt: 'Pídele que lo escriba en el campo de búsqueda de p2pnode.',
   scanTitle: 'O escanéalo con un móvil',
   scanHelp:
     'El móvil no necesita ningún programa, solo esta wifi. Otros en esta wifi también podrían leer el archivo.',
@@ -1046,7 +1047,7 @@ export const es: Words = {
     accept: 'Aceptar',
     decline: 'Rechazar',
     always: 'Aceptar siempre de este dispositivo',
-    askAgain: 'Dejar de aceptar siempre',
+    askAgain: 'Dejar de aceptar automáticamente',
     keepOpen: 'Mantén esta página abierta.',
     states: {
       connecting: name => `Conectando con ${name}.`,
@@ -1082,12 +1083,12 @@ export const es: Words = {
   },
   disconnect: 'Desconectar',
   sumTitle: 'Agregados de toda la red',
-  sumHelp: 'Cada equipo guarda números que ha escrito su dueño. Pide la suma de todos.',
-  sumViewer: 'Cada equipo guarda números que ha escrito su dueño.',
+  sumHelp: 'Cada nodo guarda valores numéricos que ha escrito su dueño. Pide la suma de todos.',
+  sumViewer: 'Cada nodo guarda valores numéricos que ha escrito su dueño.',
   operations: { sum: 'Suma', count: 'Cantidad', mean: 'Media', min: 'Mínimo', max: 'Máximo' },
   of: 'de',
   operation: 'Operación',
-  valueName: 'Nombre de los números',
+  valueName: 'Nombre del valor',
   askAll: 'Consultar todos los nodos',
   askingAll: 'Consultando todos los nodos…',
   onComputers: n => (n === 1 ? 'en 1 equipo.' : `en ${f.number(n)} equipos.`),
@@ -1095,7 +1096,7 @@ export const es: Words = {
     n === 1
       ? 'Falló 1 conexión: pueden faltar otros.'
       : `Fallaron ${f.number(n)} conexiones: pueden faltar otros.`,
-  noNumbers: 'Nadie tiene números con este nombre.',
+  noNumbers: 'Ningún nodo tiene valores con este nombre.',
   ownNumbers: 'Tus propios números',
   ownHelp: 'Otros también los pueden sumar.',
   add: 'Añadir',

@@ -22,7 +22,7 @@ export class BlockFile extends JsonFile<Block[]> {
   }
 
   override setAside(cause: unknown): never {
-    const message = `${this.#path} is damaged or was lost; repair it, or delete it to start without any blocks`
+    const message = `${this.#path} is damaged or was lost; repair it, or delete it to start with an empty blocklist`
     throw new NodeError({ code: 'disk', message }, { cause })
   }
 }

@@ -65,7 +65,7 @@ export type Backup = Omit<z.output<typeof BACKUP>, 'format'>
 export async function writeBackup(path: string, backup: Backup, replace: boolean): Promise<void> {
   // Any failure of `stat` is reported by `open`.
   if ((await stat(path).catch(() => undefined))?.isDirectory() === true)
-    throw badInput('path', `${path} is a folder; name a file, such as ${join(path, 'group.key')}`)
+    throw badInput('path', `${path} is a folder; specify a file, such as ${join(path, 'group.key')}`)
   const json = Buffer.from(JSON.stringify(BACKUP.encode({ ...backup, format: FORMAT })))
   const lines = Buffer.concat([json, checksumOf(json)])
     .toString('base64')

@@ -74,7 +74,7 @@ export class GroupFile {
 
   /** Only the founder can issue itself another ticket. */
   lacksIdentity(): NodeError {
-    const message = `the group file ${this.path} belongs to an identity key that is not beside it; put the file named key back, or run: p2pnode group restore FILE; to join as a new device instead, run: p2pnode group leave --force, start the node, and join with an invitation`
+    const message = `the group file ${this.path} belongs to an identity key that is missing from the data folder; restore the file named key, or run: p2pnode group restore FILE; to join as a new device instead, run: p2pnode group leave --force, start the node, and join with an invitation`
     return new NodeError({ code: 'disk', message })
   }
 

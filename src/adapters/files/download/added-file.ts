@@ -65,7 +65,7 @@ export async function writePart(
     if (written > size) break
   }
   if (size !== Infinity && written !== size)
-    throw badInput('size', `${written} of ${size} bytes arrived; send the file again`)
+    throw badInput('size', `received ${written} of ${size} bytes; send the file again`)
   await file.sync()
   return written
 }

@@ -118,7 +118,7 @@ export function remove(path: string, expected: ExpectedFile, trashed?: string): 
 export function move(from: string, to: string, { expected, replaces }: MoveOptions): Placed | undefined {
   const before = expected === undefined ? lstatSync(from) : statsIfExpected(from, expected)
   if (before === undefined) return undefined
-  if (replaces === undefined && !renameIfFree(from, to)) throw conflict(`${to} exists already`)
+  if (replaces === undefined && !renameIfFree(from, to)) throw conflict(`${to} already exists`)
   const path = replaces === undefined ? to : replace(from, to, replaces)
   if (path === undefined) return undefined
   const stamp = stampAfterRename(path, before)

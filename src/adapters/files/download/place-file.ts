@@ -43,7 +43,7 @@ export async function placeFile(
   for (let number = 1; number <= MAX_NUMBER; number++) {
     const path = number === 1 ? target : join(dirname(target), numberedName(basename(target), number))
     if (isReserved?.(path) !== true && (await moveIfFree(from, path))) return { path, placed: true }
-    if (onExists === 'fail') throw conflict(`${target} exists already`)
+    if (onExists === 'fail') throw conflict(`${target} already exists`)
     if (onExists === 'skip') {
       await retryWhileOpen(() => disk.unlink(from))
       return { path: target, placed: false }

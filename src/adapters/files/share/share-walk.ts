@@ -103,7 +103,7 @@ export class ShareWalk {
     const failure = this.#hidden?.failure
     if (failure !== undefined)
       remarks.push(
-        `files with the hidden attribute are shared, because they cannot be listed: ${meaning(failure)}`
+        `files with the hidden attribute are shared, because the attribute cannot be read: ${meaning(failure)}`
       )
     yield remarks.map(message => ({ kind: 'remark', message }))
   }
@@ -278,11 +278,11 @@ export class ShareWalk {
       return {
         kind: 'error',
         path,
-        message: `a link that leaves the ${everything ? 'folder' : 'share'} is not followed`
+        message: `a link that points outside the ${everything ? 'folder' : 'share'} is not followed`
       }
     }
     if (insideOf(real, link) != null) {
-      return { kind: 'error', path, message: 'a link to a folder that contains it is not followed' }
+      return { kind: 'error', path, message: 'a link to one of its parent folders is not followed' }
     }
     if (await this.#isInRestricted(real)) return restrictedAt(path)
     const stats = await stat(real, { bigint: true })

@@ -32,7 +32,7 @@ export class UnmetRules {
       for (const { number, texts, guess } of lines) {
         const where = `${path}, line ${number}`
         if (guess != null) this.#guesses.push(`${where}, is not valid UTF-8 and is read as ${guess}`)
-        else this.#add(texts[0] ?? '', { folder, rules }, `${where}, hides nothing`)
+        else this.#add(texts[0] ?? '', { folder, rules }, `${where}, matches nothing`)
       }
     }
   }
@@ -51,7 +51,9 @@ export class UnmetRules {
     const unmet = this.#rules.filter(rule => !rule.isMet && !isIgnoredAnyway(rule))
     const all = [...this.#guesses, ...unmet.map(({ remark }) => remark)]
     const more = all.length - MAX_REMARKS
-    return more <= 0 ? all : [...all.slice(0, MAX_REMARKS), `the same is true of ${more} more rules`]
+    return more <= 0
+      ? all
+      : [...all.slice(0, MAX_REMARKS), `similar warnings for ${more} more ${more === 1 ? 'rule' : 'rules'}`]
   }
 
   /** Not those with wildcards: many are there by habit, such as `*.tmp`. */
@@ -62,8 +64,8 @@ export class UnmetRules {
     const bare = rule.slice(0, isFolder ? -1 : undefined).replace(/\\(.)/g, '$1')
     const isPath = bare.includes('/')
     const name = isPath ? `${below(place.folder)}${bare.replace(/^\//, '')}`.slice(1) : bare
-    let hint = isPath ? ' (a path starts from the folder of this file)' : ''
-    if (rule.includes('\\')) hint = ' (a path has / between folders)'
+    let hint = isPath ? ' (paths are relative to the folder of this file)' : ''
+    if (rule.includes('\\')) hint = ' (use / as the path separator)'
     const named = { ...place, name, isFolder, isMet: false, remark: `${remark}: ${rule}${hint}` }
     this.#rules.push(named)
     const key = isPath ? fold(name) : `**${fold(name)}`

@@ -80,7 +80,7 @@ export class Accounts {
     if (this.#accounts.some(account => account.name === name))
       throw conflict(`account ${name} already exists`)
     if (this.#accounts.length >= MAX_ACCOUNTS)
-      throw conflict(`the limit of ${MAX_ACCOUNTS} accounts is reached: remove one first`)
+      throw conflict(`a node can have at most ${MAX_ACCOUNTS} accounts; remove one first`)
     const account = { name, role, createdAt: this.#now(), password: hash }
     await this.#save([...this.#accounts, account])
     return shown(account)

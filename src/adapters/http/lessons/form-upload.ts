@@ -45,6 +45,6 @@ export class FormUpload {
 
   async #open(): Promise<string> {
     for await (const { id } of this.#drops.open({ signal: this.#signal })) return id
-    throw new Error('the drop did not open')
+    throw new Error('the upload could not be started')
   }
 }

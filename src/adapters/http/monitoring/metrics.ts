@@ -59,13 +59,13 @@ export function metricsText(node: NodeApi): string {
     ),
     gauge(
       'p2pnode_uploads',
-      'Peers that are being sent a file.',
+      'Peers that are downloading from this node.',
       node.uploads().filter(({ state }) => state === 'sending').length
     ),
-    counter('p2pnode_sent_bytes_total', 'Bytes sent, by protocol; wire: all of them.', traffic('sent')),
+    counter('p2pnode_sent_bytes_total', 'Bytes sent, by protocol; wire is the total.', traffic('sent')),
     counter(
       'p2pnode_received_bytes_total',
-      'Bytes received, by protocol; wire: all of them.',
+      'Bytes received, by protocol; wire is the total.',
       traffic('received')
     ),
     counter(

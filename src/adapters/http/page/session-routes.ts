@@ -31,7 +31,7 @@ export function sessionHandlers(callers: Callers) {
   return handlers({
     'POST /login/codes': request => {
       if (sessionOf(request) !== undefined)
-        throw new HttpError('forbidden', 'a browser session cannot sign in another one; run `p2pnode open`')
+        throw new HttpError('forbidden', 'a browser session cannot create login codes; run `p2pnode open`')
       return { code: sessions.newCode(), url: pageAddress(request) }
     },
     'POST /login': request =>

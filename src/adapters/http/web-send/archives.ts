@@ -54,7 +54,7 @@ function itemOf(
       if (content.size !== size)
         throw new NodeError({
           code: 'bad-content',
-          message: `${path} does not have the size that was listed`
+          message: `${path} does not match its listed size`
         })
       yield* content.read(range)
     } finally {

@@ -16,7 +16,7 @@ export interface Landing {
 }
 
 const WORDS = {
-  en: { sends: 'sends you', save: 'Save' },
+  en: { sends: 'is sending you', save: 'Save' },
   es: { sends: 'te envía', save: 'Guardar' }
 }
 

@@ -98,7 +98,7 @@ export class Admission {
       throw new Error(
         answer.removals.length > 0
           ? 'it was removed from the group'
-          : 'it is in another group, or does not accept the ticket of this node'
+          : 'it is in another group, or does not accept the invitation that this node joined with'
       )
     await this.#enforce(frames, await own.admit(peer, answer.ticket))
     const { digest } = own
@@ -165,7 +165,7 @@ class AdmissionFrames {
       if (length === 0 || length > maxBytes) break
       return decodeGroupMessage((await this.#bytes.read({ bytes: length, signal })).slice())
     }
-    throw new Error('it did not send a ticket')
+    throw new Error('it sent no proof of membership')
   }
 
   /** An abort could discard the refusal before the peer has read it. */

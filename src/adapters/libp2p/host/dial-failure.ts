@@ -21,10 +21,10 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /certificate.*(expired|not valid yet)/i,
-    'its certificate is not valid at this time; check the clock of both machines'
+    'its certificate is not valid at this time; check the clocks on both machines'
   ],
-  [/dial self/i, 'this is the address of the node itself'],
-  [/Unexpected Peer/i, 'a node with another PeerId answers there'],
+  [/dial self/i, 'that address belongs to this node'],
+  [/Unexpected Peer/i, 'the node at that address has a different PeerId'],
   [/newline|Protocol selection|Unexpected EOF/, 'it does not run p2pnode, or it refused the connection'],
   [/no valid addresses/, 'its address is not known']
 ]

@@ -27,7 +27,7 @@ export async function loadIdentity(path: string): Promise<PrivateKey> {
   try {
     return await checked(privateKeyFromProtobuf(withoutMark(bytes)))
   } catch (cause) {
-    const message = `the identity key ${path} is damaged: restore it from a backup, or move it away to become a new node`
+    const message = `the identity key ${path} is damaged: restore it from a backup, or move it elsewhere to create a new identity`
     throw new NodeError({ code: 'disk', message }, { cause })
   }
 }

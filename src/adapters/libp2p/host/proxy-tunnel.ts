@@ -74,7 +74,7 @@ export async function tunnel(proxy: URL, to: Endpoint, signal: AbortSignal): Pro
   // tinyproxy rejects a wrong password with 401.
   if (statusCode === 407 || statusCode === 401)
     throw new DialObstacle(
-      `the proxy ${proxy.host} ${login ? 'has rejected the user name or password' : 'requires a password'}`,
+      `the proxy ${proxy.host} ${login ? 'rejected the user name or password' : 'requires a password'}`,
       `stop the node, and start it with HTTPS_PROXY=${proxy.protocol}//USER:PASSWORD@${proxy.host}`
     )
   throw statusCode === 403

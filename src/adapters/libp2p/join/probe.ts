@@ -63,7 +63,7 @@ async function probeDht(
   { dht, onFailure }: ProbeOptions,
   signal: AbortSignal
 ): Promise<void> {
-  if (dht === undefined) throw new Error('the invitation names no DHT')
+  if (dht === undefined) throw new Error('the invitation does not specify a DHT')
   const admitted = new AbortController()
   using limit = timeLimit(systemClock, DHT_PROBE_MS, signal, admitted.signal)
   await using rendezvous = new Rendezvous({

@@ -92,7 +92,7 @@ export class CodeHost implements AsyncDisposable {
     return {
       reason: 'peer-unreachable',
       message:
-        'the DHT knows this code, but its sender cannot be reached: `p2pnode send` may have stopped, or a firewall may block UDP between you'
+        'this code was found in the DHT, but its sender cannot be reached: `p2pnode send` may have stopped, or a firewall may block UDP between you'
     }
   }
 

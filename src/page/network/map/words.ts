@@ -29,15 +29,15 @@ const en = {
   notAsked: 'not asked',
   nobodyFurther: 'nobody else',
   unknown: 'unknown',
-  messages: (n: number) => `It took ${number(n)} messages in the whole network.`,
+  messages: (n: number) => `The search used ${number(n)} messages across the network.`,
   you: 'You',
-  endsHere: 'it ends here',
+  endsHere: 'last hop',
   question: 'Query',
   answer: 'Response',
   pieces: 'File blocks',
   twice: (n: number) => `Duplicate queries dropped: ${number(n)}`,
   has: 'Has it',
-  folded: '24 computers, drawn as one',
+  folded: 'Group of 24 computers',
   picture: (text: string, asked: number, found: number) =>
     `Map of the query “${text}”. It reached ${computers(asked)}; ${number(found)} ${found === 1 ? 'has' : 'have'} results. The table below has the same data.`,
   restPicture: (n: number) => `Map: you and ${computers(n)} around you.`,
@@ -60,7 +60,7 @@ const en = {
   hop: (time: string, hop: number) => `${time}, hop ${hop}`,
   answers: (time: string) => `${time}, responses returning`,
   over: (time: string) => `${time}, all responses received`,
-  values: (n: number) => `Map with the numbers of ${computers(n)}.`,
+  values: (n: number) => `Map of the values on ${computers(n)}.`,
   unknownWay: 'No line: the route is unknown.',
   noValue: 'No response'
 }
@@ -88,13 +88,13 @@ const es: typeof en = {
   unknown: 'no se sabe',
   messages: n => `Hicieron falta ${number(n)} mensajes en toda la red.`,
   you: 'Tú',
-  endsHere: 'acaba aquí',
+  endsHere: 'último salto',
   question: 'Consulta',
   answer: 'Respuesta',
   pieces: 'Bloques de un archivo',
   twice: n => `Repetida, se descarta: ${number(n)}`,
   has: 'Lo tiene',
-  folded: '24 equipos dibujados como uno',
+  folded: 'Grupo de 24 equipos',
   picture: (text, asked, found) =>
     `Mapa de la consulta «${text}». Llegó a ${equipos(asked)}; ${number(found)} ${found === 1 ? 'tiene' : 'tienen'} algo. La tabla de abajo dice lo mismo.`,
   restPicture: n => `Mapa: tú y ${equipos(n)} a tu alrededor.`,
@@ -117,7 +117,7 @@ const es: typeof en = {
   hop: (time, hop) => `${time}, salto ${hop}`,
   answers: time => `${time}, vuelven las respuestas`,
   over: time => `${time}, todos respondieron`,
-  values: n => `Mapa con los números de ${equipos(n)}.`,
+  values: n => `Mapa de los valores de ${equipos(n)}.`,
   unknownWay: 'Sin línea: no se conoce el camino.',
   noValue: 'De aquí no llegó respuesta'
 }

@@ -19,7 +19,7 @@ const MAP: Record<Protocol, number> = { UDP: 1, TCP: 2 }
 const NETWORK_FAILURE = 3
 const REASONS: Record<number, string> = {
   2: 'port mapping is disabled, or not permitted for this device',
-  4: 'its table of mappings is full'
+  4: 'its port mapping table is full'
 }
 /** An answer has the number of its question with this bit set. */
 const ANSWER = 128

@@ -33,7 +33,7 @@ const PORT_TAKEN = 718
 const ONLY_PERMANENT = [725, 402]
 const REASONS: Record<number, string> = {
   606: 'this device is not permitted to map ports',
-  728: 'its table of mappings is full'
+  728: 'its port mapping table is full'
 }
 
 interface Service {
@@ -152,7 +152,7 @@ function errorIn(response: string): number {
 }
 
 function refusal(code: number): Error {
-  if (code === 0) return new Error('the response of the router is malformed')
+  if (code === 0) return new Error('the router sent a malformed response')
   if (code === PORT_TAKEN) return new PortTaken()
   return new RouterRefusal(code in REASONS ? `UPnP error ${code}: ${REASONS[code]}` : `UPnP error ${code}`)
 }
@@ -211,7 +211,7 @@ async function fetchText(url: URL, options: RequestInit, signal: AbortSignal): P
   let bytes = 0
   for await (const part of response.body ?? []) {
     bytes += part.length
-    if (bytes > MAX_TEXT_BYTES) throw new Error('the response of the router is too long')
+    if (bytes > MAX_TEXT_BYTES) throw new Error('the response from the router is too long')
     parts.push(part)
   }
   return Buffer.concat(parts).toString()
