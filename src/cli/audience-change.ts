@@ -40,7 +40,7 @@ export async function changeAudience(
   if (share === undefined) return undefined
   const [gaining, losing] = [onlyIn(to, share.to, known), onlyIn(share.to, to, known)]
   if (gaining === '' && losing === '') return undefined
-  const summary = t`new audience for ${safe(real)}; access is granted to: ${gaining || t('nobody')}; access ends for: ${losing || t('nobody')}`
+  const summary = t`new audience for ${safe(real)}; gaining access: ${gaining || t('nobody')}; losing access: ${losing || t('nobody')}`
   if (flags.yes === true) context.out.note(summary)
   else await confirm(context, summary)
   if (flags.withSecrets === true) context.out.warn(t`--with-secrets has no effect on an existing share`)

@@ -35,7 +35,7 @@ export function followConfig(
     log(
       out,
       'info',
-      `reloaded ${path}${waiting.length > 0 ? `; restart the node to change: ${waiting.join(', ')}` : ''}`
+      `reloaded ${path}${waiting.length > 0 ? `; restart the node to apply: ${waiting.join(', ')}` : ''}`
     )
   }
   let last = Promise.resolve()

@@ -5,7 +5,7 @@ import { Command } from 'commander'
 
 const EVERYDAY: ReadonlyArray<[usage: string, summary: string]> = [
   ['start', 'run a node (default); --bootstrap ADDR connects to a peer'],
-  ['open', 'use the node in your browser'],
+  ['open', 'open the web interface'],
   ['share PATH', 'share a folder or file; unshare PATH stops sharing it'],
   ['search WORDS', 'search all nodes'],
   ['get TARGET', 'download by search result number, link or code'],
@@ -50,7 +50,7 @@ export function addHelpCommand(program: Command, write: (text: string) => void):
   program.helpInformation = () => topicText(program.args[0]) ?? overview(program)
   program
     .command('help [command...]')
-    .description('print the help of a command')
+    .description('show help for a command')
     .option('--all', 'list every command')
     .action((words: string[], { all }: { all?: boolean }) => {
       const topic = topicText(words[0])

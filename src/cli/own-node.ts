@@ -51,7 +51,7 @@ export function addOwnNodeOptions(command: Command): Command {
     )
     .option(
       '--outside',
-      'in a group: use a code with a non-member, through a temporary node in the open network'
+      'in a group: transfer files to or from a non-member by code, using a temporary node in the open network'
     )
     .option(
       '--rendezvous <host:port>',
@@ -163,7 +163,7 @@ async function outsidePlace(
 async function refuseShared(main: ApiClient, output: string): Promise<void> {
   const share = await shareAround(main, output)
   if (share === undefined) return
-  const message = t`${output} is inside the share ${share.path}, where members would see what arrives; choose another folder with --output`
+  const message = t`${output} is inside the share ${share.path}, where members would see the received files; choose another folder with --output`
   throw new CliError('bad-input', message, { field: 'output' })
 }
 

@@ -17,13 +17,13 @@ export async function secretAt(path: string): Promise<string | undefined> {
   if (stats === undefined) return undefined
   const paths = [path, await realOrGiven(path)]
   const isCredential = paths.some(each => holdsCredentials(each.replaceAll(sep, '/'), stats.isDirectory()))
-  if (!stats.isFile()) return isCredential ? 'a folder of credentials' : undefined
+  if (!stats.isFile()) return isCredential ? 'a credentials folder' : undefined
   const secret = await secretIn(
     path,
     paths.map(each => basename(each)),
     true
   ).catch(() => undefined)
-  return secret ?? (isCredential ? 'a file of credentials' : undefined)
+  return secret ?? (isCredential ? 'a credentials file' : undefined)
 }
 
 export async function remarkOnSecret({ out, world }: Context, path: string): Promise<void> {

@@ -106,7 +106,7 @@ export class ApiClient {
       for await (const chunk of response) yield chunk as Buffer
     } catch (cause) {
       this.#signal.throwIfAborted()
-      throw new CliError('cut', 'the node stopped sending', { cause })
+      throw new CliError('cut', 'the node stopped sending data', { cause })
     } finally {
       response.destroy()
     }
@@ -190,7 +190,7 @@ export async function openClient(
 ): Promise<ApiClient> {
   const advice = `no node is running with the data folder ${dataFolder}\nstart one with: ${start}`
   const access = await readApiFile(dataFolder).catch(cause => {
-    const message = `you cannot control the node of ${dataFolder}: ${(cause as Error).message}`
+    const message = `cannot access the node with the data folder ${dataFolder}: ${(cause as Error).message}`
     throw new CliError('disk', message, { cause })
   })
   if (access === undefined) throw new CliError('not-running', advice)
@@ -208,5 +208,8 @@ function errorOf(text: string, status: number | undefined): CliError {
   } catch {
     // Not ours: another program has taken the port.
   }
-  return new CliError('not-running', `another program answers at the address of this node (HTTP ${status})`)
+  return new CliError(
+    'not-running',
+    `another program is responding at the address of this node (HTTP ${status})`
+  )
 }

@@ -20,7 +20,7 @@ async function block({ client, out }: Context, target: string): Promise<void> {
   out.result(added, () => `blocked ${describe(added)}\n`)
   out.note(
     added.kind === 'cid'
-      ? 'nothing is deleted; the files inside a folder have their own cids, which are not blocked'
+      ? 'nothing was deleted; blocking a folder does not block the cids of the files inside it'
       : 'blocked peers can still get public files from other nodes'
   )
 }

@@ -13,7 +13,7 @@ export function addCompletionCommand(program: Command, run: Runner): void {
     .description('print a shell completion script')
     .addHelpText(
       'after',
-      `\nShells: ${SHELLS.join(', ')}.\nThe first line of the script says where to install it.`
+      `\nShells: ${SHELLS.join(', ')}.\nThe first line of the script explains how to install it.`
     )
     .action(
       run(async ({ world }: Context, shell: string) => {

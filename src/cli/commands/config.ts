@@ -46,7 +46,7 @@ export function addConfigCommand(program: Command, run: Runner): void {
     .action(run(set))
   config
     .command('unset <name>')
-    .description('restore the default of a saved setting')
+    .description('reset a saved setting to its default')
     .action(run((context: Context, name: string) => set(context, name, null)))
 }
 

@@ -19,24 +19,28 @@ import { count } from '../render/units.ts'
 const MAX_SHOWN_PATHS = 10
 const OBSTACLES: Readonly<Record<NonNullable<Follow['obstacle']>, string>> = {
   'author-unreachable': 'the author cannot be reached',
-  unsupported: "the author's p2pnode is too old to be followed, or is not fully running",
+  unsupported: "the author's node is not ready, or its version is too old to support following",
   'not-shared':
-    'the author does not share this folder with you; it may have been withdrawn, or the link may be outdated; to keep updating this copy, unfollow the folder, then follow a new link or PEER/PATH with -o set to the path of this copy; if the author renamed the folder, rename this copy to match first',
+    'the author does not share this folder with you; it may have been unshared, or the link may be outdated. To keep updating this copy, unfollow the folder, then follow a new link or PEER/PATH with -o set to the path of this copy. If the author renamed the folder, rename this copy to match first',
   unavailable:
     "the author's folder is being scanned, is empty, or was renamed or deleted, or the author's disk is full or not mounted",
   unreadable: 'some files are temporarily unavailable from the author; all other files are updated',
-  blocked: 'you have blocked the author; updates resume after: p2pnode unblock',
-  removed: 'the author was removed from the group; updates resume if it joins again',
+  blocked: 'you have blocked the author; to resume updates: p2pnode unblock PEER',
+  removed: 'the author was removed from the group; updates resume if they rejoin',
   'other-network':
-    'it belongs to another network, and resumes when this node is back there; to follow it here, unfollow it first'
+    'this folder belongs to another network; updates resume when this node rejoins it. To follow the folder here, unfollow it first'
 }
 
 export function addFollowCommands(program: Command, run: Runner): void {
   program
     .command('follow <target...>')
-    .description('keep a copy of a shared folder up to date: a link, a name, a row, or PEER/PATH')
+    .description('keep a copy of a shared folder up to date; takes a link, name, search row or PEER/PATH')
     .option('-o, --output <path>', 'destination path, or a folder to save into')
-    .option('--only <pattern>', 'only matching files: *.jpg, docs/** (repeatable)', collect)
+    .option(
+      '--only <pattern>',
+      'download only files that match a pattern, such as *.jpg or docs/** (repeatable)',
+      collect
+    )
     .option('--keep-deleted', 'keep files that the author deletes')
     .option('--no-keep-deleted', 'stop keeping files that the author deletes')
     .action(run(follow))
@@ -47,7 +51,10 @@ export function addFollowCommands(program: Command, run: Runner): void {
       '--confirm <id-or-name>',
       'allow an update that removes most of a folder or exceeds the trash limit'
     )
-    .option('--decline <id-or-name>', 'apply such an update, but keep the files that it would remove')
+    .option(
+      '--decline <id-or-name>',
+      'apply a pending update, but decline its deletions and keep those files'
+    )
     .option('--resolve <path>', 'resolve a conflict or discard an edit; the other version goes to the trash')
     .addOption(
       new Option('--keep <version>', 'with --resolve: the version to keep').choices(['mine', 'theirs'])
@@ -55,7 +62,7 @@ export function addFollowCommands(program: Command, run: Runner): void {
     .action(run(list))
   program
     .command('unfollow <id-or-name>')
-    .description('stop updating a folder; its files stay')
+    .description('stop updating a folder and keep its files')
     .action(run(unfollow))
 }
 
@@ -94,10 +101,10 @@ async function list(
       body: { path: isFollowed && existsSync(here) ? here : resolve, keep }
     })
     out.note(
-      `kept ${keep === 'mine' ? 'your' : "the author's"} version; any other is in .p2pnode-trash in the followed folder`
+      `kept ${keep === 'mine' ? 'your' : "the author's"} version; any discarded version is in .p2pnode-trash in the followed folder`
     )
     if (keep === 'theirs')
-      out.note("if the author's version is not here yet, it arrives with the next update")
+      out.note("if the author's version has not been downloaded yet, the next update will download it")
   }
   if (flags.decline !== undefined)
     await node.ask('POST /follows/:id/decline', { params: { id: flags.decline } })
@@ -106,7 +113,7 @@ async function list(
   const { follows } = await node.ask('GET /follows')
   out.result({ follows }, () => follows.map(followText).join('\n'))
   if (follows.length > 0 && !out.json && (await node.ask('GET /status')).group?.isRemoved)
-    out.note('this node was removed from its group, so it gets no more updates; see: p2pnode group')
+    out.note('this node was removed from its group, so it no longer receives updates; see: p2pnode group')
   if (follows.length === 0) out.note('no folders are followed; follow one with: p2pnode follow LINK')
 }
 

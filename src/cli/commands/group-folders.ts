@@ -19,11 +19,11 @@ import { keptText } from './shares.ts'
 
 const MAX_SHOWN_STRAYS = 10
 const MAX_SHOWN_HAND_INS = 50
-const OUTPUT = ['-o, --output <dir>', 'its directory, or an existing one to create it in'] as const
+const OUTPUT = ['-o, --output <dir>', 'destination path, or an existing folder to create it in'] as const
 const YES = ['--yes', 'share the files that are already in your subfolder'] as const
 
 export function addGroupFolderCommands(group: Command, run: Runner): void {
-  const folder = group.command('folder').description('folders that every member adds to')
+  const folder = group.command('folder').description('manage folders that all members can add files to')
   folder
     .command('ls', { isDefault: true })
     .description('list the group folders, their members, and files that are not shared (the default)')
@@ -31,24 +31,21 @@ export function addGroupFolderCommands(group: Command, run: Runner): void {
     .action(run(list))
   folder
     .command('create <name>')
-    .description('create a group folder, and join it')
+    .description('create and join a group folder')
     .option(...OUTPUT)
-    .option('--inbox', 'only this device receives what the others add')
+    .option('--inbox', 'deliver files from other members only to this device')
     .option(...YES)
     .action(run(create))
   folder
     .command('join <name>')
-    .description("share a subfolder of your own, and receive everyone else's")
+    .description("join a group folder: share your subfolder and download everyone else's")
     .option(...OUTPUT)
     .option(...YES)
     .action(run(join))
-  folder
-    .command('leave <name>')
-    .description('stop sharing your subfolder and receiving; all files stay')
-    .action(run(leave))
+  folder.command('leave <name>').description('leave a group folder and keep all its files').action(run(leave))
   folder
     .command('move <name> [paths...]')
-    .description('move files that were saved elsewhere in the folder into your subfolder; all by default')
+    .description('move unshared files in the group folder into your subfolder (default: all)')
     .action(run(move))
 }
 
@@ -65,7 +62,7 @@ async function create(
   const folder = await (await context.client()).ask('POST /group/folders', { body })
   printJoined(context, 'created', folder)
   context.out.note(
-    `the other members join it on their page, or with: p2pnode group folder join ${shortFolderId(folder)}`
+    `other members can join in the web interface, or they can run: p2pnode group folder join ${shortFolderId(folder)}`
   )
 }
 
@@ -88,12 +85,14 @@ async function leave({ client, out }: Context, id: string): Promise<void> {
   const kept = isLost ? '' : `; its files stay in ${folder.path}`
   out.result(folder, () => `${safe(`left ${folder.name}${kept}`)}\n`)
   if (folder.own !== null)
-    out.warn('files that have not been fetched yet are no longer delivered; the others keep what they have')
+    out.warn(
+      'pending files will not be delivered; other members keep the files that they have already downloaded'
+    )
   if (isLost)
-    out.warn('your subfolder is missing; to get its files back from the other members, join the folder again')
+    out.warn('your subfolder is missing; to recover its files from the other members, join the folder again')
   for (const { id, path } of (await node.ask('GET /shares')).shares)
     if (folder.members.some(member => member.path === path) && existsSync(path))
-      out.warn(safe(`${path} stays reshared with the group; to stop that: p2pnode unshare ${id}`))
+      out.warn(safe(`${path} is still reshared with the group; to stop sharing it: p2pnode unshare ${id}`))
 }
 
 async function move({ client, out, world }: Context, id: string, typed: string[]): Promise<void> {
@@ -134,7 +133,8 @@ async function list({ client, out, world }: Context): Promise<void> {
 }
 
 function purposeText({ own, isInbox, creator }: GroupFolder): string {
-  if (own === null) return 'what members add arrives in a subfolder for each; only this device receives it'
+  if (own === null)
+    return 'files from each member are saved in a separate subfolder; only this device receives them'
   return `add your files to ${own.path}; ${isInbox ? `only ${peerName(creator)} receives` : 'all members receive'} them`
 }
 
@@ -173,8 +173,10 @@ function handInLines({ handIns = [], creator, own }: GroupFolder, world: Context
   return [
     `${peerName(creator)} has received ${received} of ${count(handIns.length, 'file')}`,
     ...handIns.slice(0, MAX_SHOWN_HAND_INS).map(file => `  ${text(file)}`),
-    ...(handIns.length > MAX_SHOWN_HAND_INS ? ['  --json lists the rest'] : []),
-    ...(handIns.length > MAX_STORED_FILES ? [`  at most ${MAX_STORED_FILES} files are confirmed`] : [])
+    ...(handIns.length > MAX_SHOWN_HAND_INS ? ['  use --json to list the rest'] : []),
+    ...(handIns.length > MAX_STORED_FILES
+      ? [`  delivery is confirmed for at most ${MAX_STORED_FILES} files`]
+      : [])
   ]
 }
 

@@ -27,7 +27,7 @@ import { addGroupFolderCommands } from './group-folders.ts'
 const FORCE = 'proceed even if the last copy of a replicated file would become unreachable'
 const RENDEZVOUS = [
   '--rendezvous <host:port>',
-  'for the founder: a private DHT to use instead of the public one (repeatable)',
+  'founder only: a private DHT to use instead of the public one (repeatable)',
   collect
 ] as const
 
@@ -52,7 +52,7 @@ export function addGroupCommands(program: Command, run: Runner): void {
     .action(run(show))
   group
     .command('create <name>')
-    .description('create a group, and move this node into it')
+    .description('create a group and join it as its founder')
     .option('--internet', 'let members find each other from anywhere, through a public DHT')
     .option('--force', FORCE)
     .option(...RENDEZVOUS)
@@ -66,25 +66,25 @@ export function addGroupCommands(program: Command, run: Runner): void {
     .action(run(internet))
   group
     .command('invite <label>')
-    .description("print a secret link for one person's devices")
+    .description("create a secret invitation link for one person's devices")
     .action(run(invite))
   group
     .command('join <link...>')
-    .description('move this node into a group; - reads the link from standard input')
+    .description('join a group; use - to read the link from standard input')
     .option('--force', FORCE)
     .action(run(join))
   addGroupFolderCommands(group, run)
   group
     .command('members')
-    .description('list invitations, their devices, and which are online')
+    .description('list invitations and their devices, with online status')
     .action(run(members))
   group
     .command('hide <device>')
-    .description("hide a replaced device from this node's lists, until it is online again")
+    .description("hide a replaced device from this node's lists until it is online again")
     .action(run(hide))
   group
     .command('remove <label>')
-    .description('revoke an invitation, and disconnect its devices; takes any name that group members prints')
+    .description('revoke an invitation and disconnect its devices; takes any name listed by "group members"')
     .option('--force', FORCE)
     .action(run(remove))
   group
@@ -100,12 +100,12 @@ export function addGroupCommands(program: Command, run: Runner): void {
       'the new path of a share, or of one of its parent folders (repeatable)',
       collect
     )
-    .option('--no-shares', 'do not share the folders of the backup; their follows end')
+    .option('--no-shares', 'do not restore shares or followed folders')
     .option('--force', FORCE)
     .action(run(restore))
   group
     .command('leave')
-    .description('return to the open network, with nothing shared')
+    .description('leave the group and return to the open network with nothing shared')
     .option('--force', FORCE)
     .action(run(leave))
 }
@@ -125,7 +125,7 @@ async function create(
 ): Promise<void> {
   const { force, internet } = flags
   if (!internet && flags.rendezvous !== undefined)
-    throw new CliError('usage', '--rendezvous needs --internet, too', { field: 'rendezvous' })
+    throw new CliError('usage', '--rendezvous requires --internet', { field: 'rendezvous' })
   const body = { name, force, ...(internet && { internet, ...rendezvousOf(context, flags) }) }
   const node = await context.client()
   const group = await switching(context, node.ask('POST /group', { body }))
@@ -155,17 +155,17 @@ async function internet(context: Context, typed: string, flags: DhtFlags): Promi
     )
   else if (group.isFounder) {
     out.warn(
-      t`members in other homes may now be cut off; if you turn the option on again, they must also run: p2pnode group internet on`
+      t`members on other networks may now be unreachable; if you turn the option on again, they must also run: p2pnode group internet on`
     )
     out.note(
-      t`members that are offline keep using the DHT until they connect to another member, or until they run: p2pnode group internet off`
+      t`offline members keep using the DHT until they connect to another member, or until they run: p2pnode group internet off`
     )
   }
 }
 
 function internetText({ internet }: Group): string {
   if (internet === undefined)
-    return t`the Internet option is off: members meet on a LAN, or through a member with a public address`
+    return t`the Internet option is off: members connect over a LAN or through a member with a public address`
   const dht = safe(dhtName(internet.rendezvous))
   return internet.state === 'on'
     ? t`members find each other from anywhere through ${dht}, which sees IP addresses but no names or files`
@@ -183,7 +183,7 @@ async function invite({ client, out, world }: Context, label: string): Promise<v
   out.note(
     t`this link is a secret: anyone who has it can join as ${safe(invitation.label)}. It works for all of that person's devices`
   )
-  out.note(t`they run: p2pnode group join LINK`)
+  out.note(t`ask them to run: p2pnode group join LINK`)
   if (invitation.rendezvous !== undefined)
     out.note(t`the link works from anywhere, through ${safe(dhtName(invitation.rendezvous))}`)
   const word = safe(quoted(invitation.label, world))
@@ -212,7 +212,7 @@ async function join(context: Context, words: string[], { force }: SwitchFlags): 
     )
   if (!group.isReached)
     out.warn(
-      t`no member could be reached, so the invitation is not confirmed yet; the node keeps trying; for the cause, run: p2pnode doctor`
+      t`no member could be reached, so the invitation is not confirmed yet; the node keeps trying. To diagnose the problem, run: p2pnode doctor`
     )
   if (!group.isReached && rendezvous === undefined)
     out.note(
@@ -254,7 +254,7 @@ async function notePaused({ client, out }: Context): Promise<void> {
   const paused = downloads.filter(({ state }) => state === 'paused').length
   if (paused > 0)
     out.note(
-      t`${count(paused, 'download is', 'downloads are')} paused; resuming one asks this network for it`
+      t`${count(paused, 'download is', 'downloads are')} paused; resuming a download requests its content from this network`
     )
 }
 
@@ -310,7 +310,7 @@ async function remove({ client, out }: Context, label: string, { force }: Switch
     out.warn(
       hasOriginal
         ? t`${name} held the last copy of ${safe(put)}; keep the original until it has new copies; see: p2pnode replicas`
-        : t`${name} holds the last copy of ${safe(put)}, which is now out of reach; to get it back, invite that device again`
+        : t`${name} holds the last copy of ${safe(put)}, which is now unreachable; to recover it, invite that device again`
     )
   if (wasRemoved) return
   if (devices.length === 0)
@@ -319,7 +319,7 @@ async function remove({ client, out }: Context, label: string, { force }: Switch
     )
   else out.note(t`this node has seen ${count(devices.length, 'device')} with that invitation`)
   out.note(
-    t`members that are offline learn of this when they next connect; the removed devices keep the files that they have downloaded`
+    t`offline members are notified when they next connect; the removed devices keep the files that they have downloaded`
   )
 }
 
@@ -374,7 +374,7 @@ async function restore(context: Context, typed: string, flags: RestoreFlags): Pr
   )
   noteShares(context, restored.shares)
   out.note(
-    t`shares from the backup have the audience that they had then. Newer files may be withheld; check them with p2pnode shares, then run: p2pnode shares --confirm`
+    t`restored shares use the audience saved in the backup. Newer files may be withheld; check them with p2pnode shares, then run: p2pnode shares --confirm`
   )
   for (const share of restored.shares.filter(({ isMissing }) => isMissing))
     out.warn(

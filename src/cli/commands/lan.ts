@@ -9,11 +9,11 @@ import type { Context, Runner } from '../context.ts'
 export function addLanCommands(program: Command, run: Runner): void {
   const lan = program
     .command('lan')
-    .description('choose the networks that get LAN shares, pledged space and copies')
+    .description('manage the networks trusted for LAN shares, pledged space and copies')
   lan
     .command('ls', { isDefault: true })
     .alias('list')
-    .description('list present and trusted networks')
+    .description('list connected and trusted networks')
     .action(run(async (context: Context) => print(context, await (await context.client()).ask('GET /lan'))))
   lan
     .command('trust [subnet]')
@@ -47,7 +47,7 @@ async function change(
   if (action === 'trust' && subnet === 'any')
     throw new CliError(
       'bad-input',
-      'any is not a subnet, such as 192.168.1.0/24; to trust every network, start with --trust-lan any',
+      'expected a subnet such as 192.168.1.0/24, got "any"; to trust every network, start with --trust-lan any',
       { field: 'subnet' }
     )
   return print(context, await (await context.client()).ask(`POST /lan/${action}`, { body: { subnet } }))

@@ -34,11 +34,11 @@ export function addLeaveCommand(program: Command, run: Runner): void {
     .command('leave')
     .description('hand over your replicated files, then stop the node')
     .option('--all-shares', 'also hand over public shares that no other node has a verified copy of')
-    .option('--within <time>', 'stop after this time at the latest, such as 10m; the rarest files go first')
-    .option('--now', 'skip the hand-over, like stop')
+    .option('--within <time>', 'time limit, such as 10m; files with the fewest copies are transferred first')
+    .option('--now', 'stop immediately, without handing over files')
     .addHelpText(
       'after',
-      '\nCtrl-C cancels, and the node keeps running. Finished copies stay where they are.'
+      '\nCtrl-C cancels the hand-over and leaves the node running. Completed copies are kept.'
     )
     .action(run(leave))
 }
@@ -54,7 +54,7 @@ async function leave(context: Context, flags: LeaveFlags) {
   if (!out.json) world.stderr.write(leftOutLines('not handed over:', leftOut))
   if (missing.length > 0 && withinMs === undefined) {
     out.result({ left: false, ...named }, () => '')
-    const message = `no other node has confirmed a copy of ${names}; nodes offer space with: p2pnode start --pledge SIZE\nthe node keeps running; to stop it anyway: p2pnode leave --now`
+    const message = `no other node has confirmed a copy of ${names}; to offer space, they can run: p2pnode start --pledge SIZE\nthe node keeps running; to stop it anyway: p2pnode leave --now`
     throw new CliError('no-room', message)
   }
   const node = await client()
@@ -72,7 +72,7 @@ async function handOver({ client, out, world }: Context, body: HandOverRequest):
   try {
     const events = node.events('POST /hand-over', { body })
     for await (const event of explainSlowStart(events, () =>
-      out.note('hashing the shares, and checking which of them other nodes have')
+      out.note('hashing shares and checking for copies on other nodes')
     )) {
       if (last === undefined && event.files > 0)
         out.note(`to hand over: ${count(event.files, 'file')}, ${formatBytes(event.bytes)}`)

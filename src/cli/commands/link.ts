@@ -21,7 +21,7 @@ const MAX_NAMED = 5
 export function addLinkCommand(program: Command, run: Runner): void {
   program
     .command('link <name-path-id-or-cid>')
-    .description('print a link to something shared, and its QR code')
+    .description('print a link and QR code for a shared file or folder')
     .action(run(link))
 }
 
@@ -36,12 +36,12 @@ async function link({ client, out, world }: Context, typed: string) {
   out.result(view, () => `${safe(plainLink)}\n`)
   if (view.unavailable !== undefined)
     out.warn(
-      t`this link lacks files that are unavailable now, so get --update would remove them; followers keep them. See: p2pnode shares`
+      t`this link omits files that are currently unavailable, so get --update would remove them; followers keep them. See: p2pnode shares`
     )
   const { blocks = [] } = (await ifAvailable(node.ask('GET /blocks'))) ?? {}
   if (blocks.some(block => block.target === view.cid))
     out.warn(
-      `this content is blocked, so this node does not serve it; to undo that: p2pnode unblock ${view.cid}`
+      `this content is blocked, so this node does not serve it; to unblock it: p2pnode unblock ${view.cid}`
     )
   if (!out.json && !out.quiet) await noteOnlyLan(node, out, view.addresses)
   if (out.json || out.quiet || world.stdout.isTTY !== true) return

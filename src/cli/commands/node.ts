@@ -28,7 +28,7 @@ export function addNodeCommands(program: Command, run: Runner): void {
     .action(run(stats))
   program
     .command('events')
-    .description('show events live')
+    .description('show events as they happen')
     .action(run(events, { stream: true }))
   program.command('doctor').description('check this node for problems').action(run(doctor))
   program
@@ -74,7 +74,7 @@ function statusText(it: Status, now: number): string {
     ...it.addresses.map(address => ['address', address] as [string, string]),
     ['peers', t`${it.peers} connected (${count(it.neighbours, 'neighbour')})`],
     ['reachable', it.reach.detail],
-    ...(it.reach.advice === null ? [] : [['better', it.reach.advice] as [string, string]]),
+    ...(it.reach.advice === null ? [] : [['hint', it.reach.advice] as [string, string]]),
     ['dht', t(it.dht)],
     ['limits', ratesText(it.rates) || t`none`],
     ['shares', `${shares.count}, ${count(shares.files, 'file')}, ${formatBytes(shares.bytes)}${hashing}`],
@@ -132,7 +132,7 @@ async function restart(context: Context, flags: { upgrade?: boolean; yes?: boole
   await (needsNewProcess ? upgradeNode(context, flags.yes === true) : node.ask('POST /restart'))
   out.result({ restarted: true }, () => 'the node has restarted\n')
   for (const { name } of served?.sends ?? [])
-    out.warn(`the send of ${safe(name)} has ended; send it again for a new code`)
+    out.warn(`the code for ${safe(name)} no longer works; send it again to get a new code`)
   await warnOfOlderNode(context)
 }
 

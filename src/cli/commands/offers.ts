@@ -21,15 +21,18 @@ export function addOfferCommands(program: Command, run: Runner): void {
   offers
     .command('ls', { isDefault: true })
     .alias('list')
-    .description('list waiting offers, and always accepted devices')
+    .description('list pending offers and the devices whose offers are accepted automatically')
     .action(run(list))
   offers
     .command('accept <id>')
-    .description('save an offer in the downloads folder')
-    .option('--always', 'also accept later offers from this device')
+    .description('accept an offer and save its files in the downloads folder')
+    .option('--always', 'automatically accept future offers from the same device')
     .action(run(accept))
   offers.command('decline <id>').description('decline an offer').action(run(decline))
-  offers.command('ask <device>').description('stop always accepting a device').action(run(askAgain))
+  offers
+    .command('ask <device>')
+    .description('stop automatically accepting offers from a device')
+    .action(run(askAgain))
 }
 
 async function list({ client, out }: Context): Promise<void> {
@@ -41,8 +44,8 @@ async function list({ client, out }: Context): Promise<void> {
   out.result(all, () => lines.map(line => `${safe(line)}\n`).join(''))
   out.note(
     all.offers.length === 0
-      ? t`no offers are waiting`
-      : t`answer with: p2pnode offers accept ID, or: p2pnode offers decline ID`
+      ? t`no pending offers`
+      : t`to accept: p2pnode offers accept ID; to decline: p2pnode offers decline ID`
   )
 }
 

@@ -41,7 +41,7 @@ interface OpenFlags {
 export function addOpenCommand(program: Command, run: Runner): void {
   program
     .command('open')
-    .description('show this node in your browser, and start it in the background if it is not running')
+    .description('open the web interface, starting a node in the background if needed')
     .option('--print', 'print the address without opening a browser or starting a node')
     .addOption(new Option('--desktop').hideHelp())
     .action(
@@ -65,8 +65,8 @@ async function open(context: Context, flags: OpenFlags): Promise<number> {
   out.result({ url, opened: isOpen }, () => `${safe(url)}\n`)
   out.note(
     isOpen
-      ? 'if your browser does not open, go to this address; it works once, within a minute'
-      : 'open this address in your browser; it works once, within a minute'
+      ? 'if your browser does not open, go to this address; it works once and expires in one minute'
+      : 'open this address in your browser; it works once and expires in one minute'
   )
   if (isOpen) await redirect?.followed(AbortSignal.any([signal, AbortSignal.timeout(BROWSER_WAIT_MS)]))
   return EXIT.done
@@ -94,7 +94,7 @@ async function startNode(context: Context, flags: OpenFlags): Promise<void> {
       return delay(RETRY_MS, undefined, { signal })
     })
   out.note(
-    `it runs until you stop it in the web interface, or with: ${commandFor(world, dataFolder, 'stop')}`
+    `the node runs until you stop it in the web interface, or with: ${commandFor(world, dataFolder, 'stop')}`
   )
 }
 
@@ -103,7 +103,7 @@ async function offerUpgrade(context: Context): Promise<void> {
   if (older === undefined) return
   const sentences = [
     older.summary,
-    'after a restart, downloads resume, but sends need a new code',
+    'after a restart, downloads resume, but files being sent need a new code',
     older.caveat
   ]
   const choice = await showNotice(context, {

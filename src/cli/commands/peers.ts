@@ -16,13 +16,10 @@ import { formatDuration } from '../render/units.ts'
 import { browse } from './browse.ts'
 
 export function addPeerCommands(program: Command, run: Runner): void {
-  program
-    .command('peers')
-    .description('list peers with open connections, and the other members of a group')
-    .action(run(peers))
+  program.command('peers').description('list connected peers and other group members').action(run(peers))
   program
     .command('connect <address>')
-    .description('connect to a node: HOST:PORT, or an address that its `id` prints')
+    .description('connect to a node by HOST:PORT or by an address from its `id` command')
     .action(run(connect))
   program
     .command('disconnect <peer>')
@@ -30,7 +27,7 @@ export function addPeerCommands(program: Command, run: Runner): void {
     .action(run(disconnect))
   program
     .command('browse <target>')
-    .description('list the files of a peer, or of one folder: PEER, PEER/PATH, a name or a row')
+    .description('list shared files by peer or folder; takes PEER, PEER/PATH, a name or a search row')
     .action(run(browse))
 }
 

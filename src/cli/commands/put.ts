@@ -32,8 +32,8 @@ export function addPutCommand(program: Command, run: Runner): void {
     .command('put <path>')
     .description('share a file or folder with everyone, and have other nodes keep public copies')
     .option('--replicas <n>', 'number of copies on other nodes', '3')
-    .option('--encrypt', 'encrypt the copies; the link holds the key, so keep it')
-    .option('--yes', 'allow your entire home folder without asking')
+    .option('--encrypt', 'encrypt the copies; keep the link, which contains the key')
+    .option('--yes', 'skip confirmation when sharing your home folder')
     .addHelpText(
       'after',
       `
@@ -87,14 +87,14 @@ async function put(
         continue
       }
       out.note(placesText({ ...event, ...plainName }))
-      if (!out.json && event.isOriginalPublic === true)
-        world.stderr.write(
-          'warning: the unencrypted file is still shared with everyone; move it out of its share, or use: p2pnode unshare\n'
+      if (event.isOriginalPublic === true)
+        out.warn(
+          'the unencrypted file is still shared with everyone; move it out of its share, or use: p2pnode unshare PATH'
         )
-      if (!out.json) world.stderr.write(leftOutLines('left out of the copies:', event.leftOut))
+      if (!out.json) world.stderr.write(leftOutLines('excluded from the copies:', event.leftOut))
       if (flags.encrypt === true)
         out.note(
-          `keep the link somewhere else: without it nobody can read the copies\nthis node shows it again with: p2pnode replicas ${event.cid}`
+          `back up this link: the copies cannot be decrypted without it\nto show it again: p2pnode replicas ${event.cid}`
         )
       out.note('copies expire after this node has been offline for 90 days')
       await explainLan(context, startedAt)
@@ -104,7 +104,7 @@ async function put(
     progress.stop()
     if (orderedCid !== undefined && world.signal.aborted)
       out.note(
-        `the node keeps copying; see: p2pnode replicas\nto stop it: p2pnode replicas --drop ${orderedCid}`
+        `copying continues in the background; see: p2pnode replicas\nto stop it: p2pnode replicas --drop ${orderedCid}`
       )
     if (world.signal.aborted) await warnStillShared(context, [path])
   }

@@ -50,7 +50,7 @@ async function receive(context: Context, dir: string | undefined, flags: OwnNode
     })
   const body = dir === undefined ? {} : { folder: typedPath('dir', dir, context.world) }
   if (flags.outside === true || flags.rendezvous !== undefined)
-    context.out.note(t`receive uses no code, so --outside and --rendezvous have no effect`)
+    context.out.note(t`receive does not use a code, so --outside and --rendezvous have no effect`)
   const totals = { files: 0, bytes: 0, refused: 0 }
   // The files are recorded as private in the data folder, so a node with a throwaway one will not do.
   await withNode(context, { ...flags, outside: false }, node => follow(context, node, body, totals))
@@ -87,7 +87,7 @@ async function follow(
           continue
         }
         if (event.duplicate) {
-          out.note(t`${safe(event.path)} is already here`)
+          out.note(t`${safe(event.path)} already exists`)
           continue
         }
         totals.files++
@@ -112,7 +112,7 @@ async function showReady(
   const isShared = shares.some(({ path, includeReceived }) => includeReceived && isInside(path, folder))
   await showAddress(context, url)
   if (isLoopback(new URL(url).hostname))
-    context.out.warn(t`this node listens on no LAN address, so only this machine can open the page`)
+    context.out.warn(t`this node is not listening on a LAN address, so only this machine can open the page`)
   context.out.note(
     isShared
       ? t`files are saved in ${safe(folder)}, whose share includes received files; press Ctrl-C to stop`

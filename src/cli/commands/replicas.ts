@@ -19,14 +19,14 @@ import { restore } from './restore.ts'
 export function addReplicasCommand(program: Command, run: Runner): void {
   program
     .command('replicas [cid]')
-    .description('list copies: those that others keep for you, and those that you keep for them')
+    .description('list your copies on other nodes and the copies that you store for others')
     .option(
       '--drop <what>',
-      'delete copies: give a cid, the PeerId of an author, or all (those you keep for others)'
+      'delete copies by cid or author PeerId; "all" deletes every copy that you store for others'
     )
     .option(
       '--restore <dir>',
-      'download everything that you have put; your key file is enough, but encrypted puts then need their links'
+      'download everything that you stored with put; requires only your key file, plus the links of any encrypted files'
     )
     .action(run(replicas))
 }
@@ -39,7 +39,10 @@ async function replicas(
   const { client, out, world } = context
   if (flags.restore !== undefined) {
     if (cid !== undefined || flags.drop !== undefined)
-      throw new CliError('usage', '--restore takes neither a cid nor --drop; for one file: p2pnode get CID')
+      throw new CliError(
+        'usage',
+        '--restore cannot be combined with a cid or --drop; to restore one file: p2pnode get CID'
+      )
     return await restore(context, flags.restore)
   }
   const node = await client()
@@ -51,7 +54,7 @@ async function replicas(
       holders.filter(({ state }) => isOwn && state === 'away')
     )
     if (dropped.replicas.some(({ isOwn }) => isOwn))
-      out.note('this does not unshare the original; for that, use: p2pnode unshare PATH')
+      out.note('this does not unshare the original; to unshare it: p2pnode unshare PATH')
     for (const holder of away)
       out.note(`${safe(peerName(holder))} is offline; it deletes its copy when it reconnects`)
     return EXIT.done
@@ -60,7 +63,7 @@ async function replicas(
   const isOne = cid !== undefined
   out.result(all, () => (isOne ? holderLines(all.replicas, Date.now()) : fileLines(all, world.stdout)))
   if (all.replicas.length === 0)
-    out.note(isOne ? 'there are no copies of it' : 'no copies; create some with: p2pnode put PATH')
+    out.note(isOne ? 'no copies found for this cid' : 'no copies; create some with: p2pnode put PATH')
   if (!isOne) for (const hint of new Set(all.replicas.flatMap(hintsFor))) out.note(hint)
   return EXIT.done
 }
@@ -111,7 +114,7 @@ function detailLines(replica: Replica): string {
     reason,
     path,
     isEncrypted,
-    link = isEncrypted && 'unknown here; use the link that put printed'
+    link = isEncrypted && 'not stored on this node; use the link that put printed'
   } = replica
   const details = Object.entries({ reason, version: versionOf(replica), path, link })
   return details.map(([label, text]) => (text ? `${label}: ${safe(text)}\n` : '')).join('')
@@ -120,10 +123,10 @@ function detailLines(replica: Replica): string {
 function hintsFor({ isOwn, state, reason, isOld, hasChanged, isEncrypted }: Replica): string[] {
   const hints = [
     reason !== undefined && state !== 'copying' && `${state}: ${safe(reason)}`,
-    isOld && 'old: a newer version was put; free the space with: p2pnode replicas --drop CID',
-    hasChanged && !isOld && 'outdated: the original has changed since; put it again',
+    isOld && 'old: a newer version is stored; free the space with: p2pnode replicas --drop CID',
+    hasChanged && !isOld && 'outdated: the original has changed; to store the new version: p2pnode put PATH',
     isEncrypted &&
-      'encrypted puts need their links; if this node has one, it is shown by: p2pnode replicas CID'
+      'encrypted copies can be read only with their link; to show a link saved on this node: p2pnode replicas CID'
   ]
   return isOwn ? hints.filter(hint => typeof hint === 'string') : []
 }

@@ -21,7 +21,9 @@ export async function restore(context: Context, typed: string): Promise<number> 
   const body = { folder: typedPath('--restore', typed, world) }
   const events = (await client()).events('POST /replicas/restore', { body })
   using progress = await commandProgress({ out, world }, progressText)
-  for await (const event of explainSlowStart(events, () => out.note('asking the holders for their lists'))) {
+  for await (const event of explainSlowStart(events, () =>
+    out.note('requesting the list of copies from each holder')
+  )) {
     out.event(event)
     if (event.type === 'progress') {
       progress.show(event)
@@ -49,14 +51,14 @@ function report({ out, world }: Context, event: Of<'restored' | 'failed'>): void
 
 function conclude({ out }: Context, { restored, failed, unlisted }: Of<'done'>): number {
   for (const peer of unlisted)
-    out.note(`${peer} did not send its list: copies that only it knows of are missing`)
+    out.note(`${peer} did not send its list of copies, so some files may be missing`)
   if (restored + failed === 0) {
     out.note(
       'nothing to restore: no connected node lists copies for this key; connect to a holder with: p2pnode connect ADDRESS'
     )
     return EXIT.nothingFound
   }
-  if (restored > 0) out.note('unencrypted puts are reshared like other downloads; see: p2pnode shares')
+  if (restored > 0) out.note('unencrypted files are reshared like other downloads; see: p2pnode shares')
   out.note(`restored ${restored} of ${count(restored + failed, 'put')}`)
   return failed > 0 ? EXIT.partlyDone : EXIT.done
 }

@@ -50,14 +50,14 @@ const SIMILAR_MS = 3_000
 const BEGINNING = /[\p{L}\p{N}\p{M}]\*(?:\s|$)/u
 const SHORT_PREFIX = /(?:^|\s)[\p{sc=Latin}\p{sc=Cyrillic}\p{N}]{1,2}\*(?:\s|$)/u
 const HELP = `
-  words          all of them must be in the name, path or shared tags
+  words          every word must appear in the name, path or shared tags
   "a phrase"     adjacent words; the quotes may also be inside one argument
   -word          exclude files with this word
   holid*         words with this prefix of at least three letters
   mime:video  ext:jpg,png  size:>10MB  newer:7d
   artist:simone  album:"pastel blues"  title:sinnerman
 
-  search has no one-letter flags: -word always excludes a word.
+  A single dash always excludes a word, except that -h on its own shows this help.
   To download row N of the last search in this terminal: p2pnode get N
   Several rows: p2pnode get 1-12. A folder's row downloads the whole folder.`
 
@@ -74,9 +74,9 @@ export function addSearchCommands(program: Command, run: Runner): void {
     .option('--wide', 'query every reachable node, even in a large network')
     .option('--limit <n>', 'results per page; in a terminal, a folder counts once (default: 50)')
     .option('--timeout <t>', 'time limit per page, such as 10s or 2m (default: 10s)')
-    .option('--explain', 'show what each stage found and cost, how far it reached and what was dropped')
-    .option('--trace', 'ask every node that the flood reaches to report, for --explain and --svg')
-    .option('--svg <file>', 'draw the flood as a picture; implies --trace')
+    .option('--explain', 'show the results, cost, reach and dropped messages of each search stage')
+    .option('--trace', 'collect a report from every node that the flood reaches, for --explain and --svg')
+    .option('--svg <file>', 'save a diagram of the flood as SVG; implies --trace')
     .addHelpText('after', HELP)
     .action(run(search, { stream: true }))
 }
@@ -145,13 +145,13 @@ async function explainEnd(context: Context, request: SearchQuery, done: SearchDo
   const similar = prefixes === undefined ? undefined : await showSimilar(context, request, prefixes)
   if (similar !== undefined) out.note(t`download one with: p2pnode get ROW`)
   else if (isEmpty && (await (await client()).ask('GET /status')).neighbours === 0)
-    out.note(t`nothing found here, and this node has no neighbours to ask; see why with: p2pnode status`)
+    out.note(t`nothing found locally, and this node has no neighbours to query; see: p2pnode status`)
   else if (hits === 0) out.note(t`nothing found in ${formatDuration(elapsedMs)}`)
   else out.note(t`${count(hits, 'hit')} in ${formatDuration(elapsedMs)}; download one with: p2pnode get ROW`)
   if (done.suggestions !== undefined) out.note(t`did you mean: ${done.suggestions.map(safe).join(' | ')}`)
   if (done.wholeWordsOnly && (hits === 0 || BEGINNING.test(text)))
     out.note(t`most nodes in this network match whole words only: type the complete words`)
-  if (text.includes('\ufffd')) out.note('\ufffd stands for letters that were not UTF-8: type them again')
+  if (text.includes('\ufffd')) out.note('\ufffd replaces characters that were not valid UTF-8; retype them')
   if (SHORT_PREFIX.test(text))
     out.note(t`a prefix needs at least three letters, so a shorter one matches only that whole word`)
   if (ttl !== undefined && strategy === 'auto' && !gaps.some(({ reason }) => reason === 'horizon'))
@@ -240,7 +240,10 @@ async function draw(
 ): Promise<void> {
   const visits = stages.find(({ stage }) => stage === 'flood')?.visits
   if (visits === undefined) {
-    throw new CliError('conflict', 'there was no flood to draw; add --wide or --strategy flood')
+    throw new CliError(
+      'conflict',
+      'no diagram was saved because the search did not use a flood; add --wide or --strategy flood'
+    )
   }
   try {
     await writeFile(file, floodSvg(asker, text, visits, names))

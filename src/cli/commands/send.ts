@@ -54,12 +54,12 @@ interface SendFlags extends OwnNodeFlags {
 export function addSendCommand(program: Command, run: Runner): void {
   const command = program
     .command('send [path...]')
-    .description('send files, folders or piped text with a code, or to a member')
-    .option('--to <device>', 'offer them to a device of your group, without a code')
-    .option('--internet', 'for a receiver on any network; the two sides meet through a public DHT')
+    .description('send files, folders or piped text with a code, or to a group member')
+    .option('--to <device>', 'send to a device in your group, without a code')
+    .option('--internet', 'send to a receiver on any network, using a public DHT for discovery')
     .option('--keep', 'allow several receivers, until Ctrl-C')
-    .option('--web', 'for a phone on this network without p2pnode; not encrypted')
-    .option('--with-secrets', 'also send private keys, .env, .ssh and the like from inside folders')
+    .option('--web', 'send to a browser on this network, such as on a phone; not encrypted')
+    .option('--with-secrets', 'also send private keys, .env, .ssh and similar files found in folders')
     .option('--yes', 'allow sending your entire home folder')
   addOwnNodeOptions(command)
     .addHelpText(
@@ -81,9 +81,9 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
   if (flags.yes !== true) await confirmHome(context, 'send', paths)
   const { to, keep = false, web = false, withSecrets = false, internet = false } = flags
   if (!internet && flags.rendezvous !== undefined)
-    throw new CliError('usage', '--rendezvous needs --internet, too', { field: 'rendezvous' })
+    throw new CliError('usage', '--rendezvous requires --internet', { field: 'rendezvous' })
   if (to !== undefined && flags.outside === true)
-    throw new CliError('usage', 'a send to one device cannot be combined with --outside', {
+    throw new CliError('usage', 'sending to a group member cannot be combined with --outside', {
       field: 'outside'
     })
   const across = internet && { internet, ...rendezvousOf(context, flags) }
@@ -94,7 +94,7 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
     out.note(note)
   })
   using slowScan = setTimeout(
-    () => out.note(internet ? t`contacting the DHT, and listing the files` : t`listing the files`),
+    () => out.note(internet ? t`contacting the DHT and listing the files` : t`listing the files`),
     SLOW_SCAN_MS
   )
   const checkBootstrap = async (): Promise<void> => {
@@ -169,7 +169,7 @@ function noteBootstrap({ out, world }: Context, command: string, { bootstrap }: 
   const flags = [bootstrap ?? []].flat().map(address => ` --bootstrap ${quoted(String(address), world)}`)
   if (flags.length > 0)
     out.note(
-      t`a receiver on another network needs your bootstrap address too: ${command + safe(flags.join(''))}`
+      t`a receiver on another network also needs your bootstrap address; ask them to run: ${command + safe(flags.join(''))}`
     )
 }
 
@@ -228,9 +228,9 @@ function offerText(offer: NonNullable<SendProgress['offer']>): string {
     case 'offline':
       return t`${who} is offline or unreachable; waiting for it`
     case 'busy':
-      return t`${who} cannot take another offer yet; waiting for it`
+      return t`${who} cannot receive another offer yet; waiting`
     case 'pending':
-      return t`waiting for ${who} to accept, on the page or with: p2pnode offers`
+      return t`waiting for ${who} to accept; they can use the web interface or run: p2pnode offers`
     case 'needs-code':
       return t`waiting for the receiver`
     default:
@@ -257,12 +257,14 @@ class News {
   tell({ name, errors, receivers, wrongCodes, offer, obstacle }: SendProgress): void {
     if (obstacle !== undefined) this.#once(safe(obstacle.message))
     if (offer?.state === 'needs-code')
-      this.#once(t`${safe(peerName(offer))} has an older p2pnode; run this command on that device:`)
+      this.#once(
+        t`${safe(peerName(offer))} runs an older version of p2pnode; run this command on that device:`
+      )
     if (wrongCodes > 0)
       this.#once(t`wrong codes tried: ${wrongCodes}; the code expires after 5 wrong attempts`)
     if (receivers.filter(({ hasAll, isThere }) => isThere && !hasAll).length >= CROWD)
       this.#once(
-        t`each receiver downloads a separate copy from you; for several, p2pnode share is faster, but makes the files public`
+        t`each receiver downloads a separate copy from you; with several receivers, p2pnode share is faster but makes the files public`
       )
     const except = errors.length > 0 ? t` (except the items listed above)` : ''
     for (const receiver of receivers) {
@@ -270,7 +272,7 @@ class News {
       const who = safe(nameOf(receiver))
       if (warning !== undefined) this.#once(`${who}: ${safe(warning)}`)
       if (hasAll && isBrowser) this.#once(t`${safe(name)} was sent to ${who}` + except)
-      else if (hasAll) this.#once(t`${safe(name)} has arrived: ${who}` + except)
+      else if (hasAll) this.#once(t`${safe(name)} was received by ${who}` + except)
       else if (problem !== undefined) this.#once(`${who}: ${safe(problem)}`)
       else if (!isThere && !isBrowser && !offer)
         this.#once(t`${who} disconnected; they can resume with the same code`)
@@ -287,19 +289,21 @@ class News {
 /** What comes out of a pipe, as a file that goes with the command. @throws CliError when there is none */
 async function pipedFile({ out, world, signal }: Context): Promise<{ path: string } & AsyncDisposable> {
   const { stdin } = world
-  if (stdin.isTTY === true) throw new CliError('usage', 'name a file or folder to send', { field: 'path' })
+  if (stdin.isTTY === true) throw new CliError('usage', 'specify a file or folder to send', { field: 'path' })
   await removeAbandonedScratch().catch((error: Error) => out.note(error.message))
   const { path: folder, [Symbol.asyncDispose]: dispose } = await scratchFolder()
   try {
     const path = join(folder, 'piped')
     using _slow = setTimeout(
-      () => out.note(t`reading standard input; the code follows when it ends`),
+      () => out.note(t`reading standard input; the code is printed when the input ends`),
       SLOW_SCAN_MS
     )
     await pipeline(stdin, createWriteStream(path, { mode: 0o600 }), { signal })
     const { size } = await stat(path)
     if (size === 0)
-      throw new CliError('usage', 'standard input is empty; name a file or folder to send', { field: 'path' })
+      throw new CliError('usage', 'standard input is empty; specify a file or folder to send', {
+        field: 'path'
+      })
     const isText = size <= MAX_TEXT_BYTES && isUtf8(await readFile(path))
     const named = isText ? join(folder, 'text.txt') : path
     if (isText) await renameFile(path, named)

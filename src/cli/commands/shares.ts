@@ -77,33 +77,30 @@ export function addShareCommands(program: Command, run: Runner): void {
       'who can find and download it (default: all): all, lan, a PeerId or nick~7f3k (repeatable)',
       collect
     )
-    .option(
-      '--moved <old>',
-      'continue the share that was at this path, with its audience, links and followers'
-    )
-    .option('--dry-run', 'only list what would be shared and what would be left out')
+    .option('--moved <old>', 'previous path of a moved share; keeps its audience, links and followers')
+    .option('--dry-run', 'list the files that would be shared or excluded, without sharing them')
     .option('--with-secrets', 'also share private keys, password databases and wallets')
     .option('--with-private', 'also share files that you have received privately, in a new or existing share')
-    .option('--include-received', 'publish files in this share that you receive from now on')
-    .option('--no-include-received', 'stop publishing newly received files')
+    .option('--include-received', 'automatically share files received into this share from now on')
+    .option('--no-include-received', 'stop sharing newly received files')
     .option('--tags', 'let peers find music by artist, album and title, in a new or existing share')
     .option('--no-tags', 'stop sharing tags')
     .option('--wait', 'wait until all files are hashed, so that others can find them')
-    .option('--yes', 'allow your entire home folder, or a new audience for a share, without asking')
+    .option('--yes', 'skip confirmation when sharing your home folder or changing the audience of a share')
     .action(run(share, { stream: false }))
   program
     .command('unshare <share...>')
-    .description('stop sharing: give the id, name or path of each share')
+    .description('remove shares by id, name or path; the files are kept')
     .action(run(unshare))
   program
     .command('shares')
     .description('list what this node shares')
-    .option('--forget-disk <path>', 'stop waiting for a disk inside a share; followers delete its files')
+    .option('--forget-disk <path>', "treat a missing disk's files as deleted; followers delete their copies")
     .option(
       '--confirm [share]',
-      'publish what is withheld after a restore or damage, or the deletions in a replaced folder'
+      'publish files withheld after a restore or data corruption, or confirm the deletions in a replaced folder'
     )
-    .option('--recover <share>', 'after a restore, get back the files that followers have kept')
+    .option('--recover <share>', 'after a restore, recover missing files from followers')
     .action(run(shares))
   program
     .command('scan [share]')
@@ -357,7 +354,7 @@ async function unshare(context: Context, targets: string[]) {
     })
     out.result(share, () => `no longer shared: ${safe(share.path)}\n`)
     if (share.remarks?.includes(DOWNLOADS_UNSHARED))
-      out.note(t`the downloads inside it are no longer offered either; to offer one: p2pnode share PATH`)
+      out.note(t`the downloads inside it are no longer shared either; to share one: p2pnode share PATH`)
     if (share.configured)
       out.warn(
         t`the config file still lists ${safe(share.path)}, so it will be public again at the next start`
@@ -385,7 +382,7 @@ export async function pathOf(node: ApiClient, target: string, world: World): Pro
   const paths = [named as Share, ...others].map(share => share.path)
   throw new CliError(
     'conflict',
-    `${paths.length} shares are called ${target}, give the path: ${paths.join(', ')}`
+    `${paths.length} shares are called ${target}; specify the path: ${paths.join(', ')}`
   )
 }
 
@@ -466,7 +463,7 @@ function servedTable({ sends = [], copies = [], downloads = [] }: Partial<Served
 async function scan(context: Context, target: string | undefined, flags: ScanFlags) {
   const { client, out, world } = context
   if (flags.pause === true && flags.resume === true)
-    throw new CliError('usage', 'give either --pause or --resume')
+    throw new CliError('usage', 'specify either --pause or --resume')
   const node = await client()
   const known = await nicknames(node)
   if (flags.pause === true || flags.resume === true) {
@@ -589,8 +586,8 @@ function shareTable(shares: readonly Share[], screen: Screen, known: Nicknames):
 
 export function keptText(share: string, { files, isFetching }: NonNullable<Share['kept']>): string {
   if (isFetching)
-    return t`getting your files back, which needs a follower online; for progress and errors, see: p2pnode downloads`
+    return t`recovering files; a follower must be online. For progress and errors, see: p2pnode downloads`
   return files === null
-    ? t`followers have your files; to get them back: p2pnode shares --recover ${share}`
-    : t`followers have ${files} of your files that this folder lacks; to get them back: p2pnode shares --recover ${share}`
+    ? t`followers have your files; to recover them: p2pnode shares --recover ${share}`
+    : t`followers have ${files} of your files that are missing from this folder; to recover them: p2pnode shares --recover ${share}`
 }

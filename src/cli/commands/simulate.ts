@@ -51,24 +51,27 @@ export function addSimulateCommand(program: Command, run: Runner): void {
     .command('simulate')
     .description('compare search strategies in a network of virtual nodes')
     .option('--nodes <n>', `virtual nodes (default ${WORLD_DEFAULTS.nodes})`)
-    .option('--seed <n>', 'the same seed gives the same results (default 1)')
+    .option('--seed <n>', 'random seed, for reproducible results (default 1)')
     .option('--topology <name>', `${TOPOLOGIES.join(', ')} (default ${WORLD_DEFAULTS.topology})`)
     .option('--churn <duration>', 'average time that a node stays online (default: forever)')
     .option('--nat <percent>', 'nodes behind NAT; also reports downloads and the load on public nodes')
     .option('--strategies <list>', STRATEGY_NAMES, 'auto')
-    .option('--queries <n>', `queries of each class (default ${DEFAULT_QUERIES})`)
-    .option('--flood-queries <n>', 'queries of each class for floods, which cost more (default: a few)')
+    .option('--queries <n>', `queries per class (default ${DEFAULT_QUERIES})`)
+    .option(
+      '--flood-queries <n>',
+      'queries per class for the more expensive flood strategies (default: a few)'
+    )
     .option(
       '--files <n>',
       `average number of files that a node shares (default ${WORLD_DEFAULTS.filesPerNode}), or "heavy" for libraries of up to a million`
     )
     .option('--together <n>', 'concurrent searches, started one second apart (default 1)')
-    .option('--droppers <percent>', 'nodes that accept everything and answer nothing')
-    .option('--spammers <percent>', 'nodes that answer everything with fake results')
-    .option('--gang', 'spammers send the same fakes and vouch for one another')
+    .option('--droppers <percent>', 'nodes that accept requests but never respond')
+    .option('--spammers <percent>', 'nodes that answer every query with fake results')
+    .option('--gang', 'make spammers send the same fake results and vouch for one another')
     .option(
       '--replicas <list>',
-      'simulate a month of replication instead, with these numbers of copies: 2,3,5'
+      'simulate a month of replication instead, with the given copy counts, such as 2,3,5'
     )
     .option('--out <dir>', 'write the results to this folder, as JSON and SVG')
     .action(run(simulateCommand))
@@ -112,7 +115,7 @@ function optionsOf(flags: SimulateFlags): SimulationOptions {
   if (flags.files === 'heavy' && flags.nat !== undefined)
     throw badValue('--files', flags.files, 'a number when --nat is given', '1000')
   if (droppers + spammers > 0.9) {
-    throw badValue('--spammers', flags.spammers ?? '0', 'at most 90 % droppers and spammers together', '10%')
+    throw badValue('--spammers', flags.spammers ?? '0', 'at most 90% droppers and spammers combined', '10%')
   }
   return {
     nodes: whole('--nodes', flags.nodes, WORLD_DEFAULTS.nodes, 2, MAX_NODES),

@@ -47,7 +47,7 @@ export function addStartCommand(program: Command, run: Runner): void {
   const command = program
     .command('start')
     .description('run a node until Ctrl-C (the default command)')
-    .option('--background', 'keep running after the terminal is closed, until: p2pnode stop')
+    .option('--background', 'keep running after the terminal is closed; stop it with: p2pnode stop')
     .option('--yes', 'allow --share to include your entire home folder')
     // What --background gives to the node that it starts.
     .addOption(new Option('--log-file <file>').hideHelp())

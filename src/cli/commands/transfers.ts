@@ -70,7 +70,11 @@ export function addTransferCommands(program: Command, run: Runner): void {
       '--yes',
       'confirm an update that removes most files, exceeds the trash limit, or matches only by name'
     )
-    .option('--only <pattern>', 'only matching files of a folder: *.jpg, docs/** (repeatable)', collect)
+    .option(
+      '--only <pattern>',
+      'download only the files in a folder that match a pattern, such as *.jpg or docs/** (repeatable)',
+      collect
+    )
     .option('--parents', 'also create the parent folders: ana/Music/Queen/Jazz is saved as Queen/Jazz')
     .option('--sequential', 'download the blocks in order')
     .option(
@@ -87,11 +91,11 @@ export function addTransferCommands(program: Command, run: Runner): void {
   listing
     .command('ls', { isDefault: true })
     .alias('list')
-    .description('list downloads in the order of the queue')
+    .description('list downloads in queue order')
     .action(run(downloads))
   listing
     .command('clear')
-    .description('hide finished downloads; their files stay, and remain shared')
+    .description('hide finished downloads; their files are kept and remain shared')
     .action(run(clear))
   program
     .command('pause <id-or-name>')
@@ -136,7 +140,7 @@ async function targetOf(
   const { typedTarget } = await import('../input/pasted.ts')
   const { target, bootstrap, rendezvous, isInternetCode } = await typedTarget(words, world, t`code: `)
   if (target.kind === 'nothing')
-    throw new CliError('usage', 'a code is needed, such as 4821-apricot-fox-violin, or a link', {
+    throw new CliError('usage', 'specify a link or a code, such as 4821-apricot-fox-violin', {
       field: 'code'
     })
   if (bootstrap.length > 0)
@@ -243,10 +247,10 @@ async function download(
 ): Promise<number> {
   const share = body.output === undefined ? undefined : await shareAround(node, body.output)
   if (share?.includeReceived)
-    out.warn(t`what arrives will be shared with everyone who can read ${safe(share.path)}`)
+    out.warn(t`downloaded files will be shared with everyone who can read ${safe(share.path)}`)
   const unanswered = code
     ? t`no answer yet: the sender may be offline, or still reading its files`
-    : t`still looking for it: its owner may be offline, or still scanning its files`
+    : t`still searching: the owner may be offline, or still scanning its files`
   using silence = setTimeout(() => out.note(unanswered), SENDER_SILENCE_MS)
   if (code) out.note(code === 'lan' ? t`looking for the sender` : t`looking for the sender through the DHT`)
   using progress = await commandProgress({ out, world }, progressText)
@@ -271,7 +275,7 @@ async function download(
         if (event.state !== 'paused' || event.error === null || event.error === told) continue
         told = event.error
         progress.stop()
-        out.note(t`paused: ${safe(told)}; it resumes when that is fixed`)
+        out.note(t`paused: ${safe(told)}; the download resumes once this is fixed`)
       } else {
         progress.stop()
         if (!out.json) for (const line of savedNotes(event)) world.stderr.write(`${line}\n`)
@@ -403,11 +407,12 @@ async function downloadCalled(
     const changeable = named.filter(({ state }) => actsOn.includes(state))
     // Repeating a pause or a resume succeeds, as it does by id.
     named = changeable.length > 0 ? changeable : named.filter(({ state }) => state !== 'done')
-    if (named.length === 0) throw new CliError('conflict', `every download called ${text} is done`)
+    if (named.length === 0)
+      throw new CliError('conflict', `all downloads called ${text} have already finished`)
   }
   const [found, ...others] = named
   if (others.length === 0) return found?.id ?? text
-  const message = `${others.length + 1} downloads are called ${text}: give the id that \`p2pnode downloads\` prints`
+  const message = `${others.length + 1} downloads are called ${text}; specify an id from: p2pnode downloads`
   throw new CliError('conflict', message)
 }
 
@@ -430,7 +435,7 @@ async function uploads({ client, out }: Context) {
     { title: 'NAME', of: upload => upload.name, cut: 'end' }
   ])
   if (over.length > SHOWN_OVER)
-    out.note(`and ${over.length - SHOWN_OVER} earlier ones: p2pnode uploads --json`)
+    out.note(`and ${over.length - SHOWN_OVER} more; to list all uploads: p2pnode uploads --json`)
   if (list.uploads.length === 0) out.note('no uploads')
   await noteLimits(node, out, ({ upload, peerUpload }) => ({ upload, peerUpload }))
 }

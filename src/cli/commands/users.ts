@@ -10,8 +10,7 @@ import { safe } from '../render/safe-text.ts'
 import { table } from '../render/table.ts'
 
 const PASSWORD_HELP = `
-The command prompts for the password, or reads the first line of standard input:
-  p2pnode user add ana < password.txt`
+The command prompts for the password, or reads the first line of standard input:`
 
 export function addUserCommands(program: Command, run: Runner): void {
   const user = program.command('user').description('manage accounts for remote users of this node')
@@ -19,14 +18,14 @@ export function addUserCommands(program: Command, run: Runner): void {
     .command('add <name>')
     .description('add an account')
     .option('--role <role>', 'viewer (view-only), user (also searches and downloads) or admin', 'user')
-    .addHelpText('after', PASSWORD_HELP)
+    .addHelpText('after', `${PASSWORD_HELP}\n  p2pnode user add ana < password.txt`)
     .action(run(add))
   user.command('ls', { isDefault: true }).alias('list').description('list the accounts').action(run(list))
-  user.command('rm <name>').description('remove an account, and end its sessions').action(run(remove))
+  user.command('rm <name>').description('remove an account and end its sessions').action(run(remove))
   user
     .command('passwd <name>')
-    .description('change the password, and end the sessions of the account')
-    .addHelpText('after', PASSWORD_HELP)
+    .description('change the password of an account and end its sessions')
+    .addHelpText('after', `${PASSWORD_HELP}\n  p2pnode user passwd ana < password.txt`)
     .action(run(setPassword))
 }
 
@@ -55,9 +54,9 @@ async function remove({ client, out }: Context, name: string) {
   // An older node omits the list.
   const { stillShared = [] } = user
   if (stillShared.length > 0) {
-    out.note(`uploads of ${safe(user.name)} that are still shared (${stillShared.length}):`)
+    out.note(`files uploaded by ${safe(user.name)} that are still shared (${stillShared.length}):`)
     for (const path of stillShared) out.note(`  ${safe(path)}`)
-    out.note('to withdraw one, run p2pnode unshare PATH, or delete it if it is inside a shared folder')
+    out.note('to stop sharing one, run p2pnode unshare PATH, or delete it if it is inside a shared folder')
   }
 }
 

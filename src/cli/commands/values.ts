@@ -30,11 +30,11 @@ interface ValueList {
 }
 
 const OPERATIONS: Readonly<Record<AggregateOperation, string>> = {
-  sum: 'add up the values of all nodes',
-  count: 'count the values of all nodes; `count nodes` counts nodes',
-  mean: 'compute the mean of the values of all nodes',
-  min: 'find the smallest value of all nodes',
-  max: 'find the largest value of all nodes'
+  sum: 'sum the values across all nodes',
+  count: 'count the values across all nodes; use `count nodes` for the number of nodes',
+  mean: 'compute the mean value across all nodes',
+  min: 'find the minimum value across all nodes',
+  max: 'find the maximum value across all nodes'
 }
 const HELP = `
   A name selects the values added with value add --as; the default is the unnamed values.
@@ -44,10 +44,10 @@ const HELP = `
 export function addValueCommands(program: Command, run: Runner): void {
   const value = program
     .command('value')
-    .description("manage this node's numbers, for sum, count, mean, min and max")
+    .description("manage this node's values, used by sum, count, mean, min and max")
   value
     .command('add [values...]')
-    .description('add numbers, such as: 12 -3.5')
+    .description('add values, such as 12 -3.5')
     .option('--as <name>', 'store the values under this name')
     .option(
       '--file <file>',
@@ -58,14 +58,14 @@ export function addValueCommands(program: Command, run: Runner): void {
   value
     .command('ls', { isDefault: true })
     .alias('list')
-    .description('list the numbers')
-    .option('--as <name>', 'only those with this name')
+    .description('list the values')
+    .option('--as <name>', 'list only the values with this name')
     .action(run(list))
   value
     .command('rm [values...]')
-    .description('remove one occurrence of each number')
-    .option('--as <name>', 'the name of the numbers')
-    .option('--all', 'remove all with that name')
+    .description('remove one occurrence of each value')
+    .option('--as <name>', 'the name that the values are stored under')
+    .option('--all', 'remove all values with that name')
     .action(run(remove))
   for (const [operation, description] of Object.entries(OPERATIONS)) {
     program
@@ -86,7 +86,7 @@ async function add(
   const fault =
     file === undefined && given.length === 0
       ? "missing required argument 'values'"
-      : file !== undefined && given.length > 0 && 'give either numbers or --file'
+      : file !== undefined && given.length > 0 && 'specify either numbers or --file'
   if (fault) throw new CliError('usage', `${fault}\nhelp: p2pnode value add --help`, { field: 'values' })
   const values =
     file === undefined
@@ -109,7 +109,7 @@ async function remove(
   { as: name, all = false }: NameFlags & { all?: boolean }
 ) {
   if (all === values.length > 0) {
-    throw new CliError('usage', 'give the values to remove, or --all', { field: 'values' })
+    throw new CliError('usage', 'specify the values to remove, or --all', { field: 'values' })
   }
   const body = { values: all ? ('all' as const) : values, ...(name === undefined ? {} : { name }) }
   const removed = await (await client()).ask('DELETE /values', { body })

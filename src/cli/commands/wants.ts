@@ -23,8 +23,8 @@ export function addWantCommands(program: Command, run: Runner): void {
     .description('manage saved searches, which also match files shared later')
   want
     .command('add <words...>')
-    .description('save a search; words and filters as in search')
-    .option('--get', 'download what matches, each file once')
+    .description('save a search; takes the same words and filters as the search command')
+    .option('--get', 'download matching files automatically')
     .option('--network', 'also send the search to peers whose files are not cached')
     .action(run(add))
   want

@@ -51,7 +51,7 @@ export async function readConfig(file: string, world: World): Promise<Map<string
       !isForThisNode(section, canonicalName(section, name))
     )
       throw wrong(
-        `${place(line)}: it is unclear what ${name} means under "${section}"; remove it, or move it to the top level or under "peer"`
+        `${place(line)}: ${name} is ambiguous under "${section}"; remove it, or move it to the top level or under "peer"`
       )
   // Several lines for shares are a list, whose items may contain commas.
   const isShareList =
@@ -114,7 +114,7 @@ function joinAddresses(settings: Map<string, Setting>, world: World): void {
     if (port !== undefined && !(/^\d+$/.test(String(port.value)) && Number(port.value) <= 65_535))
       throw badValue(port.field, String(port.value), 'a port number', '5001')
     if (name === 'api' && host !== undefined && port === undefined)
-      throw wrong(`${host.field} needs api-port, too`)
+      throw wrong(`${host.field} requires api-port`)
     const field = (host ?? port)?.field
     if (field === undefined) continue
     add(settings, name, field, [joinedAddress(String(host?.value ?? anyHost), port?.value.toString())])

@@ -40,7 +40,7 @@ export function pathsOf({ values, isList }: Entry, reader: Reader, maySplit: boo
     const text = literal ?? expanded(value, reader)
     if (literal === undefined && /\p{Cc}/u.test(text))
       throw wrong(
-        `${field}: ${JSON.stringify(text)} contains a control character; write a Windows path in single quotes`
+        `${field}: ${JSON.stringify(text)} contains a control character; put Windows paths in single quotes`
       )
     const parts = maySplit && !isList && value.quote === undefined ? splitPaths(field, text, typist) : [text]
     return parts.map(part => typedPath(field, part, typist))

@@ -55,7 +55,8 @@ export function yamlEntries(text: string, place: Place): Entry[] {
   const entriesOf = (map: YAMLMap<Node, Node | null>, section: string): Entry[] =>
     map.items.flatMap(({ key, value }) => {
       if (!isScalar(key)) throw wrong(`${place(lineOf(key))}: expected the name of a setting`)
-      if (String(key.value).startsWith('//')) throw wrong(`${place(lineOf(key))}: JSON has no // comments`)
+      if (String(key.value).startsWith('//'))
+        throw wrong(`${place(lineOf(key))}: JSON does not allow // comments`)
       const name = normalName(String(key.value))
       const node = resolved(value)
       if (section === '' && name !== '' && isMap<Node, Node | null>(node)) return entriesOf(node, name)
@@ -72,7 +73,7 @@ function scalarValues({ value, type, comment }: Scalar): Value[] {
 }
 
 function explained({ code, message }: { code: string; message: string }): string {
-  if (code === 'BAD_DQ_ESCAPE') return `${message}; write a Windows path in single quotes`
+  if (code === 'BAD_DQ_ESCAPE') return `${message}; put Windows paths in single quotes`
   if (code === 'MULTILINE_IMPLICIT_KEY') return 'expected NAME: VALUE, with an ordinary space after the colon'
   if (code === 'MULTIPLE_DOCS') return 'a second YAML document starts here; a config file describes one node'
   if (code === 'RESOURCE_EXHAUSTION') return 'the file is nested too deeply'

@@ -68,8 +68,10 @@ export async function runConsole(
 function welcome({ context: { out }, language, input }: Talk, status: Status): void {
   out.note(safe(t`Connected to ${peerName(status)}, which has ${count(status.peers, 'peer')}.`))
   if (input.isTyped) out.note(menuText(language))
-  const tab = input.tabIsTyped ? t`Press Tab, then Enter, to list the completions.` : t`Tab completes.`
-  const howTo = t`Type a number or a word: help shows the menu, quit exits.`
+  const tab = input.tabIsTyped
+    ? t`Press Tab, then Enter, to list the completions.`
+    : t`Press Tab to autocomplete.`
+  const howTo = t`Enter a menu number or a command. Type help for the menu or quit to exit.`
   out.note(input.isTyped ? `${howTo} ${tab}` : howTo)
 }
 
@@ -89,7 +91,7 @@ async function answer(talk: Talk, choice: Choice): Promise<void> {
     case 'nothing':
       return
     case 'unknown':
-      return out.note(t`There is no command "${shown(choice.word)}"; help shows the menu.`)
+      return out.note(t`Unknown command "${shown(choice.word)}". Type help for the menu.`)
     case 'ambiguous':
       return out.note(t`"${shown(choice.word)}" could be: ${choice.words.join(', ')}.`)
     case 'shell':
@@ -101,7 +103,7 @@ async function answer(talk: Talk, choice: Choice): Promise<void> {
       if (rest !== '' || needed === undefined || needed === 'names')
         return await enter(talk, shellArgs(command, rest))
       const given = (await hear(talk, needed))?.trim() ?? ''
-      if (given === '') return out.note(t`Nothing was done.`)
+      if (given === '') return out.note(t`Cancelled.`)
       return await enter(talk, shellArgs(command, given))
     }
   }
@@ -116,7 +118,7 @@ async function enter(talk: Talk, args: readonly string[]): Promise<void> {
     ...(out.quiet ? ['--quiet'] : []),
     ...(out.verbose ? ['--verbose'] : [])
   ]
-  const offer = () => out.note(t`Press Enter for the prompt.`)
+  const offer = () => out.note(t`Press Enter to return to the prompt.`)
   await talk.input.untilEmptyLine(offer, async left => {
     const signal = AbortSignal.any([talk.signal, left])
     try {

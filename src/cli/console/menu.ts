@@ -30,7 +30,7 @@ export const MENU = {
   add: {
     takes: 'numbers',
     shell: ['value', 'add'],
-    en: { words: ['add'], takes: '12 -3.5 [as rain]', about: 'add numbers to this node' },
+    en: { words: ['add'], takes: '12 -3.5 [as rain]', about: 'add values to this node' },
     es: {
       words: ['añadir', 'agregar'],
       takes: '12 -3.5 [como lluvia]',
@@ -39,17 +39,17 @@ export const MENU = {
   },
   values: {
     shell: ['value', 'ls'],
-    en: { words: ['values'], about: 'list the numbers of this node' },
+    en: { words: ['values'], about: 'list the values on this node' },
     es: { words: ['valores'], about: 'ver los números de este nodo' }
   },
   sum: {
     takes: 'names',
-    en: { words: ['sum', 'total'], takes: '[rain]', about: 'add up the numbers of all nodes' },
+    en: { words: ['sum', 'total'], takes: '[rain]', about: 'sum of values across all nodes' },
     es: { words: ['suma', 'sumar'], takes: '[lluvia]', about: 'sumar los números de todos los nodos' }
   },
   count: {
     takes: 'names',
-    en: { words: ['count'], takes: '[rain]', about: 'count the numbers; count nodes counts nodes' },
+    en: { words: ['count'], takes: '[rain]', about: 'count values, or nodes with "count nodes"' },
     es: {
       words: ['cuenta', 'contar'],
       takes: '[lluvia]',
@@ -58,17 +58,17 @@ export const MENU = {
   },
   mean: {
     takes: 'names',
-    en: { words: ['mean', 'average'], takes: '[rain]', about: 'mean of the numbers of all nodes' },
+    en: { words: ['mean', 'average'], takes: '[rain]', about: 'mean value across all nodes' },
     es: { words: ['media', 'promedio'], takes: '[lluvia]', about: 'media de los números de todos los nodos' }
   },
   min: {
     takes: 'names',
-    en: { words: ['min', 'minimum'], takes: '[rain]', about: 'smallest number of all nodes' },
+    en: { words: ['min', 'minimum'], takes: '[rain]', about: 'minimum value across all nodes' },
     es: { words: ['mínimo', 'menor'], takes: '[lluvia]', about: 'el número menor de todos los nodos' }
   },
   max: {
     takes: 'names',
-    en: { words: ['max', 'maximum'], takes: '[rain]', about: 'largest number of all nodes' },
+    en: { words: ['max', 'maximum'], takes: '[rain]', about: 'maximum value across all nodes' },
     es: { words: ['máximo', 'mayor'], takes: '[lluvia]', about: 'el número mayor de todos los nodos' }
   },
   share: {
@@ -79,12 +79,12 @@ export const MENU = {
   },
   search: {
     takes: 'words',
-    en: { words: ['search', 'find'], takes: 'WORDS', about: 'find files in the whole network' },
+    en: { words: ['search', 'find'], takes: 'WORDS', about: 'search the network for files' },
     es: { words: ['buscar'], takes: 'PALABRAS', about: 'encontrar archivos en toda la red' }
   },
   get: {
     takes: 'row',
-    en: { words: ['get', 'fetch'], takes: 'ROW', about: 'download a row of the last search' },
+    en: { words: ['get', 'fetch'], takes: 'ROW', about: 'download a result of the last search' },
     es: { words: ['bajar', 'traer'], takes: 'FILA', about: 'descargar una fila de la última búsqueda' }
   },
   peers: {
@@ -96,11 +96,11 @@ export const MENU = {
     es: { words: ['descargas'], about: 'ver las descargas' }
   },
   status: {
-    en: { words: ['status'], about: 'summary of the node' },
+    en: { words: ['status'], about: 'show a summary of this node' },
     es: { words: ['estado'], about: 'resumen del nodo' }
   },
   help: {
-    en: { words: ['help', 'menu', '?'], about: 'this menu; help --all: all commands' },
+    en: { words: ['help', 'menu', '?'], about: 'show this menu (--all: every command)' },
     es: { words: ['ayuda', 'menú'], about: 'este menú; help --all: todas las órdenes' }
   },
   quit: {

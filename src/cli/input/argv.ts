@@ -37,6 +37,8 @@ export function normaliseArgv(argv: readonly string[]): string[] {
   }
   const words = word === 'search' ? at + 1 : word === 'want' && argv[at + 1] === 'add' ? at + 2 : undefined
   if (words === undefined) return [...argv]
+  // A query cannot consist of one exclusion, so a lone -h asks for help.
+  if (argv.length === words + 1 && argv[words] === '-h') return [...argv]
   return [...argv.slice(0, words), ...flagsFirst(argv.slice(words), SEARCH_VALUE_FLAGS, isSearchWord)]
 }
 

@@ -12,7 +12,7 @@ type Form = [pattern: RegExp, reason: string]
 /** Forms that would read as several numbers, but may mean one, or none. */
 const AMBIGUOUS: readonly Form[] = [
   [/^\d+[.)]\s+\S/, 'looks like an item of a numbered list; remove its number'],
-  [/^[+-]?[\d.]+e[+-]?\d+$/i, 'has an exponent; write out its digits'],
+  [/^[+-]?[\d.]+e[+-]?\d+$/i, 'has an exponent; use plain decimal notation'],
   [
     /^[+-]?\d{1,3}([ ,\u00a0\u202f]\d{3})+([.,]\d+)?$/,
     'may be one number with thousands separators; remove them, or separate numbers with ;'

@@ -93,5 +93,5 @@ function fromUrl(field: string, url: string, platform: NodeJS.Platform): string 
 
 function inHome(home: string, ...path: string[]): string {
   if (home !== '') return join(home, ...path)
-  throw new CliError('usage', 'you have no home folder: set HOME, or use --data and --downloads')
+  throw new CliError('usage', 'no home folder was found; set HOME, or use --data and --downloads')
 }

@@ -29,7 +29,7 @@ export async function readNewPassword(world: World): Promise<string> {
   }
   const password = await ask('password: ')
   if (password === '') throw new CliError('usage', 'no password was given', { field: 'password' })
-  if (isTyped && (await ask('once more: ')) !== password)
-    throw new CliError('usage', 'the two passwords differ', { field: 'password' })
+  if (isTyped && (await ask('confirm password: ')) !== password)
+    throw new CliError('usage', 'the passwords do not match', { field: 'password' })
   return password
 }

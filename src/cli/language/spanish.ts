@@ -4,20 +4,20 @@
 export const SPANISH: Readonly<Record<string, string>> = {
   // The console
   'Connected to {}, which has {}.': 'Conectado a {}, que tiene {}.',
-  'Type a number or a word: help shows the menu, quit exits.':
+  'Enter a menu number or a command. Type help for the menu or quit to exit.':
     'Escribe un número o una palabra: ayuda muestra el menú, salir termina.',
   'No node was running, so this console started one. It stops when you quit.':
     'No había ningún nodo en marcha, así que esta consola inició uno. Se detiene al salir.',
   'no file named {} was found; try: p2pnode search WORDS':
     'no se encontró ningún archivo llamado {}; prueba: p2pnode search PALABRAS',
-  'nothing found here, and this node has no neighbours to ask; see why with: p2pnode status':
+  'nothing found locally, and this node has no neighbours to query; see: p2pnode status':
     'no se encontró nada aquí, y este nodo no tiene vecinos a los que preguntar; consulta el motivo con: p2pnode status',
-  'Tab completes.': 'Tab autocompleta.',
+  'Press Tab to autocomplete.': 'Tab autocompleta.',
   'Press Tab, then Enter, to list the completions.': 'Tab e Intro muestran lo que puedes escribir ahí.',
-  'There is no command "{}"; help shows the menu.': 'No existe la orden "{}"; ayuda muestra el menú.',
+  'Unknown command "{}". Type help for the menu.': 'No existe la orden "{}"; ayuda muestra el menú.',
   '"{}" could be: {}.': '"{}" puede ser: {}.',
-  'Nothing was done.': 'No se hizo nada.',
-  'Press Enter for the prompt.': 'Pulsa Intro para escribir otra orden.',
+  'Cancelled.': 'Cancelado.',
+  'Press Enter to return to the prompt.': 'Pulsa Intro para escribir otra orden.',
   'numbers> ': 'números> ',
   'path> ': 'ruta> ',
   'words> ': 'palabras> ',
@@ -42,7 +42,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'queued at {}': 'en cola en {}',
   'saved separately, because another folder is named {}': 'guardada aparte, porque otra carpeta se llama {}',
   'waiting for {}': 'esperando a {}',
-  'its owner changed it after you requested it; this is the new version':
+  'the owner changed this content after you requested it; this is the new version':
     'su dueño lo cambió después de que lo pidieras; esta es la versión nueva',
   '{} hit': '{} resultado',
   '{} hits': '{} resultados',
@@ -121,7 +121,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'its disk is not mounted': 'su disco no está montado',
   'if the disk is gone for good: p2pnode shares --forget-disk "{}"':
     'si el disco ya no volverá: p2pnode shares --forget-disk "{}"',
-  'this link lacks files that are unavailable now, so get --update would remove them; followers keep them. See: p2pnode shares':
+  'this link omits files that are currently unavailable, so get --update would remove them; followers keep them. See: p2pnode shares':
     'a este enlace le faltan archivos que ahora no están disponibles, y get --update los eliminaría; los seguidores los conservan. Consulta: p2pnode shares',
   'warning: {}: {}': 'aviso: {}: {}',
   'note: {}: {}': 'nota: {}: {}',
@@ -140,14 +140,14 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'las copias de {} son públicas; para borrarlas: p2pnode replicas --drop {}',
   'this peer is still scanning or changing its files, so the list may be incomplete':
     'este nodo aún está examinando o modificando sus archivos, así que la lista puede estar incompleta',
-  'still looking for it: its owner may be offline, or still scanning its files':
+  'still searching: the owner may be offline, or still scanning its files':
     'todavía se está buscando: puede que su propietario esté desconectado o siga examinando sus archivos',
   'this peer cannot list some of its files': 'este nodo no puede listar algunos de sus archivos',
   'followers keep your newer files, but those that run version 0.3.0 or older move them to their trash':
     'los seguidores conservan tus archivos más recientes, pero los que usan la versión 0.3.0 o anterior los mueven a su papelera',
   'only the first level is shown; open a folder with: p2pnode browse ROW':
     'solo se muestra el primer nivel; para abrir una carpeta: p2pnode browse FILA',
-  'the downloads inside it are no longer offered either; to offer one: p2pnode share PATH':
+  'the downloads inside it are no longer shared either; to share one: p2pnode share PATH':
     'las descargas que contiene también dejan de ofrecerse; para ofrecer una: p2pnode share RUTA',
   'the config file still lists {}, so it will be public again at the next start':
     'el archivo de configuración aún incluye {}, así que volverá a ser público en el próximo arranque',
@@ -167,7 +167,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   '{}. To share it, add --yes. To list the files, run: {}':
     '{}. Para compartirla, añade --yes. Para ver los archivos, ejecuta: {}',
   'more than {}': 'más de {}',
-  'new audience for {}; access is granted to: {}; access ends for: {}':
+  'new audience for {}; gaining access: {}; losing access: {}':
     'nuevo público de {}; se da acceso a: {}; se retira el acceso a: {}',
   nobody: 'nadie',
   'everyone else': 'todos los demás',
@@ -190,16 +190,16 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'looking for the sender': 'buscando a quien lo envía',
   'waiting for the receiver': 'esperando al destinatario',
   '{} is offline or unreachable; waiting for it': '{} está desconectado o inaccesible; esperando',
-  '{} cannot take another offer yet; waiting for it': '{} aún no puede recibir otro envío; esperando',
-  'waiting for {} to accept, on the page or with: p2pnode offers':
-    'esperando a que {} acepte, en la página o con: p2pnode offers',
+  '{} cannot receive another offer yet; waiting': '{} aún no puede recibir otro envío; esperando',
+  'waiting for {} to accept; they can use the web interface or run: p2pnode offers':
+    'esperando a que {} acepte; pide que use la interfaz web o ejecute: p2pnode offers',
   'connecting to {}': 'conectando con {}',
-  '{} has an older p2pnode; run this command on that device:':
+  '{} runs an older version of p2pnode; run this command on that device:':
     '{} usa un p2pnode más antiguo; ejecuta este comando en ese dispositivo:',
   'always accepted: {}': 'se acepta siempre: {}',
-  'no offers are waiting': 'no hay envíos pendientes',
-  'answer with: p2pnode offers accept ID, or: p2pnode offers decline ID':
-    'responde con: p2pnode offers accept ID, o: p2pnode offers decline ID',
+  'no pending offers': 'no hay envíos pendientes',
+  'to accept: p2pnode offers accept ID; to decline: p2pnode offers decline ID':
+    'para aceptar: p2pnode offers accept ID; para rechazar: p2pnode offers decline ID',
   'more files: {}': 'más archivos: {}',
   'this exceeds the daily limit for automatic acceptance': 'supera el límite diario de aceptación automática',
   'declined {}': 'se rechazó {}',
@@ -208,7 +208,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'reading: {}': 'leyendo: {}',
   '{}, {}, to {}': '{}, {}, a {}',
   '{} disconnected; they can resume with the same code': '{} se fue, y puede seguir con el mismo código',
-  '{} has arrived: {}': '{} ha llegado: {}',
+  '{} was received by {}': '{} ha llegado a {}',
   '{} was sent to {}': '{} se envió a {}',
   '{} is sent as {}': '{} se envía como {}',
   ' (except the items listed above)': ' (salvo lo indicado arriba como sin enviar)',
@@ -223,12 +223,12 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'open this address on a phone on the same network; no app is needed':
     'escanéalo o escríbelo en un móvil de la misma red: no necesita ningún programa',
   'files received: {} ({})': 'archivos recibidos: {} ({})',
-  '{} is already here': '{} ya está aquí',
+  '{} already exists': '{} ya está aquí',
   'connection lost at {}; waiting for the phone': 'conexión perdida en {}; esperando al móvil',
-  'receive uses no code, so --outside and --rendezvous have no effect':
+  'receive does not use a code, so --outside and --rendezvous have no effect':
     'receive no usa ningún código, así que --outside y --rendezvous no tienen efecto',
   '{} was not saved: {}': '{} no se guardó: {}',
-  'this node listens on no LAN address, so only this machine can open the page':
+  'this node is not listening on a LAN address, so only this machine can open the page':
     'este nodo no escucha en ninguna dirección de la red local, así que solo este equipo puede abrir la página',
   'files are saved in {}, whose share includes received files; press Ctrl-C to stop':
     'los archivos se guardan en {}, que comparte los archivos recibidos; pulsa Ctrl-C para terminar',
@@ -268,7 +268,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'searched all files that are shared with you': 'se buscó en todos los archivos compartidos contigo',
   '{} shares no public files': '{} no comparte archivos públicos',
   'no known node shares any public files': 'ningún nodo conocido comparte archivos públicos',
-  'searched all {} of {}': 'búsqueda completa: {} de {}',
+  'searched all {} on {}': 'búsqueda completa: {} de {}',
+  'searched {} on {}': 'se buscó en {} de {}',
   'searched {}': 'se buscó en {}',
   'a prefix needs at least three letters, so a shorter one matches only that whole word':
     'un prefijo necesita al menos tres letras; uno más corto solo coincide con esa palabra entera',
@@ -326,7 +327,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   '{} of {}': '{} de {}',
   ', {} left': ', quedan {}',
   ', place {}': ', puesto {}',
-  ', place {} in the queue': ', puesto {} en la cola',
+  ', position {} in the queue': ', puesto {} en la cola',
   'no downloads': 'no hay descargas',
   '{} already exists with different content; saved the new one as {}':
     '{} ya existe con otro contenido; el nuevo se guardó como {}',
@@ -338,9 +339,9 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'skipped {}: it already exists': 'se omitió {}: ya existe',
   'skipped {}: updates do not change .git, .p2pignore or the trash':
     'se omitió {}: las actualizaciones no cambian .git, .p2pignore ni la papelera',
-  'skipped {}: a symlink or a local file is in place of its folder':
+  'skipped {}: a symlink or a local file exists where its folder should be':
     'se omitió {}: un enlace simbólico o un archivo local ocupa el lugar de su carpeta',
-  'each receiver downloads a separate copy from you; for several, p2pnode share is faster, but makes the files public':
+  'each receiver downloads a separate copy from you; with several receivers, p2pnode share is faster but makes the files public':
     'cada destinatario descarga su propia copia de ti; para varios, p2pnode share es más rápido, pero hace públicos los archivos',
   'replaced {}': 'se reemplazó {}',
   'moved {} to {}': '{} se movió a {}',
@@ -364,15 +365,15 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'ninguna fuente accesible tiene los datos que faltan; buscando otra',
   'the source no longer offers it; looking for another': 'la fuente ya no lo ofrece; buscando otra',
   'the relay has used up its daily quota': 'el relé ha agotado su cuota diaria',
-  'a receiver on another network needs your bootstrap address too: {}':
-    'un destinatario en otra red necesita también tu dirección de arranque: {}',
+  'a receiver on another network also needs your bootstrap address; ask them to run: {}':
+    'un destinatario en otra red necesita también tu dirección de arranque; pide que ejecute: {}',
   'cannot reach the bootstrap address {} yet, so a receiver on another network may not find you; check the address, that its node is running, and its firewall':
     'aún no se puede conectar con la dirección de arranque {}, así que un receptor de otra red quizá no te encuentre; comprueba la dirección, que su nodo esté en marcha y su cortafuegos',
   'the source is not responding; retrying': 'la fuente no responde; reintentando',
   'waiting for a browser': 'esperando a un navegador',
-  'reading standard input; the code follows when it ends':
+  'reading standard input; the code is printed when the input ends':
     'leyendo la entrada estándar; el código aparecerá cuando termine',
-  'paused: {}; it resumes when that is fixed': 'en pausa: {}; continúa en cuanto eso se resuelva',
+  'paused: {}; the download resumes once this is fixed': 'en pausa: {}; continúa en cuanto eso se resuelva',
   'the download continues in the background; see: p2pnode downloads':
     'la descarga continúa en segundo plano; mírala con: descargas',
   'cancel it with: p2pnode cancel {}': 'cancélala con: cancel {}',
@@ -396,8 +397,9 @@ export const SPANISH: Readonly<Record<string, string>> = {
   address: 'dirección',
   peers: 'pares',
   reachable: 'accesible',
+  hint: 'consejo',
   network: 'red',
-  '{} is inside the share {}, where members would see what arrives; choose another folder with --output':
+  '{} is inside the share {}, where members would see the received files; choose another folder with --output':
     '{} está dentro de la carpeta compartida {}, donde los miembros verían lo que llegue; elige otra carpeta con --output',
   'open network': 'red abierta',
   'group {}': 'grupo {}',
@@ -439,11 +441,11 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'restored the group {}; this node is {}': 'se restauró el grupo {}; este nodo es {}',
   'other members may have copies of the missing folders; see: p2pnode group folder ls, and p2pnode shares':
     'puede que otros miembros tengan copias de las carpetas que faltan; consulta: p2pnode group folder ls y p2pnode shares',
-  'getting your files back, which needs a follower online; for progress and errors, see: p2pnode downloads':
+  'recovering files; a follower must be online. For progress and errors, see: p2pnode downloads':
     'recuperando tus archivos (requiere un seguidor conectado); el progreso y los errores están en: p2pnode downloads',
-  'followers have your files; to get them back: p2pnode shares --recover {}':
+  'followers have your files; to recover them: p2pnode shares --recover {}':
     'los seguidores tienen tus archivos; para recuperarlos: p2pnode shares --recover {}',
-  'followers have {} of your files that this folder lacks; to get them back: p2pnode shares --recover {}':
+  'followers have {} of your files that are missing from this folder; to recover them: p2pnode shares --recover {}':
     'los seguidores tienen {} de tus archivos que faltan en esta carpeta; para recuperarlos: p2pnode shares --recover {}',
   '{} is not on this machine; copy it there, or repeat this command with --moved OLD=NEW':
     '{} no está en esta máquina; cópialo ahí, o repite esta orden con --moved ANTES=AHORA',
@@ -457,7 +459,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'el terminal es demasiado pequeño para el código QR de este enlace',
   "this link is a secret: anyone who has it can join as {}. It works for all of that person's devices":
     'este enlace es secreto: quien lo tenga puede unirse como {}. Sirve para todos los dispositivos de esa persona',
-  'they run: p2pnode group join LINK': 'esa persona ejecuta: p2pnode group join ENLACE',
+  'ask them to run: p2pnode group join LINK': 'pide a esa persona que ejecute: p2pnode group join ENLACE',
   'members can aggregate your values: {}': 'los miembros pueden incluir tus valores en sus cálculos: {}',
   'joined the group {}': 'este nodo se unió al grupo {}',
   "this link replaced this node's earlier invitation; revoking the earlier one no longer removes this node":
@@ -472,35 +474,36 @@ export const SPANISH: Readonly<Record<string, string>> = {
   '{} is hidden until it is online again; it keeps its access, and its files stay':
     '{} queda oculto hasta que vuelva a estar en línea; conserva su acceso, y sus archivos se mantienen',
   '{} devices': '{} dispositivos',
-  'no member could be reached, so the invitation is not confirmed yet; the node keeps trying; for the cause, run: p2pnode doctor':
+  'no member could be reached, so the invitation is not confirmed yet; the node keeps trying. To diagnose the problem, run: p2pnode doctor':
     'no se pudo contactar con ningún miembro, así que la invitación aún no está confirmada; el nodo sigue intentándolo; para ver la causa: p2pnode doctor',
   'paste the invitation, then press Enter': 'pega la invitación y pulsa Intro',
   ' (only on trusted LANs)': ' (solo en redes locales de confianza)',
   ' (only the peers that you named)': ' (solo los nodos que indicaste)',
   'this node shares nothing yet': 'este nodo aún no comparte nada',
-  'shares from the backup have the audience that they had then. Newer files may be withheld; check them with p2pnode shares, then run: p2pnode shares --confirm':
+  'restored shares use the audience saved in the backup. Newer files may be withheld; check them with p2pnode shares, then run: p2pnode shares --confirm':
     'lo compartido según la copia de seguridad conserva los destinatarios de entonces. Los archivos posteriores pueden quedar retenidos; revísalos con p2pnode shares y luego ejecuta: p2pnode shares --confirm',
-  'what arrives will be shared with everyone who can read {}':
+  'downloaded files will be shared with everyone who can read {}':
     'lo que llegue se compartirá con quienes pueden leer {}',
   'members will see:': 'los miembros verán:',
-  '{} paused; resuming one asks this network for it': '{} en pausa; al reanudar una, se pide a esta red',
+  '{} paused; resuming a download requests its content from this network':
+    '{} en pausa; al reanudar una, se pide a esta red',
   '{} download is': '{} descarga está',
   '{} downloads are': '{} descargas están',
   'this node is in a group and reaches only members; for anyone else, add --outside, or use a code from send --internet':
     'este nodo está en un grupo y solo llega a sus miembros; para otras personas, añade --outside o usa un código de send --internet',
-  'contacting the DHT, and listing the files': 'conectando con la DHT y listando los archivos',
+  'contacting the DHT and listing the files': 'conectando con la DHT y listando los archivos',
   'this code works only on this network; for a receiver elsewhere, add --internet':
     'este código solo funciona en esta red; para un destinatario en otra red, añade --internet',
   'this code works from anywhere: the receiver finds you through {}, which sees IP addresses but no files':
     'este código funciona desde cualquier lugar: el destinatario te encuentra a través de {}, que ve direcciones IP pero no archivos',
-  'members in other homes may now be cut off; if you turn the option on again, they must also run: p2pnode group internet on':
+  'members on other networks may now be unreachable; if you turn the option on again, they must also run: p2pnode group internet on':
     'los miembros de otras casas pueden quedar desconectados; si vuelves a activar la opción, también deben ejecutar: p2pnode group internet on',
   'looking for the sender through the DHT': 'buscando al remitente a través de la DHT',
   'new invitations work from anywhere; existing members are asked to agree when they next connect, and any who cannot connect need a new invitation':
     'las nuevas invitaciones funcionan desde cualquier lugar; se pedirá permiso a los miembros actuales cuando se conecten, y quien no pueda conectarse necesita una nueva invitación',
-  'members that are offline keep using the DHT until they connect to another member, or until they run: p2pnode group internet off':
+  'offline members keep using the DHT until they connect to another member, or until they run: p2pnode group internet off':
     'los miembros desconectados siguen usando la DHT hasta que se conecten a otro miembro o ejecuten: p2pnode group internet off',
-  'the Internet option is off: members meet on a LAN, or through a member with a public address':
+  'the Internet option is off: members connect over a LAN or through a member with a public address':
     'la opción de Internet está desactivada: los miembros se encuentran en una red local o a través de un miembro con dirección pública',
   'members find each other from anywhere through {}, which sees IP addresses but no names or files':
     'los miembros se encuentran desde cualquier lugar a través de {}, que ve direcciones IP pero no nombres ni archivos',
@@ -520,7 +523,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'removed ({} of {} confirmed)': 'expulsado (confirmado por {} de {})',
   '{} held the last copy of {}; keep the original until it has new copies; see: p2pnode replicas':
     '{} tenía la última copia de {}; conserva el original hasta que vuelva a estar a salvo, consulta: p2pnode replicas',
-  '{} holds the last copy of {}, which is now out of reach; to get it back, invite that device again':
+  '{} holds the last copy of {}, which is now unreachable; to recover it, invite that device again':
     '{} tiene la última copia de {}, que ya no está accesible; para recuperarla, vuelve a invitar a ese dispositivo',
   'this node knows no other member that could confirm the removal':
     'este nodo no conoce a ningún otro miembro que pueda confirmar la expulsión',
@@ -530,7 +533,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   member: 'miembro',
   INVITATION: 'INVITACIÓN',
   DEVICES: 'DISPOSITIVOS',
-  'members that are offline learn of this when they next connect; the removed devices keep the files that they have downloaded':
+  'offline members are notified when they next connect; the removed devices keep the files that they have downloaded':
     'los miembros desconectados lo sabrán cuando vuelvan a conectarse; los archivos ya descargados no se retiran',
   'left the group {}; nothing is shared in the open network until you run: p2pnode share FOLDER':
     'este nodo salió del grupo {}; no se comparte nada en la red abierta hasta que ejecutes: p2pnode share CARPETA',

@@ -27,7 +27,8 @@ function searchedText(done: SearchDone, request: SearchQuery): string {
   const { coverage, gaps } = done
   const { providers, covered, files, filesCovered } = coverage
   if (gaps.length === 0) {
-    if (files > 0) return t`searched all ${count(files, 'file')} of ${count(providers, 'node')}`
+    if (files === 1) return t`searched ${count(files, 'file')} on ${count(providers, 'node')}`
+    if (files > 1) return t`searched all ${count(files, 'file')} on ${count(providers, 'node')}`
     // Restricted files are searched, but not counted.
     if (providers > 0) return t`searched all files that are shared with you`
     return request.from === undefined
@@ -39,7 +40,7 @@ function searchedText(done: SearchDone, request: SearchQuery): string {
   if (gaps.some(({ reason }) => reason === 'more')) return clauses.join('; ')
   const searched =
     covered === providers
-      ? t`searched ${count(files, 'file')} of ${count(providers, 'known node')}`
+      ? t`searched ${count(files, 'file')} on ${count(providers, 'known node')}`
       : filesCovered === files
         ? t`searched ${count(files, 'file')}`
         : t`searched ${number(filesCovered)} of ${count(files, 'file')}`

@@ -60,7 +60,7 @@ ${LEGEND}
 
 function summary({ places }: FloodPlan, visits: readonly Visit[]): string {
   const again = visits.filter(one => one.again).length
-  return `${count(places.size - 1, 'node')}, ${count(visits.length, 'copy', 'copies')} of the query, ${again} to nodes that had it already`
+  return `${count(places.size - 1, 'node')}, ${count(visits.length, 'copy', 'copies')} of the query, ${again} to nodes that had already received it`
 }
 
 const LEGEND = [

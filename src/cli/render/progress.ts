@@ -27,6 +27,8 @@ const LEAST_NAME_COLUMNS = 8
 const LEAST_BAR_COLUMNS = 4
 /** Pause between two lines where there is no terminal, ms. */
 const LINE_EVERY_MS = 5_000
+/** Every download starts as queued; that is reported only if it lasts this long, ms. */
+const QUEUED_AFTER_MS = 1_000
 /** Bytes/s below which a rate is only the fading average of earlier data, and gives no useful estimate. */
 const STALLED_RATE = 1_000
 
@@ -73,7 +75,7 @@ export function progressText(download: Download): string {
   const state = stateText(download)
   const place = queuePlace(download)
   const from =
-    count(sourceCount(download), 'source') + (place === undefined ? '' : t`, place ${place} in the queue`)
+    count(sourceCount(download), 'source') + (place === undefined ? '' : t`, position ${place} in the queue`)
   const reason = download.state === 'finding' ? whyFinding(download) : ''
   // The size is unknown before the first source has answered, and for a file of one block until that has arrived.
   if (size === null && download.state !== 'downloading') return state + reason
@@ -158,14 +160,18 @@ function barLine(name: string, done: number, text: string, columns: number): str
 function lines<Item extends Moving>(screen: Screen, textOf: (item: Item) => string): Progress<Item> {
   let state = ''
   let toldAt = 0
+  let queued: NodeJS.Timeout | undefined
   return {
     show: download => {
       const now = Date.now()
       if (download.state === state && now - toldAt < LINE_EVERY_MS) return
       state = download.state
       toldAt = now
-      screen.write(`${safe(download.name)}: ${textOf(download)}\n`)
+      clearTimeout(queued)
+      const line = `${safe(download.name)}: ${textOf(download)}\n`
+      if (state === 'queued') queued = setTimeout(() => screen.write(line), QUEUED_AFTER_MS).unref()
+      else screen.write(line)
     },
-    stop: () => undefined
+    stop: () => clearTimeout(queued)
   }
 }

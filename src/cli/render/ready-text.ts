@@ -43,19 +43,19 @@ export function readyText(
       'node',
       [
         peerName({ peerId, nickname }),
-        ...(options.name === undefined ? ["this machine's name, which others see (--name)"] : [])
+        ...(options.name === undefined ? ['the host name, visible to peers (--name)'] : [])
       ]
     ],
     ['id', [peerId]],
     ['network', [networkName(group)]],
     ['LAN', options.lan ? lanAddresses(addresses) : ['discovery off (--no-lan)']],
-    ['page', [command('open'), 'shows this node in your browser']],
+    ['page', [command('open'), 'opens the web interface']],
     ['API', [api]],
     ['data', [data]],
     ...(log === undefined ? [] : [['log', [log]] as [string, string[]]]),
     [
       'shares',
-      shares.length > 0 ? [...paths, ...more] : ['nothing yet', `offer a folder: ${command('share FOLDER')}`]
+      shares.length > 0 ? [...paths, ...more] : ['nothing yet', `share a folder: ${command('share FOLDER')}`]
     ],
     [
       'downloads',
@@ -145,7 +145,7 @@ function joinLines(addresses: readonly string[], world: World): string[] {
   // A server's private addresses are usually bridges, and are listed after its public one.
   const isServer = joinAddresses(addresses.slice(0, 1)).elsewhere !== undefined
   const address = (isServer ? elsewhere : lan) ?? elsewhere ?? loopback
-  if (address === undefined) return ['not possible: it listens on no address']
+  if (address === undefined) return ['unavailable: the node is not listening on any address']
   const image = world.env.P2PNODE_IMAGE
   if (!image) {
     const command = (to: string): string => `${invocation(world)} --bootstrap ${to}`
@@ -153,12 +153,12 @@ function joinLines(addresses: readonly string[], world: World): string[] {
       return [command(address), ...overIPv6(addresses, address).map(to => `over IPv6: ${command(to)}`)]
     if (address === loopback) return [command(address), 'from this machine only: it listens only on loopback']
     return elsewhere === undefined
-      ? [command(address), 'from this LAN only; the doctor command explains other networks']
+      ? [command(address), 'from this LAN only; for other networks, see the doctor command']
       : [command(address), `from other networks: ${command(elsewhere)}`]
   }
   const port = /(?::|\/tcp\/)(\d+)/.exec(address)?.[1]
   return [
     `docker run ${image} --bootstrap ${address}`,
-    `from other machines: the address of this one, after docker run -p ${port}:${port}`
+    `from other machines: use the host's address, with docker run -p ${port}:${port}`
   ]
 }

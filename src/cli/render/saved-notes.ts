@@ -19,7 +19,7 @@ export function savedNotes({
   // An update reports a name that is taken as a conflict.
   const shown = renamed.filter(({ path }) => !updated?.conflicts.some(({ savedAs }) => savedAs === path))
   return [
-    ...(changed ? [t`its owner changed it after you requested it; this is the new version`] : []),
+    ...(changed ? [t`the owner changed this content after you requested it; this is the new version`] : []),
     ...unmatched.map(pattern => t`nothing in the folder matches ${safe(pattern)}`),
     ...shown.map(({ name, path, reason }) =>
       reason === 'exists'
@@ -47,7 +47,7 @@ function updateNotes(
     ...skipped.map(path =>
       /[\\/]\.(git|p2pignore(\.txt)?|p2pnode-trash)([\\/]|$)/i.test(path)
         ? t`skipped ${safe(path)}: updates do not change .git, .p2pignore or the trash`
-        : t`skipped ${safe(path)}: a symlink or a local file is in place of its folder`
+        : t`skipped ${safe(path)}: a symlink or a local file exists where its folder should be`
     ),
     ...edited.map(path => t`kept your edited ${safe(path)}; the new version does not change it`),
     ...conflicts.map(({ path, savedAs }) =>

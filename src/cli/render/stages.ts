@@ -48,7 +48,7 @@ function notesOf(report: StageReport): string[] {
       `copies dropped: ${dropsText(droppedCopies)}${truncated ? ', and possibly more at later hops' : ''}`
     )
   } else if (truncated && stage === 'catalogue') {
-    notes.push('the page was full before all entries were examined')
+    notes.push('stopped at the result limit')
   } else if (truncated) {
     notes.push('some copies were dropped at later hops')
   }

@@ -41,7 +41,7 @@ export class LoginService {
     checkLastingProgram()
     await this.manager.write(args)
     await writeMenuEntry(this.#context).catch((error: Error) =>
-      this.#context.out.warn(`the entry in the applications menu was not added: ${safe(error.message)}`)
+      this.#context.out.warn(`could not add p2pnode to the applications menu: ${safe(error.message)}`)
     )
   }
 

@@ -22,7 +22,7 @@ export function systemd(place: Place): Manager {
   return {
     location,
     logOf: () => LOG,
-    whereToLook: () => `see why with: ${LOG} -n 20`,
+    whereToLook: () => `for details, run: ${LOG} -n 20`,
     async read() {
       const text = await readFile(location, 'utf8').catch(ifMissing)
       return text === undefined ? undefined : unitEntry(text)
