@@ -78,7 +78,10 @@ describe('The index of placed files', () => {
       changesOf({ name: 'Photos' } as DownloadRecord, copy, listing, placed)
     }
     assert.doesNotThrow(adding(1, true))
-    assert.throws(adding(2, true), /Photos has more than 250,000 files/)
+    assert.throws(adding(2, true), {
+      reason: 'too-many-files',
+      message: /Photos has more than 250,000 files/
+    })
     assert.doesNotThrow(adding(2, false))
   })
 })

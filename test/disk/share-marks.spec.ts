@@ -118,7 +118,8 @@ describe('Published paths that are absent', () => {
       await writeTree(root, { fresh: '4' })
     })
     assert.deepEqual(marks(), ['a', 'b', 'sub/c'])
-    assert.match(only(net).warning ?? '', /lacks 3 .* shares --confirm/)
+    assert.match(only(net).warning ?? '', /is missing 3 .* shares --confirm/)
+    assert.equal(only(net).reason, 'folder-replaced')
     await restart(() => writeTree(root, { a: '1', b: '2' }))
     await rm(join(root, 'fresh'))
     await net.scan()
@@ -226,7 +227,7 @@ describe('Published paths that are absent', () => {
       disks = isMounted ? ['a/usb'] : []
       await (isMounted ? rename(elsewhere, mount) : rename(mount, elsewhere))
     }
-    await assert.rejects(net.shares.forgetDisk(mount), /no share is waiting for a disk/)
+    await assert.rejects(net.shares.forgetDisk(mount), { reason: 'no-missing-disk' })
     await restart(() => setMounted(false))
     assert.deepEqual(only(net).waiting, [{ path: 'a/usb', why: 'disk-missing', wasPublished: true }])
     await setMounted(true)

@@ -92,10 +92,9 @@ describe('Private downloads in a share', () => {
 
   it('are not included by a share that contains the downloads folder', async () => {
     await writeTree(net.folder.join('home'), { a: 'a' })
-    await assert.rejects(
-      share({ includeReceived: true }, net.folder.join('home')),
-      /contains the downloads folder/
-    )
+    await assert.rejects(share({ includeReceived: true }, net.folder.join('home')), {
+      reason: 'contains-downloads'
+    })
     assert.deepEqual(net.shares.list(), [])
   })
 
@@ -109,6 +108,8 @@ describe('Private downloads in a share', () => {
     await writeTree(root, { fresh: 'fresh' })
     await restart()
     assert.deepEqual([await shared(), net.ledger.warnings().length], [['album/own'], 1])
+    assert.partialDeepStrictEqual(only(net).errors, [{ reason: 'private-list-damaged' }])
+    assert.partialDeepStrictEqual(net.ledger.warnings(), [{ reason: 'private-list-damaged' }])
     await rm(join(root, 'passport'))
     await net.shares.confirm()
     assert.deepEqual(await shared(), ['album/fresh', 'album/own'])

@@ -141,7 +141,7 @@ describe('Shares', () => {
     await chmod(await net.folder.write('s/closed', 'x'), 0)
     await net.shares.share(net.folder.join('s'))
     await net.scan()
-    assert.match(only(net).errors[0]!.message, /permission denied/)
+    assert.equal(only(net).errors[0]!.reason, 'permission-denied')
   })
 
   it('announces 2,000 small files in few batches', async () => {

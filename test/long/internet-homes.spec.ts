@@ -120,7 +120,11 @@ describe(`homes without a public node${whyNoHomes ? ` (skipped: ${whyNoHomes})` 
     const getting = homes.run(1, 'get', await codeOf(sending))
     assert.equal((await getting.ended).code, 4)
     assert.match(getting.stderr, /both sides are behind routers that use random ports/)
-    await sending.line(({ obstacle }) => /use random ports/.test(JSON.stringify(obstacle)), PATIENCE.within)
+    const blocked = await sending.line(
+      ({ obstacle }) => /use random ports/.test(JSON.stringify(obstacle)),
+      PATIENCE.within
+    )
+    assert.partialDeepStrictEqual(blocked, { obstacle: { reason: 'random-ports' } })
     const ana = await homes.start(0, 'ana')
     await ana.group.create('family', { internet: true })
     const ben = await homes.start(1, 'ben', { join: await invite(ana, 'ben') })

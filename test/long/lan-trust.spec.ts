@@ -33,18 +33,23 @@ describe(`trusted networks${ifLan}`, function () {
     assert.deepEqual(await rights(owner, guest), [false, false, false])
     const saved = join(owner.folder, 'data/networks.json')
     await owner.stop()
-    // Earlier releases have neither the file nor its witness.
+    // Earlier releases have neither the file nor its witness, and are recognised by their catalog.
+    await writeFile(join(owner.folder, 'data/catalogue.db'), '')
     await rm(saved)
     await rm(join(owner.folder, 'data/witnesses'), { recursive: true })
     owner = await net.start(0, HOLDER)
     await findOneAnother(owner, guest)
     assert.match(await warnings(owner), /public network 11.77.0.0\/24 is trusted/)
+    assert.partialDeepStrictEqual((await owner.status()).warningDetails, [
+      { reason: 'public-network-trusted' }
+    ])
     assert.deepEqual(await rights(owner, guest), [true, true, true])
     await writeFile(saved, '{"isDe')
     for (const _ of [1, 2]) {
       await owner.kill()
       owner = await net.start(0, HOLDER)
       assert.match(await warnings(owner), /11.77.0.0\/24 is not trusted/)
+      assert.partialDeepStrictEqual((await owner.status()).warningDetails, [{ reason: 'untrusted-network' }])
     }
   })
 })

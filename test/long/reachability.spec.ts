@@ -136,11 +136,15 @@ describe(`homes behind routers${ifRouters}`, () => {
       await Promise.race([waiting.promise, getting.then(String)]),
       /cannot be reached through your relay/
     )
+    await eventually(
+      () => assert.rejects(ben.get({ target, timeoutMs: 3_000 }), { reason: 'not-at-relay' }),
+      WITHIN
+    )
     await net.start({ home: 0 }, 'ana', server)
     assert.ok((await readFile((await getting).path)).equals(hers))
   })
 
-  for (const [relay, reason] of [
+  for (const [relay, message] of [
     [0, /ana has garden.mov, but both nodes are behind routers/],
     [2_000_000, /ana has garden.mov, but the relay between you has used up its daily quota/]
   ] as const) {
@@ -152,7 +156,10 @@ describe(`homes behind routers${ifRouters}`, () => {
       await shareFilm(ana, 'garden.mov')
       const ben = await net.start({ home: 1 }, 'ben', server)
       const { link } = await ben.link(await finds(ben, 'garden', relay > 1_000_000))
-      await assert.rejects(ben.get({ target: link, timeoutMs: relay > 0 ? 60_000 : 3_000 }), reason)
+      await assert.rejects(ben.get({ target: link, timeoutMs: relay > 0 ? 60_000 : 3_000 }), {
+        reason: relay > 0 ? 'relay-quota-used' : 'behind-routers',
+        message
+      })
       const { reach, warnings } = await server.status()
       if (relay > 0) assert.match(warnings.join(), /daily quota.*--relay SIZE/)
       else assert.match(reach.detail, /relaying is off/)

@@ -210,6 +210,7 @@ describe('a download', () => {
     }
     const getter = await net.restart(1)
     assert.match((await getter.status()).warnings.join(), /is not mounted/)
+    assert.partialDeepStrictEqual((await getter.status()).warningDetails, [{ reason: 'downloads-on-hold' }])
     const getting = getter.get({ target: link })
     await eventually(async () => /is not mounted/.test((await getter.downloads())[0]?.error ?? ''))
     assert.deepEqual(await readdir(usb), [])

@@ -163,6 +163,7 @@ describe('Files never reach an unintended audience', () => {
     await ana.node.group.create('club')
     assert.deepEqual(await offered(), [])
     assert.match(warnings(), /Papers was shared in another network/)
+    assert.partialDeepStrictEqual(ana.node.status().warningDetails, [{ reason: 'share-suspended' }])
     await ana.node.share(papers)
     assert.deepEqual(await offered(), ['menu.txt'])
     assert.doesNotMatch(warnings(), /another network/)
@@ -225,10 +226,9 @@ describe('Files never reach an unintended audience', () => {
       requires(this, 'Linux')
       await rename(inData(), join(nodes.folder, 'trash'))
       if (isReplaced) await mkdir(inData())
-      await assert.rejects(
-        ana.node.share(await nodes.write('more.txt', 'more')),
-        /deleted, moved or replaced/
-      )
+      await assert.rejects(ana.node.share(await nodes.write('more.txt', 'more')), {
+        reason: 'data-folder-lost'
+      })
       await ana.closed
       assert.match(ana.failure()!.message, /the node has stopped/)
       assert.deepEqual(existsSync(inData()) && (await readdir(inData())), isReplaced && [])

@@ -25,6 +25,18 @@ async function startPair(nodes: SendNodes, anaOptions = {}) {
 }
 
 describe('A node whose clock is changed', () => {
+  it('warns when its neighbours agree on another time', async () => {
+    await using nodes = await SendNodes.create()
+    const others = await Promise.all(['ana', 'cy', 'dan'].map(name => nodes.start(name)))
+    const ben = await nodes.start('ben', others, { clock: { now: () => Date.now() - DAY_MS } })
+    const note = await nodes.write('note', 'note')
+    for (const { node } of others) await node.share(note)
+    await eventually(
+      () => assert.partialDeepStrictEqual(ben.node.status().warningDetails, [{ reason: 'wrong-clock' }]),
+      SOON
+    )
+  })
+
   for (const [direction, shiftMs] of Object.entries({ back: -DAY_MS, forward: DAY_MS }))
     it(`redials its source and finishes a waiting download after the clock is set ${direction}`, async () => {
       await using nodes = await SendNodes.create()

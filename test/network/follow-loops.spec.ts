@@ -100,7 +100,7 @@ describe('Follows that form a loop', function () {
     await writeTree(at('ana/Docs'), { later: 'later' })
     for (const name of all.keys()) {
       await becomes(name, 'paused')
-      assert.equal(owner(name).follows.list()[0]?.reason, LOOP.reason)
+      assert.equal(owner(name).follows.list()[0]?.reason, 'follow-loop')
     }
     assert.ok(!existsSync(at('ana/Docs/out/ben')))
     await owner('ben').follows.remove('Docs')

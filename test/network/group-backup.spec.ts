@@ -152,7 +152,10 @@ describe('a founder on a new machine', function () {
       [await readFile(join(dataOf('ana'), 'group.json'), 'utf8'), /not a group backup/]
     ] as const
     for (const [content, error] of cases)
-      await assert.rejects(node.group.restore(await nodes.write('bad', content)), error)
+      await assert.rejects(node.group.restore(await nodes.write('bad', content)), {
+        reason: 'invalid-backup',
+        message: error
+      })
     await assert.rejects(node.group.restore(nodes.folder), /not a group backup/)
     await assert.rejects(node.group.restore(`${file}.missing`), { code: 'not-found' })
     await node.group.create('others')
@@ -182,7 +185,10 @@ describe('a founder on a new machine', function () {
       const { node } = await start('ana2')
       assert.match(node.status().warnings.join(), /new identity.*group restore/)
       await node.connect(ben.node.status().addresses[0]!, { signal })
-      await assert.rejects(start('ben2'), /identity key that is not beside it.*group leave --force/)
+      await assert.rejects(
+        start('ben2'),
+        /identity key that is missing from the data folder.*group leave --force/
+      )
       await new GroupFolder(dataOf('ben2')).switchTo(undefined)
       ben = await start('ben2')
       assert.equal((await ben.node.group.join((await node.group.invite('again')).link)).isReached, true)

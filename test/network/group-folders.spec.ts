@@ -72,6 +72,7 @@ describe('a group folder', function () {
       assert.deepEqual((await announced()).sort(), ['Holiday', 'Holiday (ben)', 'Holiday/lake.jpg'])
     )
     await assert.rejects(ben.node.groupFolders.create('HOLIDAY'), { reason: 'group-folder-name' })
+    await assert.rejects(ben.node.groupFolders.join('Work'), { reason: 'unknown-group-folder' })
 
     await ben.stop()
     await holds((await joins(await member('carla'))).path, ...both)

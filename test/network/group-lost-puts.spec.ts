@@ -36,6 +36,9 @@ describe('a put without its original, in a group', () => {
   it('does not block leaving when its only holder was removed', async () => {
     await ana.api.group.remove('ben', { force: true })
     await untilLost()
+    await eventually(async () =>
+      assert.partialDeepStrictEqual(ana.api.status().warningDetails, [{ reason: 'copies-lost' }])
+    )
     await ana.api.group.leave()
   })
 

@@ -25,10 +25,7 @@ function lists(node: RunningNode, ...expected: string[]): Promise<void> {
 
 async function untilRemovedIsNamed({ node }: RunningNode): Promise<void> {
   await eventually(async () => node.peers().length === 0)
-  await assert.rejects(
-    Array.fromAsync(node.browse('ana', { signal })),
-    /this node was removed from the group/
-  )
+  await assert.rejects(Array.fromAsync(node.browse('ana', { signal })), { reason: 'removed-from-group' })
 }
 
 describe('the members of a group', () => {
@@ -48,7 +45,10 @@ describe('the members of a group', () => {
     assert.deepEqual([done.offlineMembers, done.gaps], [[{ peerId: carla.peerId, nickname: 'carla' }], []])
     const dan = await member('dan')
     await lists(dan, 'ana connected', 'ben online', 'carla seen', 'dan connected')
-    await assert.rejects(Array.fromAsync(dan.node.browse('carla', { signal })), /carla cannot be reached/)
+    await assert.rejects(Array.fromAsync(dan.node.browse('carla', { signal })), {
+      reason: 'peer-unreachable',
+      message: /carla cannot be reached/
+    })
 
     await ana.stop()
     await dan.node.restart()
@@ -78,6 +78,10 @@ describe('the members of a group', () => {
     await ana.node.group.remove('ben')
     await eventually(async () => ben.node.group.current()?.isRemoved === true)
     await untilRemovedIsNamed(ben)
+    await assert.rejects(Array.fromAsync(ben.node.browse(ana.node.status().peerId, { signal })), {
+      reason: 'removed-from-group'
+    })
+    assert.partialDeepStrictEqual(ben.node.status().warningDetails, [{ reason: 'removed-from-group' }])
     await ben.stop()
     await save((await ana.node.group.invite('ben again')).link)
     await (await net.start('ben', [], { joinFile })).stop()

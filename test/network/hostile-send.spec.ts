@@ -7,7 +7,7 @@ import { readFile } from 'node:fs/promises'
 import type { Random } from '../../src/base/ports.ts'
 import { parseCid } from '../../src/content/index.ts'
 import type { RunningNode } from '../../src/daemon.ts'
-import { addressCid, CodeGuard, readCode } from '../../src/send/index.ts'
+import { Asking, addressCid, CodeGuard, MAX_WRONG_TAGS, readCode } from '../../src/send/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { decodeSearchMessage, encodeSearchMessage } from '../../src/wire/search-message.ts'
 import { decodeSendMessage, encodeSendMessage } from '../../src/wire/send-message.ts'
@@ -82,6 +82,27 @@ describe('a code among hostile peers', function () {
     await bob.node.connect(address, { signal: AbortSignal.timeout(30_000) })
     assert.equal(await readFile((await getting).path, 'utf8'), 'dear bob')
     assert.equal(tags, 1)
+  })
+
+  it('is busy while unfinished attempts take all its tries', async () => {
+    await using nodes = await SendNodes.create()
+    await using hosts = new AsyncDisposableStack()
+    const ann = await nodes.start('ann', [], TCP)
+    const bob = await nodes.start('bob', [ann], TCP)
+    const { code } = await send(ann, [await nodes.write('letter.txt', 'dear bob')])
+    const askers = await Promise.all(
+      Array.from({ length: MAX_WRONG_TAGS }, async () => {
+        const host = hosts.use(await HostileHost.start())
+        return { host, connection: await host.connect(ann.node.status().addresses[0] as string) }
+      })
+    )
+    for (const { host, connection } of askers) {
+      const stream = await host.open(SEND, connection)
+      const { ask } = new Asking('fox-fox', { asker: host.peerId, sender: ann.peerId }, random)
+      stream.sendFrame(encodeSendMessage({ type: 'ask', address: addressCid(readCode(code)), ...ask }))
+      await stream.frame()
+    }
+    await eventually(() => assert.rejects(getSent(bob, code, 1_000), { reason: 'code-busy' }))
   })
 
   it('is of no use to one who passes all between the two on', async () => {

@@ -103,7 +103,7 @@ describe('A library that is too large to cache', function () {
       }
       assert.deepEqual([hits.map(({ name }) => name).sort(), page.done.gaps], [expected, []])
       assert.equal(new Set(hits.map(({ row }) => row)).size, hits.length)
-      await assert.rejects(asker.search({ after: 'last' }), /no more results/)
+      await assert.rejects(asker.search({ after: 'last' }), { reason: 'no-more-results' })
       const all = await asker.search({ text: 'waltz', all: true, from: 'node3' })
       assert.deepEqual(
         [all.hits.map(({ name }) => name).sort(), all.done.hits, all.done.gaps],

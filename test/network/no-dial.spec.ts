@@ -15,7 +15,10 @@ describe('A node that dials nobody', () => {
       assert.ok(found !== undefined)
       return found
     })
-    await assert.rejects(cid.get({ target: hit.cid }), /does not dial the peers that have .*--no-dial/)
+    await assert.rejects(cid.get({ target: hit.cid }), {
+      reason: 'dialling-disabled',
+      message: /does not dial the peers that have .*--no-dial/
+    })
     const { link } = await ann.link(path)
     assert.equal((await cid.get({ target: link })).name, 'recipe.txt')
   })

@@ -125,7 +125,7 @@ describe('An album whose member restores a backup', function () {
     cai = await nodes.start('cai', [ana])
     await newLaptop(ana, cai)
     await eventually(() => assert.equal(ben.node.peers().length, 2))
-    assert.match((await ben.node.groupFolders.list())[0]!.problem!.message, /get its files back/)
+    assert.match((await ben.node.groupFolders.list())[0]!.problem!.message, /recover its files/)
     await ben.node.groupFolders.join('Trip')
     const own = 'new/downloads/Trip/ben'
     await holds({ june: 'june', diary: 'short' }, own)
@@ -250,6 +250,9 @@ describe('An album whose member restores a backup', function () {
     await holds({ old: 'old', lost: 'lost', draft: 'draft' }, 'notes')
     await eventually(() => assert.equal(ownShare('notes').kept, undefined))
     assert.deepEqual(ownShare('notes').remarks, [])
+    await eventually(async () =>
+      assert.partialDeepStrictEqual(ownShare('notes').errors, [{ reason: 'not-in-backup' }])
+    )
   })
 
   it('applies what another member changed since the backup, without conflicts', async () => {

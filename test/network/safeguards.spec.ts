@@ -179,6 +179,9 @@ describe('Safeguards', () => {
     await eventually(() => ana.api.entries().some(({ name }) => name === 'later'), WITHIN)
     assert.ok(!ana.api.entries().some(({ name }) => name === 'new'))
     assert.match(ana.api.status().warnings.join(), /Documents: .* withheld/)
+    await eventually(async () =>
+      assert.partialDeepStrictEqual(ana.api.shares()[0]?.errors, [{ reason: 'restricted-folder' }])
+    )
   })
 
   it('keep the history of a renamed share, and warn of an unrelated folder', async () => {
@@ -189,6 +192,12 @@ describe('Safeguards', () => {
     assert.equal((await run(ana, 'share', '--moved', 'Photos', net.path('Renamed'))).err, '')
     await holds(COPY, ['b', 'c'])
     await write('Other', ['x'])
+    await assert.rejects(ana.api.moveShare(net.path('Renamed'), net.path('Other'), true), {
+      reason: 'unrelated-folder'
+    })
+    await assert.rejects(ana.api.moveShare(net.path('Renamed'), net.path('Other/x')), {
+      reason: 'different-kind'
+    })
     assert.match(
       (await run(ana, 'share', '--moved', 'Renamed', net.path('Other'))).err,
       /has none of the files/
@@ -230,6 +239,7 @@ describe('Safeguards', () => {
     await run(ben, 'share', net.path('Course'))
     assert.deepEqual(await offered(ben), ['Course/sheet'])
     assert.match(ben.api.status().warnings.join(), /Course: answer is withheld/)
+    assert.partialDeepStrictEqual(ben.api.status().warningDetails, [{ reason: 'files-withheld' }])
   })
 
   it('ignore a new mode of the data folder, and confirm a copied one share by share', async () => {

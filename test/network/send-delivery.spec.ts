@@ -141,8 +141,11 @@ describe('the delivery of a send', () => {
   it('has not arrived after a failed download, which can be repeated', async () => {
     const path = await nodes.write('retry', 'retry')
     const sent = await send(ann, [path])
-    await assert.rejects(get(sent, { output: join(path, 'below-a-file') }))
-    assert.equal((await receiverOf(sent, ({ problem }) => problem)).hasAll, false)
+    await assert.rejects(get(sent, { output: join(path, 'below-a-file') }), { reason: 'not-a-folder' })
+    assert.partialDeepStrictEqual(await receiverOf(sent, ({ problem }) => problem), {
+      hasAll: false,
+      reason: 'receiver-failed'
+    })
     await get(sent)
     await sent.ended
   })

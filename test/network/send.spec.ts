@@ -6,7 +6,7 @@ import type { Random } from '../../src/base/ports.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { SkippingClock } from '../support/manual-clock.ts'
 import { getSent, SendNodes, send } from './send-nodes.ts'
-import { failsWith, TWO_BLOCKS } from './transfer-outcomes.ts'
+import { TWO_BLOCKS } from './transfer-outcomes.ts'
 
 const never = new AbortController().signal
 
@@ -109,7 +109,7 @@ describe('what is sent with a code', function () {
       for await (const event of eve.node.search({ text }, { signal: never }))
         assert.equal(event.type, 'done', JSON.stringify(event))
     const target = `p2p:${cid}?p=${ann.node.status().addresses[0]}&p=${bob.node.status().addresses[0]}`
-    await failsWith(() => getSent(eve, target, 100), /not shared with you/)
+    await eventually(() => assert.rejects(getSent(eve, target, 100), { reason: 'not-offered' }))
     sent.stop()
     await assert.rejects(sent.ended, /enough/)
   })
@@ -149,7 +149,10 @@ describe('what is sent with a code', function () {
     const ann = await nodes.start('ann')
     await assert.rejects(send(ann, [join(nodes.folder, 'nothing')]), /nothing does not exist/)
     await assert.rejects(send(ann, [join(nodes.folder, 'ann')]), /contains the data folder/)
-    await assert.rejects(send(ann, [join(nodes.folder, 'ann/data/key')]), /inside the data folder/)
+    await assert.rejects(send(ann, [join(nodes.folder, 'ann/data/key')]), {
+      reason: 'data-folder',
+      message: /inside the data folder/
+    })
     await assert.rejects(send(ann, [join(await nodes.write('app/.env', 'x'), '..')]), /left out\napp\/.env/)
   })
 })
@@ -182,7 +185,7 @@ describe('a code', function () {
       return last.type === 'progress' && last.state === 'sending'
     }
     await eventually(async () => isSending(), { what: 'the first bytes' })
-    await assert.rejects(getSent(carl, sent.code), /someone else has used this code: ask for a new one/)
+    await assert.rejects(getSent(carl, sent.code), { reason: 'code-used' })
     await bob.node.settings.set('download-rate', '1GiB')
     assert.equal((await getting).type, 'done')
   })
@@ -214,7 +217,7 @@ describe('a code', function () {
     const ann = await nodes.start('ann', [], { clock })
     const sent = await send(ann, [await nodes.write('letter.txt', 'dear bob')])
     later = 24 * 60 * 60_000
-    await assert.rejects(sent.ended, /it expired after 24 hours; send again to get a new one/)
+    await assert.rejects(sent.ended, { reason: 'code-expired' })
   })
 
   it('is found over a node that both know, from which its sender is reached', async () => {

@@ -68,8 +68,9 @@ describe('transfer', () => {
     await using lied = await startGetter([liar])
     const request = { target: file.manifest.root, timeoutMs: 1 }
     await eventually(async () => assert.equal(await fault(get(lied, request)), 'bad-content'))
+    await eventually(async () => assert.rejects(get(lied, request), { reason: 'corrupt-sources' }))
     await using alone = await startGetter([])
-    assert.equal(await fault(get(alone, request)), 'no-source')
+    await assert.rejects(get(alone, request), { code: 'no-source', reason: 'sources-unreachable' })
     assert.equal(alone.downloads.list()[0]?.state, 'finding')
     const named = { ...request, target: `p2p:${file.manifest.root}?name=song.mp3` }
     await assert.rejects(get(alone, named), { message: 'no source of song.mp3 could be reached' })

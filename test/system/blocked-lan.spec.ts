@@ -19,6 +19,7 @@ describe(`a node whose firewall blocks multicast DNS${ifLan || (hasNft ? '' : ' 
     const node = await net.start(0)
     const warnings = async (): Promise<string> => JSON.stringify((await node.status()).warnings)
     await eventually(async () => (await warnings()).includes(`cannot send from ${address} (EPERM)`))
+    assert.partialDeepStrictEqual((await node.status()).warningDetails, [{ reason: 'lan-blocked' }])
     nft('delete table inet block')
     await eventually(async () => assert.doesNotMatch(await warnings(), /LAN discovery/), { within: 70_000 })
   })

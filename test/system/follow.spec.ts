@@ -129,6 +129,7 @@ describe('A followed folder', function () {
     await reaches(ben, { state: 'needs-confirmation' })
     assert.equal(Object.keys(await filesIn(copy)).length, 31)
     assert.match(ben.node.status().warnings.join(), /Photos needs confirmation: .*p2pnode follows/)
+    assert.partialDeepStrictEqual(ben.node.status().warningDetails, [{ reason: 'follow-needs-attention' }])
     await ben.node.follows.confirm('Photos')
     await becomes({ 'stays.txt': 's' })
     assert.doesNotMatch(ben.node.status().warnings.join(), /needs confirmation/)

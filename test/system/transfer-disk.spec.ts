@@ -82,6 +82,7 @@ describe('a download whose disk is full', () => {
     })
     await using getter = await startGetter([seed], { files: { ...files, open } })
     await assert.rejects(begin(getter, target), {
+      reason: 'file-too-large',
       message: 'cannot write /film: the file system does not allow files of this size'
     })
     assert.equal(getter.downloads.list()[0]?.state, 'failed')

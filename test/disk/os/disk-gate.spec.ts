@@ -5,8 +5,6 @@ import { setImmediate as turn } from 'node:timers/promises'
 import { DiskGate } from '../../../src/adapters/os/disk-gate.ts'
 import { replaceBuiltin, stopPretending } from '../../support/pretend.ts'
 
-const HUNG = { reason: 'disk-not-responding' }
-
 describe('The gate of a network disk', () => {
   let gate: DiskGate
   let answer: PromiseWithResolvers<string>
@@ -31,9 +29,11 @@ describe('The gate of a network disk', () => {
 
   it('starts few calls, fails all while the disk is silent, and never runs them later', async () => {
     const call = mock.fn(() => answer.promise)
-    const failing = Array.from({ length: 100 }, () => assert.rejects(gate.run(call), HUNG))
+    const failing = Array.from({ length: 100 }, () =>
+      assert.rejects(gate.run(call), { reason: 'disk-not-responding' })
+    )
     await pass(10)
-    await Promise.all([...failing, assert.rejects(gate.run(call), HUNG)])
+    await Promise.all([...failing, assert.rejects(gate.run(call), { reason: 'disk-not-responding' })])
     answer.resolve('back')
     await gate.responding()
     assert.ok(call.mock.callCount() <= 4)

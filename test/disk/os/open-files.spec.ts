@@ -87,10 +87,10 @@ describe('A file that another program has open', () => {
     const path = await folder.write('seq.json', 'old')
     pretendSystem('win32')
     const renames = refuseRenames(Infinity, 'EPERM')
-    await assert.rejects(
-      new SeqFile(path).save(1),
-      /cannot write .*seq\.json: another program has the file open/
-    )
+    await assert.rejects(new SeqFile(path).save(1), {
+      reason: 'file-in-use',
+      message: /cannot write .*seq\.json: another program has the file open/
+    })
     assert.ok(renames.pausedMs >= 3_000 && renames.pausedMs <= 10_000)
     assert.deepEqual(fs.readdirSync(folder.path), ['seq.json'])
     assert.equal(fs.readFileSync(path, 'utf8'), 'old')

@@ -165,7 +165,7 @@ describe('PartFile', () => {
     }
     const part = new PartFile(partPath(target, ID), { target, id: ID }, handle, thread)
     for (let block = 0; block < 33; block++) await write(part, block, new Uint8Array(BLOCK_BYTES))
-    await assert.rejects(part.finish(33 * BLOCK_BYTES, 'rename'), isFault('disk', /reports an error/))
+    await assert.rejects(part.finish(33 * BLOCK_BYTES, 'rename'), { code: 'disk', reason: 'disk-failing' })
     assert.equal(syncs, 1)
     assert.deepEqual(await readdir(folder.path), ['a.bin.01234567.part'])
     await part.close()
