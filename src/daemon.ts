@@ -19,7 +19,7 @@ import { openDataFolder } from './adapters/system/data-folder.ts'
 import { whyNotWritable } from './adapters/system/machine-check.ts'
 import { removeAbandonedScratch } from './adapters/system/scratch-folder.ts'
 import { packageFolder } from './adapters/system/version.ts'
-import { type Reason, reasonOf } from './base/reasons.ts'
+import { reasonOf } from './base/reasons.ts'
 import { createArrivals } from './daemon/arrivals.ts'
 import { ConfiguredShares } from './daemon/configured-shares.ts'
 import { createGuests, createServed, createSettings, createSummary } from './daemon/control.ts'
@@ -51,6 +51,7 @@ import type { NodeError } from './node/api/errors.ts'
 import { EventLog } from './node/api/event-log.ts'
 import { withoutSecrets } from './node/secrets.ts'
 import { nodeClock } from './node/timing/system-clock.ts'
+import { sleep } from './node/timing/timers.ts'
 
 export type { NodeOptions } from './daemon/library-options.ts'
 export type { DaemonOptions, Log, RunningDaemon, RunningNode } from './daemon/options.ts'
@@ -272,9 +273,7 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
     }
     const parts = await assemble(lasting, { closing, signal, listenedOn }, featuresOf)
     node = parts.node
-    const unwritable = await whyNotWritable(parts.context.options.downloads)
-    if (unwritable !== undefined)
-      tellWarning(parts.context, `nothing can be downloaded: ${unwritable.message}`, unwritable.reason)
+    await warnWhileUnwritable(parts.context, signal)
     return parts
   })
   starting.defer(() => events.close())
@@ -312,8 +311,23 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
   return { running, runs, gate, settings }
 }
 
-/** In the log, and wherever the state of the node is seen. */
-function tellWarning({ log, warn }: NodeContext, message: string, reason?: Reason): void {
+const RECHECK_MS = 2_000
+
+/** Checks the downloads folder at the start, and again until it is writable. */
+async function warnWhileUnwritable(
+  { log, warn, options, clock }: NodeContext,
+  signal: AbortSignal
+): Promise<void> {
+  let problem = await whyNotWritable(options.downloads)
+  if (problem === undefined) return
+  const message = `nothing can be downloaded: ${problem.message}`
   log.warn(message)
-  warn(message, reason)
+  warn(message, problem.reason, () => problem === undefined)
+  const recheck = async (): Promise<void> => {
+    while (problem !== undefined) {
+      await sleep(clock, RECHECK_MS, { signal })
+      problem = await whyNotWritable(options.downloads)
+    }
+  }
+  recheck().catch(err => log.debug({ err }, 'stopped checking the downloads folder'))
 }

@@ -47,15 +47,16 @@ export type Runner = <Args extends unknown[]>(
 export function contextOf(world: World, flags: CommonFlags): Context {
   const { env, signal } = world
   const said = (flag: boolean | undefined, name: string) => flag ?? parseYesNo(name, env[name]) ?? false
-  const out = new Output(world, {
-    json: said(flags.json, 'P2PNODE_JSON'),
-    quiet: said(flags.quiet, 'P2PNODE_QUIET'),
-    verbose: said(flags.verbose, 'P2PNODE_VERBOSE')
-  })
   const data =
     flags.data === undefined ? settingOf('P2PNODE_DATA', world) : { field: '--data', value: flags.data }
   const dataFolder =
     data === undefined ? defaultDataFolder(world) : typedPath(data.field, String(data.value), world)
+  const out = new Output(world, {
+    json: said(flags.json, 'P2PNODE_JSON'),
+    quiet: said(flags.quiet, 'P2PNODE_QUIET'),
+    verbose: said(flags.verbose, 'P2PNODE_VERBOSE'),
+    dataFolder
+  })
   // Without its config file, the node would listen and share differently.
   const start = (): string =>
     `${commandFor(world, dataFolder, 'start')}${flags.config === undefined ? '' : ` --config ${quoted(flags.config, world)}`}`

@@ -6,7 +6,7 @@ import { Command } from 'commander'
 const EVERYDAY: ReadonlyArray<[usage: string, summary: string]> = [
   ['start', 'run a node (default); --bootstrap ADDR connects to a peer'],
   ['open', 'open the web interface'],
-  ['share PATH', 'share a folder or file; unshare PATH stops sharing it'],
+  ['share PATH', 'share a folder or file; undo with "unshare PATH"'],
   ['search WORDS', 'search all nodes'],
   ['get TARGET', 'download by search result number, link or code'],
   ['send PATH', 'send files with a code, or to a group member with --to NAME'],
@@ -83,7 +83,7 @@ function overview(program: Command): string {
   return [
     'Usage: p2pnode [options] [command]\n\n',
     ...EVERYDAY.map(row),
-    row(['help --all', 'list every command; help COMMAND explains one']),
+    row(['help --all', 'list every command; for details, use "help COMMAND"']),
     'Options:\n',
     ...options.map(({ flags, description }) => row([flags, description]))
   ].join('')

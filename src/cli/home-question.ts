@@ -9,7 +9,7 @@ import { CliError } from '../client/errors.ts'
 import type { Parsed } from '../node/api/operations.ts'
 import type { Context } from './context.ts'
 import { nextLine } from './input/next-line.ts'
-import { quoted, withInvocation } from './invocation.ts'
+import { quoted } from './invocation.ts'
 import { t } from './language/language.ts'
 import { safe } from './render/safe-text.ts'
 import { count } from './render/units.ts'
@@ -35,7 +35,7 @@ export async function askAboutHome(
   const refusal = t`${what}. To share it, add --yes. To list the files, run: ${list}`
   await confirm(
     context,
-    withInvocation(`${what}\nto list the files, run: ${list}\nshare all of it?`, context.world),
+    context.out.pasteable(`${what}\nto list the files, run: ${list}\nshare all of it?`),
     refusal
   )
 }

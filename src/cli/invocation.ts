@@ -11,7 +11,12 @@ import type { World } from './world.ts'
 /** bin/p2pnode, two folders up from src/cli and from dist/program alike. */
 export const PROGRAM = fileURLToPath(new URL('../../bin/p2pnode', import.meta.url))
 
-const SUGGESTED_COMMAND = /(?<=[:,] |[`(]|^ +|\b(?:or|then|run) )p2pnode(?= [a-z-])/gm
+/** A quoted `p2pnode send` names the sender's process, and is no suggestion. */
+const SUGGESTED_COMMAND =
+  /(?<=[:,;] |[`(]|^ +|\b(?:or|and|then|run|with|use|con|ejecuta) )(?<!`(?=p2pnode send))p2pnode(?= (?!(?:is|has|was|will|does|can|cannot|could|needs|must|on|in|as|again|from)\b)(?:[a-z]|--help))/gm
+/** Earlier in its clause, these words make a command one for somebody else. */
+const FOR_OTHERS =
+  /\b(?:they (?:\w+ )*run|ask (?:the|them|its|an?) |other (?:computer|machine|device)|pide|ejecut[ae]n|otro equipo)[^;]*$/i
 
 type Place = Pick<World, 'env' | 'cwd' | 'platform' | 'home'>
 
@@ -49,19 +54,31 @@ export function invocation(place: Place, program = PROGRAM): string {
   return script === undefined ? `node ${word}` : isPowerShell(env) ? `& ${word}` : word
 }
 
-/** On Windows, replaces `p2pnode` in the commands that a message suggests with the name that works in this shell. */
-export function withInvocation(text: string, place: Place): string {
-  if (place.platform !== 'win32') return text
-  return text.replace(SUGGESTED_COMMAND, () => invocation(place))
+/** Makes the commands that a message suggests work in this shell, and for the node of `dataFolder`. */
+export function withInvocation(text: string, place: Place, dataFolder?: string): string {
+  return text.replace(SUGGESTED_COMMAND, (name, at: number) => {
+    const [rest = ''] = text.slice(at).split(/[;\n]/, 1)
+    if (FOR_OTHERS.test(text.slice(text.lastIndexOf('\n', at) + 1, at))) return name
+    // The end of a command is not marked in a message, so the flag comes first.
+    return (
+      invocation(place) +
+      (dataFolder === undefined || rest.includes(' --data ') ? '' : dataFlag(place, dataFolder))
+    )
+  })
 }
 
-/** A command for the node of a data folder, which is named unless it is the usual one. */
+/** A command for the node of a data folder. */
 export function commandFor(world: Place, dataFolder: string, words: string): string {
+  return `${invocation(world)} ${words}${dataFlag(world, dataFolder)}`
+}
+
+/** Empty for the usual data folder. */
+function dataFlag(world: Place, dataFolder: string): string {
   const { env, home } = world
   const isUsual = env.P2PNODE_IMAGE
     ? dataFolder === env.P2PNODE_DATA
     : home !== '' && dataFolder === defaultDataFolder(world)
-  return `${invocation(world)} ${words}${isUsual ? '' : ` --data ${quoted(dataFolder, world)}`}`
+  return isUsual ? '' : ` --data ${quoted(dataFolder, world)}`
 }
 
 /** The PATH of the user's shell: npm adds folders of its own to that of what it runs. */

@@ -42,7 +42,12 @@ export async function main(argv: readonly string[]): Promise<number> {
 
 /** The program in a given world, which it leaves as it was. */
 export async function run(argv: readonly string[], world: World): Promise<number> {
-  let out = new Output(world, { json: asksForJson(argv), quiet: false, verbose: false })
+  let out = new Output(world, {
+    json: asksForJson(argv),
+    quiet: false,
+    verbose: false,
+    dataFolder: typedDataFolder(argv)
+  })
   try {
     return await perform(argv, world, opened => {
       out = opened
@@ -81,4 +86,11 @@ function fail(error: unknown, out: Output, world: World): number {
   const report = errorReport(cause)
   out.error(report, cause)
   return exitCodeOf(report.code)
+}
+
+/** For the hints of a command line that cannot be parsed. */
+function typedDataFolder(argv: readonly string[]): string | undefined {
+  return argv
+    .map((word, i) => (word === '--data' ? argv[i + 1] : /^--data=(.+)/s.exec(word)?.[1]))
+    .find(Boolean)
 }

@@ -111,6 +111,9 @@ function complaint(path: string, from: number, code: number | null): CliError {
   const [, reason = ''] = /^p2pnode: ([\s\S]+)$/m.exec(said.replace(/^[\d-]{10} [\d:]{8} /gm, '')) ?? []
   const kind = { [EXIT.usage]: 'conflict', [EXIT.disk]: 'disk' }[code ?? EXIT.unexpected] ?? 'unexpected'
   if (said === '' && freeBytes(statfsSync(path)) < FULL_BELOW_BYTES)
-    return new CliError('disk', `the disk of the data folder ${dirname(path)} is full; free some space`)
+    return new CliError(
+      'disk',
+      `the disk containing the data folder ${dirname(path)} is full; free some space`
+    )
   return new CliError(kind, reason.trim() || `the node exited at startup; see its log: ${path}`)
 }

@@ -15,6 +15,8 @@ export interface OutputOptions {
   json: boolean
   quiet: boolean
   verbose: boolean
+  /** Suggested commands are for its node. */
+  dataFolder?: string | undefined
 }
 
 export class Output {
@@ -22,11 +24,13 @@ export class Output {
   readonly quiet: boolean
   readonly verbose: boolean
   readonly #world: World
+  readonly #dataFolder: string | undefined
   /** The command prints a stream, which ends in `done` or `error`. */
   streaming = false
 
-  constructor(world: World, { json, quiet, verbose }: OutputOptions) {
+  constructor(world: World, { json, quiet, verbose, dataFolder }: OutputOptions) {
     this.#world = world
+    this.#dataFolder = dataFolder
     this.json = json
     this.quiet = quiet
     this.verbose = verbose
@@ -34,7 +38,14 @@ export class Output {
 
   /** The answer: as one line of JSON, or as `text` makes it. `text` gives safe text with its line ends. */
   result(value: unknown, text: () => string): void {
-    this.#world.stdout.write(this.json ? jsonLine(value) : text())
+    const { stdout } = this.#world
+    // A script that reads a pipe gets the same text on every machine.
+    stdout.write(this.json ? jsonLine(value) : stdout.isTTY ? this.pasteable(text()) : text())
+  }
+
+  /** The text with its suggested commands in the form that works here. */
+  pasteable(text: string): string {
+    return withInvocation(text, this.#world, this.#dataFolder)
   }
 
   /** A result whose text is a table that fits the terminal. */
@@ -81,6 +92,6 @@ export class Output {
 
   /** Messages repeat what was typed, which may be an invitation. */
   #say(text: string): void {
-    this.#world.stderr.write(withInvocation(withoutInvitations(text), this.#world))
+    this.#world.stderr.write(this.pasteable(withoutInvitations(text)))
   }
 }

@@ -46,7 +46,7 @@ export function addOwnNodeOptions(command: Command): Command {
     .option('--bootstrap <addr>', 'a node that both sides can reach: HOST:PORT (repeatable)', collect)
     .option(
       '--listen <addr>',
-      'without a running node: where to listen, as HOST:PORT or a multiaddr (repeatable)',
+      'if no node is running, the address to listen on: HOST:PORT or a multiaddr (repeatable)',
       collect
     )
     .option(
@@ -58,10 +58,10 @@ export function addOwnNodeOptions(command: Command): Command {
       'for an Internet code: a private DHT to use instead of the public one (repeatable)',
       collect
     )
-    .option('--no-lan', 'without a running node: do not discover nodes on the LAN')
+    .option('--no-lan', 'if no node is running, do not discover nodes on the LAN')
     .option(
       '--relay <size|off>',
-      'without a running node: daily limit on traffic relayed for peers behind NAT'
+      'if no node is running, the daily limit on traffic relayed for peers behind NAT'
     )
 }
 
@@ -118,7 +118,7 @@ export function rendezvousOf({ dataFolder, world }: Context, flags: OwnNodeFlags
 export async function noteOnlyMembers(context: Context, client: ApiClient): Promise<void> {
   if (await isInGroup(context, client))
     context.out.note(
-      t`this node is in a group and reaches only members; for anyone else, add --outside, or use a code from send --internet`
+      t`this node is in a group and reaches only members; to reach anyone else, add --outside or use a code created with --internet`
     )
 }
 

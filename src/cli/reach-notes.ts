@@ -20,11 +20,11 @@ export async function noteOnlyLan(node: ApiClient, out: Output, addresses: reado
   const isStuck = isLoopbackOnly || reach.unreachedBootstrap !== undefined || Boolean(group)
   if (reach.by === 'lan' && reach.advice !== null)
     out.note(
-      `only nodes on this ${isLoopbackOnly ? 'machine' : 'LAN'} can download it from this node; for others, ${isStuck ? safe(reach.advice) : `use: p2pnode send --internet PATH; or ${safe(reach.advice)}`}`
+      `only nodes on this ${isLoopbackOnly ? 'machine' : 'LAN'} can download it from this node; to reach other nodes, ${isStuck ? safe(reach.advice) : `use: p2pnode send --internet PATH; or ${safe(reach.advice)}`}`
     )
   else if (elsewhere === undefined)
     out.note(
-      'this link contains only LAN addresses; a node elsewhere must already be connected to your peers to use it'
+      'this link contains only LAN addresses; a node on another network must already be connected to your peers to use it'
     )
 }
 
@@ -34,7 +34,7 @@ export async function bootstrapWarning(node: ApiClient): Promise<string | undefi
   if (unreachedBootstrap === undefined) return undefined
   // The node knows what stops a WebSocket, such as a proxy that requires a password.
   if (advice && unreachedBootstrap.some(address => /\/wss?(\/|$)/.test(address))) return safe(advice)
-  return t`cannot reach the bootstrap address ${safe(unreachedBootstrap.join(', '))} yet, so a receiver on another network may not find you; check the address, that its node is running, and its firewall`
+  return t`cannot reach the bootstrap address ${safe(unreachedBootstrap.join(', '))} yet, so a receiver on another network may not find you; check that the address is correct, the node is running, and its firewall allows connections`
 }
 
 /** @returns whether the way of the download is known, so that there is nothing more to say */

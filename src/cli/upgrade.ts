@@ -73,7 +73,7 @@ export async function upgradeNode(context: Context, isConfirmed: boolean): Promi
   if (args === undefined && !isConfirmed)
     throw new CliError(
       'conflict',
-      `the running node is version ${version}: ${UNKNOWN_FLAGS}; add --yes to accept this, or stop the node and start it with its flags`
+      `the running node is version ${version}: ${UNKNOWN_FLAGS}; add --yes to accept this, or stop the node and start it with its original flags`
     )
   const entry = await service.ownEntry()
   if (entry !== undefined) await service.install(entry.args)

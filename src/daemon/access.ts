@@ -37,7 +37,7 @@ export function createAccess(
     store: new TrustFile(inData(options.data, 'networks.json'), {
       onCorrupt: (path, err) => {
         log.error({ err }, 'trusted networks')
-        network.warn(`a damaged file was set aside as ${path}`)
+        network.warn(`a damaged file was moved to ${path}`)
       }
     }),
     networks,

@@ -82,30 +82,32 @@ export class ConfiguredShares {
     if (fromFile && isFileInUse) {
       await this.#shares.unshare(id)
       log.info(`${path} was removed from the config file and is no longer shared`)
-    } else
-      log.warn(`${path} is still shared from an earlier start; to stop sharing it: p2pnode unshare ${id}`)
+    } else log.warn(`${path} is still shared from a previous run; to stop sharing it: p2pnode unshare ${id}`)
   }
 
   async #add(path: string, real: string): Promise<void> {
     const { protectedHome = '' } = this.#context.options
+    const isShared = (): boolean => this.#shares.list().some(share => share.path === real)
     if (await holdsHome(path, protectedHome)) {
-      if (!this.#shares.list().some(share => share.path === real)) this.#warn(homeNotShared(path))
+      if (!isShared()) this.#warn(homeNotShared(path), isShared)
       return
     }
     const around = await this.#shares.around(path)
     if (around !== undefined && around.to !== 'all')
       return this.#warn(
-        `${path} stays restricted. To make it public, first run: p2pnode unshare ${around.id}`
+        `${path} stays restricted. To make it public, first run: p2pnode unshare ${around.id}`,
+        () => !this.#shares.list().some(({ id, to }) => id === around.id && to !== 'all')
       )
     // `status` explains these.
     if (this.#shares.suspended().some(share => isInside(share.path, real) || isInside(real, share.path)))
       return
     if (await this.#isWithheld(path, real))
       return this.#warn(
-        `${path} is not shared, because this node has left a group since it was last shared. To share it in this network: p2pnode share "${quotable(path, 'PATH')}"`
+        `${path} is not shared, because this node has left a group since it was last shared. To share it in this network: p2pnode share "${quotable(path, 'PATH')}"`,
+        isShared
       )
     await this.#shares.share(path).catch((error: Error) => {
-      if (reasonOf(error) !== 'already-shared') this.#warn(error)
+      if (reasonOf(error) !== 'already-shared') this.#warn(error, isShared)
     })
   }
 
@@ -128,9 +130,9 @@ export class ConfiguredShares {
     return false
   }
 
-  #warn(warning: Warning): void {
+  #warn(warning: Warning, isOver?: () => boolean): void {
     const { message, reason } = problemOf(warning)
     this.#context.log.warn(message)
-    this.#context.warn(message, reason)
+    this.#context.warn(message, reason, isOver)
   }
 }

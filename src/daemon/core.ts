@@ -71,9 +71,10 @@ async function openNetwork(lasting: Lasting, run: Run): Promise<Pick<Core, 'cont
   }
   const network = await createNetwork(hostContext, folder.datastore)
   const self = network.host.peerId.toString()
-  const warn = (message: string, reason?: Reason): void => network.view.warn(message, reason)
+  const warn = (message: string, reason?: Reason, isOver?: () => boolean): void =>
+    network.view.warn(message, reason, isOver)
   const onCorrupt = (path: string, err: unknown): void => {
-    const message = `a damaged file was set aside as ${path}`
+    const message = `a damaged file was moved to ${path}`
     log.error({ err }, message)
     warn(message)
   }

@@ -34,7 +34,7 @@ export function outgoingOfferPorts(base: Base): Pick<SendsPorts, 'devices' | 'ob
       if (group === undefined)
         throw badInput(
           'to',
-          'only members of a group can send to a device by name; send with a code instead',
+          'only members of a group can send to a device by name; to send with a code, omit --to',
           'not-in-group'
         )
       const { devices, founder, hidden = [] } = group.state
@@ -55,7 +55,7 @@ export function outgoingOfferPorts(base: Base): Pick<SendsPorts, 'devices' | 'ob
           message,
           signal
         )
-        if (reply.type !== 'reply') throw new Error(`an offer was answered with ${reply.type}`)
+        if (reply.type !== 'reply') throw new Error(`unexpected reply to an offer: ${reply.type}`)
         return reply
       } catch (error) {
         if ((error as Error).name !== 'UnsupportedProtocolError') throw error

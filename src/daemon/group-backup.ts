@@ -70,7 +70,7 @@ export class GroupBackups {
   readonly #scanner = new Scanner()
   readonly #files = {
     onCorrupt: (path: string, err: unknown): void =>
-      this.#log.error({ err }, `a damaged file was set aside as ${path}`)
+      this.#log.error({ err }, `a damaged file was moved to ${path}`)
   }
 
   constructor(data: string, log: Log) {
@@ -141,7 +141,7 @@ export class GroupBackups {
     const current = await this.#folder.file.load().catch(err => void this.#log.debug({ err }, 'group file'))
     if (current !== undefined && current.id !== backup.group.id)
       throw conflict(
-        `this backup is of the group ${backup.group.name}, and this node is in another group, ${current.name}; leave it first (p2pnode group leave), or use another data folder (--data)`
+        `this backup is for the group ${backup.group.name}, but this node is in another group, ${current.name}; leave it first (p2pnode group leave), or use another data folder (--data)`
       )
     const isSelf = (await this.#identity()) === self
     const wasInGroup = current !== undefined || (isSelf && (await isGroupIdentity(this.#in('key'))))
@@ -305,7 +305,7 @@ export class GroupBackups {
       throw new NodeError({
         code: 'conflict',
         field: 'force',
-        message: `a restore changes the identity or the network of this node, which would cut it off from its replicas of ${listed(names)} (get your own back with: p2pnode replicas --restore DIR, or use another data folder); to proceed anyway, use --force`
+        message: `restoring changes this node's identity or network, so it would lose access to its copies of ${listed(names)} (recover your files with: p2pnode replicas --restore DIR, or use another data folder); to proceed anyway, use --force`
       })
   }
 
@@ -517,7 +517,7 @@ function checkMoves({ shares, groupFolders = [], follows = [] }: Backup, moved: 
     if (!paths.some(path => below(from, path)))
       throw badInput(
         'moved',
-        `no share of the backup is in ${from} (the old path must be absolute); its shares and folders are: ${listed(paths)}`
+        `the backup has no share under ${from} (the old path must be absolute); its shares and folders are: ${listed(paths)}`
       )
 }
 

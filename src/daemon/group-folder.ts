@@ -63,7 +63,7 @@ export class GroupFolder {
     const space = await statfs(this.#path).catch(err => void log.debug({ err }, 'free space'))
     // Some network disks report no size.
     if (space === undefined || space.blocks === 0 || freeBytes(space) >= SWITCH_MIB * 1024 * 1024) return
-    const message = `cannot change the network: the disk is full; free at least ${SWITCH_MIB} MiB for ${this.#path}`
+    const message = `cannot switch networks: the disk is full; free at least ${SWITCH_MIB} MiB for ${this.#path}`
     throw new NodeError({ code: 'disk', reason: 'disk-full', message })
   }
 
@@ -93,7 +93,7 @@ export class GroupFolder {
    */
   async settle(data: DataFolder, configured: readonly string[], log: Log): Promise<SavedGroup | undefined> {
     const files = {
-      onCorrupt: (path: string, err: unknown) => log.error({ err }, `a damaged file was set aside as ${path}`)
+      onCorrupt: (path: string, err: unknown) => log.error({ err }, `a damaged file was moved to ${path}`)
     }
     if (existsSync(this.#in(LEAVING))) {
       await this.#forgetNetwork(data.datastore, 'leave', files)

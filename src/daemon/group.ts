@@ -148,12 +148,12 @@ export function createGroup(base: Base): Feature & { isChanging(): boolean } {
     if (group?.isRemoved !== true) return []
     return [
       group.isFounder
-        ? `the invitation of this node was revoked after its backup was made; run p2pnode group invite NEW-LABEL, then p2pnode group join LINK`
+        ? `this node's invitation was revoked after its backup was made; run p2pnode group invite NEW-LABEL, then p2pnode group join LINK`
         : `the founder has removed this node from the group ${group.name}; join with a new invitation, or run: p2pnode group leave`
     ]
   }
   if (membership?.formerIdentity !== undefined) {
-    const message = `this founder has a new identity, because the key of ${membership.formerIdentity} is not in its data folder; members and invitations work, but its old links, follows of its folders and its puts do not; to get the old identity back: p2pnode group restore FILE`
+    const message = `this node (the founder) has a new identity, because the key of ${membership.formerIdentity} is not in its data folder; memberships and invitations remain valid, but its old links and replicas no longer work, and followers get no updates; to restore the old identity: p2pnode group restore FILE`
     log.warn(message)
     context.warn(message)
   }

@@ -55,10 +55,10 @@ export async function joinAtStart(data: DataFolder, options: ParsedOptions, log:
 /** Only a running node can tell whether a copy is the last one. */
 async function refuseStranding(data: string, log: Log): Promise<void> {
   const onCorrupt = (path: string, err: unknown): void =>
-    log.error({ err }, `a damaged file was set aside as ${path}`)
+    log.error({ err }, `a damaged file was moved to ${path}`)
   if ((await new JsonReplicaStore(inData(data, 'replicas.json'), { onCorrupt }).load()).length === 0) return
   throw conflict(
-    'this node has replicas in the open network; start it without --join or --join-file, and then run: p2pnode group join LINK'
+    'this node has copies in the open network; start it without --join or --join-file, and then run: p2pnode group join LINK'
   )
 }
 

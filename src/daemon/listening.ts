@@ -41,7 +41,7 @@ export function listenWarnings({
     webSockets.length > 0 && webSockets.every(address => /^\/ip(4\/127\.|6\/::1\/)/.test(String(address)))
   return isHidden
     ? [
-        'links and invitations lack the public address of the WebSocket listener; start with --announce wss://HOST'
+        'links and invitations do not include the public address of the WebSocket listener; start with --announce wss://HOST'
       ]
     : []
 }

@@ -60,7 +60,8 @@ export function createListings(base: Omit<Base, 'fetching'>): Listed {
           ? `: ${RANDOM_PORTS}`
           : '; it may be offline'
       const message = `${nameOf(peer)} cannot be reached${why}`
-      throw new NodeError({ code: 'unreachable', reason: 'peer-unreachable', message }, { cause })
+      const reason = isRemoved ? 'removed-from-group' : 'peer-unreachable'
+      throw new NodeError({ code: 'unreachable', reason, message }, { cause })
     })
     return { [Symbol.asyncDispose]: () => session.close() }
   }

@@ -186,11 +186,11 @@ export function createMembers(context: NodeContext, network: Network, membership
       ]
     const problem = inUse?.failure ?? inUse?.rendezvous?.problem
     if (problem !== undefined)
-      return [{ ...problem, message: `members in other networks cannot be found: ${problem.message}` }]
+      return [{ ...problem, message: `members on other networks cannot be found: ${problem.message}` }]
     if (internet?.rendezvous.length === 0 && inUse?.nodes.length && links.neighbours().length === 0)
       return [
         {
-          message: `the group uses the public DHT, but the setting rendezvous makes this node use ${dhtName(inUse.nodes)}; if no member is found there, remove that setting and restart`
+          message: `the group uses the public DHT, but the rendezvous setting makes this node use ${dhtName(inUse.nodes)}; if no member is found there, remove that setting and restart`
         }
       ]
     const names = (inUse?.rendezvous?.cutOff() ?? []).map(

@@ -90,7 +90,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     clock,
     dial,
     bulk: FILE_PROTOCOL,
-    mapPorts: options.lan !== false && dial,
+    mapPorts: options.lan !== false && dial && options.portMapping !== false,
     relayBytes: options.relay ?? DEFAULT_RELAY_BYTES,
     isGroup: group !== undefined,
     meet: peer => network.members?.rendezvous()?.dial(peer),
@@ -215,7 +215,6 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
       supervisor.found(peer, addresses.map(String), 'lan').catch(err => log.debug({ err }, 'discovery'))
       void network.members?.rendezvous()?.onLanPeer(peer, addresses)
     },
-    onWarning: message => view.warn(message),
     onDebug: (err, what) => log.debug({ err }, what)
   })
   const network: Network = {

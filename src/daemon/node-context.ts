@@ -60,7 +60,7 @@ export interface NodeContext extends HostContext, Lasting, Omit<Run, 'listenedOn
   /** Path of a file in the data folder. */
   inData(name: StateName): string
   /** Told to people in `status`, once. */
-  warn(message: string, reason?: Reason): void
+  warn(message: string, reason?: Reason, isOver?: () => boolean): void
   /** A file of ours was damaged, and is now at `path`. */
   onCorrupt(path: string, error: unknown): void
 }

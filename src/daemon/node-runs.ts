@@ -98,7 +98,7 @@ function asFailure(thrown: unknown): unknown {
 /** Keeps the code and reason of `cause`. @param earlier - what had failed while the node was stopped */
 function failedRestart(cause: unknown, earlier: readonly unknown[]): NodeError {
   const causes = [...earlier, cause].map(error => problemOf(error).message).join('; ')
-  const message = `the node could not start again, and has stopped: ${causes}`
+  const message = `the node could not restart and has stopped: ${causes}`
   // SQLite does not always say that the disk is full.
   const reason = reasonOf(cause) ?? reasonOf(earlier.find(isDiskFailure))
   const code = reason === undefined ? 'stopping' : 'disk'

@@ -7,7 +7,7 @@ const NEEDED = [24, 15] as const
 const [major = 0, minor = 0] = process.versions.node.split('.').map(Number)
 if (major < NEEDED[0] || (major === NEEDED[0] && minor < NEEDED[1]))
   throw new Error(
-    `the p2pnode library needs Node ${NEEDED.join('.')} or newer, and this is ${process.versions.node}. Install it from https://nodejs.org, or use the copy that p2pnode installed: npx node FILE`
+    `the p2pnode library needs Node ${NEEDED.join('.')} or newer, but the current version is ${process.versions.node}. Install it from https://nodejs.org, or use the copy that p2pnode installed: npx node FILE`
   )
 
 export {}

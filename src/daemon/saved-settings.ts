@@ -56,9 +56,7 @@ export class SavedSettings {
   private constructor(given: ParsedOptions) {
     this.given = given
     const onCorrupt = (path: string): void =>
-      void this.#warnings.push(
-        `the saved settings were damaged and set aside as ${path}; resharing is now off`
-      )
+      void this.#warnings.push(`the saved settings were damaged and moved to ${path}; resharing is now off`)
     this.#file = settingsFileIn(given.mainData ?? given.data, { onCorrupt })
   }
 
@@ -192,10 +190,10 @@ function rowNamed(typed: string): NamedSetting {
   const name = typed.replace(/^--/, '').replaceAll('_', '-').toLowerCase()
   const row = ROWS.find(each => each.name === name || each.key === typed)
   if (row !== undefined) return row
-  const elsewhere = /^(trust|lan)/.test(name) ? 'lan trust' : name.startsWith('block') ? 'block' : undefined
+  const elsewhere = /^(trust|lan.)/.test(name) ? 'lan trust' : name.startsWith('block') ? 'block' : undefined
   const advice = elsewhere
     ? `use: p2pnode ${elsewhere}`
-    : `valid settings: ${ROWS.map(each => each.name).join(', ')}`
+    : `valid settings: ${ROWS.map(each => each.name).join(', ')}. For any other, use a flag, a variable or a config file`
   throw badInput('name', `${typed} cannot be saved as a setting; ${advice}`)
 }
 

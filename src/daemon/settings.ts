@@ -80,7 +80,7 @@ export const SETTINGS = {
   rendezvous: {
     ...LIST,
     argument: '<host:port>',
-    help: 'a bootstrap node of a private HyperDHT, for Internet codes and groups',
+    help: 'a private HyperDHT bootstrap node, for Internet codes and groups',
     defaultText: 'the public DHT',
     parse: parseRendezvous,
     savedAs: 'list'
@@ -111,12 +111,12 @@ export const SETTINGS = {
   announce: {
     ...LIST,
     argument: '<addr>',
-    help: 'an additional address of this node, such as that of a forwarded port',
+    help: 'an additional address to advertise, such as a forwarded port',
     parse: (field, text) => checkMultiaddr(field, text, `5.6.7.8:${DEFAULT_PORT}`)
   },
   trustProxy: {
     argument: '<subnet>',
-    help: 'a reverse proxy whose X-Forwarded-For header names WebSocket peers',
+    help: 'a reverse proxy whose X-Forwarded-For header identifies WebSocket peers',
     parse: parseProxy,
     isList: true,
     default: undefined
@@ -131,7 +131,7 @@ export const SETTINGS = {
   },
   pledge: {
     argument: '<size>',
-    help: 'disk space for replicas of other nodes, such as 10GB',
+    help: 'disk space for copies stored for other nodes, such as 10GB',
     parse: parseSizeBytes,
     savedAs: 'size',
     default: undefined
@@ -145,7 +145,7 @@ export const SETTINGS = {
   },
   trustLan: {
     argument: '<subnet|any>',
-    help: 'trust this local network for this run; for servers and containers',
+    help: 'trust a local network until the node stops; intended for servers and containers',
     parse: parseTrusted,
     isList: true,
     default: undefined
@@ -162,7 +162,7 @@ export const SETTINGS = {
     ...PATH,
     argument: '<dir>',
     help: 'where downloads are saved',
-    defaultText: 'p2pnode in your downloads folder',
+    defaultText: 'a p2pnode folder in your downloads folder',
     savedAs: 'path'
   },
   reshare: {
@@ -191,7 +191,7 @@ export const SETTINGS = {
   apiKey: { ...PATH, argument: '<file>', help: 'private key of the TLS certificate (PEM)' },
   apiOrigin: {
     argument: '<url>',
-    help: 'URL at which browsers reach the API, behind a proxy or a container host',
+    help: 'URL at which browsers reach the API when it is behind a proxy or in a container',
     parse: parseOrigin,
     default: undefined
   },
@@ -199,13 +199,19 @@ export const SETTINGS = {
   dht: { ...SWITCH, help: 'do not join the DHT', onHelp: 'join the DHT' },
   dial: {
     ...SWITCH,
-    help: 'connect only to nodes that you name (--bootstrap, connect, a link)',
-    onHelp: 'dial nodes that were discovered, not only those that you name'
+    help: 'connect only to nodes that you specify with --bootstrap, the connect command or a link',
+    onHelp: 'connect to discovered nodes as well as those that you specify'
+  },
+  portMapping: {
+    ...SWITCH,
+    savedAs: 'switch',
+    help: 'do not ask the router to forward a port (UPnP, NAT-PMP)',
+    onHelp: 'ask the router to forward a port (UPnP, NAT-PMP)'
   },
   aggregate: {
     ...SWITCH,
     argument: '<on|off>',
-    help: 'take part in network-wide sums',
+    help: 'take part in network-wide aggregates',
     defaultText: 'on',
     format: (isOn: boolean) => (isOn ? 'on' : 'off')
   },
@@ -322,7 +328,7 @@ function parseTimes(field: string, text: string): Partial<ReplicaOptions> {
   const times = text.split(',').map(pair => {
     const [name = '', ms = ''] = pair.trim().split('=')
     if (!names.includes(name) || !/^[1-9]\d*$/.test(ms))
-      throw badValue(field, pair, `a time in ms of ${names.join(', ')}`, 'pollMs=500')
+      throw badValue(field, pair, `NAME=MILLISECONDS, where NAME is one of ${names.join(', ')}`, 'pollMs=500')
     return [name, Number(ms)] as const
   })
   return Object.fromEntries(times)

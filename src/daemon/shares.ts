@@ -103,7 +103,7 @@ export function createShares({ context, network, catalog, search, transfer, offe
       catalog.sync.onSharesChanged()
     },
     onScanned: () => search.records?.reconciled(),
-    onCacheError: err => log.warn({ err }, 'the cache of hashes'),
+    onCacheError: err => log.warn({ err }, 'hash cache error'),
     onError: err => log.error({ err }, 'shares')
   }
   const list = new ShareList(ports, { group: context.group?.view().id })

@@ -5,7 +5,7 @@
 import { conflict, type NodeError } from '../node/api/errors.ts'
 
 export const TEMPORARY_NOTICE =
-  'this node runs only for a send or get, so shares and copies are offline; when it has ended, run: p2pnode start'
+  'this node is running only for a single transfer, so shares and copies are offline; when the transfer ends, run: p2pnode start'
 
 export function temporaryNode(): NodeError {
   return conflict(TEMPORARY_NOTICE)

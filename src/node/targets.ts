@@ -242,7 +242,7 @@ export class Targets {
       case 'encrypted':
         throw badInput(
           'target',
-          'a code or an encrypted link can only be used with get or cat',
+          'a code or an encrypted link can only be used with the get and cat commands',
           'misplaced-secret'
         )
       default:
@@ -478,7 +478,8 @@ export class Targets {
       : this.#ports.isRemovedFromGroup?.()
         ? `${text} cannot be reached: this node was removed from the group`
         : `no known peer is called ${text}; see: p2pnode peers`
-    return notFound(message)
+    const isRemoved = !this.#isSelf(text) && this.#ports.isRemovedFromGroup?.()
+    return notFound(message, isRemoved ? 'removed-from-group' : undefined)
   }
 }
 

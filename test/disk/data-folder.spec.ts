@@ -97,7 +97,7 @@ describe('A data folder', () => {
       Object.assign(new Error(message), { code: 'LEVEL_LOCKED' })
     )
     assert.equal(fault.code, 'disk')
-    assert.match(fault.message, /No locks available; choose one on a disk of this machine with --data/)
+    assert.match(fault.message, /No locks available; choose a folder on a local disk with --data/)
   })
 })
 

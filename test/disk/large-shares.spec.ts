@@ -73,8 +73,8 @@ describe('A large share', function () {
     await net.scan()
     assert.deepEqual([net.paths, net.library.listing('public')], [['s/a/1', 's/a/2'], 'partial'])
     assert.deepEqual(only(net).errors, [
-      { path: 'b', message: 'files in this folder are left out: a share holds at most 2 files' },
-      { path: 'c', message: 'it is left out: a share holds at most 2 files' }
+      { path: 'b', message: 'files in this folder are left out: a share can contain at most 2 files' },
+      { path: 'c', message: 'it is left out: a share can contain at most 2 files' }
     ])
     for (const path of ['s/a', 's/c']) rmSync(net.folder.join(path), { recursive: true })
     await net.until(() => String(net.paths) === 's/b/3,s/b/4')

@@ -75,7 +75,7 @@ describe('bin/p2pnode', () => {
     const { code, err } = await run([...nameless, BIN, 'peers'], {}, 'unshare')
     assert.deepEqual(
       [code, err],
-      [2, 'p2pnode: you have no home folder: set HOME, or use --data and --downloads\n']
+      [2, 'p2pnode: no home folder was found; set HOME, or use --data and --downloads\n']
     )
   })
 

@@ -34,7 +34,7 @@ describe('a .config, as Notepad saves it', () => {
 
     await writeNoise(join(net.folder, 'film.mov'), 20_000_000)
     await save('name = ana', 'share = film.mov', `bootstrap = ${net.node(0).address}`)
-    await eventually(() => assert.match(run.stderr, /restart the node to change: name\b/), WITHIN)
+    await eventually(() => assert.match(run.stderr, /restart the node to apply: name\b/), WITHIN)
     await net.caughtUp(1)
     const [hit] = (await net.node(0).search('film')).hits
     // At the old rate this would outlast the test.

@@ -139,7 +139,7 @@ describe('A data folder that version 0.1.0 left when it was killed', function ()
     const asides = ['datastore.corrupt-1', 'accounts.json.corrupt-1'].map(name => join(data, name))
     assert.deepEqual(
       warnings,
-      asides.map(path => `a damaged file was set aside as ${path}`)
+      asides.map(path => `a damaged file was moved to ${path}`)
     )
   })
 })

@@ -55,7 +55,7 @@ describe('p2pnode search --svg', function () {
       objects.slice(0, 2).map(({ type }) => type),
       ['hit', 'done']
     )
-    assert.match(stderr, /no flood to draw/)
+    assert.match(stderr, /did not use a flood/)
     await assert.rejects(access(file))
   })
 

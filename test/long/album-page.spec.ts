@@ -362,7 +362,7 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
       await viewer.locator('video').waitFor()
       const width = await page.evaluate('document.querySelector("video").videoWidth')
       const text = await viewer.innerText()
-      assert.deepEqual([/cannot show the picture/.test(text), /Jun 2022/.test(text)], [width === 0, true])
+      assert.deepEqual([/cannot display this video/.test(text), /Jun 2022/.test(text)], [width === 0, true])
       await look(page, 'hevc')
     })
   })

@@ -94,7 +94,7 @@ describe(`A network that allows only a proxy${why ? ` (skipped: ${why})` : ''}`,
   it('is explained by doctor, without the password', async () => {
     const cases: Array<[string, Record<string, string>, RegExp]> = [
       [ADDRESS, { HTTPS_PROXY: PROXY }, /requires a password/],
-      [ADDRESS, { HTTPS_PROXY: `http://ben:${PASSWORD}@${PROXY}` }, /has rejected the user name or password/],
+      [ADDRESS, { HTTPS_PROXY: `http://ben:${PASSWORD}@${PROXY}` }, /rejected the user name or password/],
       [ADDRESS, { NODE_EXTRA_CA_CERTS: '' }, /certificate of files.example.org is not trusted/],
       [`${ADDRESS}:8443`, {}, /has blocked files.example.org:8443/],
       ['11.1.0.1', { HTTPS_PROXY: '' }, /if the port is blocked/]

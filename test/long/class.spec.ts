@@ -139,7 +139,7 @@ describe(`a class behind routers${ifRouters}`, () => {
         (await crowd.run<PupilStatus>('status')).filter(({ neighbours }) => neighbours === 0)
       const areRefused = async () =>
         assert.deepEqual(
-          (await alone()).map(({ warnings }) => /is full/.test(warnings.join())),
+          (await alone()).map(({ warnings }) => /at their neighbour limit/.test(warnings.join())),
           Array(8).fill(true)
         )
       await eventually(areRefused, { within: 120_000 })

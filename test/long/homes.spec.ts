@@ -57,10 +57,7 @@ describe(`clocks that differ${ifRouters}`, () => {
       await findsAndFetches(server, ana, 300_000)
       await findsAndFetches(ana, server, 300_000)
       const namesClock = async (): Promise<void> =>
-        assert.match(
-          JSON.stringify((await ana.cli('doctor')).objects),
-          /the clock of this machine is \d+ minutes/
-        )
+        assert.match(JSON.stringify((await ana.cli('doctor')).objects), /this machine's clock is \d+ minutes/)
       await eventually(namesClock, WITHIN)
     })
   }

@@ -49,7 +49,7 @@ describe(`errors in the Spanish page${chromium === undefined ? ' [skipped: no ch
     await searchFor(page, 'p2pe:abc')
     await shows(/key is missing/, /^El enlace no es válido/)
     await searchFor(page, '4821-apricot-fox-qqqqq')
-    await shows(/not a word/, /^Una palabra del código/)
+    await shows(/not a valid code word/, /^Una palabra del código/)
     const sender = await openPage(browser, peer, faults)
     await sender.getByRole('button', { name: 'Send text' }).click()
     await sender.getByRole('textbox').fill('hola')

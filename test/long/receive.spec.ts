@@ -180,7 +180,7 @@ describe('the command receive', function () {
   })
 
   for (const [locale, saved, full, lost, send] of [
-    ['en-GB', /Saved/, /disk of the computer is full/, /stopped receiving/, 'Send text'],
+    ['en-GB', /Saved/, /computer's disk is full/, /stopped receiving/, 'Send text'],
     ['es-ES', /Guardado/, /está lleno/, /dejó de recibir/, 'Enviar texto']
   ] as const)
     it(`has a page for phones in ${locale} (needs Chromium and mount namespaces)`, async function () {

@@ -111,7 +111,7 @@ describe('Tags of music', () => {
       .getByRole('link', { name: /^My shares/ })
       .first()
       .click()
-    await page.getByText('This is mostly music.').waitFor()
+    await page.getByText('This folder contains mostly music.').waitFor()
     await page.getByRole('button', { name: 'Share music tags' }).click()
     await page.getByRole('button', { name: 'Stop sharing music tags' }).waitFor()
     await eventually(async () => (await node.search('nina')).hits.length === 5, WITHIN)

@@ -33,9 +33,9 @@ describe('share --to for an existing share', () => {
 
   it('says who gains and loses access, and changes nothing without --yes', async () => {
     const cases = [
-      [eva, `granted to: ~${eva.slice(-4)}; access ends for: ~${ben.slice(-4)}.`],
-      [`${ben},${eva}`, `granted to: ~${eva.slice(-4)}; access ends for: nobody.`],
-      ['all', 'granted to: everyone else; access ends for: nobody.']
+      [eva, `gaining access: ~${eva.slice(-4)}; losing access: ~${ben.slice(-4)}.`],
+      [`${ben},${eva}`, `gaining access: ~${eva.slice(-4)}; losing access: nobody.`],
+      ['all', 'gaining access: everyone else; losing access: nobody.']
     ]
     for (const [to, summary] of cases) {
       const { code, err } = await ana.command('share', notes, '--to', to!, '--tags')

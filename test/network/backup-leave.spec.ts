@@ -26,7 +26,7 @@ describe('leave', () => {
     await ben.kill()
     const refused = await ana.cli('leave')
     assert.equal(refused.code, 9)
-    assert.match(refused.err, /thesis\.txt: a holder does not answer.*--pledge/)
+    assert.match(refused.err, /thesis\.txt: a holder is not responding.*--pledge/)
     const cem = await net.start('cem', HOLDER)
     assert.deepEqual((await ana.handOver({})).missing, [])
     net.rot(cem.held()[0])

@@ -113,7 +113,7 @@ describe('put', () => {
   it('refuses a file that changes while it is encrypted', async () => {
     const path = await net.write('growing.log', Buffer.alloc(8_000_000))
     using _writer = setInterval(() => appendFileSync(path, 'more'), 1)
-    await assert.rejects(ana.backUp(path, { encrypt: true }), /changed while it was encrypted/)
+    await assert.rejects(ana.backUp(path, { encrypt: true }), /changed while it was being encrypted/)
   })
 
   it('keeps the key of an interrupted encrypted put, also when its list is damaged', async () => {

@@ -153,14 +153,14 @@ describe('blocking and withdrawing', () => {
     await share(ana, 'tax.txt')
     const { code, err } = await ana.cli('share', net.path('tax.txt'), '--to', 'lan')
     assert.equal(code, 2)
-    assert.match(err, /access ends for: everyone else. Nothing was changed/)
+    assert.match(err, /losing access: everyone else. Nothing was changed/)
   })
 
   it('refuses unknown targets, and does not start with a damaged list', async () => {
     const ana = await net.start('ana')
     for (const target of ['nobody', '10.0.0.0/33', ' ', ana.peerId])
       assert.equal((await ana.cli('block', target)).code, 2, target)
-    assert.match((await ana.cli('unblock', '10.0.0.1')).err, /no block for 10.0.0.1/)
+    assert.match((await ana.cli('unblock', '10.0.0.1')).err, /10.0.0.1\S* is not blocked/)
     await ana.kill()
     await net.write('ana/data/blocks.json', '[{"ki')
     for (const _ of [1, 2]) await assert.rejects(net.start('ana'), /blocks.json is damaged/)

@@ -69,7 +69,7 @@ describe('The features of a node', () => {
       [ana.node.shares().map(({ name, state }) => [name, state]), ana.node.entries()],
       [[['lake.jpg', 'paused']], []]
     )
-    await assert.rejects(ana.node.share(path), /runs only for a send or get/)
+    await assert.rejects(ana.node.share(path), /is running only for a single transfer/)
     const ben = await nodes.start('ben', [ana])
     await assert.rejects(testApi(ben.node).get({ target: cid!, timeoutMs: 500 }), { code: 'no-source' })
   })

@@ -99,13 +99,16 @@ describe('connect', () => {
   })
 
   it('knows its own address, and a node that is not the one that was named', async () => {
-    assert.match(await failure(placeOf(ann)), /: this is the address of the node itself$/)
+    assert.match(await failure(placeOf(ann)), /: that address belongs to this node$/)
     const named = `${placeOf(bob)}/p2p/${PEER}`
-    assert.equal(await failure(named), `cannot connect to ${named}: a node with another PeerId answers there`)
+    assert.equal(
+      await failure(named),
+      `cannot connect to ${named}: the node at that address has a different PeerId`
+    )
     assert.match(await failure(`/p2p/${PEER}`), /: its address is not known$/)
   })
 })
 
 it('a certificate that is rejected for its dates is explained by the clock', () => {
-  assert.match(dialFailure(new Error('the certificate of the peer has expired')).message, /check the clock/)
+  assert.match(dialFailure(new Error('the peer certificate has expired')).message, /check the clock/)
 })

@@ -222,7 +222,7 @@ describe('TLS on the handle of the socket', () => {
     await using ann = await start('direct')
     const certificate = async () => certificateWith(await generateKeyPair('ECDSA'), {})
     await using bob = await start('direct', { certificate })
-    await assert.rejects(dial(ann, bob), /an ECDSA key; peers need one of Ed25519, secp256k1 or RSA/)
+    await assert.rejects(dial(ann, bob), /an ECDSA key; only Ed25519, secp256k1 and RSA are supported/)
   })
 
   it('refuses a peer that is another one than was dialled', async () => {

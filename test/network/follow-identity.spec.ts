@@ -55,7 +55,10 @@ describe('The folder that a follow means', function () {
   it('is found by name only if no other folder has that name', async () => {
     await gets(withoutFolder(await linkTo('Work'), UNRECORDED), ['Photos', 'plan'])
     const target = withoutFolder(await linkTo('Photos'), UNRECORDED)
-    await assert.rejects(ben.node.follows.add({ target }), /several folders.*new link, or use PEER\/PATH/)
+    await assert.rejects(
+      ben.node.follows.add({ target }),
+      /several of its author's folders.*new link, or use PEER\/PATH/
+    )
   })
 
   it('is that of PEER/PATH when another has the same name and content', async () => {

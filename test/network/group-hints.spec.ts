@@ -29,7 +29,7 @@ describe('the advice of group and block commands', () => {
 
   it('recognises the name of the founder in any case', async () => {
     for (const name of ['ana', 'ANA', 'Founder'])
-      assert.match(await refusal('group', 'remove', name), /this is the invitation of this node/)
+      assert.match(await refusal('group', 'remove', name), /this node uses that invitation/)
   })
 
   it('says that a name is empty', async () => {
@@ -40,7 +40,7 @@ describe('the advice of group and block commands', () => {
     await mkdir(net.path('stick'))
     for (const flags of [[], ['--force']]) {
       const backUp = (path: string): Promise<string> => refusal('group', 'backup', net.path(path), ...flags)
-      assert.match(await backUp('stick'), /stick is a folder; name a file, such as .*stick.group\.key/)
+      assert.match(await backUp('stick'), /stick is a folder; specify a file, such as .*stick.group\.key/)
       assert.match(await backUp('missing/family.key'), /the folder .*missing does not exist/)
     }
   })
@@ -52,7 +52,7 @@ describe('the advice of group and block commands', () => {
     await cy.share(net.path('notes'))
     const { link } = await eventually(() => cy.api.link(net.path('notes')), WITHIN)
     await eventually(() => ana.api.follows.add({ target: link }), WITHIN)
-    assert.match(await refusal('unblock', 'cy'), /there is no block for cy~/)
+    assert.match(await refusal('unblock', 'cy'), /cy~\S+ is not blocked/)
     await ana.cli('block', cy.peerId)
     await eventually(async () => {
       const { out, err } = await ana.cli('follows')

@@ -184,7 +184,7 @@ describe(`a group with the Internet option${ifDht}`, () => {
     const carla = await dht.start(net, 'carla', { join: needsPublicDht })
     assert.match(
       carla.node.status().warnings.join(),
-      /the group uses the public DHT, but the setting rendezvous/
+      /the group uses the public DHT, but the rendezvous setting/
     )
   })
 })

@@ -122,7 +122,7 @@ describe('Folders of a peer', function () {
   it('are searched by prefix for people, and not for scripts', async () => {
     const { code, out, err } = await ben.command('search', 'holiday')
     assert.deepEqual([code, out], [(await ben.command('search', 'absent')).code, ''])
-    assert.match(err, /these match holiday\*:\n +1 .*holidays\.txt/)
+    assert.match(err, /showing results for holiday\*:\n +1 .*holidays\.txt/)
     assert.doesNotMatch((await ben.command('search', 'holiday', '--json')).out, /holidays\.txt/)
     assert.match((await ben.command('search', 'ferr', '--limit', '1')).err, /there may be more matches/)
   })

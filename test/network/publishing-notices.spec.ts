@@ -27,7 +27,7 @@ describe('A command that publishes as a side effect', () => {
     await eventually(() => ana.node.shares().some(({ reshared }) => reshared), { within: 30_000 })
     assert.match(
       (await ana.command('group', 'folder', 'leave', 'Holiday')).err,
-      /ben stays reshared.*unshare/
+      /ben is still reshared.*unshare/
     )
     const put = await ana.command('put', await nodes.write('thesis', 'thesis'), '--replicas', '1', '--quiet')
     assert.match(put.err, /^.*anyone in this network will be able to find and read/)

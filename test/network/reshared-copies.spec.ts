@@ -104,7 +104,7 @@ describe('A copy of a folder', () => {
     const { remarks } = await ben.node.unshare(parent)
     await update('second')
     assert.deepEqual(offered(), [])
-    assert.match(remarks.join(), /downloads inside it are no longer offered/)
+    assert.match(remarks.join(), /downloads inside it are no longer shared/)
   })
 
   it('stays unshared when a part is updated after its download has left the list', async () => {
@@ -126,7 +126,7 @@ describe('A copy of a folder', () => {
     const records = join(nodes.folder, 'ben/data/downloads')
     await rename(records, `${records}.away`)
     await writeFile(records, '')
-    await assert.rejects(ben.node.pause(ben.node.downloads()[0]!.id), /paused until the node restarts/)
+    await assert.rejects(ben.node.pause(ben.node.downloads()[0]!.id), /paused only until the node restarts/)
   })
 
   it('is withheld if it is newer than a restored data folder, until the user confirms', async () => {

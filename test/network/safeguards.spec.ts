@@ -200,7 +200,7 @@ describe('Safeguards', () => {
     })
     assert.match(
       (await run(ana, 'share', '--moved', 'Renamed', net.path('Other'))).err,
-      /has none of the files/
+      /contains none of the files/
     )
   })
 

@@ -108,15 +108,15 @@ describe('the links of a Testnet', () => {
       [{ link: { delayMs: -1 } }, /delayMs must be/],
       [{ link: { delay: 50 } }, /options of a link are { delayMs, rate }/],
       [{ link: null }, /options of a link are/],
-      [{ link: {}, isolation: 'process' }, /link needs nodes in memory/],
-      [{ link: {}, node: { listen: '127.0.0.1:0' } }, /link needs nodes in memory/]
+      [{ link: {}, isolation: 'process' }, /link needs in-memory nodes/],
+      [{ link: {}, node: { listen: '127.0.0.1:0' } }, /link needs in-memory nodes/]
     ] as [object, RegExp][])
       await assert.rejects(Testnet.start({ nodes: 1, ...options }), message)
     const net = test.use(await Testnet.start({ nodes: 1 }))
     assert.throws(() => net.cut(0, 0), /two different nodes/)
     assert.throws(() => net.setLink(0, 1, {}), /no node 1/)
     await net.add([], { listen: '127.0.0.1:0' })
-    assert.throws(() => net.cut(0, 1), /cut needs nodes in memory/)
+    assert.throws(() => net.cut(0, 1), /cut needs in-memory nodes/)
     assert.throws(() => net.trace({ since: Date.now() }), /earlier value of performance.now/)
     assert.throws(() => net.trace({ type: 'query' } as object), /options of trace are { since }/)
     await assert.rejects(net.heal(0 as never), /call restore/)

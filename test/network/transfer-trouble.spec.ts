@@ -44,7 +44,7 @@ describe('a download that comes to nothing', () => {
     const folder = join(getter.folder, 'films')
     await mkdir(join(folder, 'log.txt'), { recursive: true })
     await assert.rejects(get(getter, { target, output: folder, onExists: 'overwrite' }), {
-      message: `${join(folder, 'log.txt')} is a folder: it cannot be overwritten by a file`
+      message: `${join(folder, 'log.txt')} is a folder and cannot be overwritten by a file`
     })
     assert.deepEqual(
       getter.downloads.list().map(({ state, bytesDone }) => [state, bytesDone]),

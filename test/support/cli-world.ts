@@ -10,11 +10,22 @@ export interface KeptWorld extends World {
   printed: { out: string; err: string }
 }
 
-export function aWorld(given: Partial<World> = {}): KeptWorld {
+/** Writes suggested commands as the sources do, without the path of the program and its data folder. */
+export function plainHints(text: string): string {
+  return text.replace(/[^\s`(]*p2pnode --data (?:'[^']*'|\S+)|(?<=^help: )\S+/gm, 'p2pnode')
+}
+
+/** @param keepsHints - leaves out `plainHints` */
+export function aWorld(given: Partial<World> = {}, keepsHints = false): KeptWorld {
   const printed = { out: '', err: '' }
   const screen = (of: 'out' | 'err') => ({
     write: (text: string | Uint8Array, done?: () => void) => {
-      printed[of] += typeof text === 'string' ? text : Buffer.from(text).toString('latin1')
+      printed[of] +=
+        typeof text === 'string'
+          ? keepsHints
+            ? text
+            : plainHints(text)
+          : Buffer.from(text).toString('latin1')
       done?.()
     }
   })

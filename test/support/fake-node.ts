@@ -245,7 +245,7 @@ export class FakeNode implements NodeApi {
     yield { type: 'file', path: 'a.txt', size: 12 }
     yield { type: 'ignored', path: '.git', reason: 'hidden' }
     yield { type: 'refused', path: 'pipe', message: 'neither a file nor a folder' }
-    yield { type: 'remark', message: '.p2pignore, line 1, hides nothing: secrt.txt' }
+    yield { type: 'remark', message: '.p2pignore, line 1, matches nothing: secrt.txt' }
     yield { type: 'done', files: 1, bytes: 12, ignored: 1, refused: 1 }
   }
 

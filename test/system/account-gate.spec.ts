@@ -174,7 +174,7 @@ describe('the gate of a node', () => {
   for (const words of [['restart'], ['group', 'create', 'family']])
     it(`names the cause when \`${words.join(' ')}\` leaves the node stopped`, async () => {
       await writeFile(join(daemon.data, 'blocks.json'), '{')
-      const cause = /could not start again, and has stopped: .*blocks\.json/
+      const cause = /could not restart and has stopped: .*blocks\.json/
       assert.match((await daemon.command(...words)).err, cause)
       await daemon.closed
       assert.match(daemon.failure()?.message ?? '', cause)

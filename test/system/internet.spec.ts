@@ -21,7 +21,7 @@ describe(`two homes without a public node${whyNoHomes ? ` (skipped: ${whyNoHomes
     assert.equal(await readFile(join(getting.lines[0]!, 'lake.jpg'), 'utf8'), 'lake')
     assert.equal((await sending.ended).code, 0)
     assert.equal((await blocked.ended).code, 4)
-    assert.match(blocked.stderr, /a firewall probably blocks UDP/)
+    assert.match(blocked.stderr, /probably because a firewall blocks UDP/)
     assert.deepEqual(blocked.lines, [])
   })
 })

@@ -120,7 +120,7 @@ describe('the page', () => {
     await page.getByText('50 files found.').waitFor()
     await page.getByRole('button', { name: 'Find more' }).click()
     await page.getByText('70 files found.').waitFor()
-    await page.getByText('Searched all 71 files of 1 node.').waitFor()
+    await page.getByText('Searched all 71 files on 1 node.').waitFor()
     await searchFor(page, 'banana-waffle')
     await page.getByRole('button', { name: 'Send it anyway' }).click()
     await page.getByText('1 file found.').waitFor()

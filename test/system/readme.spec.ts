@@ -75,6 +75,17 @@ describe('the README', function () {
     return shell.child.exitCode as number
   }
 
+  /** Runs a printed command, with its placeholder filled in. It opens no browser, and a further node gets its own data folder. */
+  async function follow(hint: string): Promise<void> {
+    const command = hint
+      .replace('ROW', '1')
+      .replace(/FOLDER|PATH/, join(folder, 'Photos'))
+      .replace(/ open\b/, '$& --print')
+    const shell = paste(command, { P2PNODE_DATA: join(folder, `other-${shells.length}`) })
+    if (hint.includes('--bootstrap')) await says(shell, /join it/)
+    else assert.equal(await ends(shell), 0, `${command}: ${shell.output()}`)
+  }
+
   it('has no other blocks than those that are run here', async () => {
     const [run, test, ...more] = await blocks('sh')
     // Windows PowerShell 5.1 has no `&&`.
@@ -110,7 +121,7 @@ describe('the README', function () {
     await says(paste(start, { P2PNODE_DATA: join(folder, 'ana') }), /join it\s+\S+ --bootstrap/)
   }).timeout(120_000)
 
-  it('shares, searches and gets between two nodes, with the printed output', async function () {
+  it('shares, searches and gets between two nodes, with the printed output and hints', async function () {
     requires(this, 'script of util-linux')
     const [, , start, stop] = await blocks('sh')
     const comparable = (text: string) =>
@@ -122,6 +133,7 @@ describe('the README', function () {
     try {
       const started = paste(start!.replaceAll('4811', String(await freePort())))
       assert.equal(await ends(started), 0, started.output())
+      let printed = started.output()
       for (const [, command, output] of (await blocks('console'))[0]!.matchAll(/^\$ (.*)\n([^$]*)/gm)) {
         // Search results have another layout in a pipe.
         const atTerminal = `script -qec 'stty cols 80; ${command}' /dev/null`
@@ -130,7 +142,17 @@ describe('the README', function () {
           [(await once(shell.child, 'close'))[0], comparable(shell.output())],
           [0, comparable(output!)]
         )
+        printed += stripVTControlCharacters(shell.output())
       }
+      const hints = new Set(
+        [...printed.matchAll(/(?:: | {2})(\S*p2pnode [^\r\n]*)/g)].map(([, hint]) => hint!)
+      )
+      assert.ok(
+        hints.values().some(hint => hint.includes('get ROW')),
+        printed
+      )
+      await mkdir(join(folder, 'Photos'))
+      for (const hint of hints) if (!/ stop\b/.test(hint)) await follow(hint)
       assert.deepEqual(await readFile(join(folder, 'LICENSE')), await readFile(join(ROOT, 'LICENSE')))
     } finally {
       assert.equal(await ends(paste(stop!)), 0)

@@ -127,6 +127,6 @@ describe('p2pnode service', function () {
     )
     assert.equal(id.nickname, 'a $HOME 100% \\ "é"')
     assert.deepEqual([ready.peerId, ready.unit], [id.peerId, unit])
-    assert.match(failure.message, /^the node did not start; see why with: journalctl/)
+    assert.match(failure.message, /^the node did not start; for details, run: journalctl/)
   })
 })

@@ -17,7 +17,7 @@ export async function containsHome(path: string): Promise<boolean> {
 /** @throws NodeError `bad-input` for the whole home folder, unless the caller has confirmed it */
 export async function checkHome({ path, yes }: { path: string; yes?: boolean | undefined }): Promise<void> {
   if (yes !== true && (await containsHome(path)))
-    throw badInput('path', `${path} contains your entire home folder; to share it, set the field yes to true`)
+    throw badInput('path', `${path} contains your entire home folder; to share it, set "yes" to true`)
 }
 
 /** A `preValidation` hook for calls without an audience. Validation would drop the field, and the call would publish to everyone. */

@@ -136,7 +136,7 @@ export function nodeHandlers(answers: Answers, { contentPath, roleOf }: Callers)
       if (values === undefined)
         throw badInput(
           'values',
-          'values: specify which ones to remove, or all; for example: /api/v1/values?name=temperature&values=12'
+          'values: specify the values to remove, or "all"; for example: /api/v1/values?name=temperature&values=12'
         )
       return { values: await node.removeValues(name, values === 'all' ? values : [values].flat()) }
     }

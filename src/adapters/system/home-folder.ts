@@ -20,5 +20,5 @@ export function realOrGiven(path: string): Promise<string> {
 
 /** The warning for such a path in the settings of a node. */
 export function homeNotShared(path: string): string {
-  return `${path} contains your entire home folder and was not shared; to share all of it, start with --yes`
+  return `${path} contains your entire home folder and was not shared; to share all of it, start the node with --yes`
 }

@@ -25,7 +25,7 @@ const OBSTACLES: Readonly<Record<NonNullable<Follow['obstacle']>, string>> = {
   unavailable:
     "the author's folder is being scanned, is empty, or was renamed or deleted, or the author's disk is full or not mounted",
   unreadable: 'some files are temporarily unavailable from the author; all other files are updated',
-  blocked: 'you have blocked the author; to resume updates: p2pnode unblock PEER',
+  blocked: 'you have blocked the author; to resume updates: p2pnode unblock',
   removed: 'the author was removed from the group; updates resume if they rejoin',
   'other-network':
     'this folder belongs to another network; updates resume when this node rejoins it. To follow the folder here, unfollow it first'
@@ -34,7 +34,9 @@ const OBSTACLES: Readonly<Record<NonNullable<Follow['obstacle']>, string>> = {
 export function addFollowCommands(program: Command, run: Runner): void {
   program
     .command('follow <target...>')
-    .description('keep a copy of a shared folder up to date; takes a link, name, search row or PEER/PATH')
+    .description(
+      'keep a copy of a shared folder up to date; takes a link, name, search result number or PEER/PATH'
+    )
     .option('-o, --output <path>', 'destination path, or a folder to save into')
     .option(
       '--only <pattern>',

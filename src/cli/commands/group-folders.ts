@@ -33,7 +33,7 @@ export function addGroupFolderCommands(group: Command, run: Runner): void {
     .command('create <name>')
     .description('create and join a group folder')
     .option(...OUTPUT)
-    .option('--inbox', 'deliver files from other members only to this device')
+    .option('--inbox', 'create an inbox: only this device receives the files that members add')
     .option(...YES)
     .action(run(create))
   folder
@@ -183,7 +183,10 @@ function handInLines({ handIns = [], creator, own }: GroupFolder, world: Context
 function memberLines(member: GroupFolder['members'][number]): string[] {
   const { state, path, follow, problem } = member
   const who = `${path === null ? '' : `${basename(path)}/ `}from ${peerName(member)}`
-  if (state !== 'joined') return [`${who}: ${state === 'left' ? 'has left' : 'was removed'}; the files stay`]
+  if (state !== 'joined')
+    return [
+      `${who}: ${state === 'left' ? 'this member has left' : 'this member was removed'}; the files are kept`
+    ]
   if (follow === null) return [`${who}: waiting${problem ? `: ${problem.message}` : ''}`]
   if (follow.obstacle === 'unavailable' && follow.asOf === null && follow.pending === null)
     return [`${who}: no files yet`]

@@ -13,7 +13,7 @@ import { peerName } from '../../typed/peer-name.ts'
 import type { Context, Runner } from '../context.ts'
 import { typedPath } from '../input/paths.ts'
 import { collect } from '../input/values.ts'
-import { commandFor, quoted, withInvocation } from '../invocation.ts'
+import { commandFor, quoted } from '../invocation.ts'
 import { t } from '../language/language.ts'
 import { runningNode } from '../node-process.ts'
 import { rendezvousOf } from '../own-node.ts'
@@ -95,11 +95,7 @@ export function addGroupCommands(program: Command, run: Runner): void {
   group
     .command('restore <file>')
     .description('restore the identity, group and list of shares from a backup')
-    .option(
-      '--moved <old=new>',
-      'the new path of a share, or of one of its parent folders (repeatable)',
-      collect
-    )
+    .option('--moved <old=new>', 'the new path of a share or a folder that contains it (repeatable)', collect)
     .option('--no-shares', 'do not restore shares or followed folders')
     .option('--force', FORCE)
     .action(run(restore))
@@ -151,7 +147,7 @@ async function internet(context: Context, typed: string, flags: DhtFlags): Promi
   out.result(group, () => `${internetText(group)}\n`)
   if (group.isFounder && on)
     out.note(
-      t`new invitations work from anywhere; existing members are asked to agree when they next connect, and any who cannot connect need a new invitation`
+      t`new invitations work from anywhere; existing members are asked to agree when they next connect, and members who cannot connect need a new invitation`
     )
   else if (group.isFounder) {
     out.warn(
@@ -189,7 +185,7 @@ async function invite({ client, out, world }: Context, label: string): Promise<v
   const word = safe(quoted(invitation.label, world))
   if (invitation.isLocalOnly)
     out.warn(
-      t`this link works only on this network; for someone elsewhere, replace it: p2pnode group internet on; p2pnode group remove ${word}; p2pnode group invite ${word}`
+      t`this link works only on this network; to replace it with one that works over the Internet, run: p2pnode group internet on; p2pnode group remove ${word}; p2pnode group invite ${word}`
     )
 }
 
@@ -203,7 +199,8 @@ async function join(context: Context, words: string[], { force }: SwitchFlags): 
       t`members find each other from anywhere through ${safe(dhtName(rendezvous))}, which sees IP addresses but no names or files`
     )
   noteShares(context, shares)
-  if (values.length > 0) out.note(t`members can aggregate your values: ${safe(values.join(', '))}`)
+  if (values.length > 0)
+    out.note(t`members can include your values in aggregates such as sums: ${safe(values.join(', '))}`)
   const group = await switching(context, node.ask('POST /group/join', { body: { link, force } }))
   out.result(group, () => `${t`joined the group ${safe(group.name)}`}\n`)
   if (group.replacedInvitation)
@@ -315,7 +312,7 @@ async function remove({ client, out }: Context, label: string, { force }: Switch
   if (wasRemoved) return
   if (devices.length === 0)
     out.warn(
-      t`this node has seen no device with that invitation; to see which invitation each device uses, run: p2pnode group members`
+      t`this node has not seen any device with that invitation; to see which invitation each device uses, run: p2pnode group members`
     )
   else out.note(t`this node has seen ${count(devices.length, 'device')} with that invitation`)
   out.note(
@@ -328,7 +325,7 @@ function noteConfirmations(
   name: string,
   { confirmed, members }: NonNullable<GroupMember['confirmations']>
 ): void {
-  if (members === 0) out.note(t`this node knows no other member that could confirm the removal`)
+  if (members === 0) out.note(t`this node does not know of any other member that could confirm the removal`)
   else if (confirmed > 0) out.note(t`${confirmed} of ${members} other members confirmed the removal`)
   else
     out.warn(
@@ -347,7 +344,7 @@ async function backup(context: Context, typed: string, { force = false }: Switch
   out.result(saved, () => `${t`saved the backup of ${safe(saved.name)} in ${safe(path)}`}\n`)
   out.note(t`keep it private: it is not encrypted, and anyone who has it can act as this node`)
   out.note(
-    t`it does not contain your files, accounts or settings other than the name; repeat the backup after you invite, share, unshare, follow or put`
+    t`it does not contain your files, accounts or settings other than the name; make a new backup whenever your invitations, shares, followed folders or replicated files change`
   )
 }
 
@@ -374,7 +371,7 @@ async function restore(context: Context, typed: string, flags: RestoreFlags): Pr
   )
   noteShares(context, restored.shares)
   out.note(
-    t`restored shares use the audience saved in the backup. Newer files may be withheld; check them with p2pnode shares, then run: p2pnode shares --confirm`
+    t`restored shares use the audience saved in the backup. Files newer than the backup may be withheld; check them with p2pnode shares, then run: p2pnode shares --confirm`
   )
   for (const share of restored.shares.filter(({ isMissing }) => isMissing))
     out.warn(
@@ -388,7 +385,7 @@ async function restore(context: Context, typed: string, flags: RestoreFlags): Pr
     out.warn(t`${safe(skipped)} was not shared, because it overlaps another share or the data folder`)
   if (restored.replaced !== undefined) out.note(t`the replaced files are kept in ${safe(restored.replaced)}`)
   out.note(
-    t`followers keep your newer files, but those that run version 0.3.0 or older move them to their trash`
+    t`followers keep files that are newer than the backup, but followers running version 0.3.0 or older move them to the trash`
   )
   out.note(t`stop the node on the old machine: two nodes must not use the same identity`)
   if (node === undefined) out.note(t`start this node with: ${commandFor(world, dataFolder, 'start')}`)
@@ -410,15 +407,14 @@ function logTo(out: Context['out']): Log {
 }
 
 async function leave(context: Context, { force }: SwitchFlags): Promise<void> {
-  const { out, world } = context
+  const { out } = context
   if (force === true && (await runningNode(context)) === undefined) return await leaveStopped(context)
   const node = await context.client()
   const group = await switching(context, node.ask('POST /group/leave', { body: { force } }))
-  out.result(group, () =>
-    withInvocation(
-      `${t`left the group ${safe(group.name)}; nothing is shared in the open network until you run: p2pnode share FOLDER`}\n`,
-      world
-    )
+  out.result(
+    group,
+    () =>
+      `${t`left the group ${safe(group.name)}; nothing is shared in the open network until you run: p2pnode share FOLDER`}\n`
   )
   if (group.isFounder)
     out.note(

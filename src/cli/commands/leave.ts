@@ -33,7 +33,7 @@ export function addLeaveCommand(program: Command, run: Runner): void {
   program
     .command('leave')
     .description('hand over your replicated files, then stop the node')
-    .option('--all-shares', 'also hand over public shares that no other node has a verified copy of')
+    .option('--all-shares', 'also hand over public shares that have no verified copy on another node')
     .option('--within <time>', 'time limit, such as 10m; files with the fewest copies are transferred first')
     .option('--now', 'stop immediately, without handing over files')
     .addHelpText(
@@ -51,10 +51,10 @@ async function leave(context: Context, flags: LeaveFlags) {
     flags.now === true ? NOTHING : await handOver(context, { allShares: flags.allShares === true, withinMs })
   const names = listed(missing.slice(0, MAX_NAMED), missing.length)
   const named = { ...(missing.length > 0 && { missing }), ...(leftOut.length > 0 && { leftOut }) }
-  if (!out.json) world.stderr.write(leftOutLines('not handed over:', leftOut))
+  if (!out.json) world.stderr.write(out.pasteable(leftOutLines('not handed over:', leftOut)))
   if (missing.length > 0 && withinMs === undefined) {
     out.result({ left: false, ...named }, () => '')
-    const message = `no other node has confirmed a copy of ${names}; to offer space, they can run: p2pnode start --pledge SIZE\nthe node keeps running; to stop it anyway: p2pnode leave --now`
+    const message = `no other node has confirmed a copy of ${names}; to get space from other users, ask them to run: p2pnode start --pledge SIZE\nthe node keeps running; to stop it anyway: p2pnode leave --now`
     throw new CliError('no-room', message)
   }
   const node = await client()

@@ -36,7 +36,7 @@ async function link({ client, out, world }: Context, typed: string) {
   out.result(view, () => `${safe(plainLink)}\n`)
   if (view.unavailable !== undefined)
     out.warn(
-      t`this link omits files that are currently unavailable, so get --update would remove them; followers keep them. See: p2pnode shares`
+      t`this link omits files that are currently unavailable, so downloading it with --update would delete them from an existing copy; followers keep them. See: p2pnode shares`
     )
   const { blocks = [] } = (await ifAvailable(node.ask('GET /blocks'))) ?? {}
   if (blocks.some(block => block.target === view.cid))

@@ -8,7 +8,6 @@ import { EXIT } from '../../client/exit-codes.ts'
 import type { Status } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import type { Context, Runner } from '../context.ts'
-import { withInvocation } from '../invocation.ts'
 import { t } from '../language/language.ts'
 import { stopNode } from '../node-process.ts'
 import { eventLine } from '../render/event-line.ts'
@@ -24,7 +23,7 @@ export function addNodeCommands(program: Command, run: Runner): void {
   program.command('status').description('show a summary of this node').action(run(status))
   program
     .command('stats')
-    .description('show counters of sent, received and dropped messages')
+    .description('show how many messages were sent, received and dropped')
     .action(run(stats))
   program
     .command('events')
@@ -49,9 +48,9 @@ async function id({ client, out }: Context) {
 }
 
 async function status(context: Context) {
-  const { client, out, world } = context
+  const { client, out } = context
   const it = await (await client()).ask('GET /status')
-  out.result(it, () => withInvocation(statusText(it, Date.now()), world))
+  out.result(it, () => statusText(it, Date.now()))
   await warnOfOlderNode(context)
 }
 
@@ -74,6 +73,14 @@ function statusText(it: Status, now: number): string {
     ...it.addresses.map(address => ['address', address] as [string, string]),
     ['peers', t`${it.peers} connected (${count(it.neighbours, 'neighbour')})`],
     ['reachable', it.reach.detail],
+    ...(it.reach.mappedPort
+      ? [
+          ['router', t`maps ${it.reach.mappedPort.ip}:${it.reach.mappedPort.port} to this node`] as [
+            string,
+            string
+          ]
+        ]
+      : []),
     ...(it.reach.advice === null ? [] : [['hint', it.reach.advice] as [string, string]]),
     ['dht', t(it.dht)],
     ['limits', ratesText(it.rates) || t`none`],
@@ -111,15 +118,10 @@ async function events({ client, out, world }: Context) {
   out.event({ type: 'done' })
 }
 
-async function doctor({ client, out, world }: Context) {
+async function doctor({ client, out }: Context) {
   const { checks } = await (await client()).ask('GET /doctor')
   out.result({ checks }, () =>
-    checks
-      .map(
-        ({ name, ok, detail }) =>
-          `${ok ? 'ok  ' : 'BAD '}  ${safe(name)}: ${withInvocation(safe(detail), world)}\n`
-      )
-      .join('')
+    checks.map(({ name, ok, detail }) => `${ok ? 'ok  ' : 'BAD '}  ${safe(name)}: ${safe(detail)}\n`).join('')
   )
   return checks.every(check => check.ok) ? EXIT.done : EXIT.unexpected
 }

@@ -23,11 +23,13 @@ export function addPeerCommands(program: Command, run: Runner): void {
     .action(run(connect))
   program
     .command('disconnect <peer>')
-    .description('disconnect a peer, and do not reconnect until you run connect')
+    .description('disconnect a peer, and do not reconnect to it automatically')
     .action(run(disconnect))
   program
     .command('browse <target>')
-    .description('list shared files by peer or folder; takes PEER, PEER/PATH, a name or a search row')
+    .description(
+      'list shared files by peer or folder; takes PEER, PEER/PATH, a name or a search result number'
+    )
     .action(run(browse))
 }
 
@@ -101,6 +103,6 @@ async function disconnect({ client, out }: Context, peer: string) {
   const contact = await (await client()).ask('DELETE /peers/:peer', { params: { peer } })
   const id = safe(contact.peerId)
   out.result(contact, () => `disconnected from ${id}\n`)
-  out.note('it stays disconnected until this node restarts, or until you connect again:')
+  out.note('the peer stays disconnected until this node restarts, or until you connect again:')
   out.note(`  p2pnode connect /p2p/${id}`)
 }

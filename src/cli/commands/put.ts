@@ -37,7 +37,7 @@ export function addPutCommand(program: Command, run: Runner): void {
     .addHelpText(
       'after',
       `
-Copies go to nodes that offer space (start --pledge). Anyone in the network can
+Copies are stored on nodes that offer space with --pledge. Anyone in the network can
 find and read them, unless you use --encrypt.
 Copies expire after this node has been offline for 90 days.`
     )
@@ -63,7 +63,7 @@ async function put(
     )
   if (flags.encrypt !== true)
     out.warn(
-      `anyone in this network will be able to find and read ${safe(path)}; --encrypt keeps a file private`
+      `anyone in this network will be able to find and read ${safe(path)}; use --encrypt to keep a file private`
     )
   const progress = await commandProgress<Described>({ out, world }, ({ text }) => text)
   const events = node.events('POST /replicas', { body })
@@ -91,7 +91,8 @@ async function put(
         out.warn(
           'the unencrypted file is still shared with everyone; move it out of its share, or use: p2pnode unshare PATH'
         )
-      if (!out.json) world.stderr.write(leftOutLines('excluded from the copies:', event.leftOut))
+      if (!out.json)
+        world.stderr.write(out.pasteable(leftOutLines('excluded from the copies:', event.leftOut)))
       if (flags.encrypt === true)
         out.note(
           `back up this link: the copies cannot be decrypted without it\nto show it again: p2pnode replicas ${event.cid}`

@@ -31,13 +31,13 @@ interface Shown {
 export function addReceiveCommand(program: Command, run: Runner): void {
   const command = program
     .command('receive [dir]')
-    .description('let a phone on this network upload files; not encrypted')
+    .description('receive files from a phone on this network (unencrypted)')
   addOwnNodeOptions(command)
   for (const option of command.options) if (CODE_FLAGS.includes(option.name())) option.hideHelp()
   command
     .addHelpText(
       'after',
-      '\nFiles are saved in DIR, or in the downloads folder, and are not shared, unless DIR is in a share that includes received files. Ctrl-C stops it.'
+      '\nFiles are saved in DIR, or in the downloads folder, and are not shared, unless DIR is in a share that includes received files. Press Ctrl-C to stop.'
     )
     .action(run(receive, { stream: true }))
 }
@@ -45,12 +45,16 @@ export function addReceiveCommand(program: Command, run: Runner): void {
 async function receive(context: Context, dir: string | undefined, flags: OwnNodeFlags) {
   const { parseText } = await import('../../typed/parse-target.ts')
   if (['code', 'link', 'encrypted', 'invitation'].includes(parseText(dir ?? '').kind))
-    throw new CliError('usage', 'receive takes a folder; for a code or a link, use: p2pnode get', {
-      field: 'dir'
-    })
+    throw new CliError(
+      'usage',
+      'the receive command takes a folder; to download a code or a link, use: p2pnode get',
+      {
+        field: 'dir'
+      }
+    )
   const body = dir === undefined ? {} : { folder: typedPath('dir', dir, context.world) }
   if (flags.outside === true || flags.rendezvous !== undefined)
-    context.out.note(t`receive does not use a code, so --outside and --rendezvous have no effect`)
+    context.out.note(t`the receive command does not use a code, so --outside and --rendezvous have no effect`)
   const totals = { files: 0, bytes: 0, refused: 0 }
   // The files are recorded as private in the data folder, so a node with a throwaway one will not do.
   await withNode(context, { ...flags, outside: false }, node => follow(context, node, body, totals))
@@ -115,7 +119,7 @@ async function showReady(
     context.out.warn(t`this node is not listening on a LAN address, so only this machine can open the page`)
   context.out.note(
     isShared
-      ? t`files are saved in ${safe(folder)}, whose share includes received files; press Ctrl-C to stop`
+      ? t`files are saved in ${safe(folder)}, where received files are shared automatically; press Ctrl-C to stop`
       : t`files are saved in ${safe(folder)} and are not shared; press Ctrl-C to stop`
   )
 }

@@ -26,7 +26,7 @@ export function addReplicasCommand(program: Command, run: Runner): void {
     )
     .option(
       '--restore <dir>',
-      'download everything that you stored with put; requires only your key file, plus the links of any encrypted files'
+      'download all the files that you stored on other nodes; requires only your key file, plus the links of any encrypted files'
     )
     .action(run(replicas))
 }
@@ -114,7 +114,7 @@ function detailLines(replica: Replica): string {
     reason,
     path,
     isEncrypted,
-    link = isEncrypted && 'not stored on this node; use the link that put printed'
+    link = isEncrypted && 'not stored on this node; use the link printed by p2pnode put'
   } = replica
   const details = Object.entries({ reason, version: versionOf(replica), path, link })
   return details.map(([label, text]) => (text ? `${label}: ${safe(text)}\n` : '')).join('')

@@ -42,7 +42,9 @@ function progressText({ state, bytesDone, size }: Of<'progress'>): string {
 
 function report({ out, world }: Context, event: Of<'restored' | 'failed'>): void {
   if (event.type === 'failed') {
-    world.stderr.write(`not restored: ${safe(event.name)} (${event.cid}): ${safe(event.reason)}\n`)
+    world.stderr.write(
+      out.pasteable(`not restored: ${safe(event.name)} (${event.cid}): ${safe(event.reason)}\n`)
+    )
     return
   }
   world.stdout.write(`${safe(event.path)}\n`)

@@ -59,7 +59,7 @@ const HELP = `
 
   A single dash always excludes a word, except that -h on its own shows this help.
   To download row N of the last search in this terminal: p2pnode get N
-  Several rows: p2pnode get 1-12. A folder's row downloads the whole folder.`
+  To download several rows: p2pnode get 1-12. Folders are downloaded in full.`
 
 export function addSearchCommands(program: Command, run: Runner): void {
   program
@@ -72,7 +72,7 @@ export function addSearchCommands(program: Command, run: Runner): void {
     .option('--ttl <n>', `hop limit of a flood, 1 to ${MAX_QUERY_REACH}`)
     .option('--strategy <s>', 'auto, flood or index')
     .option('--wide', 'query every reachable node, even in a large network')
-    .option('--limit <n>', 'results per page; in a terminal, a folder counts once (default: 50)')
+    .option('--limit <n>', 'results per page; in a terminal, a folder counts as one result (default: 50)')
     .option('--timeout <t>', 'time limit per page, such as 10s or 2m (default: 10s)')
     .option('--explain', 'show the results, cost, reach and dropped messages of each search stage')
     .option('--trace', 'collect a report from every node that the flood reaches, for --explain and --svg')
@@ -181,7 +181,7 @@ async function showSimilar(
   }
   const events = await Array.fromAsync((await client()).events('GET /search', { query }))
   if (!events.some(({ type }) => type === 'hit')) return undefined
-  out.note(t`nothing matches ${safe(request.text ?? '')}; these match ${safe(text)}:`)
+  out.note(t`nothing matches ${safe(request.text ?? '')}; showing results for ${safe(text)}:`)
   for await (const event of shown(events, world.stderr, request))
     if (event.type === 'hit') world.onHit?.(event.row)
   return events.find(event => event.type === 'done')

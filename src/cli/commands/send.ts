@@ -58,7 +58,7 @@ export function addSendCommand(program: Command, run: Runner): void {
     .option('--to <device>', 'send to a device in your group, without a code')
     .option('--internet', 'send to a receiver on any network, using a public DHT for discovery')
     .option('--keep', 'allow several receivers, until Ctrl-C')
-    .option('--web', 'send to a browser on this network, such as on a phone; not encrypted')
+    .option('--web', 'send to a browser on this network, such as on a phone (unencrypted)')
     .option('--with-secrets', 'also send private keys, .env, .ssh and similar files found in folders')
     .option('--yes', 'allow sending your entire home folder')
   addOwnNodeOptions(command)
@@ -134,7 +134,7 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
         else if (!web) {
           noteBootstrap(context, event.command, flags)
           if (event.isLocalOnly)
-            out.note(t`this code works only on this network; for a receiver elsewhere, add --internet`)
+            out.note(t`this code works only on this network; to send to another network, add --internet`)
           await noteOnlyMembers(context, node.client)
         }
         continue
@@ -188,7 +188,7 @@ function showExceptions(
     ...errors.map(({ path, message }) => t`not sent: ${safe(path)}: ${safe(message)}`),
     ...renamed.map(({ path, name }) => t`${safe(path)} is sent as ${safe(name)}`)
   ]
-  if (!out.json && lines.length > 0) world.stderr.write(`${lines.join('\n')}\n`)
+  if (!out.json && lines.length > 0) world.stderr.write(out.pasteable(`${lines.join('\n')}\n`))
 }
 
 export async function showAddress({ out, world }: Context, url: string): Promise<void> {
@@ -197,7 +197,7 @@ export async function showAddress({ out, world }: Context, url: string): Promise
   const code = world.stdout.isTTY === true && !out.quiet ? await qrCode([url], world.stdout) : undefined
   if (code !== undefined) world.stdout.write(code)
   out.note(t`open this address on a phone on the same network; no app is needed`)
-  out.note(t`it is not encrypted: anyone on this network can intercept it`)
+  out.note(t`the transfer is not encrypted: anyone on this network can intercept it`)
 }
 
 /** The one to whom it goes now, or what is waited for. */

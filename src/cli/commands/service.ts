@@ -49,7 +49,7 @@ async function install(context: Context, flags: StartFlags): Promise<void> {
   if (options.join !== undefined)
     throw new CliError(
       'usage',
-      'a service does not store an invitation; save it in a file, and use --join-file',
+      'the service cannot store an invitation; save the invitation in a file and use --join-file',
       { field: 'join' }
     )
   const startedAt = Date.now()
@@ -77,7 +77,9 @@ async function install(context: Context, flags: StartFlags): Promise<void> {
   for (const warning of await startWarnings(context)) out.warn(safe(warning))
   if (!isLeftRunning) await explainLan(context, startedAt)
   if (world.platform === 'linux')
-    out.note('it runs while you are logged in; to keep it running after you log out: loginctl enable-linger')
+    out.note(
+      'the service runs while you are logged in; to keep it running after you log out: loginctl enable-linger'
+    )
   out.note(undo)
 }
 

@@ -26,7 +26,6 @@ import { nextLine } from '../input/next-line.ts'
 import { typedPath } from '../input/paths.ts'
 import { collect } from '../input/values.ts'
 import { expandWildcards } from '../input/wildcards.ts'
-import { withInvocation } from '../invocation.ts'
 import { number, t } from '../language/language.ts'
 import { hashProgressText } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
@@ -105,7 +104,7 @@ export function addShareCommands(program: Command, run: Runner): void {
   program
     .command('scan [share]')
     .description('rescan one share, or all of them')
-    .option('--pause', 'pause hashing until --resume')
+    .option('--pause', 'pause hashing until you resume it with --resume')
     .option('--resume', 'resume hashing')
     .action(run(scan, { stream: true }))
 }
@@ -128,7 +127,7 @@ function peersCalled(name: string, known: Nicknames): string[] {
 
 function peerCalled(name: string, known: Nicknames): string {
   if (name === '')
-    throw badValue('--to', name, 'all, lan, or a PeerId or name that `p2pnode peers` lists', 'bob~7f3k')
+    throw badValue('--to', name, 'all, lan, or a PeerId or name listed by `p2pnode peers`', 'bob~7f3k')
   const [peer, ...others] = peersCalled(name, known)
   if (peer === undefined)
     throw new CliError(
@@ -211,7 +210,7 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
       const who = to === 'lan' ? t('peers on trusted LANs') : safe(peerNames(to, known).join(', '))
       if (!hasCopies && !shared.some(({ remarks = [] }) => remarks.includes(ALSO_PUBLIC)))
         out.note(
-          t`only ${who} can find and download it, while connected to this node; for a link: p2pnode link PATH`
+          t`only ${who} can find and download it, while connected to this node; to get a link: p2pnode link PATH`
         )
     }
     if (to === 'lan') await explainLan(context, startedAt)
@@ -243,7 +242,7 @@ async function move(
   const moved = await request({ ifRelated: true }).catch(async error => {
     if (reasonOf(error) !== 'unrelated-folder') throw error
     out.warn(
-      t`${safe(path)} has none of the files of ${safe(id)}; the share's audience and followers will get its content`
+      t`${safe(path)} contains none of the files in ${safe(id)}; its contents will be shared with the same audience and followers`
     )
     if (world.stdin.isTTY === true && !out.json && flags.yes !== true) {
       world.stderr.write(`${t('move the share?')} [y/N] `)
@@ -406,7 +405,7 @@ async function shares({ client, out, world, dataFolder }: Context, flags: Shares
     servedTable(served, world.stdout)
   ]
   out.result({ ...list, ...served, ...(confirmed && { confirmed }) }, () =>
-    withInvocation(tables().filter(Boolean).join('\n'), world)
+    tables().filter(Boolean).join('\n')
   )
   if (confirmed && list.shares.some(({ state }) => state === 'scanning'))
     out.note(t`note: confirmed files may still be listed as "not shared" until the scan finishes`)

@@ -59,7 +59,7 @@ export function addSimulateCommand(program: Command, run: Runner): void {
     .option('--queries <n>', `queries per class (default ${DEFAULT_QUERIES})`)
     .option(
       '--flood-queries <n>',
-      'queries per class for the more expensive flood strategies (default: a few)'
+      'queries per class for the more expensive flood strategies (default: up to 20, or 2 with a high hop limit)'
     )
     .option(
       '--files <n>',
@@ -92,7 +92,7 @@ async function simulateCommand(context: Context, flags: SimulateFlags) {
     await writeFile(join(folder, 'simulation.json'), `${JSON.stringify(report, undefined, 2)}\n`)
     const { plot } = await import('../../sim/index.ts')
     await writeFile(join(folder, 'simulation.svg'), plot(report))
-    out.note(`written: ${join(folder, 'simulation.json')} and simulation.svg`)
+    out.note(`saved the results to ${join(folder, 'simulation.json')} and simulation.svg`)
   }
   out.result(report, () => {
     const searches = render(report, world.stdout)

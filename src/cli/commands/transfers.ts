@@ -56,7 +56,7 @@ export interface GetFlags extends OwnNodeFlags {
 export function addTransferCommands(program: Command, run: Runner): void {
   const getting = program
     .command('get <target...>')
-    .description('download by code, link, cid, name, PEER/PATH or search rows (3, 1-12)')
+    .description('download by code, link, cid, name, PEER/PATH or search result numbers (3, 1-12)')
     .option('-o, --output <path>', 'destination path, or a folder to save into')
     .option(
       '--on-exists <how>',
@@ -79,13 +79,13 @@ export function addTransferCommands(program: Command, run: Runner): void {
     .option('--sequential', 'download the blocks in order')
     .option(
       '--timeout <t>',
-      'how long to look for a source: 30s, 5m (default: 30s; 5m after a transfer by code has started)'
+      'how long to look for a source, such as 30s or 5m (default: 30s; 5m after a transfer by code has started)'
     )
   addOwnNodeOptions(getting).action(run(get, { stream: true }))
   const printing = program
     .command('cat <target...>')
     .description('print a file while it downloads; takes the same targets as get')
-    .option('--timeout <t>', 'how long to wait for a source: 30s, 5m (default: 30s)')
+    .option('--timeout <t>', 'how long to wait for a source, such as 30s or 5m (default: 30s)')
   addOwnNodeOptions(printing).action(run(print))
   const listing = program.command('downloads').description('list downloads, including finished ones')
   listing
@@ -184,7 +184,7 @@ async function getRows(context: Context, rows: number[], flags: GetFlags): Promi
   const { out, signal, world } = context
   // Two rows may have the same name, and the second would replace the first.
   if (flags.update || flags.onExists === 'overwrite')
-    throw new CliError('usage', '--update and --on-exists overwrite take a single row')
+    throw new CliError('usage', 'specify a single row when using --update or --on-exists overwrite')
   const client = await context.client()
   const into =
     flags.output === undefined || flags.output === '-' ? flags : { ...flags, output: `${flags.output}/` }
@@ -263,7 +263,9 @@ async function download(
       clearTimeout(silence)
       out.event(event)
       if (event.gaps !== undefined && running === undefined)
-        out.warn(t`other files may have this name: ${event.gaps.map(causeOf).join('; ')}`)
+        out.warn(
+          t`the search was incomplete, so other files may have this name: ${event.gaps.map(causeOf).join('; ')}`
+        )
       if (event.type === 'progress') {
         if (event.waiting !== undefined && running?.waiting === undefined) {
           progress.stop()
@@ -278,14 +280,14 @@ async function download(
         out.note(t`paused: ${safe(told)}; the download resumes once this is fixed`)
       } else {
         progress.stop()
-        if (!out.json) for (const line of savedNotes(event)) world.stderr.write(`${line}\n`)
+        if (!out.json) for (const line of savedNotes(event)) world.stderr.write(out.pasteable(`${line}\n`))
         if (
           body.output === undefined &&
           event.isFolder &&
           !event.renamed &&
           basename(event.path) !== event.name
         )
-          out.note(t`saved separately, because another folder is named ${safe(event.name)}`)
+          out.note(t`saved under a different name, because a folder named ${safe(event.name)} already exists`)
         if (body.only !== undefined && event.isFolder !== true)
           out.warn(
             t`--only applies only to folders; ${safe(event.name)} is a single file, so it was not filtered`

@@ -37,14 +37,14 @@ const OPERATIONS: Readonly<Record<AggregateOperation, string>> = {
   max: 'find the maximum value across all nodes'
 }
 const HELP = `
-  A name selects the values added with value add --as; the default is the unnamed values.
+  Specify a name to use the values stored with --as NAME; otherwise, unnamed values are used.
   Built-in names: nodes, files, bytes.
   Exit status 9: some nodes may be missing; the failed links are listed.`
 
 export function addValueCommands(program: Command, run: Runner): void {
   const value = program
     .command('value')
-    .description("manage this node's values, used by sum, count, mean, min and max")
+    .description("manage this node's values, used by the sum, count, mean, min and max commands")
   value
     .command('add [values...]')
     .description('add values, such as 12 -3.5')
@@ -152,7 +152,7 @@ function remarks(answer: AggregateAnswer): string[] {
   const parts = [
     t`${count(nodes, 'node')} in ${formatDuration(elapsedMs)}`,
     ...(ageMs >= 100 ? [t`${formatDuration(ageMs)} ago`] : []),
-    ...(trusted > 0 ? [t`${count(trusted, 'node')} reported only in subtotals of other nodes`] : []),
+    ...(trusted > 0 ? [t`${count(trusted, 'node')} counted only through subtotals from other nodes`] : []),
     ...(exact ? [] : [t`rounded`])
   ]
   if (complete) return [parts.join(', ')]

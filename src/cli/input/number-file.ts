@@ -11,7 +11,7 @@ type Form = [pattern: RegExp, reason: string]
 
 /** Forms that would read as several numbers, but may mean one, or none. */
 const AMBIGUOUS: readonly Form[] = [
-  [/^\d+[.)]\s+\S/, 'looks like an item of a numbered list; remove its number'],
+  [/^\d+[.)]\s+\S/, 'looks like a numbered list item; remove the list number'],
   [/^[+-]?[\d.]+e[+-]?\d+$/i, 'has an exponent; use plain decimal notation'],
   [
     /^[+-]?\d{1,3}([ ,\u00a0\u202f]\d{3})+([.,]\d+)?$/,
@@ -26,7 +26,7 @@ const AMBIGUOUS: readonly Form[] = [
 
 const TRAILING_MINUS: Form = [
   /(^|,)[\d.]+-(,|$)/,
-  'may have a trailing minus; write it first, or remove the dash'
+  'may have a trailing minus sign; move it before the number, or remove it'
 ]
 
 /** @throws CliError with the line that is wrong */

@@ -38,7 +38,7 @@ export async function typedTarget(
   // Anything after a whole link or row may be a destination without `-o`, and must not be dropped silently.
   if (rest.length > 0 && (isRows || (target.kind !== 'code' && parseTarget(first).text === target.text))) {
     const shown = target.kind === 'link' || isRows ? ` '${rest.join(' ')}'` : ''
-    const advice = isRows ? `; for several rows: get ${words.join(',')}` : ''
+    const advice = isRows ? `; to download several rows, use: get ${words.join(',')}` : ''
     throw new CliError('usage', `unexpected argument${shown}${advice}`)
   }
   const isSeveral = 'isOneOfSeveral' in target && target.isOneOfSeveral

@@ -40,7 +40,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   '{} downloads': '{} descargas',
   'cleared {}': 'quitado de la lista: {}',
   'queued at {}': 'en cola en {}',
-  'saved separately, because another folder is named {}': 'guardada aparte, porque otra carpeta se llama {}',
+  'saved under a different name, because a folder named {} already exists':
+    'guardada con otro nombre, porque ya existe una carpeta llamada {}',
   'waiting for {}': 'esperando a {}',
   'the owner changed this content after you requested it; this is the new version':
     'su dueño lo cambió después de que lo pidieras; esta es la versión nueva',
@@ -74,7 +75,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   none: 'ninguno',
   '{} in {}': '{} en {}',
   '{} ago': 'hace {}',
-  '{} reported only in subtotals of other nodes': '{} solo según la suma de otros',
+  '{} counted only through subtotals from other nodes': '{} solo según la suma de otros',
   rounded: 'redondeado',
   '{}; incomplete: {} failed': '{}; incompleto: {} con fallos',
   '{}: {}, asked by {}': '{}: {}, a quien preguntó {}',
@@ -121,13 +122,13 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'its disk is not mounted': 'su disco no está montado',
   'if the disk is gone for good: p2pnode shares --forget-disk "{}"':
     'si el disco ya no volverá: p2pnode shares --forget-disk "{}"',
-  'this link omits files that are currently unavailable, so get --update would remove them; followers keep them. See: p2pnode shares':
+  'this link omits files that are currently unavailable, so downloading it with --update would delete them from an existing copy; followers keep them. See: p2pnode shares':
     'a este enlace le faltan archivos que ahora no están disponibles, y get --update los eliminaría; los seguidores los conservan. Consulta: p2pnode shares',
   'warning: {}: {}': 'aviso: {}: {}',
   'note: {}: {}': 'nota: {}: {}',
   'the files are being listed and hashed; see: p2pnode shares':
     'los archivos se están leyendo; míralo con: shares',
-  'only {} can find and download it, while connected to this node; for a link: p2pnode link PATH':
+  'only {} can find and download it, while connected to this node; to get a link: p2pnode link PATH':
     'solo lo pueden encontrar y descargar {}, mientras haya conexión con este nodo; para un enlace: p2pnode link RUTA',
   'peers on trusted LANs': 'los pares de las LAN de confianza',
   'nothing was shared: {} does not exist; to choose who gets a share, use --to, as in: p2pnode share PATH --to {}':
@@ -143,7 +144,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'still searching: the owner may be offline, or still scanning its files':
     'todavía se está buscando: puede que su propietario esté desconectado o siga examinando sus archivos',
   'this peer cannot list some of its files': 'este nodo no puede listar algunos de sus archivos',
-  'followers keep your newer files, but those that run version 0.3.0 or older move them to their trash':
+  'followers keep files that are newer than the backup, but followers running version 0.3.0 or older move them to the trash':
     'los seguidores conservan tus archivos más recientes, pero los que usan la versión 0.3.0 o anterior los mueven a su papelera',
   'only the first level is shown; open a folder with: p2pnode browse ROW':
     'solo se muestra el primer nivel; para abrir una carpeta: p2pnode browse FILA',
@@ -172,7 +173,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   nobody: 'nadie',
   'everyone else': 'todos los demás',
   '{}. Nothing was changed; to confirm, add --yes': '{}. No se ha cambiado nada; para confirmar, añade --yes',
-  "{} has none of the files of {}; the share's audience and followers will get its content":
+  '{} contains none of the files in {}; its contents will be shared with the same audience and followers':
     '{} no contiene ninguno de los archivos de {}; el público y los seguidores recibirán su contenido',
   'move the share?': '¿mover lo compartido?',
   'the share was not moved': 'no se ha movido lo compartido',
@@ -225,16 +226,16 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'files received: {} ({})': 'archivos recibidos: {} ({})',
   '{} already exists': '{} ya está aquí',
   'connection lost at {}; waiting for the phone': 'conexión perdida en {}; esperando al móvil',
-  'receive does not use a code, so --outside and --rendezvous have no effect':
+  'the receive command does not use a code, so --outside and --rendezvous have no effect':
     'receive no usa ningún código, así que --outside y --rendezvous no tienen efecto',
   '{} was not saved: {}': '{} no se guardó: {}',
   'this node is not listening on a LAN address, so only this machine can open the page':
     'este nodo no escucha en ninguna dirección de la red local, así que solo este equipo puede abrir la página',
-  'files are saved in {}, whose share includes received files; press Ctrl-C to stop':
+  'files are saved in {}, where received files are shared automatically; press Ctrl-C to stop':
     'los archivos se guardan en {}, que comparte los archivos recibidos; pulsa Ctrl-C para terminar',
   'files are saved in {} and are not shared; press Ctrl-C to stop':
     'los archivos se guardan en {} y no se comparten; pulsa Ctrl-C para terminar',
-  'it is not encrypted: anyone on this network can intercept it':
+  'the transfer is not encrypted: anyone on this network can intercept it':
     'no va cifrado: otros en esta red podrían leerlo',
   'not sent: {}: {}': 'sin enviar: {}: {}',
   'wrong codes tried: {}; the code expires after 5 wrong attempts':
@@ -255,7 +256,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   '{} so far; still searching (Ctrl-C shows them now)':
     '{} hasta ahora; sigue buscando (Ctrl-C los muestra ya)',
   'download one with: p2pnode get ROW': 'descarga uno con: bajar FILA',
-  'nothing matches {}; these match {}:': 'nada coincide con {}; estos coinciden con {}:',
+  'nothing matches {}; showing results for {}:': 'nada coincide con {}; estos coinciden con {}:',
   'the other downloads also continue': 'las demás descargas también continúan',
   'row {}: {}': 'fila {}: {}',
   '{} of {} rows were not downloaded': 'no se descargaron {} de {} filas',
@@ -284,7 +285,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   '{} could not be reached': 'no se pudo contactar con {}',
   'an older version of p2pnode prevented a full search of {}':
     'una versión anterior de p2pnode impidió buscar en todos los archivos de {}',
-  'some files of {} are not indexed': 'algunos archivos de {} no están indexados',
+  'some files shared by {} are not indexed': 'algunos archivos de {} no están indexados',
   'this node is still joining the network': 'este nodo aún se está uniendo a la red',
   'the search did not cover {}': 'la búsqueda no incluyó a {}',
   'the text may be part of a secret, so it was not sent to peers':
@@ -295,7 +296,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'run p2pnode search --more': 'escribe buscar --more',
   'retry later': 'reintenta más tarde',
   'increase --timeout': 'aumenta --timeout',
-  'retry later, or now with --wide': 'reintenta más tarde, o ahora con --wide',
+  'retry later, or add --wide': 'reintenta más tarde, o ahora con --wide',
   'upgrade the older node, or use --from PEER': 'actualiza el nodo antiguo, o usa --from PAR',
   'if a scan is running, retry after it finishes': 'si hay un escaneo en curso, reintenta cuando termine',
   'retry in a few seconds': 'reintenta en unos segundos',
@@ -305,10 +306,11 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'add --network to send it': 'añade --network para enviarlo',
   'only the latest 1,000 matches are kept: add a word or a filter':
     'solo se guardan los últimos 1000 resultados: añade una palabra o un filtro',
-  'still checking the files of {}': 'aún se están revisando los archivos de {}',
-  'the files or tags of {} are not cached here: to search them, add this search again with --network':
+  'still checking the files shared by {}': 'aún se están revisando los archivos de {}',
+  'the files or tags shared by {} are not cached on this node; to search them, add this search again with --network':
     'los archivos o las etiquetas de {} no están en la caché: para buscar en ellos, añade esta búsqueda de nuevo con --network',
-  'other files may have this name: {}': 'puede haber otros archivos con este nombre: {}',
+  'the search was incomplete, so other files may have this name: {}':
+    'la búsqueda quedó incompleta, así que puede haber otros archivos con este nombre: {}',
   'no file named {} was found, but not every node could be searched; try: p2pnode search WORDS':
     'no se encontró ningún archivo llamado {}, pero no se pudo buscar en todos los nodos; prueba: buscar PALABRAS',
   'most nodes in this network match whole words only: type the complete words':
@@ -367,7 +369,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'the relay has used up its daily quota': 'el relé ha agotado su cuota diaria',
   'a receiver on another network also needs your bootstrap address; ask them to run: {}':
     'un destinatario en otra red necesita también tu dirección de arranque; pide que ejecute: {}',
-  'cannot reach the bootstrap address {} yet, so a receiver on another network may not find you; check the address, that its node is running, and its firewall':
+  'cannot reach the bootstrap address {} yet, so a receiver on another network may not find you; check that the address is correct, the node is running, and its firewall allows connections':
     'aún no se puede conectar con la dirección de arranque {}, así que un receptor de otra red quizá no te encuentre; comprueba la dirección, que su nodo esté en marcha y su cortafuegos',
   'the source is not responding; retrying': 'la fuente no responde; reintentando',
   'waiting for a browser': 'esperando a un navegador',
@@ -396,6 +398,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   node: 'nodo',
   address: 'dirección',
   peers: 'pares',
+  'maps {}:{} to this node': 'redirige {}:{} a este nodo',
   reachable: 'accesible',
   hint: 'consejo',
   network: 'red',
@@ -434,7 +437,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'saved the backup of {} in {}': 'se guardó la copia de seguridad de {} en {}',
   'keep it private: it is not encrypted, and anyone who has it can act as this node':
     'mantenla en privado: no está cifrada, y quien la tenga puede actuar como este nodo',
-  'it does not contain your files, accounts or settings other than the name; repeat the backup after you invite, share, unshare, follow or put':
+  'it does not contain your files, accounts or settings other than the name; make a new backup whenever your invitations, shares, followed folders or replicated files change':
     'no contiene tus archivos, cuentas ni ajustes, salvo el nombre; repítela después de invitar, compartir, dejar de compartir, seguir o usar put',
   '--moved must be OLD=NEW, such as /home/ana=/Users/ana':
     '--moved debe ser ANTES=AHORA, como /home/ana=/Users/ana',
@@ -460,13 +463,14 @@ export const SPANISH: Readonly<Record<string, string>> = {
   "this link is a secret: anyone who has it can join as {}. It works for all of that person's devices":
     'este enlace es secreto: quien lo tenga puede unirse como {}. Sirve para todos los dispositivos de esa persona',
   'ask them to run: p2pnode group join LINK': 'pide a esa persona que ejecute: p2pnode group join ENLACE',
-  'members can aggregate your values: {}': 'los miembros pueden incluir tus valores en sus cálculos: {}',
+  'members can include your values in aggregates such as sums: {}':
+    'los miembros pueden incluir tus valores en sus cálculos: {}',
   'joined the group {}': 'este nodo se unió al grupo {}',
   "this link replaced this node's earlier invitation; revoking the earlier one no longer removes this node":
     'este enlace sustituyó la invitación anterior de este nodo; revocar la anterior ya no expulsa a este nodo',
   'the node may still complete this change; wait a few seconds, then check with: p2pnode group':
     'el nodo aún puede completar este cambio; espera unos segundos y compruébalo con: p2pnode group',
-  'this node has seen no device with that invitation; to see which invitation each device uses, run: p2pnode group members':
+  'this node has not seen any device with that invitation; to see which invitation each device uses, run: p2pnode group members':
     'este nodo no ha visto ningún dispositivo con esa invitación; para ver qué invitación usa cada dispositivo, ejecuta: p2pnode group members',
   'this node has seen {} with that invitation': 'este nodo ha visto {} con esa invitación',
   '{} device': '{} dispositivo',
@@ -480,7 +484,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   ' (only on trusted LANs)': ' (solo en redes locales de confianza)',
   ' (only the peers that you named)': ' (solo los nodos que indicaste)',
   'this node shares nothing yet': 'este nodo aún no comparte nada',
-  'restored shares use the audience saved in the backup. Newer files may be withheld; check them with p2pnode shares, then run: p2pnode shares --confirm':
+  'restored shares use the audience saved in the backup. Files newer than the backup may be withheld; check them with p2pnode shares, then run: p2pnode shares --confirm':
     'lo compartido según la copia de seguridad conserva los destinatarios de entonces. Los archivos posteriores pueden quedar retenidos; revísalos con p2pnode shares y luego ejecuta: p2pnode shares --confirm',
   'downloaded files will be shared with everyone who can read {}':
     'lo que llegue se compartirá con quienes pueden leer {}',
@@ -489,17 +493,17 @@ export const SPANISH: Readonly<Record<string, string>> = {
     '{} en pausa; al reanudar una, se pide a esta red',
   '{} download is': '{} descarga está',
   '{} downloads are': '{} descargas están',
-  'this node is in a group and reaches only members; for anyone else, add --outside, or use a code from send --internet':
+  'this node is in a group and reaches only members; to reach anyone else, add --outside or use a code created with --internet':
     'este nodo está en un grupo y solo llega a sus miembros; para otras personas, añade --outside o usa un código de send --internet',
   'contacting the DHT and listing the files': 'conectando con la DHT y listando los archivos',
-  'this code works only on this network; for a receiver elsewhere, add --internet':
+  'this code works only on this network; to send to another network, add --internet':
     'este código solo funciona en esta red; para un destinatario en otra red, añade --internet',
   'this code works from anywhere: the receiver finds you through {}, which sees IP addresses but no files':
     'este código funciona desde cualquier lugar: el destinatario te encuentra a través de {}, que ve direcciones IP pero no archivos',
   'members on other networks may now be unreachable; if you turn the option on again, they must also run: p2pnode group internet on':
     'los miembros de otras casas pueden quedar desconectados; si vuelves a activar la opción, también deben ejecutar: p2pnode group internet on',
   'looking for the sender through the DHT': 'buscando al remitente a través de la DHT',
-  'new invitations work from anywhere; existing members are asked to agree when they next connect, and any who cannot connect need a new invitation':
+  'new invitations work from anywhere; existing members are asked to agree when they next connect, and members who cannot connect need a new invitation':
     'las nuevas invitaciones funcionan desde cualquier lugar; se pedirá permiso a los miembros actuales cuando se conecten, y quien no pueda conectarse necesita una nueva invitación',
   'offline members keep using the DHT until they connect to another member, or until they run: p2pnode group internet off':
     'los miembros desconectados siguen usando la DHT hasta que se conecten a otro miembro o ejecuten: p2pnode group internet off',
@@ -510,7 +514,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'the group uses {}, but this node does not; to allow it: p2pnode group internet on':
     'el grupo usa {}, pero este nodo no; para permitirlo: p2pnode group internet on',
   'the link works from anywhere, through {}': 'el enlace funciona desde cualquier lugar, a través de {}',
-  'this link works only on this network; for someone elsewhere, replace it: p2pnode group internet on; p2pnode group remove {}; p2pnode group invite {}':
+  'this link works only on this network; to replace it with one that works over the Internet, run: p2pnode group internet on; p2pnode group remove {}; p2pnode group invite {}':
     'este enlace solo funciona en esta red; para alguien en otra red, sustitúyelo: p2pnode group internet on; p2pnode group remove {}; p2pnode group invite {}',
   'if the members are on another network, ask the founder to run p2pnode group internet on and send you a new invitation':
     'si los miembros están en otra red, pide al fundador que ejecute p2pnode group internet on y te envíe una nueva invitación',
@@ -525,7 +529,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
     '{} tenía la última copia de {}; conserva el original hasta que vuelva a estar a salvo, consulta: p2pnode replicas',
   '{} holds the last copy of {}, which is now unreachable; to recover it, invite that device again':
     '{} tiene la última copia de {}, que ya no está accesible; para recuperarla, vuelve a invitar a ese dispositivo',
-  'this node knows no other member that could confirm the removal':
+  'this node does not know of any other member that could confirm the removal':
     'este nodo no conoce a ningún otro miembro que pueda confirmar la expulsión',
   '{} of {} other members confirmed the removal': '{} de los otros {} miembros confirmaron la expulsión',
   '0 of {} other members confirmed the removal, so they may still admit {}; keep this node running until one connects, and check with: p2pnode group members':

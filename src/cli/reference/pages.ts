@@ -80,7 +80,7 @@ function settingsPage(): string {
     [
       '1. a flag of [`p2pnode start`](commands.md#start)',
       '2. an environment variable; an empty variable counts as unset',
-      '3. a key in the configuration file that `--config` or `P2PNODE_CONFIG` names',
+      '3. a key in the configuration file specified by `--config` or `P2PNODE_CONFIG`',
       '4. a value saved with `p2pnode config set KEY VALUE` or in the web interface',
       '5. the default'
     ].join('\n'),
@@ -102,8 +102,8 @@ function settingsPage(): string {
     table(
       ['variable', 'meaning'],
       [
-        ['`P2PNODE_DATA`', 'the data folder, as `--data` or the key `data`'],
-        ['`P2PNODE_CONFIG`', 'the configuration file, as `--config`'],
+        ['`P2PNODE_DATA`', 'the data folder; equivalent to `--data` or the key `data`'],
+        ['`P2PNODE_CONFIG`', 'the configuration file; equivalent to `--config`'],
         ['`P2PNODE_NO_PUBLIC_DHT`', '`1` disables the [public DHT](internet.md#a-private-dht)'],
         [
           '`P2PNODE_JSON`, `P2PNODE_QUIET`, `P2PNODE_VERBOSE`',

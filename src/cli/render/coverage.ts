@@ -50,9 +50,9 @@ function searchedText(done: SearchDone, request: SearchQuery): string {
 /** Why a saved search may lack matches. */
 export function wantGapLine(gap: Gap): string {
   if (gap.reason === 'more') return t`only the latest 1,000 matches are kept: add a word or a filter`
-  if (gap.reason === 'busy') return t`still checking the files of ${namesOf(gap)}`
+  if (gap.reason === 'busy') return t`still checking the files shared by ${namesOf(gap)}`
   if (gap.reason !== 'withheld') return causeOf(gap)
-  return t`the files or tags of ${namesOf(gap)} are not cached here: to search them, add this search again with --network`
+  return t`the files or tags shared by ${namesOf(gap)} are not cached on this node; to search them, add this search again with --network`
 }
 
 export function causeOf(gap: Gap): string {
@@ -63,7 +63,7 @@ export function causeOf(gap: Gap): string {
     timeout: t`${names} did not answer in time`,
     unreachable: t`${names} could not be reached`,
     'old-version': t`an older version of p2pnode prevented a full search of ${names}`,
-    unlisted: t`some files of ${names} are not indexed`,
+    unlisted: t`some files shared by ${names} are not indexed`,
     joining: t`this node is still joining the network`,
     horizon: t`the search did not cover ${names}`,
     withheld: t`the text may be part of a secret, so it was not sent to peers`
@@ -81,7 +81,7 @@ function remedyOf(
     more: next === undefined ? t`add --all` : t`run p2pnode search --more, or repeat the search with --all`,
     busy: next === undefined ? t`retry later` : t`run p2pnode search --more`,
     timeout: t`increase --timeout`,
-    unreachable: isFlood || wide || all ? t`retry later` : t`retry later, or now with --wide`,
+    unreachable: isFlood || wide || all ? t`retry later` : t`retry later, or add --wide`,
     'old-version': t`upgrade the older node, or use --from PEER`,
     unlisted: t`if a scan is running, retry after it finishes`,
     joining: t`retry in a few seconds`,

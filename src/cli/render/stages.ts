@@ -59,7 +59,7 @@ function peersNote({ peersByHop = [], peersUntold = 0, visits }: StageReport): s
   const hops = peersByHop.map((peers, i) => `${i + 1}: ${peers.toLocaleString('en')}`)
   const untold = peersUntold.toLocaleString('en')
   if (peersUntold > 0)
-    hops.push(visits ? `hop unknown: ${untold}` : `farther: ${untold} (use --trace for each hop)`)
+    hops.push(visits ? `hop unknown: ${untold}` : `later hops: ${untold} (use --trace for per-hop counts)`)
   return `peers by hop: ${hops.join(', ')}`
 }
 

@@ -39,7 +39,7 @@ export const addFileQuerySchema = z.object({
     .min(0)
     .optional()
     .meta({
-      description: 'with groupFolder: the modification time, in ms since the epoch',
+      description: 'with `groupFolder`: the modification time, in ms since the epoch',
       examples: [1_720_000_000_000]
     }),
   replicas: z.coerce

@@ -91,7 +91,7 @@ export const groupRestoreBodySchema = z.strictObject({
   moved: z
     .array(z.strictObject({ from: z.string().min(1).max(MAX_PARAM_LENGTH), to: file }))
     .optional()
-    .meta({ description: 'the new paths of shares, or of their parent folders' })
+    .meta({ description: 'new paths for shares or their parent folders' })
 })
 export type RestoreOptions = Omit<z.infer<typeof groupRestoreBodySchema>, 'path'>
 
@@ -242,7 +242,7 @@ export interface GroupApi {
 export const trashPathsSchema = z.strictObject({
   paths: z
     .array(z.string().min(1).max(MAX_PARAM_LENGTH))
-    .meta({ description: 'files, relative to the group folder', examples: [['ana/lake.jpg']] })
+    .meta({ description: 'file paths, relative to the group folder', examples: [['ana/lake.jpg']] })
 })
 export type TrashPaths = z.infer<typeof trashPathsSchema>
 

@@ -212,13 +212,14 @@ export const OPERATIONS = {
     events: shapes.previewSchema
   },
   'POST /shares/forget-disk': {
-    summary: 'treat the files of a missing disk inside a share as deleted',
+    summary: 'forget a missing disk that was mounted inside a share, and mark its files as deleted',
     call: ['wait', 'forgetDisk', 'body.path'],
     body: requests.shareBodySchema.pick({ path: true }),
     output: share
   },
   'POST /shares/confirm': {
-    summary: 'publish files withheld after a restore or after damage to the list of private downloads',
+    summary:
+      'publish files that were withheld because a backup was restored or the list of private downloads was damaged',
     call: ['wait, reveals', 'confirmShares', 'body.id', 'body.share'],
     body: requests.confirmSharesBodySchema,
     ...shareList
@@ -740,7 +741,7 @@ export const OPERATIONS = {
     ...listOf('replicas', replicas.replicaSchema)
   },
   'POST /hand-over': {
-    summary: 'hand over content that only this node holds to peers',
+    summary: 'hand content over to peers if this node holds the only copy',
     call: ['stream, reveals', 'replicas.handOver', 'body', 'options'],
     body: requests.handOverBodySchema.nullish(),
     events: replicas.handOverEventSchema

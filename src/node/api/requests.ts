@@ -108,11 +108,11 @@ export const searchQuerySchema = z
       .min(1)
       .max(MAX_SEARCH_LIMIT)
       .optional()
-      .meta({ description: 'distinct cids per page', examples: [50] }),
+      .meta({ description: 'maximum number of distinct cids per page', examples: [50] }),
     folders: z
       .stringbool()
       .optional()
-      .meta({ description: 'list the folders of the hits in `done`', examples: ['true'] }),
+      .meta({ description: 'in the `done` event, list the folders that contain hits', examples: ['true'] }),
     group: z
       .stringbool()
       .optional()
@@ -301,7 +301,7 @@ export const shareBodySchema = z.object({
     .boolean()
     .optional()
     .meta({
-      description: 'whether the share publishes files that are received from now on',
+      description: 'whether to publish files received into this share from now on',
       examples: [false]
     })
 })
@@ -395,7 +395,7 @@ export const handOverBodySchema = z.object({
     .boolean()
     .optional()
     .meta({
-      description: 'also hand over public shares that no other node has a verified copy of',
+      description: 'also hand over public shares that have no verified copy on another node',
       examples: [true]
     }),
   withinMs: z
@@ -558,8 +558,7 @@ export const dropQuerySchema = z.object({
     .max(64)
     .optional()
     .meta({
-      description:
-        'the id of an existing drop to reconnect to after its stream was interrupted during an upload',
+      description: 'reconnect to the drop with this id, if its stream was interrupted during an upload',
       examples: ['5f2c9a']
     })
 })

@@ -11,8 +11,11 @@ export const soundFields = {
   duration: z
     .number()
     .optional()
-    .meta({ description: 'duration in seconds; for music in a share with tags' }),
-  bitrate: z.number().optional().meta({ description: 'bitrate in bit/s; for music in a share with tags' })
+    .meta({ description: 'duration in seconds; only for music in a share with tags enabled' }),
+  bitrate: z
+    .number()
+    .optional()
+    .meta({ description: 'bitrate in bit/s; only for music in a share with tags enabled' })
 }
 
 export const entrySchema = z
@@ -123,11 +126,9 @@ const stageReportSchema = z
 export const gapSchema = z
   .object({
     reason: z.enum(GAP_REASONS),
-    count: z
-      .number()
-      .meta({
-        description: 'number of known providers affected; 0 if only unknown providers may be affected'
-      }),
+    count: z.number().meta({
+      description: 'number of known providers affected; 0 if only unknown providers may be affected'
+    }),
     peers: z
       .array(z.object({ peerId: z.string(), nickname: z.string() }))
       .meta({ description: 'the first ten affected providers' })
@@ -163,8 +164,8 @@ const folderResultSchema = z
       .meta({
         description: 'peers with mostly the same files; the first has the most complete reachable copy'
       }),
-    rows: z.array(z.number()).meta({ description: 'hits directly in the folder' }),
-    bestRow: z.number().meta({ description: 'best hit in the folder tree' })
+    rows: z.array(z.number()).meta({ description: 'row numbers of the hits directly in the folder' }),
+    bestRow: z.number().meta({ description: 'row number of the best hit in the folder tree' })
   })
   .meta({ id: 'FolderResult' }) satisfies z.ZodType<FolderResult>
 
@@ -179,7 +180,7 @@ const searchDoneSchema = z
       .object({ providers: z.number(), covered: z.number(), files: z.number(), filesCovered: z.number() })
       .meta({
         description:
-          'total and fully searched counts of known providers (including this node) and their public files'
+          '`providers` and `files` count the known providers (including this node) and their public files; `covered` and `filesCovered` count those that were fully searched'
       }),
     gaps: z
       .array(gapSchema)

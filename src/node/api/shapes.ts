@@ -23,6 +23,8 @@ const reachSchema = z.object({
   test: z.object({ peerId, at: time, succeeded: z.boolean() }).nullable(),
   /** What would make it better; null when nothing would. */
   advice: z.string().nullable(),
+  /** The public address that the router forwards to this node, by UPnP or NAT-PMP. */
+  mappedPort: z.object({ ip: z.string(), port: z.number() }).optional(),
   /** Bootstrap addresses without a connection; absent when there are none. */
   unreachedBootstrap: z.array(z.string()).optional()
 })

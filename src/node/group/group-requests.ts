@@ -137,7 +137,7 @@ export class GroupRequests implements GroupApi {
 
   setInternet(isOn: boolean, { rendezvous }: DhtChoice = {}): Promise<Group> {
     return this.#inTurn(async () => {
-      if (typeof isOn !== 'boolean') throw badInput('on', 'on must be true or false')
+      if (typeof isOn !== 'boolean') throw badInput('on', '"on" must be true or false')
       const membership = this.#membership()
       const { founder, internet: now } = membership.state
       if (!isOn && now?.isOn !== true) return membership.view()

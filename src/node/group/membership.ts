@@ -167,7 +167,9 @@ export class Membership {
   async mergeInternet(statement: Uint8Array): Promise<void> {
     const option = await this.#ports.statements.internetOption(statement, this.#state.id)
     if (option === undefined)
-      return this.#ports.onError(new Error('a peer sent an Internet option that the group has not signed'))
+      return this.#ports.onError(
+        new Error('a peer sent a change to the Internet option that the group has not signed')
+      )
     if (!supersedes(option, this.internet)) return
     this.#state.internet = { ...option, statement, answer: this.internet?.answer }
     this.#changed('internet')

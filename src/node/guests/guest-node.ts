@@ -101,7 +101,7 @@ export class GuestNode implements GuestApi {
   }
 
   async addFile(file: FileToAdd, options: { signal: AbortSignal }): Promise<AddedFile> {
-    if (IGNORE_FILE.test(file.path)) throw badInput('path', 'only an administrator can add a .p2pignore')
+    if (IGNORE_FILE.test(file.path)) throw badInput('path', 'only an administrator can add a .p2pignore file')
     const added = await this.#node.addFile(file, options)
     await this.#parts.guestItems.addUploads(this.#account, [added.path])
     return added

@@ -42,6 +42,8 @@ export interface ReachFacts extends HostFacts {
   /** Undefined in the open network. */
   internet?: InternetFacts | undefined
   router?: RouterObstacle | undefined
+  mappedPort?: ReachView['mappedPort']
+  isMappingOff?: boolean
   /** It tells an address on the Internet. */
   hasAddress: boolean
   /** Its public addresses are WebSockets or, if it has none, its connections to the Internet. */
@@ -99,6 +101,7 @@ export function reachView(facts: ReachFacts, nameOf: (peer: PeerKey) => string, 
     detail: details[by],
     test: tried ?? null,
     advice: adviceFor(facts, by),
+    ...(facts.mappedPort && { mappedPort: facts.mappedPort }),
     ...(missing.length > 0 && { unreachedBootstrap: missing })
   }
 }
@@ -111,7 +114,7 @@ export function quotaWarnings({
   networksUsedUp
 }: QuotaUse): string[] {
   const effect =
-    'so relayed downloads may fail; to raise it, stop the node and start it with a larger --relay SIZE'
+    'so relayed downloads may fail; to raise the quota, stop the node and start it with a larger --relay SIZE'
   if (isTotalUsedUp)
     return [`the relay has nearly or fully used its daily quota of ${formatBytes(totalBytes)}, ${effect}`]
   if (networksUsedUp === 0) return []
@@ -157,7 +160,7 @@ export function bootstrapAdvice(facts: ReachFacts): string | undefined {
     return `start with an IPv6 bootstrap address: this machine has no IPv4 address, so it ${problem}`
   if (obstacle !== undefined) return `${obstacle.advice}: this node ${problem}, because ${obstacle.message}`
   const failure = bootstrap.find(({ address }) => address === missing[0])?.failure
-  const check = `check the address, that its node is running, and the firewalls on both sides: this node ${problem}${failure ? ` (${failure})` : ''}`
+  const check = `check the address and the firewalls on both sides, and make sure the bootstrap node is running: this node ${problem}${failure ? ` (${failure})` : ''}`
   const isWebSocket = missing.some(address => /\/wss?(\/|$)/.test(address))
   if (isOnline || isWebSocket || missing.length < bootstrap.length) return check
   if (proxyVariable !== undefined)
@@ -192,24 +195,25 @@ function randomPortsNote(found: RandomPorts | undefined, nameOf: (peer: PeerKey)
   return `; the connection to ${nameOf(found.peer)} is relayed because ${router} picks a random port for each connection (symmetric NAT)`
 }
 
-function routerAdvice({ router, port = 4801 }: ReachFacts): string {
+function routerAdvice({ router, isMappingOff, port = 4801 }: ReachFacts): string {
   const forward = `forward TCP and UDP port ${port} to this machine, and start with --announce YOUR-PUBLIC-IP:${port}`
+  if (isMappingOff) return forward
   if (router?.kind === 'refused')
     return `allow port mapping for this device in your router, which refused it (${router.reason}); or ${forward}`
   if (router?.kind !== 'double-nat') return `turn on UPnP in your router; or ${forward}`
   if (router.ip === undefined)
-    return 'check the uplink of your router: it reports no public address, so it is offline or behind another NAT (double NAT)'
+    return "check your router's Internet connection: it reports no public address, so it is offline or behind another NAT (double NAT)"
   return CARRIER_GRADE.test(router.ip)
-    ? `ask your provider for a public IPv4 address: your router is behind carrier-grade NAT (${router.ip}), where port forwarding has no effect`
+    ? `ask your Internet provider for a public IPv4 address: your router is behind carrier-grade NAT (${router.ip}), where port forwarding has no effect`
     : `put one of your two routers in bridge mode (double NAT: the inner one has the private address ${router.ip}); or, on both routers, ${forward}`
 }
 
 const JOIN = 'start with --bootstrap and the address of a publicly reachable node'
 const GROUP_ADVICE: Record<InternetFacts['state'], string> = {
-  off: 'the founder can let members find each other from anywhere, with: p2pnode group internet on; if it was turned off and on again, run the same command here',
+  off: 'the founder must enable the Internet option; to enable it, or to reconnect as a member once it is enabled, run: p2pnode group internet on',
   removed: 'join the group again with a new invitation: this node was removed from it',
-  unanswered: 'let this node use the DHT of its group, with: p2pnode group internet on',
-  failing: 'make the DHT reachable, as the warning describes',
+  unanswered: "allow this node to use the group's DHT: p2pnode group internet on",
+  failing: 'restore access to the DHT (see the warning for details)',
   on: JOIN
 }
 

@@ -201,7 +201,7 @@ export class Drops implements DropsApi {
       if (found.kind !== 'remark' && /^\.p2pignore/i.test(found.path))
         throw badInput(
           'id',
-          'a .p2pignore would not apply to items that are shared individually: drop its folder instead'
+          'a .p2pignore file would not apply to items that are shared individually: drop its folder instead'
         )
       if (found.kind === 'error' || found.kind === 'ignored') leftOut.push(leftOutError(found))
       else if (found.kind === 'file') {

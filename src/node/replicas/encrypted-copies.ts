@@ -74,7 +74,10 @@ export class EncryptedCopies {
     const root = await scanner.inspect(path)
     if (root === 'missing') throw badInput('path', `${path} does not exist`, 'path-missing')
     if (typeof root !== 'string' && root.kind === 'folder')
-      throw badInput('path', `${path} is a folder: encrypt it as one file, such as a zip archive`)
+      throw badInput(
+        'path',
+        `${path} is a folder; to encrypt it, first pack it into one file, such as a zip archive`
+      )
     const facts = typeof root === 'string' ? undefined : await scanner.facts(root.real)
     if (facts === undefined) throw badInput('path', `${path} is not a readable file`)
     return facts
@@ -88,7 +91,7 @@ export class EncryptedCopies {
       const bytes = await files.readBlock(absolute, block)
       const now = await scanner.facts(absolute)
       if (now === undefined || stampOf(now) !== stampOf(file))
-        throw conflict(`${absolute} changed while it was being encrypted: put it again`)
+        throw conflict(`${absolute} changed while it was being encrypted; try again`)
       yield cipher(bytes)
     }
   }

@@ -62,7 +62,7 @@ export async function* put(
       ({ bytes, checkedAt }) => bytes >= original.size || checkedAt !== null
     )
     if (isNew && !wasCopied) await orders.cancel(file)
-    throw conflict(`${original.name} was changed or deleted before it was copied: put it again`)
+    throw conflict(`${original.name} was changed or deleted before it was copied; try again`)
   }
   const isOriginalPublic = encrypt && (await originals.isPublic(path))
   yield { type: 'done', ...replica, ...outcome, ...(isOriginalPublic && { isOriginalPublic }) }

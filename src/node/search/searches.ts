@@ -30,7 +30,7 @@ import type { Entry, ListedEntry } from '../../wire/entry.ts'
 import { encodeSearchMessage, type SearchMessage, type WireHit } from '../../wire/search-message.ts'
 import type { CatalogSync } from '../announce/catalog-sync.ts'
 import type { Hit, NodeEvent, SearchEvent, SearchOptions, SearchQuery } from '../api/api.ts'
-import { badInput, NodeError } from '../api/errors.ts'
+import { badInput, NodeError, nodeStops } from '../api/errors.ts'
 import { AnswerCpuBudget } from '../peers/answer-cpu-budget.ts'
 import type { RestrictedListings } from '../restricted/restricted-listings.ts'
 import { HIDDEN } from '../secrets.ts'
@@ -183,8 +183,10 @@ export class Searches {
     )
   }
 
-  async start(_signal?: AbortSignal): Promise<void> {
+  async start(signal?: AbortSignal): Promise<void> {
     this.#ended = new AbortController()
+    // The connections close before this service stops, which a running search would blame on its peers.
+    signal?.addEventListener('abort', () => this.#ended.abort(nodeStops()), { signal: this.#ended.signal })
     const { links, library } = this.#options
     for (const { peer } of links.neighbours()) this.#engine.addNeighbour(peer, this.#now())
     links.onJoin(peer => {

@@ -32,7 +32,7 @@ export function recipientNamed(typed: string, devices: readonly Candidate[]): De
   if (found === undefined)
     throw badInput(
       'to',
-      `no other device of the group is named ${typed}; see: p2pnode group members`,
+      `no other device in the group is named ${typed}; see: p2pnode group members`,
       'unknown-name'
     )
   if (another !== undefined)

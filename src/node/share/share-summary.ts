@@ -57,6 +57,7 @@ export function troublesOf(shares: readonly Share[]): Problem[] {
   })
   return [...Map.groupBy(troubles, ({ message }) => message)].map(([message, all]) => {
     const others = all.length === 1 ? '' : ` and ${all.length - 1} more`
-    return { message: `${all[0]?.path}${others}: ${message}`, ...withReason(all[0]?.reason) }
+    const advice = all[0]?.reason === 'path-missing' ? '; see: p2pnode shares' : ''
+    return { message: `${all[0]?.path}${others}: ${message}${advice}`, ...withReason(all[0]?.reason) }
   })
 }

@@ -136,7 +136,7 @@ export function checkName(name: string): string {
 function checkOwnName(name: string | undefined): string {
   const checked = checkName(name ?? DEFAULT_VALUE_NAME)
   if (!FACT_NAMES.some(fact => fact === checked)) return checked
-  const message = `${checked} is a built-in value of every node; choose another name, such as: my-${checked}`
+  const message = `${checked} is reserved for a built-in value; choose another name, such as: my-${checked}`
   throw badInput('name', message)
 }
 

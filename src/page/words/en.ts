@@ -714,6 +714,10 @@ export const en = {
       'upload-rate': ['Upload limit', 'Per second, across all peers. For example: 2MB'],
       'peer-upload-rate': ['Upload limit per peer', 'Per second. For example: 500KB'],
       'download-rate': ['Download limit', 'Per second. For example: 10MB'],
+      'port-mapping': [
+        'Port mapping',
+        'Asks your router to forward a port, so that peers on the Internet can connect.'
+      ],
       reshare: ['Reshare downloads', 'Lets peers download public files that you have downloaded.'],
       pledge: [
         'Space for copies',
@@ -924,11 +928,11 @@ export const en = {
       "the system's": 'it is a system file',
       listed: 'an ignore rule excludes it',
       'a private key': 'it looks like a private key',
-      'a store of private keys': 'it looks like a key store',
+      'a key store': 'it looks like a key store',
       'a password database': 'it looks like a password database',
       'a wallet': 'it looks like a wallet',
-      'a file of credentials': 'it may contain credentials',
-      'a folder of credentials': 'it may contain credentials'
+      'a credentials file': 'it may contain credentials',
+      'a credentials folder': 'it may contain credentials'
     } as Readonly<Record<string, string>>
   },
 

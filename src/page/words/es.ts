@@ -720,6 +720,10 @@ export const es: Words = {
       'upload-rate': ['Límite de subida', 'Por segundo, para todos los nodos juntos. Por ejemplo: 2MB'],
       'peer-upload-rate': ['Límite de subida por nodo', 'Por segundo. Por ejemplo: 500KB'],
       'download-rate': ['Límite de descarga', 'Por segundo. Por ejemplo: 10MB'],
+      'port-mapping': [
+        'Redirección de puertos',
+        'Pide al router que redirija un puerto para que otros nodos se conecten desde Internet.'
+      ],
       reshare: [
         'Compartir las descargas',
         'Permite que otros obtengan los archivos públicos que has descargado.'
@@ -968,11 +972,11 @@ export const es: Words = {
       "the system's": 'es un archivo del sistema',
       listed: 'una regla de exclusión lo indica',
       'a private key': 'parece una clave privada',
-      'a store of private keys': 'parece un almacén de claves',
+      'a key store': 'parece un almacén de claves',
       'a password database': 'parece una base de datos de contraseñas',
       'a wallet': 'parece un monedero',
-      'a file of credentials': 'puede contener credenciales',
-      'a folder of credentials': 'puede contener credenciales'
+      'a credentials file': 'puede contener credenciales',
+      'a credentials folder': 'puede contener credenciales'
     }
   },
 

@@ -54,7 +54,7 @@ describe('a file that comes as a stream', () => {
 
   it('is not there in part: the line breaks, or less comes than was said', async () => {
     await assert.rejects(write(['a.txt'], ['half', 'broken']), /the line broke/)
-    await assert.rejects(write(['a.txt'], ['half'], 8), /4 of 8 bytes arrived/)
+    await assert.rejects(write(['a.txt'], ['half'], 8), /received 4 of 8 bytes/)
     assert.deepEqual(await files(), [])
   })
 

@@ -52,7 +52,7 @@ describe('floodSvg', () => {
       ['asker', 'node', 'hit', 'copy', 'again', 'ring'].map(name => count(drawing(svg), `class="${name}"`)),
       [1, 2, 1, 3, 1, 2]
     )
-    assert.ok(svg.includes('>3 nodes, 4 copies of the query, 1 to nodes that had it already<'))
+    assert.ok(svg.includes('>3 nodes, 4 copies of the query, 1 to nodes that had already received it<'))
     for (const words of ['origin of the query', 'answered with hits', 'copy of the query'])
       assert.ok(svg.includes(`>${words}<`), words)
   })

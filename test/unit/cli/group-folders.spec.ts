@@ -47,7 +47,7 @@ describe('group folder ls', () => {
     assert.equal(code, 0)
     assert.match(
       out,
-      /ben\/ from ben\S*: no files yet\n.*carla\S*: was removed; the files stay\n.*waiting: the disk is full/
+      /ben\/ from ben\S*: no files yet\n.*carla\S*: this member was removed; the files are kept\n.*waiting: the disk is full/
     )
     assert.match(out, /not shared: \S+top\.jpg\n.*p2pnode group folder move 01234567\n/)
     assert.match(out, /an inbox of ana.*\n {2}not joined; to join it: p2pnode group folder join f{8}\n$/)

@@ -54,7 +54,7 @@ describe('groups on the command line', () => {
 
   it('says how many devices were seen with a removed invitation', async () => {
     await using again = await startCliNode()
-    assert.match((await again.command('group remove ana')).err, /seen no device with that invitation/)
+    assert.match((await again.command('group remove ana')).err, /not seen any device with that invitation/)
     const devices = ['a', 'b'].map(peerId => ({ peerId, nickname: null, isConnected: false }))
     const member = { ...(await fakeGroup.remove('ana')), devices }
     Object.assign(again.node, { group: { remove: async () => member } })

@@ -13,7 +13,7 @@ describe('link warns that it works only on the LAN', () => {
       'or only on this machine',
       { advice: 'x' },
       [`/ip4/127.0.0.1/tcp/4801/p2p/${PEER}`],
-      /only nodes on this machine .*for others, x/
+      /only nodes on this machine .*to reach other nodes, x/
     ],
     ['not in a group that uses a DHT', { by: 'rendezvous' }, [LAN], /^$/],
     [

@@ -11,7 +11,7 @@ const DATA = resolve('/home/ana/.local/share/p2pnode')
 const DOWNLOADS = resolve('/home/ana/Downloads/p2pnode')
 const LAN = `/ip4/192.168.1.20/tcp/4801/p2p/${PEER}`
 
-const LAN_ONLY = 'from this LAN only; the doctor command explains other networks'
+const LAN_ONLY = 'from this LAN only; for other networks, see the doctor command'
 
 interface Given {
   addresses?: string[]
@@ -51,7 +51,7 @@ describe('what start prints', () => {
   })
 
   it('says how to share when nothing is', () => {
-    assert.deepEqual(row('shares'), ['nothing yet, offer a folder: bin/p2pnode share FOLDER'])
+    assert.deepEqual(row('shares'), ['nothing yet, share a folder: bin/p2pnode share FOLDER'])
   })
 
   it('says that downloads are offered, and how to turn it off', () => {
@@ -92,13 +92,13 @@ describe('what start prints', () => {
       { addresses: [`/ip6/fd00::1/tcp/4801/p2p/${PEER}`] },
       [`bin/p2pnode --bootstrap /ip6/fd00::1/tcp/4801/p2p/${PEER}`, LAN_ONLY]
     ],
-    ['that nobody can', { addresses: [] }, ['not possible: it listens on no address']],
+    ['that nobody can', { addresses: [] }, ['unavailable: the node is not listening on any address']],
     [
       'of a container what Docker needs',
       { addresses: ['/ip4/172.17.0.2/tcp/4801/p2p/x'], env: { P2PNODE_IMAGE: 'p2pnode' } },
       [
         'docker run p2pnode --bootstrap 172.17.0.2:4801',
-        'from other machines: the address of this one, after docker run -p 4801:4801'
+        "from other machines: use the host's address, with docker run -p 4801:4801"
       ]
     ]
   ]

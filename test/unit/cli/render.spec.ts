@@ -175,7 +175,7 @@ describe('rendering', () => {
     {
       name: 'how to see farther, where there was no trace',
       report: { ...bare, stage: 'flood', peersByHop: [8], peersUntold: 53 },
-      expect: ['flood       peers by hop: 1: 8, farther: 53 (use --trace for each hop)']
+      expect: ['flood       peers by hop: 1: 8, later hops: 53 (use --trace for per-hop counts)']
     },
     {
       name: 'every hop, and for how many it is not told',
@@ -195,7 +195,7 @@ describe('rendering', () => {
     {
       name: 'that the page was full',
       report: { ...bare, stage: 'catalogue', truncated: true },
-      expect: ['catalogue   the page was full before all entries were examined']
+      expect: ['catalogue   stopped at the result limit']
     }
   ]
   for (const { name, report, expect } of notes) {

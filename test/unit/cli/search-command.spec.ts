@@ -94,9 +94,9 @@ describe('the command', () => {
   it('search says which letters could not be read', async () => {
     assert.match(
       (await command(['search', Buffer.from('caf\xe9', 'latin1').toString()])).err,
-      /\ufffd stands for/
+      /\ufffd replaces characters/
     )
-    assert.doesNotMatch((await command('search café')).err, /stands for/)
+    assert.doesNotMatch((await command('search café')).err, /replaces characters/)
   })
 
   it('search says that most of the network finds whole words only, when that can matter', async () => {
@@ -114,7 +114,7 @@ describe('the command', () => {
 
   it('search ends with one line that says what it searched', async () => {
     const lastLine = async (line: string) => (await command(line)).err.trimEnd().split('\n').at(-1)
-    assert.equal(await lastLine('search img'), 'searched all 1,204,511 files of 23 nodes')
+    assert.equal(await lastLine('search img'), 'searched all 1,204,511 files on 23 nodes')
     const peers = ['ben', 'eve', 'joe', 'kim'].map(nickname => ({ peerId: `12D3${nickname}1`, nickname }))
     node.said = {
       coverage: { providers: 23, covered: 11, files: 61_000, filesCovered: 1_000 },
@@ -122,7 +122,7 @@ describe('the command', () => {
     }
     assert.equal(
       await lastLine('search img'),
-      'searched 1,000 of 61,000 files; ben~ben1, eve~eve1, joe~joe1 and 9 more could not be reached: retry later, or now with --wide'
+      'searched 1,000 of 61,000 files; ben~ben1, eve~eve1, joe~joe1 and 9 more could not be reached: retry later, or add --wide'
     )
     assert.equal((await command('search img')).code, 0)
     node.said = { gaps: [{ reason: 'more', count: 1, peers }], next: 'token' }

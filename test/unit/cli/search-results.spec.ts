@@ -97,7 +97,7 @@ describe('Search results on a terminal', () => {
     }
     assert.equal(
       coverageLine({ ...done, offlineMembers: [ANA] }, {}),
-      'searched all 5 files of 1 node; offline: ana~aaaa'
+      'searched all 5 files on 1 node; offline: ana~aaaa'
     )
   })
 })

@@ -22,7 +22,7 @@ describe('send', () => {
     assert.match(err, /^photo\.jpg: waiting for the receiver$/m)
     assert.match(err, /^photo\.jpg: 50%, 6 B of 12 B, 3 B\/s, to bob~/m)
     assert.match(err, /^wrong codes tried: 1; the code expires after 5 wrong attempts$/m)
-    assert.match(err, /^photo\.jpg has arrived: bob~/m)
+    assert.match(err, /^photo\.jpg was received by bob~/m)
   })
 
   it('tells the receiver the same --bootstrap addresses, except in JSON', async () => {
@@ -83,7 +83,7 @@ describe('send', () => {
     }
     assert.match(
       (await cli.command('send photo.jpg --keep')).err,
-      /share is faster, but makes the files public/
+      /share is faster but makes the files public/
     )
   })
 
@@ -121,7 +121,7 @@ describe('send', () => {
   it('asks for a path where there is nothing to send', async () => {
     const { code, err } = await cli.command('send')
     assert.equal(code, EXIT.usage)
-    assert.match(err, /name a file or folder to send/)
+    assert.match(err, /specify a file or folder to send/)
   })
 })
 
@@ -135,7 +135,7 @@ describe('get', () => {
     cli.node.asked.length = 0
     const hidden = await cli.command('get -', { stdin: Readable.from([`${EXAMPLE_CODE}\n`]) })
     assert.deepEqual([hidden.code, cli.node.asked], [EXIT.done, [['get', { target: EXAMPLE_CODE }]]])
-    assert.match((await cli.command('get -')).err, /a code is needed, such as 4821/)
+    assert.match((await cli.command('get -')).err, /specify a link or a code, such as 4821/)
     const wrong = await cli.command('get 1 2')
     assert.equal(wrong.code, EXIT.usage)
     assert.match(wrong.err, /unexpected argument '2'/)

@@ -64,7 +64,7 @@ describe('commands for shares and wants', () => {
     await mkdir(join(data, '.aws'))
     for (const name of ['.env', '.aws/config']) await writeFile(join(data, name), 'x')
     for (const name of ['.env', '.aws', '.aws/config'])
-      assert.match((await command(`share ${join(data, name)}`)).err, /looks like a \w+ of credentials/)
+      assert.match((await command(`share ${join(data, name)}`)).err, /looks like a credentials \w+/)
     assert.match(
       (await command(`put ${join(data, '.env')}`)).err,
       /^warning: .* looks like .*replicas --drop/
@@ -156,7 +156,7 @@ describe('commands for shares and wants', () => {
       'refuse  pipe  neither a file nor a folder',
       '1 file, 12 B; 1 ignored, 1 refused; nothing was shared'
     ])
-    assert.equal(err, 'note: .p2pignore, line 1, hides nothing: secrt.txt\n')
+    assert.equal(err, 'note: .p2pignore, line 1, matches nothing: secrt.txt\n')
     const { objects } = await command('share music --dry-run --json')
     assert.deepEqual(
       objects().map(({ type }) => type),
@@ -235,9 +235,9 @@ describe('commands for shares and wants', () => {
 
   it('shares tells remarks on the whole share', async () => {
     const music = await node.share('/music')
-    music.remarks.push('.p2pignore, line 1, hides nothing: secrt.txt')
+    music.remarks.push('.p2pignore, line 1, matches nothing: secrt.txt')
     const { out } = await command('shares')
-    assert.ok(out.endsWith('\nnote: /music: .p2pignore, line 1, hides nothing: secrt.txt\n'), out)
+    assert.ok(out.endsWith('\nnote: /music: .p2pignore, line 1, matches nothing: secrt.txt\n'), out)
   })
 
   it('shares tells who may fetch each', async () => {

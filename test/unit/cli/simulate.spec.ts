@@ -81,7 +81,7 @@ describe('p2pnode simulate', () => {
       const svg = await readFile(join(folder, 'simulation.svg'), 'utf8')
       const texts = [...svg.matchAll(/<text x="[^"]+" y="([^"]+)"[^>]*>([^<]+)</g)]
       const height = (wanted: string): number => Number(texts.find(([, , text]) => text === wanted)?.[1])
-      const title = height('queries that found what was meant (those for nothing: that showed nothing)')
+      const title = height('successful queries (target found, or no hits if there is no target)')
       const numbers = [...svg.matchAll(/ y="([^"]+)" class="number">100 %</g)].map(([, y]) => Number(y))
       assert.ok(numbers.length > 0)
       for (const y of numbers) assert.ok(y >= title + 16, `${y} under ${title}`)

@@ -26,6 +26,7 @@ describe('daemonOptions', () => {
       lan: true,
       dht: true,
       dial: true,
+      portMapping: true,
       aggregate: true,
       rates: { upload: null, peerUpload: null, download: null },
       logLevel: 'info'
@@ -175,7 +176,7 @@ describe('paths', () => {
     const nobody = aWorld({ home: '' })
     assert.throws(() => contextOf(nobody, {}), {
       code: 'usage',
-      message: /no home folder: set HOME, or use --data/
+      message: /no home folder was found; set HOME, or use --data/
     })
     assert.equal(contextOf(nobody, { data: '/data' }).dataFolder, resolve('/data'))
   })

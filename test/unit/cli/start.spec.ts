@@ -99,7 +99,7 @@ describe('start', () => {
       leave()
     }
     assert.equal(await start(false), 0)
-    assert.match(world.printed.out, /^node +ana~zBHj, this machine's name, which others see \(--name\)$/m)
+    assert.match(world.printed.out, /^node +ana~zBHj, the host name, visible to peers \(--name\)$/m)
     Object.assign(world.env, { P2PNODE_NAME: 'ana' })
     assert.equal(await start(false), 0)
     assert.match(world.printed.out, /^node +ana~zBHj$/m)

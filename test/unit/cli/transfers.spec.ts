@@ -4,6 +4,7 @@ import type { Upload } from '../../../src/node/api/api.ts'
 import { NodeError } from '../../../src/node/api/errors.ts'
 import { aDownload } from '../../support/api-samples.ts'
 import { startCliNode } from '../../support/cli-node.ts'
+import { plainHints } from '../../support/cli-world.ts'
 
 const GOES_ON = `the download continues in the background; see: p2pnode downloads
 cancel it with: p2pnode cancel d1
@@ -16,7 +17,7 @@ describe('commands that move files', () => {
     const interrupt = new AbortController()
     let err = ''
     const write = (text: string | Uint8Array) => {
-      err += text
+      err += plainHints(String(text))
       interrupt.abort()
     }
     const { code } = await cli.command('get 1', { signal: interrupt.signal, stderr: { write } })
@@ -53,7 +54,9 @@ describe('commands that move files', () => {
     }
     const { code, err } = await cli.command('get 1')
     assert.equal(code, 0)
-    assert.deepEqual(err.match(/^paused: .*$/gm), [`paused: ${error}; it resumes when that is fixed`])
+    assert.deepEqual(err.match(/^paused: .*$/gm), [
+      `paused: ${error}; the download resumes once this is fixed`
+    ])
   })
 
   it('pause, resume and cancel take the name of a download as well as its id', async () => {
@@ -93,7 +96,7 @@ describe('commands that move files', () => {
       ['resume', ['failed', 'done'], 'd0'],
       ['pause', ['done', 'paused', 'done'], 'd1'],
       ['pause', ['done', 'queued', 'finding'], /2 downloads are called Work/],
-      ['resume', ['done', 'done'], /every download called Work is done/]
+      ['resume', ['done', 'done'], /all downloads called Work have already finished/]
     ] as const
     for (const [verb, states, expected] of cases) {
       cli.node.running = states.map((state, index) => aDownload({ id: `d${index}`, name: 'Work', state }))
@@ -128,7 +131,7 @@ describe('commands that move files', () => {
       yield { type: 'progress', ...download }
       yield { type: 'done', ...download, state: 'done' }
     }
-    assert.match((await cli.command('get 1')).err, /2 sources, place 2 in the queue$/m)
+    assert.match((await cli.command('get 1')).err, /2 sources, position 2 in the queue$/m)
   })
 
   it('get writes to the place that people mean by ~', async () => {
@@ -164,6 +167,6 @@ describe('commands that move files', () => {
     assert.match(rows[0] ?? '', /arrived 3m 00s ago {2}2\.jpg$/)
     assert.match(rows.at(-1) ?? '', /sending +a\.txt$/)
     assert.equal(rows.length, 21)
-    assert.match(err, /^and 2 earlier ones: p2pnode uploads --json$/m)
+    assert.match(err, /^and 2 more; to list all uploads: p2pnode uploads --json$/m)
   })
 })

@@ -51,11 +51,11 @@ describe('a password that is typed', () => {
   it('is asked for twice, and not shown', async () => {
     const { password, shown } = await type('blue danube', 'blue danube')
     assert.equal(password, 'blue danube')
-    assert.equal(shown, 'password: \nonce more: \n')
+    assert.equal(shown, 'password: \nconfirm password: \n')
   })
 
   it('must be the same both times, and may be given up', async () => {
-    await assert.rejects(type('blue danube', 'blue donau'), /differ/)
+    await assert.rejects(type('blue danube', 'blue donau'), /do not match/)
     await assert.rejects(type('blue\x03'), { code: 'interrupted' })
   })
 })

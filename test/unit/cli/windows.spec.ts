@@ -26,13 +26,11 @@ describe('the command line on Windows', () => {
       assert.equal(commandFor(powerShell, "C:\\ana's $", 'stop'), "bin\\p2pnode stop --data 'C:\\ana''s $'")
     })
 
-    it('are rewritten in messages, on Windows only', async () => {
-      await using cli = await startCliNode()
-      assert.match(
-        (await cli.command('shares', { platform: 'win32', cwd: CHECKOUT })).err,
-        /: bin\\p2pnode share/
+    it('are rewritten in messages', () => {
+      assert.equal(
+        withInvocation('see: p2pnode shares', windows(), 'C:\\a b'),
+        'see: bin\\p2pnode --data "C:\\a b" shares'
       )
-      assert.match((await cli.command('shares', { cwd: CHECKOUT })).err, /: p2pnode share/)
     })
 
     it('leave other uses of the name unchanged', () => {

@@ -96,7 +96,7 @@ describe('links that are pasted', () => {
     ['p2p:', /link|content id/],
     ['banana', /"banana" is not a content id/],
     [`p2p:${CID.slice(0, 40)}`, /not a content id/],
-    [`p2p:${CID}%zz`, /contains a % that encodes nothing/],
+    [`p2p:${CID}%zz`, /contains invalid percent-encoding/],
     [`/ipfs/${CID}/docs/a.txt`, /inside a folder/],
     [`https://example.org/${CID}`, /not a content id/]
   ]

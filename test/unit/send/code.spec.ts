@@ -86,7 +86,7 @@ describe('a code', () => {
   it('is refused with the reason', () => {
     for (const text of ['482-apricot-fox-violin', '4821-apricot-fox', '4821-apricot-fox-violin-fox-fox'])
       assert.throws(() => readCode(text), /4 digits and 3 words, such as 4821-apricot-fox-violin/)
-    assert.throws(() => readCode('4821-apricot-fox-philharmonic'), /"philharmonic" is not a word/)
+    assert.throws(() => readCode('4821-apricot-fox-philharmonic'), /"philharmonic" is not a valid code word/)
   })
 
   it('forgives a swap of two letters only when nothing else differs', () => {

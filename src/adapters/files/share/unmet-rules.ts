@@ -64,7 +64,7 @@ export class UnmetRules {
     const bare = rule.slice(0, isFolder ? -1 : undefined).replace(/\\(.)/g, '$1')
     const isPath = bare.includes('/')
     const name = isPath ? `${below(place.folder)}${bare.replace(/^\//, '')}`.slice(1) : bare
-    let hint = isPath ? ' (paths are relative to the folder of this file)' : ''
+    let hint = isPath ? ' (paths are relative to the folder that contains this file)' : ''
     if (rule.includes('\\')) hint = ' (use / as the path separator)'
     const named = { ...place, name, isFolder, isMet: false, remark: `${remark}: ${rule}${hint}` }
     this.#rules.push(named)

@@ -155,42 +155,42 @@ export function addAliases(app: Api, node: NodeApi, answers: Answers, callers: C
     const field = name === undefined ? 'name' : 'content'
     throw badInput(
       field,
-      `${field} is missing: send name and content, or upload a file (curl -F file=@lake.txt)`
+      `${field} is missing: send the name and content fields, or upload a file (curl -F file=@lake.txt)`
     )
   }
 
   alias(
     'login',
-    'exchanges a name and password for a token',
+    'exchange a name and password for a token',
     credentialsSchema,
     (given, { request }) => callers.loginWithPassword(request, given),
     { isPostOnly: true }
   )
-  alias('logout', 'ends the current session', nothing, (_, { request }) => logout(callers, request))
-  alias('shutdown', 'stops the node', nothing, (_, { request, reply }) => leave(node, request, reply), {
+  alias('logout', 'end the current session', nothing, (_, { request }) => logout(callers, request))
+  alias('shutdown', 'stop the node', nothing, (_, { request, reply }) => leave(node, request, reply), {
     status: 202
   })
-  alias('index', 'lists the files that this node shares', nothing, files)
-  alias('show_files', 'lists the files that this node shares', nothing, files)
-  alias('search', 'searches all nodes', query, search)
-  alias('search_file', 'searches all nodes', query, search)
-  alias('register_peer', 'connects to a node', connectBodySchema, ({ address }, { signal }) =>
+  alias('index', 'list the files that this node shares', nothing, files)
+  alias('show_files', 'list the files that this node shares', nothing, files)
+  alias('search', 'search all nodes', query, search)
+  alias('search_file', 'search all nodes', query, search)
+  alias('register_peer', 'connect to a node', connectBodySchema, ({ address }, { signal }) =>
     node.connect(address, { signal })
   )
-  alias('update_neighbors', 'lists the current neighbours and their files', nothing, async (_, call) => {
+  alias('update_neighbors', 'list the current neighbours and their files', nothing, async (_, call) => {
     const neighbors = node.peers().filter(({ neighbour }) => neighbour)
     if (!isAtLeast(callers.roleOf(call.request), 'user')) return { neighbors }
     return { neighbors: await Promise.all(neighbors.map(peer => withEntries(peer, call))) }
   })
-  alias('put', 'saves text or an uploaded file and shares it', named.partial(), putOrUpload, {
+  alias('put', 'save and share text or an uploaded file', named.partial(), putOrUpload, {
     takesFiles: true
   })
-  alias('get', 'returns the contents of a text file', file, (given, { caller, signal }) =>
+  alias('get', 'return the contents of a text file', file, (given, { caller, signal }) =>
     read(caller, given.file, signal)
   )
   alias(
     'upload_file',
-    'shares an uploaded file or a local path',
+    'share an uploaded file or a local path',
     uploadFields,
     async ({ path, yes, ...text }, call) => {
       if (call.upload !== undefined || (path === undefined && text.content !== undefined))
@@ -198,7 +198,7 @@ export function addAliases(app: Api, node: NodeApi, answers: Answers, callers: C
       if (path === undefined)
         throw badInput(
           'path',
-          'upload a file (curl -F file=@lake.txt), or set path to an absolute path on this machine'
+          'upload a file (curl -F file=@lake.txt), or set the path field to an absolute path on this machine'
         )
       checkRole(callers.roleOf(call.request), 'admin')
       await checkHome({ path, yes })
@@ -207,18 +207,18 @@ export function addAliases(app: Api, node: NodeApi, answers: Answers, callers: C
     },
     { takesFiles: true }
   )
-  alias('download_file', 'downloads a file in the background', file, async (given, { caller, signal }) => {
+  alias('download_file', 'download a file in the background', file, async (given, { caller, signal }) => {
     const { target, more } = await targetOf(caller, given.file, signal)
     return {
       ...(await startDownload(caller.get({ target }, { signal: answers.closing, terminal: '' }))),
       ...more
     }
   })
-  alias('finger_table', 'returns the DHT routing table', nothing, () => node.dht.table())
-  alias('get_predecessor', 'returns the known peer that precedes this node in id order', nothing, () => ({
+  alias('finger_table', 'return the DHT routing table', nothing, () => node.dht.table())
+  alias('get_predecessor', 'return the known peer that precedes this node in id order', nothing, () => ({
     predecessor: node.dht.ring().predecessor
   }))
-  alias('get_successor', 'returns the known peer that follows this node in id order', nothing, () => ({
+  alias('get_successor', 'return the known peer that follows this node in id order', nothing, () => ({
     successor: node.dht.ring().successor
   }))
 }

@@ -62,10 +62,10 @@ export function metricsText(node: NodeApi): string {
       'Peers that are downloading from this node.',
       node.uploads().filter(({ state }) => state === 'sending').length
     ),
-    counter('p2pnode_sent_bytes_total', 'Bytes sent, by protocol; wire is the total.', traffic('sent')),
+    counter('p2pnode_sent_bytes_total', 'Bytes sent, by protocol; "wire" is the total.', traffic('sent')),
     counter(
       'p2pnode_received_bytes_total',
-      'Bytes received, by protocol; wire is the total.',
+      'Bytes received, by protocol; "wire" is the total.',
       traffic('received')
     ),
     counter(

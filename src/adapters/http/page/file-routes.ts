@@ -93,7 +93,8 @@ export function fileHandlers(
       const { replicas, ...file } = request.query
       if (file.groupFolder !== undefined) {
         checkRole(roleOf(request), 'admin')
-        if (replicas !== undefined) throw badInput('replicas', 'replicas cannot be combined with groupFolder')
+        if (replicas !== undefined)
+          throw badInput('replicas', 'the replicas and groupFolder parameters cannot be combined')
       }
       return await upload(request, reply, async (body, signal) => {
         const added = await node.addFile({ ...file, ...body }, { signal })

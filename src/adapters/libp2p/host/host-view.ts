@@ -19,6 +19,7 @@ import { lastMet } from './met-peers.ts'
 
 /** Peers of earlier runs that say whether this node is on the Internet. */
 const MAX_LOOKED_AT = 20
+const MAX_WARNINGS = 20
 const PROXY_VARIABLES = ['HTTPS_PROXY', 'HTTP_PROXY', 'ALL_PROXY'].flatMap(name => [name, name.toLowerCase()])
 
 interface HostViewOptions {
@@ -33,7 +34,9 @@ interface HostViewOptions {
 export class Libp2pHostView extends HostService<HostViewOptions> implements HostView {
   #onRole: (role: DhtRole) => Promise<void> = async () => {}
   readonly #rule = new DhtRoleRule()
-  readonly #warnings: Problem[] = []
+  /** By message. */
+  readonly #warnings = new Map<string, Problem & { isOver?: (() => boolean) | undefined }>()
+  #roleFailure: string | undefined
   #gateway: string | undefined
 
   /** `told` hears the role every minute, whether or not it changed. */
@@ -47,9 +50,9 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
     await this.readRoute()
     this.every(ROLE_INTERVAL_MS, () => {
       void this.readRoute()
-      this.#decideRole().catch(err =>
-        this.warn(`the role in the DHT and the word index cannot be changed: ${(err as Error).message}`)
-      )
+      this.#decideRole().catch(err => {
+        this.#roleFailure = `cannot change this node's role in the DHT and the word index (${(err as Error).message}); retrying`
+      })
     })
   }
 
@@ -104,13 +107,27 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
   }
 
   warnings(): Problem[] {
-    return [...this.#warnings]
+    for (const [message, { isOver }] of this.#warnings) if (isOver?.()) this.#warnings.delete(message)
+    const more = this.#warnings.size - MAX_WARNINGS
+    return [
+      ...(this.#roleFailure === undefined ? [] : [{ message: this.#roleFailure }]),
+      ...this.#warnings
+        .values()
+        .take(MAX_WARNINGS)
+        .map(({ message, reason }) => ({ message, reason })),
+      ...(more > 0
+        ? [
+            {
+              message: `${more} more ${more === 1 ? 'warning is' : 'warnings are'} not shown; see the node's log`
+            }
+          ]
+        : [])
+    ]
   }
 
-  /** Something that a person should know; said once. */
-  warn(message: string, reason?: Reason): void {
-    const isNew = this.#warnings.every(known => known.message !== message)
-    if (isNew && this.#warnings.length < 20) this.#warnings.push({ message, reason })
+  /** @param isOver - whether its cause has ended. Without it, the warning reports past damage, and stays. */
+  warn(message: string, reason?: Reason, isOver?: () => boolean): void {
+    this.#warnings.set(message, { message, reason, isOver })
   }
 
   stats(): Record<string, Record<string, number>> {
@@ -150,5 +167,6 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
     const role = this.#rule.decide({ hasPublicAddress, knowsPublicPeer }, this.options.clock.now())
     if (dht !== undefined && dht.getMode() !== role) await dht.setMode(role)
     await this.#onRole(role)
+    this.#roleFailure = undefined
   }
 }

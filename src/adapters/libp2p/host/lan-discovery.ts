@@ -65,7 +65,6 @@ export interface LanDiscoveryOptions {
   /** Where this node listens; link-local IPv6 addresses with their zone. */
   addresses: () => Multiaddr[]
   onPeer: (peer: PeerKey, addresses: Multiaddr[]) => void
-  onWarning: (message: string) => void
   onDebug: (error: unknown, what: string) => void
   /** Default: this machine. */
   system?: LanSystem
@@ -94,6 +93,8 @@ export class LanDiscovery {
   /** The specification asks for a name that does not give the PeerId away. */
   readonly #name: string
   readonly #links = new Map<string, Link>()
+  /** Why the socket of an interface has failed, until a new one is ready. Keyed as `#links`. */
+  readonly #socketFailures = new Map<string, string>()
   readonly #news = new TokenBucket(NEWS_RATE, performance.now())
   #ownIps = ''
   #timer: NodeJS.Timeout | undefined
@@ -138,19 +139,23 @@ export class LanDiscovery {
     const lan = [...this.#links.values()].filter(({ own }) => isLan(own))
     const failed = lan.filter(({ failure }) => failure !== undefined)
     const ipv4 = failed.filter(({ own }) => own.family === 'IPv4')
-    return (ipv4.length === 0 && failed.length === lan.length ? failed : ipv4).map(({ own, failure }) => {
-      const isDenied = this.#system.platform === 'darwin' && failure?.code === 'EHOSTUNREACH'
-      const advice = isDenied
-        ? LOCAL_NETWORK_HINT
-        : 'check that no firewall or VPN blocks outgoing UDP to port 5353'
-      return `LAN discovery cannot send from ${own.address} (${failure?.code ?? failure?.message}); ${advice}`
-    })
+    const unsent = (ipv4.length === 0 && failed.length === lan.length ? failed : ipv4).map(
+      ({ own, failure }) => {
+        const isDenied = this.#system.platform === 'darwin' && failure?.code === 'EHOSTUNREACH'
+        const advice = isDenied
+          ? LOCAL_NETWORK_HINT
+          : 'check that no firewall or VPN blocks outgoing UDP to port 5353'
+        return `LAN discovery cannot send from ${own.address} (${failure?.code ?? failure?.message}); ${advice}`
+      }
+    )
+    return [...this.#socketFailures.values(), ...unsent]
   }
 
   #followInterfaces(): void {
     const all = this.#system.interfaces()
     const wanted = new Map(multicastInterfaces(all).map(own => [`${own.name} ${own.address}`, own]))
     for (const key of this.#links.keys()) if (!wanted.has(key)) void this.#close(key)
+    for (const key of this.#socketFailures.keys()) if (!wanted.has(key)) this.#socketFailures.delete(key)
     for (const [key, own] of wanted) if (!this.#links.has(key)) this.#open(key, own)
     const ownIps = all.map(({ address }) => address).join()
     if (ownIps === this.#ownIps) return
@@ -175,13 +180,17 @@ export class LanDiscovery {
     const link: Link = { own, socket, turns, heard: new HeardNodes(this.#news) }
     this.#links.set(key, link)
     socket.on('error', err => {
-      this.#options.onWarning(`no discovery on the LAN of ${own.address}: ${err.message}`)
-      if (this.#links.get(key) === link) void this.#close(key)
+      if (this.#links.get(key) !== link) return this.#options.onDebug(err, `multicast DNS on ${own.address}`)
+      this.#socketFailures.set(key, `LAN discovery failed on ${own.address} (${err.message}); retrying`)
+      void this.#close(key)
     })
     socket.on('warning', err => this.#options.onDebug(err, `multicast DNS on ${own.address}`))
     socket.on('query', (packet, sender) => this.#onQuestion(link, packet, sender))
     socket.on('response', (packet, sender) => this.#onAnswer(link, packet, sender))
-    socket.on('ready', () => this.#plan(link))
+    socket.on('ready', () => {
+      this.#socketFailures.delete(key)
+      this.#plan(link)
+    })
   }
 
   async #close(key: string): Promise<void> {

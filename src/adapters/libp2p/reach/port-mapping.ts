@@ -50,6 +50,11 @@ export class PortMapping {
       })
   }
 
+  /** The public end of the mapping. */
+  mapped(): { ip: string; port: number } | undefined {
+    return this.#mapped && { ip: this.#mapped.ip, port: this.#mapped.port }
+  }
+
   /** Why a router that answers provides no complete mapping. */
   obstacle(): RouterObstacle | undefined {
     return this.#keeper.obstacle

@@ -170,6 +170,8 @@ export class Reach extends HostService<ReachOptions> {
       relays: this.#reservations.places(),
       findsPaths: FINDS_PATHS,
       randomPorts: this.#punches?.obstacle(),
+      mappedPort: this.#mapping.mapped(),
+      isMappingOff: !this.options.mapPorts,
       router: this.#mapping.obstacle(),
       isOnline: isOnline(host)
     }

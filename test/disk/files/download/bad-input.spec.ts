@@ -89,7 +89,7 @@ describe('Bad input', () => {
       ...(isRoot ? [`null: ${special}`] : []),
       `socket: ${special}`,
       'sub/f\u00ff\u00fe: its name is not valid UTF-8',
-      'zero: a link that leaves the share is not followed'
+      'zero: a link that points outside the share is not followed'
     ])
   })
 

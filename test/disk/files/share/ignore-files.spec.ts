@@ -178,11 +178,11 @@ describe('Remarks on ignore files', () => {
     await folder.write('.p2pignore', good + habits + wrong)
     await folder.write('sub/.p2pignore', 'a b\nsecret.txt\n')
     assert.deepEqual(await remarks(folder), [
-      '.p2pignore, line 17, hides nothing: secrt.txt',
-      '.p2pignore, line 18, hides nothing: home/ana/secret.txt (a path starts from the folder of this file)',
-      '.p2pignore, line 19, hides nothing: sub\\x (a path has / between folders)',
-      '.p2pignore, line 20, hides nothing: secret.txt/',
-      'sub/.p2pignore, line 2, hides nothing: secret.txt'
+      '.p2pignore, line 17, matches nothing: secrt.txt',
+      '.p2pignore, line 18, matches nothing: home/ana/secret.txt (paths are relative to the folder that contains this file)',
+      '.p2pignore, line 19, matches nothing: sub\\x (use / as the path separator)',
+      '.p2pignore, line 20, matches nothing: secret.txt/',
+      'sub/.p2pignore, line 2, matches nothing: secret.txt'
     ])
   })
 
@@ -190,7 +190,7 @@ describe('Remarks on ignore files', () => {
     await using folder = await temporaryFolder()
     await folder.write('.p2pignore', Array.from({ length: 100 }, (_, i) => `typo${i}`).join('\n'))
     const told = await remarks(folder)
-    assert.deepEqual([told.length, told.at(-1)], [11, 'the same is true of 90 more rules'])
+    assert.deepEqual([told.length, told.at(-1)], [11, 'similar warnings for 90 more rules'])
   })
 
   it('are told of a share until the rules are mended', async () => {
@@ -199,7 +199,7 @@ describe('Remarks on ignore files', () => {
     await net.folder.write('s/.p2pignore', 'secrt.txt')
     await net.shares.share(net.folder.join('s'))
     await net.scan()
-    assert.deepEqual(net.shares.list()[0]?.remarks, ['.p2pignore, line 1, hides nothing: secrt.txt'])
+    assert.deepEqual(net.shares.list()[0]?.remarks, ['.p2pignore, line 1, matches nothing: secrt.txt'])
     await net.folder.write('s/.p2pignore', 'secret.txt')
     await net.until(() => net.shares.list()[0]?.remarks.length === 0)
     assert.deepEqual(net.paths, [])

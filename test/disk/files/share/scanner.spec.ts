@@ -147,7 +147,7 @@ describe('Scanner', () => {
     for (const [target, name] of links) await symlink(target, folder.join('share', name))
     const { files, errors } = await scan(folder.join('share'))
     assert.deepEqual(files, ['again/file', 'good', 'real/file'])
-    const [leaves, around] = ['a link that leaves the share', 'a link to a folder that contains it']
+    const [leaves, around] = ['a link that points outside the share', 'a link to one of its parent folders']
     const told = { 'again/up': around, 'out-file': leaves, out: leaves, 'real/up': around, self: around }
     assert.deepEqual(
       errors,

@@ -76,7 +76,7 @@ describe('the API over TLS', function () {
     const [one, two] = [await selfSigned(folder, 'one'), await selfSigned(folder, 'two')]
     const text = join(folder, 'text')
     await writeFile(text, 'no certificate')
-    await assert.rejects(readCertificate({ cert: one.cert, key: two.key }), /does not belong/)
+    await assert.rejects(readCertificate({ cert: one.cert, key: two.key }), /does not match/)
     await assert.rejects(readCertificate({ cert: text, key: two.key }), /contains no certificate in PEM/)
     await assert.rejects(readCertificate({ cert: one.cert, key: text }), /contains no private key/)
     await assert.rejects(readCertificate({ cert: one.cert, key: join(folder, 'none') }), /cannot be read/)

@@ -68,7 +68,7 @@ describe('certificate of a libp2p peer', () => {
 
   it('says which keys peers need when the one in it is of another type', async () => {
     const expected = {
-      message: 'the other side has an ECDSA key; peers need one of Ed25519, secp256k1 or RSA'
+      message: 'the peer has an ECDSA key; only Ed25519, secp256k1 and RSA are supported'
     }
     await assert.rejects(peerOf(vector('ecdsa')), expected)
     await assert.rejects(peerOf(vector('invalid')), expected)

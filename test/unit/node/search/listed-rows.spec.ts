@@ -59,7 +59,7 @@ describe('ListedRows', () => {
 
   it('fetches for a terminal nothing that only another one has listed', async () => {
     await list('one', 'a')
-    const message = 'this terminal has no search results yet: search here first, or give a cid'
+    const message = 'this terminal has no search results yet: run a search first, or use a cid'
     await assert.rejects(rows.get(1, 'two'), { message })
     rows = new ListedRows(store, assert.ifError)
     await assert.rejects(rows.get(1, 'two'), { message })
@@ -113,10 +113,13 @@ describe('ListedRows', () => {
   it('says which rows there are', async () => {
     await assert.rejects(rows.get(1), { message: /^there is no row 1: search first/ })
     await list('one', 'a')
-    await assert.rejects(rows.get(0, 'one'), { message: 'there is no row 0: the last list has 1' })
+    await assert.rejects(rows.get(0, 'one'), { message: 'there is no row 0: the last list ends at row 1' })
     const many = rows.begin('one')
     for (let i = 1; i <= MAX_LISTED_ROWS + 1; i++) many.set(i, row(`${i}`))
     assert.equal(await nameOf(MAX_LISTED_ROWS, 'one'), `${MAX_LISTED_ROWS}`)
-    await assert.rejects(rows.get(MAX_LISTED_ROWS + 1, 'one'), /only the first 10000 rows have a number/)
+    await assert.rejects(
+      rows.get(MAX_LISTED_ROWS + 1, 'one'),
+      /only the first 10000 rows can be selected by number/
+    )
   })
 })

@@ -70,9 +70,9 @@ async function discover(
   resources: AsyncDisposableStack,
   platform: NodeJS.Platform,
   own: Interface[],
-  codeFor: (from: string) => string | undefined
+  codeFor: (from: string) => string | undefined,
+  sockets: StubSocket[] = []
 ): Promise<LanDiscovery> {
-  const sockets: StubSocket[] = []
   const createSocket = (): Socket => {
     sockets.push(new StubSocket(codeFor))
     return sockets.at(-1) as unknown as Socket
@@ -83,7 +83,6 @@ async function discover(
     random: { next: () => 0 } as never,
     addresses: () => [],
     onPeer: () => {},
-    onWarning: assert.fail,
     onDebug: () => {},
     system: { platform, interfaces: () => own, createSocket }
   })
@@ -102,6 +101,15 @@ describe('a blocked LAN', () => {
     assert.match(discovery.warnings().join(), /^LAN discovery cannot send from 10\.1\.1\.5 \(EHOSTUNREACH\)/)
     assert.match(discovery.warnings().join(), PERMISSION)
     code = undefined
+    await eventually(() => discovery.warnings().length === 0)
+  })
+
+  it('reports a failed socket until its replacement is ready', async () => {
+    await using resources = new AsyncDisposableStack()
+    const sockets: StubSocket[] = []
+    const discovery = await discover(resources, 'linux', [WIFI], () => undefined, sockets)
+    sockets[0]?.emit('error', Object.assign(new Error('bind EADDRINUSE'), { code: 'EADDRINUSE' }))
+    assert.match(discovery.warnings().join(), /EADDRINUSE/)
     await eventually(() => discovery.warnings().length === 0)
   })
 
