@@ -42,7 +42,13 @@ export function followConfig(
   const onChange = (): void => {
     last = last
       .then(reload)
-      .catch(error => log(out, 'warn', `the settings are unchanged: ${(error as Error).message}`))
+      .catch(error =>
+        log(
+          out,
+          'warn',
+          `the config file could not be reloaded, so the settings are unchanged: ${(error as Error).message}`
+        )
+      )
   }
   // By its path, because editors replace the file.
   watchFile(path, { interval: LOOK_MS, persistent: false }, onChange)

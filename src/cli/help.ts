@@ -30,7 +30,7 @@ export const TOPICS: ReadonlyMap<string, string> = new Map([
     'backup',
     [
       "to save a group member's identity and keys: p2pnode group backup FILE",
-      'to back up a node outside a group: find its data folder with p2pnode status, stop the node, then copy that folder and your shared files',
+      'to back up a node outside a group: find its data folder with "p2pnode status", stop the node, then copy that folder and your shared files',
       'to keep an encrypted copy of a file (or a zipped folder) on other nodes: p2pnode put --encrypt FILE'
     ].join('\n')
   ],

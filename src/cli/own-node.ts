@@ -43,7 +43,11 @@ export interface CommandNode extends AsyncDisposable {
 
 export function addOwnNodeOptions(command: Command): Command {
   return command
-    .option('--bootstrap <addr>', 'a node that both sides can reach: HOST:PORT (repeatable)', collect)
+    .option(
+      '--bootstrap <addr>',
+      'a node that both sender and receiver can reach: HOST:PORT (repeatable)',
+      collect
+    )
     .option(
       '--listen <addr>',
       'if no node is running, the address to listen on: HOST:PORT or a multiaddr (repeatable)',
@@ -55,7 +59,7 @@ export function addOwnNodeOptions(command: Command): Command {
     )
     .option(
       '--rendezvous <host:port>',
-      'for an Internet code: a private DHT to use instead of the public one (repeatable)',
+      'for an Internet code: the address of a private DHT to use instead of the public one (repeatable)',
       collect
     )
     .option('--no-lan', 'if no node is running, do not discover nodes on the LAN')

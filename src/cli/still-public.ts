@@ -60,6 +60,6 @@ export async function warnStillShared({ out, dataFolder }: Context, paths: reado
       )
     }
   } catch (error) {
-    out.warn(t`it may still be shared (${safe(errorReport(error).message)}); see: p2pnode shares`)
+    out.warn(t`the files may still be shared (${safe(errorReport(error).message)}); see: p2pnode shares`)
   }
 }

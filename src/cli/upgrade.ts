@@ -15,7 +15,7 @@ import { LoginService } from './service/login-service.ts'
 import { ifAvailable } from './still-public.ts'
 
 const UNKNOWN_FLAGS =
-  'that version does not record all its flags; a restart keeps its name, folders, limits and resharing, but not flags such as --listen and --no-lan'
+  'the older version does not record all its flags; a restart keeps the node name, folders, limits and resharing, but not flags such as --listen and --no-lan'
 
 export interface OlderNode {
   /** Says why it needs a restart. */
@@ -38,7 +38,7 @@ export async function olderNode(context: Context): Promise<OlderNode | undefined
   return {
     summary: isOlder(version)
       ? `the running node is version ${safe(version)}, and this program is version ${packageVersion()}`
-      : `the node was started from ${safe(program ?? '')}, which has been moved or replaced; it needs a restart`,
+      : `the node was started from ${safe(program ?? '')}, which has been moved or replaced; the node needs a restart`,
     caveat: (await howItRuns(context)).args ? undefined : UNKNOWN_FLAGS,
     isOrphan
   }

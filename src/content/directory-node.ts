@@ -155,13 +155,16 @@ function writeVarint(out: Uint8Array, value: number, at: number): number {
 function readLink({ Hash, Name = '', Tsize = 0 }: dagPb.PBLink): DirectoryLink {
   const cid = readCid(Hash)
   if (cid == null)
-    throw new NodeFlawError('not-this-profile', `${JSON.stringify(Name)} is ${Hash.toString()}`)
+    throw new NodeFlawError(
+      'not-this-profile',
+      `${JSON.stringify(Name)} has the unsupported cid ${Hash.toString()}`
+    )
   return { name: Name, codec: cid.codec, digest: cid.digest, dagSize: Tsize }
 }
 
 function prefixDigits(slots: number | undefined): number {
   const isPower = slots != null && slots >= MIN_SLOTS && slots <= MAX_SLOTS && (slots & (slots - 1)) === 0
-  if (!isPower) throw new NodeFlawError('not-unixfs', `a shard with ${slots} slots`)
+  if (!isPower) throw new NodeFlawError('not-unixfs', `invalid number of shard slots: ${slots}`)
   return (slots - 1).toString(16).length
 }
 

@@ -60,7 +60,7 @@ export class DirectoryVerifier {
     if (shards.length > 0 && wanted.depth >= MAX_SHARD_DEPTH)
       fail('not-this-profile', 'its shards are nested too deeply')
     if (this.#entries.length + entries.length + this.#wanted.length + shards.length > MAX_DIRECTORY_ENTRIES)
-      fail('too-many-entries', `more than ${MAX_DIRECTORY_ENTRIES} entries`)
+      fail('too-many-entries', `it has more than ${MAX_DIRECTORY_ENTRIES} entries`)
     this.#entries.push(...entries)
     for (const { digest } of shards) this.#wanted.push({ digest, depth: wanted.depth + 1 })
     this.#next++

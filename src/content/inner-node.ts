@@ -65,11 +65,15 @@ export function decodeInnerNode(bytes: Uint8Array): NodeLink[] {
   if (data == null) throw new NodeFlawError('not-unixfs', 'it has no UnixFS message')
   const sizes = decodeSizes(data)
   if (links.length !== sizes.length || links.length < 1 || links.length > MAX_NODE_LINKS) {
-    throw new NodeFlawError('not-this-profile', `${links.length} links with ${sizes.length} sizes`)
+    throw new NodeFlawError(
+      'not-this-profile',
+      `it has ${links.length} links and ${sizes.length} block sizes`
+    )
   }
   return links.map((link, i) => {
     const cid = readCid(link.Hash)
-    if (cid == null) throw new NodeFlawError('not-this-profile', `link ${i} is ${link.Hash.toString()}`)
+    if (cid == null)
+      throw new NodeFlawError('not-this-profile', `link ${i} has the unsupported cid ${link.Hash.toString()}`)
     return { codec: cid.codec, digest: cid.digest, size: sizes[i] as number, dagSize: link.Tsize ?? 0 }
   })
 }
@@ -97,13 +101,17 @@ function decodeSizes(data: Uint8Array): number[] {
   if (type === TYPE_DIRECTORY || type === TYPE_HAMT_SHARD)
     throw new NodeFlawError('a-folder', 'it is a folder')
   if (type !== TYPE_FILE) throw new NodeFlawError('not-a-file', `it is of UnixFS type ${type}`)
-  if (data[input.at++] !== KEY_FILE_SIZE) throw new NodeFlawError('not-this-profile', 'file size expected')
+  if (data[input.at++] !== KEY_FILE_SIZE)
+    throw new NodeFlawError('not-this-profile', 'its UnixFS message has no file size after the type')
   const fileSize = readVarint(input)
   const sizes: number[] = []
   let sum = 0
   while (input.at < data.length) {
     if (data[input.at++] !== KEY_BLOCK_SIZE)
-      throw new NodeFlawError('not-this-profile', 'block size expected')
+      throw new NodeFlawError(
+        'not-this-profile',
+        'its UnixFS message has an unexpected field after the file size'
+      )
     const size = readVarint(input)
     sizes.push(size)
     sum += size

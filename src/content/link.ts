@@ -74,7 +74,8 @@ export function parseLink(text: string): Link {
   const [share, path] = [parameters.get('share') ?? '', parameters.get('path')]
   if (SHARE_ID.test(share))
     link.folder = { share, path: path ? checkLength(path, MAX_FOLLOWED_PATH_BYTES, 'path').normalize() : '' }
-  if (link.addresses.length > MAX_LINK_ADDRESSES) throw bad(`more than ${MAX_LINK_ADDRESSES} addresses`)
+  if (link.addresses.length > MAX_LINK_ADDRESSES)
+    throw bad(`it has more than ${MAX_LINK_ADDRESSES} addresses`)
   return link
 }
 

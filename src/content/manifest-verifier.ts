@@ -102,7 +102,8 @@ export class ManifestVerifier {
   #checkLinks(links: NodeLink[], size: number): void {
     const sizes = linkSizes(size, this.#level, this.#next)
     const codec = this.#level === 1 ? 'raw' : 'dag-pb'
-    if (links.length !== sizes.length) fail('not-this-profile', `${links.length} links, not ${sizes.length}`)
+    if (links.length !== sizes.length)
+      fail('not-this-profile', `it has ${links.length} links, not ${sizes.length}`)
     links.forEach((link, i) => {
       if (link.codec !== codec) fail('not-this-profile', `link ${i} is ${link.codec}, not ${codec}`)
       if (link.size !== sizes[i])

@@ -95,7 +95,7 @@ export class ConfiguredShares {
     const around = await this.#shares.around(path)
     if (around !== undefined && around.to !== 'all')
       return this.#warn(
-        `${path} stays restricted. To make it public, first run: p2pnode unshare ${around.id}`,
+        `${path} stays restricted, because it belongs to a restricted share. To make it public, first run: p2pnode unshare ${around.id}`,
         () => !this.#shares.list().some(({ id, to }) => id === around.id && to !== 'all')
       )
     // `status` explains these.
@@ -103,7 +103,7 @@ export class ConfiguredShares {
       return
     if (await this.#isWithheld(path, real))
       return this.#warn(
-        `${path} is not shared, because this node has left a group since it was last shared. To share it in this network: p2pnode share "${quotable(path, 'PATH')}"`,
+        `${path} is not shared, because this node has left a group since the path was last shared. To share it in this network: p2pnode share "${quotable(path, 'PATH')}"`,
         isShared
       )
     await this.#shares.share(path).catch((error: Error) => {

@@ -117,6 +117,6 @@ function deviceOf({ network: { links, members } }: Base, peerId: PeerKey): Devic
 
 function obstacleOf({ context: { group }, network }: Base, peer: PeerKey): string | undefined {
   if (group?.view().isRemoved) return 'this node was removed from the group'
-  if (!group?.isMember(peer)) return 'it was removed from the group'
-  return network.access.isBlocked(peer) ? 'it is blocked; see: p2pnode blocks' : undefined
+  if (!group?.isMember(peer)) return 'that device was removed from the group'
+  return network.access.isBlocked(peer) ? 'that device is blocked; see: p2pnode blocks' : undefined
 }

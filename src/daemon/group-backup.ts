@@ -141,7 +141,7 @@ export class GroupBackups {
     const current = await this.#folder.file.load().catch(err => void this.#log.debug({ err }, 'group file'))
     if (current !== undefined && current.id !== backup.group.id)
       throw conflict(
-        `this backup is for the group ${backup.group.name}, but this node is in another group, ${current.name}; leave it first (p2pnode group leave), or use another data folder (--data)`
+        `this backup is for the group ${backup.group.name}, but this node is in another group, ${current.name}; leave the current group first (p2pnode group leave), or use another data folder (--data)`
       )
     const isSelf = (await this.#identity()) === self
     const wasInGroup = current !== undefined || (isSelf && (await isGroupIdentity(this.#in('key'))))
@@ -290,7 +290,7 @@ export class GroupBackups {
       if (share.kind === 'share' && isInside(await this.#realPath(share.path), real))
         throw badInput(
           'path',
-          `${path} is inside the share ${share.path}, where members could read the keys in it; ${verb} outside all shares`
+          `${path} is inside the share ${share.path}, where members could read the keys in the backup; ${verb} outside all shares`
         )
   }
 

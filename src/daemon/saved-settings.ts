@@ -22,7 +22,7 @@ const FILE = 'settings.json'
 const TEXTS = z.record(z.string(), z.union([z.string(), z.array(z.string())]))
 const ROWS = SETTING_ROWS.filter(({ savedAs }) => savedAs !== undefined)
 /** Resharing may have been off, and damage must not publish anything. */
-const AFTER_DAMAGE = { reshare: 'off' }
+const AFTER_DAMAGE = { reshare: 'off', 'port-mapping': 'off' }
 const NOTHING = /^(none|off|unlimited|0)?$/i
 
 function settingsFileIn(data: string, options: StateFileOptions): JsonFile<z.infer<typeof TEXTS>> {
@@ -56,7 +56,9 @@ export class SavedSettings {
   private constructor(given: ParsedOptions) {
     this.given = given
     const onCorrupt = (path: string): void =>
-      void this.#warnings.push(`the saved settings were damaged and moved to ${path}; resharing is now off`)
+      void this.#warnings.push(
+        `the saved settings were damaged and moved to ${path}; resharing and port mapping are now off`
+      )
     this.#file = settingsFileIn(given.mainData ?? given.data, { onCorrupt })
   }
 
@@ -116,7 +118,9 @@ export class SavedSettings {
     const fixedBy = this.#fixedBy(row)
     const text = value === null ? undefined : await this.#checked(row, value)
     if (fixedBy !== undefined && text !== undefined)
-      throw conflict(`${row.name} is set by ${fixedBy}; to save a value, start the node without it`)
+      throw conflict(
+        `${row.name} is set by ${fixedBy}; to save a value, start the node without that override`
+      )
     const { [row.name]: before, ...others } = this.#texts
     this.#texts = text === undefined ? others : { ...others, [row.name]: text }
     await this.#file.save(this.#texts).catch(error => {
@@ -193,7 +197,7 @@ function rowNamed(typed: string): NamedSetting {
   const elsewhere = /^(trust|lan.)/.test(name) ? 'lan trust' : name.startsWith('block') ? 'block' : undefined
   const advice = elsewhere
     ? `use: p2pnode ${elsewhere}`
-    : `valid settings: ${ROWS.map(each => each.name).join(', ')}. For any other, use a flag, a variable or a config file`
+    : `valid settings: ${ROWS.map(each => each.name).join(', ')}. For other settings, use a flag, an environment variable or a config file`
   throw badInput('name', `${typed} cannot be saved as a setting; ${advice}`)
 }
 

@@ -151,7 +151,9 @@ export function createSearch(
     routing: dial ? dht : undefined
   })
   const rowStore = new JsonRowStore(context.inData('last-search.json'), context)
-  const rows = new ListedRows(rowStore, err => log.warn({ err }, 'rows of the last search'))
+  const rows = new ListedRows(rowStore, err =>
+    log.warn({ err }, 'the rows of the last search could not be saved')
+  )
   return {
     searches,
     rows,

@@ -145,7 +145,7 @@ export const SETTINGS = {
   },
   trustLan: {
     argument: '<subnet|any>',
-    help: 'trust a local network until the node stops; intended for servers and containers',
+    help: 'trust this subnet, or any local network, until the node stops; intended for servers and containers',
     parse: parseTrusted,
     isList: true,
     default: undefined
@@ -216,11 +216,11 @@ export const SETTINGS = {
     format: (isOn: boolean) => (isOn ? 'on' : 'off')
   },
   uploadRate: { ...RATE, help: 'total upload limit per second, such as 500KB or 2MiB' },
-  peerUploadRate: { ...RATE, help: 'upload limit for each peer' },
-  downloadRate: { ...RATE, help: 'download limit' },
+  peerUploadRate: { ...RATE, help: 'upload limit per second for each peer' },
+  downloadRate: { ...RATE, help: 'total download limit per second' },
   logLevel: {
     argument: '<level>',
-    help: 'silent, fatal, error, warn, info, debug or trace',
+    help: 'how much to log: silent, fatal, error, warn, info, debug or trace',
     defaultText: 'info',
     parse: (field, text): string => parseChoice(field, text, LOG_LEVELS),
     default: 'info',
@@ -285,12 +285,12 @@ function parseRendezvous(field: string, text: string): string {
 
 function parsePledgeAudience(field: string, who: string): string {
   if (who === 'all' || who === 'lan' || PEER_ID.test(who)) return who
-  throw badValue(field, who, 'lan, all or a PeerId', 'all')
+  throw badValue(field, who, '"lan", "all" or a PeerId', 'all')
 }
 
 function parseTrusted(field: string, subnet: string): string {
   if (subnet === 'any' || parseSubnet(subnet) !== undefined) return subnet
-  throw badValue(field, subnet, 'a subnet or any', '192.168.1.0/24')
+  throw badValue(field, subnet, 'a subnet or "any"', '192.168.1.0/24')
 }
 
 function parseProxy(field: string, text: string): string {
@@ -347,7 +347,7 @@ function parseRelay(field: string, text: string): number {
   throw badValue(
     field,
     text,
-    'a size or off',
+    'a size or "off"',
     '1GiB; to use another node as a relay, give its address to --bootstrap',
     'invalid-size'
   )

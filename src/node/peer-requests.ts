@@ -70,7 +70,7 @@ export class PeerRequests {
     try {
       this.#ports.peerOf(address)
     } catch (cause) {
-      const message = `${address} is not a multiaddr, such as ${ADDRESS_EXAMPLE}`
+      const message = `${address} is not a multiaddr; use an address such as ${ADDRESS_EXAMPLE}`
       throw new NodeError(
         { code: 'bad-input', field: 'address', reason: 'invalid-address', message },
         { cause }

@@ -242,7 +242,7 @@ export class Targets {
       case 'encrypted':
         throw badInput(
           'target',
-          'a code or an encrypted link can only be used with the get and cat commands',
+          'a code or an encrypted link can only be used with the "get" and "cat" commands',
           'misplaced-secret'
         )
       default:
@@ -367,7 +367,7 @@ export class Targets {
     const sources = others(file)
     if (isFolderOfPeer && sources.length > 1) {
       const choices = sources.map(source => `${peerName(source)}/${source.path ?? file.path}`)
-      const message = `${sources.length} peers have ${text}; choose its author: ${listed(choices)}`
+      const message = `${sources.length} peers have ${text}; choose the one that is its author: ${listed(choices)}`
       throw badInput('target', message, 'ambiguous-name')
     }
     finder.name(

@@ -50,7 +50,7 @@ export function readCode(text: string): SendCode {
   const [number = '', ...typed] = codeParts(text)
   if (number.length !== NUMBER_DIGITS || ![1, 2].includes(typed.length - SECRET_WORDS) || !/^\d/.test(number))
     throw new CodeError(
-      `a code has ${NUMBER_DIGITS} digits and ${1 + SECRET_WORDS} words, such as ${EXAMPLE_CODE}, or ${2 + SECRET_WORDS} words for the Internet`,
+      `a code has ${NUMBER_DIGITS} digits and ${1 + SECRET_WORDS} words, such as ${EXAMPLE_CODE}; an Internet code has ${2 + SECRET_WORDS} words`,
       'incomplete-code'
     )
   const words = typed.map(wordMeant)

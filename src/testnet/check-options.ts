@@ -8,5 +8,5 @@ export function checkOptions(subject: string, options: unknown, names: readonly 
     Object.keys(options).every(key => names.includes(key))
   )
     return
-  throw new RangeError(`the options of ${subject} are { ${names.join(', ')} }; got ${inspect(options)}`)
+  throw new RangeError(`the valid options of ${subject} are { ${names.join(', ')} }; got ${inspect(options)}`)
 }

@@ -119,7 +119,7 @@ async function fetchWhileDying(
         isKilled = true
         say(
           'kill',
-          `  at ${Math.round((100 * bytesDone) / SONG_BYTES)} % ${nameOf(victim)} is killed (kill -9) …`,
+          `  at ${Math.round((100 * bytesDone) / SONG_BYTES)}%, killing ${nameOf(victim)} (kill -9) …`,
           {
             node: victim.index,
             bytesDone

@@ -38,7 +38,7 @@ export async function whyNoMapping(): Promise<string | undefined> {
   if (why !== undefined) return why
   return (await isThere('miniupnpd'))
     ? undefined
-    : 'mapped ports need `miniupnpd` (Debian: miniupnpd-nftables)'
+    : 'port mapping needs `miniupnpd` (Debian: miniupnpd-nftables)'
 }
 
 /** Why no line here can be made slow; undefined when one can. */
@@ -48,7 +48,8 @@ export async function whyNoDelay(): Promise<string | undefined> {
   await using internet = await Internet.create({ homes: ['plain'], servers: 0 })
   return await internet.delay(0, 1).then(
     () => undefined,
-    () => 'a delay needs the kernel module sch_netem, or `wirefilter` (Debian: vde-wirefilter, vde-switch)'
+    () =>
+      'simulating a delay needs the kernel module sch_netem, or `wirefilter` (Debian: vde-wirefilter, vde-switch)'
   )
 }
 
@@ -235,7 +236,7 @@ async function startMapper(hub: string): Promise<AsyncDisposable> {
     said += part
     if (said.includes('traffic on port 5351')) break
   }
-  if (daemon.exitCode !== null) throw new Error(`no ports are mapped: ${said}`)
+  if (daemon.exitCode !== null) throw new Error(`cannot map ports because miniupnpd exited: ${said}`)
   daemon.stderr.resume()
   return {
     [Symbol.asyncDispose]: async () => {

@@ -46,7 +46,8 @@ export async function startPrivateDht(server?: LanHost, nodes: number = NODES): 
   const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'inherit'] })
   const exited = once(child, 'exit')
   const [line] = await Promise.race([once(child.stdout, 'data'), exited.then(() => [])])
-  if (line === undefined) throw new Error('the private DHT did not start')
+  if (line === undefined)
+    throw new Error('the private DHT did not start: its process exited before reporting an address')
   return {
     address: String(line).trim(),
     [Symbol.asyncDispose]: async () => {

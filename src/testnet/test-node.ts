@@ -106,7 +106,7 @@ export async function collectSearch(events: AsyncIterable<SearchEvent>): Promise
     // An update may concern a row of an earlier page.
     if (event.type === 'hit' || hits.has(event.cid)) hits.set(event.cid, event)
   }
-  throw new Error('the search ended without `done`')
+  throw new Error('the search ended without a `done` event')
 }
 
 /** Follows a download to its end. */
@@ -118,7 +118,7 @@ export async function collectGet(
     onProgress?.(event)
     if (event.type === 'done') return event
   }
-  throw new Error('the download ended without `done`')
+  throw new Error('the download ended without a `done` event')
 }
 
 export async function lastOf<T>(events: AsyncIterable<T>, onEvent?: (event: T) => void): Promise<T> {

@@ -206,7 +206,9 @@ export class Testnet implements AsyncDisposable {
     checkOptions('trace', options, ['since'])
     const { since = 0 } = options
     if (typeof since !== 'number' || !(since <= performance.now()))
-      throw new RangeError(`since must be an earlier value of performance.now(); got ${inspect(since)}`)
+      throw new RangeError(
+        `the option "since" must be an earlier value of performance.now(); got ${inspect(since)}`
+      )
     if (usesSockets(this.#options)) throw needsMemory('trace')
     return this.#links.trace.since(since)
   }
@@ -255,7 +257,9 @@ export class Testnet implements AsyncDisposable {
       const { hits } = await node.search({ text: `cid:${cid}`, strategy: 'index', limit: 1, timeoutMs: 1 })
       if (hits.some(({ stage }) => stage === 'catalogue')) return
       const { catalogue, neighbours } = await node.status()
-      throw new Error(`not in its catalog (entries: ${catalogue.entries}, neighbours: ${neighbours})`)
+      throw new Error(
+        `the cid is not in the node's catalog (entries: ${catalogue.entries}, neighbours: ${neighbours})`
+      )
     })
   }
 
@@ -345,7 +349,7 @@ function usesSockets({ isolation, node }: TestnetOptions): boolean {
 }
 
 function needsMemory(feature: string): Error {
-  return new Error(`${feature} needs in-memory nodes: omit the options isolation and node.listen`)
+  return new Error(`${feature} needs in-memory nodes: omit the options "isolation" and "node.listen"`)
 }
 
 function nameOf({ index }: TestNode): string {

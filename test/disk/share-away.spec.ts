@@ -130,7 +130,7 @@ describe('Shares whose disk goes or fails', () => {
     await assert.rejects(shares.unshare(folder.join('disk')), /disk is not shared; see: p2pnode shares/)
     await assert.rejects(
       shares.unshare(`${given}/a`),
-      /a is inside the share .*Music; unless it is already excluded, add the line \/a to .*Music\/\.p2pignore/
+      /a is inside the share .*Music; if it is not excluded yet, exclude it by adding the line \/a to .*Music\/\.p2pignore/
     )
     await net.stop()
     // Also after a restart.

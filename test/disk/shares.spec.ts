@@ -100,7 +100,7 @@ describe('Shares', () => {
     await symlink('real', net.folder.join('s/v2'))
     await net.until(() => net.announced.has('s/v2/a'))
     await symlink('real', net.folder.join('s/v3'))
-    const errors = [{ path: 'v3', message: 'its folder is already shared as v2' }]
+    const errors = [{ path: 'v3', message: 'a link to a folder that is already shared as v2' }]
     await net.until(() => only(net).errors.length > 0 && only(net).state === 'ready')
     assert.deepEqual([net.paths, only(net).errors], [['s/real/a', 's/v2/a'], errors])
     await net.scan()
@@ -204,7 +204,7 @@ describe('Shares', () => {
   it('says of a file that peers would not take why it is not announced, and how many more there are', async () => {
     await using net = await ShareFixture.start()
     const deep = `s/${`${'x'.repeat(240)}/`.repeat(4)}`
-    const tooLong = 'searches may miss it: its path is too long to be announced'
+    const tooLong = 'searches may miss this item because its path is too long to be announced'
     for (let i = 0; i < 103; i++) await net.folder.write(deep + i)
     await net.shares.share(net.folder.join('s'))
     await net.scan()

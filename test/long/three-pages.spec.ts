@@ -65,7 +65,7 @@ describe(`the pages of three nodes${chromium === undefined ? ' [skipped: no chro
     assert.ok(!loaded.some(path => path.startsWith('/parts/map-')), 'the map is loaded before it is opened')
 
     await page.getByRole('link', { name: 'Network', exact: true }).click()
-    await page.getByText('Search for something and watch it spread').waitFor()
+    await page.getByText('Search for something and watch the query spread').waitFor()
     await page.getByRole('img', { name: 'Map: you and 2 computers around you.' }).waitFor()
     await page.getByLabel('Search words').fill('iceland')
     await page.keyboard.press('Enter')

@@ -142,7 +142,7 @@ describe('Files never reach an unintended audience', () => {
   it('when the saved settings or the blocks are lost', async () => {
     await ana.node.settings.set('reshare', 'off')
     await restart(() => rm(inData('settings.json')))
-    assert.match(warnings(), /resharing is now off/)
+    assert.match(warnings(), /resharing and port mapping are now off/)
     await ana.node.access.block('192.0.2.0/24')
     await assert.rejects(
       restart(() => rm(inData('blocks.json'))),

@@ -65,7 +65,7 @@ describe('connect', () => {
     web.closeAllConnections()
     web.close()
     await once(web, 'close')
-    assert.equal(other, `cannot connect to ${place}: it does not run p2pnode, or it refused the connection`)
+    assert.equal(other, `cannot connect to ${place}: it is not running p2pnode, or it refused the connection`)
     assert.equal(await failure(place), `cannot connect to ${place}: nothing is listening there`)
   })
 

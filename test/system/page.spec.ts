@@ -283,7 +283,7 @@ describe('the page', () => {
     await page.getByText('Who may see fish.txt and 1 more?').waitFor()
     await eventually(async () => (await getter.search('fish')).hits.length === 1, { within: WITHIN_MS })
     assert.deepEqual([await audienceOf('postcard.txt'), await audienceOf('payslip.txt')], ['lan', undefined])
-    assert.match(questions.join(), /Its copy stays in .*dropped.payslip\.txt/)
+    assert.match(questions.join(), /The copy made for sharing stays in .*dropped.payslip\.txt/)
     await shareWith(page, 'This network')
     await page.getByText('fish.txt: This file is already shared with everyone.').waitFor()
     await page.getByText('id_rsa was left out because it looks like a private key.').waitFor()

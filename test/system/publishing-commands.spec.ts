@@ -205,7 +205,7 @@ describe('Publishing from the command line', function () {
     assert.match(await output('unshare', put), /copies of .*put are public.*replicas --drop baf/)
     const narrowed = await output('share', put, '--to', other.peerId)
     assert.match(narrowed, /copies of .*put are public.*replicas --drop baf/)
-    assert.doesNotMatch(twin + narrowed, /can find and download it/)
+    assert.doesNotMatch(twin + narrowed, /can find and download these files/)
     assert.match(
       await output('share', put),
       /already shared with other~\w{4} only. To change that, run: .* share .* --to WHO/

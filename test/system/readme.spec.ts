@@ -81,7 +81,9 @@ describe('the README', function () {
       .replace('ROW', '1')
       .replace(/FOLDER|PATH/, join(folder, 'Photos'))
       .replace(/ open\b/, '$& --print')
-    const shell = paste(command, { P2PNODE_DATA: join(folder, `other-${shells.length}`) })
+    const shell = paste(command.replaceAll(folder, '/tmp/p2p'), {
+      P2PNODE_DATA: join(folder, `other-${shells.length}`)
+    })
     if (hint.includes('--bootstrap')) await says(shell, /join it/)
     else assert.equal(await ends(shell), 0, `${command}: ${shell.output()}`)
   }

@@ -241,7 +241,7 @@ export function buildApi(options: ApiOptions): Api {
           'GET /service': async () => (await options.login?.state()) ?? { available: false, on: false },
           'PUT /service': ({ body }) => {
             if (options.login !== undefined) return options.login.set(body.on)
-            throw conflict('only a node started with p2pnode start can start at login')
+            throw conflict('this node cannot start at login, because it was not started with `p2pnode start`')
           },
           'GET /openapi.json': () => app.swagger()
         }

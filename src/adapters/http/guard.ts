@@ -56,7 +56,7 @@ export function checkSite(request: FastifyRequest, site: Site = {}): void {
   if (!isOurHost(host, request, site)) {
     throw new HttpError(
       'forbidden',
-      `this node does not accept requests for the host name ${JSON.stringify(host)}; use its own address, or start it with --api-origin and the URL that you opened`
+      `this node does not accept requests for the host name ${JSON.stringify(host)}; use the node's own address, or start the node with --api-origin set to the URL that you opened`
     )
   }
   const { origin } = request.headers
@@ -98,7 +98,8 @@ export function sessionOf(
   if (given != null && sameToken(given, token)) return undefined
   const session = given && sessions.find(given)
   if (session) return session
-  const advice = 'send the token from api.json or POST /login in the header Authorization: Bearer TOKEN'
+  const advice =
+    'send the header "Authorization: Bearer TOKEN", using the token from api.json or from POST /login'
   throw new HttpError(
     'not-authorised',
     given ? `this token is invalid, or its session has ended; ${advice}` : advice

@@ -60,7 +60,7 @@ function why(code: string | undefined, host: string, port: number, error: unknow
   }
   if (code === 'EACCES')
     return `the API cannot listen on ${address}: ports below 1024 need administrator privileges`
-  return `the API cannot listen on ${address}: ${(error as Error).message}; for example: 127.0.0.1:4800`
+  return `the API cannot listen on ${address}: ${(error as Error).message}; set --api to an address of this machine, for example: 127.0.0.1:4800`
 }
 
 function portsFrom(port: number): number[] {

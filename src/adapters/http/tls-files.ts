@@ -27,9 +27,7 @@ export interface Certificate {
 export async function readCertificate(files: TlsFiles): Promise<Certificate> {
   const [cert, key] = await Promise.all([read('api-cert', files.cert), read('api-key', files.key)])
   const certificate = parsed('api-cert', files.cert, 'certificate', () => new X509Certificate(cert))
-  const privateKey = parsed('api-key', files.key, 'private key without a password', () =>
-    createPrivateKey(key)
-  )
+  const privateKey = parsed('api-key', files.key, 'unencrypted private key', () => createPrivateKey(key))
   if (!certificate.checkPrivateKey(privateKey))
     throw badInput('api-key', `the key in ${files.key} does not match the certificate in ${files.cert}`)
   const isFor = (name: string): boolean =>

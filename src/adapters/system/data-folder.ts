@@ -179,7 +179,7 @@ async function loadLevel(): Promise<typeof LevelDatastore> {
     const message =
       process.platform === 'win32' && process.arch === 'arm64'
         ? 'LevelDB has no binary for Windows on ARM: install the x64 version of Node.js, then install p2pnode again'
-        : `LevelDB cannot be loaded; install p2pnode again: ${(cause as Error).message.trim().split('\n')[0]}`
+        : `LevelDB cannot be loaded (${(cause as Error).message.trim().split('\n')[0]}); install p2pnode again`
     throw new NodeError({ code: 'disk', message }, { cause })
   }
 }
@@ -213,7 +213,7 @@ export async function explained(path: string, error: Error): Promise<NodeError> 
   }
   const pid = (error instanceof StoreInUse ? error.pid : undefined) ?? (await pidOf(path))
   const owner = pid === undefined ? 'another node' : `another node (process ${pid})`
-  const message = `${owner} uses the data folder ${path}: stop it, or choose another folder with --data`
+  const message = `${owner} uses the data folder ${path}: stop that node, or choose another folder with --data`
   return conflict(message, error as Error)
 }
 

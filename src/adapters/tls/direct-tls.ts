@@ -165,7 +165,9 @@ class DirectTls implements ConnectionEncrypter {
     if (typeof alpnProtocol !== 'string' || alpnProtocol === NO_MUXER || muxers.length === 0) return undefined
     const muxer = this.#components.upgrader.getStreamMuxers().get(alpnProtocol)
     if (muxer === undefined)
-      throw new InvalidCryptoExchangeError(`the other side chose the muxer ${alpnProtocol}`)
+      throw new InvalidCryptoExchangeError(
+        `the peer chose the unsupported stream multiplexer ${alpnProtocol}`
+      )
     return muxer
   }
 }

@@ -25,7 +25,7 @@ const OBSTACLES: Readonly<Record<NonNullable<Follow['obstacle']>, string>> = {
   unavailable:
     "the author's folder is being scanned, is empty, or was renamed or deleted, or the author's disk is full or not mounted",
   unreadable: 'some files are temporarily unavailable from the author; all other files are updated',
-  blocked: 'you have blocked the author; to resume updates: p2pnode unblock',
+  blocked: 'you have blocked the author; to resume updates: p2pnode unblock PEER',
   removed: 'the author was removed from the group; updates resume if they rejoin',
   'other-network':
     'this folder belongs to another network; updates resume when this node rejoins it. To follow the folder here, unfollow it first'
@@ -51,13 +51,16 @@ export function addFollowCommands(program: Command, run: Runner): void {
     .description('list followed folders, with pending updates and conflicts')
     .option(
       '--confirm <id-or-name>',
-      'allow an update that removes most of a folder or exceeds the trash limit'
+      'allow an update that removes most of this folder or exceeds the trash limit'
     )
     .option(
       '--decline <id-or-name>',
-      'apply a pending update, but decline its deletions and keep those files'
+      'apply the pending update to this folder, but keep the files that it would delete'
     )
-    .option('--resolve <path>', 'resolve a conflict or discard an edit; the other version goes to the trash')
+    .option(
+      '--resolve <path>',
+      'resolve a conflict or discard an edit at this path; the version that you do not keep goes to the trash'
+    )
     .addOption(
       new Option('--keep <version>', 'with --resolve: the version to keep').choices(['mine', 'theirs'])
     )
@@ -85,7 +88,7 @@ async function follow(
     () => `following ${safe(added.name)} from ${safe(peerName(added.author))} in ${safe(added.path)}\n`
   )
   out.note('updates are one-way: your changes are not sent to the author')
-  out.note('the node updates it in the background; see: p2pnode follows')
+  out.note('the node updates the folder in the background; see: p2pnode follows')
 }
 
 async function list(
@@ -196,7 +199,7 @@ function stateText({ id, state, asOf, pending, error }: Follow): string {
     'up-to-date': when === undefined ? 'up to date' : `up to date as of ${when}`,
     waiting: `waiting for the author${last}`,
     updating: `updating${pending?.bytes ? `, ${formatBytes(pending.bytes)} pending` : ''}${last}`,
-    'needs-confirmation': `waiting, because ${error} (other changes still arrive); to allow it: p2pnode follows --confirm ${id}; to keep the files: p2pnode follows --decline ${id}`,
+    'needs-confirmation': `waiting, because ${error} (other changes still arrive); to allow the update: p2pnode follows --confirm ${id}; to keep the files: p2pnode follows --decline ${id}`,
     paused: `paused${error === null ? '' : `: ${error}`}${last}`,
     failed: `the update failed and will be retried: ${error}${last}`
   }

@@ -19,7 +19,10 @@ import { keptText } from './shares.ts'
 
 const MAX_SHOWN_STRAYS = 10
 const MAX_SHOWN_HAND_INS = 50
-const OUTPUT = ['-o, --output <dir>', 'destination path, or an existing folder to create it in'] as const
+const OUTPUT = [
+  '-o, --output <dir>',
+  'destination path, or an existing folder in which to create the group folder'
+] as const
 const YES = ['--yes', 'share the files that are already in your subfolder'] as const
 
 export function addGroupFolderCommands(group: Command, run: Runner): void {

@@ -27,7 +27,7 @@ import { addGroupFolderCommands } from './group-folders.ts'
 const FORCE = 'proceed even if the last copy of a replicated file would become unreachable'
 const RENDEZVOUS = [
   '--rendezvous <host:port>',
-  'founder only: a private DHT to use instead of the public one (repeatable)',
+  'founder only: address of a private DHT to use instead of the public one (repeatable)',
   collect
 ] as const
 
@@ -60,7 +60,7 @@ export function addGroupCommands(program: Command, run: Runner): void {
   group
     .command('internet <on|off>')
     .description(
-      'let members find each other from anywhere; the founder decides for the group, and each member for their own node'
+      'let members find each other from anywhere; the founder sets this for the group, and each member sets it for their own node'
     )
     .option(...RENDEZVOUS)
     .action(run(internet))
@@ -95,7 +95,11 @@ export function addGroupCommands(program: Command, run: Runner): void {
   group
     .command('restore <file>')
     .description('restore the identity, group and list of shares from a backup')
-    .option('--moved <old=new>', 'the new path of a share or a folder that contains it (repeatable)', collect)
+    .option(
+      '--moved <old=new>',
+      'the old and new paths of a moved share, or of a folder that contains it (repeatable)',
+      collect
+    )
     .option('--no-shares', 'do not restore shares or followed folders')
     .option('--force', FORCE)
     .action(run(restore))
@@ -147,11 +151,11 @@ async function internet(context: Context, typed: string, flags: DhtFlags): Promi
   out.result(group, () => `${internetText(group)}\n`)
   if (group.isFounder && on)
     out.note(
-      t`new invitations work from anywhere; existing members are asked to agree when they next connect, and members who cannot connect need a new invitation`
+      t`new invitations work from anywhere; existing members are asked to allow the Internet option when they next connect, and members who cannot connect need a new invitation`
     )
   else if (group.isFounder) {
     out.warn(
-      t`members on other networks may now be unreachable; if you turn the option on again, they must also run: p2pnode group internet on`
+      t`members on other networks may now be unreachable; if you turn the Internet option on again, they must also run: p2pnode group internet on`
     )
     out.note(
       t`offline members keep using the DHT until they connect to another member, or until they run: p2pnode group internet off`
@@ -165,7 +169,7 @@ function internetText({ internet }: Group): string {
   const dht = safe(dhtName(internet.rendezvous))
   return internet.state === 'on'
     ? t`members find each other from anywhere through ${dht}, which sees IP addresses but no names or files`
-    : t`the group uses ${dht}, but this node does not; to allow it: p2pnode group internet on`
+    : t`the group uses ${dht}, but this node does not; to let this node use it: p2pnode group internet on`
 }
 
 async function invite({ client, out, world }: Context, label: string): Promise<void> {
@@ -213,7 +217,7 @@ async function join(context: Context, words: string[], { force }: SwitchFlags): 
     )
   if (!group.isReached && rendezvous === undefined)
     out.note(
-      t`if the members are on another network, ask the founder to run p2pnode group internet on and send you a new invitation`
+      t`if the members are on another network, ask the founder to run "p2pnode group internet on" and send you a new invitation`
     )
   await notePaused(context)
 }
@@ -329,7 +333,7 @@ function noteConfirmations(
   else if (confirmed > 0) out.note(t`${confirmed} of ${members} other members confirmed the removal`)
   else
     out.warn(
-      t`0 of ${members} other members confirmed the removal, so they may still admit ${name}; keep this node running until one connects, and check with: p2pnode group members`
+      t`0 of ${members} other members confirmed the removal, so they may still admit ${name}; keep this node running until a member connects, and check with: p2pnode group members`
     )
 }
 
@@ -342,9 +346,9 @@ async function backup(context: Context, typed: string, { force = false }: Switch
       ? await (await import('../../daemon/group.ts')).backUpFolder(dataFolder, path, force, logTo(out))
       : await node.ask('POST /group/backup', { body: { path, force } })
   out.result(saved, () => `${t`saved the backup of ${safe(saved.name)} in ${safe(path)}`}\n`)
-  out.note(t`keep it private: it is not encrypted, and anyone who has it can act as this node`)
+  out.note(t`keep the backup private: it is not encrypted, and anyone who has it can act as this node`)
   out.note(
-    t`it does not contain your files, accounts or settings other than the name; make a new backup whenever your invitations, shares, followed folders or replicated files change`
+    t`the backup does not contain your files, accounts or settings (except the node name); make a new backup whenever your invitations, shares, followed folders or replicated files change`
   )
 }
 
@@ -371,11 +375,11 @@ async function restore(context: Context, typed: string, flags: RestoreFlags): Pr
   )
   noteShares(context, restored.shares)
   out.note(
-    t`restored shares use the audience saved in the backup. Files newer than the backup may be withheld; check them with p2pnode shares, then run: p2pnode shares --confirm`
+    t`restored shares use the audience saved in the backup. Files newer than the backup may be withheld; review them with: p2pnode shares; then publish them with: p2pnode shares --confirm`
   )
   for (const share of restored.shares.filter(({ isMissing }) => isMissing))
     out.warn(
-      t`${safe(share.path)} is not on this machine; copy it there, or repeat this command with --moved OLD=NEW`
+      t`${safe(share.path)} is not on this machine; copy the files to that path, or repeat this command with --moved OLD=NEW`
     )
   if (restored.shares.some(({ isMissing }) => isMissing))
     out.note(

@@ -47,7 +47,7 @@ async function change(
   if (action === 'trust' && subnet === 'any')
     throw new CliError(
       'bad-input',
-      'expected a subnet such as 192.168.1.0/24, got "any"; to trust every network, start with --trust-lan any',
+      'expected a subnet such as 192.168.1.0/24, got "any"; to trust every network, start the node with --trust-lan any',
       { field: 'subnet' }
     )
   return print(context, await (await context.client()).ask(`POST /lan/${action}`, { body: { subnet } }))

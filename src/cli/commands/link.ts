@@ -67,7 +67,7 @@ async function pasted(world: World): Promise<string> {
   const { readPaste } = await import('../input/pasted.ts')
   if (world.stdin.isTTY === true) world.stderr.write('name or link: ')
   const text = (await readPaste(world)).trim()
-  if (text === '') throw new CliError('usage', 'standard input is empty; give a name, a path or a link')
+  if (text === '') throw new CliError('usage', 'standard input is empty; specify a name, a path or a link')
   return text
 }
 

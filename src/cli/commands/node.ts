@@ -57,7 +57,7 @@ async function status(context: Context) {
 function completeness({ complete, partial }: Status['catalogue']): string {
   if (complete) return t`complete`
   if (partial === 0) return t`still incomplete`
-  return t`${count(partial, 'peer')} not cached; searches query them`
+  return t`${count(partial, 'peer')} not cached and therefore queried in each search`
 }
 
 function statusText(it: Status, now: number): string {
@@ -134,7 +134,7 @@ async function restart(context: Context, flags: { upgrade?: boolean; yes?: boole
   await (needsNewProcess ? upgradeNode(context, flags.yes === true) : node.ask('POST /restart'))
   out.result({ restarted: true }, () => 'the node has restarted\n')
   for (const { name } of served?.sends ?? [])
-    out.warn(`the code for ${safe(name)} no longer works; send it again to get a new code`)
+    out.warn(`the code for ${safe(name)} no longer works; send the files again to get a new code`)
   await warnOfOlderNode(context)
 }
 

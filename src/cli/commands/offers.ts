@@ -53,7 +53,7 @@ function offerLines({ id, from, name, size, files, names, isOverLimit }: Offer):
   const details = [
     ...(files === 1 && names[0] === name ? [] : names),
     ...(files > names.length ? [t`more files: ${files - names.length}`] : []),
-    ...(isOverLimit ? [t`this exceeds the daily limit for automatic acceptance`] : [])
+    ...(isOverLimit ? [t`this offer exceeds the daily limit for automatic acceptance`] : [])
   ]
   return [`${id}  ${peerName(from)}  ${formatBytes(size)}  ${name}`, ...details.map(line => `  ${line}`)]
 }

@@ -19,7 +19,7 @@ export function addPeerCommands(program: Command, run: Runner): void {
   program.command('peers').description('list connected peers and other group members').action(run(peers))
   program
     .command('connect <address>')
-    .description('connect to a node by HOST:PORT or by an address from its `id` command')
+    .description('connect to a node by HOST:PORT or by an address that "p2pnode id" prints on that node')
     .action(run(connect))
   program
     .command('disconnect <peer>')

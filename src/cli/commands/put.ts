@@ -95,7 +95,7 @@ async function put(
         world.stderr.write(out.pasteable(leftOutLines('excluded from the copies:', event.leftOut)))
       if (flags.encrypt === true)
         out.note(
-          `back up this link: the copies cannot be decrypted without it\nto show it again: p2pnode replicas ${event.cid}`
+          `back up this link: the copies cannot be decrypted without it\nto show the link again: p2pnode replicas ${event.cid}`
         )
       out.note('copies expire after this node has been offline for 90 days')
       await explainLan(context, startedAt)
@@ -105,7 +105,7 @@ async function put(
     progress.stop()
     if (orderedCid !== undefined && world.signal.aborted)
       out.note(
-        `copying continues in the background; see: p2pnode replicas\nto stop it: p2pnode replicas --drop ${orderedCid}`
+        `copying continues in the background; see: p2pnode replicas\nto stop copying and delete the copies: p2pnode replicas --drop ${orderedCid}`
       )
     if (world.signal.aborted) await warnStillShared(context, [path])
   }

@@ -26,7 +26,7 @@ export function addReplicasCommand(program: Command, run: Runner): void {
     )
     .option(
       '--restore <dir>',
-      'download all the files that you stored on other nodes; requires only your key file, plus the links of any encrypted files'
+      'download into this folder all the files that you stored on other nodes; requires only your key file, plus the links of any encrypted files'
     )
     .action(run(replicas))
 }
@@ -54,7 +54,7 @@ async function replicas(
       holders.filter(({ state }) => isOwn && state === 'away')
     )
     if (dropped.replicas.some(({ isOwn }) => isOwn))
-      out.note('this does not unshare the original; to unshare it: p2pnode unshare PATH')
+      out.note('dropping copies does not unshare the original; to unshare it: p2pnode unshare PATH')
     for (const holder of away)
       out.note(`${safe(peerName(holder))} is offline; it deletes its copy when it reconnects`)
     return EXIT.done
@@ -114,7 +114,7 @@ function detailLines(replica: Replica): string {
     reason,
     path,
     isEncrypted,
-    link = isEncrypted && 'not stored on this node; use the link printed by p2pnode put'
+    link = isEncrypted && 'not stored on this node; use the link printed by "p2pnode put"'
   } = replica
   const details = Object.entries({ reason, version: versionOf(replica), path, link })
   return details.map(([label, text]) => (text ? `${label}: ${safe(text)}\n` : '')).join('')

@@ -123,7 +123,7 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
       }
     })) {
       if (event.type === 'code' && to !== undefined && event.to === undefined)
-        throw new CliError('conflict', 'the running node is too old for --to; run: p2pnode restart')
+        throw new CliError('conflict', 'the running node is too old to support --to; run: p2pnode restart')
       out.event(event)
       if (event.type === 'code') {
         clearTimeout(slowScan)
@@ -212,7 +212,7 @@ function shownOf(
     return { ...shown, text: t`${done}, ${formatRate(receiver.rate)}, to ${nameOf(receiver)}` }
   }
   if (!keep && receivers.some(({ hasAll }) => hasAll))
-    return { ...shown, state: 'sent', text: t`waiting 30 s in case the browser requests it again` }
+    return { ...shown, state: 'sent', text: t`waiting 30 s in case the browser repeats the download` }
   if (state !== 'hashing' && offer !== undefined)
     return { ...shown, state: offer.state, text: offerText(offer) }
   if (state !== 'hashing')
@@ -264,7 +264,7 @@ class News {
       this.#once(t`wrong codes tried: ${wrongCodes}; the code expires after 5 wrong attempts`)
     if (receivers.filter(({ hasAll, isThere }) => isThere && !hasAll).length >= CROWD)
       this.#once(
-        t`each receiver downloads a separate copy from you; with several receivers, p2pnode share is faster but makes the files public`
+        t`each receiver downloads a separate copy from you; with several receivers, a share is faster but makes the files public: p2pnode share PATH`
       )
     const except = errors.length > 0 ? t` (except the items listed above)` : ''
     for (const receiver of receivers) {

@@ -25,7 +25,7 @@ export function addServiceCommands(program: Command, run: Runner): void {
     service
       .command('install')
       .description(
-        'start the node now and at every login, with these options, and add it to the applications menu'
+        'start the node now and at every login, with these options, and add p2pnode to the applications menu'
       )
   )
     .option('--yes', 'allow --share to include your entire home folder')

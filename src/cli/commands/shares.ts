@@ -73,7 +73,7 @@ export function addShareCommands(program: Command, run: Runner): void {
     .description('share folders or files in place')
     .option(
       '--to <who>',
-      'who can find and download it (default: all): all, lan, a PeerId or nick~7f3k (repeatable)',
+      'who can find and download the share: all (the default), lan, a PeerId, or a peer name such as nick~7f3k (repeatable)',
       collect
     )
     .option('--moved <old>', 'previous path of a moved share; keeps its audience, links and followers')
@@ -94,7 +94,10 @@ export function addShareCommands(program: Command, run: Runner): void {
   program
     .command('shares')
     .description('list what this node shares')
-    .option('--forget-disk <path>', "treat a missing disk's files as deleted; followers delete their copies")
+    .option(
+      '--forget-disk <path>',
+      'treat the files of the missing disk at this path as deleted; followers delete their copies'
+    )
     .option(
       '--confirm [share]',
       'publish files withheld after a restore or data corruption, or confirm the deletions in a replaced folder'
@@ -210,7 +213,7 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
       const who = to === 'lan' ? t('peers on trusted LANs') : safe(peerNames(to, known).join(', '))
       if (!hasCopies && !shared.some(({ remarks = [] }) => remarks.includes(ALSO_PUBLIC)))
         out.note(
-          t`only ${who} can find and download it, while connected to this node; to get a link: p2pnode link PATH`
+          t`only ${who} can find and download these files, and only while connected to this node; to get a link: p2pnode link PATH`
         )
     }
     if (to === 'lan') await explainLan(context, startedAt)
@@ -232,7 +235,10 @@ async function move(
     typed === undefined ||
     (more[0] ?? to ?? dryRun ?? withSecrets ?? withPrivate ?? includeReceived ?? tags) !== undefined
   )
-    throw new CliError('usage', t`--moved changes only the path of one share: p2pnode share --moved OLD NEW`)
+    throw new CliError(
+      'usage',
+      t`--moved takes exactly two paths and cannot change other share settings: p2pnode share --moved OLD NEW`
+    )
   const node = await client()
   const [id, path] = [await pathOf(node, old, world), typedPath('path', typed, world)]
   const isHome = await holdsHome(path, world.home)
@@ -353,7 +359,9 @@ async function unshare(context: Context, targets: string[]) {
     })
     out.result(share, () => `no longer shared: ${safe(share.path)}\n`)
     if (share.remarks?.includes(DOWNLOADS_UNSHARED))
-      out.note(t`the downloads inside it are no longer shared either; to share one: p2pnode share PATH`)
+      out.note(
+        t`the downloads inside that folder are no longer shared either; to share one: p2pnode share PATH`
+      )
     if (share.configured)
       out.warn(
         t`the config file still lists ${safe(share.path)}, so it will be public again at the next start`

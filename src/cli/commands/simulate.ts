@@ -53,8 +53,11 @@ export function addSimulateCommand(program: Command, run: Runner): void {
     .option('--nodes <n>', `virtual nodes (default ${WORLD_DEFAULTS.nodes})`)
     .option('--seed <n>', 'random seed, for reproducible results (default 1)')
     .option('--topology <name>', `${TOPOLOGIES.join(', ')} (default ${WORLD_DEFAULTS.topology})`)
-    .option('--churn <duration>', 'average time that a node stays online (default: forever)')
-    .option('--nat <percent>', 'nodes behind NAT; also reports downloads and the load on public nodes')
+    .option('--churn <duration>', 'average time that a node stays online, such as 30m (default: forever)')
+    .option(
+      '--nat <percent>',
+      'percentage of nodes behind NAT; also reports downloads and the load on public nodes'
+    )
     .option('--strategies <list>', STRATEGY_NAMES, 'auto')
     .option('--queries <n>', `queries per class (default ${DEFAULT_QUERIES})`)
     .option(
@@ -63,11 +66,11 @@ export function addSimulateCommand(program: Command, run: Runner): void {
     )
     .option(
       '--files <n>',
-      `average number of files that a node shares (default ${WORLD_DEFAULTS.filesPerNode}), or "heavy" for libraries of up to a million`
+      `average number of files that a node shares (default ${WORLD_DEFAULTS.filesPerNode}), or "heavy" for libraries of up to a million files`
     )
-    .option('--together <n>', 'concurrent searches, started one second apart (default 1)')
-    .option('--droppers <percent>', 'nodes that accept requests but never respond')
-    .option('--spammers <percent>', 'nodes that answer every query with fake results')
+    .option('--together <n>', 'number of concurrent searches, started one second apart (default 1)')
+    .option('--droppers <percent>', 'percentage of nodes that accept requests but never respond')
+    .option('--spammers <percent>', 'percentage of nodes that answer every query with fake results')
     .option('--gang', 'make spammers send the same fake results and vouch for one another')
     .option(
       '--replicas <list>',

@@ -92,7 +92,9 @@ async function withLogin(
   const daemon = await runDaemon({ ...options, login: service.api(() => startArguments(options)) })
   await service
     .repair()
-    .catch((error: Error) => context.out.warn(`the login entry could not be updated: ${safe(error.message)}`))
+    .catch((error: Error) =>
+      context.out.warn(`the entry that starts the node at login could not be updated: ${safe(error.message)}`)
+    )
   return daemon
 }
 

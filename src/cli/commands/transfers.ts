@@ -104,7 +104,7 @@ export function addTransferCommands(program: Command, run: Runner): void {
   program
     .command('resume <id-or-name>')
     .description('resume a download')
-    .option('--first', 'also move it to the front of the queue')
+    .option('--first', 'also move the download to the front of the queue')
     .action(run(change('POST /downloads/:id/resume', ['paused', 'failed'])))
   program
     .command('cancel <id-or-name>')
@@ -117,7 +117,10 @@ export function addTransferCommands(program: Command, run: Runner): void {
 export function getRequest(target: string, flags: GetFlags, typist: Typist): GetRequest {
   const { output, onExists, only, sequential, timeout } = flags
   const request: GetRequest = { target }
-  if (output === '-') throw new CliError('usage', 'to print it, use: p2pnode cat', { field: 'output' })
+  if (output === '-')
+    throw new CliError('usage', '--output does not accept "-"; to print the file, use: p2pnode cat', {
+      field: 'output'
+    })
   if (output !== undefined) request.output = typedOutput('--output', output, typist)
   if (onExists !== undefined) {
     request.onExists = parseChoice('--on-exists', onExists, ['rename', 'skip', 'overwrite', 'fail'])
@@ -198,7 +201,7 @@ async function getRows(context: Context, rows: number[], flags: GetFlags): Promi
     try {
       await work
     } catch (error) {
-      if (signal.aborted) out.note(t`the other downloads also continue`)
+      if (signal.aborted) out.note(t`the other downloads also continue in the background`)
       if (!(error instanceof CliError) || signal.aborted || error.code === 'not-running') throw error
       failures.set(body, error)
       out.note(t`row ${body.target}: ${safe(error.message)}`)

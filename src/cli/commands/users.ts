@@ -17,7 +17,11 @@ export function addUserCommands(program: Command, run: Runner): void {
   user
     .command('add <name>')
     .description('add an account')
-    .option('--role <role>', 'viewer (view-only), user (also searches and downloads) or admin', 'user')
+    .option(
+      '--role <role>',
+      'account role: viewer (view-only), user (can also search and download) or admin',
+      'user'
+    )
     .addHelpText('after', `${PASSWORD_HELP}\n  p2pnode user add ana < password.txt`)
     .action(run(add))
   user.command('ls', { isDefault: true }).alias('list').description('list the accounts').action(run(list))

@@ -51,7 +51,7 @@ export function addValueCommands(program: Command, run: Runner): void {
     .option('--as <name>', 'store the values under this name')
     .option(
       '--file <file>',
-      'a text file with numbers, separated by lines, spaces, semicolons or dashes (repeatable)',
+      'a text file of numbers separated by line breaks, spaces, semicolons or dashes (repeatable)',
       collect
     )
     .action(run(add))
@@ -65,7 +65,7 @@ export function addValueCommands(program: Command, run: Runner): void {
     .command('rm [values...]')
     .description('remove one occurrence of each value')
     .option('--as <name>', 'the name that the values are stored under')
-    .option('--all', 'remove all values with that name')
+    .option('--all', 'remove all values stored under the --as name, or all unnamed values if --as is omitted')
     .action(run(remove))
   for (const [operation, description] of Object.entries(OPERATIONS)) {
     program
@@ -109,7 +109,7 @@ async function remove(
   { as: name, all = false }: NameFlags & { all?: boolean }
 ) {
   if (all === values.length > 0) {
-    throw new CliError('usage', 'specify the values to remove, or --all', { field: 'values' })
+    throw new CliError('usage', 'specify either the values to remove or --all', { field: 'values' })
   }
   const body = { values: all ? ('all' as const) : values, ...(name === undefined ? {} : { name }) }
   const removed = await (await client()).ask('DELETE /values', { body })

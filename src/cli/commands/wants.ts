@@ -25,7 +25,7 @@ export function addWantCommands(program: Command, run: Runner): void {
     .command('add <words...>')
     .description('save a search; takes the same words and filters as the search command')
     .option('--get', 'download matching files automatically')
-    .option('--network', 'also send the search to peers whose files are not cached')
+    .option('--network', 'also send the search to peers whose file lists are not cached')
     .action(run(add))
   want
     .command('ls', { isDefault: true })

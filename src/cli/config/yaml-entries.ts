@@ -33,12 +33,13 @@ export function yamlEntries(text: string, place: Place): Entry[] {
   if (error !== undefined) throw wrong(`${place(counter.linePos(error.pos[0]).line)}: ${explained(error)}`)
   const { contents } = document
   if (contents === null || (isScalar(contents) && contents.value === '')) return []
-  if (!isMap<Node, Node | null>(contents)) throw wrong(`${place(1)}: expected lines such as name: ana`)
+  if (!isMap<Node, Node | null>(contents)) throw wrong(`${place(1)}: expected lines such as "name: ana"`)
 
   let aliases = 0
   const resolved = (node: Node | null): Node | null => {
     if (!isAlias(node)) return node
-    if (++aliases > MAX_ALIASES) throw wrong(`${place(lineOf(node))}: more than ${MAX_ALIASES} aliases`)
+    if (++aliases > MAX_ALIASES)
+      throw wrong(`${place(lineOf(node))}: the file has more than ${MAX_ALIASES} aliases`)
     const found = node.resolve(document)
     if (found === undefined)
       throw wrong(`${place(lineOf(node))}: *${node.source} is not defined; quote it if it is text`)

@@ -13,9 +13,13 @@ interface ConsoleFlags extends StartFlags {
 export function addConsoleCommand(program: Command, run: Runner): void {
   const converse = async (context: Context, flags: ConsoleFlags) => {
     if (context.out.json) {
-      throw new CliError('usage', 'the console is interactive; use the other commands with --json', {
-        field: 'json'
-      })
+      throw new CliError(
+        'usage',
+        'the console is interactive and does not support --json; use --json with the other commands',
+        {
+          field: 'json'
+        }
+      )
     }
     // Only here: the other commands need none of it.
     const { runConsole } = await import('./console.ts')

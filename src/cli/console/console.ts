@@ -50,7 +50,7 @@ export async function runConsole(
     await using node = await fullNode(context, flags)
     const status = await node.client.ask('GET /status')
     if (node.owner === 'this-command') {
-      context.out.note(t`No node was running, so this console started one. It stops when you quit.`)
+      context.out.note(t`No node was running, so this console started one. The node stops when you quit.`)
       for (const address of status.addresses) context.out.note(`  ${address}`)
       for (const warning of status.warnings) context.out.warn(safe(warning))
     }
@@ -71,7 +71,7 @@ function welcome({ context: { out }, language, input }: Talk, status: Status): v
   const tab = input.tabIsTyped
     ? t`Press Tab, then Enter, to list the completions.`
     : t`Press Tab to autocomplete.`
-  const howTo = t`Enter a menu number or a command. Type help for the menu or quit to exit.`
+  const howTo = t`Enter a menu number or a command. Type "help" for the menu or "quit" to exit.`
   out.note(input.isTyped ? `${howTo} ${tab}` : howTo)
 }
 
@@ -91,7 +91,7 @@ async function answer(talk: Talk, choice: Choice): Promise<void> {
     case 'nothing':
       return
     case 'unknown':
-      return out.note(t`Unknown command "${shown(choice.word)}". Type help for the menu.`)
+      return out.note(t`Unknown command "${shown(choice.word)}". Type "help" for the menu.`)
     case 'ambiguous':
       return out.note(t`"${shown(choice.word)}" could be: ${choice.words.join(', ')}.`)
     case 'shell':

@@ -19,6 +19,6 @@ export function splitPaths(field: string, text: string, typist: Typist): string[
   if (parts.length === 1 || missing === undefined || !parts.some(exists)) return parts
   throw badInput(
     field,
-    `${field}: neither ${JSON.stringify(text)} nor ${JSON.stringify(missing)} exists, so it is unclear whether the comma separates two paths; start each path with ./ or / if it does`
+    `${field}: neither ${JSON.stringify(text)} nor ${JSON.stringify(missing)} exists, so it is unclear whether the comma separates two paths; to specify two paths, start each path with ./ or /`
   )
 }

@@ -4,9 +4,9 @@
 export const SPANISH: Readonly<Record<string, string>> = {
   // The console
   'Connected to {}, which has {}.': 'Conectado a {}, que tiene {}.',
-  'Enter a menu number or a command. Type help for the menu or quit to exit.':
+  'Enter a menu number or a command. Type "help" for the menu or "quit" to exit.':
     'Escribe un número o una palabra: ayuda muestra el menú, salir termina.',
-  'No node was running, so this console started one. It stops when you quit.':
+  'No node was running, so this console started one. The node stops when you quit.':
     'No había ningún nodo en marcha, así que esta consola inició uno. Se detiene al salir.',
   'no file named {} was found; try: p2pnode search WORDS':
     'no se encontró ningún archivo llamado {}; prueba: p2pnode search PALABRAS',
@@ -14,7 +14,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'no se encontró nada aquí, y este nodo no tiene vecinos a los que preguntar; consulta el motivo con: p2pnode status',
   'Press Tab to autocomplete.': 'Tab autocompleta.',
   'Press Tab, then Enter, to list the completions.': 'Tab e Intro muestran lo que puedes escribir ahí.',
-  'Unknown command "{}". Type help for the menu.': 'No existe la orden "{}"; ayuda muestra el menú.',
+  'Unknown command "{}". Type "help" for the menu.': 'No existe la orden "{}"; ayuda muestra el menú.',
   '"{}" could be: {}.': '"{}" puede ser: {}.',
   'Cancelled.': 'Cancelado.',
   'Press Enter to return to the prompt.': 'Pulsa Intro para escribir otra orden.',
@@ -128,13 +128,13 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'note: {}: {}': 'nota: {}: {}',
   'the files are being listed and hashed; see: p2pnode shares':
     'los archivos se están leyendo; míralo con: shares',
-  'only {} can find and download it, while connected to this node; to get a link: p2pnode link PATH':
+  'only {} can find and download these files, and only while connected to this node; to get a link: p2pnode link PATH':
     'solo lo pueden encontrar y descargar {}, mientras haya conexión con este nodo; para un enlace: p2pnode link RUTA',
   'peers on trusted LANs': 'los pares de las LAN de confianza',
   'nothing was shared: {} does not exist; to choose who gets a share, use --to, as in: p2pnode share PATH --to {}':
     'no se compartió nada: {} no existe; para elegir los destinatarios usa --to, como en: p2pnode share RUTA --to {}',
-  '--moved changes only the path of one share: p2pnode share --moved OLD NEW':
-    '--moved solo cambia la ruta de un elemento compartido: p2pnode share --moved ANTERIOR NUEVA',
+  '--moved takes exactly two paths and cannot change other share settings: p2pnode share --moved OLD NEW':
+    '--moved requiere exactamente dos rutas y no cambia otros ajustes del elemento compartido: p2pnode share --moved ANTERIOR NUEVA',
   '{} is shared but cannot be found. If you moved it and want to keep its followers, unshare the new path and run: p2pnode share --moved {} PATH':
     '{} está compartida pero no se encuentra. Si la moviste y quieres conservar sus seguidores, deja de compartir la ruta nueva y ejecuta: p2pnode share --moved {} RUTA',
   'the copies of {} are public; to delete them: p2pnode replicas --drop {}':
@@ -148,15 +148,16 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'los seguidores conservan tus archivos más recientes, pero los que usan la versión 0.3.0 o anterior los mueven a su papelera',
   'only the first level is shown; open a folder with: p2pnode browse ROW':
     'solo se muestra el primer nivel; para abrir una carpeta: p2pnode browse FILA',
-  'the downloads inside it are no longer shared either; to share one: p2pnode share PATH':
-    'las descargas que contiene también dejan de ofrecerse; para ofrecer una: p2pnode share RUTA',
+  'the downloads inside that folder are no longer shared either; to share one: p2pnode share PATH':
+    'las descargas de esa carpeta también dejan de ofrecerse; para ofrecer una: p2pnode share RUTA',
   'the config file still lists {}, so it will be public again at the next start':
     'el archivo de configuración aún incluye {}, así que volverá a ser público en el próximo arranque',
   '{} is still shared with everyone; to stop sharing it: p2pnode unshare {}':
     '{} sigue compartido con todos; para dejar de compartirlo: unshare {}',
   '{} is still shared; to stop sharing it: p2pnode unshare {}':
     '{} sigue compartido; para dejar de compartirlo: unshare {}',
-  'it may still be shared ({}); see: p2pnode shares': 'puede que siga compartido ({}); míralo con: shares',
+  'the files may still be shared ({}); see: p2pnode shares':
+    'puede que los archivos sigan compartidos ({}); míralo con: shares',
   'ALSO SERVED': 'TAMBIÉN SE OFRECE',
   send: 'envío',
   'whoever has the code': 'quien tenga el código',
@@ -202,7 +203,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'to accept: p2pnode offers accept ID; to decline: p2pnode offers decline ID':
     'para aceptar: p2pnode offers accept ID; para rechazar: p2pnode offers decline ID',
   'more files: {}': 'más archivos: {}',
-  'this exceeds the daily limit for automatic acceptance': 'supera el límite diario de aceptación automática',
+  'this offer exceeds the daily limit for automatic acceptance':
+    'supera el límite diario de aceptación automática',
   'declined {}': 'se rechazó {}',
   'offers from {} now wait for your answer': 'los envíos de {} esperarán tu respuesta',
   reading: 'leyendo',
@@ -219,7 +221,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'waiting, because hashing is paused on this node':
     'esperando, porque el cálculo de hashes está en pausa en este nodo',
   'listing the files': 'listando los archivos',
-  'waiting 30 s in case the browser requests it again': 'esperando 30 s por si el navegador lo pide de nuevo',
+  'waiting 30 s in case the browser repeats the download':
+    'esperando 30 s por si el navegador lo pide de nuevo',
   'a browser at {}': 'un navegador en {}',
   'open this address on a phone on the same network; no app is needed':
     'escanéalo o escríbelo en un móvil de la misma red: no necesita ningún programa',
@@ -252,12 +255,13 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'size unknown': 'tamaño desconocido',
   unconfirmed: 'sin confirmar',
   'did you mean: {}': 'quizá quisiste decir: {}',
-  'and {} more matches; --all lists them': 'y {} resultados más; --all los muestra',
+  'and {} more matches; add --all to list them': 'y {} resultados más; --all los muestra',
   '{} so far; still searching (Ctrl-C shows them now)':
     '{} hasta ahora; sigue buscando (Ctrl-C los muestra ya)',
   'download one with: p2pnode get ROW': 'descarga uno con: bajar FILA',
   'nothing matches {}; showing results for {}:': 'nada coincide con {}; estos coinciden con {}:',
-  'the other downloads also continue': 'las demás descargas también continúan',
+  'the other downloads also continue in the background':
+    'las demás descargas también continúan en segundo plano',
   'row {}: {}': 'fila {}: {}',
   '{} of {} rows were not downloaded': 'no se descargaron {} de {} filas',
   'saved; to apply it now: p2pnode restart': 'guardado; para aplicarlo ahora: p2pnode restart',
@@ -288,8 +292,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'some files shared by {} are not indexed': 'algunos archivos de {} no están indexados',
   'this node is still joining the network': 'este nodo aún se está uniendo a la red',
   'the search did not cover {}': 'la búsqueda no incluyó a {}',
-  'the text may be part of a secret, so it was not sent to peers':
-    'el texto puede ser parte de un secreto, así que no se envió a los pares',
+  'the search text may be part of a secret, so it was not sent to peers':
+    'el texto de búsqueda puede ser parte de un secreto, así que no se envió a los pares',
   'add --all': 'añade --all',
   'run p2pnode search --more, or repeat the search with --all':
     'escribe buscar --more, o repite la búsqueda con --all',
@@ -303,7 +307,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'add --wide': 'añade --wide',
   'increase --ttl, or use --from PEER': 'aumenta --ttl, o usa --from PAR',
   'use --from PEER': 'usa --from PAR',
-  'add --network to send it': 'añade --network para enviarlo',
+  'add --network to send it anyway': 'añade --network para enviarlo de todos modos',
   'only the latest 1,000 matches are kept: add a word or a filter':
     'solo se guardan los últimos 1000 resultados: añade una palabra o un filtro',
   'still checking the files shared by {}': 'aún se están revisando los archivos de {}',
@@ -343,7 +347,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'se omitió {}: las actualizaciones no cambian .git, .p2pignore ni la papelera',
   'skipped {}: a symlink or a local file exists where its folder should be':
     'se omitió {}: un enlace simbólico o un archivo local ocupa el lugar de su carpeta',
-  'each receiver downloads a separate copy from you; with several receivers, p2pnode share is faster but makes the files public':
+  'each receiver downloads a separate copy from you; with several receivers, a share is faster but makes the files public: p2pnode share PATH':
     'cada destinatario descarga su propia copia de ti; para varios, p2pnode share es más rápido, pero hace públicos los archivos',
   'replaced {}': 'se reemplazó {}',
   'moved {} to {}': '{} se movió a {}',
@@ -351,8 +355,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'se conservó tu {} editado; la versión nueva no lo cambia',
   'removed {}': 'se eliminó {}',
   'and {} more files': 'y {} archivos más',
-  'conflict: kept the local {}; the new version is {}':
-    'conflicto: se conserva el archivo local {}; la versión nueva es {}',
+  'conflict: kept the local {}; the new version is saved as {}':
+    'conflicto: se conserva el archivo local {}; la versión nueva se guarda como {}',
   'conflict: kept the local {}; the new version no longer has it':
     'conflicto: se conserva el archivo local {}; la versión nueva ya no lo tiene',
   'already up to date': 'ya está al día',
@@ -424,7 +428,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   '{}, from this node and {}, {}': '{}, de este nodo y de {}, {}',
   complete: 'completo',
   'still incomplete': 'todavía incompleto',
-  '{} not cached; searches query them': '{} fuera de la caché, con consulta en cada búsqueda',
+  '{} not cached and therefore queried in each search': '{} fuera de la caché, con consulta en cada búsqueda',
 
   // Groups
   '{} was already removed': '{} ya estaba fuera del grupo',
@@ -435,9 +439,9 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'if this data folder is lost, nobody can be invited or removed; back it up with: p2pnode group backup FILE':
     'si se pierde esta carpeta de datos, no se podrá invitar ni expulsar a nadie; guarda una copia con: p2pnode group backup ARCHIVO',
   'saved the backup of {} in {}': 'se guardó la copia de seguridad de {} en {}',
-  'keep it private: it is not encrypted, and anyone who has it can act as this node':
+  'keep the backup private: it is not encrypted, and anyone who has it can act as this node':
     'mantenla en privado: no está cifrada, y quien la tenga puede actuar como este nodo',
-  'it does not contain your files, accounts or settings other than the name; make a new backup whenever your invitations, shares, followed folders or replicated files change':
+  'the backup does not contain your files, accounts or settings (except the node name); make a new backup whenever your invitations, shares, followed folders or replicated files change':
     'no contiene tus archivos, cuentas ni ajustes, salvo el nombre; repítela después de invitar, compartir, dejar de compartir, seguir o usar put',
   '--moved must be OLD=NEW, such as /home/ana=/Users/ana':
     '--moved debe ser ANTES=AHORA, como /home/ana=/Users/ana',
@@ -450,7 +454,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'los seguidores tienen tus archivos; para recuperarlos: p2pnode shares --recover {}',
   'followers have {} of your files that are missing from this folder; to recover them: p2pnode shares --recover {}':
     'los seguidores tienen {} de tus archivos que faltan en esta carpeta; para recuperarlos: p2pnode shares --recover {}',
-  '{} is not on this machine; copy it there, or repeat this command with --moved OLD=NEW':
+  '{} is not on this machine; copy the files to that path, or repeat this command with --moved OLD=NEW':
     '{} no está en esta máquina; cópialo ahí, o repite esta orden con --moved ANTES=AHORA',
   '{} was not shared, because it overlaps another share or the data folder':
     '{} no se compartió, porque se solapa con otra carpeta compartida o con la carpeta de datos',
@@ -484,8 +488,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   ' (only on trusted LANs)': ' (solo en redes locales de confianza)',
   ' (only the peers that you named)': ' (solo los nodos que indicaste)',
   'this node shares nothing yet': 'este nodo aún no comparte nada',
-  'restored shares use the audience saved in the backup. Files newer than the backup may be withheld; check them with p2pnode shares, then run: p2pnode shares --confirm':
-    'lo compartido según la copia de seguridad conserva los destinatarios de entonces. Los archivos posteriores pueden quedar retenidos; revísalos con p2pnode shares y luego ejecuta: p2pnode shares --confirm',
+  'restored shares use the audience saved in the backup. Files newer than the backup may be withheld; review them with: p2pnode shares; then publish them with: p2pnode shares --confirm':
+    'lo compartido según la copia de seguridad conserva los destinatarios de entonces. Los archivos posteriores pueden quedar retenidos; revísalos con: p2pnode shares; luego publícalos con: p2pnode shares --confirm',
   'downloaded files will be shared with everyone who can read {}':
     'lo que llegue se compartirá con quienes pueden leer {}',
   'members will see:': 'los miembros verán:',
@@ -500,10 +504,10 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'este código solo funciona en esta red; para un destinatario en otra red, añade --internet',
   'this code works from anywhere: the receiver finds you through {}, which sees IP addresses but no files':
     'este código funciona desde cualquier lugar: el destinatario te encuentra a través de {}, que ve direcciones IP pero no archivos',
-  'members on other networks may now be unreachable; if you turn the option on again, they must also run: p2pnode group internet on':
+  'members on other networks may now be unreachable; if you turn the Internet option on again, they must also run: p2pnode group internet on':
     'los miembros de otras casas pueden quedar desconectados; si vuelves a activar la opción, también deben ejecutar: p2pnode group internet on',
   'looking for the sender through the DHT': 'buscando al remitente a través de la DHT',
-  'new invitations work from anywhere; existing members are asked to agree when they next connect, and members who cannot connect need a new invitation':
+  'new invitations work from anywhere; existing members are asked to allow the Internet option when they next connect, and members who cannot connect need a new invitation':
     'las nuevas invitaciones funcionan desde cualquier lugar; se pedirá permiso a los miembros actuales cuando se conecten, y quien no pueda conectarse necesita una nueva invitación',
   'offline members keep using the DHT until they connect to another member, or until they run: p2pnode group internet off':
     'los miembros desconectados siguen usando la DHT hasta que se conecten a otro miembro o ejecuten: p2pnode group internet off',
@@ -511,12 +515,12 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'la opción de Internet está desactivada: los miembros se encuentran en una red local o a través de un miembro con dirección pública',
   'members find each other from anywhere through {}, which sees IP addresses but no names or files':
     'los miembros se encuentran desde cualquier lugar a través de {}, que ve direcciones IP pero no nombres ni archivos',
-  'the group uses {}, but this node does not; to allow it: p2pnode group internet on':
+  'the group uses {}, but this node does not; to let this node use it: p2pnode group internet on':
     'el grupo usa {}, pero este nodo no; para permitirlo: p2pnode group internet on',
   'the link works from anywhere, through {}': 'el enlace funciona desde cualquier lugar, a través de {}',
   'this link works only on this network; to replace it with one that works over the Internet, run: p2pnode group internet on; p2pnode group remove {}; p2pnode group invite {}':
     'este enlace solo funciona en esta red; para alguien en otra red, sustitúyelo: p2pnode group internet on; p2pnode group remove {}; p2pnode group invite {}',
-  'if the members are on another network, ask the founder to run p2pnode group internet on and send you a new invitation':
+  'if the members are on another network, ask the founder to run "p2pnode group internet on" and send you a new invitation':
     'si los miembros están en otra red, pide al fundador que ejecute p2pnode group internet on y te envíe una nueva invitación',
   'no member is connected; see: p2pnode doctor': 'no hay ningún miembro conectado; consulta: p2pnode doctor',
   online: 'en línea',
@@ -532,7 +536,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'this node does not know of any other member that could confirm the removal':
     'este nodo no conoce a ningún otro miembro que pueda confirmar la expulsión',
   '{} of {} other members confirmed the removal': '{} de los otros {} miembros confirmaron la expulsión',
-  '0 of {} other members confirmed the removal, so they may still admit {}; keep this node running until one connects, and check with: p2pnode group members':
+  '0 of {} other members confirmed the removal, so they may still admit {}; keep this node running until a member connects, and check with: p2pnode group members':
     '0 de los otros {} miembros confirmaron la expulsión, así que aún pueden admitir a {}; deja este nodo en marcha hasta que se conecte alguno y compruébalo con: p2pnode group members',
   member: 'miembro',
   INVITATION: 'INVITACIÓN',

@@ -66,7 +66,7 @@ export function causeOf(gap: Gap): string {
     unlisted: t`some files shared by ${names} are not indexed`,
     joining: t`this node is still joining the network`,
     horizon: t`the search did not cover ${names}`,
-    withheld: t`the text may be part of a secret, so it was not sent to peers`
+    withheld: t`the search text may be part of a secret, so it was not sent to peers`
   }
   return causes[gap.reason]
 }
@@ -90,7 +90,7 @@ function remedyOf(
       : isFlood || ttl !== undefined
         ? t`increase --ttl, or use --from PEER`
         : t`use --from PEER`,
-    withheld: t`add --network to send it`
+    withheld: t`add --network to send it anyway`
   }
   return remedies[reason]
 }

@@ -59,7 +59,7 @@ export function readyText(
     ],
     [
       'downloads',
-      [options.downloads, options.reshare ? 'reshared (--no-reshare turns it off)' : 'not reshared']
+      [options.downloads, options.reshare ? 'reshared (disable with --no-reshare)' : 'not reshared']
     ],
     ...(options.pledge === undefined ? [] : [roomRow(options.pledge, group)]),
     ...(group
@@ -151,9 +151,10 @@ function joinLines(addresses: readonly string[], world: World): string[] {
     const command = (to: string): string => `${invocation(world)} --bootstrap ${to}`
     if (address === elsewhere)
       return [command(address), ...overIPv6(addresses, address).map(to => `over IPv6: ${command(to)}`)]
-    if (address === loopback) return [command(address), 'from this machine only: it listens only on loopback']
+    if (address === loopback)
+      return [command(address), 'from this machine only: the node listens only on loopback']
     return elsewhere === undefined
-      ? [command(address), 'from this LAN only; for other networks, see the doctor command']
+      ? [command(address), 'from this LAN only; for other networks, see the "doctor" command']
       : [command(address), `from other networks: ${command(elsewhere)}`]
   }
   const port = /(?::|\/tcp\/)(\d+)/.exec(address)?.[1]

@@ -53,7 +53,7 @@ function updateNotes(
     ...conflicts.map(({ path, savedAs }) =>
       savedAs === null
         ? t`conflict: kept the local ${safe(path)}; the new version no longer has it`
-        : t`conflict: kept the local ${safe(path)}; the new version is ${safe(savedAs)}`
+        : t`conflict: kept the local ${safe(path)}; the new version is saved as ${safe(savedAs)}`
     )
   ]
   if (lines.length === 0 && added === 0) return [t`already up to date`]

@@ -94,7 +94,7 @@ export function terminalLines(results: Results, view: TerminalView): string[] {
       ...shown.flatMap(hit =>
         fileLines(hit, room - 2).map((text, i) => numbered(i === 0 ? hit.row : undefined, `  ${text}`))
       ),
-      ...(left > 0 ? [numbered(undefined, `  ${t`and ${left} more matches; --all lists them`}`)] : [])
+      ...(left > 0 ? [numbered(undefined, `  ${t`and ${left} more matches; add --all to list them`}`)] : [])
     ]
   })
   return lines.map(line => shorten(line, columns))

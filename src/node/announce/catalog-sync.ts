@@ -68,7 +68,7 @@ const CHECK_GRACE_MS = 10_000
 const GOODBYE_MS = 2_000
 
 const TOO_MANY =
-  'this node announces at most one million files; peers with version 0.3.0 or earlier cannot find or browse the others'
+  'this node announces at most one million files; peers with version 0.3.0 or earlier cannot find or browse the remaining files'
 
 const MAX_ASKED_FOR_HEAD = 12
 const HEAD_REQUEST_MS = 10_000
@@ -364,7 +364,7 @@ export class CatalogSync {
       ...cut,
       {
         reason: 'wrong-clock',
-        message: `this machine's clock is ${where} other nodes' clocks: those nodes cannot find new files until you correct it`
+        message: `this machine's clock is ${where} other nodes' clocks: those nodes cannot find new files until you correct the clock`
       }
     ]
   }

@@ -48,7 +48,7 @@ export const addFileQuerySchema = z.object({
     .min(1)
     .max(MAX_COPIES)
     .optional()
-    .meta({ description: 'copies to store on other nodes; none by default', examples: [3] })
+    .meta({ description: 'the number of copies to store on other nodes; none by default', examples: [3] })
 })
 export type GroupFolderUpload = Pick<z.infer<typeof addFileQuerySchema>, 'groupFolder' | 'modified'>
 export const folderQuerySchema = z.object({

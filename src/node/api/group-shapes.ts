@@ -47,7 +47,10 @@ export const groupInternetBodySchema = z.strictObject({
   rendezvous: rendezvousChoice,
   on: z
     .boolean()
-    .meta({ description: 'applies to the whole group if set by the founder, otherwise only to this node' })
+    .meta({
+      description:
+        'whether the Internet option is on; applies to the whole group if set by the founder, otherwise only to this node'
+    })
 })
 export const groupLabelSchema = z.strictObject({ label: name })
 export const groupMemberParamsSchema = z.strictObject({

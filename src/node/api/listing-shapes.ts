@@ -42,13 +42,13 @@ export const listingQuerySchema = folderSchema.extend({
   kind: z
     .enum(['image', 'audio', 'video'])
     .optional()
-    .meta({ description: 'only files of this kind', examples: ['image'] }),
+    .meta({ description: 'list only files of this kind', examples: ['image'] }),
   filter: z
     .string()
     .max(MAX_PARAM_LENGTH)
     .optional()
     .meta({
-      description: 'only items whose names contain all these words, ignoring case and accents',
+      description: 'list only items whose names contain all these words, ignoring case and accents',
       examples: ['live']
     }),
   album: z

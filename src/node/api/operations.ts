@@ -661,7 +661,7 @@ export const OPERATIONS = {
     output: folders.groupFolderSchema
   },
   'POST /group/folders/:id/join': {
-    summary: "join a group folder: share this device's subfolder and follow the others",
+    summary: "join a group folder: share this device's subfolder and follow the other devices' subfolders",
     call: ['wait, reveals', 'groupFolders.join', 'params.id', 'body'],
     params: folders.groupFolderParamsSchema,
     body: folders.groupFolderJoinSchema,

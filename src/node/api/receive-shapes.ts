@@ -19,7 +19,8 @@ export const receiveBodySchema = z.strictObject({
     .max(WEEK_MS)
     .optional()
     .meta({
-      description: 'stop accepting new uploads after this time; by default the address does not expire',
+      description:
+        'stop accepting new uploads after this many milliseconds; by default the upload page does not expire',
       examples: [900_000]
     })
 })

@@ -205,7 +205,7 @@ export const getBodySchema = z.object({
     .min(1)
     .max(MAX_GET_MS)
     .optional()
-    .meta({ description: 'how long to look for a source', examples: [30_000] }),
+    .meta({ description: 'how long to look for a source, in ms', examples: [30_000] }),
   rendezvous
 })
 export type GetRequest = z.infer<typeof getBodySchema>
@@ -227,7 +227,7 @@ export const contentQuerySchema = z.object({
     .min(1)
     .max(MAX_GET_MS)
     .optional()
-    .meta({ description: 'how long to wait for a source', examples: [30_000] }),
+    .meta({ description: 'how long to wait for a source, in ms', examples: [30_000] }),
   confirm: z
     .stringbool()
     .optional()
@@ -255,7 +255,10 @@ export const contentQuerySchema = z.object({
       description: 'comma-separated bootstrap nodes of a private DHT',
       examples: ['dht.example.org:49737']
     }),
-  ticket: z.string().optional().meta({ description: 'a ticket for this content, used instead of the token' })
+  ticket: z
+    .string()
+    .optional()
+    .meta({ description: 'a ticket for this content, used instead of the API token' })
 })
 export type ReadRequest = Pick<GetRequest, 'target'> & Omit<z.infer<typeof contentQuerySchema>, 'ticket'>
 /** A row of the last search is soon another one: no ticket is for that. */
@@ -274,7 +277,7 @@ export const shareBodySchema = z.object({
   to: z
     .union([z.enum(['all', 'lan']), z.array(peerName).min(1).max(MAX_AUDIENCE)])
     .optional()
-    .meta({ description: 'who can find and download it', examples: ['all'] }),
+    .meta({ description: 'who can find and download the shared files', examples: ['all'] }),
   secrets: z
     .boolean()
     .optional()
@@ -402,7 +405,10 @@ export const handOverBodySchema = z.object({
     .int()
     .min(1)
     .optional()
-    .meta({ description: 'time limit; the rarest files are copied first', examples: [600_000] })
+    .meta({
+      description: 'time limit in milliseconds; the rarest files are copied first',
+      examples: [600_000]
+    })
 })
 export type HandOverRequest = z.infer<typeof handOverBodySchema>
 
@@ -433,7 +439,7 @@ export const wantBodySchema = z.object({
   network: z
     .boolean()
     .optional()
-    .meta({ description: 'send the query to peers whose files are not cached', examples: [true] })
+    .meta({ description: 'send the query to peers whose file lists are not cached', examples: [true] })
 })
 export type WantOptions = Omit<z.infer<typeof wantBodySchema>, 'text'>
 
@@ -487,7 +493,9 @@ export type AggregateRequest = z.infer<typeof aggregateQuerySchema>
 
 export const scanBodySchema = z
   .object({
-    id: peerName.optional().meta({ description: 'limit to this share; all by default', examples: ['s1'] })
+    id: peerName
+      .optional()
+      .meta({ description: 'the share to scan; all shares by default', examples: ['s1'] })
   })
   .nullish()
 

@@ -204,7 +204,7 @@ const searchDoneSchema = z
     offlineMembers: z
       .array(z.object({ peerId: z.string(), nickname: z.string() }))
       .optional()
-      .meta({ description: 'group devices that are offline' })
+      .meta({ description: 'the offline devices in the group' })
   })
   .meta({ id: 'SearchDone' })
 

@@ -27,7 +27,7 @@ const ENGLISH = {
   disk: 'Not saved: the computer cannot write to its disk.',
   busy: 'Not saved: too many uploads are in progress.',
   limit: 'Not saved: this page has reached its file limit. Ask for a new address.',
-  name: 'Not saved: the name is empty or too long.',
+  name: 'Not saved: the file name is empty or too long.',
   broken: 'Not saved: the upload was interrupted.',
   stopped: 'Not saved: the computer has stopped receiving.',
   expired: 'Not saved: this address has expired. Ask for a new one.',
@@ -44,9 +44,9 @@ const ENGLISH = {
   hasExpired: 'This address has expired. To send more, ask for a new one.',
   folder: 'Folder',
   item: 'Dropped item',
-  unreadable: 'Left out: it cannot be read. Check that it is on this device, and choose it again.',
+  unreadable: 'Left out: this item cannot be read. Check that it is on this device, and choose it again.',
   emptyFolder: 'Left out: the folder is empty.',
-  hidden: 'Left out: it is hidden. To send it, choose it directly.'
+  hidden: 'Left out: this item is hidden. To send it, choose it directly.'
 }
 
 /** Why an upload failed. The phone gets no message of the node, which would name local paths. */
@@ -90,7 +90,7 @@ export const UPLOAD_WORDS: Record<'en' | 'es', UploadWords> = {
     disk: 'No se guardó: el ordenador no puede escribir en su disco.',
     busy: 'No se guardó: hay demasiados envíos en curso.',
     limit: 'No se guardó: esta página alcanzó su límite de archivos. Pide una dirección nueva.',
-    name: 'No se guardó: el nombre está vacío o es demasiado largo.',
+    name: 'No se guardó: el nombre del archivo está vacío o es demasiado largo.',
     broken: 'No se guardó: el envío se interrumpió.',
     stopped: 'No se guardó: el ordenador dejó de recibir.',
     expired: 'No se guardó: esta dirección ha caducado. Pide una nueva.',

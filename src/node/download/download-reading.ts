@@ -124,9 +124,9 @@ export class DownloadReading implements BlockReader {
       return new NodeError({
         code: 'no-source',
         reason: 'sources-unreachable',
-        message: `no source for ${what} of ${this.#cid}`
+        message: `timed out: no source sent ${what} of ${this.#cid}`
       })
-    const message = `${record.name} is queued behind files that are being streamed; retry when one of them ends`
+    const message = `${record.name} is queued behind files that are being streamed; retry when one of the streams ends`
     return new NodeError({ code: 'busy', message })
   }
 

@@ -292,7 +292,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
     this.#list.report(item)
     if (!this.#list.has(item)) return item.view()
     await this.#options.store.save(item.record).catch(cause => {
-      const message = `the download will stay paused only until the node restarts: ${cause.message}`
+      const message = `the download will stay paused only until the node restarts, because its state could not be saved: ${cause.message}`
       throw new NodeError({ code: 'disk', message }, { cause })
     })
     return item.view()

@@ -211,7 +211,7 @@ export class Follows implements FollowsApi {
       const follower = this.#find(named)
       const name = this.#ports.destinations.groupFolderName(follower.saved.groupFolder ?? '')
       if (name === undefined) return await this.#remove(follower)
-      const message = `${named} is part of the group folder ${name}; to leave it: p2pnode group folder leave NAME`
+      const message = `${named} is part of the group folder ${name}; to leave the group folder: p2pnode group folder leave NAME`
       throw new NodeError({ code: 'conflict', reason: 'group-folder-place', message })
     })
   }
@@ -278,7 +278,8 @@ export class Follows implements FollowsApi {
     // The author decides what is written here, so it is never a guess among several providers.
     const [known, ...others] = await finder.known(cid)
     const author = target.from ?? (others.length === 0 ? known : undefined)
-    if (author === self) throw badInput('target', `${name} is shared by this node`)
+    if (author === self)
+      throw badInput('target', `${name} is shared by this node, which cannot follow its own folders`)
     if (author === undefined)
       throw badInput(
         'target',

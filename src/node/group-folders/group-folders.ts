@@ -208,7 +208,7 @@ export class GroupFolders implements GroupFoldersApi {
       if (!this.#isRunning) throw nodeStops()
       if (group === undefined || (group.isRemoved && !isExit))
         throw conflict(
-          'this node is not a member of a group; first run p2pnode group create NAME, or p2pnode group join LINK',
+          'this node is not a member of a group; first create one (p2pnode group create NAME) or join one (p2pnode group join LINK)',
           'not-in-group'
         )
       return await work()
@@ -310,7 +310,7 @@ export class GroupFolders implements GroupFoldersApi {
     const path = returns ? earlier : await this.#directories.placeFor({ id, name, isInbox, creator }, output)
     if (before?.isJoined && path !== before.path && (await files.stat(before.path)))
       throw conflict(
-        `this device has already joined ${name} at ${before.path}; to move it, move that directory first, or leave the folder`,
+        `this device has already joined ${name} at ${before.path}; to use another location, move that directory first, or leave the group folder`,
         'group-folder-place'
       )
     const subfolders =
@@ -490,7 +490,7 @@ export class GroupFolders implements GroupFoldersApi {
     if (isInbox && roster().recordOf(creator) !== undefined && !shares.has(creator))
       return {
         reason: 'inbox-closed',
-        message: `the creator of ${name} has left it or is not a member, so nobody receives your files`
+        message: `the creator of ${name} has left this inbox or is not a member of the group, so nobody receives your files`
       }
     const missing = await this.#ifMissing(folder, own)
     if (missing !== undefined || share !== null) return missing

@@ -254,7 +254,7 @@ export class GroupRequests implements GroupApi {
       if (this.#ports.node().group.current()?.isRemoved)
         throw revoked(
           name,
-          'this node is now in the group without access; join with a new link, or run: p2pnode group leave'
+          'this node is now in the group but has no access; join with a new link, or run: p2pnode group leave'
         )
       const isReplaced = membership !== undefined && membership.invitation !== trial.invitation
       return {
@@ -366,7 +366,7 @@ export class GroupRequests implements GroupApi {
     const absent = puts.flatMap(put => (put.state === 'lost' ? this.#sourcesOf(put).map(peerName) : []))
     const wait =
       absent.length === 0 ? '' : `${listed([...new Set(absent)])} cannot be reached now; once connected, `
-    return `${listed(puts.map(({ name }) => name))} (${wait}restore them with: p2pnode replicas --restore DIR)`
+    return `${listed(puts.map(({ name }) => name))} (${wait}restore the files with: p2pnode replicas --restore DIR)`
   }
 
   async #untilConfirmed(membership: Membership, removed: PeerKey): Promise<void> {

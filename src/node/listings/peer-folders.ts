@@ -189,7 +189,7 @@ export class PeerFolders {
     } catch (error) {
       given.throwIfAborted()
       if (hasNamesake && !(error instanceof ListUnsupported)) {
-        const message = `${this.#ports.nameOf(peer)} did not answer, and has several items named ${name}; to save this one separately, run: p2pnode get ${cid} -o DIRECTORY/`
+        const message = `${this.#ports.nameOf(peer)} has several items named ${name} and did not answer the request to identify the selected item; to save it separately, run: p2pnode get ${cid} -o DIRECTORY/`
         throw new NodeError({ code: 'unreachable', reason: 'peer-unreachable', message }, { cause: error })
       }
       this.#ports.onError(error)

@@ -168,7 +168,7 @@ export class LanTrust {
         this.#configured.some(each => containsSubnet(each, subnet) || containsSubnet(subnet, each))
       )
       if (fixed !== undefined)
-        throw conflict(`${fixed} is trusted by --trust-lan; restart the node without it`)
+        throw conflict(`${fixed} is trusted by --trust-lan; restart the node without that option`)
       const kept = this.#saved.networks.filter(saved =>
         text === undefined
           ? !present.some(
@@ -228,16 +228,16 @@ export class LanTrust {
     )
     return [
       ...withheld.map(({ subnet, isGatewayUnknown }): Problem => {
-        const why = isGatewayUnknown ? ` (${UNKNOWN_GATEWAY}, so it cannot be recognised)` : ''
+        const why = isGatewayUnknown ? ` (${UNKNOWN_GATEWAY}, so the network cannot be recognised)` : ''
         return {
           reason: 'untrusted-network',
-          message: `the network ${subnet} is not trusted${why}: its peers get no LAN shares, no space pledged to the LAN, and no copies; to allow this: p2pnode lan trust ${subnet}`
+          message: `the network ${subnet} is not trusted${why}: its peers get no LAN shares, no space pledged to the LAN, and no copies; to trust the network: p2pnode lan trust ${subnet}`
         }
       }),
       ...temporary.map(
         ({ subnet }): Problem => ({
           reason: 'temporary-trust',
-          message: `the network ${subnet} is trusted only until this machine leaves it or sleeps, or the node restarts, because ${UNKNOWN_GATEWAY}; to trust every network with this subnet, start with --trust-lan ${subnet}`
+          message: `the network ${subnet} is trusted only until this machine leaves it or sleeps, or the node restarts, because ${UNKNOWN_GATEWAY}; to trust every network with this subnet, start the node with --trust-lan ${subnet}`
         })
       ),
       ...this.#saved.networks
@@ -295,6 +295,7 @@ function withoutStrayLinks(networks: LocalNetwork[]): LocalNetwork[] {
 
 function checked(text: string): string {
   const subnet = parseSubnet(text)
-  if (subnet === undefined) throw badInput('subnet', `${text} is not a subnet, such as 192.168.1.0/24`)
+  if (subnet === undefined)
+    throw badInput('subnet', `${text} is not a subnet; use a value such as 192.168.1.0/24`)
   return subnet
 }

@@ -123,7 +123,7 @@ export class Supervisor {
       {
         reason: 'peers-full',
         message:
-          'all reachable peers are at their neighbour limit, so this node has no neighbours and cannot search the network; wait for it to retry, or add another public node with: p2pnode connect ADDRESS'
+          'all reachable peers are at their neighbour limit, so this node has no neighbours and cannot search the network; wait for the automatic retry, or add another public node with: p2pnode connect ADDRESS'
       }
     ]
   }

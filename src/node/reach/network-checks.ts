@@ -29,7 +29,8 @@ export function networkChecks(
     (facts.bootstrap ?? []).length === 0 && unreached === undefined
       ? ALONE[facts.internet?.state ?? 'open'] + firewall
       : (unreached ?? 'the bootstrap node is connected, but has not accepted this node as a neighbour')
-  const listening = addresses.join(', ') || 'no addresses: check --listen, and whether the port is in use'
+  const listening =
+    addresses.join(', ') || 'no addresses: check the --listen option and whether the port is in use'
   // Loopback is a valid choice for a node that has neighbours there.
   const isIsolated = facts.isLoopbackOnly === true && !facts.hasAddress && neighbours === 0
   // The neighbours or bootstrap check already reports an unreached address.

@@ -70,7 +70,7 @@ const RELAY_ON = 'start without --relay off'
 const MAP_UDP =
   'allow UDP port mappings in your router: it mapped only TCP, so some peers that meet through this node stay relayed'
 export const LISTEN =
-  'connect to a network, and start without --listen or with --listen /ip4/0.0.0.0/tcp/4801: this node listens only on loopback'
+  'connect to a network, and start the node without --listen or with --listen /ip4/0.0.0.0/tcp/4801: this node listens only on loopback'
 /** 100.64.0.0/10 (RFC 6598). */
 const CARRIER_GRADE = /^100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7])\./
 
@@ -82,7 +82,9 @@ export function reachView(facts: ReachFacts, nameOf: (peer: PeerKey) => string, 
   const by = hasAddress && test?.succeeded !== false ? 'address' : indirectly
   const [who, when] = test === undefined ? ['', ''] : [nameOf(test.by), ago(now - test.at)]
   const failed =
-    hasAddress && test?.succeeded === false ? `; ${who} could not connect to its public address ${when}` : ''
+    hasAddress && test?.succeeded === false
+      ? `; ${who} could not connect to this node's public address ${when}`
+      : ''
   const relayOff = withholdsRelay(facts)
     ? '; relaying is off, so peers behind routers cannot connect to each other through this node'
     : ''
@@ -120,7 +122,7 @@ export function quotaWarnings({
   if (networksUsedUp === 0) return []
   const who = networksUsedUp === 1 ? '1 network has' : `${networksUsedUp} networks have`
   return [
-    `${who} nearly or fully used the daily relay quota of ${formatBytes(networkBytes)} per network, ${effect} (each network gets a sixteenth)`
+    `${who} nearly or fully used the daily relay quota of ${formatBytes(networkBytes)} per network, ${effect} (each network gets a sixteenth of SIZE)`
   ]
 }
 
@@ -157,7 +159,7 @@ export function bootstrapAdvice(facts: ReachFacts): string | undefined {
     return `join the same network as the bootstrap node ${refused.address}, or make it join yours with an invitation (p2pnode group invite, p2pnode group join): ${refused.refusal}`
   const problem = `cannot reach the bootstrap ${missing.length === 1 ? 'address' : 'addresses'} ${missing.join(', ')}`
   if (isIPv6Only && missing.every(address => /^\/ip4\/(?!127\.)/.test(address)))
-    return `start with an IPv6 bootstrap address: this machine has no IPv4 address, so it ${problem}`
+    return `start the node with an IPv6 bootstrap address: this machine has no IPv4 address, so it ${problem}`
   if (obstacle !== undefined) return `${obstacle.advice}: this node ${problem}, because ${obstacle.message}`
   const failure = bootstrap.find(({ address }) => address === missing[0])?.failure
   const check = `check the address and the firewalls on both sides, and make sure the bootstrap node is running: this node ${problem}${failure ? ` (${failure})` : ''}`
@@ -196,22 +198,22 @@ function randomPortsNote(found: RandomPorts | undefined, nameOf: (peer: PeerKey)
 }
 
 function routerAdvice({ router, isMappingOff, port = 4801 }: ReachFacts): string {
-  const forward = `forward TCP and UDP port ${port} to this machine, and start with --announce YOUR-PUBLIC-IP:${port}`
+  const forward = `forward TCP and UDP port ${port} to this machine, and start the node with --announce YOUR-PUBLIC-IP:${port}`
   if (isMappingOff) return forward
   if (router?.kind === 'refused')
     return `allow port mapping for this device in your router, which refused it (${router.reason}); or ${forward}`
   if (router?.kind !== 'double-nat') return `turn on UPnP in your router; or ${forward}`
   if (router.ip === undefined)
-    return "check your router's Internet connection: it reports no public address, so it is offline or behind another NAT (double NAT)"
+    return "check your router's Internet connection: the router reports no public address, so it is offline or behind another NAT (double NAT)"
   return CARRIER_GRADE.test(router.ip)
     ? `ask your Internet provider for a public IPv4 address: your router is behind carrier-grade NAT (${router.ip}), where port forwarding has no effect`
     : `put one of your two routers in bridge mode (double NAT: the inner one has the private address ${router.ip}); or, on both routers, ${forward}`
 }
 
-const JOIN = 'start with --bootstrap and the address of a publicly reachable node'
+const JOIN = 'start the node with --bootstrap and the address of a publicly reachable node'
 const GROUP_ADVICE: Record<InternetFacts['state'], string> = {
   off: 'the founder must enable the Internet option; to enable it, or to reconnect as a member once it is enabled, run: p2pnode group internet on',
-  removed: 'join the group again with a new invitation: this node was removed from it',
+  removed: 'join the group again with a new invitation: this node was removed from the group',
   unanswered: "allow this node to use the group's DHT: p2pnode group internet on",
   failing: 'restore access to the DHT (see the warning for details)',
   on: JOIN

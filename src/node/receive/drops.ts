@@ -83,7 +83,10 @@ export class Drops implements DropsApi {
     await this.#turns.run(staging, async () => {
       if (resume !== undefined) return void this.#open.set(id, { folder: this.#folderOf(id), signal })
       if (this.#open.size >= MAX_OPEN_DROPS)
-        throw new NodeError({ code: 'busy', message: `${MAX_OPEN_DROPS} drops are already open` })
+        throw new NodeError({
+          code: 'busy',
+          message: `${MAX_OPEN_DROPS} drops are already open, which is the limit; try again when one has finished`
+        })
       this.#open.set(id, { folder: join(await folders.createPrivate(staging), id), signal })
     })
     const closed = aborted(signal).then(() => this.#close(id))

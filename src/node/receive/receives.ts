@@ -206,7 +206,10 @@ class Inbox {
   async #save(file: UploadedFile, bytes: UploadBytes): Promise<SavedUpload> {
     this.#signal.throwIfAborted()
     if (this.#saving.size - this.#uploads.paused().length >= MAX_CONCURRENT_UPLOADS)
-      throw new NodeError({ code: 'busy', message: `${MAX_CONCURRENT_UPLOADS} uploads are in progress` })
+      throw new NodeError({
+        code: 'busy',
+        message: `${MAX_CONCURRENT_UPLOADS} uploads are in progress, which is the limit; try again when one has finished`
+      })
     this.#abandonOverdue()
     const upload = this.#write(file, bytes, Math.min(this.#count++, MAX_UPLOADS))
     this.#saving.add(upload)
@@ -227,7 +230,7 @@ class Inbox {
     source.onPause = bytes => report({ ...progress, bytes, paused: true })
     try {
       if (number === MAX_UPLOADS) {
-        const message = `an upload page accepts at most ${MAX_UPLOADS} files; open a new one`
+        const message = `an upload page accepts at most ${MAX_UPLOADS} files; open a new page`
         throw new NodeError({ code: 'forbidden', message })
       }
       const saved = await incoming.keepPrivate({

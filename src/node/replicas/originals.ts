@@ -125,7 +125,10 @@ export class Originals {
   async current(given: string, signal: AbortSignal): Promise<Original> {
     const { shares, scanner, own, self } = this.#ports
     const root = await scanner.inspect(given)
-    if (typeof root === 'string') throw notFound(`${given} is missing or cannot be read`)
+    if (typeof root === 'string')
+      throw notFound(
+        `${given} ${{ missing: 'does not exist', unreadable: 'cannot be read', special: 'is neither a file nor a folder' }[root]}`
+      )
     const path = root.real
     const { cid, name, size } = await shares.settled(path, { signal }).catch(error => {
       if (reasonOf(error) === 'not-shared') throw error
@@ -194,7 +197,7 @@ export class Originals {
   #refusePaused(path: string): void {
     if (!this.#ports.shares.list().some(share => share.state === 'paused' && isInside(share.path, path)))
       return
-    const message = `${path} cannot be hashed now: its disk is missing, or hashing is paused (p2pnode scan --resume)`
+    const message = `${path} cannot be hashed now: its disk is missing, or hashing is paused (to resume: p2pnode scan --resume)`
     throw conflict(message)
   }
 

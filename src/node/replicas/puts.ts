@@ -44,7 +44,7 @@ export async function* put(
   if (!orders.isLatest(file, path))
     leftOut.push({
       path,
-      reason: `name not recorded: too many duplicates, such as ${file.order.name}`
+      reason: `name not recorded: too many files have the same content, such as ${file.order.name}`
     })
   const warnings = await originals.warnings(original, encrypt)
   const outcome = { link: await linkOf(file), leftOut, ...(warnings.length > 0 && { warnings }) }

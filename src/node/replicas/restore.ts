@@ -55,7 +55,7 @@ export async function* restore(
   } of ports.replicas.lists.unrecovered()) {
     if (!unlisted.includes(provider)) continue
     counts.failed++
-    const reason = `${provider} lists you as its author, but sent no signed order; if you trust that node: p2pnode get ${cid}`
+    const reason = `${provider} lists you as the author of this content, but sent no signed order; if you trust that node: p2pnode get ${cid}`
     yield { type: 'failed', cid, name, size, putAt: modified, isOld: false, reason }
   }
   yield { type: 'done', ...counts, unlisted }
@@ -90,7 +90,7 @@ async function* restoreItem(
     return yield {
       type: 'failed',
       ...facts,
-      reason: 'it is encrypted and needs its link: p2pnode get p2pe:…'
+      reason: 'it is encrypted and needs its link, which contains the key; run: p2pnode get p2pe:…'
     }
   if (isInside(output, data))
     return yield { type: 'failed', ...facts, reason: `${output} contains the data folder of this node` }

@@ -35,7 +35,7 @@ export function checkSearch(request: SearchQuery, now: number, frequency: WordFr
   if (from !== undefined && strategy !== 'auto')
     throw badInput('from', 'searching a single peer requires the "auto" strategy')
   if (typeof text !== 'string')
-    throw badInput('text', 'text must contain words to search for, such as: holiday ext:jpg')
+    throw badInput('text', 'the search text must contain words to search for, such as: holiday ext:jpg')
   const { query, isDoubtful } = checkText(text, now)
   return {
     query,
@@ -116,7 +116,7 @@ export function withoutLink(typed: string): string {
 
 export function checkText(text: string, now: number): { query: ParsedQuery; isDoubtful: boolean } {
   if (!text.isWellFormed())
-    throw badInput('text', 'text must be valid Unicode, but contains an unpaired surrogate')
+    throw badInput('text', 'the search text must be valid Unicode, but contains an unpaired surrogate')
   const words = withoutLink(text)
   const isDoubtful = checkQueryText('text', words)
   try {

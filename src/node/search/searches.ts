@@ -276,7 +276,8 @@ export class Searches {
   #continue(token: string, request: SearchQuery, { publicOnly }: Omit<RunOptions, 'signal'>): Search {
     const now = this.#options.clock.now()
     const earlier = this.#continuations.get(token, now)
-    if (publicOnly && !earlier.publicOnly) throw badInput('after', 'another account started this search')
+    if (publicOnly && !earlier.publicOnly)
+      throw badInput('after', 'another account started this search, so you cannot continue it')
     const checked = checkContinuation(request, earlier.checked, now)
     const progress = earlier.progress.copy()
     const isBlocked = (id: string): boolean => this.#options.isBlocked?.(id) === true

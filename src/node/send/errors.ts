@@ -10,7 +10,7 @@ export class FilesChanged extends NodeError {
   readonly total: number
 
   constructor(paths: readonly string[], total = paths.length) {
-    const message = `${listed(paths, total)} changed or disappeared during the transfer; it must be sent again`
+    const message = `${listed(paths, total)} changed or disappeared during the transfer and must be sent again`
     super({ code: 'incomplete', message })
     this.paths = paths
     this.total = total

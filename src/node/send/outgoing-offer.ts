@@ -73,9 +73,9 @@ function notSaved(name: string, to: Device, reply: Reply): NodeError {
   const why = isFull
     ? 'its disk is full'
     : cause === 'relay-quota-used'
-      ? 'the relay has used its daily quota, which its owner can raise with --relay SIZE'
+      ? 'the relay has used its daily quota, which its owner can raise with the --relay SIZE option'
       : `its download ${cause ? `failed (${cause})` : 'failed or was cancelled'}`
-  const message = `${peerName(to)} did not save ${name}: ${why}; it must be sent again`
+  const message = `${peerName(to)} did not save ${name}: ${why}; the file or folder must be sent again`
   return new NodeError({
     code: 'incomplete',
     reason: isFull ? 'recipient-disk-full' : 'recipient-failed',

@@ -77,7 +77,10 @@ export async function select(
         leftOut.push({ path, message: `more than ${maxDepth} folders deep` })
       else items.push({ ...found, path })
       if (items.length > MAX_DIRECTORY_ENTRIES)
-        throw badInput('paths', `cannot send ${name}: more than ${MAX_DIRECTORY_ENTRIES} files and folders`)
+        throw badInput(
+          'paths',
+          `cannot send ${name}: the selection contains more than ${MAX_DIRECTORY_ENTRIES} files and folders`
+        )
     }
     if (!isFound) throw refusal(argument.path, PROBLEMS.missing, 'path-missing')
   })

@@ -176,7 +176,7 @@ function codeOf(text: string): SendCode {
     return readCode(text)
   } catch (cause) {
     if (!(cause instanceof CodeError)) throw cause
-    const advice = /\s/.test(text) ? '; if this is a name, search for it and use its row number' : ''
+    const advice = /\s/.test(text) ? '; if this is a file name, search for it and use its row number' : ''
     throw badInput('target', cause.message + advice, cause)
   }
 }

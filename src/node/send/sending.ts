@@ -242,7 +242,7 @@ export class Sending {
         if (this.#options.to !== undefined && this.#offerState !== 'needs-code') return undefined
         return 'the download failed; the receiver can retry with the same code'
       case 'partial':
-        return 'the receiver did not save every file (--only, --on-exists skip or --update)'
+        return 'the receiver did not save every file (they used --only, --on-exists skip or --update)'
       case 'unverified':
         return 'the receiver kept an existing file, and its older version of p2pnode does not report whether the file is identical'
       case 'no-empty-folders':

@@ -145,7 +145,7 @@ export class Sends {
     if (this.#open.size >= MAX_SENDS)
       throw new NodeError({
         code: 'busy',
-        message: `${MAX_SENDS} codes are already active; stop a send first`
+        message: `${MAX_SENDS} codes are already active, which is the limit; stop a send first`
       })
     const code = this.#newCode(request.internet ? 'internet' : 'lan')
     const endsAt = clock.now() + CODE_MS

@@ -45,7 +45,7 @@ export async function noShareAt(
   const message =
     folder === undefined
       ? `${target} is not shared; see: p2pnode shares`
-      : `${target} is inside the share ${folder}; unless it is already excluded, add the line /${around?.inside.replace(/[\\*?[\]]/g, '\\$&')} to ${join(folder, '.p2pignore')}`
+      : `${target} is inside the share ${folder}; if it is not excluded yet, exclude it by adding the line /${around?.inside.replace(/[\\*?[\]]/g, '\\$&')} to ${join(folder, '.p2pignore')}`
   return new NodeError({ code: 'not-found', message, ...(folder === undefined && { reason: 'not-shared' }) })
 }
 

@@ -343,7 +343,7 @@ export class Shares {
       throw refusal(`${path} is a file; only a folder can include received files`, 'not-a-folder')
     if (options.includeReceived === true && (await this.#containsDownloads(root.real)))
       throw refusal(
-        `${path} contains the downloads folder, so it would publish everything that you receive; to share individual files: p2pnode share --with-private PATH`,
+        `${path} contains the downloads folder, so sharing it would publish everything that you receive; to share individual files: p2pnode share --with-private PATH`,
         'contains-downloads'
       )
     const existing = this.#changedBy(root.real, options)
@@ -487,7 +487,7 @@ export class Shares {
     const groupFolder = destinations.groupFolderName(old) ?? destinations.groupFolderName(dirname(old))
     if (groupFolder !== undefined)
       throw conflict(
-        `${old} belongs to a group folder; move its whole directory, and run: p2pnode group folder join "${quotable(groupFolder, 'NAME')}" -o DIRECTORY`,
+        `${old} belongs to a group folder; move the whole group folder, then run: p2pnode group folder join "${quotable(groupFolder, 'NAME')}" -o DIRECTORY`,
         'group-folder-place'
       )
     const share = await this.setPath((await this.#find(target)).saved.id, path, ifRelated)

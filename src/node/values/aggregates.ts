@@ -194,7 +194,7 @@ export class Aggregates {
     }
     const waitMs = this.#engine.waitMs(this.#now())
     if (waitMs === 0) return undefined
-    const message = `too many aggregate queries: neighbours answer one per second; try again in ${Math.ceil(waitMs / 1_000)} s`
+    const message = `too many aggregate queries: neighbours answer only one query per second; try again in ${Math.ceil(waitMs / 1_000)} s`
     return conflict(message)
   }
 

@@ -129,7 +129,7 @@ export function checkName(name: string): string {
     Buffer.byteLength(composed) <= MAX_VALUE_NAME_BYTES &&
     !/\p{C}|^\s|\s$/u.test(composed)
   if (isGood) return composed
-  const message = `a name must be 1 to ${MAX_VALUE_NAME_BYTES} bytes without control characters, such as: temperature; got ${shown(name)}`
+  const message = `a name must be 1 to ${MAX_VALUE_NAME_BYTES} bytes without control characters or leading or trailing spaces, such as: temperature; got ${shown(name)}`
   throw badInput('name', message)
 }
 
@@ -164,7 +164,7 @@ function find(held: readonly Held[], name: string, value: Decimal, found: readon
       candidate.name === name && compareDecimals(candidate.value, value) === 0 && !found.includes(candidate)
   )
   if (one !== undefined) return one
-  const message = `there is no value ${shown(formatDecimal(value))} named ${name}`
+  const message = `there is no value ${shown(formatDecimal(value))} stored under the name ${name}`
   throw notFound(message)
 }
 

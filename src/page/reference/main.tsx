@@ -106,7 +106,7 @@ async function start(): Promise<void> {
   try {
     await openSession()
     if (session.value === 'closed')
-      throw new Error('This browser is not logged in: run p2pnode open, then reload this page.')
+      throw new Error('This browser is not logged in: run “p2pnode open”, then reload this page.')
     render(<Reference description={(await ask('GET /openapi.json')) as OpenApi} />, place)
   } catch (error) {
     render(<p>{(error as Error).message}</p>, place)

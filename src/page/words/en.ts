@@ -52,14 +52,14 @@ export const en = {
 
   settings: 'This node',
   reach: {
-    lan: 'Others can reach it only from this network. To reach other networks, send with a code for “Anywhere”, use a group with the Internet option, or connect to a node with a public address.',
+    lan: 'Others can reach this node only from this network. To reach other networks, send with a code for “Anywhere”, use a group with the Internet option, or connect to a node with a public address.',
     relay:
-      'Others can reach it from the Internet through a relay. Enable UPnP on your router to connect directly.',
-    rendezvous: 'Members can reach it from anywhere.',
-    address: 'Others can reach it from the Internet.'
+      'Others can reach this node from the Internet through a relay. Enable UPnP on your router to connect directly.',
+    rendezvous: 'Members can reach this node from anywhere.',
+    address: 'Others can reach this node from the Internet.'
   },
   tested: (name: string, time: string, succeeded: boolean) =>
-    `${name} tested its public address (${time}) and ${succeeded ? 'connected' : 'got no response'}.`,
+    `${name} tested this node’s public address (${time}) and ${succeeded ? 'connected' : 'got no response'}.`,
   accounts: {
     title: 'Accounts',
     help: 'Other people log in to this page with an account. To change a password, enter the account name.',
@@ -84,7 +84,7 @@ export const en = {
   wrongLogin: 'Incorrect name or password.',
   notLoaded: 'This part of the page could not be loaded.',
   reload: 'Reload',
-  copyByHand: 'The browser blocked the clipboard. Copy the text from here:',
+  copyByHand: 'The browser blocked access to the clipboard. Copy the text from here:',
   /** Translates the reason code of an error or warning. */
   causeOf: (_reason: string): string | undefined => undefined,
   /** Translates a remark about a share. */
@@ -124,7 +124,7 @@ export const en = {
     memberHelp:
       'This node is in a private group. Only members can connect to it, so “everyone” means all members.',
     removedHelp:
-      'The founder has removed this node from the group, so it cannot connect to any member. Your files are kept. Join with a new invitation, or leave the group.',
+      'The founder has removed this node from the group, so the node cannot connect to any member. Your files are kept. Join with a new invitation, or leave the group.',
     alone: 'No members are connected. The node will keep trying to connect.',
     adminOnly: 'Only an administrator of this node can create, join or leave a group.',
     founderOnly: 'Only the founder can invite and remove members.',
@@ -139,13 +139,13 @@ export const en = {
     backupTitle: 'Backup',
     backupHelp:
       'Only this computer has the group key. ' +
-      'If you lose it and have no backup, nobody can be invited or removed.',
+      'If you lose the key and have no backup, nobody can be invited or removed.',
     backupMember: 'With a backup, a new computer can replace this one.',
     hide: 'Hide',
     hideNamed: (name: string) => `Hide ${name}?`,
     hideHelp:
-      'Use this for a replaced device. It is hidden on this computer until it is online again. Its access and files are not affected.',
-    hidden: 'Its devices are hidden.',
+      'Hide a device that has been replaced. It stays hidden on this computer until it comes back online. Its access and files are not affected.',
+    hidden: 'This member’s devices are hidden.',
     backup: 'Save a backup',
     backupWhere: 'Choose where to save the backup',
     backupSaved: (path: string) => `Saved as ${path}. Keep it secret and store it on another disk.`,
@@ -184,9 +184,9 @@ export const en = {
       'It works for all of this person’s devices and is shown only once. Ask them to paste it into the search field in p2pnode.',
     alreadyInvited: (label: string) => `${label} already has an invitation`,
     renewUnused:
-      'No device is known to have used it. A new link replaces it, and the old link stops working.',
+      'No device is known to have used this invitation. If you create a new link, the old link stops working.',
     renewUsed:
-      'It is in use and remains valid. A new link, for example for another device, is listed as a separate member.',
+      'This invitation is in use and remains valid. A new link, for example for another device, is listed as a separate member.',
     members: 'Members',
     you: 'You',
     founder: 'Founder',
@@ -201,12 +201,12 @@ export const en = {
     removeNamed: (label: string) => `Remove ${label}?`,
     removeNow: 'Remove from the group',
     removeHelp:
-      'The invitation is permanently revoked, and all of its devices are disconnected. They keep the files that they have downloaded. Members who are offline will still accept these devices until they learn of the removal.',
+      'The invitation is permanently revoked, and all devices that use it are disconnected. They keep the files that they have downloaded. Members who are offline will still accept these devices until they learn of the removal.',
     removeStrands: 'This member holds the last copy of one of your files.',
     confirmed: (n: number, all: number) =>
       `${f.number(n)} of ${f.number(all)} other members confirmed the removal.`,
     unconfirmed:
-      'No other member has confirmed the removal, so they may still admit these devices. Keep this node running until one connects.',
+      'No other member has confirmed the removal, so members may still admit the removed devices. Keep this node running until another member connects.',
     lastCopyRemoved: (name: string) => `The removed member held the last copy of ${name}. Keep the original.`,
     lastCopyStranded: (name: string) =>
       `The removed member holds the last copy of ${name}. To get it back, invite that device again.`,
@@ -229,12 +229,12 @@ export const en = {
     on: 'On: members connect from anywhere.',
     off: 'Off: members connect over a local network or through a member with a public address.',
     declined: 'On for the group, but declined for this node.',
-    founderOnly: 'Only the founder can turn it on.',
+    founderOnly: 'Only the founder can turn on the Internet option.',
     turnOn: 'Turn on',
     turnOff: 'Turn off',
     turnOffTitle: 'Turn the Internet option off?',
     turnOffHelp:
-      'Members on other networks may be disconnected and need a new invitation if you turn it on again. Members that are offline keep using the DHT until they connect to another member.',
+      'Members on other networks may be disconnected, and may need a new invitation if you turn the option on again. Members that are offline keep using the DHT until they connect to another member.',
     question: 'The founder has turned on the Internet option. Allow it for this node?',
     adminAnswers:
       'The founder has turned on the Internet option. An administrator of this node can allow it.',
@@ -249,9 +249,9 @@ export const en = {
       'To invite someone on another network, turn on the Internet option. This link will be revoked and replaced.',
     replace: 'Turn on and replace the link',
     alreadyJoined: (label: string) =>
-      `The Internet option is on. ${label} has already joined with this link, so it stays valid, and they will be asked to allow the option.`,
+      `The Internet option is on. ${label} has already joined with this link, so the link stays valid. They will be asked to allow the option.`,
     seeGroup: 'For members on other networks, see the Internet option on the group’s page.',
-    sendInstead: 'For someone on another network, send it with a code for “Anywhere”.',
+    sendInstead: 'To send this to someone on another network, use a code for “Anywhere”.',
     recipient: 'Code for',
     recipients: {
       network: 'Someone on this network',
@@ -296,7 +296,8 @@ export const en = {
     },
     obstacles: {
       'author-unreachable': 'The author cannot be reached.',
-      unsupported: 'The author’s p2pnode is too old to support following, or their node is not ready.',
+      unsupported:
+        'The author’s version of p2pnode is too old to support following, or their node is not ready.',
       'not-shared':
         'The author does not share this folder with you. It may have been withdrawn, or the link may be outdated. Ask for a new link.',
       unavailable:
@@ -342,7 +343,7 @@ export const en = {
     choose: 'Choose the backup file (.key)',
     help: 'This computer replaces the old one in its group and shares the same folders. No files are deleted. Do not run p2pnode on the old computer again.',
     now: 'Restore',
-    done: (group: string) => `Restored. This computer is now in ${group}.`,
+    done: (group: string) => `The backup was restored. This computer is now in ${group}.`,
     skipped: (paths: string) =>
       `Not shared, because of an overlap with another share or the data folder: ${paths}.`,
     inGroup: 'This computer is already in another group. Leave that group first.'
@@ -359,7 +360,8 @@ export const en = {
     locate: 'Locate it',
     where: (name: string) => `Where is “${name}” now?`,
     here: (name: string) => `Select “${name}”`,
-    sure: (path: string, audience: string) => `Share ${path} in its place? Visible to: ${audience}.`,
+    sure: (path: string, audience: string) =>
+      `Share ${path} in place of the missing folder? Visible to: ${audience}.`,
     notHere: (subfolder: string) => `Wrong folder: it has no subfolder “${subfolder}”.`,
     confirm: 'Confirm the deletions',
     confirmHelp: 'Everyone who follows this folder will move the missing files to their trash.'
@@ -399,8 +401,8 @@ export const en = {
     albumHelp: (group: string) => `Everyone in ${group} can add files and download everyone else’s.`,
     inbox: 'Inbox',
     inboxHelp: 'Members hand in files, and only you receive them.',
-    defaultPlace: 'It is saved in your downloads folder.',
-    place: (path: string) => `It is saved in ${path}.`,
+    defaultPlace: 'The group folder will be saved in your downloads folder.',
+    place: (path: string) => `The group folder will be saved in ${path}.`,
     changePlace: 'Choose another place',
     placeHere: (name: string) => `Save in ${name}`,
     existing: 'Your folder in that location already contains files. Share them, or choose another location.',
@@ -464,7 +466,7 @@ export const en = {
   invite: 'Connect by address',
   inviteHelp: 'Ask the other person to choose “Connect by address” and paste this address:',
   inviteUnreachable:
-    'This node has no public address, so people on other networks cannot connect to it. Send with a code for “Anywhere”, use a group with the Internet option, or connect both nodes to one that has a public address.',
+    'This node has no public address, so people on other networks cannot connect to it. Send with a code for “Anywhere”, use a group with the Internet option, or connect both nodes to a third node that has a public address.',
   inviteLan: 'This address works only on your local network:',
   joinHelp: 'Or paste the address of their node:',
   join: 'Connect',
@@ -476,7 +478,7 @@ export const en = {
   chooseFolder: 'Choose a folder',
   handTitle: 'Send a file to one person',
   handHelp:
-    'Drop it here to get a short code. The recipient enters the code on their page to download the file.',
+    'Drop a file here to get a short code. The recipient enters the code on their page to download the file.',
   chooseFile: 'Choose a file',
   addFiles: 'Upload files',
   sendFiles: 'Upload and send',
@@ -513,10 +515,11 @@ export const en = {
   },
   over: (counted: string) => `${counted} found.`,
   none: (text: string) => `No results for “${text}”.`,
-  noneHelp: 'Get a notification when it becomes available.',
+  noneHelp: 'Get a notification when a matching file becomes available.',
   tellMe: 'Notify me',
-  told: 'This page will notify you when it becomes available.',
-  wantIsLocal: 'Music tags and large libraries are checked only if your node keeps sending this search.',
+  told: 'This page will notify you when a matching file becomes available.',
+  wantIsLocal:
+    'Music tags and large libraries are checked only if your node keeps sending this search to other nodes.',
   sendWant: 'Keep asking other nodes',
   waitingFor: (text: string) => `Waiting for “${text}”`,
   appeared: (name: string) => `${name} is now available.`,
@@ -569,13 +572,13 @@ export const en = {
   tooLarge: 'Too large to preview.',
   textStart: 'Start of the file:',
   folderLoading: 'Loading the file list…',
-  refusedHelp: 'You do not have permission to open this. Ask the administrator for access.',
+  refusedHelp: 'You do not have permission to open this page. Ask the administrator for access.',
   similar: (text: string, prefixes: string) =>
     `No exact match for “${text}”. These are the matches for “${prefixes}”.`,
   tags: {
     start: 'Share music tags',
     stop: 'Stop sharing music tags',
-    shared: 'Its music can be found by artist, album and title.',
+    shared: 'The music in this folder can be found by artist, album and title.',
     suggested:
       'This folder contains mostly music. Share its tags so that others can find it by artist, album and title.'
   },
@@ -682,7 +685,7 @@ export const en = {
     next: 'Next',
     playAll: 'Play all',
     savingZip: 'Your browser is saving the ZIP file.',
-    zipNeedsPeer: 'The peer must stay online until it finishes.'
+    zipNeedsPeer: 'The peer must stay online until the download finishes.'
   },
 
   receive: {
@@ -711,9 +714,9 @@ export const en = {
     settings: {
       name: ['Node name', 'The name shown to peers.'],
       downloads: ['Downloads folder', 'A folder on the computer that runs the node.'],
-      'upload-rate': ['Upload limit', 'Per second, across all peers. For example: 2MB'],
-      'peer-upload-rate': ['Upload limit per peer', 'Per second. For example: 500KB'],
-      'download-rate': ['Download limit', 'Per second. For example: 10MB'],
+      'upload-rate': ['Upload limit', 'Maximum data per second, across all peers. For example: 2MB'],
+      'peer-upload-rate': ['Upload limit per peer', 'Maximum data per second. For example: 500KB'],
+      'download-rate': ['Download limit', 'Maximum data per second. For example: 10MB'],
       'port-mapping': [
         'Port mapping',
         'Asks your router to forward a port, so that peers on the Internet can connect.'
@@ -726,7 +729,7 @@ export const en = {
       bootstrap: ['Bootstrap addresses', 'Nodes to connect to at every start, one per line.'],
       rendezvous: [
         'Private DHT',
-        'Its bootstrap nodes as HOST:PORT, one per line. If empty, Internet codes and groups use the public DHT.'
+        'The private DHT’s bootstrap nodes as HOST:PORT, one per line. If empty, Internet codes and groups use the public DHT.'
       ]
     } as Readonly<Record<string, readonly [label: string, hint: string]>>,
     on: 'On',
@@ -735,7 +738,7 @@ export const en = {
     none: 'None',
     save: 'Save',
     saved: 'Saved.',
-    afterRestart: 'Saved. It takes effect after a restart.',
+    afterRestart: 'Saved. The change takes effect after a restart.',
     reset: 'Restore the default',
     examples: { rate: 'Enter a limit such as 10MB.', size: 'Enter a size such as 10GB.' },
     fixedBy: (source: string) => `Set with ${source} at startup.`,
@@ -768,7 +771,7 @@ export const en = {
     unblock: 'Unblock',
     control: 'Pause or stop',
     atLogin: 'Start p2pnode when I log in',
-    atLoginHelp: 'Also adds it to the applications menu.',
+    atLoginHelp: 'Also adds p2pnode to the applications menu.',
     stop: 'Stop the node',
     stopSure: 'Stop the node? This page cannot start it again.',
     stopping: 'The node is stopping.'
@@ -841,7 +844,7 @@ export const en = {
     includeSure: (name: string) =>
       `Files that you receive from now on will be shared as soon as they are in ${name}. Continue?`,
     exclude: 'Stop including received files',
-    included: 'Includes the files that you receive.',
+    included: 'This share includes the files that you receive.',
     confirm: 'Share the withheld files',
     confirmSure:
       'The list of private downloads may be incomplete, so some of these files may be private. Share them all?'
@@ -865,13 +868,17 @@ export const en = {
   hashingPaused: 'Hashing is paused.',
   unshare: 'Stop sharing',
   unshareSure: (name: string) => `Stop sharing ${name}? Its files stay where they are.`,
-  unshareDropSure: (name: string, path: string) => `Stop sharing ${name}? Its copy stays in ${path}.`,
+  unshareDropSure: (name: string, path: string) =>
+    `Stop sharing ${name}? The copy made for sharing stays in ${path}.`,
   copyLink: 'Copy link',
   linkCopied: 'Link copied.',
   notShared: (n: number) =>
     n === 1 ? '1 file could not be shared' : `${f.number(n)} files could not be shared`,
   tryNow: 'Retry now',
-  dropHere: { share: 'Drop files, then choose who can see them', send: 'Drop to get a code for one person' },
+  dropHere: {
+    share: 'Drop files, then choose who can see them',
+    send: 'Drop files to get a code for one person'
+  },
   items: ([first = '', ...rest]: string[]) =>
     rest.length === 0 ? first : `${first} and ${f.number(rest.length)} more`,
   ask: {
@@ -885,7 +892,7 @@ export const en = {
       'Nothing is shared until you choose. Only an administrator can stop sharing it, and others keep what they have downloaded.',
     all: 'Anyone can find it, download it and share it with others.',
     lan: 'Only computers on a local network that you trust.',
-    home: 'This contains my entire home folder, and I want to share all of it.',
+    home: 'This folder contains my entire home folder, and I want to share all of it.',
     share: 'Share',
     send: 'Send with a code instead'
   },
@@ -896,14 +903,14 @@ export const en = {
     reshared: 'Shared because you downloaded it.'
   },
   dropFailed: 'The dropped files could not be added.',
-  dropInto: (folder: string) => `Drop to add to ${folder}.`,
+  dropInto: (folder: string) => `Drop files to add them to ${folder}.`,
   addedTo: (folder: string, n: number) => `${files(n)} added to ${folder}.`,
   hiddenLeftOut: (n: number) => `Hidden files left out: ${f.number(n)}.`,
   dropStopped: (name: string, n: number, all: number) =>
     `Stopped at ${name}, after adding ${f.number(n)} of ${files(all)}.`,
   dropRefused: {
     ignoreFile:
-      'Nothing was added, because the rules of a dropped .p2pignore would not apply here. Drop only the files that you want to add.',
+      'Nothing was added, because the rules in a dropped .p2pignore file would not apply here. Drop only the files that you want to add.',
     otherAudience:
       'Nothing was shared. Dropped files are stored in your downloads folder, which is shared with another audience. Stop sharing that folder, or send the files with a code.',
     insideShare:
@@ -995,14 +1002,14 @@ export const en = {
   friendGets: (name: string) => `${name} is downloading it.`,
   friendHas: (name: string) => `${name} received everything.`,
   notSent: 'Not sent:',
-  sentToPhone: 'Sent to the phone. Check the phone to confirm that it was saved.',
+  sentToPhone: 'Sent to the phone. Check the phone to confirm that the file was saved.',
   sendOver: 'Transfer complete.',
   sendStopped: 'The transfer ended because the node stopped.',
   offers: {
     send: 'Send',
     wantsToSend: 'wants to send you',
     more: (count: number) => `and ${count} more.`,
-    overLimit: 'This exceeds the daily limit for automatic acceptance.',
+    overLimit: 'This transfer exceeds the daily limit for automatic acceptance.',
     accept: 'Accept',
     decline: 'Decline',
     always: 'Always accept this device',
@@ -1051,7 +1058,7 @@ export const en = {
       : `${f.number(n)} connections failed, so some nodes may be missing.`,
   noNumbers: 'No node has values with this name.',
   ownNumbers: 'Your own numbers',
-  ownHelp: 'Other nodes can include them in their queries.',
+  ownHelp: 'Other nodes can include these values in their queries.',
   add: 'Add',
   removeNumber: (value: string) => `Remove ${value}`
 }

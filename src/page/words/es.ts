@@ -59,7 +59,7 @@ export const es: Words = {
     address: 'Es accesible desde Internet.'
   },
   tested: (name, time, succeeded) =>
-    `${name} probó su dirección pública (${time}) y ${succeeded ? 'pudo conectarse' : 'no obtuvo respuesta'}.`,
+    `${name} probó la dirección pública de este nodo (${time}) y ${succeeded ? 'pudo conectarse' : 'no obtuvo respuesta'}.`,
   accounts: {
     title: 'Cuentas',
     help: 'Otras personas entran en esta página con una cuenta. Para cambiar una contraseña, escribe el nombre de su cuenta.',

@@ -130,7 +130,7 @@ describe('p2pnode console', () => {
     const { out, err } = await piped(['value add 5 --as rain', 'p2pnode id', 'help sum', 'doctor --json'])
     assert.match(out, /^NAME {2}VALUE\nrain {6}5\nname +ana~\w{4}\nid +12D3\w+\n/)
     assert.match(out, /Usage: p2pnode sum .*[\s\S]*\{"checks":\[/)
-    assert.match(err, /quit to exit\.\np2pnode> $/)
+    assert.match(err, /"quit" to exit\.\np2pnode> $/)
   })
 
   it('does not take the answer to a question for a command: what needs one says how to do without', async () => {
@@ -281,7 +281,7 @@ describe('p2pnode console', () => {
     node.endless = true
     const stdout = Object.assign(new PassThrough(), { isTTY: true, columns: 80 })
     const talk = typed({ stdout, env: { TERM: 'xterm' } })
-    await talk.says(/quit to exit/)
+    await talk.says(/"quit" to exit/)
     talk.type('search a\r')
     await eventually(() => assert.equal(node.asked.length, 1))
     talk.type('\x03')

@@ -11,7 +11,7 @@ const DATA = resolve('/home/ana/.local/share/p2pnode')
 const DOWNLOADS = resolve('/home/ana/Downloads/p2pnode')
 const LAN = `/ip4/192.168.1.20/tcp/4801/p2p/${PEER}`
 
-const LAN_ONLY = 'from this LAN only; for other networks, see the doctor command'
+const LAN_ONLY = 'from this LAN only; for other networks, see the "doctor" command'
 
 interface Given {
   addresses?: string[]
@@ -55,7 +55,7 @@ describe('what start prints', () => {
   })
 
   it('says that downloads are offered, and how to turn it off', () => {
-    assert.match(row('downloads').join(' '), /p2pnode,? reshared \(--no-reshare turns it off\)$/)
+    assert.match(row('downloads').join(' '), /p2pnode,? reshared \(disable with --no-reshare\)$/)
     assert.deepEqual(row('downloads', { env: { P2PNODE_RESHARE: 'off' } }), [`${DOWNLOADS}, not reshared`])
   })
 

@@ -74,7 +74,7 @@ describe('commands for shares and wants', () => {
   it('lan trust any names the flag that does it', async () => {
     const { code, err } = await command('lan trust any')
     assert.equal(code, 2)
-    assert.match(err, /to trust every network, start with --trust-lan any/)
+    assert.match(err, /to trust every network, start the node with --trust-lan any/)
   })
 
   it('unshare takes many, and goes on behind one that is not shared', async () => {
@@ -140,7 +140,7 @@ describe('commands for shares and wants', () => {
     for (const to of ['lan', PEER])
       assert.match(
         (await command(`share /music --to ${to}`)).err,
-        /only (peers on trusted LANs|\w*~zBHj) can find and download it, .* p2pnode link PATH\n/
+        /only (peers on trusted LANs|\w*~zBHj) can find and download these files, .* p2pnode link PATH\n/
       )
     for (const flags of ['', ' --to all'])
       assert.doesNotMatch((await command(`share /music${flags}`)).err, /can find and download/)

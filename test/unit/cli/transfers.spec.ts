@@ -143,7 +143,10 @@ describe('commands that move files', () => {
   it('get writes to no file called -, and says what prints', async () => {
     await using cli = await startCliNode()
     const { code, err } = await cli.command('get 1 -o -')
-    assert.deepEqual([code, err], [2, 'p2pnode: to print it, use: p2pnode cat\n'])
+    assert.deepEqual(
+      [code, err],
+      [2, 'p2pnode: --output does not accept "-"; to print the file, use: p2pnode cat\n']
+    )
     assert.deepEqual(cli.node.asked, [])
   })
 

@@ -18,7 +18,7 @@ export function roomFault(folder: string, bytes: number, space: DiskSpace): Node
   const free = freeBytes(space)
   const needed = bytes + FREE_MARGIN_BYTES
   if (needed <= free) return undefined
-  const message = `not enough space on the disk of ${folder}: at least ${formatBytes(needed)} needed, ${formatBytes(free)} free (the amount needed includes a reserve of ${formatBytes(FREE_MARGIN_BYTES)})`
+  const message = `not enough space on the disk that contains ${folder}: at least ${formatBytes(needed)} needed, ${formatBytes(free)} free (the amount needed includes a reserve of ${formatBytes(FREE_MARGIN_BYTES)})`
   return { code: 'disk', reason: 'disk-full', message }
 }
 

@@ -90,7 +90,10 @@ export class DiskTrash implements Trash {
 async function create(trash: string): Promise<void> {
   await unlessExists(mkdir(trash, PRIVATE_FOLDER_MODE))
   if (!(await lstat(trash)).isDirectory())
-    throw conflict(`${trash} is not a folder; move or rename it to allow updates`, 'not-a-folder')
+    throw conflict(
+      `${trash} is not a folder; move or rename it so that updates can create their trash folder there`,
+      'not-a-folder'
+    )
   await writeFile(join(trash, '.p2pignore'), '*\n')
 }
 

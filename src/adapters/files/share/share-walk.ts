@@ -226,7 +226,7 @@ export class ShareWalk {
     if (!this.#isWhole) {
       yield [{ kind: 'error', path, message: 'a link to a folder', unsure: path, needsAll: true }]
     } else if (first != null) {
-      yield [{ kind: 'error', path, message: `its folder is already shared as ${first}` }]
+      yield [{ kind: 'error', path, message: `a link to a folder that is already shared as ${first}` }]
     } else {
       this.#linked.set(absolute, path)
       yield* this.#folder(folder)
@@ -425,6 +425,7 @@ function pathFlaw(path: string): string | undefined {
   if (Buffer.byteLength(path.slice(path.lastIndexOf('/') + 1)) > MAX_NAME_BYTES)
     return `its name is longer than ${MAX_NAME_BYTES} bytes`
   if (Buffer.byteLength(path) > MAX_INSIDE_BYTES) return `its path is longer than ${MAX_INSIDE_BYTES} bytes`
-  if (path.split('/').length > MAX_INSIDE_DEPTH) return `more than ${MAX_INSIDE_DEPTH} folders deep`
+  if (path.split('/').length > MAX_INSIDE_DEPTH)
+    return `its path is more than ${MAX_INSIDE_DEPTH} folders deep`
   return undefined
 }

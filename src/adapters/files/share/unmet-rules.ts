@@ -53,7 +53,10 @@ export class UnmetRules {
     const more = all.length - MAX_REMARKS
     return more <= 0
       ? all
-      : [...all.slice(0, MAX_REMARKS), `similar warnings for ${more} more ${more === 1 ? 'rule' : 'rules'}`]
+      : [
+          ...all.slice(0, MAX_REMARKS),
+          `similar warnings are omitted for ${more} more ${more === 1 ? 'rule' : 'rules'}`
+        ]
   }
 
   /** Not those with wildcards: many are there by habit, such as `*.tmp`. */

@@ -40,7 +40,7 @@ export function isAtLeast(role: Role, least: Role): boolean {
 /** @throws HttpError `forbidden` */
 export function checkRole(role: Role, least: Role): void {
   if (!isAtLeast(role, least))
-    throw new HttpError('forbidden', `this requires the role ${least}; your role is ${role}`)
+    throw new HttpError('forbidden', `this action requires the role ${least}; your role is ${role}`)
 }
 
 /** Where a download goes is a path of this machine. @throws HttpError `forbidden` */

@@ -24,7 +24,8 @@ export async function readMultipart(
   const fields = new Map<string, string>()
   const failure = new AbortController()
   const fail = (error: unknown): void => failure.abort(error)
-  const tooLarge = (what: string) => (): void => fail(new HttpError('too-large', `the form has ${what}`))
+  const tooLarge = (what: string) => (): void =>
+    fail(new HttpError('too-large', `the form is too large: it has ${what}`))
   let saved: Promise<unknown> = Promise.resolve()
   try {
     const form = new Busboy({ headers: request.headers as BusboyHeaders, limits: LIMITS })

@@ -62,7 +62,9 @@ export function addPage(app: Api, folder = builtFolder()): void {
 
 export function readPageFile(path: string, folder = builtFolder()): Promise<Buffer> {
   return readFile(join(folder, path)).catch(cause => {
-    throw new HttpError('not-found', 'the page is not built: run `npm run build:page`', { cause })
+    throw new HttpError('not-found', 'the web interface has not been built: run `npm run build:page`', {
+      cause
+    })
   })
 }
 

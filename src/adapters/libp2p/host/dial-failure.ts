@@ -25,7 +25,7 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
   ],
   [/dial self/i, 'that address belongs to this node'],
   [/Unexpected Peer/i, 'the node at that address has a different PeerId'],
-  [/newline|Protocol selection|Unexpected EOF/, 'it does not run p2pnode, or it refused the connection'],
+  [/newline|Protocol selection|Unexpected EOF/, 'it is not running p2pnode, or it refused the connection'],
   [/no valid addresses/, 'its address is not known']
 ]
 

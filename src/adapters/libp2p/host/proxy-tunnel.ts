@@ -80,10 +80,10 @@ export async function tunnel(proxy: URL, to: Endpoint, signal: AbortSignal): Pro
   throw statusCode === 403
     ? new DialObstacle(
         `the proxy ${proxy.host} has blocked ${target}`,
-        'use port 443, or ask its administrator to allow that address'
+        'use port 443, or ask the proxy administrator to allow that address'
       )
     : new DialObstacle(
         `the proxy ${proxy.host} cannot reach ${target} (HTTP ${statusCode})`,
-        'check the address, and that its web server is running'
+        'check that the address is correct and its web server is running'
       )
 }

@@ -55,7 +55,7 @@ async function connected(socket: Socket, to: Endpoint, signal: AbortSignal): Pro
   await once(socket, 'connect', { signal }).catch(cause => {
     throw new DialObstacle(
       `${authorityOf(to)} cannot be reached directly (${dialFailure(cause).message})`,
-      'check the address and its web server; if the port is blocked on this network, check HTTPS_PROXY and NO_PROXY',
+      'check that the address is correct and its web server is running; if the port is blocked on this network, check HTTPS_PROXY and NO_PROXY',
       { cause }
     )
   })
@@ -96,7 +96,7 @@ async function upgrade(socket: Socket, url: string, signal: AbortSignal): Promis
     .once('open', () => websocket.pause())
     .once('unexpected-response', (_request, { statusCode }) => {
       const advice =
-        'check that the node behind it is running, and that the web server forwards WebSocket upgrades'
+        'check that the web server forwards WebSocket upgrades, and that the node behind it is running'
       websocket.emit('error', new DialObstacle(`the web server responded with HTTP ${statusCode}`, advice))
     })
   await once(websocket, 'open', { signal })

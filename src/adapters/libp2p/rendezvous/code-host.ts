@@ -84,7 +84,7 @@ export class CodeHost implements AsyncDisposable {
     if (this.#keys.size === 0)
       return {
         reason: 'unknown-code',
-        message: `nobody is sending with this code in ${dhtName(this.#nodes)}: check its number and first two words, that \`p2pnode send\` is still running, and that both sides use the same --rendezvous, if any`
+        message: `nobody is sending with this code in ${dhtName(this.#nodes)}: check that the code's number and first two words are correct, that \`p2pnode send\` is still running, and that both sides use the same --rendezvous option, if any`
       }
     const failures = [...this.#keys.keys()].map(key => this.#rendezvous.failureOf(key))
     const random = failures.find(error => reasonOf(error) === 'random-ports')
@@ -92,7 +92,7 @@ export class CodeHost implements AsyncDisposable {
     return {
       reason: 'peer-unreachable',
       message:
-        'this code was found in the DHT, but its sender cannot be reached: `p2pnode send` may have stopped, or a firewall may block UDP between you'
+        'this code was found in the DHT, but its sender cannot be reached: `p2pnode send` may have stopped, or a firewall may be blocking UDP between you and the sender'
     }
   }
 

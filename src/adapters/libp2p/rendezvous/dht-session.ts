@@ -137,7 +137,7 @@ export class DhtSession {
       Date.now()
     )
     if (verdict !== 'unchanged') throw new Error(`the connection to the DHT was interrupted (${verdict})`)
-    if (this.#listener?.hasLostRelays) throw new Error('no DHT node relays for this node')
+    if (this.#listener?.hasLostRelays) throw new Error('no DHT node is acting as a relay for this node')
     // A router that is put in front of a public machine may keep both its address and its port.
     const localHost = dht.localAddress()?.host
     this.#localHost ??= localHost

@@ -18,7 +18,7 @@ export async function explainSilence(nodes: readonly Endpoint[], dht: string): P
   const [udp, tcp] = await Promise.all([probeUdp(first, limit.signal), probeTcp(first, limit.signal)])
   const isBlocked = udp === 'EPERM' || (udp === 'ABORT_ERR' && (tcp === undefined || tcp === 'ECONNREFUSED'))
   if (isBlocked) {
-    const message = `${dht} does not respond, probably because a firewall blocks UDP; allow outgoing UDP, or use another network`
+    const message = `${dht} is not responding, probably because a firewall blocks UDP; allow outgoing UDP, or use another network`
     return unreachable(message, 'udp-blocked')
   }
   const causes: Record<string, string> = {

@@ -77,7 +77,7 @@ export class DhtView implements DhtApi {
   #dht(): SingleKadDHT {
     const { dht } = this.#host.services
     if (dht !== undefined) return dht
-    throw conflict('this node has not joined the DHT (--no-dht)')
+    throw conflict('this node has not joined the DHT, because it was started with --no-dht')
   }
 }
 

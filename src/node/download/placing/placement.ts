@@ -256,7 +256,7 @@ export class Placement {
       })
     })
     if (changed.length > 0 && this.copy.follow === undefined) {
-      const message = `${listed(changed.sort())} changed or disappeared on this disk during the download; download it again`
+      const message = `${listed(changed.sort())} changed or disappeared on this disk during the download; repeat the download`
       throw new NodeError({ code: 'incomplete', message })
     }
     for (const step of this.#gone) if (step.action === 'remove') await this.#remove(step)

@@ -25,7 +25,7 @@ import { ShareFolder } from './share-folder.ts'
 
 /** The row of a changed file stays until its successor replaces it, so that nobody misses the file, but at most so long, ms. */
 const OUTDATED_MS = 2_000
-const TOO_LONG = 'searches may miss it: its path is too long to be announced'
+const TOO_LONG = 'searches may miss this item because its path is too long to be announced'
 
 export interface EntriesPorts extends FetchedPorts {
   clock: Clock

@@ -9,7 +9,7 @@ const computers = (n: number): string => (n === 1 ? '1 computer' : `${number(n)}
 const equipos = (n: number): string => (n === 1 ? '1 equipo' : `${number(n)} equipos`)
 
 const en = {
-  restTitle: 'Search for something and watch it spread',
+  restTitle: 'Search for something and watch the query spread',
   viewerTitle: 'Connected nodes',
   rest: 'Your neighbours are drawn closest to you, and their neighbours further out. A query goes to your neighbours first, and they forward it.',
   alone: 'No peers are connected yet, so there is nobody to query.',
@@ -17,7 +17,7 @@ const en = {
   ttl: (ttl: number) =>
     ttl === 1
       ? 'Your query was sent with TTL 1: each neighbour answers it, but does not forward it.'
-      : `Your query was sent with a hop limit, TTL ${ttl}. Each computer subtracts 1 and forwards it. At TTL 1 it is answered, but not forwarded.`,
+      : `Your query was sent with a hop limit, TTL ${ttl}. Each computer subtracts 1 from the TTL and forwards the query. At TTL 1, the query is answered, but not forwarded.`,
   words: 'Search words',
   ask: 'Ask',
   asking: 'Query in progress…',
@@ -61,7 +61,7 @@ const en = {
   answers: (time: string) => `${time}, responses returning`,
   over: (time: string) => `${time}, all responses received`,
   values: (n: number) => `Map of the values on ${computers(n)}.`,
-  unknownWay: 'No line: the route is unknown.',
+  unknownWay: 'No line is drawn where the route is unknown.',
   noValue: 'No response'
 }
 

@@ -190,7 +190,7 @@ describe('Remarks on ignore files', () => {
     await using folder = await temporaryFolder()
     await folder.write('.p2pignore', Array.from({ length: 100 }, (_, i) => `typo${i}`).join('\n'))
     const told = await remarks(folder)
-    assert.deepEqual([told.length, told.at(-1)], [11, 'similar warnings for 90 more rules'])
+    assert.deepEqual([told.length, told.at(-1)], [11, 'similar warnings are omitted for 90 more rules'])
   })
 
   it('are told of a share until the rules are mended', async () => {

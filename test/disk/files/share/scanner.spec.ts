@@ -166,7 +166,7 @@ describe('Scanner', () => {
     const others = names.slice(1)
     assert.deepEqual(
       errors,
-      others.map(name => `${name}: its folder is already shared as v10`)
+      others.map(name => `${name}: a link to a folder that is already shared as v10`)
     )
   })
 

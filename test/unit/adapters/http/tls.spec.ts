@@ -78,7 +78,10 @@ describe('the API over TLS', function () {
     await writeFile(text, 'no certificate')
     await assert.rejects(readCertificate({ cert: one.cert, key: two.key }), /does not match/)
     await assert.rejects(readCertificate({ cert: text, key: two.key }), /contains no certificate in PEM/)
-    await assert.rejects(readCertificate({ cert: one.cert, key: text }), /contains no private key/)
+    await assert.rejects(
+      readCertificate({ cert: one.cert, key: text }),
+      /contains no unencrypted private key/
+    )
     await assert.rejects(readCertificate({ cert: one.cert, key: join(folder, 'none') }), /cannot be read/)
   })
 })

@@ -52,7 +52,7 @@ const CASES: Array<[facts: Partial<ReachFacts>, by: string, detail: string, advi
   [
     { hasAddress: true, relays: ['cy'], test: { ...test, at: NOW, succeeded: false } },
     'relay',
-    'from anywhere, directly or through the relay CY, within a daily quota; BEN could not connect to its public address just now',
+    "from anywhere, directly or through the relay CY, within a daily quota; BEN could not connect to this node's public address just now",
     /firewall/
   ]
 ]

@@ -81,7 +81,7 @@ describe('the values of a node', () => {
   it('stay as they were when one of those to be removed is not there', async () => {
     const { values } = await started()
     await values.add('a', ['1', '2'])
-    await assert.rejects(values.remove('a', ['1', '1']), /there is no value "1" named a/)
+    await assert.rejects(values.remove('a', ['1', '1']), /there is no value "1" stored under the name a/)
     await assert.rejects(values.remove('b', ['1']), /named b/)
     assert.equal(values.list().length, 2)
   })

@@ -34,7 +34,8 @@ export async function findNatPmp(home: Home, signal: AbortSignal): Promise<Route
     add: async (protocol, port, signal) => {
       const granted = await ask(home, mapRequest(protocol, home.port, port, LEASE_S), 8, signal)
       const lease = { port: granted.readUInt16BE(2), leaseS: granted.readUInt32BE(4) }
-      if (lease.port === 0 || lease.leaseS === 0) throw new RouterRefusal('NAT-PMP granted an empty lease')
+      if (lease.port === 0 || lease.leaseS === 0)
+        throw new RouterRefusal('NAT-PMP returned a mapping with a port or lifetime of 0')
       return lease
     },
     remove: async (protocol, _, signal) => {
@@ -60,7 +61,7 @@ async function ask(home: Home, request: Buffer, bytes: number, signal: AbortSign
     const result = message.readUInt16BE(RESULT_OFFSET)
     if (result === NETWORK_FAILURE && request[1] === ADDRESS) throw new NoPublicAddress()
     if (result !== 0) {
-      const code = `NAT-PMP result ${result}`
+      const code = `NAT-PMP error ${result}`
       throw new RouterRefusal(result in REASONS ? `${code}: ${REASONS[result]}` : code)
     }
     return message.length < HEADER_BYTES + bytes ? undefined : message.subarray(HEADER_BYTES)
