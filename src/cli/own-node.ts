@@ -65,7 +65,7 @@ export function addOwnNodeOptions(command: Command): Command {
     .option('--no-lan', 'if no node is running, do not discover nodes on the LAN')
     .option(
       '--relay <size|off>',
-      'if no node is running, the daily limit on traffic relayed for peers behind NAT'
+      'if no node is running, the daily limit on traffic relayed for peers behind NAT, such as 1GiB; "off" disables relaying'
     )
 }
 

@@ -43,7 +43,7 @@ export function buildProgram(world: World, run: Runner): Command {
     .description('Share, find and fetch files with nobody in the middle.')
     .version(packageVersion())
     .option('--data <dir>', 'data folder of the node (P2PNODE_DATA)')
-    .option('--config <file>', 'configuration file in YAML, JSON or NAME = VALUE format (P2PNODE_CONFIG)')
+    .option('--config <file>', 'config file: YAML, JSON or NAME = VALUE (P2PNODE_CONFIG)')
     .option('--json', 'print JSON, one object per line')
     .option('--quiet', 'print results and errors only')
     .option('--verbose', 'print details, including stack traces')

@@ -20,7 +20,7 @@ export async function noteOnlyLan(node: ApiClient, out: Output, addresses: reado
   const isStuck = isLoopbackOnly || reach.unreachedBootstrap !== undefined || Boolean(group)
   if (reach.by === 'lan' && reach.advice !== null)
     out.note(
-      `only nodes on this ${isLoopbackOnly ? 'machine' : 'LAN'} can download this content from this node; to reach other nodes, ${isStuck ? safe(reach.advice) : `run "p2pnode send --internet PATH", or ${safe(reach.advice)}`}`
+      `only nodes on this ${isLoopbackOnly ? 'machine' : 'LAN'} can download this content from this node; to reach other nodes, ${isStuck ? safe(reach.advice) : `${safe(reach.advice)}. Alternatively, run: p2pnode send --internet PATH`}`
     )
   else if (elsewhere === undefined)
     out.note(

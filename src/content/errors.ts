@@ -67,7 +67,7 @@ function describe(fault: ContentFault): string {
     case 'missing-key':
       return 'this p2pe: link is incomplete: its key is missing or truncated'
     case 'bad-node':
-      return `inner node of ${fault.root} refused (${fault.flaw}): ${fault.detail}`
+      return `the metadata of ${fault.root} was refused (${fault.flaw}): ${fault.detail}`
     case 'bad-block':
       return `block ${fault.block} of ${fault.root} does not match its cid`
     case 'changed':

@@ -34,7 +34,10 @@ export function readPasted(text: string): Link {
   const told = decodeWhole(linksIn(text)[0] ?? text.trim())
   if (isLink(told)) return parseLink(told.includes('?') ? told : inOldForm(told))
   const [, cid = told, path = ''] = IPFS.exec(told) ?? []
-  if (/\/[^/]/.test(path)) throw bad(`it points to a path inside a folder; use ${cid} with --only`)
+  if (/\/[^/]/.test(path))
+    throw bad(
+      `it points to a path inside a folder; use the folder's cid, ${cid}, and select the path with --only`
+    )
   return { cid: parseCid(cid).text, addresses: [] }
 }
 

@@ -305,7 +305,7 @@ export class GroupBackups {
       throw new NodeError({
         code: 'conflict',
         field: 'force',
-        message: `restoring changes this node's identity or network, so it would lose access to its copies of ${listed(names)} (recover your files with: p2pnode replicas --restore DIR, or use another data folder); to proceed anyway, use --force`
+        message: `restoring changes this node's identity or network, so the node would lose access to its copies of ${listed(names)} (recover your files with: p2pnode replicas --restore DIR, or use another data folder); to proceed anyway, use --force`
       })
   }
 

@@ -148,7 +148,7 @@ export function createGroup(base: Base): Feature & { isChanging(): boolean } {
     if (group?.isRemoved !== true) return []
     return [
       group.isFounder
-        ? `this node's invitation was revoked after its backup was made; create a new invitation with: p2pnode group invite NEW-LABEL; then run: p2pnode group join LINK`
+        ? `this node's invitation was revoked after the node was backed up; create a new invitation with: p2pnode group invite NEW-LABEL; then run: p2pnode group join LINK`
         : `the founder has removed this node from the group ${group.name}; join with a new invitation, or run: p2pnode group leave`
     ]
   }
@@ -277,7 +277,7 @@ export function createGroup(base: Base): Feature & { isChanging(): boolean } {
 function twinWarning(key: string, membership: Membership | undefined): Problem {
   const then =
     membership?.view().isFounder === false
-      ? 'make it leave the group (p2pnode group leave --force), start it, and join with an invitation'
+      ? 'make that node leave the group (p2pnode group leave --force), start it, and join with an invitation'
       : 'and start that node again'
   return {
     reason: 'duplicate-identity',

@@ -58,7 +58,7 @@ async function refuseStranding(data: string, log: Log): Promise<void> {
     log.error({ err }, `a damaged file was moved to ${path}`)
   if ((await new JsonReplicaStore(inData(data, 'replicas.json'), { onCorrupt }).load()).length === 0) return
   throw conflict(
-    'this node has copies in the open network, which joining could make unreachable; start the node without --join or --join-file, and then run: p2pnode group join LINK'
+    'this node has copies in the open network, and joining a group could make them unreachable; start the node without --join or --join-file, and then run: p2pnode group join LINK'
   )
 }
 

@@ -159,7 +159,8 @@ export class SavedSettings {
         throw badInput(row.name, `${row.name} takes at most ${MAX_RENDEZVOUS_NODES} nodes`)
       return items.length > 0 ? [...new Set(items)] : undefined
     }
-    if (texts.length > 1) throw badInput(row.name, `${row.name} takes one value; put it in quotes`)
+    if (texts.length > 1)
+      throw badInput(row.name, `${row.name} takes one value; if the value contains spaces, put it in quotes`)
     if (first === '' || (['rate', 'size'].includes(row.savedAs ?? '') && NOTHING.test(first)))
       return undefined
     if (row.savedAs === 'path') return await this.#checkedFolder(row.name, first)
@@ -173,7 +174,11 @@ export class SavedSettings {
       throw badValue(field, text, 'an absolute path', '~/Downloads/p2pnode', 'relative-path')
     const path = resolve(typed)
     if (isInside(this.given.data, path))
-      throw badInput(field, `${path} is inside the data folder`, 'data-folder')
+      throw badInput(
+        field,
+        `${path} is inside the data folder of this node; choose another folder`,
+        'data-folder'
+      )
     const unwritable = await whyNotWritable(path)
     if (unwritable !== undefined) throw badInput(field, unwritable.message, unwritable.reason)
     await makeFolder(path).catch((error: Error) => {

@@ -152,7 +152,7 @@ export function createSearch(
   })
   const rowStore = new JsonRowStore(context.inData('last-search.json'), context)
   const rows = new ListedRows(rowStore, err =>
-    log.warn({ err }, 'the rows of the last search could not be saved')
+    log.warn({ err }, 'the results of the last search could not be saved')
   )
   return {
     searches,

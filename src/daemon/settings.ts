@@ -111,19 +111,19 @@ export const SETTINGS = {
   announce: {
     ...LIST,
     argument: '<addr>',
-    help: 'an additional address to advertise, such as a forwarded port',
+    help: 'an additional address to advertise to peers, such as a forwarded port: HOST:PORT or a multiaddr',
     parse: (field, text) => checkMultiaddr(field, text, `5.6.7.8:${DEFAULT_PORT}`)
   },
   trustProxy: {
     argument: '<subnet>',
-    help: 'a reverse proxy whose X-Forwarded-For header identifies WebSocket peers',
+    help: 'the IP address or subnet of a reverse proxy whose X-Forwarded-For header identifies WebSocket peers',
     parse: parseProxy,
     isList: true,
     default: undefined
   },
   relay: {
     argument: '<size|off>',
-    help: 'daily limit on traffic relayed for peers behind NAT',
+    help: 'daily limit on traffic relayed for peers behind NAT; "off" disables relaying',
     defaultText: `${DEFAULT_RELAY_BYTES / 2 ** 30}GiB`,
     parse: parseRelay,
     format: (bytes: number) => (bytes === 0 ? 'off' : `${bytes}`),
@@ -139,7 +139,7 @@ export const SETTINGS = {
   pledgeFor: {
     ...LIST,
     argument: '<who>',
-    help: 'who may use the pledged space: lan, all, or a PeerId',
+    help: 'who may use the space offered with --pledge: "lan" (peers on trusted LANs), "all" or a PeerId',
     defaultText: 'lan',
     parse: parsePledgeAudience
   },
@@ -211,7 +211,7 @@ export const SETTINGS = {
   aggregate: {
     ...SWITCH,
     argument: '<on|off>',
-    help: 'take part in network-wide aggregates',
+    help: 'take part in network-wide aggregates, such as the sum or mean of a value over all nodes',
     defaultText: 'on',
     format: (isOn: boolean) => (isOn ? 'on' : 'off')
   },

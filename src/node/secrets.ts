@@ -26,8 +26,9 @@ export function withoutSecrets(text: string): string {
 
 const REFUSALS: Partial<Record<Target['kind'], string>> = {
   invitation: 'this is a secret invitation to a group; use it with: p2pnode group join LINK',
-  encrypted: 'this link contains a key, which a query would reveal; use it with: p2pnode get LINK',
-  code: 'this looks like a code, which a query would reveal; use it with: p2pnode get CODE (to search for these words, separate them with spaces, put the number last, and add a word or a filter such as ext:pdf)',
+  encrypted:
+    'this link contains a key, which a search or lookup would reveal to other nodes; use it with: p2pnode get LINK',
+  code: 'this looks like a code, which a search or lookup would reveal to other nodes; use it with: p2pnode get CODE (to search for these words, separate them with spaces, put the number last, and add a word or a filter such as ext:pdf)',
   fragment:
     'this looks like part of a link or of a secret invitation, or a URL that p2pnode cannot use; copy the whole link again'
 }

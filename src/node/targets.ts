@@ -290,7 +290,7 @@ export class Targets {
       .byCid(cid)
       .find(({ provider }) => (from === undefined ? provider !== this.#ports.self : provider === from))
     if (offer !== undefined) return { peer: this.peer(offer.provider), path: offer.entry.path }
-    const message = 'no known peer lists this content; use: p2pnode browse PEER'
+    const message = 'no known peer lists this content; to see what a peer shares, run: p2pnode browse PEER'
     throw notFound(message)
   }
 
@@ -367,7 +367,7 @@ export class Targets {
     const sources = others(file)
     if (isFolderOfPeer && sources.length > 1) {
       const choices = sources.map(source => `${peerName(source)}/${source.path ?? file.path}`)
-      const message = `${sources.length} peers have ${text}; choose the one that is its author: ${listed(choices)}`
+      const message = `${sources.length} peers have ${text}; choose the folder's author: ${listed(choices)}`
       throw badInput('target', message, 'ambiguous-name')
     }
     finder.name(

@@ -132,7 +132,9 @@ async function fetchWhileDying(
   const from = download.sources.map(
     ({ peerId, bytes }) => `${peerId.slice(-4)} ${Math.round(bytes / 1048576)} MiB`
   )
-  say('get', `${nameOf(getter)} has ${download.name} (${from.join(', ')}).`, { path: download.path })
+  say('get', `${nameOf(getter)} has downloaded ${download.name} (sources: ${from.join(', ')}).`, {
+    path: download.path
+  })
   return download.path
 }
 

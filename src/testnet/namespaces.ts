@@ -20,7 +20,7 @@ export async function whyNoNamespaces(): Promise<string | undefined> {
     const { code, message } = err as NodeJS.ErrnoException
     return code === 'ENOENT'
       ? 'network namespaces need `ip` (Debian: iproute2)'
-      : `cannot use network namespaces:${message}`
+      : `cannot use network namespaces: ${message}`
   }
 }
 

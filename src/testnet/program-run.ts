@@ -117,7 +117,7 @@ export class ProgramRun implements AsyncDisposable {
   async #first(isWanted: (line: Printed) => boolean): Promise<Printed> {
     for await (const line of this.printed()) if (isWanted(line)) return line
     const { code, signal } = await this.ended
-    throw new Error(`the program exited with ${signal ?? code}`)
+    throw new Error(`the program exited with ${signal ?? code} before printing a matching line`)
   }
 
   #take(text: string): void {

@@ -243,16 +243,16 @@ export class Testnet implements AsyncDisposable {
   /** Waits until the catalog of every running node has `entries` entries, its own included. */
   async caughtUp(entries: number, within: number | WaitOptions = {}): Promise<void> {
     const options = typeof within === 'number' ? { within } : within
-    await this.#onEach(this.#running, `to know ${entries} entries`, options, async node => {
+    await this.#onEach(this.#running, `to have ${entries} catalog entries`, options, async node => {
       const { catalogue } = await node.status()
-      if (catalogue.entries !== entries) throw new Error(`it knows ${catalogue.entries}`)
+      if (catalogue.entries !== entries) throw new Error(`the catalog has ${catalogue.entries}`)
     })
   }
 
   /** Waits until a cid is in the catalog of `nodes`; by default, of every running node. */
   async known(cid: string, options: WaitOptions & { nodes?: readonly number[] } = {}): Promise<void> {
     const nodes = options.nodes?.map(index => this.node(index)) ?? this.#running
-    await this.#onEach(nodes, `to know ${cid}`, options, async node => {
+    await this.#onEach(nodes, `to have ${cid} in its catalog`, options, async node => {
       // This strategy sends no query to the neighbours.
       const { hits } = await node.search({ text: `cid:${cid}`, strategy: 'index', limit: 1, timeoutMs: 1 })
       if (hits.some(({ stage }) => stage === 'catalogue')) return

@@ -156,7 +156,10 @@ describe('Shares as folders', () => {
     await mkdir(net.folder.join('f/.p2pignore'))
     await net.scan()
     const { path, message } = only(net).errors[0]!
-    assert.deepEqual([path, message.includes('nothing is shared while .p2pignore')], ['', true])
+    assert.deepEqual(
+      [path, message.includes('nothing in this folder is shared while .p2pignore')],
+      ['', true]
+    )
     const options = { signal: new AbortController().signal }
     const [refused] = await Array.fromAsync(net.shares.preview(net.folder.join('f'), options))
     assert.deepEqual(refused, { type: 'refused', path: 'f', message })

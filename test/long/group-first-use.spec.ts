@@ -46,9 +46,9 @@ describe(`the pages of a new group${chromium === undefined ? ' [skipped: no chro
     await writeFiles(photos, { 'pier.png': 'new pier', 'port.png': 'new port' })
     await ben.getByRole('link', { name: 'Transfers' }).first().press('Enter')
     await button(ben, 'Keep mine: pier.png').press('Enter')
-    await ben.getByText('Conflict: your pier.png').waitFor({ state: 'detached' })
+    await ben.getByText('Conflict: your version of pier.png').waitFor({ state: 'detached' })
     await button(ben, 'Take theirs: port.png').press('Enter')
-    await ben.getByText('Conflict: your port.png').waitFor({ state: 'detached' })
+    await ben.getByText('Conflict: your version of port.png').waitFor({ state: 'detached' })
     const names = readdirSync(copy).filter(name => name.endsWith('.png'))
     assert.deepEqual(
       names.sort().map(name => readFileSync(join(copy, name), 'utf8')),

@@ -145,7 +145,7 @@ describe(`homes behind routers${ifRouters}`, () => {
   })
 
   for (const [relay, message] of [
-    [0, /ana has garden.mov, but both nodes are behind routers/],
+    [0, /ana has garden.mov, but that node and yours are both behind routers/],
     [2_000_000, /ana has garden.mov, but the relay between you has used up its daily quota/]
   ] as const) {
     it(`report the obstacle when a relay allows ${relay} bytes, and can still search`, async () => {

@@ -95,8 +95,11 @@ describe('Testnet', () => {
       net.linked({ within: 0 }),
       /link between nodes 1 and 2 .*neighbours of node \d are: no/
     )
-    await assert.rejects(net.caughtUp(1, 0), /expected node 2 to know 1 entries .*: it knows 0$/)
-    await assert.rejects(net.known(cid, { within: 0 }), /node 2 to know baf.*entries: 0, neighbours: 0/)
+    await assert.rejects(
+      net.caughtUp(1, 0),
+      /expected node 2 to have 1 catalog entries .*: the catalog has 0$/
+    )
+    await assert.rejects(net.known(cid, { within: 0 }), /node 2 to have baf.*entries: 0, neighbours: 0/)
   })
 })
 

@@ -109,7 +109,10 @@ describe('a new version of a download', () => {
     await net.write('ben/downloads/album/.p2pnode-trash', 'not a folder')
     assert.notEqual((await update(next)).code, 0)
     await rm(net.path('ben/downloads/album/.p2pnode-trash'))
-    assert.match((await update(next)).err, /conflict: kept the local .*b; the new version no longer has it/)
+    assert.match(
+      (await update(next)).err,
+      /conflict: kept the local .*b; the new version of the folder no longer contains this file/
+    )
     assert.deepEqual((await saved()).files, { a: 'a2', b: 'B!' })
     assert.match((await update(next)).err, /already up to date/)
   })

@@ -149,7 +149,7 @@ function invalidInput({ validation, validationContext }: Invalid, request: Fasti
   return {
     type: 'error',
     code: 'bad-input',
-    message: `${field}: ${isMissing ? 'is required' : why}, got ${value}${right}`,
+    message: isMissing ? `${field}: is required${right}` : `${field}: ${why}, got ${value}${right}`,
     field
   }
 }

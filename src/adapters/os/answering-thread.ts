@@ -52,7 +52,7 @@ export class AnsweringThread<Request, Answer, Notice = never> {
       id === null ? this.#onNotice?.(body) : this.#onAnswer(id, body)
     )
     worker.on('error', error => this.#end(worker, error instanceof Error ? error : new Error(String(error))))
-    worker.on('exit', () => this.#end(worker, new Error('its worker thread exited')))
+    worker.on('exit', () => this.#end(worker, new Error('a worker thread exited unexpectedly')))
     this.#rest(worker)
   }
 

@@ -78,7 +78,7 @@ export async function openDataFolder(path: string, onError?: (error: unknown) =>
 
 /** A `conflict`, because systemd does not restart the node after its exit code. */
 function folderLost(path: string): NodeError {
-  const message = `the data folder ${path} was deleted, moved or replaced, so the node has stopped. Put it back to continue; otherwise the next start creates a new identity outside any group`
+  const message = `the data folder ${path} was deleted, moved or replaced, so the node has stopped. Put the folder back before you start the node again; otherwise the next start creates a new identity outside any group`
   return conflict(message, 'data-folder-lost')
 }
 

@@ -67,6 +67,8 @@ function notWritable(path: string, error: NodeJS.ErrnoException): Problem {
   const { code, message } = error
   const user = process.getuid?.()
   const isDenied = (code === 'EACCES' || code === 'EPERM') && user !== undefined
-  const reason = isDenied ? `it must be owned by the user with id ${user}` : message
+  const reason = isDenied
+    ? `permission denied; the folder must be owned and writable by the user with id ${user}`
+    : message
   return { message: `${path} cannot be written: ${reason}`, reason: reasonOf(error) }
 }

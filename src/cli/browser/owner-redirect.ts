@@ -32,7 +32,7 @@ export async function ownerRedirect(target: string, uid: number): Promise<OwnerR
     if (request.url !== path) return refuse('Unknown address.')
     ownerOf(request.socket).then(
       owner => {
-        if (owner !== uid || isUsed) return refuse('Use the address printed by "p2pnode open".')
+        if (owner !== uid || isUsed) return refuse('Use the address that this command prints: p2pnode open')
         isUsed = true
         response.once('close', () => resolve(true))
         response.writeHead(302, { location: target, 'cache-control': 'no-store', connection: 'close' }).end()

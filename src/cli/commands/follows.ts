@@ -25,10 +25,10 @@ const OBSTACLES: Readonly<Record<NonNullable<Follow['obstacle']>, string>> = {
   unavailable:
     "the author's folder is being scanned, is empty, or was renamed or deleted, or the author's disk is full or not mounted",
   unreadable: 'some files are temporarily unavailable from the author; all other files are updated',
-  blocked: 'you have blocked the author; to resume updates: p2pnode unblock PEER',
+  blocked: 'you have blocked the author; to resume updates: p2pnode unblock',
   removed: 'the author was removed from the group; updates resume if they rejoin',
   'other-network':
-    'this folder belongs to another network; updates resume when this node rejoins it. To follow the folder here, unfollow it first'
+    'this folder belongs to another network; updates resume when this node rejoins that network. To follow the folder in the current network, unfollow it first'
 }
 
 export function addFollowCommands(program: Command, run: Runner): void {
@@ -51,11 +51,11 @@ export function addFollowCommands(program: Command, run: Runner): void {
     .description('list followed folders, with pending updates and conflicts')
     .option(
       '--confirm <id-or-name>',
-      'allow an update that removes most of this folder or exceeds the trash limit'
+      'allow an update that removes most of the specified folder or exceeds the trash limit'
     )
     .option(
       '--decline <id-or-name>',
-      'apply the pending update to this folder, but keep the files that it would delete'
+      'apply the pending update to the specified folder, but keep the files that the update would delete'
     )
     .option(
       '--resolve <path>',

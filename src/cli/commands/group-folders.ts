@@ -29,7 +29,7 @@ export function addGroupFolderCommands(group: Command, run: Runner): void {
   const folder = group.command('folder').description('manage folders that all members can add files to')
   folder
     .command('ls', { isDefault: true })
-    .description('list the group folders, their members, and files that are not shared (the default)')
+    .description('list the group folders, their members, and files that are not shared (default subcommand)')
     .allowExcessArguments(false)
     .action(run(list))
   folder
@@ -89,7 +89,7 @@ async function leave({ client, out }: Context, id: string): Promise<void> {
   out.result(folder, () => `${safe(`left ${folder.name}${kept}`)}\n`)
   if (folder.own !== null)
     out.warn(
-      'pending files will not be delivered; other members keep the files that they have already downloaded'
+      'other members keep the files that they have already downloaded from you; the rest of your files will not be delivered'
     )
   if (isLost)
     out.warn('your subfolder is missing; to recover its files from the other members, join the folder again')

@@ -84,7 +84,9 @@ export function addGroupCommands(program: Command, run: Runner): void {
     .action(run(hide))
   group
     .command('remove <label>')
-    .description('revoke an invitation and disconnect its devices; takes any name listed by "group members"')
+    .description(
+      'revoke an invitation and disconnect its devices; for the names that you can use, see: p2pnode group members'
+    )
     .option('--force', FORCE)
     .action(run(remove))
   group
@@ -189,7 +191,7 @@ async function invite({ client, out, world }: Context, label: string): Promise<v
   const word = safe(quoted(invitation.label, world))
   if (invitation.isLocalOnly)
     out.warn(
-      t`this link works only on this network; to replace it with one that works over the Internet, run: p2pnode group internet on; p2pnode group remove ${word}; p2pnode group invite ${word}`
+      t`this link works only on the local network; to replace it with one that works over the Internet, run: p2pnode group internet on; p2pnode group remove ${word}; p2pnode group invite ${word}`
     )
 }
 
@@ -217,7 +219,7 @@ async function join(context: Context, words: string[], { force }: SwitchFlags): 
     )
   if (!group.isReached && rendezvous === undefined)
     out.note(
-      t`if the members are on another network, ask the founder to run "p2pnode group internet on" and send you a new invitation`
+      t`if the members are on another network, you need a new invitation; first ask the founder to run: p2pnode group internet on`
     )
   await notePaused(context)
 }
@@ -383,11 +385,12 @@ async function restore(context: Context, typed: string, flags: RestoreFlags): Pr
     )
   if (restored.shares.some(({ isMissing }) => isMissing))
     out.note(
-      t`other members may have copies of the missing folders; see: p2pnode group folder ls, and p2pnode shares`
+      t`other members may have copies of the missing folders; for group folders, see: p2pnode group folder ls; for other shares, see: p2pnode shares`
     )
   for (const skipped of restored.skippedShares)
     out.warn(t`${safe(skipped)} was not shared, because it overlaps another share or the data folder`)
-  if (restored.replaced !== undefined) out.note(t`the replaced files are kept in ${safe(restored.replaced)}`)
+  if (restored.replaced !== undefined)
+    out.note(t`the identity or group files that the backup replaced are kept in ${safe(restored.replaced)}`)
   out.note(
     t`followers keep files that are newer than the backup, but followers running version 0.3.0 or older move them to the trash`
   )
@@ -422,7 +425,7 @@ async function leave(context: Context, { force }: SwitchFlags): Promise<void> {
   )
   if (group.isFounder)
     out.note(
-      t`the group key is kept in the data folder; joining with any invitation makes this node the founder again`
+      t`the group key is kept in the data folder; rejoining the group with any of its invitations makes this node the founder again`
     )
   await notePaused(context)
 }

@@ -7,9 +7,7 @@ import type { Lan } from '../../node/api/api.ts'
 import type { Context, Runner } from '../context.ts'
 
 export function addLanCommands(program: Command, run: Runner): void {
-  const lan = program
-    .command('lan')
-    .description('manage the networks trusted for LAN shares, pledged space and copies')
+  const lan = program.command('lan').description('manage which local networks this node trusts')
   lan
     .command('ls', { isDefault: true })
     .alias('list')

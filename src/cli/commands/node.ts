@@ -34,9 +34,9 @@ export function addNodeCommands(program: Command, run: Runner): void {
     .command('restart')
     .description('restart the running node with its saved settings')
     .option('--upgrade', 'replace the running node with this version of the program, in the background')
-    .option('--yes', 'with --upgrade: proceed even if the flags of the running node are unknown')
+    .option('--yes', 'with --upgrade: proceed even if the startup options of the running node are unknown')
     .action(run(restart))
-  program.command('stop').description("withdraw this node's announcements and stop it").action(run(stop))
+  program.command('stop').description('notify peers and stop this node').action(run(stop))
 }
 
 async function id({ client, out }: Context) {
@@ -57,7 +57,7 @@ async function status(context: Context) {
 function completeness({ complete, partial }: Status['catalogue']): string {
   if (complete) return t`complete`
   if (partial === 0) return t`still incomplete`
-  return t`${count(partial, 'peer')} not cached and therefore queried in each search`
+  return t`incomplete: each search also queries ${count(partial, 'peer')} with no cached file list`
 }
 
 function statusText(it: Status, now: number): string {

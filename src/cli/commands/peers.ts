@@ -19,7 +19,9 @@ export function addPeerCommands(program: Command, run: Runner): void {
   program.command('peers').description('list connected peers and other group members').action(run(peers))
   program
     .command('connect <address>')
-    .description('connect to a node by HOST:PORT or by an address that "p2pnode id" prints on that node')
+    .description(
+      'connect to a node by HOST:PORT or by its full address, which the "id" command prints on that node'
+    )
     .action(run(connect))
   program
     .command('disconnect <peer>')

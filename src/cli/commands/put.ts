@@ -25,7 +25,7 @@ import { warnStillShared } from '../still-public.ts'
 import { explainLan } from './lan.ts'
 
 /** For nodes that report no reason. */
-const NO_ROOM = 'no other connected node has space (see: p2pnode start --pledge)'
+const NO_ROOM = 'no other connected node has space (nodes offer space with: p2pnode start --pledge SIZE)'
 
 export function addPutCommand(program: Command, run: Runner): void {
   program
@@ -59,7 +59,7 @@ async function put(
   const secret = flags.encrypt === true ? undefined : await secretAt(path)
   if (secret !== undefined)
     out.warn(
-      `${safe(path)} looks like ${secret}, and its copies will be public; to withdraw it: p2pnode replicas --drop CID, then p2pnode unshare ${quoted(safe(path), world)}`
+      `${safe(path)} looks like ${secret}, and its copies will be public; to delete the copies: p2pnode replicas --drop CID; then, to unshare the original: p2pnode unshare ${quoted(safe(path), world)}`
     )
   if (flags.encrypt !== true)
     out.warn(

@@ -47,7 +47,7 @@ async function receive(context: Context, dir: string | undefined, flags: OwnNode
   if (['code', 'link', 'encrypted', 'invitation'].includes(parseText(dir ?? '').kind))
     throw new CliError(
       'usage',
-      'the receive command takes a folder; to download a code or a link, use: p2pnode get',
+      'the receive command takes a folder; to download files with a code or a link, use: p2pnode get',
       {
         field: 'dir'
       }

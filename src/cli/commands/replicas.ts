@@ -22,7 +22,7 @@ export function addReplicasCommand(program: Command, run: Runner): void {
     .description('list your copies on other nodes and the copies that you store for others')
     .option(
       '--drop <what>',
-      'delete copies by cid or author PeerId; "all" deletes every copy that you store for others'
+      'delete the copies of a cid, or the copies that you store for a PeerId; "all" deletes every copy that you store for others'
     )
     .option(
       '--restore <dir>',

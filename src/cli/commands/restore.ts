@@ -22,7 +22,7 @@ export async function restore(context: Context, typed: string): Promise<number> 
   const events = (await client()).events('POST /replicas/restore', { body })
   using progress = await commandProgress({ out, world }, progressText)
   for await (const event of explainSlowStart(events, () =>
-    out.note('requesting the list of copies from each holder')
+    out.note('requesting the list of copies from each node that stores your files')
   )) {
     out.event(event)
     if (event.type === 'progress') {
@@ -56,7 +56,7 @@ function conclude({ out }: Context, { restored, failed, unlisted }: Of<'done'>):
     out.note(`${peer} did not send its list of copies, so some files may be missing`)
   if (restored + failed === 0) {
     out.note(
-      'nothing to restore: no connected node lists copies for this key; connect to a holder with: p2pnode connect ADDRESS'
+      "nothing to restore: no connected peer lists copies for this node's identity; to connect to a peer that stores your copies: p2pnode connect ADDRESS"
     )
     return EXIT.nothingFound
   }

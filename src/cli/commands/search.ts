@@ -68,7 +68,7 @@ export function addSearchCommands(program: Command, run: Runner): void {
     .option('--more', 'show the next results of the last search in this terminal')
     .option('--all', 'show every match; implies --wide')
     .option('--from <peer>', "search only this peer's files")
-    .option('--network', 'send the words to peers even if they resemble part of a code or key')
+    .option('--network', 'send the query to peers even if it resembles part of a code or key')
     .option('--ttl <n>', `maximum number of hops for a flooded query, from 1 to ${MAX_QUERY_REACH}`)
     .option('--strategy <s>', 'search strategy: auto, flood or index')
     .option('--wide', 'query every reachable node, even in a large network')
@@ -153,7 +153,7 @@ async function explainEnd(context: Context, request: SearchQuery, done: SearchDo
     out.note(t`most nodes in this network match whole words only: type the complete words`)
   if (text.includes('\ufffd')) out.note('\ufffd replaces characters that were not valid UTF-8; retype them')
   if (SHORT_PREFIX.test(text))
-    out.note(t`a prefix needs at least three letters, so a shorter one matches only that whole word`)
+    out.note(t`a prefix needs at least three letters, so shorter prefixes are matched as whole words`)
   if (ttl !== undefined && strategy === 'auto' && !gaps.some(({ reason }) => reason === 'horizon'))
     out.note(
       t`--ttl limits only the flood; announced files are found at any distance. To limit results by hops, add --strategy flood`

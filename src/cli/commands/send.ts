@@ -226,7 +226,7 @@ function offerText(offer: NonNullable<SendProgress['offer']>): string {
   const who = safe(peerName(offer))
   switch (offer.state) {
     case 'offline':
-      return t`${who} is offline or unreachable; waiting for it`
+      return t`${who} is offline or unreachable; waiting for a connection`
     case 'busy':
       return t`${who} cannot receive another offer yet; waiting`
     case 'pending':

@@ -76,14 +76,17 @@ export function addShareCommands(program: Command, run: Runner): void {
       'who can find and download the share: all (the default), lan, a PeerId, or a peer name such as nick~7f3k (repeatable)',
       collect
     )
-    .option('--moved <old>', 'previous path of a moved share; keeps its audience, links and followers')
+    .option(
+      '--moved <old>',
+      'previous path of a moved share; the share keeps its audience, links and followers'
+    )
     .option('--dry-run', 'list the files that would be shared or excluded, without sharing them')
     .option('--with-secrets', 'also share private keys, password databases and wallets')
     .option('--with-private', 'also share files that you have received privately, in a new or existing share')
     .option('--include-received', 'automatically share files received into this share from now on')
     .option('--no-include-received', 'stop sharing newly received files')
     .option('--tags', 'let peers find music by artist, album and title, in a new or existing share')
-    .option('--no-tags', 'stop sharing tags')
+    .option('--no-tags', 'stop sharing music tags (artist, album and title)')
     .option('--wait', 'wait until all files are hashed, so that others can find them')
     .option('--yes', 'skip confirmation when sharing your home folder or changing the audience of a share')
     .action(run(share, { stream: false }))
@@ -248,7 +251,7 @@ async function move(
   const moved = await request({ ifRelated: true }).catch(async error => {
     if (reasonOf(error) !== 'unrelated-folder') throw error
     out.warn(
-      t`${safe(path)} contains none of the files in ${safe(id)}; its contents will be shared with the same audience and followers`
+      t`${safe(path)} contains none of the files in ${safe(id)}; the files at the new path will be shared with the same audience and followers`
     )
     if (world.stdin.isTTY === true && !out.json && flags.yes !== true) {
       world.stderr.write(`${t('move the share?')} [y/N] `)
@@ -264,7 +267,7 @@ async function move(
   const known = await nicknames(node)
   out.result({ shares }, () => shareTable(shares, world.stdout, known))
   if (moved.configured)
-    out.warn(t`the config file still lists ${safe(id)}, so it will be public again at the next start`)
+    out.warn(t`the config file still lists ${safe(id)}, so that path will be public again at the next start`)
   return EXIT.done
 }
 
@@ -274,7 +277,7 @@ async function warnOfMoved({ out }: Context, node: ApiClient, added: readonly Sh
   for (const { id, path, state } of shares)
     if (state === 'paused' && added.some(each => each.id !== id && basename(each.path) === basename(path)))
       out.warn(
-        t`${safe(path)} is shared but cannot be found. If you moved it and want to keep its followers, unshare the new path and run: p2pnode share --moved ${id} PATH`
+        t`${safe(path)} is shared but cannot be found. If you moved it and want to keep its followers, unshare the new path and run: p2pnode share --moved ${id} NEW_PATH`
       )
 }
 
@@ -364,7 +367,7 @@ async function unshare(context: Context, targets: string[]) {
       )
     if (share.configured)
       out.warn(
-        t`the config file still lists ${safe(share.path)}, so it will be public again at the next start`
+        t`the config file still lists ${safe(share.path)}, so that path will be public again at the next start`
       )
     const { shares = [] } = (await ifAvailable(node.ask('GET /shares'))) ?? {}
     for (const other of shares.filter(each => each.name === target || basename(each.path) === target))

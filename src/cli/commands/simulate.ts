@@ -50,7 +50,7 @@ export function addSimulateCommand(program: Command, run: Runner): void {
   program
     .command('simulate')
     .description('compare search strategies in a network of virtual nodes')
-    .option('--nodes <n>', `virtual nodes (default ${WORLD_DEFAULTS.nodes})`)
+    .option('--nodes <n>', `number of virtual nodes (default ${WORLD_DEFAULTS.nodes})`)
     .option('--seed <n>', 'random seed, for reproducible results (default 1)')
     .option('--topology <name>', `${TOPOLOGIES.join(', ')} (default ${WORLD_DEFAULTS.topology})`)
     .option('--churn <duration>', 'average time that a node stays online, such as 30m (default: forever)')
@@ -59,10 +59,13 @@ export function addSimulateCommand(program: Command, run: Runner): void {
       'percentage of nodes behind NAT; also reports downloads and the load on public nodes'
     )
     .option('--strategies <list>', STRATEGY_NAMES, 'auto')
-    .option('--queries <n>', `queries per class (default ${DEFAULT_QUERIES})`)
+    .option(
+      '--queries <n>',
+      `number of queries in each popularity class: singleton, rare, popular and none (default ${DEFAULT_QUERIES})`
+    )
     .option(
       '--flood-queries <n>',
-      'queries per class for the more expensive flood strategies (default: up to 20, or 2 with a high hop limit)'
+      'number of queries in each popularity class for the more expensive flood strategies (default: up to 20, or 2 with a high hop limit)'
     )
     .option(
       '--files <n>',
@@ -74,7 +77,7 @@ export function addSimulateCommand(program: Command, run: Runner): void {
     .option('--gang', 'make spammers send the same fake results and vouch for one another')
     .option(
       '--replicas <list>',
-      'simulate a month of replication instead, with the given copy counts, such as 2,3,5'
+      'simulate a month of replication instead of searches, with the given copy counts, such as 2,3,5'
     )
     .option('--out <dir>', 'write the results to this folder, as JSON and SVG')
     .action(run(simulateCommand))
@@ -118,7 +121,12 @@ function optionsOf(flags: SimulateFlags): SimulationOptions {
   if (flags.files === 'heavy' && flags.nat !== undefined)
     throw badValue('--files', flags.files, 'a number when --nat is given', '1000')
   if (droppers + spammers > 0.9) {
-    throw badValue('--spammers', flags.spammers ?? '0', 'at most 90% droppers and spammers combined', '10%')
+    throw badValue(
+      '--spammers',
+      flags.spammers ?? '0',
+      'at most 90% for --droppers and --spammers combined',
+      '10%'
+    )
   }
   return {
     nodes: whole('--nodes', flags.nodes, WORLD_DEFAULTS.nodes, 2, MAX_NODES),

@@ -124,7 +124,7 @@ export async function runNode(
   )
   if (!isLoopback(options.api.host.toLowerCase()) && options.api.tls === undefined)
     out.note(
-      'warning: the API sends its token unencrypted: anyone who intercepts it can control this node; use --api-cert'
+      'warning: the API sends its token unencrypted: anyone who intercepts it can control this node; to enable HTTPS, use --api-cert'
     )
   using _bugs = survivingBugs(out)
   using _address = out.json || out.quiet ? undefined : printPublicAddress(context, daemon)

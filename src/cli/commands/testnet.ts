@@ -42,7 +42,7 @@ async function testnet(context: Context, given: string, flags: { topology?: stri
   const count = parseWhole('nodes', given, { min: 1, max: MAX_NODES })
   const shape = parseChoice('--topology', flags.topology ?? 'complete', SHAPES)
   if (shape === 'complete' && count > MAX_COMPLETE) {
-    const message = `a complete network has at most ${MAX_COMPLETE} nodes; for ${count}, add --topology ring, line or star`
+    const message = `the "complete" topology supports at most ${MAX_COMPLETE} nodes; for ${count} nodes, add --topology ring, line or star`
     throw new CliError('usage', message, { field: 'nodes' })
   }
   const { scratchFolder } = await import('../../adapters/system/scratch-folder.ts')

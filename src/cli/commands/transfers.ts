@@ -68,7 +68,7 @@ export function addTransferCommands(program: Command, run: Runner): void {
     )
     .option(
       '--yes',
-      'confirm an update that removes most files, exceeds the trash limit, or matches only by name'
+      'confirm an update that removes most files, exceeds the trash limit, or matches the earlier download only by name'
     )
     .option(
       '--only <pattern>',
@@ -76,7 +76,7 @@ export function addTransferCommands(program: Command, run: Runner): void {
       collect
     )
     .option('--parents', 'also create the parent folders: ana/Music/Queen/Jazz is saved as Queen/Jazz')
-    .option('--sequential', 'download the blocks in order')
+    .option('--sequential', 'download each file in order, from start to end')
     .option(
       '--timeout <t>',
       'how long to look for a source, such as 30s or 5m (default: 30s; 5m after a transfer by code has started)'

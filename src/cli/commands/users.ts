@@ -60,7 +60,9 @@ async function remove({ client, out }: Context, name: string) {
   if (stillShared.length > 0) {
     out.note(`files uploaded by ${safe(user.name)} that are still shared (${stillShared.length}):`)
     for (const path of stillShared) out.note(`  ${safe(path)}`)
-    out.note('to stop sharing one, run p2pnode unshare PATH, or delete it if it is inside a shared folder')
+    out.note(
+      'to stop sharing a file that is inside a shared folder, delete the file; for any other file, run: p2pnode unshare PATH'
+    )
   }
 }
 

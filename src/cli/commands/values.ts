@@ -39,7 +39,7 @@ const OPERATIONS: Readonly<Record<AggregateOperation, string>> = {
 const HELP = `
   Specify a name to use the values stored with --as NAME; otherwise, unnamed values are used.
   Built-in names: nodes, files, bytes.
-  Exit status 9: some nodes may be missing; the failed links are listed.`
+  Exit status 9: the result may omit some nodes; the failed links are listed.`
 
 export function addValueCommands(program: Command, run: Runner): void {
   const value = program
@@ -47,7 +47,7 @@ export function addValueCommands(program: Command, run: Runner): void {
     .description("manage this node's values, used by the sum, count, mean, min and max commands")
   value
     .command('add [values...]')
-    .description('add values, such as 12 -3.5')
+    .description('add values, separated by spaces (for example: 12 -3.5)')
     .option('--as <name>', 'store the values under this name')
     .option(
       '--file <file>',

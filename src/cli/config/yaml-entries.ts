@@ -42,7 +42,9 @@ export function yamlEntries(text: string, place: Place): Entry[] {
       throw wrong(`${place(lineOf(node))}: the file has more than ${MAX_ALIASES} aliases`)
     const found = node.resolve(document)
     if (found === undefined)
-      throw wrong(`${place(lineOf(node))}: *${node.source} is not defined; quote it if it is text`)
+      throw wrong(
+        `${place(lineOf(node))}: the YAML alias *${node.source} is not defined; if you meant literal text, put it in quotes`
+      )
     return found
   }
   const valuesOf = (node: Node | null, depth: number): Value[] => {

@@ -17,7 +17,10 @@ const AMBIGUOUS: readonly Form[] = [
     /^[+-]?\d{1,3}([ ,\u00a0\u202f]\d{3})+([.,]\d+)?$/,
     'may be one number with thousands separators; remove them, or separate numbers with semicolons'
   ],
-  [/^[^,]*,(?<=\d,)\d[^,]*$/, 'may have a decimal comma; write 1.5, or separate numbers with semicolons'],
+  [
+    /^[^,]*,(?<=\d,)\d[^,]*$/,
+    'may have a decimal comma; use a decimal point (1.5), or separate numbers with semicolons'
+  ],
   [
     /^((19|20)\d\d-(0\d|1[0-2])-[0-3]\d|[0-3]\d-[0-3]\d-(19|20)\d\d)$/,
     'looks like a date; separate numbers with semicolons'

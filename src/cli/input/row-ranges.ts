@@ -13,7 +13,12 @@ export function rowsOf(text: string): number[] | undefined {
   for (const part of parts) {
     const [first = 0, last = first] = part.split('-').map(Number)
     if (first < 1 || last < first || rows.size + last - first >= MAX_ROWS)
-      throw badValue('target', text, `ascending row numbers, at most ${MAX_ROWS}`, '1-12')
+      throw badValue(
+        'target',
+        text,
+        `row numbers from 1, in ascending ranges, with at most ${MAX_ROWS} rows in total`,
+        '1-12'
+      )
     for (let row = first; row <= last; row++) rows.add(row)
   }
   return rows.size === 0 ? undefined : [...rows]

@@ -135,8 +135,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'no se compartió nada: {} no existe; para elegir los destinatarios usa --to, como en: p2pnode share RUTA --to {}',
   '--moved takes exactly two paths and cannot change other share settings: p2pnode share --moved OLD NEW':
     '--moved requiere exactamente dos rutas y no cambia otros ajustes del elemento compartido: p2pnode share --moved ANTERIOR NUEVA',
-  '{} is shared but cannot be found. If you moved it and want to keep its followers, unshare the new path and run: p2pnode share --moved {} PATH':
-    '{} está compartida pero no se encuentra. Si la moviste y quieres conservar sus seguidores, deja de compartir la ruta nueva y ejecuta: p2pnode share --moved {} RUTA',
+  '{} is shared but cannot be found. If you moved it and want to keep its followers, unshare the new path and run: p2pnode share --moved {} NEW_PATH':
+    '{} está compartida pero no se encuentra. Si la moviste y quieres conservar sus seguidores, deja de compartir la ruta nueva y ejecuta: p2pnode share --moved {} RUTA_NUEVA',
   'the copies of {} are public; to delete them: p2pnode replicas --drop {}':
     'las copias de {} son públicas; para borrarlas: p2pnode replicas --drop {}',
   'this peer is still scanning or changing its files, so the list may be incomplete':
@@ -150,7 +150,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'solo se muestra el primer nivel; para abrir una carpeta: p2pnode browse FILA',
   'the downloads inside that folder are no longer shared either; to share one: p2pnode share PATH':
     'las descargas de esa carpeta también dejan de ofrecerse; para ofrecer una: p2pnode share RUTA',
-  'the config file still lists {}, so it will be public again at the next start':
+  'the config file still lists {}, so that path will be public again at the next start':
     'el archivo de configuración aún incluye {}, así que volverá a ser público en el próximo arranque',
   '{} is still shared with everyone; to stop sharing it: p2pnode unshare {}':
     '{} sigue compartido con todos; para dejar de compartirlo: unshare {}',
@@ -174,7 +174,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   nobody: 'nadie',
   'everyone else': 'todos los demás',
   '{}. Nothing was changed; to confirm, add --yes': '{}. No se ha cambiado nada; para confirmar, añade --yes',
-  '{} contains none of the files in {}; its contents will be shared with the same audience and followers':
+  '{} contains none of the files in {}; the files at the new path will be shared with the same audience and followers':
     '{} no contiene ninguno de los archivos de {}; el público y los seguidores recibirán su contenido',
   'move the share?': '¿mover lo compartido?',
   'the share was not moved': 'no se ha movido lo compartido',
@@ -191,7 +191,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'code: ': 'código: ',
   'looking for the sender': 'buscando a quien lo envía',
   'waiting for the receiver': 'esperando al destinatario',
-  '{} is offline or unreachable; waiting for it': '{} está desconectado o inaccesible; esperando',
+  '{} is offline or unreachable; waiting for a connection': '{} está desconectado o inaccesible; esperando',
   '{} cannot receive another offer yet; waiting': '{} aún no puede recibir otro envío; esperando',
   'waiting for {} to accept; they can use the web interface or run: p2pnode offers':
     'esperando a que {} acepte; pide que use la interfaz web o ejecute: p2pnode offers',
@@ -276,7 +276,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'searched all {} on {}': 'búsqueda completa: {} de {}',
   'searched {} on {}': 'se buscó en {} de {}',
   'searched {}': 'se buscó en {}',
-  'a prefix needs at least three letters, so a shorter one matches only that whole word':
+  'a prefix needs at least three letters, so shorter prefixes are matched as whole words':
     'un prefijo necesita al menos tres letras; uno más corto solo coincide con esa palabra entera',
   'searched {} of {}': 'se buscó en {} de {}',
   '{} known node': '{} nodo conocido',
@@ -287,7 +287,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   '{} could not answer because of high load': 'sin respuesta por sobrecarga de {}',
   '{} did not answer in time': 'no llegó a tiempo la respuesta de {}',
   '{} could not be reached': 'no se pudo contactar con {}',
-  'an older version of p2pnode prevented a full search of {}':
+  'could not fully search {} because a peer runs an older version of p2pnode':
     'una versión anterior de p2pnode impidió buscar en todos los archivos de {}',
   'some files shared by {} are not indexed': 'algunos archivos de {} no están indexados',
   'this node is still joining the network': 'este nodo aún se está uniendo a la red',
@@ -351,13 +351,13 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'cada destinatario descarga su propia copia de ti; para varios, p2pnode share es más rápido, pero hace públicos los archivos',
   'replaced {}': 'se reemplazó {}',
   'moved {} to {}': '{} se movió a {}',
-  'kept your edited {}; the new version does not change it':
+  'kept your edited {}; the update does not change this file':
     'se conservó tu {} editado; la versión nueva no lo cambia',
   'removed {}': 'se eliminó {}',
   'and {} more files': 'y {} archivos más',
   'conflict: kept the local {}; the new version is saved as {}':
     'conflicto: se conserva el archivo local {}; la versión nueva se guarda como {}',
-  'conflict: kept the local {}; the new version no longer has it':
+  'conflict: kept the local {}; the new version of the folder no longer contains this file':
     'conflicto: se conserva el archivo local {}; la versión nueva ya no lo tiene',
   'already up to date': 'ya está al día',
   '{} added, {} replaced, {} removed': '{} añadidos, {} reemplazados, {} eliminados',
@@ -428,7 +428,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   '{}, from this node and {}, {}': '{}, de este nodo y de {}, {}',
   complete: 'completo',
   'still incomplete': 'todavía incompleto',
-  '{} not cached and therefore queried in each search': '{} fuera de la caché, con consulta en cada búsqueda',
+  'incomplete: each search also queries {} with no cached file list':
+    'incompleto: {} fuera de la caché, con consulta en cada búsqueda',
 
   // Groups
   '{} was already removed': '{} ya estaba fuera del grupo',
@@ -446,8 +447,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
   '--moved must be OLD=NEW, such as /home/ana=/Users/ana':
     '--moved debe ser ANTES=AHORA, como /home/ana=/Users/ana',
   'restored the group {}; this node is {}': 'se restauró el grupo {}; este nodo es {}',
-  'other members may have copies of the missing folders; see: p2pnode group folder ls, and p2pnode shares':
-    'puede que otros miembros tengan copias de las carpetas que faltan; consulta: p2pnode group folder ls y p2pnode shares',
+  'other members may have copies of the missing folders; for group folders, see: p2pnode group folder ls; for other shares, see: p2pnode shares':
+    'puede que otros miembros tengan copias de las carpetas que faltan; para las carpetas de grupo, consulta: p2pnode group folder ls; para las demás, consulta: p2pnode shares',
   'recovering files; a follower must be online. For progress and errors, see: p2pnode downloads':
     'recuperando tus archivos (requiere un seguidor conectado); el progreso y los errores están en: p2pnode downloads',
   'followers have your files; to recover them: p2pnode shares --recover {}':
@@ -458,7 +459,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
     '{} no está en esta máquina; cópialo ahí, o repite esta orden con --moved ANTES=AHORA',
   '{} was not shared, because it overlaps another share or the data folder':
     '{} no se compartió, porque se solapa con otra carpeta compartida o con la carpeta de datos',
-  'the replaced files are kept in {}': 'lo que se sustituyó se conserva en {}',
+  'the identity or group files that the backup replaced are kept in {}':
+    'los archivos de identidad o de grupo que sustituyó la copia de seguridad se conservan en {}',
   'stop the node on the old machine: two nodes must not use the same identity':
     'detén el nodo de la máquina anterior: una identidad no debe ejecutarse dos veces',
   'start this node with: {}': 'inicia este nodo con: {}',
@@ -518,10 +520,10 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'the group uses {}, but this node does not; to let this node use it: p2pnode group internet on':
     'el grupo usa {}, pero este nodo no; para permitirlo: p2pnode group internet on',
   'the link works from anywhere, through {}': 'el enlace funciona desde cualquier lugar, a través de {}',
-  'this link works only on this network; to replace it with one that works over the Internet, run: p2pnode group internet on; p2pnode group remove {}; p2pnode group invite {}':
-    'este enlace solo funciona en esta red; para alguien en otra red, sustitúyelo: p2pnode group internet on; p2pnode group remove {}; p2pnode group invite {}',
-  'if the members are on another network, ask the founder to run "p2pnode group internet on" and send you a new invitation':
-    'si los miembros están en otra red, pide al fundador que ejecute p2pnode group internet on y te envíe una nueva invitación',
+  'this link works only on the local network; to replace it with one that works over the Internet, run: p2pnode group internet on; p2pnode group remove {}; p2pnode group invite {}':
+    'este enlace solo funciona en la red local; para alguien en otra red, sustitúyelo: p2pnode group internet on; p2pnode group remove {}; p2pnode group invite {}',
+  'if the members are on another network, you need a new invitation; first ask the founder to run: p2pnode group internet on':
+    'si los miembros están en otra red, necesitas una nueva invitación; primero pide al fundador que ejecute: p2pnode group internet on',
   'no member is connected; see: p2pnode doctor': 'no hay ningún miembro conectado; consulta: p2pnode doctor',
   online: 'en línea',
   offline: 'sin conexión',
@@ -545,8 +547,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'los miembros desconectados lo sabrán cuando vuelvan a conectarse; los archivos ya descargados no se retiran',
   'left the group {}; nothing is shared in the open network until you run: p2pnode share FOLDER':
     'este nodo salió del grupo {}; no se comparte nada en la red abierta hasta que ejecutes: p2pnode share CARPETA',
-  'the group key is kept in the data folder; joining with any invitation makes this node the founder again':
-    'la clave del grupo se conserva en la carpeta de datos; al unirse con cualquier invitación, este nodo vuelve a ser el fundador',
+  'the group key is kept in the data folder; rejoining the group with any of its invitations makes this node the founder again':
+    'la clave del grupo se conserva en la carpeta de datos; al volver al grupo con cualquiera de sus invitaciones, este nodo vuelve a ser el fundador',
   'this data folder is not in a group': 'esta carpeta de datos no está en ningún grupo',
   'left the group; the node will start in the open network, with nothing shared':
     'este nodo salió del grupo; se iniciará en la red abierta, sin compartir nada',

@@ -62,7 +62,7 @@ export function causeOf(gap: Gap): string {
     busy: t`${names} could not answer because of high load`,
     timeout: t`${names} did not answer in time`,
     unreachable: t`${names} could not be reached`,
-    'old-version': t`an older version of p2pnode prevented a full search of ${names}`,
+    'old-version': t`could not fully search ${names} because a peer runs an older version of p2pnode`,
     unlisted: t`some files shared by ${names} are not indexed`,
     joining: t`this node is still joining the network`,
     horizon: t`the search did not cover ${names}`,

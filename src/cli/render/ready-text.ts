@@ -88,7 +88,10 @@ function roomRow(
       : peers.length > 0
         ? 'trusted LANs and the peers you named'
         : 'trusted LANs'
-  return ['room', [`${formatBytes(size)} for replicas of other nodes: ${whom} (--pledge-for)`]]
+  return [
+    'room',
+    [`${formatBytes(size)} for storing other nodes' copies, available to ${whom} (--pledge-for)`]
+  ]
 }
 
 /** As few lines as fit. Only a part that is too long itself goes beyond: it may be there to be copied. */
@@ -124,7 +127,7 @@ export function laterJoinLine(
   const { elsewhere } = joinAddresses(
     current.filter(address => !known.includes(address) && isDirect(address))
   )
-  return elsewhere && `join it from other networks: ${invocation(world)} --bootstrap ${elsewhere}`
+  return elsewhere && `join this node from other networks: ${invocation(world)} --bootstrap ${elsewhere}`
 }
 
 function isDirect(address: string): boolean {

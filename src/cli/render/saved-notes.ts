@@ -49,10 +49,10 @@ function updateNotes(
         ? t`skipped ${safe(path)}: updates do not change .git, .p2pignore or the trash`
         : t`skipped ${safe(path)}: a symlink or a local file exists where its folder should be`
     ),
-    ...edited.map(path => t`kept your edited ${safe(path)}; the new version does not change it`),
+    ...edited.map(path => t`kept your edited ${safe(path)}; the update does not change this file`),
     ...conflicts.map(({ path, savedAs }) =>
       savedAs === null
-        ? t`conflict: kept the local ${safe(path)}; the new version no longer has it`
+        ? t`conflict: kept the local ${safe(path)}; the new version of the folder no longer contains this file`
         : t`conflict: kept the local ${safe(path)}; the new version is saved as ${safe(savedAs)}`
     )
   ]

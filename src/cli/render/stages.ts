@@ -50,7 +50,7 @@ function notesOf(report: StageReport): string[] {
   } else if (truncated && stage === 'catalogue') {
     notes.push('stopped at the result limit')
   } else if (truncated) {
-    notes.push('some copies were dropped at later hops')
+    notes.push('some copies of the query were dropped at later hops')
   }
   return notes
 }

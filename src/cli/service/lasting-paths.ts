@@ -16,6 +16,6 @@ export function checkLastingProgram(program: string = PROGRAM): void {
   if (!program.includes('/AppTranslocation/')) return
   throw new CliError(
     'conflict',
-    'macOS runs p2pnode from a temporary folder, so it cannot start at login; stop it, move p2pnode.app to Applications in the Finder, and open it again'
+    'p2pnode cannot start at login, because macOS runs it from a temporary folder; stop p2pnode, move p2pnode.app to Applications in the Finder, and open it again'
   )
 }

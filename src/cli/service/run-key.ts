@@ -27,7 +27,7 @@ export function serviceFolder({ env, home }: Pick<World, 'env' | 'home'>): strin
 export function runCommand(node = process.execPath, program = PROGRAM): string {
   const command = `"${node}" "${program}" service run`
   if (command.length <= MAX_COMMAND_LENGTH) return command
-  const message = `the path ${program} is too long for Windows to start it at login; move the program to a shorter path`
+  const message = `the path ${program} is too long for Windows to start p2pnode at login; move the program to a shorter path`
   throw new CliError('too-large', message)
 }
 

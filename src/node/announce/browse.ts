@@ -107,7 +107,7 @@ async function check(
     throw badContent(`${peer} sent a file list without a valid signature`)
   }
   if (Buffer.compare(pagesRoot(list.hashes), opened.signed.head.pagesRoot) !== 0) {
-    throw badContent(`${peer} sent pages that do not belong to its file list`)
+    throw badContent(`${peer} sent a file list that does not match its signed hash`)
   }
   return opened.signed.head
 }

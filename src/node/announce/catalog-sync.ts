@@ -364,7 +364,7 @@ export class CatalogSync {
       ...cut,
       {
         reason: 'wrong-clock',
-        message: `this machine's clock is ${where} other nodes' clocks: those nodes cannot find new files until you correct the clock`
+        message: `this machine's clock is ${where} other nodes' clocks: those nodes cannot find this node's new files until you correct the clock`
       }
     ]
   }

@@ -143,10 +143,10 @@ export function noSource(name: string, trouble: SourceTrouble, who = 'somebody')
   if (trouble === 'lied') return badContent(`every source of ${name} sent corrupt data`, 'corrupt-sources')
   const messages = {
     refused: `${name} has changed or is not shared with you; search for it again`,
-    'not-dialled': `this node does not dial the peers that have ${name} (for example, because of --no-dial); connect to one with: p2pnode connect ADDRESS`,
-    'behind-router': `${who} has ${name}, but both nodes are behind routers that block inbound connections; both must be connected to the same public node (one started without --relay off), or both must be in a group with the Internet option (see: p2pnode doctor)`,
+    'not-dialled': `this node does not dial the peers that have ${name} (for example, because of --no-dial); connect to one of those peers with: p2pnode connect ADDRESS`,
+    'behind-router': `${who} has ${name}, but that node and yours are both behind routers that block inbound connections; both must be connected to the same relay (a node with a public address and relaying enabled), or both must be in a group with the Internet option (see: p2pnode doctor)`,
     'not-at-relay': `${who} has ${name}, but cannot be reached through your relay; that node may be offline or use another relay, or the relay may be full`,
-    'relay-used-up': `${who} has ${name}, but the relay between you has used up its daily quota; try again later (the quota refills over 24 hours), or ask the owner of the relay to stop it and start it with a larger quota (--relay SIZE); a direct connection has no quota (p2pnode doctor shows how to get one)`,
+    'relay-used-up': `${who} has ${name}, but the relay between you has used up its daily quota; try again later (the quota refills over 24 hours), or ask the owner of the relay to stop it and start it with a larger quota (--relay SIZE); a direct connection has no quota (to set one up, see: p2pnode doctor)`,
     'random-ports': `${who} has ${name}, but ${RANDOM_PORTS}`,
     unreachable: `no source of ${name} could be reached`
   }

@@ -45,12 +45,10 @@ export const groupCreateSchema = z.strictObject({
 })
 export const groupInternetBodySchema = z.strictObject({
   rendezvous: rendezvousChoice,
-  on: z
-    .boolean()
-    .meta({
-      description:
-        'whether the Internet option is on; applies to the whole group if set by the founder, otherwise only to this node'
-    })
+  on: z.boolean().meta({
+    description:
+      'whether the Internet option is on; applies to the whole group if set by the founder, otherwise only to this node'
+  })
 })
 export const groupLabelSchema = z.strictObject({ label: name })
 export const groupMemberParamsSchema = z.strictObject({
@@ -59,7 +57,7 @@ export const groupMemberParamsSchema = z.strictObject({
     .trim()
     .min(1, 'must not be empty')
     .max(MAX_PARAM_LENGTH)
-    .meta({ description: "an invitation's label or id, or the name of a device that uses it" })
+    .meta({ description: "an invitation's label or id, or the name of a device that uses the invitation" })
 })
 export const groupRemoveQuerySchema = z.object({
   force: z

@@ -86,7 +86,10 @@ export type Selection = z.infer<typeof selectionSchema>
 const incomplete = z
   .enum(['scanning', 'partial'])
   .optional()
-  .meta({ description: 'the owner is still scanning, or has files that it cannot list' })
+  .meta({
+    description:
+      'why the listing is incomplete: the sharing node is still scanning, or has files that it cannot list'
+  })
 
 export const browseQuerySchema = z.object({
   collapseAbove: z.coerce

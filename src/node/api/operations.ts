@@ -136,7 +136,8 @@ export const OPERATIONS = {
   },
   'GET /service': { summary: 'check whether the node starts at login', output: loginStateSchema },
   'PUT /service': {
-    summary: 'add or remove the login and menu entries without stopping the node',
+    summary:
+      'add or remove the start-at-login entry and the application menu entry without stopping the node',
     body: z.strictObject({ on: z.boolean() }),
     output: loginStateSchema
   },

@@ -73,7 +73,7 @@ export const searchQuerySchema = z
       .stringbool()
       .optional()
       .meta({
-        description: 'send the text to peers even if it resembles part of a code or key',
+        description: 'send the query to peers even if it resembles part of a code or key',
         examples: ['true']
       }),
     ttl: z.coerce
@@ -448,7 +448,10 @@ const valueName = z
   .min(1)
   .max(MAX_PARAM_LENGTH)
   .optional()
-  .meta({ description: 'name of the values; `value` by default', examples: ['temperature'] })
+  .meta({
+    description: 'the name under which the values are stored; `value` by default',
+    examples: ['temperature']
+  })
 /** Text, because a number of JSON would lose digits. */
 const decimals = z
   .array(z.string().max(MAX_BODY_BYTES))
@@ -529,7 +532,7 @@ export const idParamsSchema = z.object({
     .meta({ examples: ['s1'] })
 })
 export const peerParamsSchema = z.object({
-  peer: peerName.meta({ description: 'PeerId, or nick~7f3k', examples: [EXAMPLE_PEER] })
+  peer: peerName.meta({ description: 'a PeerId, or a peer name such as ana~7f3k', examples: [EXAMPLE_PEER] })
 })
 export const eventsQuerySchema = z.object({
   since: z.coerce

@@ -43,7 +43,7 @@ const providerSchema = z
     denied: z.literal(true).optional(),
     path: z.string().optional().meta({
       description:
-        "the file's path at this provider; omitted if unknown, or if the provider is this node and the path equals the hit's"
+        "the file's path at this provider; omitted if unknown, or if the provider is this node and the path equals the hit's path"
     })
   })
   .meta({ id: 'Provider' }) satisfies z.ZodType<Provider>

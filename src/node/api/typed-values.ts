@@ -65,7 +65,12 @@ export function parseOrigin(field: string, text: string): string {
   const url = URL.canParse(text) ? new URL(text) : undefined
   if (url === undefined || !/^https?:$/.test(url.protocol) || url.href !== url.origin + url.pathname) {
     const example = 'https://files.example.org/p2p/ or http://192.168.1.20:4800'
-    throw badValue(field, text, 'an http:// or https:// URL without a user, query or fragment', example)
+    throw badValue(
+      field,
+      text,
+      'an http:// or https:// URL without credentials, a query string or a fragment',
+      example
+    )
   }
   return url.origin + url.pathname.replace(/\/+$/, '')
 }

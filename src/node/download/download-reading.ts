@@ -59,7 +59,7 @@ export class DownloadReading implements BlockReader {
   ): Promise<DownloadReading> {
     const reading = new DownloadReading(item, cid, ports, timeoutMs)
     try {
-      reading.#manifest = await reading.#until(signal, file => reading.#manifestOf(file), 'the block list')
+      reading.#manifest = await reading.#until(signal, file => reading.#manifestOf(file), 'the metadata')
       return reading
     } catch (error) {
       reading.close()

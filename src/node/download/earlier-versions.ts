@@ -203,7 +203,7 @@ function uncertain({ cid, name = cid }: Target, candidates: readonly DownloadRec
   const advice =
     candidates.length === 1
       ? `the earlier download ${ids} has the same name but may be unrelated. To replace it, add --yes`
-      : `it could be any of ${ids}. Remove the unrelated downloads from the list (p2pnode cancel ID), which keeps their files, then add --yes`
-  const message = `cannot tell which download ${name} updates: ${advice}; to keep both, choose another folder with -o`
+      : `the candidates are ${ids}. Remove the unrelated downloads from the list (p2pnode cancel ID), which keeps their files, then add --yes`
+  const message = `cannot tell which download to update with ${name}: ${advice}; to keep both, choose another folder with -o`
   return new NodeError({ code: 'conflict', reason: 'ambiguous-name', message })
 }

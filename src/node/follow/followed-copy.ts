@@ -106,7 +106,7 @@ export class FollowedCopy implements CopyObserver {
     const isTaken = [...destinations.follows].some(other => isInside(other, path) || isInside(path, other))
     if (isTaken || destinations.groupFolderName(dirname(path)) || saved.groupFolder)
       throw conflict(
-        `${saved.path} was moved to ${path}, where it cannot be updated; move it back`,
+        `${saved.path} was moved to ${path}, where it cannot be updated because the move affects another followed folder or a group folder; move it back`,
         'path-missing'
       )
     await downloads.cancelUnfinished(saved.path)

@@ -90,7 +90,7 @@ export class Follows implements FollowsApi {
     const [first, ...others] = this.list().flatMap(({ path, state, error, obstacle, groupFolder }) => {
       // Members may leave a group folder, and the others have nothing to do about it.
       if (obstacle === 'not-shared' && groupFolder === undefined)
-        return { path, state, error: 'the author does not share it with you' }
+        return { path, state, error: 'the author does not share this folder with you' }
       return error !== null && ['paused', 'needs-confirmation', 'failed'].includes(state)
         ? { path, state, error }
         : []
@@ -283,7 +283,7 @@ export class Follows implements FollowsApi {
     if (author === undefined)
       throw badInput(
         'target',
-        `${name} has no known author; use its author's link, PEER/PATH, or a row number from search or browse`
+        `the author of ${name} cannot be determined; use the author's link, PEER/PATH, or a row number from search or browse`
       )
     const path = await this.#placeFor({ ...target, from: author }, output)
     const [real, data] = [await destinations.realPath(path), await destinations.realPath(dataFolder)]

@@ -114,7 +114,7 @@ export class Recoveries {
       const groupFolder = destinations.groupFolderName(dirname(path))
       const advice = groupFolder
         ? `recover it with: p2pnode group folder join "${quotable(groupFolder, 'NAME')}"`
-        : `create it first, or choose another folder with: p2pnode share --moved ${id} PATH`
+        : `create the folder first, or choose another folder with: p2pnode share --moved ${id} PATH`
       throw conflict(`${path} is missing; ${advice}`, 'path-missing')
     }
     const [scanned] = await shares.scan(id, this.#stopped)

@@ -59,7 +59,7 @@ export class FolderDirectories {
     let path = join(downloadsFolder, safe)
     if ((await this.#namedAfterDevices({ path, isInbox, creator })).length > 0)
       throw conflict(
-        `${path} looks like an earlier copy of ${name}; use -o to select it or another directory`
+        `${path} looks like an earlier copy of ${name}; use -o to select that copy or a different directory`
       )
     for (const names = numbered(path, files); (await files.lstat(path)) !== undefined; )
       path = names.next().value

@@ -321,7 +321,7 @@ export class GroupRequests implements GroupApi {
       if (member.id === membership.invitation)
         throw badInput(
           'label',
-          'this node uses that invitation; to revoke it, first move this node to a new one (p2pnode group invite NEW-LABEL, then p2pnode group join LINK) and repeat this command; to leave the group: p2pnode group leave'
+          'this node uses that invitation; to revoke it, first switch this node to a new invitation (p2pnode group invite NEW-LABEL, then p2pnode group join LINK) and repeat this command; to leave the group: p2pnode group leave'
         )
       const puts = await this.#lastCopiesAt(member)
       const lastCopies = puts.map(({ cid, name }) => ({

@@ -61,7 +61,7 @@ export class Membership {
   static async open(state: GroupState, ports: MembershipPorts): Promise<Membership> {
     const { statements, self } = ports
     const invitation = await statements.invitationOf(state.ticket, state.id, self)
-    if (invitation === undefined) throw new Error('its ticket is not valid for this node')
+    if (invitation === undefined) throw new Error('its proof of membership is not valid for this node')
     if (state.founder !== undefined && (await statements.seals.idOf(state.founder.secret)) !== state.id)
       throw new Error('its group key does not match the group')
     const membership = new Membership(state, invitation, ports)

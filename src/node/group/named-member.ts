@@ -67,7 +67,7 @@ function ownMember(members: readonly GroupMember[], typed: string, self: string 
   const hints = called.map(
     ({ member, device }) => `${peerName(device)} uses the invitation ${member.label ?? shortId(member.id)}`
   )
-  const rest = hints.length > 0 ? `but ${listed(hints)}` : 'and no id or device matches it'
+  const rest = hints.length > 0 ? `but ${listed(hints)}` : 'and no invitation id or device matches that text'
   throw notFound(`no invitation has the label ${typed}, ${rest}; see: p2pnode group members`)
 }
 

@@ -286,7 +286,8 @@ export class GuestNode implements GuestApi {
 }
 
 function refuseRendezvous({ rendezvous }: { rendezvous?: string[] | undefined }): void {
-  if (rendezvous !== undefined) throw badInput('rendezvous', 'only an administrator can choose the DHT')
+  if (rendezvous !== undefined)
+    throw badInput('rendezvous', 'only an administrator can choose which DHT is used for Internet codes')
 }
 
 function isSecret(target: string): boolean {

@@ -168,7 +168,9 @@ export class LanTrust {
         this.#configured.some(each => containsSubnet(each, subnet) || containsSubnet(subnet, each))
       )
       if (fixed !== undefined)
-        throw conflict(`${fixed} is trusted by --trust-lan; restart the node without that option`)
+        throw conflict(
+          `${fixed} is trusted because of the --trust-lan option; to stop trusting the network, restart the node without that option`
+        )
       const kept = this.#saved.networks.filter(saved =>
         text === undefined
           ? !present.some(

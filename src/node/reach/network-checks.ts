@@ -30,7 +30,8 @@ export function networkChecks(
       ? ALONE[facts.internet?.state ?? 'open'] + firewall
       : (unreached ?? 'the bootstrap node is connected, but has not accepted this node as a neighbour')
   const listening =
-    addresses.join(', ') || 'no addresses: check the --listen option and whether the port is in use'
+    addresses.join(', ') ||
+    'the node is not listening on any address: check the --listen option and whether the port is in use'
   // Loopback is a valid choice for a node that has neighbours there.
   const isIsolated = facts.isLoopbackOnly === true && !facts.hasAddress && neighbours === 0
   // The neighbours or bootstrap check already reports an unreached address.

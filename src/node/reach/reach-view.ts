@@ -65,10 +65,10 @@ export interface ReachFacts extends HostFacts {
 }
 
 const INSTALL =
-  'install the package node-datachannel with its binary for this system: it is needed for direct connections to peers with version 0.2.0'
+  'install the package node-datachannel with its binary for this system: it is needed for direct connections to peers that run p2pnode 0.2.0'
 const RELAY_ON = 'start without --relay off'
 const MAP_UDP =
-  'allow UDP port mappings in your router: it mapped only TCP, so some peers that meet through this node stay relayed'
+  'allow UDP port mappings in your router: it mapped only TCP, so some peers that use this node as a relay cannot switch to a direct connection'
 export const LISTEN =
   'connect to a network, and start the node without --listen or with --listen /ip4/0.0.0.0/tcp/4801: this node listens only on loopback'
 /** 100.64.0.0/10 (RFC 6598). */

@@ -85,7 +85,7 @@ export class Drops implements DropsApi {
       if (this.#open.size >= MAX_OPEN_DROPS)
         throw new NodeError({
           code: 'busy',
-          message: `${MAX_OPEN_DROPS} drops are already open, which is the limit; try again when one has finished`
+          message: `${MAX_OPEN_DROPS} drag-and-drop uploads are already in progress, which is the limit; try again when one has finished`
         })
       this.#open.set(id, { folder: join(await folders.createPrivate(staging), id), signal })
     })
@@ -215,7 +215,7 @@ export class Drops implements DropsApi {
     if (items.size > MAX_ITEMS)
       throw badInput(
         'id',
-        `a drop can share at most ${MAX_ITEMS} items: put them in a folder and drop the folder`
+        `you can drop at most ${MAX_ITEMS} items at once: put them in a folder and drop the folder`
       )
     return { items, files, leftOut }
   }
@@ -223,7 +223,10 @@ export class Drops implements DropsApi {
   #folderOf(id: string): string {
     const folder = this.#open.get(id)?.folder
     if (folder !== undefined) return folder
-    throw new NodeError({ code: 'not-found', message: 'this drop is not open' })
+    throw new NodeError({
+      code: 'not-found',
+      message: 'this upload has ended or does not exist; drop the files again'
+    })
   }
 
   async #close(id: string): Promise<void> {

@@ -84,7 +84,10 @@ export class Receives {
     const folder = await this.#prepare(request.folder ?? this.#ports.downloads)
     signal.throwIfAborted()
     if (this.#open.size >= MAX_INBOXES)
-      throw new NodeError({ code: 'busy', message: `${MAX_INBOXES} upload pages are open; close one first` })
+      throw new NodeError({
+        code: 'busy',
+        message: `${MAX_INBOXES} upload pages are open, which is the limit; close one first`
+      })
     const expiresAt = expiresInMs && this.#ports.clock.now() + expiresInMs
     const inbox = new Inbox(this.#ports, folder, signal, expiresAt)
     this.#open.add(inbox)

@@ -44,7 +44,7 @@ export async function* put(
   if (!orders.isLatest(file, path))
     leftOut.push({
       path,
-      reason: `name not recorded: too many files have the same content, such as ${file.order.name}`
+      reason: `this file name was not recorded, because too many files have the same content, such as ${file.order.name}`
     })
   const warnings = await originals.warnings(original, encrypt)
   const outcome = { link: await linkOf(file), leftOut, ...(warnings.length > 0 && { warnings }) }
@@ -55,7 +55,8 @@ export async function* put(
       yield { type: 'progress', ...view, ...(last === undefined && outcome) }
     last = view
   }
-  if (!files.isActive(file)) throw conflict(`${original.name} was dropped before the put finished`)
+  if (!files.isActive(file))
+    throw conflict(`the copies of ${original.name} were dropped before copying finished`)
   const replica = await replicas.view(file)
   if (replica.state === 'lost') {
     const wasCopied = file.holders.some(

@@ -55,7 +55,7 @@ export async function* restore(
   } of ports.replicas.lists.unrecovered()) {
     if (!unlisted.includes(provider)) continue
     counts.failed++
-    const reason = `${provider} lists you as the author of this content, but sent no signed order; if you trust that node: p2pnode get ${cid}`
+    const reason = `${provider} lists you as the author of this content, but did not send your signed storage request as proof; if you trust that node: p2pnode get ${cid}`
     yield { type: 'failed', cid, name, size, putAt: modified, isOld: false, reason }
   }
   yield { type: 'done', ...counts, unlisted }

@@ -225,7 +225,7 @@ export class Receiving {
       if (!hasFault(error, 'bad-input')) throw error
       throw badInput(
         'target',
-        `${item.name} is a folder, and only files can be printed; save it with: p2pnode get`,
+        `${item.name} is a folder, and only files can be printed; save the folder with: p2pnode get CODE`,
         error
       )
     }

@@ -168,7 +168,9 @@ export class SenderLink {
           : senderStopped()
       default:
         // A sender that does not acknowledge receipts ends a send by closing the stream.
-        throw this.#offer?.acknowledges ? new Error('the stream to the sender ended') : senderStopped()
+        throw this.#offer?.acknowledges
+          ? new Error('the connection to the sender was closed')
+          : senderStopped()
     }
   }
 

@@ -163,12 +163,15 @@ function whyNot(
     case 'over':
       return { reason: 'code-expired', message: 'this code no longer works: ask for a new one' }
     case 'busy':
-      return { reason: 'code-busy', message: 'others are trying this code right now; try again' }
+      return {
+        reason: 'code-busy',
+        message: 'the sender is busy with other attempts to use this code; try again'
+      }
     default:
       if (unreached.length > 0)
         return {
           reason: 'sender-not-found',
-          message: `the sender was not found, and this node cannot reach the bootstrap ${unreached.length === 1 ? 'address' : 'addresses'} ${unreached.join(', ')}: check the address and firewall of the bootstrap node, and make sure it is running${contacts === 0 ? '' : '; otherwise check the code, and that `p2pnode send` is still running'}`
+          message: `the sender was not found, and this node cannot reach the bootstrap ${unreached.length === 1 ? 'address' : 'addresses'} ${unreached.join(', ')}: check the address and firewall of the bootstrap node, and make sure it is running${contacts === 0 ? '' : '; otherwise check the code, and make sure that `p2pnode send` is still running'}`
         }
       return contacts === 0
         ? {

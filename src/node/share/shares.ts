@@ -340,7 +340,10 @@ export class Shares {
     if (known !== undefined) refuseOverlap(path, known.real, [known], options.to, this.#ports.nicknameOf)
     const root = await shareable(path, scanner, this.#options.dataFolder)
     if (options.includeReceived === true && root.kind !== 'folder')
-      throw refusal(`${path} is a file; only a folder can include received files`, 'not-a-folder')
+      throw refusal(
+        `${path} is a file; received files can be included only when you share a folder`,
+        'not-a-folder'
+      )
     if (options.includeReceived === true && (await this.#containsDownloads(root.real)))
       throw refusal(
         `${path} contains the downloads folder, so sharing it would publish everything that you receive; to share individual files: p2pnode share --with-private PATH`,
@@ -503,7 +506,10 @@ export class Shares {
         throw refusal(`${sync.real} is a download; to share it from its new path, run: p2pnode share PATH`)
       // Backups of version 0.3.0 do not record that a share is a folder.
       if (root.kind === 'folder' ? !sync.isFolder && !sync.isMissing : sync.isFolder)
-        throw refusal(`${path} is a ${root.kind}, but the share ${sync.real} is not`, 'different-kind')
+        throw refusal(
+          `${path} is a ${root.kind}, but the share ${sync.real} is not a ${root.kind}`,
+          'different-kind'
+        )
       const others = this.#own().filter(other => other !== sync)
       const occupant = others.find(({ real }) => real === root.real)
       if (occupant !== undefined)

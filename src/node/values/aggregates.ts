@@ -129,7 +129,8 @@ export class Aggregates {
     signal.throwIfAborted()
     this.#ended.signal.throwIfAborted()
     if (this.#options.links === undefined) {
-      const message = 'this node does not take part in aggregates: it was started with --aggregate off'
+      const message =
+        'this node does not take part in aggregate queries because it was started with --aggregate off'
       throw conflict(message)
     }
     const earlier = this.#refusal() === undefined ? undefined : this.#recall(asked.name)

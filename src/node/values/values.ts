@@ -69,7 +69,7 @@ export class Values {
       if (held.length + added.length > MAX_NODE_VALUES) {
         throw badInput(
           'values',
-          `a node can store at most ${MAX_NODE_VALUES} values, and this one has ${held.length}`
+          `a node can store at most ${MAX_NODE_VALUES} values, and this one has ${held.length}, so ${added.length} more cannot be added`
         )
       }
       return [...held, ...added]
@@ -129,7 +129,7 @@ export function checkName(name: string): string {
     Buffer.byteLength(composed) <= MAX_VALUE_NAME_BYTES &&
     !/\p{C}|^\s|\s$/u.test(composed)
   if (isGood) return composed
-  const message = `a name must be 1 to ${MAX_VALUE_NAME_BYTES} bytes without control characters or leading or trailing spaces, such as: temperature; got ${shown(name)}`
+  const message = `a value name must be 1 to ${MAX_VALUE_NAME_BYTES} bytes without control characters or leading or trailing spaces, such as: temperature; got ${shown(name)}`
   throw badInput('name', message)
 }
 

@@ -62,7 +62,7 @@ export const en = {
     `${name} tested this node’s public address (${time}) and ${succeeded ? 'connected' : 'got no response'}.`,
   accounts: {
     title: 'Accounts',
-    help: 'Other people log in to this page with an account. To change a password, enter the account name.',
+    help: 'Other people log in to this page with an account. To change a password, enter the name of an existing account and the new password.',
     role: 'Role',
     roles: { user: 'Search, download and upload', viewer: 'View only', admin: 'Administrator' },
     add: 'Add account',
@@ -181,7 +181,7 @@ export const en = {
     invitationFor: (label: string) => `Invitation for ${label}`,
     secret: 'This link is a secret: anyone who has it can join.',
     secretHelp:
-      'It works for all of this person’s devices and is shown only once. Ask them to paste it into the search field in p2pnode.',
+      'The link works for all of this person’s devices and is shown only once. Ask them to paste it into the search field in p2pnode.',
     alreadyInvited: (label: string) => `${label} already has an invitation`,
     renewUnused:
       'No device is known to have used this invitation. If you create a new link, the old link stops working.',
@@ -207,7 +207,8 @@ export const en = {
       `${f.number(n)} of ${f.number(all)} other members confirmed the removal.`,
     unconfirmed:
       'No other member has confirmed the removal, so members may still admit the removed devices. Keep this node running until another member connects.',
-    lastCopyRemoved: (name: string) => `The removed member held the last copy of ${name}. Keep the original.`,
+    lastCopyRemoved: (name: string) =>
+      `The removed member held the last copy of ${name}. Do not delete your original.`,
     lastCopyStranded: (name: string) =>
       `The removed member holds the last copy of ${name}. To get it back, invite that device again.`,
     leaveTitle: 'Return to the open network',
@@ -217,7 +218,7 @@ export const en = {
     leaveHelp:
       'This node returns to the open network and stops sharing everything. Your files stay on disk. Unfinished downloads and followed folders are paused. To rejoin, you need an invitation link.',
     leaveFounder:
-      'You are the founder: nobody can be invited or removed while you are away. The group key stays in the data folder, so joining with any valid invitation makes this node the founder again.',
+      'You are the founder: nobody can be invited or removed while this node is out of the group. The group key stays in the data folder, so joining with any valid invitation makes this node the founder again.',
     left: 'You left the group. Nothing is shared until you share it again.'
   },
 
@@ -299,7 +300,7 @@ export const en = {
       unsupported:
         'The author’s version of p2pnode is too old to support following, or their node is not ready.',
       'not-shared':
-        'The author does not share this folder with you. It may have been withdrawn, or the link may be outdated. Ask for a new link.',
+        'The author does not share this folder with you. They may have stopped sharing it, or the link may be outdated. Ask for a new link.',
       unavailable:
         'The author’s folder is unavailable. It may be empty, renamed, deleted or still being scanned, or its disk may be full or not mounted.',
       unreadable: 'Some of the author’s files are temporarily unavailable. All other files are updated.',
@@ -314,20 +315,21 @@ export const en = {
     edited: (path: string) => `Edited here: ${path}`,
     waiting: (path: string) => `Waiting: ${path}`,
     unavailable: (path: string) => `Kept, because the author’s file is temporarily unavailable: ${path}`,
-    kept: (path: string) => `Kept, because the author may have lost it in a restore: ${path}`,
+    kept: (path: string) =>
+      `Kept, because the author may have lost this file when restoring a backup: ${path}`,
     discardKept: 'Move the kept files to the trash',
     extra: (path: string) => `Not in the author’s folder: ${path}`,
     keep: { mine: 'Keep mine', theirs: 'Take theirs' },
     conflict: (path: string, theirs: string) =>
-      `Conflict: your ${path} was kept; the author’s version is ${theirs}`,
+      `Conflict: your version of ${path} was kept; the author’s version is ${theirs}`,
     conflictDeleted: (path: string) =>
-      `Conflict: your ${path} was kept; the author’s folder has no such file`,
+      `Conflict: your version of ${path} was kept; the author’s folder has no such file`,
     skipped: (path: string) => `Skipped: ${path}`,
     largeUpdate: 'The update removes many files',
     confirm: 'Confirm',
     confirmNamed: (name: string) => `Update ${name}?`,
     confirmHelp:
-      'This update removes most of the folder, continues a large deletion, or exceeds the size of the trash. Removed files stay in the trash for up to 30 days.',
+      'This update removes most of the folder, continues a large deletion, or removes more than the trash can hold. Removed files stay in the trash for up to 30 days.',
     confirmNow: 'Apply the update',
     decline: 'Keep the files',
     stop: 'Stop following',
@@ -345,17 +347,17 @@ export const en = {
     now: 'Restore',
     done: (group: string) => `The backup was restored. This computer is now in ${group}.`,
     skipped: (paths: string) =>
-      `Not shared, because of an overlap with another share or the data folder: ${paths}.`,
+      `These paths were not shared, because they overlap another share or the data folder: ${paths}.`,
     inGroup: 'This computer is already in another group. Leave that group first.'
   },
   moved: {
     missing: 'This folder is missing. It was moved, or left on your old computer.',
-    getBack: 'Get it back from the others',
+    getBack: 'Recover from other devices',
     kept: (n: number | null) =>
       n === null
         ? 'Other devices may have some of your missing files.'
         : `Other devices have ${f.number(n)} of your missing files.`,
-    recover: 'Get them back',
+    recover: 'Recover the files',
     recovering: 'Recovering your files. A device that has them must be online.',
     locate: 'Locate it',
     where: (name: string) => `Where is “${name}” now?`,
@@ -444,7 +446,7 @@ export const en = {
     online: (names: string[], more: number) =>
       `Online: ${f.list(more > 0 ? [...names, others(more)] : names)}.`,
     leaveReshares:
-      'The other members’ files stay available to the group from this device until you stop sharing them in My shares.',
+      'The other members’ files stay available to the group from this device until you stop sharing them in “My shares”.',
     shareAgain: 'Share it again',
     leave: 'Leave',
     leaveNamed: (name: string) => `Leave “${name}”?`,
@@ -504,7 +506,8 @@ export const en = {
       busy: (who: string) => `High load prevented a full search of ${who}.`,
       timeout: (who: string) => `Timed out waiting for ${who}.`,
       unreachable: (who: string) => `Could not reach ${who}.`,
-      'old-version': (who: string) => `An older version of p2pnode prevented a full search of ${who}.`,
+      'old-version': (who: string) =>
+        `Could not fully search ${who} because a peer runs an older version of p2pnode.`,
       unlisted: (who: string) => `Some files on ${who} are not indexed.`,
       joining: (_: string) => 'This node is still joining the network.',
       horizon: (who: string) => `The search did not cover ${who}.`,
@@ -519,13 +522,13 @@ export const en = {
   tellMe: 'Notify me',
   told: 'This page will notify you when a matching file becomes available.',
   wantIsLocal:
-    'Music tags and large libraries are checked only if your node keeps sending this search to other nodes.',
+    'Other nodes’ music tags and large libraries are searched only if your node keeps sending this search to those nodes.',
   sendWant: 'Keep asking other nodes',
   waitingFor: (text: string) => `Waiting for “${text}”`,
   appeared: (name: string) => `${name} is now available.`,
   showMatches: (text: string) => `Show the matches for “${text}”`,
   notAQuery: 'A code or a link cannot be used as a search. Paste it under Find.',
-  codeSearch: 'Looking for the sender. Their p2pnode must be running…',
+  codeSearch: 'Looking for the sender. p2pnode must be running on their computer…',
   linkSearch: 'Looking for sources…',
   results: 'Files found',
   kinds: {
@@ -807,8 +810,8 @@ export const en = {
       ? `Waiting for ${first}, who is offline.`
       : `Waiting for ${first} and ${others(rest.length)}, who are offline.`,
   fileMissing: (name: string) => `${name} was moved, changed or deleted after it was downloaded.`,
-  inQueue: (name: string, before: number) => `Queued behind ${others(before)} at ${name}.`,
-  arrived: (size: string, folder: string) => `Downloaded. ${size}, in ${folder}.`,
+  inQueue: (name: string, before: number) => `Waiting in ${name}’s upload queue, behind ${others(before)}.`,
+  arrived: (size: string, folder: string) => `Downloaded. ${size} saved in ${folder}.`,
   savedPartly: (folder: string) => `Saved in ${folder}, except:`,
   savedAs: (name: string, path: string) => `${name} was saved as ${path}`,
   skippedFile: (path: string) => `${path} already exists and was not replaced`,
@@ -854,11 +857,11 @@ export const en = {
       busy: 'It is being written.',
       hashing: 'It is being hashed.',
       unreadable: 'It cannot be read.',
-      withheld: 'It is withheld.',
+      withheld: 'It is withheld because it may be private.',
       'disk-missing': 'Its disk is not connected.'
     },
     kept: 'Followers keep their copy.',
-    more: (count: number) => `More waiting files: ${count}`,
+    more: (count: number) => `More files waiting to be shared: ${count}`,
     forget: 'Forget this disk',
     forgetSure: (path: string) => `Followers will delete their copies of the files in ${path}. Continue?`
   },
@@ -907,7 +910,7 @@ export const en = {
   addedTo: (folder: string, n: number) => `${files(n)} added to ${folder}.`,
   hiddenLeftOut: (n: number) => `Hidden files left out: ${f.number(n)}.`,
   dropStopped: (name: string, n: number, all: number) =>
-    `Stopped at ${name}, after adding ${f.number(n)} of ${files(all)}.`,
+    `The upload stopped at ${name}, after adding ${f.number(n)} of ${files(all)}.`,
   dropRefused: {
     ignoreFile:
       'Nothing was added, because the rules in a dropped .p2pignore file would not apply here. Drop only the files that you want to add.',
@@ -937,7 +940,7 @@ export const en = {
       'a private key': 'it looks like a private key',
       'a key store': 'it looks like a key store',
       'a password database': 'it looks like a password database',
-      'a wallet': 'it looks like a wallet',
+      'a wallet': 'it looks like a cryptocurrency wallet',
       'a credentials file': 'it may contain credentials',
       'a credentials folder': 'it may contain credentials'
     } as Readonly<Record<string, string>>
@@ -962,11 +965,11 @@ export const en = {
       copying: 'Copying…',
       short:
         'No other computer has space right now. Peers can offer space in Settings, under “Space for copies”.',
-      lost: 'Unavailable: this node no longer shares this version, and no reachable holder has an intact copy.'
+      lost: 'Unavailable: this node no longer shares this version, and no reachable peer has an intact copy.'
     },
     holders: {
       here: (since: string) => `has had a copy since ${since}.`,
-      coming: (since: string) => `has been downloading it since ${since}.`,
+      coming: (since: string) => `has been downloading a copy since ${since}.`,
       away: (since: string) => `has had a copy since ${since}, but is offline.`
     },
     checked: (time: string) => `Last checked: ${time}.`,
@@ -1043,7 +1046,8 @@ export const en = {
   },
   disconnect: 'Disconnect',
   sumTitle: 'Network-wide aggregates',
-  sumHelp: 'Each node stores numeric values entered by its owner. Query their sum across the network.',
+  sumHelp:
+    'Each node stores numeric values entered by its owner. Query the sum of these values across the network.',
   sumViewer: 'Each node stores numeric values entered by its owner.',
   operations: { sum: 'Sum', count: 'Count', mean: 'Mean', min: 'Minimum', max: 'Maximum' },
   of: 'of',
@@ -1054,8 +1058,8 @@ export const en = {
   onComputers: (n: number) => (n === 1 ? 'on 1 computer.' : `on ${f.number(n)} computers.`),
   incomplete: (n: number) =>
     n === 1
-      ? '1 connection failed, so some nodes may be missing.'
-      : `${f.number(n)} connections failed, so some nodes may be missing.`,
+      ? '1 connection failed, so the result may not include all nodes.'
+      : `${f.number(n)} connections failed, so the result may not include all nodes.`,
   noNumbers: 'No node has values with this name.',
   ownNumbers: 'Your own numbers',
   ownHelp: 'Other nodes can include these values in their queries.',

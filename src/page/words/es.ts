@@ -62,7 +62,7 @@ export const es: Words = {
     `${name} probó la dirección pública de este nodo (${time}) y ${succeeded ? 'pudo conectarse' : 'no obtuvo respuesta'}.`,
   accounts: {
     title: 'Cuentas',
-    help: 'Otras personas entran en esta página con una cuenta. Para cambiar una contraseña, escribe el nombre de su cuenta.',
+    help: 'Otras personas entran en esta página con una cuenta. Para cambiar una contraseña, escribe el nombre de una cuenta existente y la contraseña nueva.',
     role: 'Rol',
     roles: { user: 'Buscar, descargar y subir', viewer: 'Solo lectura', admin: 'Administrador' },
     add: 'Añadir cuenta',
@@ -519,7 +519,7 @@ export const es: Words = {
   tellMe: 'Avisarme',
   told: 'Esta página te avisará cuando aparezca.',
   wantIsLocal:
-    'Las etiquetas musicales y las bibliotecas grandes solo se revisan si tu nodo sigue enviando esta búsqueda.',
+    'Las etiquetas musicales y las bibliotecas grandes de otros nodos solo se revisan si tu nodo sigue enviando esta búsqueda.',
   sendWant: 'Seguir preguntando a otros nodos',
   waitingFor: text => `Esperando «${text}»`,
   appeared: name => `Ha aparecido ${name}.`,
@@ -890,11 +890,11 @@ export const es: Words = {
       busy: 'Se está escribiendo.',
       hashing: 'Se está leyendo.',
       unreadable: 'No se puede leer.',
-      withheld: 'Está retenido.',
+      withheld: 'Está retenido porque puede ser privado.',
       'disk-missing': 'Su disco no está conectado.'
     },
     kept: 'Los seguidores conservan su copia.',
-    more: count => `Más archivos en espera: ${count}`,
+    more: count => `Más archivos en espera de compartirse: ${count}`,
     forget: 'Olvidar este disco',
     forgetSure: path => `Los seguidores borrarán sus copias de los archivos de ${path}. ¿Continuar?`
   },
@@ -939,7 +939,8 @@ export const es: Words = {
   dropInto: folder => `Suelta para añadir a ${folder}.`,
   addedTo: (folder, n) => `${files(n)} ${n === 1 ? 'añadido' : 'añadidos'} a ${folder}.`,
   hiddenLeftOut: n => `Archivos ocultos omitidos: ${f.number(n)}.`,
-  dropStopped: (name, n, all) => `Se detuvo en ${name}, tras añadir ${f.number(n)} de ${files(all)}.`,
+  dropStopped: (name, n, all) =>
+    `La subida se detuvo en ${name}, tras añadir ${f.number(n)} de ${files(all)}.`,
   dropRefused: {
     ignoreFile:
       'No se añadió nada, porque las reglas del .p2pignore que soltaste no se aplicarían aquí. Suelta solo los archivos que quieras añadir.',

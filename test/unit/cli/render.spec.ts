@@ -190,7 +190,7 @@ describe('rendering', () => {
     {
       name: 'that copies were dropped elsewhere',
       report: { ...bare, stage: 'flood', truncated: true },
-      expect: ['flood       some copies were dropped at later hops']
+      expect: ['flood       some copies of the query were dropped at later hops']
     },
     {
       name: 'that the page was full',

@@ -61,7 +61,7 @@ describe('The requests of a node', () => {
     await rename(path, net.folder.join('moved'))
     await net.scan()
     const node = nodeWith(net)
-    const message = `${path}: it does not exist`
+    const message = `${path}: it does not exist; see: p2pnode shares`
     assert.partialDeepStrictEqual(node.status(), {
       warnings: [message],
       warningDetails: [{ message, reason: 'path-missing' }]
@@ -83,7 +83,7 @@ describe('The requests of a node', () => {
       watch: async () => {
         throw new Error('ENOSPC')
       },
-      expected: 'it cannot be watched (ENOSPC): changes are noticed within a minute'
+      expected: 'it cannot be watched (ENOSPC), so changes may take up to a minute to be detected'
     },
     {
       name: 'not all of it is watched',

@@ -51,7 +51,10 @@ describe('A search row for a share', () => {
   })
 
   it('is refused if another row has the same name and the peer does not answer', async () => {
-    await assert.rejects(savedName(['x', 'y'], 10_000), /ana did not answer.*: p2pnode get x -o DIRECTORY\/$/)
+    await assert.rejects(
+      savedName(['x', 'y'], 10_000),
+      /ana .*did not answer.*: p2pnode get x -o DIRECTORY\/$/
+    )
   })
 
   it('does not depend on the peer otherwise', async () => {

@@ -55,7 +55,7 @@ export class MountedDisks {
     }
     // Reload next time: the user may follow the advice.
     this.#known = undefined
-    const message = `the disk at ${away} is not mounted (if it was permanently removed, delete ${this.#file})`
+    const message = `the disk at ${away} is not mounted (if the disk was permanently removed, delete ${this.#file})`
     throw new NodeError({ code: 'disk', message, isAway: true })
   }
 

@@ -91,7 +91,7 @@ async function create(trash: string): Promise<void> {
   await unlessExists(mkdir(trash, PRIVATE_FOLDER_MODE))
   if (!(await lstat(trash)).isDirectory())
     throw conflict(
-      `${trash} is not a folder; move or rename it so that updates can create their trash folder there`,
+      `${trash} is not a folder; move or rename it so that p2pnode can create its trash folder there`,
       'not-a-folder'
     )
   await writeFile(join(trash, '.p2pignore'), '*\n')

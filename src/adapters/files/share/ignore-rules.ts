@@ -87,7 +87,7 @@ export async function readIgnoreFiles(absolute: string, path: string): Promise<I
         return [{ path: path === '' ? name : `${path}/${name}`, lines }]
       } catch (error) {
         if (isMissing(error)) return []
-        const message = `nothing is shared while ${name} cannot be read: ${meaning(error)}`
+        const message = `nothing in this folder is shared while ${name} cannot be read: ${meaning(error)}`
         throw new Error(message, { cause: error })
       }
     })

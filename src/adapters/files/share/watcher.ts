@@ -113,7 +113,7 @@ class TreeWatch implements ShareWatch {
     if (this.#networkDisk != null)
       return `it is on a network disk (${this.#networkDisk}): changes made on other machines are noticed within a minute, or later when the disk is slow`
     if (this.#unwatched.size === 0) return undefined
-    return 'there are too many folders to watch (raise fs.inotify.max_user_watches): some changes are noticed minutes later'
+    return 'there are too many folders to watch (raise the system limit fs.inotify.max_user_watches), so some changes are noticed minutes later'
   }
 
   isPartial(): boolean {

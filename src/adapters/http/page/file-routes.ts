@@ -71,7 +71,10 @@ export function fileHandlers(
       : uploads.put({ ...piece, offset }, bytes => save({ bytes, size }, answers.closing)))
     if (state !== undefined && !('offset' in state)) return state as Saved
     reply.header('upload-offset', state?.offset ?? 0)
-    throw new HttpError('incomplete', `${state?.offset ?? 0} of ${size} bytes have arrived; send the rest`)
+    throw new HttpError(
+      'incomplete',
+      `${state?.offset ?? 0} of ${size} bytes have arrived; send the rest with the offset parameter`
+    )
   }
 
   return handlers({

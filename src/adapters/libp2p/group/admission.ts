@@ -38,7 +38,7 @@ export function otherNetwork(isInGroup: boolean): () => ConnectionEncrypter {
     throw new Error(
       isInGroup
         ? 'it is in the open network, and this node is in a group'
-        : 'it is in a private group; ask its founder for an invitation'
+        : 'it is in a private group; ask the founder of that group for an invitation'
     )
   }
   return () => ({ protocol: OTHER_NETWORK, secureInbound: refuse, secureOutbound: refuse })

@@ -51,7 +51,7 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
     this.every(ROLE_INTERVAL_MS, () => {
       void this.readRoute()
       this.#decideRole().catch(err => {
-        this.#roleFailure = `cannot change this node's role in the DHT and the word index (${(err as Error).message}); retrying`
+        this.#roleFailure = `cannot change this node's role in the DHT and the distributed search index (${(err as Error).message}); retrying`
       })
     })
   }

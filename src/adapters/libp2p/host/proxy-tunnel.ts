@@ -84,6 +84,6 @@ export async function tunnel(proxy: URL, to: Endpoint, signal: AbortSignal): Pro
       )
     : new DialObstacle(
         `the proxy ${proxy.host} cannot reach ${target} (HTTP ${statusCode})`,
-        'check that the address is correct and its web server is running'
+        'check that the address is correct and that the web server at that address is running'
       )
 }

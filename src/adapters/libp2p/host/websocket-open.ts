@@ -55,7 +55,7 @@ async function connected(socket: Socket, to: Endpoint, signal: AbortSignal): Pro
   await once(socket, 'connect', { signal }).catch(cause => {
     throw new DialObstacle(
       `${authorityOf(to)} cannot be reached directly (${dialFailure(cause).message})`,
-      'check that the address is correct and its web server is running; if the port is blocked on this network, check HTTPS_PROXY and NO_PROXY',
+      'check that the address is correct and that the web server at that address is running; if the port is blocked on this network, check HTTPS_PROXY and NO_PROXY',
       { cause }
     )
   })
@@ -66,7 +66,15 @@ const publicLookup: LookupFunction = (name, options, done) =>
   lookup(name, options, (error, found, family) => {
     const ips = Array.isArray(found) ? found.map(({ address }) => address) : [found]
     const isPrivate = error === null && ips.some(ip => reachOfIp(ip) !== 'public')
-    done(isPrivate ? new Error(`${name} resolves to a private address`) : error, found, family)
+    done(
+      isPrivate
+        ? new Error(
+            `${name} resolves to a private address, which is not allowed for a host name received from a peer`
+          )
+        : error,
+      found,
+      family
+    )
   })
 
 async function secure(socket: Socket, { host }: Endpoint, signal: AbortSignal): Promise<Socket> {

@@ -367,7 +367,7 @@ export class DownloadJob implements Job {
     if (there !== undefined) return { path: there.placed, manifest: there.manifest, outcome: 'found' }
     throw new NodeError({
       code: 'conflict',
-      message: `${name} is excluded from updates; use --on-exists instead`
+      message: `${name} is excluded from updates; use --on-exists instead of --update`
     })
   }
 

@@ -94,7 +94,7 @@ export function changesOf(
 }
 
 export function tooManyFiles(name: string): NodeError {
-  const message = `${name} has more than ${MAX_FOLLOWED_FILES.toLocaleString('en')} files, which is the limit for a followed folder; follow its subfolders, or use --only`
+  const message = `${name} has more than ${MAX_FOLLOWED_FILES.toLocaleString('en')} files, which is the limit for a followed folder; follow its subfolders, or select fewer files with --only`
   return new NodeError({ code: 'bad-input', field: 'target', reason: 'too-many-files', message })
 }
 

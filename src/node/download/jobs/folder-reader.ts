@@ -145,7 +145,7 @@ async function ask(
     isPrivate = answer.private === true
     if (!verifier.done && slots !== undefined && nodes.length === 1)
       return { kind: 'shards', shards: new Map([['', nodes[0] as Uint8Array]]), isPrivate }
-    if (!verifier.done && file === undefined) throw new Error('the folder is not complete')
+    if (!verifier.done && file === undefined) throw new Error('the source sent an incomplete folder listing')
   } catch (error) {
     if (file === undefined) throw error
   } finally {

@@ -52,7 +52,7 @@ function withTrashed(
   if (failure === undefined || report === undefined) return failure
   const { replaced, removed, trash } = report
   if (replaced.length + removed.length === 0) return failure
-  const message = `${failure.message} (so far: ${replaced.length} replaced, ${removed.length} removed; the old files are in ${trash})`
+  const message = `${failure.message} (files changed so far: ${replaced.length} replaced, ${removed.length} removed; the old files are in ${trash})`
   return new NodeError({ ...failure.fault, message }, { cause: failure })
 }
 

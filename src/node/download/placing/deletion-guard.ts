@@ -56,7 +56,7 @@ export async function holdBack(
   const bytes = old.reduce((sum, step) => sum + sizeOf(step), used)
   if (bytes > MAX_TRASH_BYTES) {
     reasons.push(
-      `would fill the trash with ${formatBytes(bytes)}; the oldest files are deleted when it exceeds ${formatBytes(MAX_TRASH_BYTES)}`
+      `would fill the trash with ${formatBytes(bytes)}; the oldest files in the trash are deleted when the trash exceeds ${formatBytes(MAX_TRASH_BYTES)}`
     )
     hold(removals())
     for (const step of replaced.sort((a, b) => sizeOf(a) - sizeOf(b))) {

@@ -13,7 +13,7 @@ export const RECEIVED_PRIVATELY = 'it was received privately'
 export const CONFIRM_WITH_DISK =
   'this share cannot be confirmed while a disk inside it is unmounted; mount the disk, check the withheld files, then run: p2pnode shares --confirm'
 
-const CONFIRM = 'check them with `p2pnode shares`, then run: p2pnode shares --confirm'
+const CONFIRM = 'check the withheld files with `p2pnode shares`, then run: p2pnode shares --confirm'
 
 export const WITHHELD = {
   private: {

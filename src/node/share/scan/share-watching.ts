@@ -80,7 +80,7 @@ export class ShareWatching {
       const { message, reason } = problemOf(error)
       this.#failure = {
         reason,
-        message: `it cannot be watched (${message}): changes are noticed within a minute`
+        message: `it cannot be watched (${message}), so changes may take up to a minute to be detected`
       }
     }
   }

@@ -17,7 +17,7 @@ const en = {
   ttl: (ttl: number) =>
     ttl === 1
       ? 'Your query was sent with TTL 1: each neighbour answers it, but does not forward it.'
-      : `Your query was sent with a hop limit, TTL ${ttl}. Each computer subtracts 1 from the TTL and forwards the query. At TTL 1, the query is answered, but not forwarded.`,
+      : `Your query was sent with a hop limit (TTL) of ${ttl}. Each computer subtracts 1 from the TTL and forwards the query. At TTL 1, the query is answered, but not forwarded.`,
   words: 'Search words',
   ask: 'Ask',
   asking: 'Query in progress…',

@@ -99,7 +99,7 @@ describe('Ignore files', () => {
       assert.deepEqual(await shared(folder), [])
       assert.match(
         (await errors(folder))[0] ?? '',
-        /^: nothing is shared while \.p2pignore cannot be read: it is/
+        /^: nothing in this folder is shared while \.p2pignore cannot be read: it is/
       )
     })
   }
@@ -138,7 +138,7 @@ describe('Ignore files', () => {
     await folder.write('b/.p2pignore', Buffer.from([0x61, 0x62, 0]))
     assert.deepEqual(await shared(folder), ['a/x'])
     assert.deepEqual(await shared(folder, 'b/sub/z'), [])
-    assert.match((await errors(folder))[0] ?? '', /^b: nothing is shared while/)
+    assert.match((await errors(folder))[0] ?? '', /^b: nothing in this folder is shared while/)
   })
 
   it('count under the name that Notepad gives them', async () => {

@@ -106,7 +106,7 @@ describe('Scanner', () => {
     await using folder = await temporaryFolder()
     await folder.write('a')
     execFileSync('mkfifo', [folder.join('.p2pignore')])
-    const errors = [': nothing is shared while .p2pignore cannot be read: it is not a file']
+    const errors = [': nothing in this folder is shared while .p2pignore cannot be read: it is not a file']
     assert.deepEqual(await scan(folder.path), { files: [], errors })
   })
 

@@ -82,7 +82,7 @@ describe('the values of a node', () => {
     const { values } = await started()
     await values.add('a', ['1', '2'])
     await assert.rejects(values.remove('a', ['1', '1']), /there is no value "1" stored under the name a/)
-    await assert.rejects(values.remove('b', ['1']), /named b/)
+    await assert.rejects(values.remove('b', ['1']), /name b/)
     assert.equal(values.list().length, 2)
   })
 
