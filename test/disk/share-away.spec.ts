@@ -16,7 +16,7 @@ class FailingScanner extends Scanner {
 
   override async *scan(...[root, options]: Parameters<Scanner['scan']>): ReturnType<Scanner['scan']> {
     if (this.isBroken) {
-      yield { kind: 'error', path: 'sub', message: 'the disk reports an error', unsure: 'sub' }
+      yield { kind: 'error', path: 'sub', message: 'the disk reported an I/O error', unsure: 'sub' }
       return
     }
     for await (const found of super.scan(root, options)) {
@@ -91,10 +91,12 @@ describe('Shares whose disk goes or fails', () => {
     await net.folder.write('got/sub/other')
     await net.downloaded(net.folder.join('got'), [{ placed, manifest: zeroManifest(5) }])
     await net.scan()
-    net.files.lstat = () => Promise.reject(new Error('the disk reports an error'))
+    net.files.lstat = () => Promise.reject(new Error('the disk reported an I/O error'))
     await net.scan()
     assert.deepEqual(net.paths, ['got/sub/a'])
-    assert.deepEqual(net.shares.list()[0]?.errors, [{ path: 'sub/a', message: 'the disk reports an error' }])
+    assert.deepEqual(net.shares.list()[0]?.errors, [
+      { path: 'sub/a', message: 'the disk reported an I/O error' }
+    ])
   })
 
   it('are paused while their folder is away, withdraw nothing for an hour, and go on when it is back', async () => {

@@ -70,7 +70,7 @@ describe('Shares, while files are hashed', () => {
     const hasher: FileHasher = {
       ...unpaused,
       hash: async (file, options) => {
-        if (broken) throw new NodeError({ code: 'disk', message: 'the disk reports an error' })
+        if (broken) throw new NodeError({ code: 'disk', message: 'the disk reported an I/O error' })
         return await net.pool.hash(file, options)
       }
     }
@@ -78,7 +78,7 @@ describe('Shares, while files are hashed', () => {
     await net.folder.write('s/a', 'x')
     await net.shares.share(net.folder.join('s'))
     await net.scan()
-    assert.deepEqual(only(net).errors, [{ path: 'a', message: 'the disk reports an error' }])
+    assert.deepEqual(only(net).errors, [{ path: 'a', message: 'the disk reported an I/O error' }])
     assert.deepEqual([only(net).files, only(net).hashed, only(net).pending], [1, 0, 0])
     broken = false
     await net.scan()

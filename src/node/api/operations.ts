@@ -631,7 +631,7 @@ export const OPERATIONS = {
     output: group.joinedGroupSchema
   },
   'GET /group/members': {
-    summary: 'list invitations with their devices and online status',
+    summary: 'list invitations, the devices that used them, and whether each device is online',
     call: ['wait', 'group.members'],
     role: 'viewer',
     ...listOf('members', group.groupMemberSchema)
@@ -736,7 +736,7 @@ export const OPERATIONS = {
     events: replicas.restoreEventSchema
   },
   'DELETE /replicas/:target': {
-    summary: 'drop copies by cid or author, or all copies held for peers',
+    summary: 'drop the copies with a given cid or author, or all copies held for peers',
     call: ['wait, reveals', 'replicas.drop', 'params.target'],
     params: requests.dropParamsSchema,
     ...listOf('replicas', replicas.replicaSchema)

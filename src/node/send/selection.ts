@@ -87,7 +87,7 @@ export async function select(
   leftOut.sort(byPath)
   if (leftOut.length > 0 && !items.some(({ kind }) => kind === 'file')) {
     const reasons = leftOut.map(({ path, message }) => `\n${path}: ${message}`).join('')
-    throw badInput('paths', `cannot send ${name}: every file in it is left out${reasons}`)
+    throw badInput('paths', `cannot send ${name}: all of its files were left out${reasons}`)
   }
   const renamed = named.filter(argument => argument.name !== nameOf(argument.path))
   return { name, root: isSingle ? first : '', items: items.sort(byPath), leftOut, renamed }

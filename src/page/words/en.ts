@@ -692,7 +692,7 @@ export const en = {
   },
 
   receive: {
-    expires: (time: string) => `The address works until ${time}.`,
+    expires: (time: string) => `This address is valid until ${time}.`,
     expired: 'This address has expired.',
     fromHere: 'Add files from this computer',
     title: 'Receive from a phone',
@@ -880,7 +880,7 @@ export const en = {
   tryNow: 'Retry now',
   dropHere: {
     share: 'Drop files, then choose who can see them',
-    send: 'Drop files to get a code for one person'
+    send: 'Drop files to send them to one person with a code'
   },
   items: ([first = '', ...rest]: string[]) =>
     rest.length === 0 ? first : `${first} and ${f.number(rest.length)} more`,

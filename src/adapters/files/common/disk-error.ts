@@ -19,7 +19,7 @@ const MEANINGS: Readonly<Record<string, string>> = {
   EMFILE: 'too many open files',
   ENAMETOOLONG: 'its name is too long',
   EFBIG: 'the file system does not allow files of this size',
-  EIO: 'the disk reports an error'
+  EIO: 'the disk reported an I/O error'
 }
 
 /** A file that cannot be there at all: its name, its size or its place is wrong for this disk. */
