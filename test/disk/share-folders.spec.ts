@@ -257,7 +257,7 @@ describe('Hashing of shares', () => {
     await net.folder.write('s/a', '1')
     await net.shares.share(net.folder.join('s'))
     await net.scan()
-    assert.match(only(net).warning ?? '', /no watches left.*within a minute/)
+    assert.match(only(net).warning ?? '', /no watches left.*up to a minute/)
     assert.deepEqual(only(net).errors, [])
     await net.folder.write('s/b', '2')
     net.aheadMs += 61_000

@@ -109,7 +109,7 @@ export function nodeHandlers(answers: Answers, { contentPath, roleOf }: Callers)
     },
     'POST /content/:cid/receipt': async (request, reply, node) => {
       if (parseTarget(request.params.cid).kind !== 'code')
-        throw badInput('cid', 'receipt can be confirmed only for a code from `p2pnode send`')
+        throw badInput('cid', 'receipt can be confirmed only for a file sent with a code')
       const content = await node.openContent(
         { target: request.params.cid, ...request.query },
         { signal: answers.signal(reply) }

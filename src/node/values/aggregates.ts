@@ -130,7 +130,7 @@ export class Aggregates {
     this.#ended.signal.throwIfAborted()
     if (this.#options.links === undefined) {
       const message =
-        'this node does not take part in aggregate queries because it was started with --aggregate off'
+        'this node does not take part in aggregate queries, because it was started with --aggregate off'
       throw conflict(message)
     }
     const earlier = this.#refusal() === undefined ? undefined : this.#recall(asked.name)

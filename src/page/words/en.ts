@@ -938,11 +938,11 @@ export const en = {
       "the system's": 'it is a system file',
       listed: 'an ignore rule excludes it',
       'a private key': 'it looks like a private key',
-      'a key store': 'it looks like a key store',
+      'a store of private keys': 'it looks like a key store',
       'a password database': 'it looks like a password database',
       'a wallet': 'it looks like a cryptocurrency wallet',
-      'a credentials file': 'it may contain credentials',
-      'a credentials folder': 'it may contain credentials'
+      'a file of credentials': 'it may contain credentials',
+      'a folder of credentials': 'it may contain credentials'
     } as Readonly<Record<string, string>>
   },
 

@@ -973,11 +973,11 @@ export const es: Words = {
       "the system's": 'es un archivo del sistema',
       listed: 'una regla de exclusión lo indica',
       'a private key': 'parece una clave privada',
-      'a key store': 'parece un almacén de claves',
+      'a store of private keys': 'parece un almacén de claves',
       'a password database': 'parece una base de datos de contraseñas',
       'a wallet': 'parece un monedero',
-      'a credentials file': 'puede contener credenciales',
-      'a credentials folder': 'puede contener credenciales'
+      'a file of credentials': 'puede contener credenciales',
+      'a folder of credentials': 'puede contener credenciales'
     }
   },
 

@@ -19,7 +19,7 @@ const TEMPLATE = /[._-](?:example|sample|template|dist)$/
 /** What is a secret whatever is in it, by name in lower case. */
 const BY_NAME: ReadonlyArray<[RegExp, string]> = [
   [/^id_(?:rsa|dsa|ecdsa|ed25519)(?:_sk)?$|\.ppk$/, 'a private key'],
-  [/\.(?:p12|pfx|jks|jceks|bks|keystore)$/, 'a key store'],
+  [/\.(?:p12|pfx|jks|jceks|bks|keystore)$/, 'a store of private keys'],
   [/\.(?:kdbx?|keyx|psafe3|1pif|keychain(?:-db)?)$|^(?:key[34]\.db|logins\.json)$/, 'a password database'],
   [/^wallet\.dat$/, 'a wallet']
 ]

@@ -312,7 +312,7 @@ export class ShareWalk {
     const { path, ways } = folder
     const isSecret =
       this.#options.leaveOutSecrets === true && ways.some(way => holdsCredentials(way.path, true))
-    return isSecret ? this.#withheld(path, 'a credentials folder') : folder
+    return isSecret ? this.#withheld(path, 'a folder of credentials') : folder
   }
 
   async #file(
@@ -327,7 +327,7 @@ export class ShareWalk {
     if (this.#options.leaveOutSecrets === true) {
       const names = ways.map(way => basename(way.path))
       const secret = ways.some(way => holdsCredentials(way.path, false))
-        ? 'a credentials file'
+        ? 'a file of credentials'
         : ((await secretIn(absolute, names, isPaired, (mode & 0o077) === 0)) ??
           (this.#mayBeBackup(path, file) && (await this.#calls.isGroupBackup(absolute))
             ? 'a private key'

@@ -86,7 +86,7 @@ export class Sessions {
     if (codeEndsAt <= this.#now())
       throw new HttpError(
         'not-authorised',
-        `this login code was already used, or expired after ${CODE_MS / 1_000} s: run \`p2pnode open\` again`
+        `this login code was already used or expired after ${CODE_MS / 1_000} s: run \`p2pnode open\` again`
       )
     return await this.begin()
   }
