@@ -1,7 +1,7 @@
 /**
  * p2pnode as a library: `createNode(options)` starts a node in this process.
  */
-import './daemon/node-version.ts'
+import './daemon/core/node-version.ts'
 
 export type { PartialClock as Clock, PeerKey, Random, TimerOptions, Timers } from './base/ports.ts'
 export { REASONS, type Reason } from './base/reasons.ts'

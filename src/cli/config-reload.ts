@@ -4,7 +4,7 @@
 import { unwatchFile, watchFile } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
 import pino from 'pino'
-import { SETTING_ROWS } from '../daemon/settings.ts'
+import { SETTING_ROWS } from '../daemon/core/settings.ts'
 import type { DaemonOptions, RunningDaemon } from '../daemon.ts'
 import { readConfig } from './config/config-file.ts'
 import type { Context } from './context.ts'

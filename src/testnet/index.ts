@@ -1,4 +1,4 @@
-import '../daemon/node-version.ts'
+import '../daemon/core/node-version.ts'
 
 export { type EventuallyOptions, eventually, type WaitOptions } from './eventually.ts'
 export {

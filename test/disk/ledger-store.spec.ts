@@ -11,13 +11,13 @@ import { LevelDatastore } from 'datastore-level'
 import { Key } from 'interface-datastore'
 import type { SqliteLedgerStore } from '../../src/adapters/sqlite/index.ts'
 import { openDataFolder } from '../../src/adapters/system/data-folder.ts'
-import { ledgerStoreIn } from '../../src/daemon/ledger-store.ts'
+import { ledgerStoreIn } from '../../src/daemon/features/ledger-store.ts'
 import type { PrivateFile } from '../../src/node/share/privacy/ports.ts'
 import { SmallDisk, whyNoDisks } from '../network/torture-disk.ts'
 import { writeTree } from '../support/file-tree.ts'
 import { type TemporaryFolder, temporaryFolder } from './files/temporary.ts'
 
-const STORE = import.meta.resolve('../../src/daemon/ledger-store.ts')
+const STORE = import.meta.resolve('../../src/daemon/features/ledger-store.ts')
 const FOLDER = import.meta.resolve('../../src/adapters/system/data-folder.ts')
 const KEY = new Key('/peers/ann')
 

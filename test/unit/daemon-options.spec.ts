@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { parseOptions } from '../../src/daemon/library-options.ts'
+import { parseOptions } from '../../src/daemon/core/library-options.ts'
 
 const FOLDERS = { data: 'data', downloads: 'got' }
 

@@ -217,6 +217,17 @@ describe('the layers', () => {
     }
   })
 
+  it('keep the core of the daemon free of its features', () => {
+    const isIn = (part: string, path = '') => path.startsWith(join('daemon', part, sep))
+    const files = all.filter(({ path }) => isIn('', path) && !isIn('features', path))
+    assert.ok(files.length > 0)
+    for (const file of files) {
+      assert.ok(isIn('core', file.path), `${file.path} is neither core nor a feature`)
+      for (const name of file.imports)
+        assert.ok(!isIn('features', inside(file, name)), `${file.path} must not import ${name}`)
+    }
+  })
+
   it('have no import cycle between the files of downloads, types included', () => {
     const files = all.filter(({ path }) => path.startsWith(join('node', 'download', sep)))
     assert.ok(files.length > 0)

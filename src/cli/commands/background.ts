@@ -3,7 +3,7 @@
  */
 
 import { EXIT } from '../../client/exit-codes.ts'
-import { startArguments, startVariables } from '../../daemon/start-arguments.ts'
+import { startArguments, startVariables } from '../../daemon/core/start-arguments.ts'
 import type { DaemonOptions } from '../../daemon.ts'
 import type { Context } from '../context.ts'
 import { logPath, spawnNode } from '../node-process.ts'
@@ -19,7 +19,7 @@ export async function startInBackground(context: Context, options: DaemonOptions
   const path = logPath(dataFolder)
   await spawnNode(context, startArguments(options), startVariables(options))
   const { ready, shares, group } = await readyNode(context)
-  const { SavedSettings } = await import('../../daemon/saved-settings.ts')
+  const { SavedSettings } = await import('../../daemon/core/saved-settings.ts')
   const withSaved = { ...options, ...(await SavedSettings.open(options)).options() }
   const warnings = await startWarnings(context)
   out.result({ type: 'ready', ...ready, log: path, ...(warnings.length > 0 && { warnings }) }, () =>

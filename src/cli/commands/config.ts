@@ -4,9 +4,9 @@
 
 import type { Command } from 'commander'
 import { checkFormat } from '../../adapters/system/data-format.ts'
-import { type DaemonOptions, nicknameOf, settingsOf } from '../../daemon/options.ts'
-import type { SavedSettings } from '../../daemon/saved-settings.ts'
-import { hostPort, type NamedSetting, SETTING_ROWS, type SettingKey } from '../../daemon/settings.ts'
+import { type DaemonOptions, nicknameOf, settingsOf } from '../../daemon/core/options.ts'
+import type { SavedSettings } from '../../daemon/core/saved-settings.ts'
+import { hostPort, type NamedSetting, SETTING_ROWS, type SettingKey } from '../../daemon/core/settings.ts'
 import type { SettingValue, SettingView } from '../../node/api/api.ts'
 import type { Context, Runner } from '../context.ts'
 import { defaultDataFolder, typedPath } from '../input/paths.ts'
@@ -74,7 +74,7 @@ async function setOffline(
 }
 
 async function openSaved(options: DaemonOptions): Promise<SavedSettings> {
-  const { SavedSettings } = await import('../../daemon/saved-settings.ts')
+  const { SavedSettings } = await import('../../daemon/core/saved-settings.ts')
   await checkFormat(options.data)
   return await SavedSettings.open(options)
 }

@@ -5,7 +5,7 @@
 import type { Command } from 'commander'
 import { dhtName } from '../../base/rendezvous-nodes.ts'
 import { CliError } from '../../client/errors.ts'
-import type { Log } from '../../daemon/options.ts'
+import type { Log } from '../../daemon/core/options.ts'
 import type { Group, GroupMember, Share } from '../../node/api/api.ts'
 import { parseYesNo } from '../../node/api/typed-values.ts'
 import { shortId } from '../../node/group/named-member.ts'
@@ -345,7 +345,12 @@ async function backup(context: Context, typed: string, { force = false }: Switch
   const node = await runningNode(context)
   const saved =
     node === undefined
-      ? await (await import('../../daemon/group.ts')).backUpFolder(dataFolder, path, force, logTo(out))
+      ? await (await import('../../daemon/features/group.ts')).backUpFolder(
+          dataFolder,
+          path,
+          force,
+          logTo(out)
+        )
       : await node.ask('POST /group/backup', { body: { path, force } })
   out.result(saved, () => `${t`saved the backup of ${safe(saved.name)} in ${safe(path)}`}\n`)
   out.note(t`keep the backup private: it is not encrypted, and anyone who has it can act as this node`)
@@ -369,7 +374,12 @@ async function restore(context: Context, typed: string, flags: RestoreFlags): Pr
   const node = await runningNode(context)
   const restored =
     node === undefined
-      ? await (await import('../../daemon/group.ts')).restoreFolder(dataFolder, path, options, logTo(out))
+      ? await (await import('../../daemon/features/group.ts')).restoreFolder(
+          dataFolder,
+          path,
+          options,
+          logTo(out)
+        )
       : await switching(context, node.ask('POST /group/restore', { body: { path, ...options } }))
   out.result(
     restored,
@@ -432,7 +442,7 @@ async function leave(context: Context, { force }: SwitchFlags): Promise<void> {
 
 /** The way out for a node that cannot start because its group file is damaged. */
 async function leaveStopped({ dataFolder, out }: Context): Promise<void> {
-  const { GroupFolder } = await import('../../daemon/group-folder.ts')
+  const { GroupFolder } = await import('../../daemon/core/group-folder.ts')
   const { openDataFolder } = await import('../../adapters/system/data-folder.ts')
   const folder = new GroupFolder(dataFolder)
   if (!(await folder.isInGroup())) throw new CliError('conflict', t`this data folder is not in a group`)

@@ -4,7 +4,7 @@
 import type { Command } from 'commander'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
-import { startArguments } from '../../daemon/start-arguments.ts'
+import { startArguments } from '../../daemon/core/start-arguments.ts'
 import { showingFailure } from '../browser/notice.ts'
 import type { Context, Runner } from '../context.ts'
 import { addStartOptions, daemonOptions, type StartFlags } from '../input/start-options.ts'

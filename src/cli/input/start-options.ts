@@ -3,8 +3,8 @@
  * the file of --config.
  */
 import { type Command, Option } from 'commander'
-import { type DaemonOptions, optionsOf } from '../../daemon/options.ts'
-import { type NamedSetting, SETTING_ROWS, type SettingKey, settingsFrom } from '../../daemon/settings.ts'
+import { type DaemonOptions, optionsOf } from '../../daemon/core/options.ts'
+import { type NamedSetting, SETTING_ROWS, type SettingKey, settingsFrom } from '../../daemon/core/settings.ts'
 import { parseYesNo } from '../../node/api/typed-values.ts'
 import type { Setting, World } from '../world.ts'
 import { splitPaths } from './path-list.ts'

@@ -15,7 +15,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import pino from 'pino'
-import { restoreFolder } from '../../../src/daemon/group.ts'
+import { restoreFolder } from '../../../src/daemon/features/group.ts'
 import { createNode } from '../../../src/daemon.ts'
 import { eventually } from '../../../src/testnet/index.ts'
 import { writeTree } from '../../support/file-tree.ts'

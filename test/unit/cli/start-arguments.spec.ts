@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { resolve } from 'node:path'
 import { Command } from 'commander'
 import { addStartOptions, daemonOptions, type StartFlags } from '../../../src/cli/input/start-options.ts'
-import { startArguments } from '../../../src/daemon/start-arguments.ts'
+import { startArguments } from '../../../src/daemon/core/start-arguments.ts'
 import type { DaemonOptions } from '../../../src/daemon.ts'
 import { aWorld } from '../../support/cli-world.ts'
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { checkAddresses } from '../../../src/daemon/listening.ts'
+import { checkAddresses } from '../../../src/daemon/core/listening.ts'
 
 describe('an address that is none', () => {
   const cases = [

@@ -1,0 +1,63 @@
+/**
+ * Wires the access policy.
+ */
+
+import { existsSync } from 'node:fs'
+import { peerIdFromString } from '@libp2p/peer-id'
+import { BlockFile, TrustFile } from '../../adapters/files/index.ts'
+import { AccessWatch } from '../../adapters/libp2p/access/access-watch.ts'
+import { LocalNetworks } from '../../adapters/libp2p/access/local-networks.ts'
+import type { Host } from '../../adapters/libp2p/host/host.ts'
+import { Access, type AccessPorts } from '../../node/peers/access.ts'
+import { Blocks } from '../../node/peers/blocks.ts'
+import { LanTrust } from '../../node/peers/lan-trust.ts'
+import { inData } from '../../node/stored-state.ts'
+import type { Service } from './feature.ts'
+import type { HostContext } from './node-context.ts'
+
+export interface AccessParts {
+  access: Access
+  watch: AccessWatch
+  services: Service[]
+}
+
+/** @param network - the host is built afterwards, because it needs the policy */
+export function createAccess(
+  { options, clock, log, group }: HostContext,
+  network: Pick<AccessPorts, 'runsP2pnode' | 'now'> & { host(): Host; warn(message: string): void }
+): AccessParts {
+  const { host, runsP2pnode, now } = network
+  const networks = new LocalNetworks({
+    connections: () => host().getConnections(),
+    mayProbe: options.lan !== false,
+    onError: err => log.debug({ err }, 'gateway lookup')
+  })
+  const blocks = new Blocks(new BlockFile(inData(options.mainData ?? options.data, 'blocks.json')))
+  const lan = new LanTrust({
+    store: new TrustFile(inData(options.data, 'networks.json'), {
+      onCorrupt: (path, err) => {
+        log.error({ err }, 'trusted networks')
+        network.warn(`a damaged file was moved to ${path}`)
+      }
+    }),
+    networks,
+    configured: options.trustLan ?? [],
+    hasRun: existsSync(inData(options.data, 'catalogue.db')),
+    clock,
+    onGranted: subnet => log.info(`the network ${subnet} is now trusted; see: p2pnode lan`),
+    onError: err => log.warn({ err }, 'trusted networks')
+  })
+  const access = new Access({
+    blocks,
+    lan,
+    group,
+    runsP2pnode,
+    now,
+    originsOf: peer =>
+      host()
+        .getConnections(peerIdFromString(peer))
+        .flatMap(connection => (connection.status === 'open' ? networks.originOf(connection) : []))
+  })
+  const watch = new AccessWatch({ host, access, networks })
+  return { access, watch, services: [blocks, lan, watch] }
+}

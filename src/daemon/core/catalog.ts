@@ -1,0 +1,149 @@
+/**
+ * The file index, the library that reads it, and the catalog that is kept in step with the neighbours.
+ */
+
+import { isOnNetworkDisk, SeqFile } from '../../adapters/files/index.ts'
+import { GossipAnnounceTopic } from '../../adapters/libp2p/announce/announce-topic.ts'
+import { CatalogExchange } from '../../adapters/libp2p/announce/catalog-exchange.ts'
+import { EnvelopeSeal } from '../../adapters/libp2p/announce/envelope.ts'
+import { ipOf } from '../../adapters/libp2p/host/addresses.ts'
+import { SqliteEntryStore, SqliteFileIndex } from '../../adapters/sqlite/index.ts'
+import { reasonOf, type Warning } from '../../base/reasons.ts'
+import { AllEntries } from '../../catalog/index.ts'
+import { CatalogSync, type CatalogSyncInit } from '../../node/announce/catalog-sync.ts'
+import { Announced } from '../../node/library/announced.ts'
+import { Library } from '../../node/library/library.ts'
+import { AccessRequests } from '../../node/peers/access-requests.ts'
+import { authorOf } from '../../node/replicas/replica-name.ts'
+import type { Feature } from './feature.ts'
+import type { Network } from './network.ts'
+import type { NodeContext } from './node-context.ts'
+
+const UNSAVED = 'the catalog cannot be saved, and is kept in memory'
+
+export interface CatalogParts extends Feature {
+  index: SqliteFileIndex
+  library: Library
+  /** The cache alone. */
+  others: SqliteEntryStore
+  store: AllEntries
+  sync: CatalogSync
+}
+
+export async function openCatalog(
+  context: NodeContext,
+  network: Network,
+  browseRestricted: CatalogSyncInit['browseRestricted']
+): Promise<CatalogParts> {
+  const { self, nickname, privateKey, inData, events, clock, log, closing } = context
+  const { host, links, access, protocols } = network
+  const isBlocked = (id: string): boolean => access.isBlocked(id)
+  const onTrouble = (err: unknown): void => log.warn({ err }, UNSAVED)
+  const onError = (err: unknown): void => log.warn({ err }, 'file index')
+  const onNetwork = isOnNetworkDisk(context.dataFolder)
+  const { temporary = false, cachedEntries } = context.options
+  const index = new SqliteFileIndex(inData('files.db'), {
+    onNetwork,
+    now: () => clock.now(),
+    onCorrupt: context.onCorrupt,
+    onError
+  })
+  closing.defer(async () => await index.close())
+  await index.importFrom(context.dataFolder)
+  const library = new Library({ self, index, isBlocked, onError })
+  const own: Announced = new Announced({
+    self,
+    library,
+    index,
+    blockedCids: () => access.blocks.list().flatMap(({ kind, target }) => (kind === 'cid' ? target : [])),
+    onChanged(count, isWithdrawal) {
+      catalog.onChanged(count, isWithdrawal)
+      context.notify(on => on.ownEntries?.())
+    }
+  })
+  const others = new SqliteEntryStore(inData('others.db'), {
+    onNetwork,
+    onCorrupt(path, err) {
+      context.onCorrupt(path, err)
+      // Not at once: it may be found out in the middle of a change.
+      setImmediate(() => catalog.restock())
+    },
+    onTrouble
+  })
+  closing.defer(async () => await others.close())
+  const store = new AllEntries({ self, own, others, isBlocked })
+
+  const seqFile = new SeqFile(inData('seq.json'), { onCorrupt: context.onCorrupt })
+  const exchange = new CatalogExchange({
+    host,
+    neighbours: network.neighbours,
+    hasLibrary: peer => links.factsOf(peer)?.hasLibrary === true,
+    protocols
+  })
+  const catalog: CatalogSync = new CatalogSync({
+    self,
+    nickname,
+    own,
+    others,
+    store,
+    seal: new EnvelopeSeal(privateKey),
+    isBlocked,
+    links: exchange,
+    topic: new GossipAnnounceTopic(host.services.pubsub),
+    clock,
+    limits: cachedEntries === undefined ? {} : { maxEntries: cachedEntries },
+    lastSeq: temporary ? 0 : await seqFile.load(),
+    onSeq: seq =>
+      void seqFile.save(seq).catch(err => log.warn({ err }, 'the catalog sequence number was not saved')),
+    onChange: (provider, entries) => events.emit({ type: 'catalogue:changed', provider, entries }),
+    onEntries: (provider, entries) => {
+      const shown = entries.filter(({ cid }) => !access.isHidden({ provider, cid }))
+      context.notify(on => on.entries?.(provider, shown))
+    },
+    onHints: (provider, entries) => context.notify(on => on.hints?.(provider, entries)),
+    listing: () => own.listing(),
+    taggedShares: () => own.taggedShares(),
+    isUndecided: () => own.isUndecided(),
+    browseRestricted,
+    onError: err => log.debug({ err }, 'catalog')
+  })
+  const requests = new AccessRequests({
+    self,
+    access,
+    clock,
+    connections: () =>
+      host
+        .getConnections()
+        .map(({ remotePeer, remoteAddr }) => ({ peer: String(remotePeer), ip: ipOf(remoteAddr) })),
+    providers: () => catalog.providers(),
+    nicknameOf: peer => links.nickname(peer) ?? catalog.nickname(peer) ?? network.members?.nicknameOf(peer)
+  })
+  return {
+    index,
+    library,
+    others,
+    store,
+    sync: catalog,
+    api: {
+      access: requests,
+      entries: () => own.entries().filter(entry => authorOf(entry) === undefined)
+    },
+    on: {
+      event(event) {
+        if (event.type === 'neighbour:joined') catalog.onNeighbourJoined(event.peerId)
+        if (event.type === 'neighbour:left') catalog.onNeighbourLeft(event.peerId)
+      },
+      access(block) {
+        if (block?.kind === 'cid') own.onBlocksChanged()
+        if (block) catalog.onBlocksChanged(block.kind === 'peer' ? [block.target] : (block.peers ?? []))
+      }
+    },
+    services: { protocols: [exchange], work: [catalog] },
+    stats: () => ({ exchange: exchange.counts.toJSON(), catalogue: catalog.stats() }),
+    warnings: () => [...catalog.warnings(), ...diskWarnings(index.trouble ?? others.trouble)]
+  }
+}
+
+function diskWarnings(error: Error | undefined): Warning[] {
+  return error === undefined ? [] : [{ message: `${UNSAVED}: ${error.message}`, reason: reasonOf(error) }]
+}

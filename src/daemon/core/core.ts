@@ -1,0 +1,97 @@
+/**
+ * The four jobs that define a node. They need no feature, and every feature is built on them.
+ */
+import { randomBytes } from 'node:crypto'
+import pino from 'pino'
+import type { Random } from '../../base/ports.ts'
+import type { Reason } from '../../base/reasons.ts'
+import { inData, type StateName } from '../../node/stored-state.ts'
+import { type CatalogParts, openCatalog } from './catalog.ts'
+import type { Feature } from './feature.ts'
+import { openIdentity } from './identity.ts'
+import { createMembers } from './members.ts'
+import { createNetwork, type Network } from './network.ts'
+import type { Lasting, NodeContext, Run } from './node-context.ts'
+import { Offers } from './offers.ts'
+import { type Log, nicknameOf } from './options.ts'
+import { createRestricted, type Restricted } from './restricted.ts'
+import { createSearch, type Search } from './search.ts'
+import { createTransfer, type Transfer } from './transfer.ts'
+
+const systemRandom: Random = {
+  next: () => Math.random(),
+  bytes: length => new Uint8Array(randomBytes(length))
+}
+
+export interface Core {
+  context: NodeContext
+  offers: Offers
+  network: Network
+  catalog: CatalogParts
+  restricted: Restricted
+  search: Search
+  transfer: Transfer
+  /** In the order in which they start. */
+  jobs: Feature[]
+}
+
+export async function createCore(lasting: Lasting, run: Run): Promise<Core> {
+  const offers = new Offers()
+  // Discover
+  const { context, network } = await openNetwork(lasting, run)
+  // Announce
+  const catalog = await openCatalog(context, network, (peer, signal) =>
+    restricted.listings.browse(peer, signal)
+  )
+  const restricted: Restricted = createRestricted(context, network, catalog)
+  // Search
+  const search = createSearch(context, network, catalog, restricted, offers)
+  // Transfer
+  const transfer = createTransfer({ context, network, catalog, search, offers })
+  const jobs = [network, ...(network.members ? [network.members] : []), restricted, search, catalog, transfer]
+  return { context, offers, network, catalog, restricted, search, transfer, jobs }
+}
+
+async function openNetwork(lasting: Lasting, run: Run): Promise<Pick<Core, 'context' | 'network'>> {
+  const { folder, events, settings, clock } = lasting
+  const options = settings.options()
+  const { random = systemRandom } = options
+  const log: Log = options.log ?? pino({ level: 'silent' })
+  const nickname = nicknameOf(options.name)
+  const identity = await openIdentity(folder, options.shares ?? [], log)
+  const hostContext = {
+    options,
+    listenedOn: run.listenedOn,
+    nickname,
+    ...identity,
+    events,
+    clock,
+    random,
+    log
+  }
+  const network = await createNetwork(hostContext, folder.datastore)
+  const self = network.host.peerId.toString()
+  const warn = (message: string, reason?: Reason, isOver?: () => boolean): void =>
+    network.view.warn(message, reason, isOver)
+  const onCorrupt = (path: string, err: unknown): void => {
+    const message = `a damaged file was moved to ${path}`
+    log.error({ err }, message)
+    warn(message)
+  }
+  if (folder.damage !== undefined) onCorrupt(folder.damage.path, folder.damage.error)
+  const context = {
+    ...lasting,
+    ...run,
+    ...hostContext,
+    self,
+    dataFolder: folder.path,
+    inData: (name: StateName) => inData(folder.path, name),
+    warn,
+    onCorrupt
+  }
+  network.members = context.group && createMembers(context, network, context.group)
+  events.listen(event => run.notify(on => on.event?.(event)), run.signal)
+  network.access.onChange(block => run.notify(on => on.access?.(block)))
+  context.group?.onChange(change => run.notify(on => on.group?.(change)))
+  return { context, network }
+}

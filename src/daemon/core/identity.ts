@@ -1,0 +1,63 @@
+import type { PrivateKey } from '@libp2p/interface'
+import { peerIdFromPrivateKey, peerIdFromString } from '@libp2p/peer-id'
+import { GROUP_SEALS } from '../../adapters/libp2p/group/group-seals.ts'
+import { loadIdentity } from '../../adapters/libp2p/host/identity.ts'
+import type { DataFolder } from '../../adapters/system/data-folder.ts'
+import { Membership } from '../../node/group/membership.ts'
+import { Statements } from '../../node/group/statements.ts'
+import { inData } from '../../node/stored-state.ts'
+import { GroupFolder } from './group-folder.ts'
+import { peerOf } from './network.ts'
+import type { Log } from './options.ts'
+
+export const statements = new Statements(GROUP_SEALS)
+
+/** The identity of a data folder, and its group if it has one. @throws NodeError `disk` */
+export async function openIdentity(
+  data: DataFolder,
+  configuredShares: readonly string[],
+  log: Log
+): Promise<{ privateKey: PrivateKey; group: Membership | undefined }> {
+  const folder = new GroupFolder(data.path)
+  const saved = await folder.settle(data, configuredShares, log)
+  const privateKey = await loadIdentity(inData(data.path, 'key'))
+  if (saved === undefined) return { privateKey, group: undefined }
+  const self = peerIdFromPrivateKey(privateKey).toString()
+  const damaged = (error: Error): never => {
+    throw folder.file.unusable(`is damaged: ${error.message}`)
+  }
+  const holder = (await statements.holderOf(saved.ticket, saved.id).catch(damaged)) ?? self
+  if (holder !== self && saved.founder === undefined) throw folder.file.lacksIdentity()
+  const open = async (): Promise<Membership> => {
+    for (const address of saved.addresses) checkMemberAddress(address)
+    const state =
+      holder !== self && saved.founder ? await statements.reissued(saved, saved.founder, self) : saved
+    return await Membership.open(state, {
+      self,
+      statements,
+      save: next => folder.file.save(next),
+      onError: err => log.warn({ err }, 'group')
+    })
+  }
+  const group = await open().catch(damaged)
+  if (holder !== self) {
+    group.formerIdentity = holder
+    await group.save()
+  }
+  return { privateKey, group }
+}
+
+export function isMemberAddress(text: string): boolean {
+  try {
+    checkMemberAddress(text)
+    return true
+  } catch {
+    // An invitation's other addresses still work.
+    return false
+  }
+}
+
+/** @throws unless it is a multiaddr that ends in a valid PeerId */
+export function checkMemberAddress(text: string): void {
+  peerIdFromString(peerOf(text) ?? '')
+}

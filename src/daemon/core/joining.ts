@@ -1,0 +1,69 @@
+/**
+ * The settings `join` and `join-file`: a data folder enters a group before its node starts, so it is never in the open network.
+ */
+import { existsSync } from 'node:fs'
+import { peerIdFromPrivateKey } from '@libp2p/peer-id'
+import { diskError } from '../../adapters/files/common/disk-error.ts'
+import { readText } from '../../adapters/files/common/text-file.ts'
+import { JsonReplicaStore } from '../../adapters/files/index.ts'
+import { GROUP_SEALS } from '../../adapters/libp2p/group/group-seals.ts'
+import type { DataFolder } from '../../adapters/system/data-folder.ts'
+import { conflict } from '../../node/api/errors.ts'
+import { invitedTo } from '../../node/group/internet-option.ts'
+import { Statements } from '../../node/group/statements.ts'
+import { inData } from '../../node/stored-state.ts'
+import { GroupFolder } from './group-folder.ts'
+import { isMemberAddress, openIdentity } from './identity.ts'
+import type { Log, ParsedOptions } from './options.ts'
+
+/** More than a mail with the longest link. */
+const MAX_FILE_BYTES = 64 * 1024
+
+const statements = new Statements(GROUP_SEALS)
+
+/** Does nothing for a member, unless its invitation is revoked. @throws NodeError */
+export async function joinAtStart(data: DataFolder, options: ParsedOptions, log: Log): Promise<void> {
+  const { join, joinFile, mainData } = options
+  const folder = new GroupFolder(data.path)
+  // The invitation is a secret, so a member may well have deleted it.
+  const isUsedUp = joinFile !== undefined && !existsSync(joinFile) && (await folder.isInGroup())
+  if (mainData !== undefined || isUsedUp) return
+  const text = join ?? (joinFile && (await readLinkFile(joinFile)))
+  if (text === undefined) return
+  const { group: id, name, ...link } = await statements.readLink(text)
+  const { privateKey, group } = await openIdentity(data, options.shares ?? [], log)
+  if (group !== undefined && group.state.id !== id)
+    throw conflict(
+      `the invitation is for the group ${name}, but this node is in another group, ${group.state.name}; start without --join or --join-file, or use another data folder (--data)`
+    )
+  if (group?.view().isRemoved === false) return
+  if (group === undefined) await refuseStranding(data.path, log)
+  const self = peerIdFromPrivateKey(privateKey).toString()
+  const earlier = group?.state ?? (await folder.earlier(id, log))
+  await folder.switchTo({
+    removals: [],
+    devices: [],
+    ...earlier,
+    id,
+    name,
+    ticket: await statements.ticket(id, link, self),
+    addresses: link.addresses.filter(each => isMemberAddress(each) && !each.endsWith(self)),
+    internet: invitedTo(link.rendezvous, earlier?.internet, group !== undefined)
+  })
+}
+
+/** Only a running node can tell whether a copy is the last one. */
+async function refuseStranding(data: string, log: Log): Promise<void> {
+  const onCorrupt = (path: string, err: unknown): void =>
+    log.error({ err }, `a damaged file was moved to ${path}`)
+  if ((await new JsonReplicaStore(inData(data, 'replicas.json'), { onCorrupt }).load()).length === 0) return
+  throw conflict(
+    'this node has copies in the open network, and joining a group could make them unreachable; start the node without --join or --join-file, and then run: p2pnode group join LINK'
+  )
+}
+
+async function readLinkFile(path: string): Promise<string> {
+  return await readText(path, MAX_FILE_BYTES).catch(error => {
+    throw diskError(error, 'read', path)
+  })
+}

@@ -1,0 +1,68 @@
+/**
+ * The options of `createNode`. Each setting takes its parsed value, or the same text as its flag.
+ */
+import { existsSync } from 'node:fs'
+import { homedir } from 'node:os'
+import { resolve } from 'node:path'
+import { badInput, badValue } from '../../node/api/errors.ts'
+import {
+  type GroupedOptions,
+  nicknameOf,
+  optionsOf,
+  type ParsedOptions,
+  type ProgramOptions,
+  settingsOf
+} from './options.ts'
+import { type NamedSetting, type Settings, settingsFrom } from './settings.ts'
+
+/** A node in a program has no HTTP API, and logs to `log`. */
+type LibraryKey = Exclude<keyof Settings, `api${string}` | 'logLevel' | 'pledge' | 'downloads' | 'name'>
+
+export type NodeOptions = ProgramOptions & {
+  [Key in LibraryKey]?: Readonly<Settings[Key]> | string | undefined
+} & {
+  /** Folder for downloads without a path of their own. */
+  downloads: string
+  /** Nickname; the name of the machine by default. */
+  name?: string | undefined
+  /** Paths to share from the start, besides those shared in earlier runs. The same as `share`. */
+  shares?: readonly string[] | string | undefined
+  rates?: GroupedOptions['rates'] | undefined
+  pledge?: GroupedOptions['pledge'] | number | string
+}
+
+/** @throws NodeError `bad-input` that names the option */
+export function parseOptions(options: NodeOptions): ParsedOptions {
+  const { shares = [], share = [], rates, pledge, name, ...rest } = options
+  const grouped = settingsOf({ rates, pledge: typeof pledge === 'object' ? pledge : undefined })
+  const given: Record<string, unknown> = {
+    ...rest,
+    share: [shares, share].flat(),
+    pledge: grouped.pledge ?? pledge
+  }
+  const settings = settingsFrom(row => parsed(row, given[row.key] ?? grouped[row.key]))
+  const { api: _api, logLevel: _level, ...fromSettings } = optionsOf(settings)
+  return {
+    ...(rest as ProgramOptions),
+    ...fromSettings,
+    name: name === undefined ? undefined : nicknameOf(name),
+    data: absolute('data', options.data),
+    downloads: absolute('downloads', options.downloads)
+  }
+}
+
+function parsed({ key, parse, isList, isPath }: NamedSetting, value: unknown): unknown {
+  const one = (each: unknown): unknown => {
+    if (isPath) return absolute(key, each)
+    return typeof each === 'string' ? parse(key, each) : each
+  }
+  if (value == null) return undefined
+  return isList ? [value].flat().map(one) : one(value)
+}
+
+/** A relative path starts at the working directory, and `~` is the home folder unless a folder has that name. */
+function absolute(field: string, path: unknown): string {
+  if (typeof path !== 'string') throw badInput(field, `${field} must be a path, such as './${field}'`)
+  if (path.trim() === '') throw badValue(field, path, 'a path', `./${field}`)
+  return resolve(!path.startsWith('~') || existsSync(path) ? path : path.replace(/^~(?=$|[/\\])/, homedir))
+}

@@ -1,0 +1,73 @@
+/**
+ * Where a node listens, and what is said when it cannot.
+ */
+import { isWebSocket, parseAddress } from '../../adapters/libp2p/host/addresses.ts'
+import type { Host } from '../../adapters/libp2p/host/host.ts'
+import { badInput } from '../../node/api/errors.ts'
+import { DEFAULT_PORT } from '../../node/api/typed-values.ts'
+import type { ParsedOptions } from './options.ts'
+
+const EXAMPLES = {
+  announce: `/ip4/5.6.7.8/tcp/${DEFAULT_PORT}`,
+  bootstrap: `/ip4/192.168.1.5/tcp/${DEFAULT_PORT}/p2p/12D3KooWSahP5pFRCEfaziPEba7urXGeif6T1y8jmodzdFUvzBHj`,
+  listen: `/ip4/0.0.0.0/tcp/${DEFAULT_PORT}`
+}
+
+const REFUSALS: Readonly<Record<string, string>> = {
+  EADDRINUSE: 'the port is in use; port 0 picks a free one',
+  EADDRNOTAVAIL: 'this machine has no such address',
+  UnsupportedListenAddressError: `unsupported address type; a node listens on TCP, as in ${EXAMPLES.listen}, or on WebSockets without TLS, as in /ip4/127.0.0.1/tcp/4802/ws`
+}
+
+/** @throws NodeError `bad-input` with the first that is no address */
+export function checkAddresses(field: keyof typeof EXAMPLES, addresses: readonly string[]): void {
+  for (const address of addresses) {
+    try {
+      parseAddress(address)
+    } catch (cause) {
+      const why = (cause as Error).message
+      const message = `${field} must be a multiaddr, got "${address}" (${why}); for example: ${EXAMPLES[field]}`
+      throw badInput(field, message, cause as Error)
+    }
+  }
+}
+
+export function listenWarnings({
+  listen = [],
+  announce = []
+}: Pick<ParsedOptions, 'listen' | 'announce'>): string[] {
+  const webSockets = [...listen, ...announce].map(parseAddress).filter(isWebSocket)
+  const isHidden =
+    webSockets.length > 0 && webSockets.every(address => /^\/ip(4\/127\.|6\/::1\/)/.test(String(address)))
+  return isHidden
+    ? [
+        'links and invitations do not include the public address of the WebSocket listener; start with --announce wss://HOST'
+      ]
+    : []
+}
+
+/** On IPv4 and IPv6. The host takes a free port when this one is taken. */
+export function defaultListen(): string[] {
+  return [`/ip4/0.0.0.0/tcp/${DEFAULT_PORT}`, `/ip6/::/tcp/${DEFAULT_PORT}`]
+}
+
+/** @throws NodeError `bad-input`, field `listen`, when an address that was asked for cannot be had */
+export async function startHost(host: Host, listen: string[] | undefined): Promise<void> {
+  try {
+    await host.start()
+  } catch (cause) {
+    if ((cause as Error).name !== 'UnsupportedListenAddressesError') throw cause
+    const message = `cannot listen on ${refusals((cause as Error).message) || listen?.join(', ')}`
+    throw badInput('listen', message, cause as Error)
+  }
+}
+
+/** Each address that libp2p names in its error, and why; it has a line for each, and the stack below. */
+function refusals(message: string): string {
+  return [...message.matchAll(/^ {2}(\/\S+): (?:Error: )?(.+)$/gm)]
+    .map(([, address, error = '']) => {
+      const known = Object.keys(REFUSALS).find(code => error.includes(code))
+      return `${address}: ${known === undefined ? error : REFUSALS[known]}`
+    })
+    .join(', ')
+}

@@ -1,0 +1,242 @@
+/**
+ * Wires how the members of a group find each other: the roster, and the DHT while the Internet option is on.
+ */
+
+import { RosterFile } from '../../adapters/files/common/roster-file.ts'
+import { EnvelopeSeal } from '../../adapters/libp2p/announce/envelope.ts'
+import { directConnection } from '../../adapters/libp2p/connected.ts'
+import { GROUP_SEALS, purposeOf } from '../../adapters/libp2p/group/group-seals.ts'
+import { isPublicPlace } from '../../adapters/libp2p/host/addresses.ts'
+import type { RequestProtocol } from '../../adapters/libp2p/protocols.ts'
+import { GroupRendezvous } from '../../adapters/libp2p/rendezvous/group-rendezvous.ts'
+import { abortable } from '../../base/abort.ts'
+import { firstAddresses } from '../../base/join-addresses.ts'
+import type { PeerKey } from '../../base/ports.ts'
+import { type Problem, problemOf } from '../../base/reasons.ts'
+import { dhtName } from '../../base/rendezvous-nodes.ts'
+import type { NodeEvent } from '../../node/api/api.ts'
+import { listed, RANDOM_PORTS } from '../../node/api/errors.ts'
+import { derived, groupTopic } from '../../node/group/internet-option.ts'
+import type { Membership, MembershipChange } from '../../node/group/membership.ts'
+import { Roster } from '../../node/group/roster.ts'
+import { RosterSync } from '../../node/group/roster-sync.ts'
+import type { InternetFacts } from '../../node/reach/reach-view.ts'
+import { TaskLanes } from '../../node/timing/task-lanes.ts'
+import { timeLimit } from '../../node/timing/time-limit.ts'
+import {
+  decodeMembersMessage,
+  encodeMembersMessage,
+  type FolderPointer,
+  MAX_DEVICE_ADDRESSES,
+  MAX_MEMBERS_FRAME_BYTES,
+  type MembersMessage
+} from '../../wire/members-message.ts'
+import type { Feature } from './feature.ts'
+import type { Network } from './network.ts'
+import type { NodeContext } from './node-context.ts'
+import type { ParsedOptions } from './options.ts'
+
+const MEMBERS: RequestProtocol<MembersMessage> = {
+  id: '/p2pnode/members/1.0.0',
+  maxStreams: 4,
+  maxFrameBytes: MAX_MEMBERS_FRAME_BYTES,
+  timeoutMs: 20_000,
+  encode: encodeMembersMessage,
+  decode: decodeMembersMessage
+}
+/** Time to tell the neighbours that the option is off, before their connections through the DHT end, ms. */
+const FLUSH_MS = 3_000
+
+export interface Members extends Feature {
+  /** While a group's Internet option is in use. */
+  rendezvous(): GroupRendezvous | undefined
+  internet(): InternetFacts | undefined
+  /** The other devices of the group. */
+  devices(): Array<{ peer: PeerKey; isOnline: boolean }>
+  /** From a member's record. */
+  nicknameOf(peer: PeerKey): string | undefined
+  currentRoster(): Roster
+  /** Its online states may be outdated. */
+  records: Pick<Roster, 'entries' | 'recordOf'>
+  /** Puts them into this device's record. */
+  publishFolders(pointers: FolderPointer[]): void
+  /** Gets those of a record that this device has forgotten in a restore. */
+  onForgottenFolders?(pointers: FolderPointer[]): Promise<void>
+  /** Resolves when the node uses the DHT as the group's state says. */
+  settle(): Promise<void>
+}
+
+/** The group's own bootstrap nodes, and those of the setting, in case the group's have moved. */
+export function dhtNodes(ofGroup: readonly string[], { rendezvous = [] }: ParsedOptions): string[] {
+  return [...new Set([...ofGroup, ...rendezvous])]
+}
+
+export function createMembers(context: NodeContext, network: Network, membership: Membership): Members {
+  const { self, nickname, privateKey, options, events, clock, log } = context
+  const { host, protocols, links, access } = network
+  const onDebug = (err: unknown, what: string): void => log.debug({ err }, what)
+  const roster = new Roster(self)
+  const seal = new EnvelopeSeal(privateKey, purposeOf('device'))
+  const turns = new TaskLanes<'all'>(1)
+  let inUse: { nodes: string[]; rendezvous?: GroupRendezvous; failure?: Problem } | undefined
+  let isRunning = false
+  let folders: FolderPointer[] = []
+
+  const sync = new RosterSync({
+    self,
+    membership,
+    roster,
+    seals: GROUP_SEALS,
+    seal: payload => seal.seal(payload),
+    own: () => ({
+      nickname,
+      addresses: firstAddresses(host.getMultiaddrs().filter(isPublicPlace).map(String), MAX_DEVICE_ADDRESSES),
+      dhtKey: inUse?.rendezvous?.key,
+      folders
+    }),
+    connected: () => host.getPeers().map(String),
+    neighbours: () => links.neighbours().map(({ peer }) => peer),
+    push: async (peer, message, signal) => {
+      const connection = directConnection(host, peer)
+      if (connection === undefined) throw new Error(`not connected to ${peer}`)
+      return await protocols.request(connection, MEMBERS, message, signal).catch((error: Error) => {
+        if (error.name !== 'UnsupportedProtocolError') throw error
+        return undefined
+      })
+    },
+    store: new RosterFile(context.inData('members.json'), context),
+    clock,
+    onAddresses: (peer, addresses, from) =>
+      void network.supervisor.found(peer, addresses, from).catch(err => onDebug(err, 'address of a member')),
+    onForgotten: async pointers => await network.members?.onForgottenFolders?.(pointers),
+    onChange: () => events.emit({ type: 'group:changed', group: membership.view() }),
+    onError: err => onDebug(err, 'roster')
+  })
+
+  const open = (nodes: string[]): typeof inUse => {
+    try {
+      const rendezvous = new GroupRendezvous({
+        host,
+        upgrading: host.services.upgrading,
+        nodes,
+        seed: derived(privateKey.raw, `device ${membership.view().id}`),
+        topic: groupTopic(membership.internet as NonNullable<Membership['internet']>),
+        roster,
+        mayDial: peer =>
+          options.dial !== false &&
+          (peer === undefined ||
+            (access.mayConnect(peer) && !access.shunned.has(peer) && !membership.isRemoved(peer))),
+        onDebug
+      })
+      return { nodes, rendezvous }
+    } catch (error) {
+      onDebug(error, 'DHT')
+      return { nodes, failure: problemOf(error) }
+    }
+  }
+  const settle = (): Promise<void> =>
+    turns.run('all', async () => {
+      const { internet } = membership.view()
+      const nodes = isRunning && internet?.state === 'on' ? dhtNodes(internet.rendezvous, options) : undefined
+      if (nodes?.join() === inUse?.nodes.join()) return
+      using limit = timeLimit(clock, FLUSH_MS)
+      if (isRunning && inUse) await abortable(sync.flush(), limit.signal).catch(err => onDebug(err, 'roster'))
+      const before = inUse
+      inUse = undefined
+      await before?.rendezvous?.[Symbol.asyncDispose]()
+      inUse = nodes && open(nodes)
+      sync.wake()
+    })
+  const run = (wanted: boolean): Promise<void> => {
+    isRunning = wanted
+    return settle()
+  }
+
+  const onChange = (change: MembershipChange): void => {
+    sync.wake()
+    if (change !== 'devices') settle().catch(err => onDebug(err, 'DHT'))
+  }
+  const onEvent = (event: NodeEvent): void => {
+    if (event.type === 'neighbour:joined') sync.onNeighbour(event.peerId)
+    else if (event.type === 'peer:disconnected') sync.onDisconnected(event.peerId)
+    else if (event.type === 'peer:connected' || event.type === 'neighbour:left') sync.wake()
+  }
+  const devices: Members['devices'] = () =>
+    [...membership.devices].flatMap(peer =>
+      peer === self || !membership.isMember(peer) || access.isBlocked(peer)
+        ? []
+        : { peer, isOnline: roster.isOnline(peer) }
+    )
+  const internet: Members['internet'] = () => {
+    if (membership.view().isRemoved) return { state: 'removed' }
+    if (inUse === undefined) return { state: membership.view().internet ? 'unanswered' : 'off' }
+    return (inUse.failure ?? inUse.rendezvous?.problem)
+      ? { state: 'failing' }
+      : { state: 'on', nodes: inUse.nodes }
+  }
+
+  const warnings = (): Problem[] => {
+    const { name, internet } = membership.view()
+    if (internet?.state === 'asking')
+      return [
+        {
+          reason: 'internet-consent',
+          message: `the founder of ${name} has turned on the Internet option: members find each other through ${dhtName(internet.rendezvous)}, whose nodes would learn your IP address; to allow this, run: p2pnode group internet on; to decline, run: p2pnode group internet off`
+        }
+      ]
+    const problem = inUse?.failure ?? inUse?.rendezvous?.problem
+    if (problem !== undefined)
+      return [{ ...problem, message: `members on other networks cannot be found: ${problem.message}` }]
+    if (internet?.rendezvous.length === 0 && inUse?.nodes.length && links.neighbours().length === 0)
+      return [
+        {
+          message: `the group uses the public DHT, but the rendezvous setting makes this node use ${dhtName(inUse.nodes)}; if no member is found there, remove that setting and restart`
+        }
+      ]
+    const names = (inUse?.rendezvous?.cutOff() ?? []).map(
+      peer => roster.recordOf(peer ?? '')?.nickname ?? 'a member'
+    )
+    if (names.length === 0) return []
+    return [
+      { reason: 'random-ports', message: `${listed([...new Set(names)])} cannot be reached: ${RANDOM_PORTS}` }
+    ]
+  }
+
+  return {
+    rendezvous: () => inUse?.rendezvous,
+    nicknameOf: peer => roster.recordOf(peer)?.nickname,
+    devices,
+    internet,
+    currentRoster: () => {
+      sync.refresh()
+      return roster
+    },
+    records: roster,
+    publishFolders: pointers => {
+      folders = pointers
+      sync.wake()
+    },
+    settle,
+    api: {},
+    on: { event: onEvent, group: onChange },
+    services: {
+      protocols: [
+        // Stops after the host, whose connections are then closed in order.
+        { stop: () => run(false) },
+        {
+          start: async signal => {
+            host.addEventListener('self:peer:update', () => sync.wake(), { signal })
+            await sync.start(signal)
+            await protocols.serve(MEMBERS, (message, { peer }) => sync.answer(peer, message))
+          },
+          stop: async () => {
+            await protocols.unhandle(MEMBERS)
+            await sync.stop()
+          }
+        }
+      ],
+      peers: [{ start: () => run(true) }]
+    },
+    warnings
+  }
+}

@@ -1,0 +1,292 @@
+/**
+ * The network as the other parts see it: the host, its contacts and neighbours, and who is dialled.
+ */
+
+import { peerIdFromString } from '@libp2p/peer-id'
+import type { Datastore } from 'interface-datastore'
+import { CATALOG_PROTOCOL } from '../../adapters/libp2p/announce/catalog-exchange.ts'
+import { FOLLOW } from '../../adapters/libp2p/follow/follow-streams.ts'
+import { Admission } from '../../adapters/libp2p/group/admission.ts'
+import { RemovalExchange } from '../../adapters/libp2p/group/removal-exchange.ts'
+import { parseAddress } from '../../adapters/libp2p/host/addresses.ts'
+import { ConnectionGuard } from '../../adapters/libp2p/host/connection-guard.ts'
+import { HostContacts } from '../../adapters/libp2p/host/contacts.ts'
+import { DialPolicy, peerAtEnd } from '../../adapters/libp2p/host/dial-policy.ts'
+import { createHost, type Host, listenAddresses } from '../../adapters/libp2p/host/host.ts'
+import { Libp2pHostView } from '../../adapters/libp2p/host/host-view.ts'
+import { LanDiscovery, lanService } from '../../adapters/libp2p/host/lan-discovery.ts'
+import { LineMonitor } from '../../adapters/libp2p/host/line-monitor.ts'
+import { MovedPeers } from '../../adapters/libp2p/host/moved-peers.ts'
+import { OwnAddresses } from '../../adapters/libp2p/host/own-addresses.ts'
+import { Traffic } from '../../adapters/libp2p/host/traffic.ts'
+import { Protocols } from '../../adapters/libp2p/protocols.ts'
+import { HOP_PROTOCOL, networkOf } from '../../adapters/libp2p/reach/circuits.ts'
+import type { PeerDialer } from '../../adapters/libp2p/reach/peer-dialer.ts'
+import { Reach } from '../../adapters/libp2p/reach/reach.ts'
+import { SEARCH_PROTOCOL, SearchLinks } from '../../adapters/libp2p/search/search-links.ts'
+import { SEND_PROTOCOL } from '../../adapters/libp2p/send/send-streams.ts'
+import { FILE_PROTOCOL } from '../../adapters/libp2p/transfer/file-server.ts'
+import { DhtView } from '../../adapters/libp2p/word-index/dht-view.ts'
+import { packageVersion } from '../../adapters/system/version.ts'
+import { directTls } from '../../adapters/tls/index.ts'
+import type { PeerKey } from '../../base/ports.ts'
+import type { Access } from '../../node/peers/access.ts'
+import { MAX_NEIGHBOURS } from '../../node/peers/link-rules.ts'
+import { Supervisor } from '../../node/peers/supervisor.ts'
+import type { ReachFacts } from '../../node/reach/reach-view.ts'
+import { DEFAULT_RELAY_BYTES, MAX_PUBLIC_NEIGHBOURS } from '../../reach/limits.ts'
+import type { StrikeReason } from '../../search/index.ts'
+import { createAccess } from './access.ts'
+import type { Feature } from './feature.ts'
+import { defaultListen, listenWarnings, startHost } from './listening.ts'
+import type { Members } from './members.ts'
+import type { HostContext } from './node-context.ts'
+
+export interface Network extends Feature {
+  /** Undefined in the open network. */
+  members?: Members | undefined
+  /** The sender of an Internet code is reached only through a host of its own. */
+  routes: Map<Pick<Host, 'dialProtocol'>, PeerKey>
+  reach: { facts(): ReachFacts }
+  host: Host
+  /** Connects by the best way there is. */
+  dialer: PeerDialer
+  policy: DialPolicy
+  access: Access
+  protocols: Protocols
+  /** What the host and its services keep. */
+  datastore: Datastore
+  links: SearchLinks
+  contacts: HostContacts
+  guard: ConnectionGuard
+  view: Libp2pHostView
+  supervisor: Supervisor
+  /** A peer broke the protocol; three times cost it ten minutes. */
+  strike(peer: PeerKey, reason: StrikeReason): void
+  /** Ends every exchange with peers, and refuses new ones. Connections stay open for the goodbye. */
+  withdraw(): Promise<unknown>
+  /** After `withdraw`, those that the node had until then. */
+  neighbours(): PeerKey[]
+}
+
+/** Nothing of it runs yet. */
+export async function createNetwork(context: HostContext, datastore: Datastore): Promise<Network> {
+  const { options, privateKey, nickname, events, clock, random, log, group } = context
+  const { dht = true, dial = true, maxNeighbours } = options
+  const discovers = dial && options.lan !== false
+  const traffic = new Traffic()
+  // A clock that is given stands for all time there is.
+  const now = (): number => options.clock?.now() ?? performance.now()
+  const accessParts = createAccess(context, {
+    host: () => host,
+    runsP2pnode: peer => contacts.speaks(peer),
+    now,
+    warn: message => view.warn(message)
+  })
+  const access: Access = accessParts.access
+  const policy = new DialPolicy({ dial, access })
+  const admission = group && new Admission(group)
+  const reach = new Reach({
+    clock,
+    dial,
+    bulk: FILE_PROTOCOL,
+    mapPorts: options.lan !== false && dial && options.portMapping !== false,
+    relayBytes: options.relay ?? DEFAULT_RELAY_BYTES,
+    isGroup: group !== undefined,
+    meet: peer => network.members?.rendezvous()?.dial(peer),
+    isOurs: peer => access.mayRelay(peer),
+    isNeighbour: peer => links.isNeighbour(peer),
+    onDebug: (err, what) => log.debug({ err }, what),
+    onError: err => log.warn({ err }, 'reachability')
+  })
+  const host: Host = await createHost({
+    reach: reach.parts(),
+    admission,
+    privateKey,
+    traffic,
+    tls: directTls({ onTaken: socket => traffic.follow(socket) }),
+    datastore,
+    listen: options.listen ?? defaultListen(),
+    announce: options.announce ?? [],
+    trustedProxies: options.trustProxy,
+    strictListen: options.listen !== undefined,
+    listenedOn: context.listenedOn,
+    memoryTransport: options.memoryTransport,
+    onDeaf: (address, { message }) =>
+      view.warn(`other nodes cannot reach this one on ${address}: ${message}`),
+    dht,
+    policy,
+    gater: accessParts.watch.gater(),
+    userAgent: `p2pnode/${packageVersion()}`
+  })
+  const strike: Network['strike'] = (peer, reason) => links.strike(peer, reason)
+  let lastNeighbours: PeerKey[] | undefined
+  const neighbours = (): PeerKey[] => lastNeighbours ?? links.neighbours().map(({ peer }) => peer)
+  const protocols = new Protocols({
+    host,
+    admits: connection => lastNeighbours === undefined && accessParts.watch.admits(connection),
+    onStrike: strike,
+    onFailure: ({ protocol, peer, err }) => log.debug({ err }, `${protocol} with ${peer}`)
+  })
+  const dialer = reach.attach(host, policy, protocols)
+  const links = new SearchLinks({
+    nickname,
+    referrals: asker => contacts.referrals(3, asker),
+    maxNeighbours: () => maxNeighbours ?? (reach.isPublic() ? MAX_PUBLIC_NEIGHBOURS : MAX_NEIGHBOURS),
+    networkOf: peer => networkOf(host, peer),
+    onStruckOut: peer => contacts.cut(peer, 'it violated the protocol three times'),
+    onJoin: peerId => {
+      events.emit({ type: 'neighbour:joined', peerId, nickname: links.nickname(peerId) ?? '' })
+      supervisor.onNeighbour(peerId)
+    },
+    onLeave: (peerId, nickname) => {
+      events.emit({ type: 'neighbour:left', peerId, nickname })
+      if (links.neighbours().length === 0) discovery.startOver()
+    },
+    strikes: access.strikes,
+    now,
+    log: message => log.debug(message)
+  })
+  const contacts = new HostContacts({
+    host,
+    policy,
+    protocol: SEARCH_PROTOCOL,
+    relayProtocol: HOP_PROTOCOL,
+    events: {
+      onConnected: (peerId, address) => {
+        events.emit({ type: 'peer:connected', peerId, address })
+        supervisor.tick()
+      },
+      onDisconnected: peerId => {
+        events.emit({ type: 'peer:disconnected', peerId })
+        supervisor.onDisconnected(peerId)
+      },
+      onIdentified: () => supervisor.tick()
+    }
+  })
+  const view = new Libp2pHostView({
+    host,
+    contacts,
+    clock,
+    bootstrap: options.bootstrap ?? [],
+    onDebug: (err, what) => log.debug({ err }, what)
+  })
+  const ownAddresses = new OwnAddresses({
+    host,
+    onNew: () => {
+      supervisor.retry()
+      network.members?.rendezvous()?.retry()
+      void view.readRoute()
+    },
+    onError: err => log.warn({ err }, 'own addresses')
+  })
+  const movedPeers = new MovedPeers({ host })
+  const guard = new ConnectionGuard({
+    host,
+    isNeighbour: peer => links.isNeighbour(peer),
+    protocols: [CATALOG_PROTOCOL, FILE_PROTOCOL, SEND_PROTOCOL, FOLLOW.id]
+  })
+  const self = host.peerId.toString()
+  const supervisor = new Supervisor({
+    self,
+    bootstrap: options.bootstrap ?? [],
+    members: group?.state.addresses,
+    dial,
+    discovers,
+    maxChosen: maxNeighbours,
+    access,
+    contacts,
+    links: {
+      neighbours: () => links.neighbours().map(({ peer }) => peer),
+      open: (peer, signal) => links.open(peer, signal)
+    },
+    clock,
+    random,
+    peerOf,
+    log: message => log.debug(message),
+    warn: message => log.warn(message)
+  })
+  const discovery = new LanDiscovery({
+    self,
+    service: lanService(group?.view().id),
+    random,
+    addresses: () => listenAddresses(host),
+    onPeer: (peer, addresses) => {
+      supervisor.found(peer, addresses.map(String), 'lan').catch(err => log.debug({ err }, 'discovery'))
+      void network.members?.rendezvous()?.onLanPeer(peer, addresses)
+    },
+    onDebug: (err, what) => log.debug({ err }, what)
+  })
+  const network: Network = {
+    routes: new Map(),
+    host,
+    dialer,
+    policy,
+    access,
+    protocols,
+    datastore,
+    links,
+    contacts,
+    guard,
+    view,
+    supervisor,
+    strike,
+    neighbours,
+    withdraw: () => {
+      lastNeighbours = neighbours()
+      // It waits for dials, which end only with the run.
+      supervisor.stop().catch(err => log.debug({ err }, 'supervisor'))
+      const unlinked = links.stop()
+      for (const stream of host.getConnections().flatMap(({ streams }) => streams))
+        if (stream.protocol.startsWith('/p2pnode/')) stream.abort(new Error('the node is switching networks'))
+      return unlinked
+    },
+    reach: {
+      facts: () => ({
+        ...reach.facts(),
+        ...view.facts(supervisor.failures),
+        internet: network.members?.internet()
+      })
+    },
+    api: { dht: new DhtView(host) },
+    on: { access: block => block && supervisor.retry() },
+    services: {
+      protocols: [
+        group,
+        group && admission && new RemovalExchange({ host, protocols, membership: group, admission }),
+        ...accessParts.services,
+        contacts,
+        guard,
+        movedPeers,
+        new LineMonitor({ host, onDebug: (err, what) => log.debug({ err }, what) }),
+        reach,
+        { start: () => links.start(host, protocols), stop: () => links.stop() }
+      ],
+      host: [{ start: () => startHost(host, options.listen), stop: () => host.stop() }, ownAddresses],
+      peers: [view, discovers ? discovery : undefined, supervisor]
+    },
+    stats: () => ({
+      ...view.stats(),
+      traffic: traffic.toJSON(),
+      connections: guard.drops.toJSON(),
+      links: links.drops.toJSON()
+    }),
+    warnings: () => [
+      ...view.warnings(),
+      ...listenWarnings(options),
+      ...discovery.warnings().map(message => ({ message, reason: 'lan-blocked' as const })),
+      ...supervisor.warnings(),
+      ...reach.warnings(),
+      ...access.lan.warnings()
+    ]
+  }
+  return network
+}
+
+/** The PeerId at the end of a multiaddr. */
+export function peerOf(address: string): string | undefined {
+  const peer = peerAtEnd(parseAddress(address))
+  // A multiaddr may end in a truncated PeerId.
+  if (peer !== undefined) peerIdFromString(peer)
+  return peer
+}

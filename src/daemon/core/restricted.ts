@@ -1,0 +1,47 @@
+/**
+ * Wires the listings of other nodes' restricted shares.
+ */
+
+import { releasedCidList } from '../../adapters/files/download/restricted-cid-store.ts'
+import { RestrictedStreams } from '../../adapters/libp2p/restricted/restricted-streams.ts'
+import { SqliteRestrictedCidStore } from '../../adapters/sqlite/restricted-cid-store.ts'
+import { RestrictedCids } from '../../node/restricted/restricted-cids.ts'
+import { RestrictedListings } from '../../node/restricted/restricted-listings.ts'
+import type { CatalogParts } from './catalog.ts'
+import type { Feature } from './feature.ts'
+import type { Network } from './network.ts'
+import type { NodeContext } from './node-context.ts'
+
+export interface Restricted extends Feature {
+  streams: RestrictedStreams
+  listings: RestrictedListings
+}
+
+/** Finds what other nodes share with this one. */
+export function createRestricted(
+  context: NodeContext,
+  { host, protocols, access }: Network,
+  catalog: CatalogParts
+): Restricted {
+  const { inData, log } = context
+  const streams = new RestrictedStreams({
+    host,
+    protocols,
+    onNotice: peer => context.notify(on => on.notice?.(peer))
+  })
+  const cids = new RestrictedCids({
+    store: new SqliteRestrictedCidStore(inData('restricted.db'), context.onCorrupt),
+    released: releasedCidList(inData('restricted.json'), context),
+    catalog: catalog.store,
+    clock: context.clock,
+    onError: err => log.warn({ err }, 'the list of restricted cids was not saved')
+  })
+  const listings = new RestrictedListings({
+    clock: context.clock,
+    client: streams,
+    cids,
+    isHidden: offer => access.isHidden(offer),
+    onError: err => log.debug({ err }, 'restricted shares')
+  })
+  return { streams, listings, api: {}, services: { protocols: [cids, streams] } }
+}

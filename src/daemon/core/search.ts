@@ -1,0 +1,181 @@
+/**
+ * Searching: the stages, the word index, and the provider records of the DHT.
+ */
+
+import { JsonRowStore } from '../../adapters/files/index.ts'
+import { receiptSeal } from '../../adapters/libp2p/announce/statement-seal.ts'
+import { LibraryStreams } from '../../adapters/libp2p/search/library-streams.ts'
+import { FileClient } from '../../adapters/libp2p/transfer/file-client.ts'
+import { DhtRecords, locateInDht } from '../../adapters/libp2p/word-index/dht-records.ts'
+import { IndexExchange } from '../../adapters/libp2p/word-index/index-exchange.ts'
+import { ProviderFinder } from '../../node/download/sources/provider-finder.ts'
+import { ProviderProbe } from '../../node/download/sources/provider-probe.ts'
+import { AnswerCpuBudget } from '../../node/peers/answer-cpu-budget.ts'
+import { ListedRows } from '../../node/search/listed-rows.ts'
+import { Searches } from '../../node/search/searches.ts'
+import { ProviderRecords } from '../../node/word-index/provider-records.ts'
+import { WordIndex } from '../../node/word-index/word-index.ts'
+import type { CatalogParts } from './catalog.ts'
+import type { Feature } from './feature.ts'
+import type { Network } from './network.ts'
+import type { NodeContext } from './node-context.ts'
+import type { Offers } from './offers.ts'
+import type { Restricted } from './restricted.ts'
+
+export interface Search extends Feature {
+  searches: Searches
+  rows: ListedRows
+  answerBudget: AnswerCpuBudget
+  library: LibraryStreams
+  /** Asks peers for blocks. */
+  client: FileClient
+  providers: ProviderProbe
+  index: WordIndex
+  finder: ProviderFinder
+  /** Undefined without a DHT. */
+  records: ProviderRecords | undefined
+}
+
+export function createSearch(
+  context: NodeContext,
+  network: Network,
+  { store, sync: catalog, library: own }: CatalogParts,
+  { listings: restricted }: Restricted,
+  offers: Offers
+): Search {
+  const { self, nickname, options, events, clock, random, log } = context
+  const { host, dialer, policy, links, guard, strike } = network
+  const { dial = true } = options
+  const dialProtocol: typeof dialer.dialProtocol = (peer, ...rest) =>
+    ([...network.routes].findLast(([, sender]) => sender === String(peer))?.[0] ?? dialer).dialProtocol(
+      peer,
+      ...rest
+    )
+  const client = new FileClient({ host: { dialProtocol }, dial, onStrike: strike })
+  const probeClient = new FileClient({ host: { dialProtocol: dialer.dialBriefly }, dial, onStrike: strike })
+  const indexExchange = new IndexExchange({
+    host,
+    dial,
+    isInUse: connection => guard.isInUse(connection),
+    protocols: network.protocols
+  })
+  // Strangers ask the index, neighbours ask for searches: together they take no more of a core than either may alone.
+  const answerBudget = new AnswerCpuBudget(clock.now())
+  const index = new WordIndex({
+    self,
+    nickname,
+    links: indexExchange,
+    store,
+    neighbours: links,
+    catalog: () => ({ complete: catalog.status().complete, providers: catalog.providers().length }),
+    isBlocked: peer => !network.access.mayConnect(peer),
+    onFlood: peer => strike(peer, 'flooding'),
+    smallNetwork: options.smallNetwork,
+    answerBudget,
+    clock,
+    random
+  })
+  network.view.onRole(role => index.setRole(role))
+  const { dht: kademlia } = host.services
+  /** Others are believed about addresses as much as in the index: a stranger cannot send us to a machine of our LAN. */
+  const locate = async (peer: string, signal: AbortSignal): Promise<void> => {
+    if ((await indexExchange.recall(peer)) || kademlia === undefined) return
+    const found = await locateInDht(kademlia, peer, signal)
+    if (found !== undefined) indexExchange.remember({ peer, addresses: found.addresses }, found.from)
+  }
+  const providers = new ProviderProbe({
+    client: probeClient,
+    canReach: peer => indexExchange.canReach(peer),
+    reach: async (peer, signal) => {
+      using _permit = policy.allowRelay(peer)
+      if (indexExchange.canReach(peer)) await indexExchange.reach(peer, signal)
+    },
+    locate: dial ? locate : undefined,
+    clock
+  })
+  const connect = async (peer: string, signal: AbortSignal): ReturnType<typeof dialer.connectBriefly> => {
+    await providers.reach(peer, signal)
+    return await dialer.connectBriefly(peer, signal)
+  }
+  const library = new LibraryStreams({
+    host,
+    protocols: network.protocols,
+    connect: dial ? connect : undefined
+  })
+  const searches = new Searches({
+    self,
+    nickname,
+    nicknameOf: peer => links.nickname(peer) ?? catalog.nickname(peer),
+    store,
+    catalog,
+    links,
+    library,
+    seal: receiptSeal(context.privateKey),
+    subfolder: cid => own.subfolder('public', cid),
+    unlisted: (viewer, query) => own.matching(viewer, query, { usesTags: true, isUnannounced: true }),
+    near: (viewer, query, isUnannounced) => own.near(viewer, query, clock.now(), isUnannounced),
+    folderPage: (peer, request) => own.list({ peer }, request),
+    knownNodes: () => index.peersKnown,
+    joiningMs: () => network.supervisor.joiningMs(),
+    index: index.search,
+    providers,
+    isBlocked: id => network.access.isBlocked(id),
+    answerBudget,
+    restricted,
+    sent: text => offers.all(offer => offer.answer?.(text))[0],
+    clock,
+    random,
+    emit: event => events.emit(event),
+    onRequestFailed: err => log.debug({ err }, 'search request'),
+    onError: err => log.error({ err }, 'search')
+  })
+  const dht = kademlia && new DhtRecords(host, kademlia, network.datastore)
+  const records =
+    dht &&
+    new ProviderRecords({
+      routing: dht,
+      shared: () => offers.all(offer => offer.openRoots?.()).filter(cid => !network.access.isBlocked(cid)),
+      // Without dialling, too, what an earlier run has left is given up.
+      isNeeded: () => dial && index.needsProviderRecords,
+      clock,
+      onError: err => log.warn({ err }, 'provider record')
+    })
+  // Otherwise the DHT would renew the records of the shares that stay offline.
+  if (options.temporary) records?.reconciled()
+  const finder = new ProviderFinder({
+    clock,
+    self,
+    store,
+    searches,
+    restricted,
+    routing: dial ? dht : undefined
+  })
+  const rowStore = new JsonRowStore(context.inData('last-search.json'), context)
+  const rows = new ListedRows(rowStore, err =>
+    log.warn({ err }, 'the results of the last search could not be saved')
+  )
+  return {
+    searches,
+    rows,
+    answerBudget,
+    library,
+    client,
+    providers,
+    index,
+    finder,
+    records,
+    api: {},
+    on: { ownEntries: () => index.onEntriesChanged() },
+    services: {
+      protocols: [library],
+      work: [{ stop: () => rows.flush() }, indexExchange, index, records, searches, client, probeClient]
+    },
+    stats: () => ({
+      'provider-records': records?.counts.toJSON() ?? {},
+      'index-streams': indexExchange.counts.toJSON(),
+      'library-streams': library.counts.toJSON(),
+      search: searches.stats(),
+      index: index.stats()
+    })
+  }
+}

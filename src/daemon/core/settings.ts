@@ -1,0 +1,354 @@
+/**
+ * Every setting of a node. Flags, variables, config files, `config show`, the options of the library and the command line of
+ * a service all derive from this table.
+ */
+
+import { isRendezvousNode } from '../../base/rendezvous-nodes.ts'
+import { badValue } from '../../node/api/errors.ts'
+import type { SettingView } from '../../node/api/setting-shapes.ts'
+import {
+  checkMultiaddr,
+  DEFAULT_PORT,
+  EXAMPLE_ADDRESS,
+  PEER_ID,
+  parseChoice,
+  parseHostPort,
+  parseOrigin,
+  parseRate,
+  parseSizeBytes,
+  parseYesNo,
+  withDefaultPort
+} from '../../node/api/typed-values.ts'
+import { parseSubnet } from '../../node/peers/subnet.ts'
+import { DEFAULT_RELAY_BYTES } from '../../reach/limits.ts'
+import { REPLICA_DEFAULTS, type ReplicaOptions } from '../../replicas/options.ts'
+import { MAX_NICKNAME_BYTES } from '../../wire/limits.ts'
+
+const LOG_LEVELS = ['info', 'silent', 'fatal', 'error', 'warn', 'debug', 'trace'] as const
+
+export interface SettingRow<Item = unknown> {
+  /** Empty for a setting that the help omits. */
+  help: string
+  /** Placeholder of the flag's value. A setting without one is on until `--no-NAME` turns it off. */
+  argument?: string
+  /** Parses one value. @param field - where the text came from, for errors */
+  parse(field: string, text: string): Item
+  /** The inverse of `parse`; `String` by default. */
+  format?(value: Item): string
+  default: unknown
+  /** The default as the help and the reference state it. Omitted for "none" and for a `--no-` flag. */
+  defaultText?: string
+  /** The flag may be repeated, and a variable separates its values with commas. */
+  isList?: true
+  /** The text is made an absolute path before it is parsed. */
+  isPath?: true
+  /** It is never shown, nor put on the command line of another process. */
+  isSecret?: true
+  /** A change in the config file applies without a restart. */
+  isLive?: true
+  /** `config set` and the page can save it, as this kind of field. */
+  savedAs?: SettingView['kind']
+  /** What the setting does when it is on, where `help` describes its `--no-` flag. */
+  onHelp?: string
+}
+
+const PATH = { isPath: true, parse: (_: string, path: string): string => path, default: undefined } as const
+const SWITCH = {
+  parse: (field: string, text: string): boolean => parseYesNo(field, text) ?? true,
+  default: true
+} as const
+const RATE = {
+  argument: '<rate>',
+  parse: parseRate,
+  default: null,
+  defaultText: 'unlimited',
+  isLive: true,
+  savedAs: 'rate'
+} as const
+const COUNT = { argument: '<n>', help: '', parse: parseCount, default: undefined } as const
+const LIST = { isList: true, default: [] as never[] } as const
+
+export const SETTINGS = {
+  bootstrap: {
+    ...LIST,
+    argument: '<addr>',
+    help: 'a node to connect to at startup: HOST[:PORT], wss://HOST or a multiaddr',
+    parse: (field, text) => checkMultiaddr(field, withDefaultPort(text), EXAMPLE_ADDRESS),
+    isLive: true,
+    savedAs: 'list'
+  },
+  rendezvous: {
+    ...LIST,
+    argument: '<host:port>',
+    help: 'a private HyperDHT bootstrap node, for Internet codes and groups',
+    defaultText: 'the public DHT',
+    parse: parseRendezvous,
+    savedAs: 'list'
+  },
+  join: {
+    argument: '<link>',
+    help: 'an invitation link; the node starts as a member of its group',
+    parse: parseJoin,
+    isSecret: true,
+    default: undefined
+  },
+  joinFile: { ...PATH, argument: '<file>', help: 'like --join, but reads the invitation from a file' },
+  share: {
+    ...PATH,
+    ...LIST,
+    argument: '<path>',
+    help: 'a folder or file to share with everyone',
+    isLive: true
+  },
+  listen: {
+    argument: '<addr>',
+    help: 'where to listen for peers: HOST:PORT or a multiaddr',
+    defaultText: `TCP port ${DEFAULT_PORT}, or a free port`,
+    parse: parseListen,
+    isList: true,
+    default: undefined
+  },
+  announce: {
+    ...LIST,
+    argument: '<addr>',
+    help: 'an additional address to advertise to peers, such as a forwarded port: HOST:PORT or a multiaddr',
+    parse: (field, text) => checkMultiaddr(field, text, `5.6.7.8:${DEFAULT_PORT}`)
+  },
+  trustProxy: {
+    argument: '<subnet>',
+    help: 'the IP address or subnet of a reverse proxy whose X-Forwarded-For header identifies WebSocket peers',
+    parse: parseProxy,
+    isList: true,
+    default: undefined
+  },
+  relay: {
+    argument: '<size|off>',
+    help: 'daily limit on traffic relayed for peers behind NAT; "off" disables relaying',
+    defaultText: `${DEFAULT_RELAY_BYTES / 2 ** 30}GiB`,
+    parse: parseRelay,
+    format: (bytes: number) => (bytes === 0 ? 'off' : `${bytes}`),
+    default: DEFAULT_RELAY_BYTES
+  },
+  pledge: {
+    argument: '<size>',
+    help: 'disk space for copies stored for other nodes, such as 10GB',
+    parse: parseSizeBytes,
+    savedAs: 'size',
+    default: undefined
+  },
+  pledgeFor: {
+    ...LIST,
+    argument: '<who>',
+    help: 'who may use the space offered with --pledge: "lan" (peers on trusted LANs), "all" or a PeerId',
+    defaultText: 'lan',
+    parse: parsePledgeAudience
+  },
+  trustLan: {
+    argument: '<subnet|any>',
+    help: 'trust this subnet, or any local network, until the node stops; intended for servers and containers',
+    parse: parseTrusted,
+    isList: true,
+    default: undefined
+  },
+  // For tests and lessons, which cannot wait a day for a replica to move.
+  replicaTimes: { argument: '<times>', help: '', parse: parseTimes, format: timesText, default: undefined },
+  // For test networks of a given shape. By default a node chooses 12 neighbours, and accepts more.
+  maxNeighbours: COUNT,
+  // Below this number of known peers, a network uses no word index; 512 by default.
+  smallNetwork: COUNT,
+  // For tests, in which small libraries stand in for those that do not fit the cache; 100,000 by default.
+  cachedEntries: COUNT,
+  downloads: {
+    ...PATH,
+    argument: '<dir>',
+    help: 'where downloads are saved',
+    defaultText: 'a p2pnode folder in your downloads folder',
+    savedAs: 'path'
+  },
+  reshare: {
+    ...SWITCH,
+    help: 'do not share downloaded files',
+    savedAs: 'switch',
+    onHelp: 'share downloaded files'
+  },
+  name: {
+    argument: '<nick>',
+    help: 'nickname of this node',
+    defaultText: 'the host name',
+    parse: parseName,
+    savedAs: 'text',
+    default: undefined
+  },
+  api: {
+    argument: '<host:port>',
+    help: 'where the HTTP API listens',
+    defaultText: '127.0.0.1:4800, or a free port near it',
+    parse: parseHostPort,
+    format: hostPort,
+    default: undefined
+  },
+  apiCert: { ...PATH, argument: '<file>', help: 'TLS certificate of the API (PEM)' },
+  apiKey: { ...PATH, argument: '<file>', help: 'private key of the TLS certificate (PEM)' },
+  apiOrigin: {
+    argument: '<url>',
+    help: 'URL at which browsers reach the API when it is behind a proxy or in a container',
+    parse: parseOrigin,
+    default: undefined
+  },
+  lan: { ...SWITCH, help: 'do not discover nodes on the LAN', onHelp: 'discover nodes on the LAN' },
+  dht: { ...SWITCH, help: 'do not join the DHT', onHelp: 'join the DHT' },
+  dial: {
+    ...SWITCH,
+    help: 'connect only to nodes that you specify with --bootstrap, the connect command or a link',
+    onHelp: 'connect to discovered nodes as well as those that you specify'
+  },
+  portMapping: {
+    ...SWITCH,
+    savedAs: 'switch',
+    help: 'do not ask the router to forward a port (UPnP, NAT-PMP)',
+    onHelp: 'ask the router to forward a port (UPnP, NAT-PMP)'
+  },
+  aggregate: {
+    ...SWITCH,
+    argument: '<on|off>',
+    help: 'take part in network-wide aggregates, such as the sum or mean of a value over all nodes',
+    defaultText: 'on',
+    format: (isOn: boolean) => (isOn ? 'on' : 'off')
+  },
+  uploadRate: { ...RATE, help: 'total upload limit per second, such as 500KB or 2MiB' },
+  peerUploadRate: { ...RATE, help: 'upload limit per second for each peer' },
+  downloadRate: { ...RATE, help: 'total download limit per second' },
+  logLevel: {
+    argument: '<level>',
+    help: 'how much to log: silent, fatal, error, warn, info, debug or trace',
+    defaultText: 'info',
+    parse: (field, text): string => parseChoice(field, text, LOG_LEVELS),
+    default: 'info',
+    isLive: true
+  }
+} satisfies Record<string, SettingRow>
+
+type Table = typeof SETTINGS
+export type SettingKey = keyof Table
+
+type Parsed<Row extends SettingRow> = Row extends { isList: true }
+  ? ReturnType<Row['parse']>[]
+  : ReturnType<Row['parse']>
+type Unset = { [Key in SettingKey]: undefined extends Table[Key]['default'] ? Key : never }[SettingKey]
+
+/** A setting whose default is undefined is optional. */
+export type Settings = {
+  [Key in Exclude<SettingKey, Unset>]: Parsed<Table[Key]> | Extract<Table[Key]['default'], null>
+} & { [Key in Unset]?: Parsed<Table[Key]> | undefined }
+
+export interface NamedSetting extends SettingRow {
+  key: SettingKey
+  /** As in its flag and in a config file: `upload-rate`. */
+  name: string
+}
+
+export const SETTING_ROWS: readonly NamedSetting[] = Object.entries<SettingRow>(SETTINGS).map(
+  ([key, row]) => ({
+    ...row,
+    key: key as SettingKey,
+    name: key.replace(/[A-Z]/g, letter => `-${letter.toLowerCase()}`)
+  })
+)
+
+/** @param read - the parsed value of a setting, or undefined for its default */
+export function settingsFrom(read: (row: NamedSetting) => unknown): Settings {
+  const entries = SETTING_ROWS.map(row => [row.key, read(row) ?? structuredClone(row.default)])
+  return Object.fromEntries(entries.filter(([, value]) => value !== undefined))
+}
+
+/** As `--api` takes it. */
+export function hostPort({ host, port }: { host: string; port: number }): string {
+  return `${host.includes(':') ? `[${host}]` : host}:${port}`
+}
+
+function parseListen(field: string, text: string): string {
+  const address = checkMultiaddr(field, text, `/ip4/0.0.0.0/tcp/${DEFAULT_PORT}`)
+  return address.replace(/^\/dns\/localhost\//i, '/ip4/127.0.0.1/')
+}
+
+function parseRendezvous(field: string, text: string): string {
+  const node = text.trim().toLowerCase()
+  if (isRendezvousNode(node)) return node
+  throw badValue(
+    field,
+    text,
+    'HOST:PORT, with a host name or an IPv4 address',
+    'dht.example.org:49737',
+    'invalid-address'
+  )
+}
+
+function parsePledgeAudience(field: string, who: string): string {
+  if (who === 'all' || who === 'lan' || PEER_ID.test(who)) return who
+  throw badValue(field, who, '"lan", "all" or a PeerId', 'all')
+}
+
+function parseTrusted(field: string, subnet: string): string {
+  if (subnet === 'any' || parseSubnet(subnet) !== undefined) return subnet
+  throw badValue(field, subnet, 'a subnet or "any"', '192.168.1.0/24')
+}
+
+function parseProxy(field: string, text: string): string {
+  const subnet = parseSubnet(text)
+  if (subnet !== undefined) return subnet
+  throw badValue(field, text, 'an IP address or a subnet', '127.0.0.1')
+}
+
+/** Otherwise an unset shell variable would start the node in the open network. */
+function parseJoin(field: string, link: string): string {
+  if (link.trim() === '')
+    throw badValue(field, link, 'an invitation link', 'the output of p2pnode group invite')
+  return link
+}
+
+function parseName(field: string, name: string): string {
+  if (name.trim() !== '' && Buffer.byteLength(name) <= MAX_NICKNAME_BYTES && !/\p{Cc}/u.test(name))
+    return name
+  throw badValue(
+    field,
+    name,
+    `1 to ${MAX_NICKNAME_BYTES} bytes without control characters`,
+    'ana',
+    'invalid-node-name'
+  )
+}
+
+function parseCount(field: string, text: string): number {
+  if (/^\d{1,9}$/.test(text)) return Number(text)
+  throw badValue(field, text, 'a whole number', '12')
+}
+
+function parseTimes(field: string, text: string): Partial<ReplicaOptions> {
+  const names = Object.keys(REPLICA_DEFAULTS)
+  const times = text.split(',').map(pair => {
+    const [name = '', ms = ''] = pair.trim().split('=')
+    if (!names.includes(name) || !/^[1-9]\d*$/.test(ms))
+      throw badValue(field, pair, `NAME=MILLISECONDS, where NAME is one of ${names.join(', ')}`, 'pollMs=500')
+    return [name, Number(ms)] as const
+  })
+  return Object.fromEntries(times)
+}
+
+function timesText(times: Partial<ReplicaOptions>): string {
+  return Object.entries(times)
+    .map(pair => pair.join('='))
+    .join(',')
+}
+
+function parseRelay(field: string, text: string): number {
+  if (/^off$/i.test(text.trim())) return 0
+  const isAddress = /^\/|:\d+$|^\d+(\.\d+){3}$|\.[a-z]{2,}$/i.test(text.trim())
+  if (!isAddress) return parseSizeBytes(field, text)
+  throw badValue(
+    field,
+    text,
+    'a size or "off"',
+    '1GiB; to use another node as a relay, give its address to --bootstrap',
+    'invalid-size'
+  )
+}

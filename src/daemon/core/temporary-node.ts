@@ -1,0 +1,12 @@
+/**
+ * A temporary node runs for one `send` or `get`. It has the identity and the downloads of its data folder, but keeps that
+ * folder's shares, copies and values offline.
+ */
+import { conflict, type NodeError } from '../../node/api/errors.ts'
+
+export const TEMPORARY_NOTICE =
+  'this node is running only for a single transfer, so shares and copies are offline; when the transfer ends, run: p2pnode start'
+
+export function temporaryNode(): NodeError {
+  return conflict(TEMPORARY_NOTICE)
+}

@@ -1,0 +1,107 @@
+import { DiskReader, HashPool } from '../../adapters/files/index.ts'
+import { FileServer } from '../../adapters/libp2p/transfer/file-server.ts'
+import { hungDisks } from '../../adapters/os/disks.ts'
+import { folderOf } from '../../base/hit-folders.ts'
+import { problemOf } from '../../base/reasons.ts'
+import type { TransferRates } from '../../node/api/api.ts'
+import { DownloadLimit } from '../../node/download/sources/download-limit.ts'
+import { BlockDigests } from '../../node/holdings/block-digests.ts'
+import { Holdings } from '../../node/holdings/holdings.ts'
+import { knownSources } from '../../node/upload/known-sources.ts'
+import { Uploads } from '../../node/upload/uploads.ts'
+import type { Core } from './core.ts'
+import type { Feature } from './feature.ts'
+import type { Offer } from './offers.ts'
+
+const NO_LIMITS: TransferRates = { upload: null, peerUpload: null, download: null }
+
+export interface Transfer extends Feature {
+  holdings: Holdings
+  reader: DiskReader
+  hashPool: HashPool
+  rates: TransferRates
+  limit: DownloadLimit
+  setRates(rates: Partial<TransferRates>): void
+}
+
+export function createTransfer({
+  context,
+  network,
+  catalog,
+  search,
+  offers
+}: Omit<Core, 'restricted' | 'transfer' | 'jobs'>): Transfer {
+  const { self, options, events, clock, log } = context
+  const { contacts, protocols, access } = network
+  const { index, library } = catalog
+  const isBlocked = (cid: string): boolean => access.isBlocked(cid)
+  const hashPool = new HashPool()
+  const digests = new BlockDigests({
+    clock,
+    cache: index,
+    hasher: hashPool,
+    onError: err => log.debug({ err }, 'block digests')
+  })
+  const reader = new DiskReader(
+    file => digests.of(file),
+    digest => index.locate(digest)
+  )
+  const holdings = new Holdings(self, reader, library, () => server.recheck())
+  const rates = { ...NO_LIMITS, ...options.rates }
+  const limit = new DownloadLimit(rates.download, clock)
+  const uploads = new Uploads({
+    clock,
+    bytesPerSecond: rates.upload ?? undefined,
+    peerBytesPerSecond: rates.peerUpload ?? undefined,
+    offers: (peer, root) => catalog.store.byCid(root).some(({ provider }) => provider === peer),
+    folderOf: (peer, root) => {
+      const [open] = library.entriesWith('public', root)
+      const folder = folderOf((open ?? library.entriesWith({ peer }, root)[0])?.path ?? '')
+      return folder === '' ? {} : { folder, ...(open === undefined && { restricted: true }) }
+    },
+    onBegan: upload => events.emit({ type: 'upload:began', ...upload })
+  })
+  const partial = (): Offer['partial'] => offers.all(offer => offer.partial)[0]
+  const downloads: NonNullable<Offer['partial']> = {
+    find: async (root, asker) => await partial()?.find(root, asker),
+    follow: (root, follower) => partial()?.follow(root, follower),
+    sourcesOf: root => partial()?.sourcesOf(root) ?? []
+  }
+  const server: FileServer = new FileServer({
+    protocols,
+    sources: [holdings, downloads],
+    downloads,
+    uploads,
+    knownSources: (root, asker) =>
+      knownSources(root, asker, {
+        self,
+        store: search.searches.relayed,
+        uploads,
+        downloads,
+        own: holdings,
+        contacts
+      }),
+    isBlocked
+  })
+  access.onChange(() => server.recheck())
+  library.onRefresh(() => server.recheck())
+  return {
+    holdings,
+    reader,
+    hashPool,
+    rates,
+    limit,
+    setRates: next => {
+      Object.assign(rates, NO_LIMITS, next)
+      uploads.setRates(rates.upload ?? undefined, rates.peerUpload ?? undefined)
+      limit.setRate(rates.download)
+    },
+    api: { uploads: () => uploads.list() },
+    services: {
+      protocols: [server],
+      work: [hashPool, digests, reader]
+    },
+    stats: () => ({ hashing: { bytes: hashPool.bytesHashed }, files: server.drops.toJSON() }),
+    warnings: () => hungDisks().map(problemOf)
+  }
+}

@@ -1,0 +1,36 @@
+/**
+ * The list of recent arrivals.
+ */
+import * as z from 'zod'
+import { JsonFile } from '../../adapters/files/common/state-files.ts'
+import type { FollowsApi } from '../../node/api/api.ts'
+import { arrivalSchema } from '../../node/api/arrival-shapes.ts'
+import { Arrivals } from '../../node/arrivals.ts'
+import type { Feature } from '../core/feature.ts'
+import type { NodeContext } from '../core/node-context.ts'
+
+export function createArrivals(
+  { clock, events, log, inData }: NodeContext,
+  follows: Pick<FollowsApi, 'list'>
+): Feature & { arrivals: Arrivals } {
+  const onError = (err: unknown): void => log.debug({ err }, 'arrivals')
+  const arrivals = new Arrivals({
+    store: new JsonFile(
+      inData('arrivals.json'),
+      { schema: z.array(arrivalSchema), empty: [] },
+      { onCorrupt: (_, err) => onError(err) }
+    ),
+    follows: () => follows.list(),
+    clock,
+    // Listeners must get the event that caused this one first.
+    onChange: () => queueMicrotask(() => events.emit({ type: 'arrivals:changed' })),
+    onError
+  })
+  // Before the downloads resume.
+  return {
+    arrivals,
+    api: { arrivals: () => arrivals.list() },
+    on: { event: event => arrivals.onEvent(event) },
+    services: { host: [arrivals] }
+  }
+}

@@ -1,0 +1,138 @@
+/**
+ * Keeps the shares in step with the `shares` option, which comes from flags, a variable or a config file.
+ */
+
+import { existsSync } from 'node:fs'
+import { isDeepStrictEqual } from 'node:util'
+import {
+  type ConfiguredShare,
+  JsonConfiguredShareStore
+} from '../../adapters/files/share/configured-share-store.ts'
+import { holdsHome, homeNotShared, realOrGiven } from '../../adapters/system/home-folder.ts'
+import { quotable } from '../../base/quotable.ts'
+import { problemOf, reasonOf, type Warning } from '../../base/reasons.ts'
+import { isInside } from '../../node/share/share-refusals.ts'
+import type { Shares } from '../../node/share/shares.ts'
+import { withheldShares } from '../core/group-folder.ts'
+import type { NodeContext } from '../core/node-context.ts'
+
+const FILE = 'configured-shares.json'
+
+export class ConfiguredShares {
+  readonly #context: NodeContext
+  readonly #shares: Shares
+  readonly #store: JsonConfiguredShareStore
+  #paths: readonly string[] = []
+  /** The list of withheld paths was damaged, so every configured path joins it. */
+  #isWithheldUnknown = false
+
+  constructor(context: NodeContext, shares: Shares) {
+    this.#context = context
+    this.#shares = shares
+    this.#store = new JsonConfiguredShareStore(context.inData(FILE), context)
+  }
+
+  async start(): Promise<void> {
+    const { shares = [] } = this.#context.options
+    // What the user has withdrawn since the process started stays withdrawn.
+    if (this.#context.listenedOn !== undefined) this.#paths = shares
+    await this.set(shares)
+  }
+
+  /** A path that cannot be shared is reported, and the others are shared. @throws NodeError `disk` */
+  async set(paths: readonly string[]): Promise<void> {
+    const { sharesFromFile: fromFile = false } = this.#context.options
+    const before = await this.#store.load()
+    // After an upgrade or damage, any share may have come from the config file.
+    const isUnknown = fromFile && !existsSync(this.#context.inData(FILE))
+    const byRealPath = new Map<string, string>()
+    for (const path of paths) byRealPath.set(await realOrGiven(path), path)
+    this.#shares.configured = new Set(fromFile ? byRealPath.keys() : [])
+
+    // Removals come first: a new path may be inside a removed one.
+    const tracked = new Map<string, ConfiguredShare>()
+    const current = new Map(this.#shares.list().map(share => [share.id, share]))
+    for (const saved of isUnknown ? this.#userShares() : before) {
+      const share = current.get(saved.id)
+      if (share?.to !== 'all') continue
+      const isListed = byRealPath.has(share.path) || paths.includes(saved.path)
+      if (!isListed) await this.#onUnlisted(saved, fromFile)
+      if (isListed || saved.fromFile) tracked.set(saved.id, saved)
+    }
+    for (const [real, path] of byRealPath) if (!this.#paths.includes(path)) await this.#add(path, real)
+    this.#paths = paths
+
+    const after = this.#shares.list().flatMap(({ id, path: real }) => {
+      const path = byRealPath.get(real)
+      return path === undefined ? (tracked.get(id) ?? []) : { id, path, fromFile }
+    })
+    if (isUnknown || !isDeepStrictEqual(after, before))
+      await this.#store.save(after).catch((error: Error) => this.#warn(error))
+  }
+
+  #userShares(): ConfiguredShare[] {
+    return this.#shares
+      .list()
+      .flatMap(({ id, path, reshared }) => (reshared ? [] : { id, path, fromFile: false }))
+  }
+
+  /** Only a config file describes a state. Flags and variables add shares, which outlast a restart. */
+  async #onUnlisted({ id, path, fromFile }: ConfiguredShare, isFileInUse: boolean): Promise<void> {
+    const { log } = this.#context
+    if (fromFile && isFileInUse) {
+      await this.#shares.unshare(id)
+      log.info(`${path} was removed from the config file and is no longer shared`)
+    } else log.warn(`${path} is still shared from a previous run; to stop sharing it: p2pnode unshare ${id}`)
+  }
+
+  async #add(path: string, real: string): Promise<void> {
+    const { protectedHome = '' } = this.#context.options
+    const isShared = (): boolean => this.#shares.list().some(share => share.path === real)
+    if (await holdsHome(path, protectedHome)) {
+      if (!isShared()) this.#warn(homeNotShared(path), isShared)
+      return
+    }
+    const around = await this.#shares.around(path)
+    if (around !== undefined && around.to !== 'all')
+      return this.#warn(
+        `${path} stays restricted, because it belongs to a restricted share. To make it public, first run: p2pnode unshare ${around.id}`,
+        () => !this.#shares.list().some(({ id, to }) => id === around.id && to !== 'all')
+      )
+    // `status` explains these.
+    if (this.#shares.suspended().some(share => isInside(share.path, real) || isInside(real, share.path)))
+      return
+    if (await this.#isWithheld(path, real))
+      return this.#warn(
+        `${path} is not shared, because this node has left a group since the path was last shared. To share it in this network: p2pnode share "${quotable(path, 'PATH')}"`,
+        isShared
+      )
+    await this.#shares.share(path).catch((error: Error) => {
+      if (reasonOf(error) !== 'already-shared') this.#warn(error, isShared)
+    })
+  }
+
+  /** A service or a config file repeats its paths at every start; that is no decision to publish them after `group leave`. */
+  async #isWithheld(path: string, real: string): Promise<boolean> {
+    const onCorrupt = (aside: string, error: unknown): void => {
+      this.#isWithheldUnknown = true
+      this.#context.onCorrupt(aside, error)
+    }
+    const file = withheldShares(this.#context.dataFolder, { onCorrupt })
+    const withheld = await file.load()
+    if (this.#isWithheldUnknown) {
+      withheld.push(path)
+      await file.save(withheld)
+    }
+    const related = withheld.filter(each => each === path || isInside(each, real) || isInside(real, each))
+    if (related.length === 0) return false
+    if (!this.#shares.list().some(share => share.path === real)) return true
+    await file.save(withheld.filter(each => each !== path && each !== real))
+    return false
+  }
+
+  #warn(warning: Warning, isOver?: () => boolean): void {
+    const { message, reason } = problemOf(warning)
+    this.#context.log.warn(message)
+    this.#context.warn(message, reason, isOver)
+  }
+}

@@ -1,0 +1,92 @@
+import { machineCheck } from '../../adapters/system/machine-check.ts'
+import { packageVersion } from '../../adapters/system/version.ts'
+import type { GuestApi, NodeApi, ReplicasApi } from '../../node/api/api.ts'
+import { apiOf } from '../../node/api/methods.ts'
+import type { SettingsApi, SettingView } from '../../node/api/setting-shapes.ts'
+import { GuestNode } from '../../node/guests/guest-node.ts'
+import type { GuestPorts } from '../../node/guests/guest-ports.ts'
+import { NodeSummary } from '../../node/node-summary.ts'
+import type { OpenSends } from '../../node/open-sends.ts'
+import type { Feature } from '../core/feature.ts'
+import type { Base } from './downloads.ts'
+
+/** @param features - all others, whose statistics and warnings it reports */
+export function createSummary(
+  { context, network, catalog, search, transfer, targets, disks }: Base,
+  features: readonly Feature[]
+): Feature {
+  const { dataFolder: data, options, events, node } = context
+  const groups = features.find(({ api }) => api.group)?.api.group
+  const summary = new NodeSummary(
+    {
+      ...context,
+      ...network,
+      version: packageVersion(),
+      data,
+      downloadsFolder: options.downloads,
+      host: network.view,
+      catalog: catalog.sync,
+      rates: transfer.rates,
+      machine: machineCheck({ data, downloads: options.downloads }, path => disks.check(path)),
+      reporters: features,
+      shares: () => node().shares(),
+      group: () => groups?.current() ?? null
+    },
+    peer => targets.nickname(peer) ?? peer
+  )
+  const leave = async (): Promise<void> => {
+    events.emit({ type: 'node:leaving' })
+    await Promise.all([catalog.sync.leave(), search.index.leave()])
+    context.stopSoon()
+  }
+  return { api: { ...apiOf(summary), events: options => events.follow(options), leave }, services: {} }
+}
+
+export function createSettings({ context, transfer }: Base): Feature {
+  const { settings: saved, options, log, node, signal } = context
+  const settings: SettingsApi = {
+    list: () => saved.list(options),
+    async set(typed, value) {
+      const name = await saved.set(typed, value)
+      const { rates = {}, bootstrap = [] } = saved.options()
+      transfer.setRates(rates)
+      if (name === 'bootstrap')
+        for (const address of bootstrap)
+          node()
+            .connect(address, { signal })
+            .catch(err => log.debug({ err }, 'bootstrap address'))
+      return saved.list(options).find(each => each.name === name) as SettingView
+    }
+  }
+  return { api: { settings }, services: {}, warnings: () => saved.warnings() }
+}
+
+export function createGuests(base: Base, more: Pick<GuestPorts, 'wants' | 'guestItems'>): Feature {
+  const { self, node, options } = base.context
+  const ports = {
+    ...base,
+    ...more,
+    self,
+    holdings: base.transfer.holdings,
+    downloadsFolder: options.downloads
+  }
+  const guests = new Map<string, GuestApi>()
+  const asGuest = (account: string): GuestApi => {
+    const guest = guests.get(account) ?? new GuestNode(account, node(), ports)
+    guests.set(account, guest)
+    return guest
+  }
+  return { api: { asGuest }, services: {} }
+}
+
+/** What the node serves besides its shares. */
+export function createServed({ downloads }: Base, sends: OpenSends, replicas?: ReplicasApi): Feature {
+  const served: NodeApi['served'] = async () => ({
+    sends: sends.list(),
+    copies: ((await replicas?.list())?.replicas ?? []).flatMap(({ isOwn, cid, name, size, author }) =>
+      isOwn ? [] : { cid, name, size, author }
+    ),
+    downloads: downloads.served().map(({ id, cid, name, size }) => ({ id, cid, name, size }))
+  })
+  return { api: { served }, services: {} }
+}

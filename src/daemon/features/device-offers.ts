@@ -1,0 +1,122 @@
+/**
+ * Wires both sides of sending to a device of the group.
+ */
+import * as z from 'zod'
+import { JsonFile } from '../../adapters/files/common/state-files.ts'
+import type { RequestProtocol } from '../../adapters/libp2p/protocols.ts'
+import type { PeerKey } from '../../base/ports.ts'
+import { badInput, hasFault } from '../../node/api/errors.ts'
+import { AcceptedSenders } from '../../node/send/accepted-senders.ts'
+import { IncomingOffers } from '../../node/send/incoming-offers.ts'
+import type { Receiving } from '../../node/send/receiving.ts'
+import type { Device } from '../../node/send/recipient.ts'
+import type { SendsPorts } from '../../node/send/sends.ts'
+import { MAX_OFFER_FRAME_BYTES } from '../../wire/limits.ts'
+import { decodeOfferMessage, encodeOfferMessage, type OfferMessage } from '../../wire/offer-message.ts'
+import type { Service } from '../core/feature.ts'
+import type { Base } from './downloads.ts'
+
+const OFFER: RequestProtocol<OfferMessage> = {
+  id: '/p2pnode/offer/1.0.0',
+  maxStreams: 16,
+  maxFrameBytes: MAX_OFFER_FRAME_BYTES,
+  timeoutMs: 10_000,
+  encode: encodeOfferMessage,
+  decode: decodeOfferMessage
+}
+
+export function outgoingOfferPorts(base: Base): Pick<SendsPorts, 'devices' | 'obstacle' | 'request'> {
+  const { group, self } = base.context
+  const { dialer, protocols } = base.network
+  return {
+    obstacle: peer => obstacleOf(base, peer),
+    devices() {
+      if (group === undefined)
+        throw badInput(
+          'to',
+          'only members of a group can send to a device by name; to send with a code, omit --to',
+          'not-in-group'
+        )
+      const { devices, founder, hidden = [] } = group.state
+      const labels = new Map(founder?.invitations.map(({ id, label }) => [id, label]))
+      return devices
+        .filter(({ peer }) => peer !== self)
+        .map(({ peer, invitation }) => ({
+          ...deviceOf(base, peer),
+          label: labels.get(invitation),
+          isRetired: group.isRemoved(peer) || hidden.includes(peer)
+        }))
+    },
+    async request(peer, message, signal) {
+      try {
+        const reply = await protocols.request(
+          await dialer.connectBriefly(peer, signal),
+          OFFER,
+          message,
+          signal
+        )
+        if (reply.type !== 'reply') throw new Error(`unexpected reply to an offer: ${reply.type}`)
+        return reply
+      } catch (error) {
+        if ((error as Error).name !== 'UnsupportedProtocolError') throw error
+        return { state: 'needs-code' }
+      }
+    }
+  }
+}
+
+export function createIncomingOffers(
+  base: Base,
+  receiving: Receiving
+): { incoming: IncomingOffers; protocol: Service } {
+  const { context, network, downloads } = base
+  const { inData, clock, random, events, log } = context
+  const onError = (err: unknown): void => log.debug({ err }, 'offers')
+  const store = new JsonFile(
+    inData('accepted-senders.json'),
+    { schema: z.array(z.string()), empty: [] },
+    context
+  )
+  const senders = new AcceptedSenders(store, clock)
+  const incoming = new IncomingOffers({
+    clock,
+    senders,
+    receiving,
+    downloads,
+    random,
+    mayOffer: peer => obstacleOf(base, peer) === undefined,
+    deviceOf: peer => deviceOf(base, peer),
+    onChange: () => queueMicrotask(() => events.emit({ type: 'offers:changed' })),
+    onFailure(error) {
+      onError(error)
+      if (hasFault(error, 'disk'))
+        context.warn(
+          'files from a member were not saved, because the downloads folder is full or cannot be written',
+          error.reason
+        )
+    },
+    onError
+  })
+  const protocol: Service = {
+    async start() {
+      if (context.group === undefined) return
+      await senders.start()
+      await network.protocols.serve(OFFER, async (message, { peer }) => ({
+        type: 'reply' as const,
+        ...incoming.answer(peer, message)
+      }))
+    },
+    stop: () => network.protocols.unhandle(OFFER)
+  }
+  return { incoming, protocol }
+}
+
+function deviceOf({ network: { links, members } }: Base, peerId: PeerKey): Device {
+  return { peerId, nickname: links.nickname(peerId) ?? members?.nicknameOf(peerId) ?? null }
+}
+
+function obstacleOf({ context: { group }, network }: Base, peer: PeerKey): string | undefined {
+  if (group?.view().isRemoved) return 'this node was removed from the group'
+  if (!group?.isMember(peer)) return 'that device was removed from the group'
+  return network.access.isBlocked(peer) ? 'that device is blocked; see: p2pnode blocks' : undefined
+}

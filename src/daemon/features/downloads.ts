@@ -1,0 +1,170 @@
+/**
+ * Wires downloads, and the ways in which users find and name what to download.
+ */
+
+import { join } from 'node:path'
+import { addedFolders, DownloadStore, mimeType } from '../../adapters/files/index.ts'
+import { apiOf } from '../../node/api/methods.ts'
+import { Downloads } from '../../node/download/downloads.ts'
+import { Fetching } from '../../node/fetching.ts'
+import { FolderPlaces } from '../../node/listings/folder-places.ts'
+import { Lookups } from '../../node/lookups.ts'
+import { PeerRequests } from '../../node/peer-requests.ts'
+import { Previews } from '../../node/previews.ts'
+import { Targets } from '../../node/targets.ts'
+import { isFolder } from '../../wire/list-message.ts'
+import type { Core } from '../core/core.ts'
+import type { Feature } from '../core/feature.ts'
+import { peerOf } from '../core/network.ts'
+import { createListings } from './listings.ts'
+import type { Sharing } from './shares.ts'
+
+export interface Downloading extends Feature {
+  downloads: Downloads
+  fetching: Fetching
+  targets: Targets
+}
+
+/** What every further feature may build on. */
+export type Base = Core & Omit<Sharing & Downloading, keyof Feature>
+
+export function createDownloads(core: Core, sharing: Sharing): Downloading {
+  const { context, network, catalog, search, transfer, offers } = core
+  const { self, options, inData, events, clock, random, log, onCorrupt } = context
+  const { shares, ledger, placed, reshares, destinations, disks, files } = sharing
+  const { holdings, limit } = transfer
+  const { contacts, access } = network
+  const { client, finder } = search
+  const { reshare = true, temporary } = options
+  const isBlocked = (cid: string): boolean => access.isBlocked(cid)
+  const onError = (err: unknown): void => log.debug({ err }, 'downloads')
+  const downloadStore = new DownloadStore(inData('downloads'), onCorrupt)
+  const downloads: Downloads = new Downloads({
+    client,
+    files,
+    store: downloadStore,
+    placed,
+    finder,
+    holdings,
+    ledger,
+    isBlocked,
+    isPrivate: (path, cid) => ledger.isPrivate(path, cid),
+    reshare,
+    resumes: ({ code }) => !temporary || code !== undefined,
+    onError,
+    self,
+    clock,
+    random,
+    limit,
+    introduce: async (peer, addresses, from) => void (await contacts.learn(peer, addresses, from)),
+    connectedAt: peer => contacts.connectedAt(peer),
+    neighbours: network.neighbours,
+    nicknameOf: peer => targets.nickname(peer),
+    places: {
+      resolve: (place, signal) => targets.atPlace(place, signal),
+      async *cidsAt({ peer, path, pinned = path }, signal) {
+        for await (const entry of peerFolders.entries(peer, pinned, { signal }))
+          if (!isFolder(entry)) yield entry.cid
+      }
+    },
+    folder: options.downloads,
+    dataFolder: context.dataFolder,
+    reshares,
+    destinations,
+    emit: event => events.emit(event),
+    onSource: (cid, peer, state) => log.debug({ cid, peer, state }, 'source of a download')
+  })
+  const previews = new Previews({
+    clock,
+    downloads,
+    peers: { clock, client, finder, limit, isBlocked, onError },
+    folder: inData('previews'),
+    remove: addedFolders(disks).remove,
+    onError
+  })
+  const { view, links } = network
+  const targets: Targets = new Targets(
+    {
+      self,
+      ownNickname: context.nickname,
+      store: search.searches.found,
+      host: view,
+      contacts,
+      links,
+      catalog: catalog.sync,
+      members: {
+        list: () => network.members?.devices() ?? [],
+        nickname: peer => network.members?.nicknameOf(peer)
+      },
+      isRemovedFromGroup: () => context.group?.view().isRemoved === true,
+      shares,
+      finder,
+      downloads,
+      searches: search.searches,
+      own: holdings,
+      peerOf,
+      uniqueName: (...share) => peerFolders.uniqueName(...share),
+      resolveFolder: (...folder) => listings.resolve(...folder)
+    },
+    search.rows
+  )
+  const listed = createListings({ ...core, ...sharing, downloads, targets })
+  const { listings, downloaded, peerFolders } = listed
+  const asking = { targets, peerFolders, onUserWaits: () => transfer.hashPool.giveWay() }
+  const folders = { data: context.dataFolder, downloadsFolder: options.downloads }
+  const fetching = new Fetching({
+    ...asking,
+    ...folders,
+    self,
+    holdings,
+    downloads,
+    previews,
+    downloaded,
+    files,
+    mimeOf: mimeType
+  })
+  const places = new FolderPlaces({
+    cache: catalog.others,
+    census: () => catalog.sync.census(),
+    restrictedProviders: () => core.restricted.listings.providers(),
+    isConnected: peer => search.library.isConnected(peer),
+    peerFolders,
+    clock,
+    onError: err => log.debug({ err }, 'folders of a search')
+  })
+  const lookups = new Lookups({
+    ...asking,
+    ...search,
+    places,
+    onFound: cids => downloads.recheck(cids),
+    findCopies: downloaded.matching,
+    isOwn: (cid, { publicOnly }) =>
+      catalog.library.entriesWith(publicOnly ? 'account' : 'owner', cid).length > 0,
+    offlineMembers: () =>
+      (network.members?.devices() ?? []).flatMap(({ peer, isOnline }) =>
+        isOnline || context.group?.state.hidden?.includes(peer)
+          ? []
+          : { peerId: peer, nickname: targets.nickname(peer) ?? '' }
+      )
+  })
+  offers.add({ partial: downloads })
+  const migration = { start: () => downloadStore.adoptReplicas(join(inData('replicas'), 'downloads')) }
+  return {
+    downloads,
+    fetching,
+    targets,
+    api: {
+      ...apiOf(downloads, 'list', 'get', 'served'),
+      ...apiOf(fetching),
+      ...apiOf(targets),
+      ...apiOf(lookups),
+      ...apiOf(new PeerRequests({ ...network, host: view, catalog: catalog.sync, targets, peerOf })),
+      ...listed.api
+    },
+    on: {
+      access: block => block?.kind === 'cid' && isBlocked(block.target) && downloads.onBlocked(block.target)
+    },
+    services: { work: [files, migration, previews, downloads, ...(listed.services.work ?? [])] },
+    warnings: () => downloads.warnings()
+  }
+}

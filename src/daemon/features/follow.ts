@@ -1,0 +1,140 @@
+/**
+ * Wires both sides of following: the versions of this node's folders, and the folders that it follows.
+ */
+
+import { HistoryFile, JsonFollowStore, RecoveryFile } from '../../adapters/files/common/follow-files.ts'
+import { SeqFile } from '../../adapters/files/index.ts'
+import { EnvelopeSeal, FOLDER_VERSION } from '../../adapters/libp2p/announce/envelope.ts'
+import { FollowStreams } from '../../adapters/libp2p/follow/follow-streams.ts'
+import type { Block, NodeEvent } from '../../node/api/api.ts'
+import { Follows } from '../../node/follow/follows.ts'
+import { Loops } from '../../node/follow/loops.ts'
+import { OwnHistory } from '../../node/follow/own-history.ts'
+import { OwnVersions } from '../../node/follow/own-versions.ts'
+import { Recoveries } from '../../node/follow/recoveries.ts'
+import { ChangeSignal } from '../../node/timing/change-signal.ts'
+import type { Feature } from '../core/feature.ts'
+import type { Base } from './downloads.ts'
+
+export function createFollows(
+  base: Base
+): Feature & { follows: Follows; recoveries: Recoveries; links: FollowStreams } {
+  const { context, network, shares, downloads, targets } = base
+  const { finder } = base.search
+  const { self, options, privateKey, inData, events, clock, random, log } = context
+  const { holdings } = base.transfer
+  const seal = new EnvelopeSeal(privateKey, FOLDER_VERSION)
+  const peerChanges = new ChangeSignal()
+  const neighbours = (): string[] => network.links.neighbours().map(({ peer }) => peer)
+  const versions: OwnVersions = new OwnVersions({
+    self,
+    shares: shares.folders,
+    seal,
+    seqStore: new SeqFile(inData('version-seq.json'), context),
+    history: new OwnHistory({
+      random,
+      store: new HistoryFile(context.dataFolder, context),
+      pathOf: id => shares.historyKey(id),
+      isShared: id => shares.hasId(id)
+    }),
+    forwarded: request => follows.forwarded(request),
+    onAsked: folder => loops.onAsked(folder, folder.root),
+    isDelayed: share => recoveries.delaysVersions(share),
+    safeName: base.files.safeName,
+    onError: err => log.debug({ err }, 'cannot publish a version'),
+    clock
+  })
+  const links = new FollowStreams({
+    dial: network.dialer.dialBriefly,
+    protocols: network.protocols,
+    answer: (request, asker, signal) => {
+      if (request.trace && 'share' in request.folder) return loops.answer(request.folder, asker)
+      if (request.author === asker) return follows.answerAuthor(request, signal)
+      recoveries.onAsked(request, asker)
+      return versions.answer(request, asker, signal)
+    }
+  })
+  const recoveries: Recoveries = new Recoveries({
+    clock,
+    self,
+    shares,
+    versions,
+    links,
+    seal,
+    downloads,
+    neighbours,
+    files: base.files,
+    destinations: base.destinations,
+    store: new RecoveryFile(inData('recoveries.json'), context),
+    onError: err => log.debug({ err }, 'recovery')
+  })
+  const loops: Loops = new Loops({
+    self,
+    shares,
+    links,
+    feeds: () => follows.feeds(),
+    realPath: path => base.destinations.realPath(path),
+    clock,
+    onError: err => log.debug({ err }, 'cannot trace a follow')
+  })
+  const follows: Follows = new Follows({
+    self,
+    reshares: base.reshares,
+    store: new JsonFollowStore(inData('follows.json'), context),
+    links,
+    seal,
+    targets,
+    holdings,
+    downloads,
+    finder,
+    files: base.files,
+    placed: base.placed,
+    folders: base.folders,
+    monitors: base.monitors,
+    destinations: base.destinations,
+    loops,
+    downloadsFolder: options.downloads,
+    dataFolder: context.dataFolder,
+    network: context.group?.view().id,
+    neighbours,
+    nicknameOf: peer => targets.nickname(peer),
+    exclusionOf: peer =>
+      network.access.isBlocked(peer) ? 'blocked' : context.group?.isRemoved(peer) ? 'removed' : undefined,
+    peerChanges,
+    clock,
+    random,
+    onForged: peer => network.strike(peer, 'malformed'),
+    onUpdated: (follow, removed) =>
+      events.emit({ type: 'follow:updated', follow, ...(removed && { removed }) }),
+    onError: err => log.debug({ err }, 'follow')
+  })
+  const onExclusions = (): void => {
+    follows.onAccessChanged()
+    peerChanges.notify()
+  }
+  const onAccess = (block?: Block): void => {
+    versions.changes.notify()
+    if (block !== undefined) onExclusions()
+  }
+  const onEvent = (event: NodeEvent): void => {
+    const { type } = event
+    if (type === 'share:updated') recoveries.onShare(event.share)
+    if (type === 'share:removed') recoveries.onShare(event)
+    if (type.startsWith('share:')) versions.changes.notify()
+    if (type === 'peer:connected' || type === 'neighbour:joined') peerChanges.notify()
+  }
+  return {
+    follows,
+    links,
+    recoveries,
+    api: { follows, recoverShare: target => recoveries.recover(target) },
+    warnings: () => follows.warnings(),
+    on: { event: onEvent, access: onAccess, group: onExclusions },
+    services: {
+      load: [{ start: () => follows.load() }],
+      // After the shares have loaded: until then, every folder would look withdrawn.
+      work: [recoveries, links],
+      peers: [follows]
+    }
+  }
+}

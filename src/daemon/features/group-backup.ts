@@ -1,0 +1,542 @@
+/**
+ * Moves a node's identity and its place in a group to another data folder.
+ *
+ * A restore only adds, and writes the identity last, so one that was interrupted can be repeated.
+ */
+
+import { existsSync } from 'node:fs'
+import { readdir, readFile } from 'node:fs/promises'
+import { dirname, join, resolve } from 'node:path'
+import { privateKeyFromProtobuf, privateKeyToProtobuf } from '@libp2p/crypto/keys'
+import type { PeerStore } from '@libp2p/interface'
+import { peerIdFromPrivateKey, peerIdFromString } from '@libp2p/peer-id'
+import {
+  type Backup,
+  damagedBackup,
+  readBackup,
+  writeBackup
+} from '../../adapters/files/common/backup-file.ts'
+import { HistoryFile, JsonFollowStore, NO_HISTORY } from '../../adapters/files/common/follow-files.ts'
+import type { SavedGroup } from '../../adapters/files/common/group-file.ts'
+import { GroupFolderFile } from '../../adapters/files/common/group-folder-file.ts'
+import { makeFolder } from '../../adapters/files/common/sync-folder.ts'
+import {
+  BlockFile,
+  isOnNetworkDisk,
+  JsonReplicaStore,
+  JsonShareStore,
+  JsonWantStore,
+  PutKeyFiles,
+  Scanner,
+  SeqFile
+} from '../../adapters/files/index.ts'
+import { GROUP_SEALS } from '../../adapters/libp2p/group/group-seals.ts'
+import { hasZone } from '../../adapters/libp2p/host/addresses.ts'
+import { isGroupIdentity, loadIdentity } from '../../adapters/libp2p/host/identity.ts'
+import { writeAtomically } from '../../adapters/os/atomic-write.ts'
+import { type SqliteLedgerStore, SqlitePublishedStore } from '../../adapters/sqlite/index.ts'
+import type { PeerKey } from '../../base/ports.ts'
+import { badInput, conflict, listed, NodeError } from '../../node/api/errors.ts'
+import type { GroupBackup, RestoredGroup, RestoreOptions } from '../../node/api/group-shapes.ts'
+import type { SavedFollow } from '../../node/follow/ports.ts'
+import type { GroupState } from '../../node/group/group-ports.ts'
+import { supersedes } from '../../node/group/internet-option.ts'
+import { Membership } from '../../node/group/membership.ts'
+import { Statements } from '../../node/group/statements.ts'
+import { subfolderOf } from '../../node/group-folders/folder-directory.ts'
+import type { SavedGroupFolder } from '../../node/group-folders/folder-ports.ts'
+import { listingPaths, pathsListedIn } from '../../node/share/privacy/released-records.ts'
+import { futureRealPath } from '../../node/share/share-lookup.ts'
+import type { PublishedStore, SavedShare } from '../../node/share/share-ports.ts'
+import { isInside, overlapsReal } from '../../node/share/share-refusals.ts'
+import { inData, type StateName } from '../../node/stored-state.ts'
+import { GroupFolder } from '../core/group-folder.ts'
+import type { Log } from '../core/options.ts'
+import { savedNameIn } from '../core/saved-settings.ts'
+import { ledgerStoreIn } from './ledger-store.ts'
+
+/** A restored node dials these members, because they know only its former address. */
+const MAX_DIALED_MEMBERS = 16
+const MAX_ADDRESSES_PER_MEMBER = 8
+
+const statements = new Statements(GROUP_SEALS)
+
+type Moves = NonNullable<RestoreOptions['moved']>
+
+export interface RestorePlan {
+  /** The node must be stopped. Its next start completes the change of network. */
+  apply(): Promise<RestoredGroup>
+}
+
+export class GroupBackups {
+  readonly #data: string
+  readonly #log: Log
+  readonly #folder: GroupFolder
+  readonly #scanner = new Scanner()
+  readonly #files = {
+    onCorrupt: (path: string, err: unknown): void =>
+      this.#log.error({ err }, `a damaged file was moved to ${path}`)
+  }
+
+  constructor(data: string, log: Log) {
+    this.#data = data
+    this.#log = log
+    this.#folder = new GroupFolder(data)
+  }
+
+  /** @param live - of the running node, which may have locked its databases @throws NodeError */
+  async write(
+    path: string,
+    group: Membership,
+    peers: PeerStore,
+    replace: boolean,
+    live?: { published: PublishedStore; ledgerStore: SqliteLedgerStore; name?: string | undefined }
+  ): Promise<GroupBackup> {
+    const { id } = group.state
+    const offers = await this.#shareStore().load()
+    const shares = offers.filter(({ kind, network = id }) => kind === 'share' && network === id)
+    const real = await this.#realPath(path)
+    if (isInside(await this.#realPath(this.#data), real))
+      throw badInput('path', `${path} is inside the data folder; save the backup on another disk`)
+    await this.#refuseShared(path, shares, 'save it')
+    const key = await loadIdentity(this.#in('key'))
+    const self = peerIdFromPrivateKey(key).toString()
+    const addresses = [...new Set([...group.state.addresses, ...(await memberAddresses(group, self, peers))])]
+    const ledger = live?.ledgerStore.records() ?? (await this.#withLedger(store => store.records()))
+    const paths = [...shares.flatMap(pathsListedIn), ...ledger.paths]
+    using stored = this.#published()
+    const backup: Backup = {
+      createdAt: Date.now(),
+      key: privateKeyToProtobuf(key),
+      group: { ...group.state, addresses, format: 1 },
+      shares: shares.map(share => ({ ...listingPaths(share, paths), kind: 'share' })),
+      published: Object.fromEntries(shares.map(({ id }) => [id, [...(live?.published ?? stored).load(id)]])),
+      privateFiles: ledger.files.map(file => ({ ...file })),
+      blocks: await new BlockFile(this.#in('blocks.json')).load(),
+      versionSeq: await this.#seqFile().load(),
+      groupFolders: (await this.#folderFile().load()).filter(
+        each => each.isJoined && each.group === group.view().id
+      ),
+      follows: await this.#follows(id, offers),
+      name: live?.name ?? (await savedNameIn(this.#data)),
+      // Accounts are not part of a backup.
+      wants: (await this.#wantFile().load()).filter(({ account }) => account === undefined),
+      putKeys: await this.#putKeys()
+    }
+    await writeBackup(real, backup, replace)
+    return { ...group.view(), path, peerId: self }
+  }
+
+  async #follows(network: string, offers: readonly SavedShare[]): Promise<SavedFollow[]> {
+    const follows = (await this.#followFile().load()).filter(each => each.network === network)
+    for (const follow of follows.filter(({ groupFolder, isNew }) => !groupFolder && !isNew)) {
+      const real = await this.#realPath(follow.path)
+      if (!offers.some(({ path, to }) => path === real && to === 'all')) follow.isUnshared = true
+    }
+    return follows
+  }
+
+  /** Checks a restore, and changes nothing. @throws NodeError */
+  async plan(path: string, options: RestoreOptions): Promise<RestorePlan> {
+    const backup = await readBackup(path)
+    const { self, group } = await this.#open(backup).catch(err => {
+      this.#log.debug({ err }, 'backup')
+      throw damagedBackup(path)
+    })
+    const current = await this.#folder.file.load().catch(err => void this.#log.debug({ err }, 'group file'))
+    if (current !== undefined && current.id !== backup.group.id)
+      throw conflict(
+        `this backup is for the group ${backup.group.name}, but this node is in another group, ${current.name}; leave the current group first (p2pnode group leave), or use another data folder (--data)`
+      )
+    const isSelf = (await this.#identity()) === self
+    const wasInGroup = current !== undefined || (isSelf && (await isGroupIdentity(this.#in('key'))))
+    const isHome = isSelf && wasInGroup
+    if (!isHome && options.force !== true) await this.#refuseStranding()
+    const existing = await this.#shareStore().load()
+    // The node's own list is newer than the backup, which would bring withdrawn shares back.
+    const hasNewerState = isHome && existsSync(this.#in('shares.json'))
+    const addsShares = options.shares !== false && !hasNewerState
+    // Those of the replaced identity. Their subfolders would stay shared, and no `leave` would end that.
+    const ended = isSelf
+      ? []
+      : (await this.#folderFile().load()).filter(({ group }) => group === backup.group.id)
+    const staying = existing.filter(({ id }) => !ended.some(({ share }) => share === id))
+    const { moved = [] } = options
+    checkMoves(backup, moved)
+    const { shares, skipped } = await this.#sharesAfter(staying, backup, addsShares, moved)
+    await this.#refuseShared(path, shares, 'move it')
+    const apply = async (): Promise<RestoredGroup> => {
+      const replaced = !isSelf || current === undefined ? await this.#archive(isSelf) : undefined
+      await this.#withLedger(ledger => {
+        ledger.adopt({ files: backup.privateFiles, paths: [] })
+        if (!hasNewerState) ledger.setDoubt('restored')
+      })
+      await this.#addRecords(backup)
+      await new HistoryFile(this.#data).save(NO_HISTORY)
+      if (!hasNewerState) this.#limitToPublished(backup, shares, existing)
+      const state = await this.#merged(
+        group,
+        self,
+        current ?? (await this.#folder.earlier(backup.group.id, this.#log))
+      )
+      await this.#folder.file.save({ ...state.state, isEntering: !wasInGroup || current?.isEntering })
+      const store = this.#shareStore()
+      await store.load()
+      const gone = existing.filter(({ id }) => !shares.some(share => share.id === id))
+      await store.update(
+        shares,
+        gone.map(({ id }) => id)
+      )
+      await store.compact()
+      if (ended.length > 0) await this.#forgetGroupFolders(new Set(ended.map(({ id }) => id)))
+      const folders = await this.#addGroupFolders(backup, shares, moved, addsShares)
+      await this.#addFollows(backup, folders, moved, addsShares)
+      if (!hasNewerState) await this.#addNameAndSearches(backup)
+      if (!isSelf) await this.#replaceIdentity(backup.key)
+      return {
+        ...state.view(),
+        peerId: self,
+        createdAt: backup.createdAt,
+        shares: await Promise.all(
+          shares.map(async ({ name, path, to }) => ({
+            name,
+            path,
+            to,
+            isMissing: (await this.#scanner.inspect(path)) === 'missing'
+          }))
+        ),
+        skippedShares: skipped,
+        ...(replaced !== undefined && { replaced })
+      }
+    }
+    return { apply }
+  }
+
+  async #open(backup: Backup): Promise<{ self: PeerKey; group: Membership }> {
+    const key = privateKeyFromProtobuf(backup.key)
+    const self = peerIdFromPrivateKey(key).toString()
+    return { self, group: await this.#membership(backup.group, self) }
+  }
+
+  #membership(state: GroupState, self: PeerKey): Promise<Membership> {
+    const onError = (err: unknown): void => this.#log.debug({ err }, 'group')
+    return Membership.open(state, { self, statements, save: async () => {}, onError })
+  }
+
+  /** The backup, with what the folder knows of the same group: later invitations and removals, and a later ticket. */
+  async #merged({ state }: Membership, self: PeerKey, local: SavedGroup | undefined): Promise<Membership> {
+    if (local === undefined) return await this.#membership(state, self)
+    const isOwnTicket = (await statements.invitationOf(local.ticket, state.id, self)) !== undefined
+    const founder = state.founder ?? local.founder
+    const invitations = [state, local].flatMap(each => each.founder?.invitations ?? [])
+    const merged = await this.#membership(
+      {
+        ...state,
+        ticket: isOwnTicket ? local.ticket : state.ticket,
+        addresses: [...new Set([...state.addresses, ...local.addresses])].filter(
+          each => !each.endsWith(self)
+        ),
+        devices: [...state.devices, ...local.devices],
+        internet:
+          state.internet && supersedes(state.internet, local.internet) ? state.internet : local.internet,
+        founder: founder && {
+          ...founder,
+          invitations: [...new Map(invitations.map(each => [each.id, each])).values()]
+        }
+      },
+      self
+    )
+    await merged.merge(local.removals)
+    return merged
+  }
+
+  /** Followers know a share by its id, so a folder that is shared here already takes the id from the backup. */
+  async #sharesAfter(
+    existing: readonly SavedShare[],
+    backup: Backup,
+    addsShares: boolean,
+    moved: Moves
+  ): Promise<{ shares: SavedShare[]; skipped: string[] }> {
+    const data = await this.#realPath(this.#data)
+    const shares = new Map(existing.map(share => [share.id, share]))
+    const skipped: string[] = []
+    for (const saved of backup.shares as SavedShare[]) {
+      const move = movedTo(saved.path, moved)
+      const known = shares.get(saved.id)
+      if (known === undefined ? !addsShares : move === undefined) continue
+      const path = await this.#realPath(move ?? saved.path)
+      const others = [...shares.values()].filter(({ id, kind }) => id !== saved.id && kind === 'share')
+      const same = others.find(other => other.path === path)
+      const overlaps = (other: string): boolean => isInside(other, path) || isInside(path, other)
+      if (same !== undefined) {
+        shares.delete(same.id)
+        // Its audience was chosen later than the backup's. What either of them withholds stays withheld.
+        const withheld = [...new Set([...(same.withheld ?? []), ...(saved.withheld ?? [])])]
+        shares.set(saved.id, { ...same, id: saved.id, withheld })
+      } else if (overlaps(data) || others.some(other => overlaps(other.path))) skipped.push(path)
+      else {
+        // A path of another system stays as it is, so that `moved` can name it.
+        const place = move || resolve(saved.path) === saved.path ? path : saved.path
+        shares.set(saved.id, {
+          ...(known ?? saved),
+          network: backup.group.id,
+          path: place,
+          given: undefined,
+          missingSince: undefined
+        })
+      }
+    }
+    return { shares: [...shares.values()], skipped }
+  }
+
+  async #refuseShared(path: string, shares: readonly SavedShare[], verb: string): Promise<void> {
+    const real = await this.#realPath(path)
+    for (const share of shares)
+      if (share.kind === 'share' && isInside(await this.#realPath(share.path), real))
+        throw badInput(
+          'path',
+          `${path} is inside the share ${share.path}, where members could read the keys in the backup; ${verb} outside all shares`
+        )
+  }
+
+  /** Holders know a put by its author's identity, and in one network. */
+  async #refuseStranding(): Promise<void> {
+    const self = await this.#identity()
+    const files = await new JsonReplicaStore(this.#in('replicas.json'), this.#files).load()
+    const names = files.flatMap(({ order, copy }) =>
+      copy !== undefined || order.author === self ? order.name : []
+    )
+    if (names.length > 0)
+      throw new NodeError({
+        code: 'conflict',
+        field: 'force',
+        message: `restoring changes this node's identity or network, so the node would lose access to its copies of ${listed(names)} (recover your files with: p2pnode replicas --restore DIR, or use another data folder); to proceed anyway, use --force`
+      })
+  }
+
+  /** Keeps what a restore replaces. @returns the folder, if there was anything */
+  async #archive(keepsKey: boolean): Promise<string | undefined> {
+    const replaced: StateName[] = keepsKey ? ['group.json'] : ['group.json', 'key']
+    const names = replaced.filter(name => existsSync(this.#in(name)))
+    if (names.length === 0) return undefined
+    const archive = join(this.#in('left-groups'), String(Date.now()))
+    await makeFolder(archive)
+    for (const name of names)
+      await writeAtomically(join(archive, name), await readFile(this.#in(name)), { durable: true })
+    return archive
+  }
+
+  async #addRecords({ putKeys, blocks, versionSeq }: Backup): Promise<void> {
+    const keys = new PutKeyFiles(this.#in('put-keys'), this.#files)
+    for (const { copy, ...key } of putKeys)
+      if ((await keys.find(copy)) === undefined) await keys.save(copy, key)
+    const blockFile = new BlockFile(this.#in('blocks.json'))
+    const blocked = [...blocks, ...(await blockFile.load())]
+    await blockFile.save([...new Map(blocked.map(block => [block.target, block])).values()])
+    await this.#seqFile().save(Math.max(versionSeq, await this.#seqFile().load()))
+  }
+
+  /** Files may have been received privately since the backup. Until the owner confirms, shares publish only what they did before. */
+  #limitToPublished(
+    { published = {} }: Backup,
+    shares: readonly SavedShare[],
+    existing: readonly SavedShare[]
+  ): void {
+    using store = this.#published()
+    for (const { id, path } of shares) {
+      const here = store.load(existing.find(share => share.path === path)?.id ?? id)
+      store.update(id, new Map([...(published[id] ?? []), ...here]))
+    }
+  }
+
+  async #forgetGroupFolders(ids: ReadonlySet<string>): Promise<void> {
+    const [folders, follows] = [this.#folderFile(), this.#followFile()]
+    await follows.save((await follows.load()).filter(({ groupFolder = '' }) => !ids.has(groupFolder)))
+    await folders.save((await folders.load()).filter(({ id }) => !ids.has(id)))
+  }
+
+  /** One whose directory is missing stays joined, so that the other members keep following it. */
+  async #addGroupFolders(
+    backup: Backup,
+    shares: readonly SavedShare[],
+    moved: Moves,
+    adds: boolean
+  ): Promise<Map<string, SavedGroupFolder>> {
+    const file = this.#folderFile()
+    const folders = new Map((await file.load()).map(folder => [folder.id, folder]))
+    for (const folder of backup.groupFolders ?? []) {
+      const own = shares.find(({ id }) => id === folder.share)?.path
+      const move = movedTo(folder.path, moved)
+      const current = adds ? folder : folders.get(folder.id)
+      if (!current?.isJoined || (!adds && move === undefined)) continue
+      const place = move ?? folder.path
+      const isHere = (await this.#scanner.inspect(place)) !== 'missing'
+      const isInPlace = own === undefined || dirname(own) === (await this.#realPath(place))
+      if (isHere ? isInPlace : move !== undefined || !folders.has(folder.id))
+        folders.set(folder.id, { ...current, path: await this.#realPath(place) })
+    }
+    if (adds || folders.size > 0) await file.save([...folders.values()])
+    return folders
+  }
+
+  /** Each starts like a new follow by a link to the version that it had applied, which explains the files that were copied. */
+  async #addFollows(
+    backup: Backup,
+    folders: ReadonlyMap<string, SavedGroupFolder>,
+    moved: Moves,
+    adds: boolean
+  ): Promise<void> {
+    const file = this.#followFile()
+    const follows = new Map((await file.load()).map(follow => [follow.id, follow]))
+    for (const follow of backup.follows ?? []) {
+      const { id, groupFolder, author, applied } = follow
+      const [folder, move] = [folders.get(groupFolder ?? ''), movedTo(follow.path, moved)]
+      // The path of another system has to be moved first.
+      const isForeign = resolve(follow.path) !== follow.path
+      if (follows.has(id) || isForeign ? move === undefined : !adds) continue
+      const path = groupFolder
+        ? applied && folder?.isJoined && subfolderOf(folder, author)
+        : (move ?? follow.path)
+      if (!path || follows.values().some(each => overlapsReal(each.path, path))) continue
+      follows.set(id, {
+        ...follow,
+        path,
+        cid: applied ?? follow.cid,
+        isNew: true,
+        // Without `folder`, only the version says which share is followed.
+        version: follow.folder ? undefined : follow.version,
+        listed: undefined,
+        forgotten: undefined,
+        conflicts: [],
+        skipped: [],
+        renamed: []
+      })
+    }
+    if (follows.size > 0) await file.save([...follows.values()])
+  }
+
+  async #addNameAndSearches({ name, wants = [] }: Backup): Promise<void> {
+    await savedNameIn(this.#data, name)
+    const file = this.#wantFile()
+    const here = await file.load()
+    const added = wants.filter(
+      ({ id, text }) => !here.some(each => each.id === id || (each.text === text && !each.account))
+    )
+    if (added.length > 0) await file.save([...here, ...added])
+  }
+
+  #wantFile(): JsonWantStore {
+    return new JsonWantStore(this.#in('wants.json'), this.#files)
+  }
+
+  #followFile(): JsonFollowStore {
+    return new JsonFollowStore(this.#in('follows.json'), this.#files)
+  }
+
+  #folderFile(): GroupFolderFile {
+    return new GroupFolderFile(this.#in('group-folders.json'), this.#files)
+  }
+
+  async #replaceIdentity(key: Uint8Array): Promise<void> {
+    await writeAtomically(this.#in('key'), key, { durable: true })
+  }
+
+  async #putKeys(): Promise<Backup['putKeys']> {
+    const folder = this.#in('put-keys')
+    const keys = new PutKeyFiles(folder, this.#files)
+    const found: Backup['putKeys'] = []
+    for (const file of existsSync(folder) ? await readdir(folder) : []) {
+      const copy = /^(\w[\w.-]*)\.json$/.exec(file)?.[1]
+      const key = copy === undefined ? undefined : await keys.find(copy)
+      if (copy !== undefined && key !== undefined) found.push({ copy, ...key })
+    }
+    return found
+  }
+
+  /** Undefined when the key is missing or damaged. */
+  async #identity(): Promise<PeerKey | undefined> {
+    if (!existsSync(this.#in('key'))) return undefined
+    const key = await loadIdentity(this.#in('key')).catch(err => void this.#log.debug({ err }, 'identity'))
+    return key && peerIdFromPrivateKey(key).toString()
+  }
+
+  #shareStore(): JsonShareStore {
+    return new JsonShareStore(this.#in('shares.json'), this.#files)
+  }
+
+  /** The node must be stopped. Changes are durable when it resolves. */
+  async #withLedger<Result>(use: (store: SqliteLedgerStore) => Result): Promise<Result> {
+    const store = ledgerStoreIn(this.#data, this.#files.onCorrupt)
+    await using opened = new AsyncDisposableStack()
+    opened.defer(() => store.close())
+    await store.open()
+    return use(store)
+  }
+
+  #published(): SqlitePublishedStore {
+    return new SqlitePublishedStore(this.#in('published.db'), {
+      ...this.#files,
+      onNetwork: isOnNetworkDisk(this.#data)
+    })
+  }
+
+  #seqFile(): SeqFile {
+    return new SeqFile(this.#in('version-seq.json'), this.#files)
+  }
+
+  #realPath(path: string): Promise<string> {
+    return futureRealPath(resolve(path), this.#scanner)
+  }
+
+  #in(name: StateName): string {
+    return inData(this.#data, name)
+  }
+}
+
+async function memberAddresses(group: Membership, self: PeerKey, peers: PeerStore): Promise<string[]> {
+  const devices = group.state.devices
+    .map(({ peer }) => peer)
+    .filter(peer => peer !== self && !group.isRemoved(peer))
+  const members: string[][] = []
+  for (const peer of devices.toSorted(
+    (a, b) => Number(group.isConnected(b)) - Number(group.isConnected(a))
+  )) {
+    const id = peerIdFromString(peer)
+    if (members.length >= MAX_DIALED_MEMBERS || !(await peers.has(id))) continue
+    const usable = (await peers.get(id)).addresses.filter(({ multiaddr }) => !hasZone(multiaddr))
+    members.push(
+      usable
+        .slice(0, MAX_ADDRESSES_PER_MEMBER)
+        .map(({ multiaddr }) => `${String(multiaddr).replace(`/p2p/${peer}`, '')}/p2p/${peer}`)
+    )
+  }
+  return members.flat()
+}
+
+/** @throws NodeError `bad-input` for a move that applies to nothing */
+function checkMoves({ shares, groupFolders = [], follows = [] }: Backup, moved: Moves): void {
+  const paths = [...shares, ...groupFolders, ...follows.filter(each => !each.groupFolder)].map(
+    ({ path }) => path
+  )
+  for (const { from } of moved)
+    if (!paths.some(path => below(from, path)))
+      throw badInput(
+        'moved',
+        `the backup has no share under ${from} (the old path must be absolute); its shares and folders are: ${listed(paths)}`
+      )
+}
+
+/** By the most specific move; undefined if none applies. */
+function movedTo(path: string, moved: Moves): string | undefined {
+  const move = moved.toSorted((a, b) => b.from.length - a.from.length).find(({ from }) => below(from, path))
+  return move && resolve(move.to, ...(below(move.from, path) ?? []))
+}
+
+/** The names that lead from `folder` to `path`, both of any system. Undefined if it is not inside. */
+function below(folder: string, path: string): string[] | undefined {
+  const [outer, inner] = [folder, path].map(each => each.split(/[/\\]/).filter(Boolean)) as [
+    string[],
+    string[]
+  ]
+  return outer.every((name, i) => name === inner[i]) ? inner.slice(outer.length) : undefined
+}

@@ -1,0 +1,79 @@
+/**
+ * Wires group folders to the roster, the shares and the follows.
+ */
+
+import { mkdir } from 'node:fs/promises'
+import { diskError } from '../../adapters/files/common/disk-error.ts'
+import { GroupFolderFile } from '../../adapters/files/common/group-folder-file.ts'
+import { EnvelopeSeal } from '../../adapters/libp2p/announce/envelope.ts'
+import { GROUP_SEALS, purposeOf } from '../../adapters/libp2p/group/group-seals.ts'
+import type { NodeEvent } from '../../node/api/api.ts'
+import { Roster } from '../../node/group/roster.ts'
+import { GroupFolders } from '../../node/group-folders/group-folders.ts'
+import { InboxReceipts } from '../../node/group-folders/hand-ins.ts'
+import type { Feature } from '../core/feature.ts'
+import type { Base } from './downloads.ts'
+import type { createFollows } from './follow.ts'
+
+export function createGroupFolders(
+  base: Base,
+  { follows, links, recoveries }: ReturnType<typeof createFollows>
+): Feature {
+  const { context } = base
+  const { members } = base.network
+  const { self, nickname, group, options, privateKey, events, random, log } = context
+  const seal = new EnvelopeSeal(privateKey, purposeOf('folder'))
+  const onError = (err: unknown): void => log.debug({ err }, 'group folders')
+  const folders = new GroupFolders({
+    clock: context.clock,
+    self,
+    nickname,
+    membership: group,
+    roster: () => members?.records ?? new Roster(self),
+    seals: GROUP_SEALS,
+    seal: payload => seal.seal(payload),
+    store: new GroupFolderFile(context.inData('group-folders.json'), context),
+    shares: base.shares,
+    follows,
+    recoveries,
+    recreate: async path => {
+      await mkdir(path, { recursive: true }).catch(error => Promise.reject(diskError(error, 'write', path)))
+    },
+    files: base.files,
+    realPath: path => base.destinations.realPath(path),
+    destinations: base.destinations,
+    downloadsFolder: options.downloads,
+    dataFolder: context.dataFolder,
+    random,
+    onChange: () => {
+      members?.publishFolders(folders.pointers())
+      events.emit({ type: 'group-folders:changed' })
+    },
+    onError
+  })
+  if (members) members.onForgottenFolders = pointers => folders.onForgotten(pointers)
+  const receipts = new InboxReceipts({
+    clock: context.clock,
+    follows,
+    links,
+    placed: base.placed,
+    uncollected: () => folders.uncollected(),
+    onError
+  })
+  links.onReceipt = (from, share, stored) => folders.onReceipt(from, share, stored)
+  const onEvent = (event: NodeEvent): void => {
+    if (event.type === 'group:changed' || event.type === 'share:removed') folders.wake()
+    if (event.type === 'follow:updated') receipts.onUpdated(event.follow)
+    if (event.type === 'group-folders:changed') receipts.withdrawForgotten().catch(onError)
+    if (event.type === 'peer:connected') receipts.withdrawForgotten(event.peerId).catch(onError)
+  }
+  const load = async (): Promise<void> => {
+    await folders.load()
+    members?.publishFolders(folders.pointers())
+  }
+  return {
+    api: { groupFolders: folders },
+    on: { event: onEvent },
+    services: { load: [{ start: load }], peers: [folders, receipts] }
+  }
+}

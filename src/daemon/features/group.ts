@@ -1,0 +1,267 @@
+/**
+ * Wires groups.
+ */
+
+import { setTimeout as wait } from 'node:timers/promises'
+import { peerIdFromString } from '@libp2p/peer-id'
+import { createLibp2p } from 'libp2p'
+import { TwinWatch } from '../../adapters/libp2p/group/twin-watch.ts'
+import {
+  hasZone,
+  ipOf,
+  isCircuit,
+  isPath,
+  isPublicPlace,
+  isWebSocket,
+  parseAddress,
+  reachOf
+} from '../../adapters/libp2p/host/addresses.ts'
+import { withoutPeer } from '../../adapters/libp2p/host/told-addresses.ts'
+import { probeGroup } from '../../adapters/libp2p/join/probe.ts'
+import { DhtNode } from '../../adapters/libp2p/rendezvous/dht-node.ts'
+import { openDataFolder } from '../../adapters/system/data-folder.ts'
+import type { Problem } from '../../base/reasons.ts'
+import { conflict, nodeStops } from '../../node/api/errors.ts'
+import type { GroupBackup, RestoredGroup, RestoreOptions } from '../../node/api/group-shapes.ts'
+import { GroupRequests } from '../../node/group/group-requests.ts'
+import { groupTopic } from '../../node/group/internet-option.ts'
+import type { Membership, MembershipChange } from '../../node/group/membership.ts'
+import { Roster } from '../../node/group/roster.ts'
+import { GroupTrash } from '../../node/group-folders/group-trash.ts'
+import type { Feature } from '../core/feature.ts'
+import { GroupFolder } from '../core/group-folder.ts'
+import { isMemberAddress, openIdentity, statements } from '../core/identity.ts'
+import { dhtNodes } from '../core/members.ts'
+import { type Network, peerOf } from '../core/network.ts'
+import type { Log } from '../core/options.ts'
+import type { Base } from './downloads.ts'
+import { GroupBackups } from './group-backup.ts'
+
+/** How long `join` waits for a neighbour: after a member has answered, and for LAN discovery alone, ms. */
+const EXPECTED_MS = 10_000
+const LAN_MS = 3_000
+const POLL_MS = 25
+/** Of the addresses in an invitation; the rest is left for the founder's own. */
+const MAX_OTHER_MEMBERS = 4
+
+/** `group backup` for a stopped node. @throws NodeError */
+export async function backUpFolder(
+  dataFolder: string,
+  path: string,
+  replace: boolean,
+  log: Log
+): Promise<GroupBackup> {
+  const notInGroup = conflict('this data folder is not in a group')
+  if (!(await new GroupFolder(dataFolder).isInGroup())) throw notInGroup
+  const data = await openDataFolder(dataFolder)
+  try {
+    const { privateKey, group } = await openIdentity(data, [], log)
+    if (group === undefined) throw notInGroup
+    // Never started: it only reads the stored addresses, and must not expire any.
+    const { peerStore } = await createLibp2p({
+      start: false,
+      privateKey,
+      datastore: data.datastore,
+      peerStore: { maxAddressAge: Infinity, maxPeerAge: Infinity }
+    })
+    return await new GroupBackups(dataFolder, log).write(path, group, peerStore, replace)
+  } finally {
+    await data.close()
+  }
+}
+
+/** `group restore` for a stopped node, also one that cannot start. @throws NodeError */
+export async function restoreFolder(
+  dataFolder: string,
+  path: string,
+  options: RestoreOptions,
+  log: Log
+): Promise<RestoredGroup> {
+  const data = await openDataFolder(dataFolder)
+  try {
+    const folder = new GroupFolder(dataFolder)
+    // Completed later, it would undo the restore.
+    if (folder.isLeaving()) await folder.settle(data, [], log)
+    const restored = await (await new GroupBackups(dataFolder, log).plan(path, options)).apply()
+    await folder.settle(data, [], log)
+    return restored
+  } finally {
+    await data.close()
+  }
+}
+
+export function createGroup(base: Base): Feature & { isChanging(): boolean } {
+  const { context, network, catalog, published, ledgerStore, targets } = base
+  const { members } = network
+  const { self, nickname, group: membership, privateKey, options, events, log } = context
+  const { node, settings, restart } = context
+  // The goodbye can take seconds, so serving ends first.
+  const withdraw = (): Promise<unknown> => {
+    base.shares.pauseHashing()
+    return Promise.all([network.withdraw(), catalog.sync.leave(), base.search.index.leave()])
+  }
+  const folder = new GroupFolder(context.dataFolder)
+  const onError = (err: unknown): void => log.debug({ err }, 'group')
+  const removal = (): string[] => {
+    const group = membership?.view()
+    if (group?.isRemoved !== true) return []
+    return [
+      group.isFounder
+        ? `this node's invitation was revoked after the node was backed up; create a new invitation with: p2pnode group invite NEW-LABEL; then run: p2pnode group join LINK`
+        : `the founder has removed this node from the group ${group.name}; join with a new invitation, or run: p2pnode group leave`
+    ]
+  }
+  if (membership?.formerIdentity !== undefined) {
+    const message = `this node (the founder) has a new identity, because the key of ${membership.formerIdentity} is not in its data folder; memberships and invitations remain valid, but its old links and replicas no longer work, and followers get no updates; to restore the old identity: p2pnode group restore FILE`
+    log.warn(message)
+    context.warn(message)
+  }
+  const twin = twinWarning(context.inData('key'), membership)
+  const { host, protocols } = network
+  const twins = new TwinWatch({
+    host,
+    protocols,
+    privateKey,
+    onFound: () => log.warn(twin.message),
+    onGone: () => catalog.sync.announceAgain()
+  })
+  const backups = new GroupBackups(context.dataFolder, log)
+  if (membership !== undefined)
+    membership.isConnected = peer => network.contacts.connectedAt(peer) !== undefined
+  const onChange = (change: MembershipChange): void => {
+    if (change === 'removals') for (const message of removal()) log.warn(message)
+    events.emit({ type: 'group:changed', group: requests.current() })
+  }
+  const stopped = new AbortController()
+  const requests = new GroupRequests({
+    self,
+    membership,
+    statements,
+    node,
+    hasContent: cid => base.transfer.holdings.isShared(cid),
+    nicknameOf: peer => (peer === self ? nickname : targets.nickname(peer)),
+    filesOf: peer => catalog.sync.filesOf(peer),
+    roster: () => members?.currentRoster() ?? new Roster(self),
+    addresses: () => invitationAddresses(network),
+    isAddress: isMemberAddress,
+    isPublic: addresses =>
+      addresses.some(text => {
+        const address = parseAddress(text)
+        const isOwn = peerOf(text) === self && !isCircuit(address)
+        return reachOf(address) === 'public' && (!isOwn || network.reach.facts().test?.succeeded !== false)
+      }),
+    rendezvous: () => settings.options().rendezvous ?? [],
+    checkDht: async nodes => {
+      await using dht = new DhtNode({ nodes: dhtNodes(nodes, settings.options()), onDebug: onError })
+      await dht.check(stopped.signal)
+    },
+    settleInternet: async () => await members?.settle(),
+    clock: context.clock,
+    earlier: group => folder.earlier(group, log),
+    probe: (trial, addresses, usesDht) => {
+      const direct = addresses
+        .map(parseAddress)
+        .filter(each => !isCircuit(each) && !network.policy.isBlocked(each))
+      const place = usesDht ? trial.internet : undefined
+      const dht = place && { nodes: dhtNodes(place.nodes, settings.options()), topic: groupTopic(place) }
+      return probeGroup({ privateKey, membership: trial, addresses: direct, dht, onFailure: onError })
+    },
+    checkSpace: () => folder.checkSpace(log),
+    switchTo: async (decide, onSaved) => {
+      await withdraw().catch(onError)
+      await restart(async () => {
+        await folder.switchTo(await decide())
+        onSaved()
+      })
+      events.emit({ type: 'group:changed', group: node().group.current() })
+    },
+    backup: (path, group, replace) =>
+      backups.write(path, group, host.peerStore, replace, {
+        published,
+        ledgerStore,
+        name: settings.options().name
+      }),
+    planRestore: async (path, restoring) => {
+      await backups.plan(path, restoring)
+      return async () => {
+        let restored: RestoredGroup | undefined
+        await withdraw().catch(onError)
+        // Planned again, because the node may have stored more until it stopped.
+        await restart(async () => {
+          restored = await (await backups.plan(path, restoring)).apply()
+          await settings.reload()
+        })
+        events.emit({ type: 'group:changed', group: node().group.current() })
+        return restored as RestoredGroup
+      }
+    },
+    firstContact: async isExpected => {
+      const end = performance.now() + (isExpected ? EXPECTED_MS : options.lan === false ? 0 : LAN_MS)
+      const isWaiting = (): boolean => node().status().neighbours === 0 && !node().group.current()?.isRemoved
+      while (performance.now() < end && isWaiting()) await wait(POLL_MS)
+      return node().status().peers > 0
+    },
+    onError
+  })
+  const groupTrash = new GroupTrash({
+    folders: () => node().groupFolders.list(),
+    files: base.files,
+    scan: (share, signal) => base.shares.scan(share, { signal }),
+    clock: context.clock,
+    onChange: () => events.emit({ type: 'group-folders:changed' }),
+    onError
+  })
+  const switching = (): Problem[] =>
+    requests.activity === undefined
+      ? []
+      : [
+          {
+            reason: 'switching-networks',
+            message: `the node is ${requests.activity}; this takes a few seconds`
+          }
+        ]
+  return {
+    api: { group: requests, groupTrash },
+    on: { group: onChange },
+    services: { protocols: [twins], peers: [{ stop: () => stopped.abort(nodeStops()) }] },
+    warnings: () => [
+      ...switching(),
+      ...removal().map(message => ({ message, reason: 'removed-from-group' as const })),
+      ...(twins.hasTwin ? [twin] : [])
+    ],
+    isChanging: () => requests.isChanging
+  }
+}
+
+function twinWarning(key: string, membership: Membership | undefined): Problem {
+  const then =
+    membership?.view().isFounder === false
+      ? 'make that node leave the group (p2pnode group leave --force), start it, and join with an invitation'
+      : 'and start that node again'
+  return {
+    reason: 'duplicate-identity',
+    message: `another running node has the same identity as this one (a copied data folder, or a restored backup), so peers reach either of them at random; stop one with: p2pnode stop; to keep both, give the stopped one its own identity: move the key file out of its data folder (here: ${key}), ${then}`
+  }
+}
+
+/** Connected members with a public address, so that the founder may be offline; then the founder's own. */
+async function invitationAddresses({ host, view, contacts }: Network): Promise<string[]> {
+  const members: string[][] = []
+  for (const { peer, address, direction } of contacts.list()) {
+    if (members.length >= MAX_OTHER_MEMBERS) break
+    const [remote, id] = [parseAddress(address), peerIdFromString(peer)]
+    const { addresses = [] } = (await host.peerStore.has(id)) ? await host.peerStore.get(id) : {}
+    const dialled = direction === 'outbound' && !isPath(remote) ? [remote] : []
+    const places = [...dialled, ...addresses.map(({ multiaddr }) => multiaddr)].filter(isPublicPlace)
+    const isServer = places.some(isWebSocket)
+    const tcp = places.find(each => !isWebSocket(each) && (isServer || ipOf(each) === ipOf(remote)))
+    const usable = [tcp ?? [], places.find(isWebSocket) ?? []].flat()
+    if (usable.length > 0) members.push(usable.map(each => `${withoutPeer(each)}/p2p/${peer}`))
+  }
+  const own = view
+    .addresses()
+    .map(parseAddress)
+    .filter(address => !hasZone(address))
+  const outward = own.filter(address => reachOf(address) !== 'loopback')
+  return [...members.flat(), ...(outward.some(each => !isWebSocket(each)) ? outward : own).map(String)]
+}

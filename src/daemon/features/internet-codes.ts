@@ -1,0 +1,67 @@
+import { generateKeyPairFromSeed } from '@libp2p/crypto/keys'
+import { CodeHost } from '../../adapters/libp2p/rendezvous/code-host.ts'
+import { Rendezvous } from '../../adapters/libp2p/rendezvous/rendezvous.ts'
+import { openSendStream } from '../../adapters/libp2p/send/send-streams.ts'
+import { directTls } from '../../adapters/tls/index.ts'
+import { derived } from '../../node/group/internet-option.ts'
+import type { CodeBoard, CodeMeeting } from '../../node/send/send-ports.ts'
+import type { Network } from '../core/network.ts'
+import type { NodeContext } from '../core/node-context.ts'
+
+export class InternetCodes {
+  readonly #context: NodeContext
+  readonly #network: Network
+  readonly #setting: () => readonly string[]
+  readonly #boards = new AsyncDisposableStack()
+
+  /** @param setting - the bootstrap nodes for a request that names none */
+  constructor(context: NodeContext, network: Network, setting: () => readonly string[]) {
+    this.#context = context
+    this.#network = network
+    this.#setting = setting
+  }
+
+  /** After the host has stopped, so that receivers get its last messages. */
+  async stop(): Promise<void> {
+    await this.#boards.disposeAsync()
+  }
+
+  /** Only for a node that serves nothing else: anyone who finds the topic can connect. */
+  async openBoard(given: readonly string[] | undefined, signal: AbortSignal): Promise<CodeBoard> {
+    const nodes = [...(given ?? this.#setting())]
+    const { upgrading } = this.#network.host.services
+    const rendezvous = this.#boards.use(new Rendezvous({ nodes, upgrading, onDebug: this.#onDebug }))
+    await rendezvous.dht.check(signal)
+    return {
+      nodes,
+      announce: (topic, onObstacle) => void rendezvous.keepAnnounced(topic, { onObstacle })
+    }
+  }
+
+  async meet(topic: Uint8Array, given: readonly string[] | undefined): Promise<CodeMeeting> {
+    // The same for the same code, because a code is bound to its first receiver, who may resume after a restart.
+    const seed = derived(this.#context.privateKey.raw, `receiver ${Buffer.from(topic).toString('hex')}`)
+    const host = await CodeHost.create({
+      privateKey: await generateKeyPairFromSeed('Ed25519', seed),
+      encrypter: directTls(),
+      nodes: given ?? this.#setting(),
+      topic,
+      onDebug: this.#onDebug
+    })
+    return {
+      self: host.self,
+      links: { open: (peer, signal) => openSendStream(host, peer, signal) },
+      changes: host.changes,
+      check: signal => host.check(signal),
+      find: signal => host.find(signal),
+      obstacle: () => host.obstacle(),
+      route: peer => void this.#network.routes.set(host, peer),
+      [Symbol.asyncDispose]: async () => {
+        this.#network.routes.delete(host)
+        await host[Symbol.asyncDispose]()
+      }
+    }
+  }
+
+  readonly #onDebug = (err: unknown, what: string): void => this.#context.log.debug({ err }, what)
+}

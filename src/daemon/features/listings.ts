@@ -1,0 +1,132 @@
+/**
+ * Wires the listings of folders.
+ */
+
+import { mimeType, readRange, Scanner } from '../../adapters/files/index.ts'
+import type { PeerKey } from '../../base/ports.ts'
+import type { NodeEvent } from '../../node/api/api.ts'
+import { NodeError, nodeStops, RANDOM_PORTS } from '../../node/api/errors.ts'
+import { apiOf } from '../../node/api/methods.ts'
+import { CopySearch } from '../../node/listings/copy-search.ts'
+import { DownloadedFiles } from '../../node/listings/downloaded-files.ts'
+import { GroupFolderFiles } from '../../node/listings/group-folder-files.ts'
+import { Listings } from '../../node/listings/listings.ts'
+import { NewFolders } from '../../node/listings/new-folders.ts'
+import { PeerFolders } from '../../node/listings/peer-folders.ts'
+import type { SourceError } from '../../swarm/index.ts'
+import type { Feature } from '../core/feature.ts'
+import type { Base } from './downloads.ts'
+
+const GROUP_FOLDER_NEWS = new Set<NodeEvent['type']>([
+  'follow:updated',
+  'share:updated',
+  'group-folders:changed'
+])
+
+interface Listed extends Feature {
+  listings: Listings
+  downloaded: Pick<DownloadedFiles, 'open'> & Pick<CopySearch, 'matching'>
+  peerFolders: PeerFolders
+}
+
+export function createListings(base: Omit<Base, 'fetching'>): Listed {
+  const { self, nickname, events, clock, group, log, node } = base.context
+  const { contacts, access } = base.network
+  const { client, providers, library } = base.search
+  const { catalog, shares, targets } = base
+  const stopping = new AbortController()
+  const onError = (err: unknown): void => log.debug({ err }, 'listing of local files')
+  const local = { ...base, mimeOf: mimeType, clock, stopped: stopping.signal, onError }
+  const downloaded = new DownloadedFiles(local)
+  const copies = new CopySearch(local)
+  const grouped = new GroupFolderFiles({
+    ...local,
+    self: { peerId: self, name: nickname },
+    folders: () => node().groupFolders.list(),
+    scanner: new Scanner(),
+    shared: shares.content,
+    read: readRange
+  })
+  const nameOf = (peer: PeerKey): string => targets.nickname(peer) ?? peer
+  const reach = async (peer: PeerKey, signal: AbortSignal): Promise<AsyncDisposable | undefined> => {
+    if (contacts.connectedAt(peer) !== undefined) return undefined
+    const session = await client.open(peer, { signal }).catch(cause => {
+      signal.throwIfAborted()
+      const hasRandomPorts = (cause as SourceError).fault?.code === 'random-ports'
+      const isRemoved = group?.view().isRemoved === true
+      const why = isRemoved
+        ? ': this node was removed from the group'
+        : hasRandomPorts
+          ? `: ${RANDOM_PORTS}`
+          : '; it may be offline'
+      const message = `${nameOf(peer)} cannot be reached${why}`
+      const reason = isRemoved ? 'removed-from-group' : 'peer-unreachable'
+      throw new NodeError({ code: 'unreachable', reason, message }, { cause })
+    })
+    return { [Symbol.asyncDispose]: () => session.close() }
+  }
+  const peerFolders = new PeerFolders({
+    clock,
+    self,
+    ownPage: request => catalog.library.list(request.publicOnly ? 'account' : 'owner', request),
+    reach,
+    list: (...request) => library.list(...request),
+    wholeList: (peer, options) => catalog.sync.browse(peer, options),
+    restrictedCids: base.restricted.listings.cids,
+    isBlocked: cid => access.isBlocked(cid),
+    nameOf,
+    onError: err => base.context.log.debug({ err }, 'cannot look up the name of a share')
+  })
+  const held = (cids: readonly string[], isGuest: boolean): Set<string> => {
+    base.downloads.recheck(new Set(cids))
+    return new Set(
+      cids.filter(cid => catalog.library.find(isGuest ? 'account' : 'owner', cid).some(() => true))
+    )
+  }
+  const newFolders = new NewFolders({
+    connected: () =>
+      node()
+        .peers()
+        .map(({ peerId }) => peerId),
+    folders: peerFolders,
+    held,
+    clock,
+    stopped: stopping.signal,
+    onError: err => log.debug({ err }, 'a peer has not listed its new folders')
+  })
+  const listings = new Listings({
+    held,
+    self,
+    peerNamed: text => targets.peer(text),
+    folders: peerFolders,
+    serves: (peer, cid, signal) => providers.has(peer, cid, signal),
+    clock,
+    ofDownload: (id, uneditedOnly) => downloaded.entries(id, uneditedOnly),
+    ofGroupFolder: (id, isGuest) => grouped.entries(id, isGuest)
+  })
+  const forgetChanged = (event: NodeEvent): void => {
+    if (event.type.startsWith('share:')) listings.forget(self)
+    if (event.type === 'catalogue:changed')
+      for (const each of [listings, newFolders]) each.forget(event.provider)
+    else if (GROUP_FOLDER_NEWS.has(event.type)) listings.forgetGroupFolders()
+  }
+  return {
+    listings,
+    downloaded: {
+      matching: query => copies.matching(query),
+      open: (file, isGuest) => (file.isGroupFolder ? grouped : downloaded).open(file, isGuest)
+    },
+    peerFolders,
+    api: {
+      ...apiOf(listings),
+      ...apiOf(newFolders),
+      selectFiles: (selection, options) => listings.select(selection, options)
+    },
+    services: {
+      work: [
+        listings,
+        { start: signal => events.listen(forgetChanged, signal), stop: () => stopping.abort(nodeStops()) }
+      ]
+    }
+  }
+}

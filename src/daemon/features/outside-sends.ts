@@ -1,0 +1,98 @@
+/**
+ * Sends through a temporary node with a fresh identity, which serves nothing else: to the Internet, or out of a group.
+ */
+import { scratchFolder } from '../../adapters/system/scratch-folder.ts'
+import type { SendEvent, SendRequest } from '../../node/api/api.ts'
+import { badInput, nodeStops } from '../../node/api/errors.ts'
+import type { Network } from '../core/network.ts'
+import type { NodeContext } from '../core/node-context.ts'
+import { besideListen, type ParsedOptions, type RunningNode, TEMPORARY } from '../core/options.ts'
+
+/** Such a node meets only those who find it through the DHT, and tells them no name. */
+const INTERNET_ONLY: Partial<ParsedOptions> = {
+  isInternetSender: true,
+  name: 'sender',
+  listen: [],
+  bootstrap: [],
+  lan: false,
+  dht: false,
+  dial: false,
+  relay: 0
+}
+
+export class OutsideSends {
+  readonly #context: NodeContext
+  readonly #network: Pick<Network, 'view'>
+  readonly #stopping = new AbortController()
+  readonly #closers = new Set<() => Promise<void>>()
+
+  constructor(context: NodeContext, network: Pick<Network, 'view'>) {
+    this.#context = context
+    this.#network = network
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort(nodeStops())
+    await Promise.all([...this.#closers].map(close => close()))
+  }
+
+  isNeededFor({ internet, outside }: SendRequest): boolean {
+    const { options, group } = this.#context
+    return internet === true ? options.isInternetSender !== true : outside === true && group !== undefined
+  }
+
+  /** @throws as `Sends.send` */
+  async *send(request: SendRequest, given: AbortSignal): AsyncGenerator<SendEvent> {
+    if (request.internet === true && request.web === true)
+      throw badInput(
+        'web',
+        '--web cannot be used with --internet, because a browser can download only on the local network'
+      )
+    const signal = AbortSignal.any([given, this.#stopping.signal])
+    signal.throwIfAborted()
+    const starting = this.#start(request)
+    let closing: Promise<void> | undefined
+    const close = (): Promise<void> => {
+      closing ??= starting
+        .then(started => started[Symbol.asyncDispose]())
+        .catch(err => this.#context.log.debug({ err }, 'temporary node'))
+        .finally(() => this.#closers.delete(close))
+      return closing
+    }
+    this.#closers.add(close)
+    // A caller that aborts may never read on, and the node must not outlive the send.
+    signal.addEventListener('abort', close)
+    try {
+      yield* (await starting).node.send(request, { signal })
+    } catch (error) {
+      signal.throwIfAborted()
+      throw error
+    } finally {
+      signal.removeEventListener('abort', close)
+      await close()
+    }
+  }
+
+  async #start({ internet }: SendRequest): Promise<Pick<RunningNode, 'node'> & AsyncDisposable> {
+    const { dataFolder, nickname } = this.#context
+    const options = this.#context.settings.options()
+    await using starting = new AsyncDisposableStack()
+    const folder = starting.use(await scratchFolder())
+    const { node } = starting.use(
+      await this.#context.startNode({
+        ...options,
+        ...TEMPORARY,
+        data: folder.path,
+        mainData: options.mainData ?? dataFolder,
+        name: nickname,
+        listen: besideListen(options.listen, this.#network.view.addresses()),
+        announce: [],
+        // Saved settings must not override these.
+        fixedBy: { ...options.fixedBy, name: 'send', bootstrap: 'send', rendezvous: 'send' },
+        ...(internet === true && INTERNET_ONLY)
+      })
+    )
+    const started = starting.move()
+    return { node, [Symbol.asyncDispose]: () => started.disposeAsync() }
+  }
+}

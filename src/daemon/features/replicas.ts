@@ -1,0 +1,124 @@
+/**
+ * Wires the replica service.
+ */
+
+import { createHmac } from 'node:crypto'
+import { readdir } from 'node:fs/promises'
+import {
+  DiskCopyFolders,
+  JsonReplicaStore,
+  JsonTombstoneStore,
+  mimeType,
+  PutKeyFiles,
+  Scanner
+} from '../../adapters/files/index.ts'
+import { EnvelopeSeal, REPLICA_ORDER, REPLICA_REVOCATION } from '../../adapters/libp2p/announce/envelope.ts'
+import { ReplicaStreams } from '../../adapters/libp2p/replicas/replica-streams.ts'
+import type { IncomingFiles } from '../../node/receive/incoming-files.ts'
+import { BlockProofs } from '../../node/replicas/block-proofs.ts'
+import { HeldCopies } from '../../node/replicas/copy-files.ts'
+import { EncryptedCopies } from '../../node/replicas/encrypted-copies.ts'
+import { Originals } from '../../node/replicas/originals.ts'
+import { ReplicaEntries } from '../../node/replicas/replica-entries.ts'
+import { ReplicaRequests } from '../../node/replicas/replica-requests.ts'
+import { Replicas } from '../../node/replicas/replicas.ts'
+import { REPLICA_DEFAULTS } from '../../replicas/index.ts'
+import { PATH_ID_BYTES } from '../../wire/limits.ts'
+import type { Feature } from '../core/feature.ts'
+import type { Base } from './downloads.ts'
+
+export function createReplicas(base: Base, added: IncomingFiles): Feature {
+  const { context, network, catalog, search, transfer, shares, downloads, targets } = base
+  const { self, privateKey, events, options, inData, clock, random, log, onCorrupt } = context
+  const { host, dialer, contacts, links, protocols, access } = network
+  const { holdings: own } = transfer
+  const onError = (err: unknown): void => log.warn({ err }, 'replicas')
+  const onDebug = (err: unknown, what: string): void => log.debug({ err }, `replicas: ${what}`)
+  const scanner = new Scanner()
+  const proofs = new BlockProofs({ clock, client: search.client, own, self, random, onDebug })
+  const entries = new ReplicaEntries(catalog.index, mimeType, onError)
+  const copies = new HeldCopies({
+    disk: new DiskCopyFolders(inData('replicas'), self),
+    reserveMs: options.replicaTimes?.reserveMs ?? REPLICA_DEFAULTS.reserveMs,
+    downloads,
+    holdings: own,
+    folders: base.folders,
+    hasher: transfer.hashPool,
+    cache: catalog.index,
+    scanner,
+    entries,
+    onError
+  })
+  const replicas = new Replicas({
+    self,
+    links: new ReplicaStreams({ host, dialer, contacts, protocols, access }),
+    isBlocked: id => access.isBlocked(id),
+    isRemoved: peer => context.group?.isRemoved(peer) === true || context.group?.view().isRemoved === true,
+    seals: {
+      order: new EnvelopeSeal(privateKey, REPLICA_ORDER),
+      revocation: new EnvelopeSeal(privateKey, REPLICA_REVOCATION)
+    },
+    store: new JsonReplicaStore(inData('replicas.json'), { onCorrupt }),
+    tombstoneStore: new JsonTombstoneStore(inData('replica-drops.json'), { onCorrupt }),
+    disk: copies,
+    proofs,
+    own,
+    pledge: options.pledge,
+    options: options.replicaTimes,
+    nicknameOf: peer => links.nickname(peer),
+    pathIdOf: path =>
+      createHmac('sha256', privateKey.raw)
+        .update(`p2pnode-path ${path}`)
+        .digest()
+        .toString('hex', 0, PATH_ID_BYTES),
+    onUpdated: cid => events.emit({ type: 'replica:updated', cid }),
+    clock,
+    random,
+    onError,
+    onDebug
+  })
+  const originals = new Originals({
+    self,
+    own,
+    shares,
+    ledger: base.ledger,
+    scanner,
+    readFolder: path =>
+      readdir(path, { withFileTypes: true }).then(
+        found => found.map(entry => ({ name: entry.name, isFolder: entry.isDirectory() })),
+        error => void onDebug(error, `reading ${path}`)
+      )
+  })
+  const keys = new PutKeyFiles(inData('put-keys'), { onCorrupt })
+  const files = base.files
+  const requests = new ReplicaRequests({
+    clock,
+    self,
+    access,
+    data: context.dataFolder,
+    replicas,
+    originals,
+    proofs,
+    shares,
+    downloads,
+    files,
+    store: catalog.store,
+    encrypted: new EncryptedCopies({ added, files, scanner, keys, random }),
+    linkTo: async cid => (await targets.link(cid)).plainLink
+  })
+  catalog.library.add(entries)
+  for (const peer of options.pledge?.peers ?? []) access.named.add(peer)
+  const serve = async (): Promise<void> => {
+    await replicas.serve()
+    if (options.pledge !== undefined || replicas.files.active().length > 0) await access.lan.use()
+  }
+  return {
+    api: { replicas: requests },
+    on: {
+      entries: (provider, found) => replicas.onEntries(provider, found),
+      access: () => replicas.onAccessChanged()
+    },
+    services: { protocols: [{ start: serve }], work: [replicas] },
+    warnings: () => replicas.warnings()
+  }
+}

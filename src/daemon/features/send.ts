@@ -1,0 +1,128 @@
+/**
+ * Sending with codes, and receiving.
+ */
+
+import { rm } from 'node:fs/promises'
+import { basename } from 'node:path'
+import { mimeType, Scanner } from '../../adapters/files/index.ts'
+import { webDoor } from '../../adapters/http/index.ts'
+import { interfaces, ipOf, isLan, parseAddress } from '../../adapters/libp2p/host/addresses.ts'
+import { SendStreams } from '../../adapters/libp2p/send/send-streams.ts'
+import { scratchFolder } from '../../adapters/system/scratch-folder.ts'
+import { OpenSends } from '../../node/open-sends.ts'
+import { isLocalOnly, unreachedBootstrap } from '../../node/reach/reach-view.ts'
+import { Receiving } from '../../node/send/receiving.ts'
+import { Sends } from '../../node/send/sends.ts'
+import { checkedTarget } from '../../node/targets.ts'
+import { ChangeSignal } from '../../node/timing/change-signal.ts'
+import type { Feature } from '../core/feature.ts'
+import { createIncomingOffers, outgoingOfferPorts } from './device-offers.ts'
+import type { Base } from './downloads.ts'
+import { InternetCodes } from './internet-codes.ts'
+import { OutsideSends } from './outside-sends.ts'
+
+export function createSend(base: Base): Feature & { open: OpenSends } {
+  const { context, network, search, transfer, downloads, fetching, offers } = base
+  const { finder } = search
+  const { hashPool, holdings } = transfer
+  const { view, dialer, contacts, links, protocols } = network
+  const internet = new InternetCodes(context, network, () => context.settings.options().rendezvous ?? [])
+  const outside = new OutsideSends(context, network)
+  const { self, dataFolder, nickname, clock, random, log, options, inData } = context
+  const onError = (err: unknown): void => log.debug({ err }, 'send')
+  const joins = new ChangeSignal()
+  const streams = new SendStreams({ protocols, dialer })
+  const nicknameOf = (peer: string): string | undefined =>
+    links.nickname(peer) ?? base.network.members?.nicknameOf(peer)
+  const sends = new Sends({
+    ...outgoingOfferPorts(base),
+    self,
+    nickname,
+    nicknameOf,
+    links: streams,
+    web: webDoor(() => lanAddress(view.addresses())),
+    openBoard: (nodes, signal) => internet.openBoard(nodes, signal),
+    isLocalOnly: () => isLocalOnly(network.reach.facts()),
+    scanner: new Scanner(),
+    hasher: hashPool,
+    cache: base.catalog.index,
+    holdings,
+    dataFolders: [dataFolder, options.mainData ?? dataFolder],
+    onError,
+    clock,
+    random
+  })
+  const receiving = new Receiving({
+    self,
+    links: streams,
+    sends,
+    meet: (topic, nodes) => internet.meet(topic, nodes),
+    downloads,
+    find: (cid, signal) => finder.find(cid, signal),
+    neighbours: () => links.neighbours().length,
+    joins,
+    spool: inData('spool'),
+    scratchFolder,
+    remove: path => rm(path, { recursive: true, force: true }),
+    mimeOf: mimeType,
+    onError,
+    contacts: () => contacts.list().length,
+    unreachedBootstrap: () => unreachedBootstrap(view.facts()),
+    obstacle() {
+      const { obstacle } = network.reach.facts()
+      if (obstacle === undefined) return undefined
+      const check = contacts.list().length === 0 ? '' : '; otherwise check the code'
+      const message = `the sender was not found, and ${obstacle.message}; ${obstacle.advice}${check}`
+      return { reason: 'sender-not-found', message }
+    },
+    clock,
+    random
+  })
+  const { incoming, protocol } = createIncomingOffers(base, receiving)
+  offers.add({ openRoots: () => sends.addresses, answer: text => sends.answer(text) })
+  const open = new OpenSends(() => context.events.emit({ type: 'sends:changed' }))
+  return {
+    open,
+    api: {
+      offers: incoming,
+      send(request, { signal }) {
+        const events =
+          request.to === undefined && outside.isNeededFor(request)
+            ? outside.send(request, signal)
+            : sends.send(request, { signal })
+        return open.follow(events, basename(request.paths[0] ?? ''), signal)
+      },
+      get(request, options) {
+        fetching.checkOutput(request)
+        const { kind, text } = checkedTarget(request.target)
+        return kind === 'code'
+          ? receiving.get({ ...request, target: text }, options)
+          : fetching.get(request, options)
+      },
+      openContent(request, options) {
+        const { kind, text } = checkedTarget(request.target)
+        return kind === 'code'
+          ? receiving.open({ ...request, target: text }, options.signal)
+          : fetching.openContent(request, options)
+      },
+      resume: (id, options) => receiving.reconnect(id).then(() => downloads.resume(id, options))
+    },
+    on: {
+      event: ({ type }) => type === 'neighbour:joined' && joins.notify(),
+      access: () => incoming.dropExcluded(),
+      group: () => incoming.dropExcluded()
+    },
+    services: {
+      protocols: [internet, streams, protocol],
+      // A node that ends with its command takes no offers.
+      work: [sends, outside, receiving, options.temporary ? undefined : incoming]
+    }
+  }
+}
+
+/** The first of the node's addresses that is on a LAN. */
+export function lanAddress(addresses: readonly string[]): string {
+  const listening = addresses.map(parseAddress).map(ipOf)
+  const own = interfaces().filter(one => one.family === 'IPv4' && !one.internal && isLan(one))
+  return listening.find(ip => own.some(({ address }) => address === ip)) ?? '127.0.0.1'
+}

@@ -1,0 +1,33 @@
+import { AudienceNotices } from '../../node/restricted/audience-notices.ts'
+import { ListingAnswers } from '../../node/restricted/listing-answers.ts'
+import type { Feature } from '../core/feature.ts'
+import type { Base } from './downloads.ts'
+
+/** Lists this node's restricted shares to their audiences. */
+export function serveRestricted({
+  context,
+  network,
+  restricted: { streams },
+  shares,
+  search,
+  catalog: { library }
+}: Base): Feature {
+  const { events, clock, log } = context
+  const { host, access } = network
+  const onError = (err: unknown): void => log.debug({ err }, 'restricted shares')
+  const answers = new ListingAnswers({ library, budget: search.answerBudget, clock })
+  streams.serve(
+    (...request) => answers.answer(...request),
+    peer => library.listing({ peer }, true)
+  )
+  const notices = new AudienceNotices({
+    clock,
+    access,
+    events,
+    links: streams,
+    shares: () => shares.list(),
+    connected: () => host.getPeers().map(String),
+    onError
+  })
+  return { api: {}, services: { work: [notices] } }
+}

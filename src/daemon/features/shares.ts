@@ -1,0 +1,168 @@
+import {
+  diskPartFiles,
+  isOnNetworkDisk,
+  JsonFolderStore,
+  JsonShareStore,
+  MountedDisks,
+  mimeType,
+  Scanner,
+  TagThread,
+  Watcher
+} from '../../adapters/files/index.ts'
+import { onDiskReturned } from '../../adapters/os/disk-gate.ts'
+import { gateOfReal } from '../../adapters/os/disks.ts'
+import { deleteDatabase } from '../../adapters/sqlite/database.ts'
+import {
+  type SqliteLedgerStore,
+  SqlitePlacedIndex,
+  SqlitePublishedStore
+} from '../../adapters/sqlite/index.ts'
+import { apiOf } from '../../node/api/methods.ts'
+import { Destinations } from '../../node/destinations.ts'
+import { CopyMonitors } from '../../node/reshare/copy-monitor.ts'
+import { Reshares } from '../../node/reshare/reshares.ts'
+import { PrivateLedger } from '../../node/share/privacy/private-ledger.ts'
+import { ShareList } from '../../node/share/share-list.ts'
+import type { SharePorts } from '../../node/share/share-ports.ts'
+import { containsReal } from '../../node/share/share-refusals.ts'
+import { sumsOf, troublesOf, withheldOf } from '../../node/share/share-summary.ts'
+import { Shares } from '../../node/share/shares.ts'
+import type { Core } from '../core/core.ts'
+import type { Feature } from '../core/feature.ts'
+import { ledgerStoreIn } from './ledger-store.ts'
+
+export interface Sharing extends Feature {
+  shares: Shares
+  reshares: Reshares
+  monitors: CopyMonitors
+  destinations: Destinations
+  disks: MountedDisks
+  files: ReturnType<typeof diskPartFiles>
+  ledger: PrivateLedger
+  ledgerStore: SqliteLedgerStore
+  published: SqlitePublishedStore
+  placed: SqlitePlacedIndex
+  folders: JsonFolderStore
+}
+
+export function createShares({ context, network, catalog, search, transfer, offers }: Core): Sharing {
+  const { dataFolder, options, inData, events, clock, random, log, onCorrupt } = context
+  const { holdings, hashPool } = transfer
+  const { index, library } = catalog
+  const { access } = network
+  const { reshare = true } = options
+  const onError = (err: unknown): void => log.debug({ err }, 'downloaded files')
+  const scanner = new Scanner()
+  const destinations = new Destinations(scanner)
+  const disks = new MountedDisks(inData('disks.json'), {
+    onCorrupt,
+    onError,
+    topFolders: () => destinations.topFolders()
+  })
+  const files = diskPartFiles(disks, onError, transfer.reader)
+  const folders = new JsonFolderStore(inData('folders'))
+  const placed = new SqlitePlacedIndex(inData('placed.db'), onCorrupt)
+  const published = new SqlitePublishedStore(inData('published.db'), {
+    onNetwork: isOnNetworkDisk(dataFolder),
+    onCorrupt,
+    onError: err => log.debug({ err }, 'index of published content')
+  })
+  const ledgerStore = ledgerStoreIn(dataFolder, onCorrupt)
+  const ledger = new PrivateLedger({
+    store: ledgerStore,
+    scanner,
+    cache: index,
+    holdings,
+    placed,
+    clock,
+    destinations,
+    downloadsFolder: options.downloads,
+    onError: err => log.error({ err }, 'private downloads')
+  })
+  const tagPorts = {
+    reader: new TagThread((path, problem) => log.debug({ path, problem }, 'tags were not read')),
+    onError: (err: unknown) => log.warn({ err }, 'tags')
+  }
+  const ports: SharePorts = {
+    tags: tagPorts,
+    scanner,
+    hasher: hashPool,
+    index,
+    library,
+    watcher: new Watcher(),
+    store: new JsonShareStore(inData('shares.json'), { onCorrupt }),
+    published,
+    holdings,
+    folders,
+    placed,
+    clock,
+    random,
+    mimeOf: mimeType,
+    allows: (audience, peer) => access.allows(audience, peer),
+    nicknameOf: peer => network.links.nickname(peer) ?? catalog.sync.nickname(peer),
+    useLan: () => access.lan.use(),
+    destinations,
+    emit: event => {
+      events.emit(event)
+      catalog.sync.onSharesChanged()
+    },
+    onScanned: () => search.records?.reconciled(),
+    onCacheError: err => log.warn({ err }, 'hash cache error'),
+    onError: err => log.error({ err }, 'shares')
+  }
+  const list = new ShareList(ports, { group: context.group?.view().id })
+  const shares = new Shares(list, { ...ports, ledger }, { dataFolder, downloadsFolder: options.downloads })
+  const monitors = new CopyMonitors({ ...ports, files, onError })
+  const reshares = new Reshares(list, { ...ports, files, monitors }, reshare)
+
+  const rescan = (mount: string, signal: AbortSignal): void => {
+    for (const { id, path } of shares.list())
+      if (gateOfReal(path)?.mount === mount || containsReal(path, mount))
+        shares.scan(id, { signal }).catch(err => log.debug({ err }, 'scan of a disk that has returned'))
+  }
+  /** The catalog of a release is the sign that the node has run before, so it stays until that is no longer needed. */
+  const endUpgrade = async (): Promise<void> => {
+    if (await access.lan.endUpgrade()) deleteDatabase(inData('catalogue.db'))
+  }
+  return {
+    shares,
+    reshares,
+    monitors,
+    destinations,
+    disks,
+    files,
+    ledger,
+    ledgerStore,
+    published,
+    placed,
+    folders,
+    api: {
+      ...apiOf(shares, 'list'),
+      shares: () => shares.list(),
+      moveShare: (target, path, ifRelated) => shares.move(target, path, ifRelated),
+      confirmShares: (replaced, scope) => shares.confirm(replaced, scope),
+      previewShare: (path, options) => shares.preview(path, options)
+    },
+    services: {
+      load: [
+        { stop: () => placed.close() },
+        tagPorts.reader,
+        ledger,
+        { start: () => list.load([shares, reshares]), stop: () => shares.stop() }
+      ],
+      protocols: [shares.content, reshares].map(offer => ({
+        start: () => void offers.add(offer)
+      })),
+      work: [
+        { start: () => list.start(), stop: () => shares.stop() },
+        { start: signal => onDiskReturned(mount => rescan(mount, signal), signal) }
+      ],
+      peers: [{ start: endUpgrade }]
+    },
+    stats: () => ({ shares: sumsOf(shares.list()), tags: tagPorts.reader.counts.toJSON() }),
+    warnings() {
+      const all = shares.list()
+      return [...ledger.warnings(), ...shares.warnings(), ...troublesOf(all), ...withheldOf(all)]
+    }
+  }
+}

@@ -1,0 +1,47 @@
+/**
+ * Numbers that a node holds, and questions to the whole network about them.
+ */
+
+import { JsonValueStore } from '../../adapters/files/index.ts'
+import { Ed25519Seal } from '../../adapters/libp2p/announce/statement-seal.ts'
+import { AggregateLinks } from '../../adapters/libp2p/values/aggregate-links.ts'
+import { refuseSecrets } from '../../node/secrets.ts'
+import { Aggregates, factFigure } from '../../node/values/aggregates.ts'
+import { Values } from '../../node/values/values.ts'
+import type { Feature } from '../core/feature.ts'
+import type { Base } from './downloads.ts'
+
+export function createValues({ context, network, shares }: Base): Feature {
+  const { self, options, privateKey, inData, clock, random, log, onCorrupt } = context
+  const values = new Values({
+    store: new JsonValueStore(inData('values.json'), { onCorrupt }),
+    onChanged: () => aggregates.forget()
+  })
+  const { host, protocols, links: neighbours } = network
+  const links =
+    options.aggregate === false
+      ? undefined
+      : new AggregateLinks({ host, protocols, neighbours, log: message => log.debug(message) })
+  const aggregates = new Aggregates({
+    self,
+    neighbours,
+    links,
+    seal: new Ed25519Seal(privateKey),
+    figure: name => factFigure(name, () => shares.content.totals()) ?? values.figure(name),
+    clock,
+    random
+  })
+  return {
+    api: {
+      values: name => values.list(name),
+      addValues: (name, added) => values.add(name, added),
+      removeValues: (name, removed) => values.remove(name, removed),
+      aggregate(request, options) {
+        refuseSecrets('name', String(request.name ?? ''))
+        return aggregates.aggregate(request, options)
+      }
+    },
+    services: { protocols: [values, links], work: [aggregates] },
+    stats: () => ({ 'aggregate-streams': links?.counts.toJSON() ?? {}, aggregate: aggregates.stats() })
+  }
+}

@@ -1,0 +1,135 @@
+/**
+ * Saved searches, and the downloads that they start.
+ */
+
+import { setImmediate as yieldToOthers } from 'node:timers/promises'
+import { JsonWantStore } from '../../adapters/files/index.ts'
+import type { PeerKey } from '../../base/ports.ts'
+import { matches, matchingOffers, type Offer, type ParsedQuery } from '../../catalog/index.ts'
+import { PeerTasks } from '../../node/restricted/peer-tasks.ts'
+import { withoutLink } from '../../node/search/search-request.ts'
+import { WantCoverage } from '../../node/search/want-coverage.ts'
+import { fetchWanted } from '../../node/search/want-fetches.ts'
+import { WantPages } from '../../node/search/want-pages.ts'
+import { WantSearches } from '../../node/search/want-searches.ts'
+import { Wants } from '../../node/search/wants.ts'
+import type { Entry } from '../../wire/entry.ts'
+import type { Feature } from '../core/feature.ts'
+import { temporaryNode } from '../core/temporary-node.ts'
+import type { Base } from './downloads.ts'
+
+export function createWants({
+  context,
+  network,
+  catalog,
+  search: { searches },
+  restricted
+}: Base): Feature & { wants: Wants } {
+  const { links, access } = network
+  const { streams, listings } = restricted
+  const { self, inData, events, clock, random, log, onCorrupt, gated, signal } = context
+  const onError = (err: unknown): void => log.debug({ err }, 'wants')
+  const matching: PeerTasks = new PeerTasks(
+    clock,
+    async (peer, signal) => {
+      if (wants.saved().length === 0) return
+      for await (const page of listings.pages(peer, signal, { tags: true })) wants.onEntries(peer, page)
+    },
+    onError
+  )
+  const matchAll = (): void => {
+    for (const peer of streams.providers()) matching.request(peer)
+  }
+  const visible = (provider: PeerKey, entries: readonly Entry[]): Entry[] =>
+    entries.filter(({ cid }) => !access.isHidden({ provider, cid }))
+  const pages = new WantPages({
+    clock,
+    catalog: catalog.sync,
+    finds: searches.finds,
+    isNeighbour: peer => links.isNeighbour(peer),
+    onEntries: (provider, entries) => wants.onEntries(provider, visible(provider, entries)),
+    onError
+  })
+  const coverage: WantCoverage = new WantCoverage({
+    clock,
+    wants: () => wants.saved(),
+    census: () => catalog.sync.census(),
+    dependsOnTags: ({ id }) => wants.dependsOnTags(id),
+    unmatched: () => new Map([...matching.pending()].map(peer => [peer, links.nickname(peer) ?? ''])),
+    pages,
+    searches: new WantSearches({
+      searches,
+      providers: () => catalog.sync.census().providers,
+      clock,
+      onHit: ({ id }, hit) => {
+        for (const { peerId, denied } of hit.providers) if (!denied) wants.onFound(id, peerId, hit)
+      },
+      onError
+    })
+  })
+  const searchKnown = async (query: ParsedQuery, limit: number): Promise<Offer[]> => {
+    const offers: Offer[] = []
+    for (const provider of catalog.sync.providers()) {
+      if (offers.length === limit || catalog.store.count(provider) === 0) continue
+      offers.push(...matchingOffers(catalog.store, query, { limit: limit - offers.length, provider }).offers)
+      await yieldToOthers()
+    }
+    // What a search has just shown, of providers for which the cache cannot answer.
+    const cached = new Set(
+      catalog.sync
+        .census()
+        .providers.flatMap(({ peer, cacheStamp, listing, hasTags }) =>
+          cacheStamp === undefined || listing === 'scanning' || hasTags ? [] : peer
+        )
+    )
+    const isKnown = (peer: PeerKey): boolean =>
+      links.isNeighbour(peer) || catalog.sync.filesOf(peer) !== undefined
+    const shown = searches.found
+      .values()
+      .filter(({ provider, entry }) => !cached.has(provider) && isKnown(provider) && matches(query, entry))
+    return [
+      ...offers,
+      ...shown
+        .filter(({ provider, entry }) => visible(provider, [entry]).length > 0)
+        .take(limit - offers.length)
+    ]
+  }
+  const wants: Wants = new Wants({
+    store: new JsonWantStore(inData('wants.json'), { onCorrupt }),
+    search: searchKnown,
+    gapsOf: want => coverage.gapsOf(want),
+    self,
+    clock,
+    random,
+    emit: event => events.emit(event),
+    fetch: context.options.temporary
+      ? () => Promise.reject(temporaryNode())
+      : async (cid, account) => {
+          if (catalog.library.entriesWith(account === undefined ? 'owner' : 'account', cid).length > 0) return
+          await fetchWanted(account === undefined ? gated : gated.asGuest(account), cid, signal)
+        },
+    onAdded: want => {
+      matchAll()
+      return coverage.onAdded(want)
+    },
+    onRestricted: match => void listings.cids.add([match.peerId], [match]),
+    onError: err => log.warn({ err }, 'wants')
+  })
+  return {
+    wants,
+    api: {
+      wants: () => wants.list(),
+      addWant: (text, options) => wants.add(withoutLink(text), options),
+      removeWant: id => wants.remove(id)
+    },
+    on: {
+      entries: (provider, entries) => wants.onEntries(provider, entries),
+      hints(provider, entries) {
+        const fresh = visible(provider, entries).filter(entry => wants.isNewMatch(provider, entry))
+        pages.onHints(provider, fresh)
+      },
+      notice: peer => matching.request(peer)
+    },
+    services: { work: [wants, coverage, matching, { start: matchAll }] }
+  }
+}
