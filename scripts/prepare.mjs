@@ -1,6 +1,5 @@
 /**
- * Runs after an install. A package from git is built completely; a checkout runs its source, and needs only the page. For a
- * package from git, npm runs this twice: first as for a checkout.
+ * Builds the program after an install. For a package from git, npm runs this twice: first as for a checkout.
  */
 import { execFileSync } from 'node:child_process'
 import { existsSync, lstatSync, mkdirSync, unlinkSync } from 'node:fs'
@@ -14,9 +13,9 @@ if (isGlobalClone && !existsSync('node_modules/esbuild')) {
   if (env._PACOTE_NO_PREPARE_ === undefined) buildForGlobalInstall()
 } else {
   try {
-    await import(isFromGit ? './build.mjs' : './page.mjs')
+    if (isFromGit || !env.npm_package_resolved) await import('./build.mjs')
   } catch (error) {
-    // Without the development packages the node runs, and reports that its page is not built.
+    // Without the development packages the node runs its sources, and reports that its page is not built.
     if (isFromGit || error.code !== 'ERR_MODULE_NOT_FOUND') throw error
   }
 }

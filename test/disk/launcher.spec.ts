@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { cp, mkdtemp, rm, utimes } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { writeTree } from '../support/file-tree.ts'
+
+describe('the launcher in a checkout', () => {
+  it('runs the bundle, unless a source is newer', async () => {
+    await using stack = new AsyncDisposableStack()
+    const root = stack.adopt(await mkdtemp(join(tmpdir(), 'p2pnode-')), path => rm(path, { recursive: true }))
+    const program = (name: string) => `console.log('${name}'); process.exit()`
+    await cp(join(import.meta.dirname, '../../bin'), join(root, 'bin'), { recursive: true })
+    await writeTree(root, {
+      'package.json': '{ "type": "module" }',
+      'src/cli/main.ts': program('source'),
+      'src/node/a.ts': ''
+    })
+    const run = (P2PNODE_BUILT = '') =>
+      execFileSync(process.execPath, [join(root, 'bin/p2pnode'), 'status'], {
+        env: { ...process.env, P2PNODE_BUILT },
+        encoding: 'utf8'
+      }).trim()
+    assert.equal(run(), 'source')
+    await writeTree(root, { 'dist/program/main.js': program('bundle') })
+    assert.equal(run(), 'bundle')
+    const later = new Date(Date.now() + 60_000)
+    await utimes(join(root, 'src/node/a.ts'), later, later)
+    assert.deepEqual([run(), run('1')], ['source', 'bundle'])
+  })
+})
