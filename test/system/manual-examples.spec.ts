@@ -1,5 +1,5 @@
 /**
- * Runs the code blocks of docs/teaching/testnet.md and docs/reference/library.md as printed, in a project that has this package installed.
+ * Runs the code blocks of docs/teaching/testnet.md and docs/reference/{library,scripting}.md as printed, in a project that has this package installed.
  */
 import assert from 'node:assert/strict'
 import { execFile, spawnSync } from 'node:child_process'
@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os'
 import { delimiter, dirname, join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
+import { eventually, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
 import { IS_WINE, requires } from '../support/platform.ts'
 
 const ROOT = resolve(import.meta.dirname, '../..')
@@ -76,5 +77,51 @@ describe('the manuals of the library and of test networks', function () {
     const PATH = [join(ROOT, 'bin'), dirname(process.execPath), process.env.PATH].join(delimiter)
     const options = { cwd: folder.path, env: { ...process.env, PATH }, timeout: 50_000 }
     assert.match((await run('sh', ['-ec', script], options)).stdout, /^42\n$/m)
+  })
+})
+
+describe('the scripting reference', function () {
+  requires(this, 'a POSIX shell')
+  const hasJq = spawnSync('jq', ['--version']).status === 0
+
+  it(`runs a command once after each download${hasJq ? '' : ' (skipped: needs jq)'}`, async function () {
+    if (!hasJq) this.skip()
+    await using folder = await project([])
+    await using net = await Testnet.start({ nodes: 2, isolation: 'process' })
+    const node = net.node(1) as ProcessNode
+    const log = join(folder.path, 'log')
+    await writeFile(log, '')
+    await writeFile(join(folder.path, 'on-download'), '#!/bin/sh\nprintf "%s\\0" "$1" >> log\n', {
+      mode: 0o755
+    })
+    const logged = async () => (await readFile(log, 'utf8')).split('\0').slice(0, -1)
+    const download = async (name: string): Promise<string> => {
+      const { cid } = await net.shareFile(0, name, name)
+      await net.known(cid)
+      return (await node.get({ target: cid })).path
+    }
+
+    await download('earlier.txt')
+    const [script] = (await blocks('reference/scripting.md', 'sh')) as [string]
+    const PATH = [join(ROOT, 'bin'), dirname(process.execPath), process.env.PATH].join(delimiter)
+    const env = { ...process.env, PATH, P2PNODE_DATA: node.data }
+    const recipe = run('sh', ['-ec', script], { cwd: folder.path, env })
+    // `events` prints nothing when it has subscribed.
+    for (let i = 0; (await logged()).length === 0; i++) {
+      assert.ok(i < 200, 'the command never ran')
+      await download(`warm-up-${i}.txt`)
+    }
+
+    const awkward = await download("-it's $(echo a) `echo b`; ñ.txt")
+    // Clearing reports every finished download again.
+    await run('p2pnode', ['downloads', 'clear'], { env })
+    const last = await download('last.txt')
+    await eventually(async () => (await logged()).includes(last))
+    await node.stop()
+    await recipe
+    assert.deepEqual(
+      (await logged()).filter(path => !path.includes('warm-up-')),
+      [awkward, last]
+    )
   })
 })
