@@ -1,10 +1,11 @@
 /**
  * The node as a LaunchAgent on macOS: launchd.plist(5).
  */
-import { mkdir, mkdtempDisposable, readFile, rm, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtempDisposable, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { writeAtomically } from '../../adapters/os/atomic-write.ts'
 import { HEAP_FLAG } from '../../adapters/os/programs.ts'
 import { PROGRAM } from '../invocation.ts'
 import { logPath } from '../node-process.ts'
@@ -12,13 +13,14 @@ import { BUNDLE_IDS } from './app-bundle.ts'
 import { lastingNode } from './lasting-paths.ts'
 import { LaunchdJob, POLL_MS } from './launchd-job.ts'
 import { ifMissing, type Manager, type Place } from './manager.ts'
-import { plistStrings, plistText } from './plist.ts'
+import { networkVariables, type Variables } from './network-variables.ts'
+import { plistDictionary, plistStrings, plistText } from './plist.ts'
 
 /** bin/p2pnode recognises the service by this label. */
 const LABEL = 'p2pnode'
 const START_WITHIN_MS = 30_000
 
-export function launchd(place: Place): Manager {
+export function launchd(place: Place): Required<Manager> {
   const location = join(place.world.home, 'Library', 'LaunchAgents', `${LABEL}.plist`)
   const job = new LaunchdJob(place, LABEL)
   const read: Manager['read'] = async () => {
@@ -36,7 +38,9 @@ export function launchd(place: Place): Manager {
       const installed = (await read()) !== undefined
       return { installed, enabled: installed && !(await job.isDisabled()), ...(await job.state()) }
     },
-    write: args => writeAgent(location, LABEL, place, args),
+    variables: async () =>
+      plistDictionary((await readFile(location, 'utf8').catch(ifMissing)) ?? '', 'EnvironmentVariables'),
+    write: (args, variables) => writeAgent(location, LABEL, place, args, variables),
     enable: () => job.enable(),
     start: () => job.load(location),
     stop: () => job.unload(),
@@ -59,7 +63,9 @@ export async function startSessionAgent(
   const job = new LaunchdJob({ ...place, signal }, label)
   await using temporary = await mkdtempDisposable(join(tmpdir(), 'p2pnode-agent-'))
   const plist = join(temporary.path, `${label}.plist`)
-  await writeAgent(plist, label, place, args)
+  // An application that Finder opens has none of the terminal's variables.
+  const variables = { ...(await launchd(place).variables()), ...networkVariables(place.world) }
+  await writeAgent(plist, label, place, args, variables)
   if (!(await job.state()).running) await job.load(plist)
   while (!(await isReady()) && !(await job.state()).hasExited) await delay(POLL_MS, undefined, { signal })
 }
@@ -68,7 +74,8 @@ async function writeAgent(
   path: string,
   label: string,
   { dataFolder }: Place,
-  args: readonly string[]
+  args: readonly string[],
+  variables: Variables
 ): Promise<void> {
   const agent = {
     Label: label,
@@ -80,6 +87,7 @@ async function writeAgent(
       `--log-file=${logPath(dataFolder)}`,
       ...args
     ],
+    EnvironmentVariables: variables,
     // The applications whose Local Network permission applies.
     AssociatedBundleIdentifiers: Object.values(BUNDLE_IDS),
     RunAtLoad: true,
@@ -91,5 +99,5 @@ async function writeAgent(
   // The node opens its log before it creates the data folder.
   await mkdir(dataFolder, { recursive: true, mode: 0o700 })
   await mkdir(dirname(path), { recursive: true })
-  await writeFile(path, plistText(agent), { mode: 0o644 })
+  await writeAtomically(path, plistText(agent), { durable: true })
 }

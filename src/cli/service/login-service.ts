@@ -15,6 +15,7 @@ import { checkLastingProgram } from './lasting-paths.ts'
 import { launchd } from './launchd.ts'
 import { dataFolderOf, type LoginEntry, type Manager } from './manager.ts'
 import { removeMenuEntry, writeMenuEntry } from './menu-entry.ts'
+import { networkVariables, type Variables } from './network-variables.ts'
 import { runKey } from './run-key.ts'
 import { systemd } from './systemd.ts'
 
@@ -36,17 +37,22 @@ export class LoginService {
     return entry !== undefined && dataFolderOf(entry) === this.#context.dataFolder ? entry : undefined
   }
 
-  /** Starts nothing, and leaves a disabled entry disabled. @param args - the flags of `start` */
-  async install(args: readonly string[]): Promise<void> {
+  /**
+   * Starts nothing, and leaves a disabled entry disabled.
+   *
+   * @param args - the flags of `start`
+   * @param variables - by default the stored ones, because a repair or an upgrade may run in another environment
+   */
+  async install(args: readonly string[], variables?: Variables): Promise<void> {
     checkLastingProgram()
-    await this.manager.write(args)
+    await this.manager.write(args, variables ?? (await this.manager.variables?.()) ?? {})
     await writeMenuEntry(this.#context).catch((error: Error) =>
       this.#context.out.warn(`could not add p2pnode to the applications menu: ${safe(error.message)}`)
     )
   }
 
   async turnOn(args: readonly string[]): Promise<void> {
-    await this.install(args)
+    await this.install(args, networkVariables(this.#context.world))
     await this.manager.enable()
   }
 

@@ -1,7 +1,9 @@
 /**
  * What each system's way of starting a program at login has to provide.
  */
+
 import type { World } from '../world.ts'
+import type { Variables } from './network-variables.ts'
 
 export interface Place {
   world: World
@@ -38,10 +40,12 @@ export interface Manager {
   whereToLook(dataFolder: string): string
   /** Reads a file only, so every start can call it. */
   read(): Promise<LoginEntry | undefined>
+  /** The variables that `write` stored. Absent on Windows, where the node gets those of the user's account. */
+  variables?(): Promise<Variables>
   /** @throws CliError `no-systemd` */
   state(): Promise<ServiceState>
   /** Points the entry to this program. Starts nothing, and leaves a disabled entry disabled. */
-  write(args: readonly string[]): Promise<void>
+  write(args: readonly string[], variables: Variables): Promise<void>
   /** Makes the entry start at login, even if the user had disabled it. */
   enable(): Promise<void>
   /** Starts the node, or restarts it. It may not be ready yet. */

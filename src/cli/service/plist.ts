@@ -20,6 +20,13 @@ export function plistStrings(text: string, key: string): string[] {
   return [...array.matchAll(/<string>([^<]*)<\/string>/g)].map(([, value = '']) => unescapeMarkup(value))
 }
 
+/** A dictionary of strings in a list that `plistText` wrote. */
+export function plistDictionary(text: string, key: string): Record<string, string> {
+  const [dictionary = ''] = text.split(`<key>${key}</key>`)[1]?.split('</dict>') ?? []
+  const pairs = dictionary.matchAll(/<key>([^<]*)<\/key>\s*<string>([^<]*)<\/string>/g)
+  return Object.fromEntries(pairs.map(([, name, value = '']) => [name, unescapeMarkup(value)]))
+}
+
 function element(value: Value): string {
   if (typeof value === 'boolean') return `<${value}/>`
   if (typeof value === 'string') return `<string>${escapeMarkup(value)}</string>`

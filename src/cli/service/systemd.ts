@@ -3,18 +3,21 @@
  */
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { writeAtomically } from '../../adapters/os/atomic-write.ts'
 import { ALLOCATOR, HEAP_FLAG, run } from '../../adapters/os/programs.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
 import { archiveCommand, commandFor, invocation, PROGRAM, shellFolders } from '../invocation.ts'
 import type { World } from '../world.ts'
 import { ifMissing, type LoginEntry, type Manager, type Place } from './manager.ts'
+import type { Variables } from './network-variables.ts'
 
 const UNIT = 'p2pnode.service'
 const LOG = `journalctl --user -u ${UNIT}`
 
 export function systemd(place: Place): Manager {
   const location = unitPath(place.world)
+  const variablesFile = variablesPath(place.world)
   const properties = async (): Promise<Record<string, string>> => {
     const text = await systemctl(place, 'show', UNIT, '--property=LoadState,ActiveState,UnitFileState,Result')
     return Object.fromEntries(text.split('\n').map(line => line.split('=', 2)))
@@ -36,8 +39,11 @@ export function systemd(place: Place): Manager {
         hasFailed: Result !== 'success'
       }
     },
-    async write(args) {
+    variables: async () => parseVariables((await readFile(variablesFile, 'utf8').catch(ifMissing)) ?? ''),
+    async write(args, variables) {
       await mkdir(dirname(location), { recursive: true })
+      if (Object.keys(variables).length === 0) await rm(variablesFile, { force: true })
+      else await writeAtomically(variablesFile, variablesText(variables), { durable: true })
       await writeFile(location, unitText(place.world, args))
       await systemctl(place, 'daemon-reload')
     },
@@ -48,7 +54,7 @@ export function systemd(place: Place): Manager {
     },
     async remove() {
       if ((await properties()).LoadState !== 'not-found') await systemctl(place, 'disable', UNIT)
-      await rm(location, { force: true })
+      for (const path of [location, variablesFile]) await rm(path, { force: true })
       await systemctl(place, 'daemon-reload')
     }
   }
@@ -78,6 +84,23 @@ export function unitPath({ env, home }: Pick<World, 'env' | 'home'>): string {
   return join(config, 'systemd', 'user', UNIT)
 }
 
+/** A separate file, because systemd treats the content of a unit as public. */
+function variablesPath(world: World): string {
+  return join(dirname(unitPath(world)), 'p2pnode.env')
+}
+
+/** The format of `EnvironmentFile`: systemd.exec(5). */
+function variablesText(variables: Variables): string {
+  return Object.entries(variables)
+    .map(([name, value]) => `${name}="${value.replace(/["\\`$]/g, '\\$&')}"\n`)
+    .join('')
+}
+
+function parseVariables(text: string): Variables {
+  const pairs = text.matchAll(/^(\w+)="((?:[^"\\]|\\.)*)"$/gm)
+  return Object.fromEntries(pairs.map(([, name, value = '']) => [name, value.replace(/\\(.)/g, '$1')]))
+}
+
 /**
  * The command is found at every start, in the PATH of whoever installed it: an upgrade may move p2pnode, and Node. The
  * Node of today comes first, and when it has gone any other will do, because bin/p2pnode finds a newer one.
@@ -87,6 +110,10 @@ export function unitText(world: World, args: readonly string[], node = process.e
   const path = [dirname(node), ...shellFolders(world.env)].join(':')
   // In a command $ begins a variable.
   const command = [program, 'start', ...args].map(word => quoted(word).replaceAll('$', '$$$$'))
+  // EnvironmentFile takes a glob pattern without quotes.
+  const variables = variablesPath(world)
+    .replace(/[\\*?[]/g, '\\$&')
+    .replaceAll('%', '%%')
   return `[Unit]
 Description=p2pnode: share, find and fetch files with nobody in the middle
 
@@ -94,6 +121,7 @@ Description=p2pnode: share, find and fetch files with nobody in the middle
 Environment=${quoted(`PATH=${path}`)}
 Environment=NODE_OPTIONS=${HEAP_FLAG}
 Environment=MALLOC_ARENA_MAX=${ALLOCATOR.MALLOC_ARENA_MAX}
+EnvironmentFile=-${variables}
 ExecStart=/usr/bin/env ${command.join(' ')}
 Restart=on-failure
 RestartSec=10

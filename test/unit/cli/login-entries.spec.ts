@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { PROGRAM } from '../../../src/cli/invocation.ts'
@@ -34,8 +34,12 @@ describe('the LaunchAgent', function () {
     writeFile(join(home, 'launchctl'), `#!/bin/sh\ncd "$HOME"\ncase $1 in ${cases.join(';;')};; esac`, {
       mode: 0o755
     })
-  const contextOf = (dataFolder = args[0]!.slice('--data='.length)) => {
-    const world = aWorld({ platform: 'darwin', home, env: { HOME: home, PATH: `${home}:/usr/bin:/bin` } })
+  const contextOf = (
+    dataFolder = args[0]!.slice('--data='.length),
+    env = {},
+    platform: NodeJS.Platform = 'darwin'
+  ) => {
+    const world = aWorld({ platform, home, env: { ...env, HOME: home, PATH: `${home}:/usr/bin:/bin` } })
     const { signal } = world
     return {
       world,
@@ -137,6 +141,45 @@ describe('the LaunchAgent', function () {
     assert.deepEqual([agent.ProgramArguments.slice(-2), agent.KeepAlive], [args, false])
     assert.ok(agent.AssociatedBundleIdentifiers.includes('org.p2pnode.app'))
     assert.equal(await serviceOf().ownEntry(), undefined)
+  })
+
+  const PROXY = { https_proxy: 'http://ana:s%40"$\\<&@proxy:3128', NO_PROXY: 'a, b' }
+
+  for (const [platform, file] of [
+    ['darwin', 'Library/LaunchAgents/p2pnode.plist'],
+    ['linux', '.config/systemd/user/p2pnode.env']
+  ] as const)
+    it(`keeps proxy variables in a private file, through upgrades, until removal (${platform})`, async () => {
+      await writeFile(join(home, 'systemctl'), '#!/bin/sh\n', { mode: 0o755 })
+      const from = (env = {}) => new LoginService(contextOf(undefined, env, platform))
+      const { manager } = from()
+      const path = join(home, file)
+      await from().turnOn(args)
+      await from({ ...PROXY, NODE_EXTRA_CA_CERTS: 'ca.pem', TOKEN: 'other' }).turnOn(args)
+      await from().install(args)
+      assert.equal((await stat(path)).mode & 0o777, 0o600)
+      assert.deepEqual(await manager.variables?.(), {
+        ...PROXY,
+        NODE_EXTRA_CA_CERTS: join(aWorld().cwd, 'ca.pem')
+      })
+      if (platform === 'linux') {
+        const unit = await readFile(manager.location, 'utf8')
+        assert.ok(unit.includes(`EnvironmentFile=-${path}\n`) && !unit.includes('proxy:3128'))
+        const { stdout } = spawnSync('sh', ['-c', '. "$0"; printf %s "$https_proxy"', path])
+        assert.equal(String(stdout), PROXY.https_proxy)
+      }
+      await from().turnOn(args)
+      assert.deepEqual(await manager.variables?.(), {})
+      await from(PROXY).turnOn(args)
+      await from().uninstall()
+      assert.equal(existsSync(path), false)
+    })
+
+  it("gives the service's proxy variables to the launcher's node", async function () {
+    await launchctl(...EXITS_AT_ONCE)
+    await new LoginService(contextOf(undefined, PROXY)).turnOn(args)
+    await startSessionAgent(contextOf(), args, async () => false)
+    assert.deepEqual(parsedPlist(this, join(home, 'loaded')).EnvironmentVariables, PROXY)
   })
 
   it('avoids paths that Homebrew or Gatekeeper will remove', async () => {
