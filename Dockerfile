@@ -1,5 +1,6 @@
 # Runs a node as a user without rights; identity and bookkeeping live in /data, downloads in /downloads.
 #   docker build -t p2pnode .
+#   mkdir -p downloads    # on Linux, unless your user ID is 1000, also: sudo chown 1000 downloads
 #   docker run -p 4801:4801 -p 4801:4801/udp -v p2pnode:/data -v "$PWD/downloads:/downloads" -v "$HOME/Music:/share:ro" p2pnode start --share /share
 
 FROM node:24-bookworm-slim AS build

@@ -33,6 +33,26 @@ jobs:
       - run: npm ci
       - run: npm test
 
+  docker:
+    if: github.event_name != 'schedule'
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: docker compose up --build --wait
+      - name: Download a file
+        timeout-minutes: 3
+        run: until docker compose exec -T two bin/p2pnode get one/share/guides/server.md; do sleep 5; done
+      - name: Check that the file survives down and up
+        run: |
+          docker compose down
+          docker compose up --wait
+          docker compose exec -T two find /downloads -name server.md -exec cat {} + | cmp - docs/guides/server.md
+      - if: failure()
+        run: docker compose logs
+
   nightly:
     name: ${{ matrix.command }}
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'

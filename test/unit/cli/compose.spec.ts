@@ -5,7 +5,7 @@ import { run } from '../../../src/cli/main.ts'
 import { aWorld } from '../../support/cli-world.ts'
 
 interface Compose {
-  services: Record<string, { command: string; volumes: string[]; build: string }>
+  services: Record<string, { command: string; volumes: string[]; build?: string }>
   volumes: Record<string, null>
 }
 
@@ -14,8 +14,7 @@ describe('compose.yaml', () => {
 
   it('starts each node with flags that there are, and with a node that there is', async () => {
     assert.equal(Object.keys(services).length, 3)
-    for (const { command, build } of Object.values(services)) {
-      assert.ok(existsSync(`${build}/Dockerfile`))
+    for (const { command } of Object.values(services)) {
       const [start, ...flags] = command.split(' ')
       assert.equal(start, 'start')
       const world = aWorld()
@@ -24,6 +23,18 @@ describe('compose.yaml', () => {
       for (const address of settings.find(({ name }) => name === 'bootstrap')?.value ?? [])
         assert.ok((address.split('/')[2] as string) in services, address)
     }
+  })
+
+  it('builds the image once', () => {
+    assert.deepEqual(
+      Object.values(services).flatMap(({ build }) => build ?? []),
+      ['.']
+    )
+  })
+
+  it('keeps the downloads of each node in a named volume', () => {
+    for (const [name, service] of Object.entries(services))
+      assert.ok(service.volumes.includes(`${name}-downloads:/downloads`), name)
   })
 
   it('mounts what is declared, or lies here', () => {
