@@ -2,6 +2,7 @@
  * The HTTP API as an application that is not listening yet; tests call it as it is.
  */
 
+import { isIP } from 'node:net'
 import swagger from '@fastify/swagger'
 import fastify, { type FastifyRequest } from 'fastify'
 import {
@@ -15,6 +16,7 @@ import type { NodeApi } from '../../node/api/api.ts'
 import { conflict } from '../../node/api/errors.ts'
 import { MAX_BODY_BYTES, MAX_PARAM_LENGTH } from '../../node/api/limits.ts'
 import type { LoginApi } from '../../node/api/setting-shapes.ts'
+import { inSubnets } from '../../node/peers/subnet.ts'
 import { type Account, Accounts } from './accounts/accounts.ts'
 import { guestView } from './accounts/guest-view.ts'
 import { checkDownload, checkRole, leastRole } from './accounts/rights.ts'
@@ -52,6 +54,8 @@ export interface ApiOptions {
   host?: string
   /** See `Site.origin`. */
   origin?: string | undefined
+  /** Subnets of reverse proxies, in addition to loopback. */
+  trustedProxies?: readonly string[] | undefined
   /** With it the API speaks TLS only. */
   tls?: Certificate | undefined
   /** Absent for a node that was not started by `p2pnode start`. */
@@ -85,6 +89,7 @@ export function buildApi(options: ApiOptions): Api {
   const accounts = options.accounts ?? new Accounts({ load: async () => [], save: async () => undefined })
   const site: Site = { host, origin, isCertified: name => tls?.isFor(name) ?? false }
   const closing = new AbortController()
+  const isProxy = inSubnets(['127.0.0.0/8', '::1/128', ...(options.trustedProxies ?? [])])
   const app = fastify({
     bodyLimit: MAX_BODY_BYTES,
     // HEAD of a stream would run it for nobody.
@@ -94,8 +99,8 @@ export function buildApi(options: ApiOptions): Api {
     frameworkErrors: (error, request, reply) => answerError(error, request, reply),
     clientErrorHandler: answerNoRequest,
     return503OnClosing: false,
-    // A proxy on this machine says who asks, and whether by TLS.
-    trustProxy: 'loopback',
+    // A trusted proxy reports the client's address and protocol.
+    trustProxy: ip => isIP(ip) !== 0 && isProxy(ip),
     ...(tls === undefined ? {} : { https: { cert: tls.cert, key: tls.key } })
   }).withTypeProvider<ZodTypeProvider>()
   const answers = new Answers(closing.signal, heartbeatMs)

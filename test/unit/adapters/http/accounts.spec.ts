@@ -23,7 +23,13 @@ describe('accounts', () => {
   beforeEach(() => {
     now = 1_000
     const accounts = new Accounts(nowhere, [], new Passwords(LIGHT), () => now)
-    api = buildApi({ node: new FakeNode(), token: TOKEN, accounts, sessions: new Sessions(nowhere) })
+    api = buildApi({
+      node: new FakeNode(),
+      token: TOKEN,
+      accounts,
+      sessions: new Sessions(nowhere),
+      trustedProxies: ['172.17.0.0/16']
+    })
   })
 
   afterEach(() => api.close())
@@ -108,6 +114,18 @@ describe('accounts', () => {
       await login('ana', PASSWORD, '192.168.1.7', proxy('https'))
     ].map(answer => answer.json().role)
     assert.deepEqual(roles, ['admin', 'user', 'user', 'admin', 'user'])
+  })
+
+  it('accept forwarded headers from a trusted proxy only', async () => {
+    await add('ana', 'admin')
+    const roleVia = async (ip: string, protocol: string) => {
+      const headers = { 'x-forwarded-for': '127.0.0.1, 203.0.113.5', 'x-forwarded-proto': protocol }
+      return (await login('ana', PASSWORD, ip, headers)).json().role
+    }
+    assert.equal(await roleVia('172.17.0.1', 'https'), 'admin')
+    assert.equal(await roleVia('::ffff:172.17.0.1', 'https'), 'admin')
+    assert.equal(await roleVia('172.17.0.1', 'http'), 'user')
+    assert.equal(await roleVia('172.18.0.1', 'https'), 'user')
   })
 
   it('push out no sessions but their own oldest ones', async () => {
