@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict'
+import { execFile, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { readFile } from 'node:fs/promises'
+import { mkdtempDisposable, readFile } from 'node:fs/promises'
 import { createServer as createWebServer } from 'node:http'
+import { createServer as createSecureServer } from 'node:https'
 import { type AddressInfo, connect, createServer } from 'node:net'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream'
+import { promisify } from 'node:util'
 import { identify, identifyPush } from '@libp2p/identify'
 import { kadDHT, passthroughMapper } from '@libp2p/kad-dht'
 import { noise } from '@libp2p/noise'
@@ -20,6 +24,7 @@ import { proxyFor } from '../../src/adapters/libp2p/host/proxy-tunnel.ts'
 import { openWebSocket } from '../../src/adapters/libp2p/host/websocket-open.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { writeTree } from '../support/file-tree.ts'
+import { selfSigned } from '../support/tls-files.ts'
 import { getSent, SendNodes } from './send-nodes.ts'
 
 const { signal } = new AbortController()
@@ -164,6 +169,34 @@ describe('Proxy variables', () => {
     for (const list of ['', 'ample.org', 'a.example.org:80', '10.0.0.0/8'])
       assert.equal(via('a.example.org', list), 'http://proxy:3128/', list)
     assert.deepEqual([via('10.1.2.3', '10.0.0.0/8'), via('::1')], [undefined, undefined])
+  })
+
+  it('fall back to ALL_PROXY, unless it names a SOCKS proxy', () => {
+    const hostOf = (env: NodeJS.ProcessEnv) => proxyFor({ host: 'example.org', port: 443 }, env)?.host
+    assert.equal(hostOf({ ALL_PROXY: 'http://all:1' }), 'all:1')
+    assert.equal(hostOf({ all_proxy: 'all:1' }), 'all:1')
+    assert.equal(hostOf({ all_proxy: 'all:1', HTTPS_PROXY: 'own:1' }), 'own:1')
+    assert.equal(hostOf({ ALL_PROXY: 'socks5h://all:1' }), undefined)
+    assert.throws(() => hostOf({ ALL_PROXY: 'http://a:1#2@all' }), /ALL_PROXY/)
+  })
+
+  it("may name an https:// proxy whose certificate is in the system's store", async function () {
+    // Only on Linux does SSL_CERT_FILE replace the system's store.
+    if (process.platform !== 'linux' || spawnSync('openssl', ['version']).error) this.skip()
+    this.timeout(60_000)
+    await using folder = await mkdtempDisposable(join(tmpdir(), 'p2pnode-proxy-'))
+    const { cert, key } = await selfSigned(folder.path, 'localhost')
+    await using proxy = createSecureServer({ cert: await readFile(cert), key: await readFile(key) })
+    proxy.on('connect', (_, socket) => socket.on('error', () => {}).end('HTTP/1.1 200 OK\r\n\r\n'))
+    await once(proxy.listen(0, '127.0.0.1'), 'listening')
+    const script = `const { tunnel } = await import(process.argv[1])
+      const socket = await tunnel(new URL(process.argv[2]), { host: 'files.test', port: 443 }, new AbortController().signal)
+      socket.destroy()`
+    const module = import.meta.resolve('../../src/adapters/libp2p/host/proxy-tunnel.ts')
+    const url = `https://localhost:${(proxy.address() as AddressInfo).port}`
+    const open = (env = {}) => promisify(execFile)(process.execPath, ['-e', script, module, url], { env })
+    await open({ SSL_CERT_FILE: cert })
+    await assert.rejects(open(), /certificate of the proxy localhost:\d+ is not trusted/)
   })
 
   it('are refused without quoting the password', () => {

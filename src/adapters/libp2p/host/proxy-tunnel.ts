@@ -1,12 +1,14 @@
 /**
- * Tunnels through the proxy that `HTTPS_PROXY` names (RFC 9110, 9.3.6). No error contains its credentials.
+ * Tunnels through the proxy that `HTTPS_PROXY` or `ALL_PROXY` names (RFC 9110, 9.3.6). No error contains its credentials.
  */
 import { once } from 'node:events'
 import { request as httpRequest, type IncomingMessage } from 'node:http'
 import { request as httpsRequest } from 'node:https'
 import { isIP, type Socket } from 'node:net'
 import { unescape as decode } from 'node:querystring'
+import type { TLSSocket } from 'node:tls'
 import { inSubnets, parseSubnet } from '../../../node/peers/subnet.ts'
+import { trustedContext, untrusted } from './certificates.ts'
 import { DialObstacle } from './dial-failure.ts'
 
 export interface Endpoint {
@@ -21,16 +23,25 @@ export function authorityOf({ host, port }: Endpoint): string {
   return `${host.includes(':') ? `[${host}]` : host}:${port}`
 }
 
+/** A SOCKS proxy in `ALL_PROXY` is meant for other programs, and is ignored. */
+function proxySetting(env: NodeJS.ProcessEnv): { variable: string; named: string | undefined } {
+  const https = (env.https_proxy || env.HTTPS_PROXY)?.trim()
+  const all = (env.all_proxy || env.ALL_PROXY)?.trim()
+  return https || !all || /^socks\w*:\/\//i.test(all)
+    ? { variable: 'HTTPS_PROXY', named: https }
+    : { variable: 'ALL_PROXY', named: all }
+}
+
 /** Reads the variables as curl does. Undefined for a direct connection. @throws DialObstacle */
 export function proxyFor(to: Endpoint, env: NodeJS.ProcessEnv): URL | undefined {
-  const named = (env.https_proxy || env.HTTPS_PROXY)?.trim()
+  const { variable, named } = proxySetting(env)
   const exceptions = (env.no_proxy || env.NO_PROXY || '').toLowerCase().split(/[\s,]+/)
   if (!named || [...NEVER_PROXIED, ...exceptions].some(each => covers(each, to))) return undefined
   const url = URL.parse(named.includes('://') ? named : `http://${named}`)
   // An unescaped / or # would make a part of the password look like the host.
   if (url && /^https?:$/.test(url.protocol) && url.pathname + url.search + url.hash === '/') return url
   throw new DialObstacle(
-    'HTTPS_PROXY is not the URL of an HTTP proxy',
+    `${variable} is not the URL of an HTTP proxy`,
     'set it to http://HOST:PORT or http://USER:PASSWORD@HOST:PORT, with special characters percent-encoded'
   )
 }
@@ -54,17 +65,20 @@ export async function tunnel(proxy: URL, to: Endpoint, signal: AbortSignal): Pro
     headers: { host: target, ...(login && { 'proxy-authorization': `Basic ${login}` }) },
     // By default, the certificate of the proxy would be checked against the Host header.
     servername: /^[\d.]+$|^\[/.test(proxy.hostname) ? '' : proxy.hostname,
+    ...(proxy.protocol === 'https:' && { secureContext: trustedContext() }),
     agent: false,
     signal
   }).end()
   const [{ statusCode = 0 }, socket] = (await once(request, 'connect').catch(
     (cause: NodeJS.ErrnoException) => {
+      const reason = (request.socket as TLSSocket | null)?.authorizationError
+      if (reason) throw untrusted(`the proxy ${proxy.host}`, reason, cause)
       const what = signal.aborted
         ? `did not connect to ${target} in time`
         : `cannot be reached (${cause.code})`
       throw new DialObstacle(
         `the proxy ${proxy.host} ${what}`,
-        'check HTTPS_PROXY, or unset it if this network needs no proxy',
+        `check ${proxySetting(process.env).variable}, or unset it if this network needs no proxy`,
         { cause }
       )
     }

@@ -4,13 +4,13 @@
 import { lookup } from 'node:dns'
 import { once } from 'node:events'
 import { connect, isIP, type LookupFunction, type Socket } from 'node:net'
-// Node 20 lacks `getCACertificates`: a named import would fail before the version check.
-import tls, { type SecureContext } from 'node:tls'
+import tls from 'node:tls'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import { WebSocket } from 'ws'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { isSecureWebSocket, reachOfIp } from './addresses.ts'
+import { trustedContext, untrusted } from './certificates.ts'
 import { DialObstacle, dialFailure } from './dial-failure.ts'
 import { authorityOf, type Endpoint, proxyFor, tunnel } from './proxy-tunnel.ts'
 import { LIMITS } from './websocket-connection.ts'
@@ -18,8 +18,6 @@ import { LIMITS } from './websocket-connection.ts'
 /** Below libp2p's timeout for one address, whose error would not say which step is stuck. */
 const OPEN_MS = 5_500
 const FAMILIES: Readonly<Record<string, number>> = { dns4: 4, dns6: 6 }
-
-let secureContext: SecureContext | undefined
 
 /**
  * @param isNamed - the user has chosen its host, which may therefore resolve to a private address
@@ -78,10 +76,7 @@ const publicLookup: LookupFunction = (name, options, done) =>
   })
 
 async function secure(socket: Socket, { host }: Endpoint, signal: AbortSignal): Promise<Socket> {
-  // A network that inspects TLS installs its authority in the system's store.
-  secureContext ??= tls.createSecureContext({
-    ca: [...tls.getCACertificates('default'), ...tls.getCACertificates('system')]
-  })
+  const secureContext = trustedContext()
   const secured = tls.connect({ socket, host, secureContext, ...(isIP(host) === 0 && { servername: host }) })
   try {
     await once(secured, 'secureConnect', { signal })
@@ -89,11 +84,7 @@ async function secure(socket: Socket, { host }: Endpoint, signal: AbortSignal): 
   } catch (cause) {
     secured.on('error', () => socket.destroy()).destroy()
     if (!secured.authorizationError) throw cause
-    throw new DialObstacle(
-      `the certificate of ${host} is not trusted (${secured.authorizationError})`,
-      "check the host name and this machine's clock; for a private certificate authority, stop the node, and start it with NODE_EXTRA_CA_CERTS=FILE",
-      { cause }
-    )
+    throw untrusted(host, secured.authorizationError, cause)
   }
 }
 

@@ -1,0 +1,24 @@
+/**
+ * Certificate checks for outgoing TLS connections.
+ */
+// Node 20 lacks `getCACertificates`: a named import would fail before the version check.
+import tls, { type SecureContext } from 'node:tls'
+import { DialObstacle } from './dial-failure.ts'
+
+let secureContext: SecureContext | undefined
+
+/** Includes the system's store, where a network that inspects TLS installs its authority. */
+export function trustedContext(): SecureContext {
+  secureContext ??= tls.createSecureContext({
+    ca: [...tls.getCACertificates('default'), ...tls.getCACertificates('system')]
+  })
+  return secureContext
+}
+
+export function untrusted(owner: string, reason: Error, cause: unknown): DialObstacle {
+  return new DialObstacle(
+    `the certificate of ${owner} is not trusted (${reason})`,
+    "check the host name and this machine's clock; for a private certificate authority, stop the node, and start it with NODE_EXTRA_CA_CERTS=FILE",
+    { cause }
+  )
+}
