@@ -1,5 +1,5 @@
 /**
- * Swaps two files atomically: `renameat2` with `RENAME_EXCHANGE` on Linux, through the optional package fs-native-extensions.
+ * Swaps two files atomically through the optional package fs-native-extensions: `RENAME_EXCHANGE` on Linux, `RENAME_SWAP` on macOS.
  */
 import { statfsSync } from 'node:fs'
 import { createRequire } from 'node:module'
@@ -23,11 +23,16 @@ const debug = debuglog('p2pnode')
 let loaded: { exchange?: Exchange } | undefined
 
 /** Undefined if files on this folder's disk cannot be swapped. */
-export function exchangeIn(folder: string): Exchange | undefined {
-  if (process.platform !== 'linux') return undefined
-  if (!Object.values(FILE_SYSTEMS).includes(statfsSync(folder).type)) return undefined
+export function exchangeIn(folder: string, platform = process.platform): Exchange | undefined {
+  if (!canSwap(folder, platform)) return undefined
   loaded ??= load()
   return loaded.exchange
+}
+
+function canSwap(folder: string, platform: NodeJS.Platform): boolean {
+  // APFS only. Its type number is not fixed, but the system volume has been APFS since macOS 10.15.
+  if (platform === 'darwin') return statfsSync(folder).type === statfsSync('/').type
+  return platform === 'linux' && Object.values(FILE_SYSTEMS).includes(statfsSync(folder).type)
 }
 
 function load(): { exchange?: Exchange } {
