@@ -163,6 +163,7 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
     sessions: await Sessions.open(new SessionsFile(options.data)),
     accounts: await Accounts.open(new JsonAccountStore(context.inData('accounts.json'), context)),
     ...options.api,
+    trustedProxies: options.trustProxy,
     tls,
     login: options.login,
     restarting: () => gate.restarting(),

@@ -81,7 +81,7 @@ async function startNode(context: Context, flags: OpenFlags): Promise<void> {
   const options = daemonOptions({}, dataFolder, world)
   const args = entry?.args ?? startArguments(options)
   const variables = startVariables(options)
-  // An agent's file must not hold secret variables. If the agent fails, the start below reports why.
+  // An agent's file does not hold the variables of settings. If the agent fails, the start below reports why.
   if (flags.desktop && world.platform === 'darwin' && Object.keys(variables).length === 0)
     await startSessionAgent(context, args, () => runningNode(context)).catch((error: Error) =>
       out.warn(`launchd did not start the node: ${safe(error.message)}`)

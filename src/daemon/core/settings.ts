@@ -116,7 +116,7 @@ export const SETTINGS = {
   },
   trustProxy: {
     argument: '<subnet>',
-    help: 'the IP address or subnet of a reverse proxy whose X-Forwarded-For header identifies WebSocket peers',
+    help: 'the IP address or subnet of a reverse proxy whose X-Forwarded-For header identifies WebSocket peers and API clients',
     parse: parseProxy,
     isList: true,
     default: undefined
