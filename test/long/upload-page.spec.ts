@@ -170,7 +170,7 @@ describe(`the upload page${chromium === undefined ? ' [skipped: no chromium in P
     await rm(join(phone, 'gone.jpg'))
     wifi.isDown = false
     await shows('2 of 2 on the computer. Left out: 1.')
-    await shows('it cannot be read')
+    await shows('this item cannot be read')
     assert.deepEqual(await saved(), ['a.jpg', 'c.jpg'])
   })
 
