@@ -83,13 +83,10 @@ export const selectionSchema = folderSchema.extend({
 })
 export type Selection = z.infer<typeof selectionSchema>
 
-const incomplete = z
-  .enum(['scanning', 'partial'])
-  .optional()
-  .meta({
-    description:
-      'why the listing is incomplete: the sharing node is still scanning, or has files that it cannot list'
-  })
+const incomplete = z.enum(['scanning', 'partial']).optional().meta({
+  description:
+    'why the listing is incomplete: the sharing node is still scanning, or has files that it cannot list'
+})
 
 export const browseQuerySchema = z.object({
   collapseAbove: z.coerce
