@@ -1,5 +1,5 @@
 /**
- * What a search takes in networks of real nodes: `npm run bench -- search [--nodes 60] [--queries 20] [--seconds 20]`.
+ * What a search takes in networks of real nodes: `npm run bench -- search [--nodes 60] [--queries 20]`.
  */
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -18,7 +18,6 @@ import {
 import { MAX_HEAD_HOPS } from '../src/wire/limits.ts'
 import { machine } from './machine.ts'
 import { at, both } from './search-figures.ts'
-import { benchLoad } from './search-load.ts'
 
 const LAN_NODES = 10
 
@@ -27,8 +26,7 @@ export async function main(args: string[]): Promise<void> {
     args,
     options: {
       nodes: { type: 'string', default: '60' },
-      queries: { type: 'string', default: '20' },
-      seconds: { type: 'string', default: '20' }
+      queries: { type: 'string', default: '20' }
     }
   })
   console.log(`${machine()}\n`)
@@ -36,7 +34,6 @@ export async function main(args: string[]): Promise<void> {
   await benchNetwork('each linked with six or so others', nodes, random(3), queries)
   await benchNetwork('in a ring, the file six links away', nodes, ring, queries)
   await benchLan()
-  await benchLoad(Number(values.seconds))
 }
 
 /** Every node shares one file of its own; others ask for it, in the ways there are. */

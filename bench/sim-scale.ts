@@ -59,7 +59,7 @@ export async function main(): Promise<void> {
     assert.ok((singleton.success ?? 0) >= 0.995)
     assert.ok(singleton.messages <= 45)
     assert.ok((singleton.firstHitMs.p50 ?? Infinity) <= 1_500)
-    // Asking a provider of the catalogue, answers that name many providers, and dialling, cost more: docs/reference/search.md.
+    // Asking a provider of the catalogue, answers that name many providers, and dialling, cost more: docs/teaching/simulator.md.
     assert.ok(singleton.messageBytes <= 15_000)
     const popular = find(report, 'auto', 'popular')
     // Two of them are the question to a provider of the catalogue.

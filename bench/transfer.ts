@@ -2,7 +2,7 @@
  * Transfers between processes of this machine, from disk to disk, every block verified. Where ways are compared, runs
  * alternate and medians are printed.
  *
- *   npm run bench -- transfer [--scenario single,native,sources,small,many,sparse,lossy,group] [--size MIB] [--runs 5]
+ *   npm run bench -- transfer [--scenario single,native,small] [--size MIB] [--runs 5]
  *                             [--window MIB] [--only ours,stock,bare] [--against CHECKOUT]
  */
 
@@ -11,17 +11,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { machine } from './machine.ts'
-import { group } from './transfer/group.ts'
-import { lossy } from './transfer/lossy.ts'
-import { many } from './transfer/many.ts'
 import { native } from './transfer/native.ts'
 import type { Scenario } from './transfer/scenario.ts'
 import { single } from './transfer/single.ts'
 import { small } from './transfer/small.ts'
-import { sources } from './transfer/sources.ts'
-import { sparse } from './transfer/sparse.ts'
 
-const SCENARIOS: Record<string, Scenario> = { single, native, sources, small, many, sparse, lossy, group }
+const SCENARIOS: Record<string, Scenario> = { single, native, small }
 
 export async function main(args: string[]): Promise<void> {
   const { values } = parseArgs({

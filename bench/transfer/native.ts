@@ -13,7 +13,7 @@ import { programs } from '../programs.ts'
 import { startRivals } from './native-rivals.ts'
 import { hashedCid, knows, quietNode, typedGet } from './nodes.ts'
 import { type NoiseFile, noiseFile } from './noise.ts'
-import { interleaved, LOOPBACK, median, transferBetween } from './peers.ts'
+import { interleaved, median, transferBetween } from './peers.ts'
 import type { Scenario } from './scenario.ts'
 
 /** Fetches the file into a folder. @returns seconds */
@@ -28,7 +28,7 @@ export const native: Scenario = async ({ folder, sizeMiB = 1024, runs, window, o
   if (only?.includes('four') ?? true)
     swarms.set('four', await Swarm.start(join(folder, 'four'), file, 4, stack))
   const ways = new Map<string, Way>([...swarms].map(([name, swarm]) => [name, target => swarm.get(target)]))
-  ways.set('bare', async () => (await transferBetween(LOOPBACK, 'bare', file, { window, folder })).seconds)
+  ways.set('bare', async () => (await transferBetween('bare', file, { window, folder })).seconds)
   for (const [name, rival] of await startRivals(file, folder, stack)) ways.set(name, rival.get)
   const names = [...ways.keys()].filter(name => only?.includes(name) ?? true)
   const samples = await interleaved(names, runs, async name => {

@@ -1,7 +1,7 @@
 /**
  * Runs one transfer between two processes that do nothing else, and tells what it took.
  */
-import { type ChildProcess, spawn } from 'node:child_process'
+import { type ChildProcess, fork } from 'node:child_process'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { sample, seededRandom } from '../../src/base/random.ts'
@@ -16,36 +16,17 @@ export interface Sample extends Report {
   seedRssMiB: number
 }
 
-/** A machine for one of the processes. `prefix` is put before the command. */
-export interface Place {
-  address: string
-  prefix: readonly string[]
-}
-
-export interface Pair {
-  seed: Place
-  getter: Place
-}
-
-const HERE: Place = { address: '127.0.0.1', prefix: [] }
-export const LOOPBACK: Pair = { seed: HERE, getter: HERE }
-
 /** @param options.window - of our streams, MiB; a bare stream has the library's */
 export async function transferBetween(
-  pair: Pair,
   way: Way,
   file: NoiseFile,
   options: { window: string; folder: string }
 ): Promise<Sample> {
   const target = await mkdtemp(join(options.folder, 'get-'))
   const window = way === 'bare' ? 'default' : options.window
-  const start = (role: string, { prefix, address }: Place): ChildProcess => {
-    const script = join(import.meta.dirname, 'peer.ts')
-    const node = [process.execPath, ...process.execArgv, script, role, way, address, window, file.path]
-    const [command, ...args] = [...prefix, ...node] as [string, ...string[]]
-    return spawn(command, args, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] })
-  }
-  const [seed, getter] = [start('seed', pair.seed), start('get', pair.getter)]
+  const start = (role: string): ChildProcess =>
+    fork(join(import.meta.dirname, 'peer.ts'), [role, way, '127.0.0.1', window, file.path])
+  const [seed, getter] = [start('seed'), start('get')]
   try {
     const { addresses, root } = await message<{ addresses: string[]; root: string }>(seed)
     const job: Job = { addresses, root, size: file.size, folder: target }

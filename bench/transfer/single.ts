@@ -4,22 +4,13 @@
  */
 import { join } from 'node:path'
 import { type NoiseFile, noiseFile } from './noise.ts'
-import { interleaved, LOOPBACK, median, type Pair, type Sample, transferBetween, type Way } from './peers.ts'
+import { interleaved, median, type Sample, transferBetween, type Way } from './peers.ts'
 import type { Scenario } from './scenario.ts'
 
 export const single: Scenario = async ({ folder, sizeMiB = 1024, runs, window, only }) => {
   const file = await noiseFile(join(folder, 'source'), sizeMiB)
-  await compare(LOOPBACK, file, { runs, window, folder, ways: only as Way[] | undefined })
-}
-
-/** Prints the medians of each way, and how much quicker than the bare stream it is. */
-export async function compare(
-  pair: Pair,
-  file: NoiseFile,
-  options: { runs: number; window: string; folder: string; ways?: readonly Way[] | undefined }
-): Promise<void> {
-  const ways = options.ways ?? ['ours', 'stock', 'bare']
-  const samples = await interleaved(ways, options.runs, way => transferBetween(pair, way, file, options))
+  const ways = (only as Way[] | undefined) ?? ['ours', 'stock', 'bare']
+  const samples = await interleaved(ways, runs, way => transferBetween(way, file, { window, folder }))
   for (const [way, list] of samples) print(way, list, file)
   const secondsOf = (way: Way): number => median((samples.get(way) ?? []).map(({ seconds }) => seconds))
   for (const way of ways.filter(way => way !== 'bare' && ways.includes('bare')))

@@ -1,3 +1,0 @@
-export class RTCPeerConnection {}
-export class RTCSessionDescription {}
-export class RTCIceCandidate {}
