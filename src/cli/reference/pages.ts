@@ -11,6 +11,9 @@ const NOTICE =
 const SETTINGS = SETTING_ROWS.filter(({ help }) => help !== '')
 const SETTING_FLAGS = new Set(SETTINGS.map(flagOf))
 
+/** The command under which the page first printed each option or note. */
+type Described = Map<string, string>
+
 /** @returns the text of each page, by its path in the repository */
 export function referencePages(program: Word): Record<string, string> {
   return {
@@ -25,14 +28,18 @@ function commandsPage(program: Word): string {
     group,
     words.map(({ names: [name] }) => `[${name}](#${name})`).join(', ')
   ])
+  const described: Described = new Map()
   return page(
     '# Commands',
     'Usage: `p2pnode [options] [command]`. `p2pnode help COMMAND` prints the same information in the terminal.',
     table(['topic', 'commands'], index),
     '## Global options',
     'Every command accepts these options.',
-    flagTable(program.flags),
-    ...groups.flatMap(([group, words]) => [`## ${group}`, ...words.flatMap(word => section(word, program))]),
+    program.flags.map(flagLine).join('\n'),
+    ...groups.flatMap(([group, words]) => [
+      `## ${group}`,
+      ...words.flatMap(word => section(word, described))
+    ]),
     '## Exit codes',
     table(
       ['code', 'meaning'],
@@ -42,17 +49,14 @@ function commandsPage(program: Word): string {
 }
 
 /** A command and its subcommands. */
-function section(word: Word, program: Word): string[] {
+function section(word: Word, described: Described): string[] {
   const [name = ''] = word.names
   const inner = commandsOf(word, name).filter(([, { names }]) => names[0] !== 'help')
-  const twin = program.words.find(other => details(other).join() === details(word).join())
-  const isRepeated = twin !== word && word.notes !== ''
-  return [
-    `### ${name}`,
-    synopsis(name, word),
-    ...(isRepeated ? [`Options are as for [${twin?.names[0]}](#${twin?.names[0]}).`] : details(word)),
-    ...inner.flatMap(([place, subcommand]) => [synopsis(place, subcommand), ...details(subcommand)])
-  ]
+  const blocks = [[name, word] as const, ...inner].flatMap(([place, each]) => [
+    synopsis(place, each),
+    ...details(place, each, described)
+  ])
+  return [`### ${name}`, ...blocks]
 }
 
 function synopsis(place: string, word: Word): string {
@@ -61,15 +65,29 @@ function synopsis(place: string, word: Word): string {
   return `${code(usage)}: ${prose(sentenceOf(word))}${aliases}`
 }
 
-/** The flags and notes of a command, without those that the global options and the settings page cover. */
-function details({ flags, notes }: Word): string[] {
+/** The flags and notes of a command, without those that the global options, the settings page or an earlier command cover. */
+function details(place: string, { flags, notes }: Word, described: Described): string[] {
+  const firstWith = (text: string): string => {
+    if (!described.has(text)) described.set(text, place)
+    return described.get(text) ?? place
+  }
+  const linkTo = (other: string): string => `[${other}](#${other.split(' ')[0]})`
   const isSetting = (flag: Flag): boolean => SETTING_FLAGS.has(termOf(flag))
   const takesSettings = flags.filter(isSetting).length === SETTING_FLAGS.size
   const own = flags.filter(flag => flag.names[0] !== '--help' && !(takesSettings && isSetting(flag)))
   const ownNotes = notes.replace(VARIABLES_HELP, '').trimEnd()
+  if (ownNotes !== '') {
+    const twin = firstWith([ownNotes, ...own.map(flagLine)].join())
+    if (twin !== place) return [`Options are as for ${linkTo(twin)}.`]
+  }
+  const lines = [...Map.groupBy(own, flag => firstWith(flagLine(flag)))].flatMap(([first, some]) =>
+    first === place
+      ? some.map(flagLine)
+      : `- ${some.map(flag => code(termOf(flag))).join(', ')}: as for ${linkTo(first)}`
+  )
   return [
     ...(takesSettings ? ['Accepts the flag of every [setting](settings.md).'] : []),
-    ...(own.length > 0 ? [flagTable(own)] : []),
+    ...(own.length > 0 ? [lines.join('\n')] : []),
     ...(ownNotes === '' ? [] : [`\`\`\`text\n${ownNotes}\n\`\`\``])
   ]
 }
@@ -128,11 +146,8 @@ function settingCells(row: NamedSetting): string[] {
   ]
 }
 
-function flagTable(flags: readonly Flag[]): string {
-  return table(
-    ['option', 'meaning'],
-    flags.map(flag => [code(termOf(flag)), prose(flag.description)])
-  )
+function flagLine(flag: Flag): string {
+  return `- ${code(termOf(flag))}: ${prose(flag.description)}`
 }
 
 /** `-o, --output <path>` */
