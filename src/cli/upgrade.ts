@@ -78,8 +78,9 @@ export async function upgradeNode(context: Context, isConfirmed: boolean): Promi
   const entry = await service.ownEntry()
   if (entry !== undefined) await service.install(entry.args)
   const flags = args ?? [`--data=${dataFolder}`, ...(await reportedFlags(node))]
+  const variables = await service.nodeVariables()
   await stopNode(node, signal)
-  await (isService ? service.start() : spawnNode(context, flags))
+  await (isService ? service.start() : spawnNode(context, flags, variables))
 }
 
 /** Version 0.2.0 reports the value of each setting that can be saved, also when a flag has set it. */

@@ -1,10 +1,13 @@
 /**
  * Opening and upgrading the built program, as a desktop user does.
  */
+
 import assert from 'node:assert/strict'
 import { cp, mkdir, readdir, readFile, rename, symlink, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { packageVersion } from '../../src/adapters/system/version.ts'
+import { unitText } from '../../src/cli/service/systemd.ts'
+import { aWorld } from '../support/cli-world.ts'
 import { ALONE, aDesktop } from '../support/desktop.ts'
 import { requires } from '../support/platform.ts'
 
@@ -36,6 +39,23 @@ describe('on a desktop', function () {
     assert.match(await (await fetch(url)).text(), /<title>p2pnode/)
     assert.equal((await p2pnode('stop')).code, 0)
     assert.equal(await readFile(join(desktop.data, 'format.json'), 'utf8'), '{"format":5}\n')
+  })
+
+  it('the launcher and an upgrade give the node the proxy of its service', async () => {
+    const folder = join(desktop.home, '.config/systemd/user')
+    await mkdir(folder, { recursive: true })
+    await writeFile(join(desktop.home, 'bin/systemctl'), '#!/bin/sh\n', { mode: 0o755 })
+    await writeFile(join(folder, 'p2pnode.service'), unitText(aWorld(), [`--data=${desktop.data}`]))
+    await writeFile(join(folder, 'p2pnode.env'), 'HTTPS_PROXY="http://127.0.0.1:9"\n')
+    for (const command of ['open --desktop', 'restart --upgrade']) {
+      assert.equal((await p2pnode(...command.split(' '))).code, 0)
+      const { pid } = JSON.parse(await readFile(join(desktop.data, 'api.json'), 'utf8'))
+      assert.match(
+        await readFile(`/proc/${pid}/environ`, 'utf8'),
+        /HTTPS_PROXY=http:..127.0.0.1:9\0/,
+        command
+      )
+    }
   })
 
   it('a data folder of a newer format is left unchanged, and the browser shows why', async () => {

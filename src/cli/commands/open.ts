@@ -72,7 +72,7 @@ async function open(context: Context, flags: OpenFlags): Promise<number> {
   return EXIT.done
 }
 
-/** With the flags of the service, if this data folder has one. */
+/** With the flags and the proxy of the service, if this data folder has one. */
 async function startNode(context: Context, flags: OpenFlags): Promise<void> {
   const { out, dataFolder, world, signal } = context
   out.note('starting a node in the background')
@@ -88,7 +88,7 @@ async function startNode(context: Context, flags: OpenFlags): Promise<void> {
     )
   // After two double clicks, or at login, another process is starting the node. After Ctrl-C, it is stopping.
   for (let attempt = 1; (await runningNode(context)) === undefined; attempt++)
-    await spawnNode(context, args, variables).catch(error => {
+    await spawnNode(context, args, { ...(await service.nodeVariables()), ...variables }).catch(error => {
       const isTaken = /another node.* uses the data folder/.test(errorReport(error).message)
       if (!isTaken || attempt === MAX_STARTS) throw error
       return delay(RETRY_MS, undefined, { signal })

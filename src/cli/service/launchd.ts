@@ -20,7 +20,7 @@ import { plistDictionary, plistStrings, plistText } from './plist.ts'
 const LABEL = 'p2pnode'
 const START_WITHIN_MS = 30_000
 
-export function launchd(place: Place): Required<Manager> {
+export function launchd(place: Place): Manager {
   const location = join(place.world.home, 'Library', 'LaunchAgents', `${LABEL}.plist`)
   const job = new LaunchdJob(place, LABEL)
   const read: Manager['read'] = async () => {

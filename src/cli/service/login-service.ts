@@ -37,6 +37,12 @@ export class LoginService {
     return entry !== undefined && dataFolderOf(entry) === this.#context.dataFolder ? entry : undefined
   }
 
+  /** For a node that is started without the service manager. The terminal's variables override the stored ones. */
+  async nodeVariables(): Promise<Variables> {
+    const stored = (await this.ownEntry()) && (await this.manager.variables())
+    return { ...stored, ...networkVariables(this.#context.world) }
+  }
+
   /**
    * Starts nothing, and leaves a disabled entry disabled.
    *
@@ -45,7 +51,7 @@ export class LoginService {
    */
   async install(args: readonly string[], variables?: Variables): Promise<void> {
     checkLastingProgram()
-    await this.manager.write(args, variables ?? (await this.manager.variables?.()) ?? {})
+    await this.manager.write(args, variables ?? (await this.manager.variables()))
     await writeMenuEntry(this.#context).catch((error: Error) =>
       this.#context.out.warn(`could not add p2pnode to the applications menu: ${safe(error.message)}`)
     )

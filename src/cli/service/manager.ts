@@ -40,8 +40,8 @@ export interface Manager {
   whereToLook(dataFolder: string): string
   /** Reads a file only, so every start can call it. */
   read(): Promise<LoginEntry | undefined>
-  /** The variables that `write` stored. Absent on Windows, where the node gets those of the user's account. */
-  variables?(): Promise<Variables>
+  /** The variables that `write` stored. */
+  variables(): Promise<Variables>
   /** @throws CliError `no-systemd` */
   state(): Promise<ServiceState>
   /** Points the entry to this program. Starts nothing, and leaves a disabled entry disabled. */

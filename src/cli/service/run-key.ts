@@ -2,6 +2,7 @@
  * The user's Run key on Windows. It holds at most 260 characters, so it runs `service run`, and the node's flags are in a file.
  * Nothing restarts the node after a crash.
  */
+
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { run } from '../../adapters/os/programs.ts'
@@ -11,12 +12,18 @@ import { PROGRAM } from '../invocation.ts'
 import { logPath, runningNode, spawnNode, stopNode } from '../node-process.ts'
 import type { World } from '../world.ts'
 import { dataFolderOf, ifMissing, type LoginEntry, type Manager, type Place } from './manager.ts'
+import type { Variables } from './network-variables.ts'
 
 const KEY = 'HKCU\\Software\\Microsoft\\Windows\\CurrentVersion\\Run'
 /** Where Task Manager and Settings record the entries that the user has disabled. */
 const APPROVAL_KEY = 'HKCU\\Software\\Microsoft\\Windows\\CurrentVersion\\Explorer\\StartupApproved\\Run'
 const NAME = 'p2pnode'
 const MAX_COMMAND_LENGTH = 260
+
+/** Its file inherits the permissions of the user's profile. */
+interface StoredEntry extends LoginEntry {
+  variables?: Variables
+}
 
 /** For the entry and the menu's icon. Uninstalling removes it. */
 export function serviceFolder({ env, home }: Pick<World, 'env' | 'home'>): string {
@@ -40,7 +47,7 @@ export function runKey({ world, dataFolder, signal }: Place): Manager {
   const folder = serviceFolder(world)
   const file = join(folder, 'service.json')
   const reg = (verb: string, key: string, ...args: string[]) =>
-    run('reg', [verb, key, '/v', NAME, ...args], { signal, windowsHide: true })
+    run('reg', [verb, key, '/v', NAME, ...args], { env: world.env, signal, windowsHide: true })
   const query = (key: string): Promise<string | undefined> =>
     reg('query', key).then(
       ({ stdout }) => stdout,
@@ -49,10 +56,10 @@ export function runKey({ world, dataFolder, signal }: Place): Manager {
   const clear = async (key: string): Promise<void> => {
     if ((await query(key)) !== undefined) await reg('delete', key, '/f')
   }
-  const read: Manager['read'] = async () => {
+  const read = async (): Promise<StoredEntry | undefined> => {
     const text = await readFile(file, 'utf8').catch(ifMissing)
     try {
-      return text === undefined ? undefined : (JSON.parse(text) as LoginEntry)
+      return text === undefined ? undefined : (JSON.parse(text) as StoredEntry)
     } catch (cause) {
       throw new CliError('disk', `${file} is damaged; delete it, and run: p2pnode service install`, { cause })
     }
@@ -67,14 +74,15 @@ export function runKey({ world, dataFolder, signal }: Place): Manager {
     logOf: logPath,
     whereToLook: data => `see its log: ${logPath(data)}`,
     read,
+    variables: async () => (await read())?.variables ?? {},
     async state() {
       const installed = (await read()) !== undefined
       const enabled = installed && (await query(KEY)) !== undefined && !isDisabled(await query(APPROVAL_KEY))
       return { installed, enabled, running: (await running()) !== undefined, hasFailed: false }
     },
-    async write(args) {
+    async write(args, variables) {
       const command = runCommand()
-      const entry: LoginEntry = { node: process.execPath, program: PROGRAM, args: [...args] }
+      const entry: StoredEntry = { node: process.execPath, program: PROGRAM, args: [...args], variables }
       await mkdir(folder, { recursive: true })
       await writeFile(file, JSON.stringify(entry))
       await reg('add', KEY, '/t', 'REG_SZ', '/d', command, '/f')
@@ -84,7 +92,7 @@ export function runKey({ world, dataFolder, signal }: Place): Manager {
       const entry = await read()
       if (entry === undefined) throw new CliError('not-found', 'the service is not installed')
       await this.stop()
-      await spawnNode({ dataFolder: dataFolderOf(entry) ?? dataFolder, signal }, entry.args)
+      await spawnNode({ dataFolder: dataFolderOf(entry) ?? dataFolder, signal }, entry.args, entry.variables)
     },
     async stop() {
       const node = await running()

@@ -145,6 +145,16 @@ describe('the LaunchAgent', function () {
 
   const PROXY = { https_proxy: 'http://ana:s%40"$\\<&@proxy:3128', NO_PROXY: 'a, b' }
 
+  it('keeps proxy variables in the profile on Windows, until removal', async () => {
+    await writeFile(join(home, 'reg'), '#!/bin/sh\n', { mode: 0o755 })
+    const service = new LoginService(contextOf(undefined, { NO_PROXY: 'c' }, 'win32'))
+    await service.manager.write(args, PROXY)
+    assert.deepEqual(await service.nodeVariables(), { ...PROXY, NO_PROXY: 'c' })
+    assert.deepEqual(await new LoginService(contextOf('/other', {}, 'win32')).nodeVariables(), {})
+    await service.manager.remove()
+    assert.deepEqual(await service.manager.variables(), {})
+  })
+
   for (const [platform, file] of [
     ['darwin', 'Library/LaunchAgents/p2pnode.plist'],
     ['linux', '.config/systemd/user/p2pnode.env']
@@ -158,7 +168,7 @@ describe('the LaunchAgent', function () {
       await from({ ...PROXY, NODE_EXTRA_CA_CERTS: 'ca.pem', TOKEN: 'other' }).turnOn(args)
       await from().install(args)
       assert.equal((await stat(path)).mode & 0o777, 0o600)
-      assert.deepEqual(await manager.variables?.(), {
+      assert.deepEqual(await manager.variables(), {
         ...PROXY,
         NODE_EXTRA_CA_CERTS: join(aWorld().cwd, 'ca.pem')
       })
@@ -169,7 +179,7 @@ describe('the LaunchAgent', function () {
         assert.equal(String(stdout), PROXY.https_proxy)
       }
       await from().turnOn(args)
-      assert.deepEqual(await manager.variables?.(), {})
+      assert.deepEqual(await manager.variables(), {})
       await from(PROXY).turnOn(args)
       await from().uninstall()
       assert.equal(existsSync(path), false)
