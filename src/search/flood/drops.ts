@@ -20,7 +20,7 @@ export type HitDrop =
   | 'row-full'
   /** The page was full. It is kept for the next one. */
   | 'limit'
-  /** Never counted; programs written for released versions may name it. */
+  /** Its sender was not tested, and the search has met a liar. */
   | 'per-deliverer'
   /** Its sender answers decoys. */
   | 'liar'

@@ -20,7 +20,7 @@ export interface RecordComparison {
   records: number
   /**
    * Allowed difference of two shares; twice as much for how many records have a certain number of holders. It is not all chance:
-   * docs/reference/search.md names what is left out.
+   * docs/teaching/simulator.md names what is left out.
    */
   tolerance: number
 }
