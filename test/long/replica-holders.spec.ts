@@ -85,7 +85,7 @@ describe('files that outlive their node', () => {
       if (!isChanged) writeFileSync(path, 'another text')
       isChanged = true
     })
-    await assert.rejects(put, /draft\.bin has changed/)
+    await assert.rejects(put, /draft\.bin was changed or deleted/)
     assert.deepEqual((await net.node(0).replicas()).replicas, [])
     const again = await net.node(0).put({ path, replicas: 1 })
     assert.equal(again.state, 'safe')
