@@ -559,8 +559,12 @@ function shareTable(shares: readonly Share[], screen: Screen, known: Nicknames):
   const more = shares.reduce((sum, { moreErrors }) => sum + moreErrors, 0)
   const shown = (root: string, path: string): string =>
     shares.length > 1 && path ? join(root, path) : path || root
-  const told = shares.flatMap(({ path: root, errors }) =>
-    errors.map(({ path, message }) => `${t`not shared: ${safe(shown(root, path))}: ${safe(message)}`}\n`)
+  const told = shares.flatMap(({ path: root, name, files, reshared, errors }) =>
+    errors.map(({ path, message }) => {
+      // A reshare of one file reports that file under its own name.
+      const isRoot = reshared && files === 0 && path === name
+      return `${t`not shared: ${safe(isRoot ? root : shown(root, path))}: ${safe(message)}`}\n`
+    })
   )
   if (more > 0) told.push(`${t`not shared: ${count(more, 'more file')}`}\n`)
   for (const { path, moreErrors, reshared } of shares)

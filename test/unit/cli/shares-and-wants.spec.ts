@@ -257,6 +257,17 @@ describe('commands for shares and wants', () => {
     )
   })
 
+  it('shares prints the path of an edited download that is a single file', async () => {
+    const [file] = [await node.share('/a.txt'), await node.share('/films')]
+    Object.assign(file, {
+      name: 'a.txt',
+      files: 0,
+      reshared: true,
+      errors: [{ path: 'a.txt', message: 'edited' }]
+    })
+    assert.match((await command('shares')).out, /not shared: \/a\.txt: edited/)
+  })
+
   it('shares prints full paths in its notes when it lists several shares', async () => {
     const [music] = [await node.share('/music'), await node.share('/films')]
     const waiting = [{ path: 'b', why: 'busy', wasPublished: false }]
