@@ -188,6 +188,15 @@ describe(`a club's page${chromium === undefined ? ' [skipped: no chromium in PAT
     assert.equal((await ben.downloads()).length, 1)
   })
 
+  it('keeps the rows that are not shown when one row of a selected folder is deselected', async () => {
+    await page.goto(`${ben.api}/#/browse?at=${ana.peerId}`)
+    await button(page, 'Contents of Music').click()
+    await page.getByLabel('Select Music', { exact: true }).click()
+    await page.getByLabel('Select Band 0', { exact: true }).click()
+    await page.getByText(/^300 selected/).waitFor()
+    await button(page, 'Clear').click()
+  })
+
   it('queues three albums, moves one forward, and saves each under its artist', async () => {
     for (const i of [1, 2, 3, 4])
       await post(ben, '/downloads', { target: `${cleo.peerId}/Music/Films/${i}.bin` })

@@ -132,6 +132,27 @@ export function without(selected: readonly Row[], removed: readonly Row[], shown
   )
 }
 
+/** The folders that must be listed before `without`: a selected folder would give way to only some of its content. */
+export function foldersToList(
+  selected: readonly Row[],
+  removed: readonly Row[],
+  shown: readonly Row[]
+): Array<Pick<Row, 'place' | 'path'>> {
+  const rows = outermost(removed)
+  const above = new Set(rows.flatMap(foldersAbove))
+  const folders = new Map<string, Pick<Row, 'place' | 'path'>>()
+  for (const folder of selected.filter(row => row.isFolder && above.has(folderTarget(row.place, row.path)))) {
+    const isInside = insideOf([folder])
+    const content = new Map(shown.filter(isInside).map(row => [row.path, row]))
+    const kept = [...content.values()].filter(row => !above.has(folderTarget(row.place, row.path)))
+    if (!folder.isUncounted && totalsOf(outermost(kept)).files === folder.files) continue
+    for (const { place, path } of rows.filter(isInside))
+      for (let at = folderOf(path); at.length >= folder.path.length; at = folderOf(at))
+        folders.set(folderTarget(place, at), { place, path: at })
+  }
+  return [...folders.values()]
+}
+
 export function totalsOf(rows: readonly Row[]): { files: number; size: number; isUncounted: boolean } {
   return {
     files: rows.reduce((sum, { files }) => sum + files, 0),

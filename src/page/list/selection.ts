@@ -1,9 +1,14 @@
 /**
  * The selected rows of a list or grid. Shift selects a range, including rows that are not loaded yet.
  */
+
 import { useMemo, useRef, useState } from 'preact/hooks'
-import { insideOf, type Line, type Row, without } from '../files/rows.ts'
+import { folderTarget } from '../../base/hit-folders.ts'
+import { itemsOf } from '../files/pager.ts'
+import { foldersToList, insideOf, type Line, type Row, rowOf, without } from '../files/rows.ts'
 import { report } from '../ui/toast.tsx'
+
+const LIST_MS = 30_000
 
 export type Selected = ReadonlyMap<string, Row>
 
@@ -27,18 +32,29 @@ export function useSelection(load?: (from: number, to: number) => Promise<Row[]>
   const anchorIndex = useRef(-1)
   const isInside = useMemo(() => insideOf(selected.values()), [selected])
   const has = (row: Row | undefined): boolean => row !== undefined && (selected.has(row.key) || isInside(row))
+  const fail = (error: unknown): void => {
+    report(error)
+    // Resets the checkbox that the browser has already toggled.
+    update(now => new Map(now))
+  }
   const set = (lines: readonly Line[], isOn: boolean, all = lines): void => {
-    const apply = (rows: readonly Row[]): void =>
+    const apply = async (rows: readonly Row[]): Promise<void> => {
+      const shown = rowsOf(all)
+      const folders = isOn ? [] : foldersToList([...selected.values()], rows, shown)
+      const others = folders.length === 0 ? shown : [...shown, ...(await hiddenRows(folders, shown))]
       update(now => {
-        const next = isOn ? [...now.values(), ...rows] : without([...now.values()], rows, rowsOf(all))
+        const next = isOn ? [...now.values(), ...rows] : without([...now.values()], rows, others)
         return new Map(next.map(row => [row.key, row]))
       })
+    }
     const known = rowsOf(lines)
     const missing = lines.filter(({ row }) => row === undefined)
     const [first, last] = [missing[0], missing.at(-1)]
     if (first && last && load)
-      load(first.index, last.index + 1).then(rows => apply([...known, ...rows]), report)
-    else apply(known)
+      load(first.index, last.index + 1)
+        .then(rows => apply([...known, ...rows]))
+        .catch(fail)
+    else apply(known).catch(fail)
   }
   const toggle = (lines: readonly Line[], at: number, isRange: boolean): void => {
     const { key, row, index } = lines[at] as Line
@@ -56,4 +72,16 @@ export function useSelection(load?: (from: number, to: number) => Promise<Row[]>
 
 function rowsOf(lines: readonly Line[]): Row[] {
   return lines.flatMap(({ row, lack }) => (lack ? [] : (row ?? [])))
+}
+
+async function hiddenRows(
+  folders: ReadonlyArray<Pick<Row, 'place' | 'path'>>,
+  shown: readonly Row[]
+): Promise<Row[]> {
+  const known = new Set(shown.map(({ place, path }) => folderTarget(place, path)))
+  const rows: Row[] = []
+  for (const folder of folders)
+    for await (const item of itemsOf(folder, AbortSignal.timeout(LIST_MS)))
+      rows.push(rowOf(item, folder.place, Date.now()))
+  return rows.filter(({ key }) => !known.has(key))
 }

@@ -1,5 +1,12 @@
 import assert from 'node:assert/strict'
-import { folderRow, linesOf, needsConfirmation, outermost, without } from '../../../src/page/files/rows.ts'
+import {
+  folderRow,
+  foldersToList,
+  linesOf,
+  needsConfirmation,
+  outermost,
+  without
+} from '../../../src/page/files/rows.ts'
 import { NO_FILTER } from '../../../src/page/search/filter.ts'
 import { resultRows } from '../../../src/page/search/result-rows.ts'
 import { downloadGroups } from '../../../src/page/transfers/groups.ts'
@@ -93,6 +100,13 @@ describe('the rows of a list', () => {
       ['a/b/2', 'a/c']
     )
     assert.deepEqual(without(shown, [folder('a')], shown), [folder('d')])
+  })
+
+  it('need a listing to leave a selected folder that is shown only in part', () => {
+    const rows = ['a/b/1', 'a/b/2'].map(path => folder(path, 1))
+    const toList = (files: number, removed = rows.slice(1)) =>
+      foldersToList([folder('a', files)], removed, [folder('a/b', files), ...rows]).map(({ path }) => path)
+    assert.deepEqual([toList(2), toList(3), toList(3, [folder('a'), ...rows])], [[], ['a/b', 'a'], []])
   })
 
   it('keep their index when a folder above them expands', () => {
