@@ -25,6 +25,7 @@ export const REASONS = [
   'ambiguous-name',
   'search-expired',
   'no-more-results',
+  'row-not-shown',
   'switching-networks',
   // Addresses and sources
   'invalid-address',

@@ -43,6 +43,7 @@ export class Fetching {
     const { gaps, ...target } = await this.#ports.targets.resolve(request.target, {
       ...options,
       findsName: true,
+      ifShown: request.ifShown,
       mayWait: request.update !== true
     })
     if (options.publicOnly && target.place) target.place.publicOnly = true

@@ -67,7 +67,8 @@ export class Lookups {
               ...options,
               absent: absentIn(event)
             }))
-          for (const folder of numbered) rows.set(folder.row, folder)
+          const shown = new Set((folders ?? numbered).map(({ row }) => row))
+          for (const folder of numbered) rows.set(folder.row, { ...folder, isHidden: !shown.has(folder.row) })
           if (event.next !== undefined) searches.skipRows(event.next, numbered.length)
           rows.noteSearch(event)
           this.#ports.onFound?.(new Set(hits.values().map(({ cid }) => cid)))

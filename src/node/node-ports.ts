@@ -38,6 +38,8 @@ export interface SavedRow {
   from?: PeerKey | undefined
   /** In that peer's list. */
   path?: string | undefined
+  /** A folder that has a number, but is not among the results. */
+  isHidden?: boolean | undefined
   /** In which it was listed; none for a script. */
   terminal?: string | undefined
 }

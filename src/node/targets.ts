@@ -80,6 +80,8 @@ export interface ResolveOptions extends Partial<AskOptions> {
   findsName?: boolean
   /** If the peer of a `PEER/PATH` cannot be reached, the result has only its place. */
   mayWait?: boolean
+  /** Refuses a hidden row. */
+  ifShown?: boolean | undefined
   /** Finds `Target.folder` where the text does not give it. */
   identify?: (author: PeerKey, folder: NamedFolder) => Promise<FolderId | undefined>
 }
@@ -294,8 +296,14 @@ export class Targets {
     throw notFound(message)
   }
 
-  #row(text: string, { rows = this.#rows, terminal }: ResolveOptions): ReturnType<ListedRows['get']> {
-    return rows.get(Number(text), terminal)
+  async #row(
+    text: string,
+    { rows = this.#rows, terminal, ifShown }: ResolveOptions
+  ): ReturnType<ListedRows['get']> {
+    const row = await rows.get(Number(text), terminal)
+    if (ifShown && row.isHidden)
+      throw badInput('target', `the search did not show row ${text}`, 'row-not-shown')
+    return row
   }
 
   async #linked(text: string): Promise<Target> {

@@ -242,6 +242,28 @@ describe('Search results', function () {
     ])
   })
 
+  it('leave the ancestors that a pipe does not show out of a range, but not out of a list of numbers', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await share(net, ana, 'Music', [...tracks(3, 'Singer/Album'), 'Band/other.txt'])
+    await knows(ben, 'tune', 3)
+    await ben.cli('search', 'tune')
+    const folders = () =>
+      ben.api
+        .downloads()
+        .flatMap(({ isFolder, name }) => (isFolder ? name : []))
+        .sort()
+    const { code, err } = await ben.cli('get', '3-6')
+    assert.deepEqual([code, folders()], [0, ['Album']])
+    assert.match(err, /did not show: 4, 5/)
+    await assert.rejects(
+      Array.fromAsync(ben.api.get({ target: '4', ifShown: true }, { signal: AbortSignal.timeout(30_000) })),
+      { reason: 'row-not-shown' }
+    )
+    await ben.cli('get', '3-6,5')
+    assert.deepEqual(folders(), ['Album', 'Singer'])
+  })
+
   it('reveal nothing of a restricted share by a suggestion or a count', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben, cleo] = [

@@ -15,7 +15,7 @@ import { parseChoice } from '../../node/api/typed-values.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import type { Context, Runner } from '../context.ts'
 import { type Typist, typedOutput } from '../input/paths.ts'
-import { rowsOf } from '../input/row-ranges.ts'
+import { rowsOf, type SelectedRow } from '../input/row-ranges.ts'
 import { collect, parseDurationMs } from '../input/values.ts'
 import { t } from '../language/language.ts'
 import type { Output } from '../output.ts'
@@ -183,7 +183,7 @@ async function get(context: Context, words: string[], flags: GetFlags): Promise<
 }
 
 /** Queues all rows, then follows one after the other. One that fails does not stop the rest. */
-async function getRows(context: Context, rows: number[], flags: GetFlags): Promise<number> {
+async function getRows(context: Context, rows: SelectedRow[], flags: GetFlags): Promise<number> {
   const { out, signal, world } = context
   // Two rows may have the same name, and the second would replace the first.
   if (flags.update || flags.onExists === 'overwrite')
@@ -191,18 +191,24 @@ async function getRows(context: Context, rows: number[], flags: GetFlags): Promi
   const client = await context.client()
   const into =
     flags.output === undefined || flags.output === '-' ? flags : { ...flags, output: `${flags.output}/` }
-  const bodies = rows.map(row => getRequest(String(row), into, world))
+  const bodies = rows.map(({ row, isInRange }) => ({
+    ...getRequest(String(row), into, world),
+    ...(isInRange && { ifShown: true })
+  }))
+  const highest = Math.max(...rows.map(({ row }) => row))
   // If the list is shorter than the highest row, nothing is downloaded. Other errors recur when the row is queued.
-  await client.ask('GET /link', { query: { target: String(Math.max(...rows)) } }).catch(error => {
+  await client.ask('GET /link', { query: { target: String(highest) } }).catch(error => {
     if (!(error instanceof CliError) || error.code === 'bad-input') throw error
   })
   const failures = new Map<GetRequest, CliError>()
+  const skipped: string[] = []
   const attempt = async (body: GetRequest, work: Promise<unknown>): Promise<void> => {
     try {
       await work
     } catch (error) {
       if (signal.aborted) out.note(t`the other downloads also continue in the background`)
       if (!(error instanceof CliError) || signal.aborted || error.code === 'not-running') throw error
+      if (error.reason === 'row-not-shown') return void skipped.push(body.target)
       failures.set(body, error)
       out.note(t`row ${body.target}: ${safe(error.message)}`)
     }
@@ -213,24 +219,22 @@ async function getRows(context: Context, rows: number[], flags: GetFlags): Promi
       body,
       client.ask('POST /downloads', { body }).then(({ id }) => ids.set(body, id))
     )
+  if (skipped.length > 0) out.note(t`skipping rows that the search did not show: ${skipped.join(', ')}`)
   const finished = finishedDownloads(client)
-  for (const body of bodies)
-    if (!failures.has(body))
-      await attempt(
-        body,
-        download(context, { client, owner: 'user' }, body, false, await finished(ids.get(body)))
-      )
+  for (const [body, id] of ids)
+    await attempt(body, download(context, { client, owner: 'user' }, body, false, await finished(id)))
   const [first] = failures.values()
   if (first === undefined) return EXIT.done
-  const message = t`${failures.size} of ${rows.length} rows were not downloaded`
-  throw new CliError(failures.size < rows.length ? 'incomplete' : first.code, message, { cause: first })
+  const wanted = rows.length - skipped.length
+  const message = t`${failures.size} of ${wanted} rows were not downloaded`
+  throw new CliError(failures.size < wanted ? 'incomplete' : first.code, message, { cause: first })
 }
 
 /** Requesting a finished folder again would need its owner, who may have left by now. */
-function finishedDownloads(client: ApiClient): (id: string | undefined) => Promise<Download | undefined> {
+function finishedDownloads(client: ApiClient): (id: string) => Promise<Download | undefined> {
   let done = new Map<string, Download>()
   let listedAt = -Infinity
-  return async (id = '') => {
+  return async id => {
     if (!done.has(id) && performance.now() - listedAt >= RELIST_MS) {
       const { downloads } = await client.ask('GET /downloads')
       done = new Map(downloads.flatMap(each => (each.state === 'done' ? [[each.id, each]] : [])))

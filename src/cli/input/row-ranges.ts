@@ -5,8 +5,14 @@ import { badValue } from '../../node/api/errors.ts'
 
 const MAX_ROWS = 1_000
 
+export interface SelectedRow {
+  row: number
+  /** Its number was not typed. */
+  isInRange: boolean
+}
+
 /** Undefined for a single number and for anything that is no list of rows. @throws NodeError `bad-input` */
-export function rowsOf(text: string): number[] | undefined {
+export function rowsOf(text: string): SelectedRow[] | undefined {
   const parts = text.split(/, */).filter(Boolean)
   if (!parts.every(part => /^\d{1,6}(-\d{1,6})?$/.test(part)) || /^\d*$/.test(text)) return undefined
   const rows = new Set<number>()
@@ -21,5 +27,6 @@ export function rowsOf(text: string): number[] | undefined {
       )
     for (let row = first; row <= last; row++) rows.add(row)
   }
-  return rows.size === 0 ? undefined : [...rows]
+  const typed = new Set(text.match(/\d+/g)?.map(Number))
+  return rows.size === 0 ? undefined : [...rows].map(row => ({ row, isInRange: !typed.has(row) }))
 }

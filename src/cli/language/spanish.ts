@@ -263,6 +263,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'the other downloads also continue in the background':
     'las demás descargas también continúan en segundo plano',
   'row {}: {}': 'fila {}: {}',
+  'skipping rows that the search did not show: {}': 'se omiten las filas que la búsqueda no mostró: {}',
   '{} of {} rows were not downloaded': 'no se descargaron {} de {} filas',
   'saved; to apply it now: p2pnode restart': 'guardado; para aplicarlo ahora: p2pnode restart',
   'not available': 'ya no disponible',

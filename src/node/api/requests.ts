@@ -163,6 +163,13 @@ export const getBodySchema = z.object({
     .boolean()
     .optional()
     .meta({ description: "recreate the target's parent folders, up to the share", examples: [false] }),
+  ifShown: z
+    .boolean()
+    .optional()
+    .meta({
+      description: 'refuse the row of a folder that the search numbered, but left out of `folders`',
+      examples: [false]
+    }),
   listedAt: z
     .string()
     .max(MAX_PATH_BYTES)

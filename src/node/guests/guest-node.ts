@@ -135,6 +135,7 @@ export class GuestNode implements GuestApi {
     const { target: link, resolved } = await this.#resolve(request.target, {
       ...options,
       findsName: true,
+      ifShown: request.ifShown,
       mayWait: true
     })
     const { place, name, gaps } = resolved ?? {}

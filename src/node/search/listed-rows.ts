@@ -56,7 +56,7 @@ export class ListedRows {
     const earlier = this.#searches.get(terminal)
     const rows = after !== undefined && after === earlier?.next ? [...earlier.rows] : []
     let isShown = false
-    const set = (row: number, { cid, name, size, restricted, from, path }: SavedRow): void => {
+    const set = (row: number, { cid, name, size, restricted, from, path, isHidden }: SavedRow): void => {
       if (row > MAX_LISTED_ROWS || terminal === UNLISTED) return
       if (!isShown) this.#show(rows, terminal)
       isShown = true
@@ -67,6 +67,7 @@ export class ListedRows {
         ...(restricted && { restricted }),
         ...(from !== undefined && { from }),
         ...(path !== undefined && { path }),
+        ...(isHidden && { isHidden }),
         ...(terminal === '' ? {} : { terminal })
       }
     }

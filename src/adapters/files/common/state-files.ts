@@ -240,6 +240,7 @@ const ROWS = z.array(
     restricted: z.literal(true).optional(),
     from: z.string().optional(),
     path: z.string().optional(),
+    isHidden: z.boolean().optional(),
     terminal: z.string().optional()
   })
 )
