@@ -1,6 +1,6 @@
 /**
  * Twenty nodes that are used and restarted for as long as one likes, and what that leaves behind in them:
- * `npm run soak -- [--minutes 30]`. On an Internet of network namespaces, so it needs Linux, root, `ip` and `nft`.
+ * `npm run soak -- [--minutes 20]`. A warm-up of ten minutes comes first. Needs Linux, root, `ip` and `nft`.
  */
 import { randomBytes } from 'node:crypto'
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
@@ -22,6 +22,8 @@ const FILES = 20
 const FILE_BYTES = 100_000
 /** Until compiled code, caches and tables have their size. */
 const WARM_UP_MINUTES = 10
+/** The first and the last period of this length are compared. */
+const PERIOD_MINUTES = 5
 /** Allows for transfers under way, and for V8's own lists, which grow by 0.7 MiB in an hour. */
 const MOST_GROWTH_BYTES = 2 * 1024 * 1024
 const MIB = 2 ** 20
@@ -33,13 +35,15 @@ interface Reading {
 }
 
 export async function main(args: string[]): Promise<void> {
-  const { values } = parseArgs({ args, options: { minutes: { type: 'string', default: '30' } } })
+  const { values } = parseArgs({ args, options: { minutes: { type: 'string', default: '20' } } })
+  const minutes = Number(values.minutes)
+  if (!(minutes >= 2 * PERIOD_MINUTES)) throw new Error(`--minutes must be at least ${2 * PERIOD_MINUTES}`)
   const why = await whyNoRouters()
   if (why !== undefined) throw new Error(why)
   process.env.NODE_OPTIONS = `--import=${import.meta.resolve('../test/support/heap-reporter.js')}`
   console.log(`${machine()}\n`)
   await using soak = await Soak.start()
-  process.exitCode = (await soak.run(Number(values.minutes))) ? 0 : 1
+  process.exitCode = (await soak.run(WARM_UP_MINUTES + minutes)) ? 0 : 1
 }
 
 class Soak implements AsyncDisposable {
@@ -176,7 +180,7 @@ class Soak implements AsyncDisposable {
     const growth = (what: keyof Reading): number[] =>
       (warm[0] ?? []).map((_, node) => {
         const values = warm.map(readings => readings[node]?.[what] as number)
-        return median(values.slice(-5)) - median(values.slice(0, 5))
+        return median(values.slice(-PERIOD_MINUTES)) - median(values.slice(0, PERIOD_MINUTES))
       })
     const [heap, handles] = [growth('heap'), growth('handles')]
     console.log(
