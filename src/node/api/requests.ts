@@ -167,7 +167,7 @@ export const getBodySchema = z.object({
     .boolean()
     .optional()
     .meta({
-      description: 'refuse the row of a folder that the search numbered, but left out of `folders`',
+      description: 'fail with `row-not-shown` if the search omitted this folder row from `folders`',
       examples: [false]
     }),
   listedAt: z
