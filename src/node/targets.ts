@@ -23,7 +23,7 @@ import type { Entry } from '../wire/entry.ts'
 import type { FolderId, NamedFolder } from '../wire/follow-message.ts'
 import type { AskOptions, Download, Gap, Hit, LinkView } from './api/api.ts'
 import { badInput, conflict, hasFault, listed, NodeError, notFound } from './api/errors.ts'
-import type { Place, Target } from './download/download-record.ts'
+import type { RemotePath, Target } from './download/download-record.ts'
 import type { ProviderFinder } from './download/sources/provider-finder.ts'
 import { FOLDER_MIME } from './library/folder-pages.ts'
 import { cleanPath, type Listings } from './listings/listings.ts'
@@ -193,7 +193,10 @@ export class Targets {
   }
 
   /** What is at a place now. @throws NodeError */
-  async atPlace({ peer, path, pinned = path, publicOnly }: Place, signal: AbortSignal): Promise<Target> {
+  async atRemotePath(
+    { peer, path, pinned = path, publicOnly }: RemotePath,
+    signal: AbortSignal
+  ): Promise<Target> {
     return await this.#atPeer(peer, pinned, { signal, publicOnly, isQueued: true }).catch(error => {
       if (reasonOf(error) !== 'path-missing') throw error
       const message = `${this.nickname(peer) ?? peer} does not share ${path}; it may have been renamed or removed`

@@ -60,8 +60,8 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
     connectedAt: peer => contacts.connectedAt(peer),
     neighbours: network.neighbours,
     nicknameOf: peer => targets.nickname(peer),
-    places: {
-      resolve: (place, signal) => targets.atPlace(place, signal),
+    remotePaths: {
+      resolve: (place, signal) => targets.atRemotePath(place, signal),
       async *cidsAt({ peer, path, pinned = path }, signal) {
         for await (const entry of peerFolders.entries(peer, pinned, { signal }))
           if (!isFolder(entry)) yield entry.cid

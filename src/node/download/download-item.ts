@@ -18,7 +18,7 @@ import {
   type DownloadRecord,
   type DownloadRequest,
   identityOf,
-  placeOf,
+  remotePathOf,
   updateOf
 } from './download-record.ts'
 import type { JobPorts } from './job-ports.ts'
@@ -82,7 +82,7 @@ export class DownloadItem {
   /** When the owner of its place was last asked for it, by `steadyNow`. */
   askedAt = -Infinity
   /** Why that owner no longer has it. */
-  placeProblem: Problem | undefined
+  remotePathProblem: Problem | undefined
   /** Its place has other content than its cid. */
   isOutdated = false
   /** It is finished, but was not at its path when that was last checked. */
@@ -223,7 +223,7 @@ export class DownloadItem {
     this.isDormant = false
     record.owner = owner
     record.code = code
-    if (target.cid !== '') record.place = placeOf(request)
+    if (target.cid !== '') record.place = remotePathOf(request)
     if (record.recovery) record.selection = request.selection
     record.onExists = update ? 'rename' : (onExists ?? record.onExists)
     const becomesUpdate = update === true && record.update === undefined
@@ -248,9 +248,9 @@ export class DownloadItem {
   /** The unfinished update of a follow continues with a newer version, so that it keeps its part files. */
   async switchVersion({ copy, target }: DownloadRequest): Promise<void> {
     const { record } = this
-    const isSamePlace = record.copy === copy && (record.path ?? record.target) === record.target
+    const isSameDestination = record.copy === copy && (record.path ?? record.target) === record.target
     const isSameAudience = this.secret.aborted === (target.restricted === true)
-    if (record.cid === target.cid || !isSamePlace || !isSameAudience) return
+    if (record.cid === target.cid || !isSameDestination || !isSameAudience) return
     while (this.isRunning) {
       this.isDormant = true
       await this.halt('there is a newer version')
@@ -453,7 +453,7 @@ export class DownloadItem {
     this.#shownSources = sources.length
     const average = (job && this.#recentRate.value) ?? rate
     const waitingFor = this.#waitingFor(sources)
-    const problem = record.error === null && this.#state() === 'finding' ? this.placeProblem : undefined
+    const problem = record.error === null && this.#state() === 'finding' ? this.remotePathProblem : undefined
     return {
       id: record.id,
       cid: record.cid,

@@ -21,7 +21,7 @@ import type { Copy, PlacedIndex } from '../placed/placed-index.ts'
 import type { PlacedFile } from '../share/hashing/cache-hashes.ts'
 import type { PrivateLedger } from '../share/privacy/private-ledger.ts'
 import type { FolderFile } from '../share/share-ports.ts'
-import type { DownloadRecord, Place, Target } from './download-record.ts'
+import type { DownloadRecord, RemotePath, Target } from './download-record.ts'
 import type { DownloadLimit, RequestBudget } from './sources/download-limit.ts'
 
 export type Refused = { kind: 'refused'; reason: FileRefusal; position?: number | undefined }
@@ -420,11 +420,11 @@ export interface DownloadsOptions extends TransferPorts {
   /** Local content is copied instead of fetched. */
   holdings: Pick<Holdings, 'find' | 'findPublic'> & Partial<Pick<Holdings, 'publicBlock' | 'isPublic'>>
   destinations: Destinations
-  /** Both ask the peer of a place. @throws NodeError `unreachable`, `not-found` */
-  places?: {
-    resolve(place: Place, signal: AbortSignal): Promise<Target>
+  /** Both ask the owner of the path. @throws NodeError `unreachable`, `not-found` */
+  remotePaths?: {
+    resolve(place: RemotePath, signal: AbortSignal): Promise<Target>
     /** Of the files below it. */
-    cidsAt(place: Place, signal: AbortSignal): AsyncIterable<string>
+    cidsAt(place: RemotePath, signal: AbortSignal): AsyncIterable<string>
   }
   /** Whether a file is a private download, or a copy of one. */
   isPrivate?(path: string, cid: string): Promise<boolean>

@@ -8,7 +8,7 @@ import type { Entry } from '../../wire/entry.ts'
 import type { DownloadSource, GetRequest, OnExists, RenamedFile, UpdateReport } from '../api/api.ts'
 
 /** A file or folder in a peer's list, whatever its content is by now. */
-export interface Place {
+export interface RemotePath {
   peer: PeerKey
   path: string
   /** The path with the id of its share, once the peer has told it. */
@@ -33,7 +33,7 @@ export interface Target {
   /** Of a folder that `from` shares: the id of the share, and the path inside it. */
   folder?: { share: string; path: string } | undefined
   /** It was asked for by its place, and not by its content. */
-  place?: Place | undefined
+  place?: RemotePath | undefined
   /** The path under which the user has seen it. */
   listedAt?: string | undefined
   /** Where peers list it. */
@@ -107,7 +107,7 @@ export interface DownloadRecord extends FileTask {
   /** Of a folder whose link names its author, share and path. */
   identity?: string | undefined
   places?: Target['places']
-  place?: Place | undefined
+  place?: RemotePath | undefined
   /** Its place had other content when it was requested. */
   changed?: boolean | undefined
   /** The directory below which it keeps its parent folders. */
@@ -174,7 +174,7 @@ export function newRecord(
     copy: request.copy ?? id,
     identity: identityOf(target),
     places: target.places,
-    place: placeOf(request),
+    place: remotePathOf(request),
     cid: target.cid,
     ...destination,
     owner,
@@ -203,11 +203,15 @@ export function newRecord(
   }
 }
 
-export function placeOf({ target: { place }, output, destination }: DownloadRequest): Place | undefined {
+export function remotePathOf({
+  target: { place },
+  output,
+  destination
+}: DownloadRequest): RemotePath | undefined {
   return place && { ...place, isDefault: output === undefined && destination === undefined }
 }
 
-export function isSamePlace(a: Place | undefined, b: Place | undefined): boolean {
+export function isSameRemotePath(a: RemotePath | undefined, b: RemotePath | undefined): boolean {
   if (a === undefined || a.peer !== b?.peer) return false
   return a.pinned && b.pinned ? a.pinned === b.pinned : a.path === b.path
 }

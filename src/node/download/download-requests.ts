@@ -10,7 +10,6 @@ import { TaskLanes } from '../timing/task-lanes.ts'
 import { destinationOf, fileToSkip } from './destination.ts'
 import { DownloadItem } from './download-item.ts'
 import type { DownloadList } from './download-list.ts'
-import type { DownloadPlaces } from './download-places.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import {
   adoptCode,
@@ -20,15 +19,16 @@ import {
   type DownloadRecord,
   type DownloadRequest,
   identityOf,
-  isSamePlace,
+  isSameRemotePath,
   newRecord,
-  type Place,
+  type RemotePath,
   type Target
 } from './download-record.ts'
 import type { DownloadRunner } from './download-runner.ts'
 import { earlierVersions } from './earlier-versions.ts'
 import { freeDestination } from './owners.ts'
 import { isUnchanged } from './placing/local-changes.ts'
+import type { RemotePathResolver } from './remote-path-resolver.ts'
 import { refuseBlocked } from './sources/usable-content.ts'
 
 /** Known providers saved with a record: as many as a link can name. */
@@ -38,12 +38,17 @@ export class DownloadRequests {
   readonly #list: DownloadList
   readonly #runner: DownloadRunner
   readonly #options: DownloadsOptions
-  readonly #places: DownloadPlaces
+  readonly #resolver: RemotePathResolver
   /** Identical requests take turns, so that they share one download. */
   readonly #requests = new TaskLanes(1)
 
-  constructor(list: DownloadList, runner: DownloadRunner, places: DownloadPlaces, options: DownloadsOptions) {
-    this.#places = places
+  constructor(
+    list: DownloadList,
+    runner: DownloadRunner,
+    resolver: RemotePathResolver,
+    options: DownloadsOptions
+  ) {
+    this.#resolver = resolver
     this.#list = list
     this.#runner = runner
     this.#options = options
@@ -58,7 +63,7 @@ export class DownloadRequests {
         this.#joinOrCreate(request, destination)
       )
     }
-    return await (request.target.place === undefined ? find() : this.#places.inTurn(request.target, find))
+    return await (request.target.place === undefined ? find() : this.#resolver.inTurn(request.target, find))
   }
 
   async itemToRead(of: Target): Promise<DownloadItem> {
@@ -101,7 +106,7 @@ export class DownloadRequests {
     const identity = identityOf(target)
     const isEarlier = (record: DownloadRecord): boolean =>
       (identity !== undefined && record.identity === identity) ||
-      isSamePlace(record.place, target.place) ||
+      isSameRemotePath(record.place, target.place) ||
       record.places?.some(({ peer, path }) => peer === target.from && path === target.listedAt) === true
     const earlier = this.#list
       .records()
@@ -126,7 +131,7 @@ export class DownloadRequests {
       for (const item of this.#list.at(destination.target)) await item.switchVersion(request)
     const { cid, place } = request.target
     const isEarlierVersion = ({ record, isRead }: DownloadItem): boolean =>
-      isSamePlace(record.place, place) && !isRead && record.state !== 'done' && !record.update
+      isSameRemotePath(record.place, place) && !isRead && record.state !== 'done' && !record.update
     const isItsDestination = ({ record }: DownloadItem): boolean =>
       record.target === destination.target ||
       // The directory of a folder is chosen when its owner has answered.
@@ -231,7 +236,7 @@ export class DownloadRequests {
   async #keep(item: DownloadItem): Promise<void> {
     const { record } = item
     const known = item.isUnresolved
-      ? [(record.place as Place).peer]
+      ? [(record.place as RemotePath).peer]
       : await this.#options.finder.known(record.cid)
     record.peers = [...new Set([...known, ...(record.peers ?? [])])].slice(0, MAX_PEERS)
     item.setCandidates(known)

@@ -9,7 +9,6 @@ import { Gathering } from '../timing/gathering.ts'
 import { DISK_CHECK_MS, DiskPause, diskAt } from './disk-pause.ts'
 import type { DownloadItem } from './download-item.ts'
 import type { DownloadList } from './download-list.ts'
-import type { DownloadPlaces } from './download-places.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import { DownloadQueue, frontOf } from './download-queue.ts'
 import type { DownloadRecord } from './download-record.ts'
@@ -18,6 +17,7 @@ import { finishDownload } from './finish-download.ts'
 import { placedSoFar } from './finished-result.ts'
 import { type JobPorts, localPorts } from './job-ports.ts'
 import { SINGLE_FILE } from './placing/copies.ts'
+import type { RemotePathResolver } from './remote-path-resolver.ts'
 import { localContentFor, publicOnly, refuseBlocked } from './sources/usable-content.ts'
 
 /** Queue polling interval, ms. */
@@ -29,7 +29,7 @@ const ARRIVAL_GROUP = { size: 64, waitMs: 250 }
 export class DownloadRunner {
   readonly #list: DownloadList
   readonly #options: DownloadsOptions
-  readonly #places: DownloadPlaces
+  readonly #resolver: RemotePathResolver
   readonly #queue: DownloadQueue
   readonly #arrivals: Gathering
   readonly #working = new Set<Promise<unknown>>()
@@ -40,8 +40,8 @@ export class DownloadRunner {
   /** Aborted unless the node is running. */
   stopped = AbortSignal.abort(nodeStops())
 
-  constructor(list: DownloadList, places: DownloadPlaces, options: DownloadsOptions) {
-    this.#places = places
+  constructor(list: DownloadList, resolver: RemotePathResolver, options: DownloadsOptions) {
+    this.#resolver = resolver
     this.#list = list
     this.#options = options
     this.#arrivals = new Gathering(options.clock, ARRIVAL_GROUP)
@@ -55,7 +55,7 @@ export class DownloadRunner {
     // Also starts the next download when one has lost its sources.
     this.every(LOOK_MS, () => this.#retryMounts())
     this.every(LOOK_MS, () => this.#lookUpSources())
-    this.every(LOOK_MS, () => this.#places.poll(stopped).then(() => this.startWaiting()))
+    this.every(LOOK_MS, () => this.#resolver.poll(stopped).then(() => this.startWaiting()))
     this.every(DISK_CHECK_MS, () => this.#retryDisks())
     // For throttled progress, and for states that depend on the queue.
     this.every(LOOK_MS, async () => {
@@ -125,7 +125,7 @@ export class DownloadRunner {
   async #run(item: DownloadItem): Promise<void> {
     try {
       const { record } = item
-      await this.#places.refresh(item)
+      await this.#resolver.refresh(item)
       using _writing = this.#options.destinations.write(record.copy)
       // With nothing to update, it is an ordinary download.
       const isNew =

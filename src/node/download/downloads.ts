@@ -18,7 +18,6 @@ import type { ResumeOptions } from '../api/requests.ts'
 import type { Copy } from '../placed/placed-index.ts'
 import { type DownloadItem, waitFor } from './download-item.ts'
 import { DownloadList } from './download-list.ts'
-import { DownloadPlaces } from './download-places.ts'
 import type { DownloadResult, DownloadsOptions } from './download-ports.ts'
 import { DownloadReading } from './download-reading.ts'
 import { copyOf, type DownloadRecord, type DownloadRequest, type Target } from './download-record.ts'
@@ -29,6 +28,7 @@ import { DownloadJob } from './jobs/download-job.ts'
 import { FolderJob } from './jobs/folder-job.ts'
 import { followed } from './owners.ts'
 import { keepOrigin } from './placing/copies.ts'
+import { RemotePathResolver } from './remote-path-resolver.ts'
 import type { FollowedDownloads, PieceLog } from './sources/piece-log.ts'
 import { refuseBlocked } from './sources/usable-content.ts'
 
@@ -47,9 +47,9 @@ export class Downloads implements BlockSource, FollowedDownloads {
   constructor(options: DownloadsOptions) {
     this.#options = options
     this.#list = new DownloadList(options)
-    const places = new DownloadPlaces(this.#list, options)
-    this.#runner = new DownloadRunner(this.#list, places, options)
-    this.#requests = new DownloadRequests(this.#list, this.#runner, places, options)
+    const resolver = new RemotePathResolver(this.#list, options)
+    this.#runner = new DownloadRunner(this.#list, resolver, options)
+    this.#requests = new DownloadRequests(this.#list, this.#runner, resolver, options)
     this.#idleReaders = new IdleReaderTimeout(options.clock, item =>
       this.#runner.track(this.#endUnread(item))
     )

@@ -15,8 +15,8 @@ import {
   type DownloadRecord,
   type DownloadRequest,
   identityOf,
-  isSamePlace,
-  type Place
+  isSameRemotePath,
+  type RemotePath
 } from './download-record.ts'
 
 /** Folders that cannot be compared in this time count as different, ms. */
@@ -24,7 +24,7 @@ const COMPARE_MS = 10_000
 
 export type SeparatePorts = Pick<
   DownloadsOptions,
-  'files' | 'destinations' | 'placed' | 'places' | 'clock' | 'nicknameOf' | 'onError'
+  'files' | 'destinations' | 'placed' | 'remotePaths' | 'clock' | 'nicknameOf' | 'onError'
 >
 
 /** A download of a folder. It may have left the list. */
@@ -59,12 +59,12 @@ export async function separateFolder(
   const isOwn = (other: Occupant): boolean =>
     other.identity !== undefined && other.identity === identityOf(wanted)
       ? true
-      : isSamePlace(other.place, place)
+      : isSameRemotePath(other.place, place)
   // Whether a share of the same name is a new version is for the update to decide.
   const isSame = (other: Occupant): boolean =>
     isOwn(other) ||
     other.cid === cid ||
-    (update === true && isSamePlace(other.place, place && { ...place, pinned: undefined }))
+    (update === true && isSameRemotePath(other.place, place && { ...place, pinned: undefined }))
 
   const isUsable = async (target: string): Promise<boolean> => {
     const isPlain = target === named.target
@@ -110,7 +110,7 @@ function subfolderAt(target: string, outer: Occupant, placed: PlacedIndex): Occu
     {
       cid: '',
       target,
-      place: placeBelow(outer.place, inside),
+      place: remotePathBelow(outer.place, inside),
       copy: outer.copy,
       isDone: outer.isDone,
       inside
@@ -120,7 +120,7 @@ function subfolderAt(target: string, outer: Occupant, placed: PlacedIndex): Occu
 
 /** Whether a subfolder of `place` would land on a different folder that was downloaded with its parents. */
 async function mixesBelow(
-  place: Place,
+  place: RemotePath,
   target: string,
   all: readonly Occupant[],
   ports: SeparatePorts
@@ -128,14 +128,15 @@ async function mixesBelow(
   for (const other of all) {
     if (other.place?.isDefault !== true || other.target === target || !containsReal(target, other.target))
       continue
-    const ours = placeBelow(place, pathInside(target, other.target))
-    if (isSamePlace(ours, other.place) || (other.isDone && !(await ports.files.lstat(other.target)))) continue
+    const ours = remotePathBelow(place, pathInside(target, other.target))
+    if (isSameRemotePath(ours, other.place) || (other.isDone && !(await ports.files.lstat(other.target))))
+      continue
     if ((await areCopies(ours, other, ports)) === false) return true
   }
   return false
 }
 
-function placeBelow({ peer, path, pinned }: Place, inside: string): Place {
+function remotePathBelow({ peer, path, pinned }: RemotePath, inside: string): RemotePath {
   return { peer, path: `${path}/${inside}`, pinned: pinned && `${pinned}/${inside}` }
 }
 
@@ -176,14 +177,14 @@ function within(target: string, occupants: readonly Occupant[]): Occupant[] {
 
 /** As for search results: more than half of the files of each are in the other. `absent` if a peer has no such folder. */
 async function areCopies(
-  place: Place,
+  place: RemotePath,
   other: Occupant,
-  { placed, places, clock, onError }: SeparatePorts
+  { placed, remotePaths, clock, onError }: SeparatePorts
 ): Promise<boolean | 'absent'> {
   using limit = timeLimit(clock, COMPARE_MS)
-  const listed = async (at: Place, most = Infinity): Promise<Set<string>> => {
+  const listed = async (at: RemotePath, most = Infinity): Promise<Set<string>> => {
     const cids = new Set<string>()
-    for await (const cid of places?.cidsAt(at, limit.signal) ?? []) if (cids.add(cid).size > most) break
+    for await (const cid of remotePaths?.cidsAt(at, limit.signal) ?? []) if (cids.add(cid).size > most) break
     return cids
   }
   try {

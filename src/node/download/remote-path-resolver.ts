@@ -8,7 +8,7 @@ import { TaskLanes } from '../timing/task-lanes.ts'
 import type { DownloadItem } from './download-item.ts'
 import type { DownloadList } from './download-list.ts'
 import type { DownloadsOptions } from './download-ports.ts'
-import { type DownloadRequest, identityOf, type Place, type Target } from './download-record.ts'
+import { type DownloadRequest, identityOf, type RemotePath, type Target } from './download-record.ts'
 import { freeDestination } from './owners.ts'
 import { isBan } from './sources/source-pool.ts'
 
@@ -17,7 +17,7 @@ const FRESH_MS = 3_000
 /** Between two dials to an owner who is offline, ms. */
 const REDIAL_MS = 30_000
 
-export class DownloadPlaces {
+export class RemotePathResolver {
   readonly #list: DownloadList
   readonly #options: DownloadsOptions
   /** Requests for one name take turns, so that each sees the destinations of the others. */
@@ -53,7 +53,7 @@ export class DownloadPlaces {
       )
     await Promise.all(
       Array.from(
-        Map.groupBy(waiting, ({ record }) => (record.place as Place).peer),
+        Map.groupBy(waiting, ({ record }) => (record.place as RemotePath).peer),
         async ([peer, items]) => {
           const isOnline = this.#isConnected(peer)
           const mayDial = items.every(({ askedAt }) => now - askedAt >= REDIAL_MS)
@@ -89,16 +89,16 @@ export class DownloadPlaces {
 
   /** Undefined if the owner does not have it, or does not answer. Never rejects. */
   async #ask(item: DownloadItem, signal: AbortSignal): Promise<Target | undefined> {
-    const { clock, places, onError } = this.#options
+    const { clock, remotePaths, onError } = this.#options
     try {
-      const target = await places?.resolve(item.record.place as Place, signal)
-      item.placeProblem = undefined
+      const target = await remotePaths?.resolve(item.record.place as RemotePath, signal)
+      item.remotePathProblem = undefined
       return target
     } catch (error) {
       onError?.(error)
       if (signal.aborted || hasFault(error, 'unreachable') || hasFault(error, 'no-source')) return undefined
       // Another peer may still have the version that is known.
-      item.placeProblem = item.isUnresolved ? undefined : problemOf(error)
+      item.remotePathProblem = item.isUnresolved ? undefined : problemOf(error)
       if (item.isUnresolved) {
         item.setError(problemOf(error))
         item.record.state = 'failed'
@@ -124,7 +124,7 @@ export class DownloadPlaces {
       await store.removeData(record.id, ['have', 'hashes'])
       item.forgetBlocks()
     }
-    const place = { ...record.place, ...target.place } as Place
+    const place = { ...record.place, ...target.place } as RemotePath
     Object.assign(record, {
       cid: target.cid,
       place,
