@@ -281,6 +281,17 @@ export const downloadSchema = z
     reason: reasonSchema.optional(),
     /** While it is queued or has no source: up to three busy or offline peers that have it. */
     waitingFor: z.array(z.object({ peerId, nickname: z.string() })).optional(),
+    /**
+     * Why it waits. `source-busy`: its sources serve earlier downloads. `no-source`: no connected peer has it. `limit`: the node runs as
+     * many downloads as it may. `same-path`: another download writes to its destination. `disk`: see `error`.
+     */
+    waitReason: z.enum(['source-busy', 'no-source', 'limit', 'same-path', 'disk']).optional(),
+    /** Once done: all its files were at their destination before this request. */
+    alreadySaved: z.boolean().optional(),
+    /** The folder that holds the files that a newer version replaced during the download. */
+    trash: z.string().optional(),
+    /** With a selection: the names of the only files of the folder that it fetches. */
+    names: z.array(z.string()).optional(),
     /** Until it is done: the lowest starts first. */
     position: z.number().optional(),
     /** If it was requested as `PEER/PATH`. */

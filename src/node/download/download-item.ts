@@ -477,6 +477,8 @@ export class DownloadItem {
           isFolder: record.place.isFolder === true
         }
       }),
+      ...(record.trash && { trash: record.trash }),
+      ...(record.names && { names: record.names }),
       ...(record.changed && { changed: true }),
       ...(this.isMissing && { missing: true }),
       ...(pieces === undefined ? {} : { pieces }),

@@ -53,7 +53,7 @@ export type SourcePolicy = { only: PeerKey } | { first: PeerKey[]; patienceMs: n
 
 export interface DownloadRequest
   extends Omit<GetRequest, 'target'>,
-    Pick<DownloadRecord, 'recovery' | 'selection' | 'offer'> {
+    Pick<DownloadRecord, 'recovery' | 'selection' | 'offer' | 'account' | 'names'> {
   target: Target
   /** In place of `output`, whose meaning depends on what exists. */
   destination?: Destination
@@ -120,6 +120,14 @@ export interface DownloadRecord extends FileTask {
   isCleared?: boolean | undefined
   /** Of an update: the copies that hold earlier versions. */
   replaces?: string[] | undefined
+  /** The account that requested it. Absent for the node's owner and administrators. */
+  account?: string | undefined
+  /** Subfolders that would mix with an unrelated download: by their path in the source, the name that each gets instead. */
+  apart?: Record<string, string> | undefined
+  /** The exact names of the only files to fetch, directly inside the folder. */
+  names?: string[] | undefined
+  /** The folder that holds the files that a newer version replaced during the download. */
+  trash?: string | undefined
   /** Patterns that select files of a folder. */
   only?: string[]
   /** It fetches files of a share back from its followers. They count as received privately only with `isPrivate`. */
@@ -160,7 +168,7 @@ export interface DownloadRecord extends FileTask {
 }
 
 /** Where a request is saved, and under which name it is listed. */
-export type Destination = Pick<DownloadRecord, 'name' | 'target' | 'sourceName' | 'tree'>
+export type Destination = Pick<DownloadRecord, 'name' | 'target' | 'sourceName' | 'tree' | 'apart'>
 
 export function newRecord(
   id: string,
@@ -190,6 +198,8 @@ export function newRecord(
     onExists,
     sequential: sequential ?? (owner === 'reader' || owner === 'preview'),
     only,
+    names: request.names,
+    account: request.account,
     ...(request.recovery && { recovery: request.recovery, selection: request.selection }),
     update: updateOf(request),
     size: null,

@@ -95,9 +95,14 @@ export class Downloads implements BlockSource, FollowedDownloads {
     return record.id
   }
 
-  /** Follows a download until it is done, however long it lacks a source. @throws NodeError when it fails or is cancelled */
-  async *watch(id: string, signal: AbortSignal): AsyncGenerator<GetEvent> {
-    yield* this.#waitFor(this.#list.item(id), signal)
+  /**
+   * Follows a download until it is done.
+   *
+   * @param timeoutMs - how long it may lack a source; by default, for ever
+   * @throws NodeError when it fails, is cancelled or times out
+   */
+  async *watch(id: string, signal: AbortSignal, timeoutMs?: number): AsyncGenerator<GetEvent> {
+    yield* this.#waitFor(this.#list.item(id), signal, timeoutMs)
   }
 
   async *#waitFor(item: DownloadItem, signal: AbortSignal, timeoutMs?: number): AsyncGenerator<GetEvent> {
