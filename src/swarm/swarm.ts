@@ -33,15 +33,10 @@ export type SwarmAction =
   | { kind: 'cancel'; peer: PeerKey; blocks: number[] }
   | { kind: 'drop'; peer: PeerKey; reason: string }
 
-/** One line of the list that people see. `rate`: bytes/s of late; `bytes`: verified. */
-export interface SourceView {
-  peer: PeerKey
-  bytes: number
-  rate: number
-  state: string
-  /** Our place in its queue, from 1, while it is busy and said so. */
-  position?: number | undefined
-}
+/** `active`: it has open requests. `position`: of this node in its upload queue, from 1. */
+export type SourceActivity =
+  | { status: 'active' | 'waiting' }
+  | { status: 'busy'; position?: number | undefined }
 
 export interface SwarmOptions {
   blocks: number
@@ -260,13 +255,14 @@ export class Swarm {
     return this.#actions.splice(0)
   }
 
-  sources(now: number): Array<Omit<SourceView, 'bytes'>> {
+  sources(now: number): Array<{ peer: PeerKey; rate: number; state: SourceActivity }> {
     return [...this.#sources.values()].map(source => ({
       peer: source.peer,
       rate: source.meter.rate(now),
-      ...(source.busyUntil > now
-        ? { state: 'busy', position: source.position }
-        : { state: source.asked.size > 0 ? 'active' : 'waiting' })
+      state:
+        source.busyUntil > now
+          ? { status: 'busy', position: source.position }
+          : { status: source.asked.size > 0 ? 'active' : 'waiting' }
     }))
   }
 

@@ -31,7 +31,8 @@ import { piecesOf } from './pieces.ts'
 import type { Placement } from './placing/placement.ts'
 import { RecentRate } from './recent-rate.ts'
 import { type FetchedFile, servedFrom } from './sources/fetched-file.ts'
-import { isBan, isRefusal, SourcePool } from './sources/source-pool.ts'
+import { SourcePool } from './sources/source-pool.ts'
+import { hasEnded, isBanned, isRefusal, listedSource, stateOf } from './sources/source-state.ts'
 
 /** Sources that are remembered of a download: those that gave most. */
 const MAX_SOURCES = 64
@@ -168,7 +169,7 @@ export class DownloadItem {
   /** The sources of its run that have delivered, and are still there. */
   get usedPeers(): PeerKey[] {
     return (this.job?.sources ?? []).flatMap(({ peer, bytes, state }) =>
-      bytes > 0 && !/^(left|banned)/.test(state) ? peer : []
+      bytes > 0 && !hasEnded(state) ? peer : []
     )
   }
 
@@ -186,7 +187,7 @@ export class DownloadItem {
   /** Every source that its run has tried has left. */
   get hasLostSources(): boolean {
     const tried = this.job?.sources ?? []
-    return tried.length > 0 && tried.every(({ state }) => state.startsWith('left'))
+    return tried.length > 0 && tried.every(({ state }) => state.status === 'left')
   }
 
   /** Its run has reached a source, and none has it. */
@@ -284,7 +285,8 @@ export class DownloadItem {
     const { job } = this
     if (job === undefined) return false
     return (
-      job.state === 'verifying' || job.sources.some(({ state }) => state === 'active' || state === 'busy')
+      job.state === 'verifying' ||
+      job.sources.some(({ state }) => state.status === 'active' || state.status === 'busy')
     )
   }
 
@@ -516,7 +518,7 @@ export class DownloadItem {
       this.isQueued ||
       this.#state() === 'queued' ||
       (this.#state() === 'finding' && (this.lacksSource || this.isUnresolved))
-    const refusing = sources.flatMap(({ peerId, state }) => (isRefusal(state) || isBan(state) ? peerId : []))
+    const refusing = sources.flatMap(each => (isRefusal(stateOf(each)) || isBanned(each) ? each.peerId : []))
     return (isWaiting ? this.peers : [])
       .filter(peer => !refusing.includes(peer))
       .slice(0, MAX_AWAITED)
@@ -526,11 +528,8 @@ export class DownloadItem {
   /** Those of earlier runs, too: who gave what, and who was banned for what. */
   #sources(): DownloadSource[] {
     const all = new Map(this.record.sources.map(source => [source.peerId, source]))
-    for (const { peer, bytes, rate, state, position } of this.job?.sources ?? []) {
-      const earlier = all.get(peer)?.bytes ?? 0
-      const queued = position === undefined ? {} : { position }
-      all.set(peer, { peerId: peer, bytes: earlier + bytes, rate: Math.round(rate), state, ...queued })
-    }
+    for (const view of this.job?.sources ?? [])
+      all.set(view.peer, listedSource({ ...view, bytes: (all.get(view.peer)?.bytes ?? 0) + view.bytes }))
     return [...all.values()].sort((a, b) => b.bytes - a.bytes).slice(0, MAX_SOURCES)
   }
 

@@ -200,9 +200,12 @@ function noteDeliveries(running: readonly DownloadItem[], now: number): void {
   const delivering = new Set(
     sources
       .values()
-      .flatMap(all => all.flatMap(({ peer, state }) => (state === 'active' ? peer : [])).values())
+      .flatMap(all => all.flatMap(({ peer, state }) => (state.status === 'active' ? peer : [])).values())
   )
   for (const [item, own] of sources)
-    if (!item.lacksSource && own.some(({ peer, state }) => state === 'waiting' && delivering.has(peer)))
+    if (
+      !item.lacksSource &&
+      own.some(({ peer, state }) => state.status === 'waiting' && delivering.has(peer))
+    )
       item.inLineAt = now
 }

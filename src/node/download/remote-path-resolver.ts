@@ -10,7 +10,7 @@ import type { DownloadList } from './download-list.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import { type DownloadRequest, identityOf, type RemotePath, type Target } from './download-record.ts'
 import { freeDestination } from './owners.ts'
-import { isBan } from './sources/source-pool.ts'
+import { isBanned } from './sources/source-state.ts'
 
 /** An answer is trusted for so long, and a download without a source asks again this often, ms. */
 const FRESH_MS = 3_000
@@ -134,7 +134,7 @@ export class RemotePathResolver {
       size: null,
       bytesDone: 0,
       peers: [place.peer],
-      sources: record.sources.filter(({ state }) => isBan(state))
+      sources: record.sources.filter(isBanned)
     })
     item.setCandidates(known)
     await this.#list.save(item)

@@ -4,7 +4,7 @@
 import type { Receipt } from '../../wire/send-message.ts'
 import type { Download } from '../api/api.ts'
 import type { Downloads } from '../download/downloads.ts'
-import { isBan } from '../download/sources/source-pool.ts'
+import { isBanned } from '../download/sources/source-state.ts'
 import { FilesChanged, senderStopped } from './errors.ts'
 import type { SenderLink } from './sender-link.ts'
 import type { Lease } from './sender-links.ts'
@@ -72,6 +72,6 @@ export function receiptOf(
     const all = skipped === undefined && filtered !== true
     return { bytes, all, outcome: all ? 'saved' : 'partial' }
   }
-  const isCorrupt = sources.some(source => source.peerId === peer && isBan(source.state))
+  const isCorrupt = sources.some(source => source.peerId === peer && isBanned(source))
   return { bytes, all: false, ...(isCorrupt && { outcome: 'corrupt' }) }
 }

@@ -5,12 +5,12 @@
 import { Bitset } from '../../../base/bitset.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { blockCount, type Manifest } from '../../../content/index.ts'
-import type { SourceView } from '../../../swarm/index.ts'
 import type { FileResult } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import type { JobPorts } from '../job-ports.ts'
 import { PieceLog } from '../sources/piece-log.ts'
-import { bannedOf, isBan, SourcePool } from '../sources/source-pool.ts'
+import { SourcePool } from '../sources/source-pool.ts'
+import { listedSource, type SourceView } from '../sources/source-state.ts'
 import { DownloadJob, type JobOptions } from './download-job.ts'
 import type { FolderPlan, WantedFile } from './folder-plan.ts'
 import { rootOf } from './root-job.ts'
@@ -46,7 +46,7 @@ export class FileJobs {
     const all = new Map(this.#pool.views().map(view => [view.peer, view]))
     const add = ({ peer, bytes, rate, state }: SourceView): void => {
       const known = all.get(peer)
-      const isLiar = known !== undefined && isBan(known.state)
+      const isLiar = known?.state.status === 'banned'
       all.set(peer, {
         peer,
         bytes: (known?.bytes ?? 0) + bytes,
@@ -65,7 +65,7 @@ export class FileJobs {
     signal: AbortSignal
   ): Promise<FileResult> {
     const { id, onExists, sequential, sourcePolicy } = this.#record
-    const sources = bannedOf(this.#pool.views())
+    const sources = this.#pool.views().map(listedSource)
     const task = { ...wanted, id, onExists, sequential, sourcePolicy, sources, size: null, bytesDone: 0 }
     const mayHaveSome = wanted.isLarge && !isNew
     const onChange = (): void => {
@@ -124,7 +124,7 @@ export class FileJobs {
   /** A peer that sent invalid data for one file is not used for the others. */
   #remember({ peer, bytes, state }: SourceView): void {
     this.#given.set(peer, { peer, bytes: (this.#given.get(peer)?.bytes ?? 0) + bytes, rate: 0, state })
-    if (isBan(state)) this.#pool.end(peer, state)
+    if (state.status === 'banned') this.#pool.end(peer, state)
   }
 }
 

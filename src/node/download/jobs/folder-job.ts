@@ -7,7 +7,7 @@
  */
 
 import type { PeerKey } from '../../../base/ports.ts'
-import type { ServedFile, SourceView } from '../../../swarm/index.ts'
+import type { ServedFile } from '../../../swarm/index.ts'
 import { blockedContent, hasFault, NodeError, noSource } from '../../api/errors.ts'
 import { servedFolder } from '../../holdings/verified-folder.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
@@ -19,6 +19,7 @@ import type { Placement } from '../placing/placement.ts'
 import { type FetchedFile, servedFrom } from '../sources/fetched-file.ts'
 import type { PieceLog } from '../sources/piece-log.ts'
 import type { SourcePool } from '../sources/source-pool.ts'
+import type { SourceView } from '../sources/source-state.ts'
 import { FileJobs } from './file-jobs.ts'
 import { FolderFiles } from './folder-files.ts'
 import { type FolderPlan, planFolder, type WantedFile } from './folder-plan.ts'

@@ -2,9 +2,9 @@
  * What the queue and the list see of a running download, whatever it fetches.
  */
 
-import type { SourceView } from '../../../swarm/index.ts'
 import type { NodeError } from '../../api/errors.ts'
 import type { SourcePool } from '../sources/source-pool.ts'
+import type { SourceView } from '../sources/source-state.ts'
 
 export interface Job {
   readonly pool: SourcePool

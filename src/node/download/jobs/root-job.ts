@@ -4,13 +4,14 @@
 
 import { abortable } from '../../../base/abort.ts'
 import { cidText, isDirectoryNode, type Manifest, ManifestVerifier, sha256 } from '../../../content/index.ts'
-import { SourceError, type SourceView } from '../../../swarm/index.ts'
+import { SourceError } from '../../../swarm/index.ts'
 import { type NodeError, noSource } from '../../api/errors.ts'
 import { KEEP_ALIVE, scoped } from '../../timing/timers.ts'
 import type { BlockSession, SourcePorts } from '../download-ports.ts'
 import type { FileTask } from '../download-record.ts'
 import { SourceRefused } from '../sources/source-answers.ts'
 import type { Source, SourcePool } from '../sources/source-pool.ts'
+import type { SourceView } from '../sources/source-state.ts'
 import type { Job } from './job.ts'
 
 const RETRY_MS = 250

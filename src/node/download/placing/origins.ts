@@ -4,13 +4,14 @@
 import type { PeerKey } from '../../../base/ports.ts'
 import type { Origin } from '../../placed/placed-index.ts'
 import type { DownloadRecord } from '../download-record.ts'
+import { hasEnded, stateOf } from '../sources/source-state.ts'
 
 type Download = Pick<DownloadRecord, 'finish' | 'sourcePolicy' | 'peers' | 'sources'>
 
 /** Of the files that a download fetches. */
 export function originOf(download: Download): Origin {
   if (download.finish !== 'keep-private') return download.finish === 'hold' ? 'public' : 'local'
-  const gave = download.sources.flatMap(({ peerId, state }) => (/^(left|banned)/.test(state) ? [] : peerId))
+  const gave = download.sources.flatMap(source => (hasEnded(stateOf(source)) ? [] : source.peerId))
   const asked = peersOf(download)
   return `from ${(asked.length === 1 ? asked : gave).join(' ')}`
 }

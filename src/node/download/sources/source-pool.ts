@@ -8,8 +8,7 @@ import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { sample } from '../../../base/random.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import { ContentError, isSendersFault } from '../../../content/index.ts'
-import { type ServedFile, SourceError, type SourceView, type Swarm } from '../../../swarm/index.ts'
-import type { DownloadSource } from '../../api/api.ts'
+import { type ServedFile, SourceError, type Swarm } from '../../../swarm/index.ts'
 import { NodeError, type SourceTrouble } from '../../api/errors.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
 import type { BlockSession, SourcePorts } from '../download-ports.ts'
@@ -18,6 +17,15 @@ import { localSession } from './local-session.ts'
 import { SourceRefused } from './source-answers.ts'
 import { SourceRetries } from './source-retries.ts'
 import { SourceSearch } from './source-search.ts'
+import {
+  hasLeftFor,
+  isRefusal,
+  type SourceEnd,
+  type SourceState,
+  type SourceView,
+  stateOf,
+  stateText
+} from './source-state.ts'
 
 /** Sessions of one download, those included that are just being opened. */
 const MAX_SESSIONS = 32
@@ -88,8 +96,8 @@ export class SourcePool {
   readonly #cid: string
   #ports: PoolPorts
   readonly #sources = new Map<PeerKey, Source>()
-  /** Those who left or were banned, with why, as the list of sources says it. */
-  readonly #gone = new Map<PeerKey, { bytes: number; state: string }>()
+  /** The sources that have left or were banned. */
+  readonly #gone = new Map<PeerKey, { bytes: number; state: SourceState }>()
   readonly #guests = new Map<PeerKey, true>()
   /** Peers that have offered the content, and then left. */
   readonly #quitters = new Map<PeerKey, true>()
@@ -131,10 +139,12 @@ export class SourcePool {
     this.#chosen =
       sourcePolicy === undefined ? [] : 'only' in sourcePolicy ? [sourcePolicy.only] : sourcePolicy.first
     this.#givenAt = ports.clock.steadyNow()
-    const banned = sources.filter(({ state }) => isBan(state))
-    for (const { peerId, state } of banned)
-      setMostRecent(this.#gone, peerId, { bytes: 0, state }, MAX_REMEMBERED)
-    this.#liars = banned.length
+    for (const source of sources) {
+      const state = stateOf(source)
+      if (state.status === 'banned')
+        setMostRecent(this.#gone, source.peerId, { bytes: 0, state }, MAX_REMEMBERED)
+    }
+    this.#liars = this.#gone.size
     const { finder, clock, secret } = ports
     this.#search = new SourceSearch(cid, {
       clock,
@@ -182,7 +192,7 @@ export class SourcePool {
   get isCrowded(): boolean {
     return (
       this.#sources.values().some(({ isGuest, heard }) => isGuest && heard) ||
-      this.#gone.values().some(({ bytes, state }) => bytes > 0 && state === 'left: timeout')
+      this.#gone.values().some(({ bytes, state }) => bytes > 0 && hasLeftFor(state, ['timeout']))
     )
   }
 
@@ -214,7 +224,7 @@ export class SourcePool {
       .map(({ peer, state }) => this.#gone.get(peer)?.state ?? state)
     if (states.some(isRefusal)) return 'refused'
     const ways = ['not-dialled', 'relay-used-up', 'random-ports', ...AWAITED_WAYS] as const
-    const isEach = (way: string): boolean => states.every(state => state === `left: ${way}`)
+    const isEach = (way: string): boolean => states.every(state => hasLeftFor(state, [way]))
     return (states.length > 0 && ways.find(isEach)) || 'unreachable'
   }
 
@@ -283,7 +293,7 @@ export class SourcePool {
   #joinFolder(): PeerKey[] {
     const { folderPool: folder } = this.#ports
     if (folder === undefined) return []
-    const peers = folder.views().flatMap(({ peer, state }) => (isBan(state) ? [] : peer))
+    const peers = folder.views().flatMap(({ peer, state }) => (state.status === 'banned' ? [] : peer))
     for (const peer of peers) if (folder.#guests.has(peer)) this.joinGuest(peer)
     return peers.filter(peer => !folder.#guests.has(peer))
   }
@@ -369,40 +379,39 @@ export class SourcePool {
     const { onFault, onLeft } = this.#ports
     const reason = reasonOf(error)
     if (error instanceof ContentError && !isSendersFault(error)) {
-      this.end(peer, `left: ${reason}`)
+      this.end(peer, { status: 'left', reason })
       onFault?.(new NodeError({ code: 'bad-content', message: error.message }, { cause: error }))
       return
     }
     const isBanned =
       error instanceof ContentError || (error instanceof SourceError && error.fault.code === 'protocol')
-    this.end(peer, `${isBanned ? 'banned' : 'left'}: ${reason}`, error instanceof SourceRefused)
+    this.end(peer, { status: isBanned ? 'banned' : 'left', reason }, error instanceof SourceRefused)
     onLeft?.(peer)
   }
 
   /**
    * Hangs up on a source, or bans one that has gone.
    *
-   * @param state - as the list of sources says it
    * @param hasRefused - it does not have what it was asked for
    */
-  end(peer: PeerKey, state: string, hasRefused = false): void {
+  end(peer: PeerKey, state: SourceEnd, hasRefused = false): void {
     // Several wrong blocks of one peer may be in hand when the first is found out.
     if (this.#isBanned(peer)) return
     const source = this.#sources.get(peer)
-    if (isBan(state)) this.#liars++
+    if (state.status === 'banned') this.#liars++
     const bytes = source?.bytes ?? this.#gone.get(peer)?.bytes ?? 0
-    if (bytes > 0 || isBan(state) || !this.#guests.has(peer))
+    if (bytes > 0 || state.status === 'banned' || !this.#guests.has(peer))
       setMostRecent(this.#gone, peer, { bytes, state }, MAX_REMEMBERED)
-    this.#tell(peer, state)
+    this.#tell(peer, stateText(state))
     if (source === undefined) return
     if (source.heard) setMostRecent(this.#quitters, peer, true, MAX_REMEMBERED)
     // A dial that timed out has had its pause, and may be about to succeed.
-    const hasNoPath = [...AWAITED_WAYS, 'dial-timeout'].some(way => state === `left: ${way}`)
+    const hasNoPath = hasLeftFor(state, [...AWAITED_WAYS, 'dial-timeout'])
     const how = hasNoPath
       ? 'no-path'
       : hasRefused
         ? 'refused'
-        : state === 'left: timeout'
+        : hasLeftFor(state, ['timeout'])
           ? 'silent'
           : 'closed'
     // A chosen peer may itself still be fetching the file, so it is retried soon.
@@ -422,7 +431,7 @@ export class SourcePool {
     const views = new Map<PeerKey, SourceView>()
     for (const [peer, { bytes, state }] of this.#gone) views.set(peer, { peer, bytes, rate: 0, state })
     for (const { peer, bytes } of this.#sources.values())
-      views.set(peer, { peer, bytes, rate: 0, state: 'waiting' })
+      views.set(peer, { peer, bytes, rate: 0, state: { status: 'waiting' } })
     for (const view of this.#ports.swarm?.()?.sources(this.#now()) ?? [])
       views.set(view.peer, { ...view, bytes: views.get(view.peer)?.bytes ?? 0 })
     return [...views.values()]
@@ -440,7 +449,7 @@ export class SourcePool {
     for (const source of [...this.#sources.values()]) {
       const { peer, bytes, heard } = source
       if (heard && (bytes > 0 || !source.isGuest))
-        setMostRecent(this.#gone, peer, { bytes, state: 'waiting' }, MAX_REMEMBERED)
+        setMostRecent(this.#gone, peer, { bytes, state: { status: 'waiting' } }, MAX_REMEMBERED)
       this.#hangUp(source)
     }
     await this.#searching
@@ -464,7 +473,7 @@ export class SourcePool {
   }
 
   #isBanned(peer: PeerKey): boolean {
-    return isBan(this.#gone.get(peer)?.state ?? '')
+    return this.#gone.get(peer)?.state.status === 'banned'
   }
 
   #join(peer: PeerKey, open: (signal: AbortSignal) => Promise<BlockSession>): boolean {
@@ -504,23 +513,6 @@ export class SourcePool {
   #tell(peer: PeerKey, state: string): void {
     if (!this.isClosed) this.#ports.onSource?.(this.#cid, peer, state)
   }
-}
-
-/** Whether the state of a source, as it is listed, says that it lied. */
-export function isBan(state: string): boolean {
-  return state.startsWith('banned')
-}
-
-/** Those that lied, as the record of a download has them. */
-export function bannedOf(views: readonly SourceView[]): DownloadSource[] {
-  return views.flatMap(({ peer, state }) =>
-    isBan(state) ? [{ peerId: peer, bytes: 0, rate: 0, state }] : []
-  )
-}
-
-/** Whether it says that the source was reached, and does not have the file any more. */
-export function isRefusal(state: string): boolean {
-  return /^left: (changed|not-found|refused)$/.test(state)
 }
 
 function reasonOf(error: unknown): string {

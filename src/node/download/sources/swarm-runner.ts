@@ -131,7 +131,11 @@ export class SwarmRunner {
           this.#pool.track(this.#fetch(source, source.session, piece, bytesOf(piece)))
       } else {
         // A peer that lacks the only block has nothing at all.
-        this.#pool.end(peer, `left: ${action.reason}`, action.reason === 'not-found' && pieces === 1)
+        this.#pool.end(
+          peer,
+          { status: 'left', reason: action.reason },
+          action.reason === 'not-found' && pieces === 1
+        )
       }
     }
   }
@@ -150,7 +154,7 @@ export class SwarmRunner {
 
   /** The number of sources in whose upload queue this node waits. */
   get #queues(): number {
-    return this.plan.swarm.sources(this.#now()).filter(({ state }) => state === 'busy').length
+    return this.plan.swarm.sources(this.#now()).filter(({ state }) => state.status === 'busy').length
   }
 
   get #needsSources(): boolean {
@@ -283,7 +287,7 @@ export class SwarmRunner {
       } else {
         swarm.onBadBlock(peer, piece, this.#now())
         const report = session.reject?.(outcome.wrong).catch(error => this.#ports.onError?.(error))
-        this.#pool.end(peer, 'banned: bad-block')
+        this.#pool.end(peer, { status: 'banned', reason: 'bad-block' })
         if (report !== undefined) this.#pool.track(report)
       }
     } catch (error) {

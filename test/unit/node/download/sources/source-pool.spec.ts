@@ -37,12 +37,16 @@ describe('SourcePool', () => {
     const ann = pool.get('ann')
     assert.ok(ann)
     pool.onGiven(ann, 10)
-    pool.end('ann', 'left: closed')
+    pool.end('ann', { status: 'left', reason: 'closed' })
     pool.onGiven(ann, 5)
-    assert.deepEqual(pool.views(), [{ peer: 'ann', bytes: 15, rate: 0, state: 'left: closed' }])
-    pool.end('ann', 'banned: bad-block')
-    pool.end('ann', 'left: closed')
-    assert.deepEqual(pool.views(), [{ peer: 'ann', bytes: 15, rate: 0, state: 'banned: bad-block' }])
+    assert.deepEqual(pool.views(), [
+      { peer: 'ann', bytes: 15, rate: 0, state: { status: 'left', reason: 'closed' } }
+    ])
+    pool.end('ann', { status: 'banned', reason: 'bad-block' })
+    pool.end('ann', { status: 'left', reason: 'closed' })
+    assert.deepEqual(pool.views(), [
+      { peer: 'ann', bytes: 15, rate: 0, state: { status: 'banned', reason: 'bad-block' } }
+    ])
     assert.equal(pool.join('ann'), false)
     await pool.close()
   })
@@ -95,7 +99,7 @@ describe('SourcePool', () => {
     assert.ok(pool.join('ben'))
     for (const peer of ['ann', 'ben']) {
       pool.onHeard(pool.get(peer)!)
-      pool.end(peer, 'left: not-found', true)
+      pool.end(peer, { status: 'left', reason: 'not-found' }, true)
     }
     now = 60_000
     assert.ok(pool.join('ann') && pool.join('ben'))
@@ -109,7 +113,7 @@ describe('SourcePool', () => {
     let now = 0
     const pool = await poolWithAnn({ blocks: () => 1, clock: completeClock({ now: () => now }) })
     assert.ok(pool.join('ben'))
-    pool.end('ben', 'left: dial-timeout')
+    pool.end('ben', { status: 'left', reason: 'dial-timeout' })
     now = 60_000
     assert.ok(pool.join('ben'))
     await setImmediate()
@@ -125,6 +129,6 @@ describe('SourcePool', () => {
     pool.onHeard(ann)
     await pool.close()
     pool.onGiven(ann, 5)
-    assert.deepEqual(pool.views(), [{ peer: 'ann', bytes: 5, rate: 0, state: 'waiting' }])
+    assert.deepEqual(pool.views(), [{ peer: 'ann', bytes: 5, rate: 0, state: { status: 'waiting' } }])
   })
 })

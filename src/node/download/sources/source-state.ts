@@ -1,0 +1,59 @@
+/**
+ * The state of one source of a download, and its text form in JSON and stored records. Pure.
+ */
+import type { PeerKey } from '../../../base/ports.ts'
+import type { SourceActivity } from '../../../swarm/index.ts'
+import type { DownloadSource } from '../../api/api.ts'
+
+/** A source that has `left` may be retried. One that is `banned` sent invalid data. */
+export interface SourceEnd {
+  status: 'left' | 'banned'
+  reason: string
+}
+
+export type SourceState = SourceActivity | SourceEnd
+
+export interface SourceView {
+  peer: PeerKey
+  /** Verified bytes that it has delivered. */
+  bytes: number
+  /** Recent bytes/s. */
+  rate: number
+  state: SourceState
+}
+
+const REFUSALS = ['changed', 'not-found', 'refused']
+
+export function hasEnded(state: SourceState): state is SourceEnd {
+  return state.status === 'left' || state.status === 'banned'
+}
+
+export function hasLeftFor(state: SourceState, reasons: readonly string[]): boolean {
+  return state.status === 'left' && reasons.includes(state.reason)
+}
+
+/** The source was reached, and does not have the content. */
+export function isRefusal(state: SourceState): boolean {
+  return hasLeftFor(state, REFUSALS)
+}
+
+/** Such as `active` or `banned: bad-block`. */
+export function stateText(state: SourceState): string {
+  return hasEnded(state) ? `${state.status}: ${state.reason}` : state.status
+}
+
+export function listedSource({ peer, bytes, rate, state }: SourceView): DownloadSource {
+  const position = state.status === 'busy' ? state.position : undefined
+  const listed = { peerId: peer, bytes, rate: Math.round(rate), state: stateText(state) }
+  return position === undefined ? listed : { ...listed, position }
+}
+
+/** Parses the text form. A source that had not ended counts as `waiting`. */
+export function stateOf({ state }: Pick<DownloadSource, 'state'>): SourceState {
+  const [, status, reason = ''] = /^(left|banned)(?:: )?(.*)/s.exec(state) ?? []
+  return status === 'left' || status === 'banned' ? { status, reason } : { status: 'waiting' }
+}
+
+export function isBanned(source: Pick<DownloadSource, 'state'>): boolean {
+  return stateOf(source).status === 'banned'
+}
