@@ -2,7 +2,7 @@
  * Transfers over shaped links in network namespaces, beside curl, libtorrent and rsync. Needs Linux, root, and Debian's iproute2,
  * nftables, curl, rsync and python3-libtorrent; without the kernel's netem also vde-switch and vde-wirefilter.
  *
- *   npm run bench -- lines [--scenario slow,outage,crowd,changes] [--kbit 128,1000,50000] [--rtt 40,300] [--seconds 90]
+ *   npm run bench -- lines [--scenario slow,outage,queue,crowd,changes] [--kbit 128,1000,50000] [--rtt 40,300] [--seconds 90]
  *                          [--paths curl,tcp,punched,dht,webrtc,relay] [--content file,photos,send] [--downloaders 10,20] [--runs 3]
  *                          [--against CHECKOUT] [--only p2pnode,libtorrent]
  */
@@ -10,6 +10,7 @@ import { parseArgs } from 'node:util'
 import { whyNoDelay } from '../src/testnet/index.ts'
 import { changes } from './lines/changes.ts'
 import { crowd } from './lines/crowd.ts'
+import { queue } from './lines/queue.ts'
 import { outage, slow } from './lines/slow.ts'
 import { machine } from './machine.ts'
 
@@ -17,7 +18,7 @@ export async function main(args: string[]): Promise<void> {
   const { values } = parseArgs({
     args,
     options: {
-      scenario: { type: 'string', default: 'slow,outage,crowd,changes' },
+      scenario: { type: 'string', default: 'slow,outage,queue,crowd,changes' },
       kbit: { type: 'string', default: '128,1000,50000' },
       rtt: { type: 'string', default: '40,300' },
       seconds: { type: 'string', default: '90' },
@@ -36,6 +37,7 @@ export async function main(args: string[]): Promise<void> {
   const scenarios: Record<string, () => Promise<void>> = {
     slow: () => slow(numbers(values.kbit), numbers(values.rtt), paths, Number(values.seconds)),
     outage: () => outage(paths),
+    queue: () => queue(values.against),
     crowd: () =>
       crowd({
         contents: values.content.split(','),

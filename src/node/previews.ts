@@ -8,7 +8,7 @@ import type { Target } from './download/download-record.ts'
 import type { Downloads } from './download/downloads.ts'
 import { readSparsely, type SparsePorts } from './listings/sparse-reads.ts'
 
-/** How long a buffer outlives its last reader, ms: a player that seeks reconnects. */
+/** How long a buffer outlives its last reader, ms. It stops growing much sooner. */
 const LINGER_MS = 10_000
 
 export interface PreviewPorts {
@@ -77,8 +77,8 @@ export class Previews {
 
   async #readableDownload(wanted: string): Promise<string | undefined> {
     const { downloads } = this.#ports
-    for (const { id, decrypted, state } of downloads.list(wanted)) {
-      if (decrypted || state === 'paused' || state === 'failed') continue
+    for (const { id, decrypted, state, waitReason } of downloads.list(wanted)) {
+      if (decrypted || state === 'paused' || state === 'failed' || waitReason === 'same-path') continue
       if (state !== 'done' || (await downloads.isIntact(id))) return id
     }
     return undefined

@@ -73,6 +73,12 @@ export class BlockTable {
     return this.#copies?.some((copies, block) => copies > 0 && this.#status[block] === MISSING) === true
   }
 
+  offersMissing(have: Have): boolean {
+    for (let at = this.#status.indexOf(MISSING); at >= 0; at = this.#status.indexOf(MISSING, at + 1))
+      if (have === 'all' || have.has(at)) return true
+    return false
+  }
+
   /** Partial sources that have a block, or are about to. */
   copiesOf(block: number): number {
     return this.#copies?.[block] || Number(this.#taken.has(block))

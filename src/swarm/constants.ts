@@ -47,7 +47,7 @@ export const CROWD_FORMING_MS = 2_000
 /** Blocks whose first receiver an uploader remembers. */
 export const MAX_FIRST_COPIES = 16_384
 
-/** Blocks before a reader that another source is asked for, too, when the one that was asked is slow. */
+/** A reader's next blocks. They are requested before all others, and from a second source if the first is slow. */
 export const URGENT_BLOCKS = 2
 /** Blocks before a reader that stay asked for when another reader jumps. */
 export const READ_AHEAD_BLOCKS = 8

@@ -38,6 +38,16 @@ export type SourceActivity =
   | { status: 'active' | 'waiting' }
   | { status: 'busy'; position?: number | undefined }
 
+/** A block that the swarm is about to request. */
+export interface WantedBlock {
+  peer: PeerKey
+  block: number
+  /** It is one of a reader's next blocks. */
+  isRead: boolean
+  /** It was requested from a slower source before. */
+  isRepeated: boolean
+}
+
 export interface SwarmOptions {
   blocks: number
   /** Blocks that are on disk already. */
@@ -90,6 +100,34 @@ export class Swarm {
   /** A source has refused what it claimed to have, and nothing else can be requested. */
   get isRefused(): boolean {
     return this.#sources.values().some(({ refusals }) => refusals > 0) && !this.canProgress
+  }
+
+  /** Every block is done or on its way. */
+  get hasRequestedAll(): boolean {
+    return this.#table.missing === 0
+  }
+
+  /** It has open requests or unverified blocks, or a reader. */
+  get isBusy(): boolean {
+    return this.#table.inFlight.size + this.#readers.size > 0
+  }
+
+  /** The sources that have a block which has not been requested, and those of `expected` that are not sources yet. */
+  usefulPeers(expected: readonly PeerKey[]): PeerKey[] {
+    if (this.hasRequestedAll) return []
+    const useful = this.#sources.values().filter(({ have }) => this.#table.offersMissing(have))
+    return [...useful.map(({ peer }) => peer), ...expected.filter(peer => !this.#sources.has(peer))]
+  }
+
+  /** The sources from which a reader lacks one of its next blocks. */
+  awaitedPeers(): PeerKey[] {
+    if (this.#readers.size === 0) return []
+    const next = [...this.#readers.values()]
+      .flatMap(position => Array.from({ length: URGENT_BLOCKS }, (_, i) => position + i))
+      .filter(block => block < this.#table.size)
+    const isAwaited = (source: Source): boolean =>
+      next.some(block => (this.#table.isMissing(block) ? hasBlock(source, block) : source.asked.has(block)))
+    return [...this.#sources.values()].flatMap(source => (isAwaited(source) ? source.peer : []))
   }
 
   /** Whether a complete source should be spared blocks that it has sent to other downloaders. */
@@ -242,8 +280,13 @@ export class Swarm {
    * What to do now. Call it after every report, and at least every 250 ms.
    *
    * @param mayAsk - blocks that may be asked for now
+   * @param admit - called before each request; false leaves the block for a later tick
    */
-  tick(now: number, mayAsk = Number.POSITIVE_INFINITY): SwarmAction[] {
+  tick(
+    now: number,
+    mayAsk = Number.POSITIVE_INFINITY,
+    admit: (wanted: WantedBlock) => boolean = () => true
+  ): SwarmAction[] {
     this.#forgiveOwnSilence(now)
     for (const source of [...this.#sources.values()]) {
       const timeouts = this.#timeouts.get(source.peer) ?? 0
@@ -251,7 +294,7 @@ export class Swarm {
       setMostRecent(this.#timeouts, source.peer, timeouts + 1, MAX_SOURCES)
       this.#drop(source.peer, 'timeout')
     }
-    this.#request(now, mayAsk)
+    this.#request(now, mayAsk, admit)
     return this.#actions.splice(0)
   }
 
@@ -282,7 +325,7 @@ export class Swarm {
   }
 
   /** One block for each source in turn, so that a cap on all of them does not starve the last. */
-  #request(now: number, mayAsk: number): void {
+  #request(now: number, mayAsk: number, admit: (wanted: WantedBlock) => boolean): void {
     const requests = new Map<PeerKey, number[]>()
     const { inFlight } = this.#table
     const piecesPerBlock = BLOCK_BYTES / (this.#groupBytes ?? BLOCK_BYTES)
@@ -293,23 +336,34 @@ export class Swarm {
     const eager = new Set(this.#sources.values().filter(source => source.busyUntil <= now))
     while (eager.size > 0 && left > 0) {
       for (const source of eager) {
+        const { peer, cursor } = source
         const block =
           left > 0 && source.asked.size < windowOf(source, now)
             ? this.#pick(source, room > 0, now)
             : undefined
-        if (block === undefined) {
+        if (block === undefined || !admit(this.#wanted(peer, block))) {
+          if (block !== undefined) source.cursor = cursor
           eager.delete(source)
           continue
         }
         left--
         if (this.#table.isMissing(block)) room--
         this.#ask(source, block, now)
-        const blocks = requests.get(source.peer)
-        if (blocks === undefined) requests.set(source.peer, [block])
+        const blocks = requests.get(peer)
+        if (blocks === undefined) requests.set(peer, [block])
         else blocks.push(block)
       }
     }
     for (const [peer, blocks] of requests) this.#actions.push({ kind: 'request', peer, blocks })
+  }
+
+  #wanted(peer: PeerKey, block: number): WantedBlock {
+    return {
+      peer,
+      block,
+      isRead: this.#isRead(block, URGENT_BLOCKS),
+      isRepeated: !this.#table.isMissing(block)
+    }
   }
 
   #ask(source: Source, block: number, now: number): void {

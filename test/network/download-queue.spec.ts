@@ -37,11 +37,7 @@ async function get(node: BackupNode, ...words: string[]): Promise<string> {
 
 const rowOf = (node: BackupNode, id: string) => node.api.downloads().find(each => each.id === id) as Download
 const running = (node: BackupNode) =>
-  node.api
-    .downloads()
-    .flatMap(({ name, state, sources }) =>
-      state !== 'done' && sources.some(each => /active|waiting/.test(each.state)) ? name : []
-    )
+  node.api.downloads().flatMap(({ name, state }) => (state === 'downloading' ? name : []))
 const isDone = (node: BackupNode, id: string) =>
   eventually(() => assert.equal(rowOf(node, id).state, 'done'), WITHIN)
 const films = (count: number) => Array.from({ length: count }, (_, i) => `${i + 1}.mkv`)
@@ -60,7 +56,7 @@ describe('The download queue', function () {
     const rows = (await ben.search('ext:mkv')).hits.sort((a, b) => a.row - b.row).map(({ name }) => name)
     void ben.cli('get', '1-7')
     await eventually(() => assert.deepEqual(running(ben), rows.slice(0, 4)), WITHIN)
-    await eventually(() => ben.api.downloads().length === 7, WITHIN)
+    await eventually(() => ben.api.downloads()[6]?.waitReason === 'source-busy', WITHIN)
     assert.partialDeepStrictEqual(ben.api.downloads()[6], {
       state: 'queued',
       waitingFor: [{ nickname: 'ana' }]

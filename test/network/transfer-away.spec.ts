@@ -50,10 +50,10 @@ describe('a download whose source is away', () => {
     }
     await using getter = await startGetter([], { clock, finder })
     await getter.host.peerStore.merge(seed.host.peerId, { multiaddrs: seed.host.getMultiaddrs() })
-    const lost = Array.from({ length: 5 }, (_, i) => content(5, 100 + i).manifest.root)
+    const lost = Array.from({ length: 8 }, (_, i) => content(5, 100 + i).manifest.root)
     const waiting = lost.map(cid => get(getter, cid, 60_000).catch(() => undefined))
     const states = () => getter.downloads.list().map(({ state }) => state)
-    await eventually(() => states().length === 5 && states().includes('queued'))
+    await eventually(() => getter.downloads.list().filter(({ waitReason }) => waitReason).length === 8)
     const got = get(getter, file.manifest.root, 60_000)
     later = 15_000
     await got

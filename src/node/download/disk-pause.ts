@@ -66,7 +66,7 @@ export class DiskPause {
   }
 }
 
-type DiskPorts = Pick<DownloadsOptions, 'files' | 'clock' | 'dataFolder' | 'onError'>
+export type DiskPorts = Pick<DownloadsOptions, 'files' | 'clock' | 'dataFolder' | 'onError'>
 
 /** Undefined if the disk does not answer. */
 export async function diskAt(

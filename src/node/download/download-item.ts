@@ -1,229 +1,276 @@
 /**
- * One download as it is listed: its record, its run if it runs, and those who watch it.
+ * One download. It alone changes its record and its state.
+ *
+ *   dormant ──▶ waiting ⇄ searching ⇄ running ──▶ finishing ──▶ done
+ *                  ▲          │          │
+ *                  └─ reopen ─┴──────────┴──▶ paused, disk-fault, failed
+ *
+ * The scheduler moves it between `waiting`, `searching` and `running`. Leaving the last two halts its run, which ends a moment later.
  */
 
-import { Bitset } from '../../base/bitset.ts'
-import type { Clock, PeerKey } from '../../base/ports.ts'
-import { asReason, type Problem, type Reason, withReason } from '../../base/reasons.ts'
-import { blockCount, parseCid } from '../../content/index.ts'
-import type { ServedFile } from '../../swarm/index.ts'
-import type { Download, DownloadSource, GetEvent } from '../api/api.ts'
-import { NodeError, noSource, onlyFiles } from '../api/errors.ts'
+import { resolve } from 'node:path'
+import type { PeerKey } from '../../base/ports.ts'
+import { asReason, type Problem, problemOf } from '../../base/reasons.ts'
+import { parseCid } from '../../content/index.ts'
+import { BLOCK_BYTES } from '../../wire/limits.ts'
+import type { DownloadSource } from '../api/api.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
-import { timeLimit } from '../timing/time-limit.ts'
-import { sleep } from '../timing/timers.ts'
 import type { DiskPause } from './disk-pause.ts'
-import type { DownloadResult } from './download-ports.ts'
+import type { DownloadResult, DownloadsOptions } from './download-ports.ts'
 import {
+  type Destination,
   type DownloadRecord,
   type DownloadRequest,
   identityOf,
+  type RecordFields,
+  type RemotePath,
   remotePathOf,
+  type Target,
   updateOf
 } from './download-record.ts'
-import type { JobPorts } from './job-ports.ts'
+import { DownloadRun, type Finished } from './download-run.ts'
+import type { Findings, JobPorts } from './job-ports.ts'
 import { DownloadJob } from './jobs/download-job.ts'
 import { FolderJob } from './jobs/folder-job.ts'
 import type { Job } from './jobs/job.ts'
-import { RootJob } from './jobs/root-job.ts'
-import { checkpointsOf, flaggedBytes } from './jobs/verified-blocks.ts'
-import { piecesOf } from './pieces.ts'
-import type { Placement } from './placing/placement.ts'
-import { RecentRate } from './recent-rate.ts'
-import { type FetchedFile, servedFrom } from './sources/fetched-file.ts'
-import { SourcePool } from './sources/source-pool.ts'
-import { hasEnded, isBanned, isRefusal, listedSource, stateOf } from './sources/source-state.ts'
+import { ListingCache } from './jobs/listing-cache.ts'
+import { savedBytes } from './jobs/verified-blocks.ts'
+import type { Decision, DiskClaim, DownloadFacts, DownloadKind, WaitReason } from './scheduling/situation.ts'
+import { Candidates, type ConnectionOf } from './sources/candidates.ts'
+import type { FetchedFile } from './sources/fetched-file.ts'
+import { isBanned, listedSource } from './sources/source-state.ts'
 
 /** Sources that are remembered of a download: those that gave most. */
 const MAX_SOURCES = 64
-/** Peers that a waiting download names. */
-const MAX_AWAITED = 3
-/** Pause between two progress events of one download, ms. */
-const PROGRESS_MS = 250
-/** Each event lists all sources, so in a crowd the pause is this long for each of them, ms. */
-const PROGRESS_MS_PER_SOURCE = 50
-/** How often it is looked whether it still gets anywhere when there is no news, ms. */
-const LOOK_MS = 500
-/** For another source to be found when there is no way to those that are known, ms. The download goes on looking. */
-const CUT_OFF_MS = 3_000
+/** Known providers saved with a record: as many as a link can name. */
+const MAX_PEERS = 16
 
-export interface Finished {
-  result: DownloadResult
-  placement: Placement
+export interface Wait {
+  reason: WaitReason
+  /** The busy or offline peers that have it. */
+  peers: readonly PeerKey[]
+  /** When it began to wait for this reason, by `steadyNow`. */
+  since: number
+  /** Equal for downloads that wait for the same thing. */
+  line: string
+  /** Of a wait for the disk. */
+  problem?: Problem | undefined
 }
 
-/** A file or folder that other downloaders can fetch. */
-export interface Offer {
-  served: ServedFile
-  /** Of a file that is complete. */
-  path?: string | undefined
-}
+export type RunState =
+  /** It does not run until it is requested again. */
+  | { status: 'dormant' }
+  /** Without `wait` until the scheduler has seen it. */
+  | { status: 'waiting'; wait?: Wait }
+  | { status: 'searching'; wait: Wait }
+  | { status: 'running'; turns: readonly PeerKey[] }
+  /** Its files have arrived, and the result is being recorded. */
+  | { status: 'finishing' }
+  | { status: 'paused' }
+  /** `isAway`: the disk is not mounted, as opposed to full or broken. */
+  | { status: 'disk-fault'; pause: DiskPause; isAway: boolean }
+  /** Without `error` if it failed before the node started. */
+  | { status: 'failed'; error?: unknown }
+  /** `result`: of a replica, for its owner. `isMissing`: it was not at its path when that was last checked. */
+  | { status: 'done'; wasThere?: boolean; result?: DownloadResult | undefined; isMissing?: boolean }
+
+type Ports = Pick<DownloadsOptions, 'self' | 'destinations' | 'finder' | 'holdings'>
 
 export class DownloadItem {
-  readonly record: DownloadRecord
-  job: Job | undefined
-  /** Settles when what its last run came to is told. */
-  work: Promise<void> = Promise.resolve()
-  /** From when a run begins until what it came to is told. */
-  isRunning = false
-  /** Its run only has to record the result, and takes no place in the queue. */
-  hasArrived = false
-  /** When its last run began, by `steadyNow`. */
-  startedAt = -Infinity
-  /** Since when it waits only for peers at which other downloads have found no source. */
-  strandedAt: number | undefined
-  /** No connected peer is expected to have it. */
-  lacksSource = false
-  /** The peers that may have it. `key` is equal for equal peers. */
-  candidates: { peers: readonly PeerKey[]; key: string } = { peers: [], key: '' }
-  /** Those whose places it takes or waits for. */
-  peers: readonly PeerKey[] = []
-  /** When one of its sources was last seen delivering to another download, by `steadyNow`. */
-  inLineAt = -Infinity
-  /** When the owner of its place was last asked for it, by `steadyNow`. */
-  askedAt = -Infinity
-  /** Why that owner no longer has it. */
-  remotePathProblem: Problem | undefined
-  /** Its place has other content than its cid. */
-  isOutdated = false
-  /** It is finished, but was not at its path when that was last checked. */
-  isMissing = false
-  /** Callers that wait for its end. */
-  watchers = 0
-  /** Set while it waits for the disk. */
-  diskPause: DiskPause | undefined
-  /** Runs that the disk has ended since somebody resumed it last. */
-  diskFaults = 0
-  /** It goes on for readers only, and was on the list before they came. */
-  isKept = false
-  /** It does not resume by itself in this run. */
-  isDormant = false
-  /** The disk is not mounted, as opposed to full or broken. */
-  isDiskAway = false
-  /** Of a finished replica, until its owner takes it. */
-  result: DownloadResult | undefined
-  /** Why it failed, for those who watch. */
-  failure: unknown
-  /** As `job`, but it stays while the result is being recorded and reshared. */
-  servingJob: DownloadJob | FolderJob | undefined
-  #flags: Uint8Array | undefined
-  /** Where somebody reads. */
-  #readers = new Map<symbol, number>()
-  #halt = new AbortController()
-  readonly #secret = new AbortController()
-  #running: Promise<unknown> = Promise.resolve()
   readonly changes = new ChangeSignal()
+  readonly #record: RecordFields
+  readonly #ports: Ports
+  readonly #secret = new AbortController()
+  /** Where each reader is. */
+  readonly #readers = new Map<symbol, number>()
+  #state: RunState
+  #run: DownloadRun | undefined
   #ended = Promise.withResolvers<void>()
-  #lastFedAt = -Infinity
-  #toldAt = 0
-  #shownSources = 0
-  readonly #recentRate = new RecentRate()
-  readonly #nicknameOf: JobPorts['nicknameOf']
+  #candidates = new Candidates()
+  #listing: ListingCache | undefined
+  #flags: Uint8Array | undefined
+  /** Bytes of what it has to fetch, before any of it had arrived. Undefined until it is listed. */
+  #listedBytes: number | undefined
+  /** It lacked at most one block when its run began. */
+  #isSmall = false
+  #disk: DiskClaim | undefined
+  #startedAt = -Infinity
+  /** Callers that wait for it with a timeout. */
+  #callers = 0
+  #diskFaults = 0
+  /** It was paused in the user's list before its readers came. */
+  #isBorrowed = false
+  #remoteProblem: Problem | undefined
 
-  constructor(record: DownloadRecord, flags: Uint8Array | undefined, nicknameOf?: JobPorts['nicknameOf']) {
-    this.record = record
-    this.#nicknameOf = nicknameOf
+  /** An unfinished download is dormant until it is queued. @param flags - its verified blocks, as they were saved last */
+  constructor(record: DownloadRecord, flags: Uint8Array | undefined, ports: Ports) {
+    this.#record = { ...record }
+    this.#ports = ports
     this.#flags = flags
-    this.setCandidates([])
+    this.#state = { status: record.state === 'unfinished' ? 'dormant' : record.state }
+    this.#candidates.update(record, [])
     if (record.finish === 'keep-private') this.#secret.abort()
     if (record.state === 'done') this.#ended.resolve()
     // A run that was cut short left its flags, which are newer than its record.
-    else if (flags !== undefined && record.size !== null && !record.isFolder) {
-      record.bytesDone = savedBytes(flags, record.size)
-    }
+    else if (flags !== undefined && record.size !== null && !record.isFolder)
+      this.#record.bytesDone = savedBytes(flags, record.size)
+    this.#sizeUp()
   }
 
-  /** @param known - peers that offer it now, in addition to those of its record */
-  setCandidates(known: readonly PeerKey[]): void {
-    const { sourcePolicy: policy, peers: saved = [], sources } = this.record
-    const useful = sources.flatMap(({ peerId, bytes }) => (bytes > 0 ? peerId : []))
-    const peers =
-      policy && 'only' in policy ? [policy.only] : [...new Set([...known, ...saved, ...useful])].sort()
-    this.candidates = { peers, key: peers.join() }
-    if (this.peers.length === 0) this.peers = peers
+  get record(): DownloadRecord {
+    return this.#record
   }
 
-  /** When its run last had a source, or began. */
-  get fedAt(): number {
-    return Math.max(this.job?.fedAt ?? Math.max(this.startedAt, this.#lastFedAt), this.inLineAt)
+  get state(): Readonly<RunState> {
+    return this.#state
   }
 
-  get isAwaited(): boolean {
-    return this.watchers > 0 || this.isRead
+  /** Its current run, or the one that is still ending. */
+  get run(): DownloadRun | undefined {
+    return this.#run
   }
 
-  /** Somebody reads it, or a sender waits. */
-  get isUrgent(): boolean {
-    return this.isRead || this.record.code !== undefined
+  get job(): Job | undefined {
+    return this.#run?.job
   }
 
-  get isSmallFile(): boolean {
-    return this.record.owner === 'user' && !this.isUnresolved && parseCid(this.record.cid).codec === 'raw'
+  get wait(): Readonly<Wait> | undefined {
+    return 'wait' in this.#state ? this.#state.wait : undefined
   }
 
-  /** The owner of its place has not told its cid yet. */
-  get isUnresolved(): boolean {
-    return this.record.cid === ''
+  /** Resolves when it is done or has failed. */
+  get ended(): Promise<void> {
+    return this.#ended.promise
   }
 
-  /** The sources of its run that have delivered, and are still there. */
-  get usedPeers(): PeerKey[] {
-    return (this.job?.sources ?? []).flatMap(({ peer, bytes, state }) =>
-      bytes > 0 && !hasEnded(state) ? peer : []
-    )
-  }
-
-  /** Ends its run, so that the next one fetches the current content of its place. */
-  async restart(): Promise<void> {
-    this.isOutdated = true
-    this.askedAt = -Infinity
-    await this.halt('its content has changed')
-  }
-
-  forgetBlocks(): void {
-    this.#flags = undefined
-  }
-
-  /** Every source that its run has tried has left. */
-  get hasLostSources(): boolean {
-    const tried = this.job?.sources ?? []
-    return tried.length > 0 && tried.every(({ state }) => state.status === 'left')
-  }
-
-  /** Its run has reached a source, and none has it. */
-  get isRefused(): boolean {
-    return this.hasLostSources && (this.job?.sources ?? []).some(({ state }) => isRefusal(state))
-  }
-
-  get isHalted(): boolean {
-    return this.#halt.signal.aborted
-  }
-
-  /** Aborts when the current run is halted. */
-  get halted(): AbortSignal {
-    return this.#halt.signal
-  }
-
-  /** Aborts when it is known that only some may have it. */
+  /** Aborts when it is known that only some peers may have it. */
   get secret(): AbortSignal {
     return this.#secret.signal
   }
 
-  /** Somebody says that only some may have it. False: that was known. */
-  restrict(): boolean {
-    if (this.#secret.signal.aborted) return false
-    if (this.record.finish === 'hold') this.record.finish = 'keep-private'
-    this.#secret.abort()
-    return true
+  get candidates(): Pick<Candidates, 'peers' | 'files' | 'holders' | 'mayHave' | 'promising'> {
+    return this.#candidates
+  }
+
+  get flags(): Uint8Array | undefined {
+    return this.job?.flags ?? this.#flags
+  }
+
+  get bytesDone(): number {
+    return this.job?.bytesDone ?? this.#record.bytesDone
+  }
+
+  /** Those of earlier runs too: who gave what, and who was banned for what. */
+  get sources(): DownloadSource[] {
+    const all = new Map(this.#record.sources.map(source => [source.peerId, source]))
+    for (const view of this.job?.sources ?? [])
+      all.set(view.peer, listedSource({ ...view, bytes: (all.get(view.peer)?.bytes ?? 0) + view.bytes }))
+    return [...all.values()].sort((a, b) => b.bytes - a.bytes).slice(0, MAX_SOURCES)
+  }
+
+  /** What keeps it from finishing, or went wrong on the way. */
+  get problem(): Problem | undefined {
+    // Older versions clear the error of a record and keep its reason.
+    const { error, reason } = this.#record
+    return this.wait?.problem ?? (error === null ? undefined : { message: error, reason: asReason(reason) })
+  }
+
+  /** Why the owner of its remote path no longer has it. */
+  get remoteProblem(): Problem | undefined {
+    return this.#remoteProblem
+  }
+
+  /** Runs that a disk has ended since the user last resumed it. */
+  get diskFaults(): number {
+    return this.#diskFaults
+  }
+
+  /** Of the disk on which it has claimed space. */
+  get diskId(): number | undefined {
+    return this.#disk?.id
+  }
+
+  get isListed(): boolean {
+    return this.#record.owner === 'user' || this.#record.owner === 'reader'
+  }
+
+  get isReplica(): boolean {
+    return this.#record.owner === 'replica'
+  }
+
+  /** It runs only while it has a reader. */
+  get isForReaders(): boolean {
+    return this.#record.owner === 'reader' || this.#record.owner === 'preview'
+  }
+
+  get isRead(): boolean {
+    return this.#readers.size > 0
+  }
+
+  /** The owner of its remote path has not told its cid yet. */
+  get isUnresolved(): boolean {
+    return this.#record.cid === ''
+  }
+
+  get isSmall(): boolean {
+    return this.#isSmall
+  }
+
+  get isWaitingForDisk(): boolean {
+    return this.#state.status === 'disk-fault' || this.wait?.reason === 'disk'
+  }
+
+  get hasSearched(): boolean {
+    return this.#startedAt > -Infinity
+  }
+
+  /** Whether the scheduler has to know of it. */
+  get isScheduled(): boolean {
+    return this.#run !== undefined || (this.#state.status === 'waiting' && !this.isUnresolved)
+  }
+
+  get kind(): DownloadKind {
+    const { code, isFolder, place } = this.#record
+    if (this.isReplica) return 'replica'
+    if (this.isForReaders || this.isRead || code !== undefined) return 'urgent'
+    if (this.#isFollow) return 'follow'
+    return (isFolder ?? place?.isFolder) && !this.#isSmall ? 'folder' : 'file'
+  }
+
+  /** Follows and replicas place what fits, so they claim no space beforehand. */
+  get claimsDisk(): boolean {
+    return !this.isReplica && !this.#isFollow
+  }
+
+  get #isUnderWay(): boolean {
+    return ['searching', 'running', 'finishing'].includes(this.#state.status)
+  }
+
+  get #isFollow(): boolean {
+    const { update, recovery, target } = this.#record
+    return recovery !== undefined || (update !== undefined && this.#ports.destinations.follows.has(target))
+  }
+
+  // Requests
+
+  /** A dormant download waits for its turn from now on. */
+  queue(): void {
+    if (this.#state.status === 'dormant') this.#enter({ status: 'waiting' })
+  }
+
+  /** @param offering - the peers that offer it now */
+  addPeers(offering: readonly PeerKey[]): void {
+    this.#record.peers = [...new Set([...offering, ...(this.#record.peers ?? [])])].slice(0, MAX_PEERS)
+    this.#candidates.update(this.#record, offering)
   }
 
   /** An unfinished download was requested again. The new request decides its owner and sources. */
-  async askedAgain(request: DownloadRequest): Promise<void> {
+  async onRequested(request: DownloadRequest, replaces?: string[]): Promise<void> {
     const { target, owner = 'user', sources, onExists, code, update } = request
-    const { record } = this
-    this.isDormant = false
+    const record = this.#record
     record.owner = owner
     record.code = code
+    record.replaces ??= replaces
     if (target.cid !== '') record.place = remotePathOf(request)
     if (record.recovery) record.selection = request.selection
     record.onExists = update ? 'rename' : (onExists ?? record.onExists)
@@ -232,374 +279,438 @@ export class DownloadItem {
     record.copy = request.copy ?? record.copy
     if (target.restricted) this.restrict()
     // A new run retries its sources at once, instead of after their backoff.
-    if (this.hasLostSources || becomesUpdate || (sources ?? record.sourcePolicy) !== undefined) {
+    if (this.#run?.hasLostSources || becomesUpdate || (sources ?? record.sourcePolicy) !== undefined) {
       record.sourcePolicy = sources
-      await this.halt('its sources have changed')
-      await this.work
+      await this.interrupt('its sources have changed')
+      await this.#run?.ended.promise
     }
-    if (this.staysPausedFor(request)) return
-    if (record.state === 'paused' || record.state === 'failed' || this.diskPause !== undefined) this.reopen()
+    if (!this.staysPausedFor(request)) this.reopen()
+  }
+
+  /** A finished download answers a request. @returns whether its record has to be saved */
+  onReused(): boolean {
+    const isNews =
+      this.#record.isCleared === true || (this.#state.status === 'done' && this.#state.isMissing === true)
+    this.#record.isCleared = undefined
+    this.setMissing(false)
+    return isNews
+  }
+
+  /** A request with a code may join the download of an earlier send, which then reports to the new sender. */
+  adoptCode({ code, rendezvous, sources, offer }: DownloadRequest, now: number): void {
+    if (code !== undefined)
+      Object.assign(this.#record, { code, rendezvous, offer, sourcePolicy: sources, codeAt: now })
+  }
+
+  /** Forgets the code of a send that is over. An unfinished download fails with `error`, and keeps its blocks for a new code. */
+  async endSend(code: string, error: unknown): Promise<void> {
+    // The sender of an offer stops because of a full disk here, so that remains the cause.
+    const cause = this.#record.offer !== undefined && this.isWaitingForDisk ? this.problem : undefined
+    await this.#sleep('its send has ended')
+    if (this.#record.code !== code) return this.queue()
+    this.#record.code = undefined
+    if (this.#state.status !== 'done') this.fail(error, cause)
   }
 
   /** A follow repeats its request without the user, who alone ends a pause. */
   staysPausedFor({ copy }: DownloadRequest): boolean {
-    return copy !== undefined && this.record.state === 'paused' && this.record.update !== undefined
+    return copy !== undefined && this.#state.status === 'paused' && this.#record.update !== undefined
   }
 
   /** The unfinished update of a follow continues with a newer version, so that it keeps its part files. */
   async switchVersion({ copy, target }: DownloadRequest): Promise<void> {
-    const { record } = this
+    const record = this.#record
     const isSameDestination = record.copy === copy && (record.path ?? record.target) === record.target
     const isSameAudience = this.secret.aborted === (target.restricted === true)
     if (record.cid === target.cid || !isSameDestination || !isSameAudience) return
-    while (this.isRunning) {
-      this.isDormant = true
-      await this.halt('there is a newer version')
-      await this.work
-    }
+    await this.#sleep('there is a newer version')
     if (record.state === 'done') return
     Object.assign(record, { cid: target.cid, identity: identityOf(target), sources: [] })
-    this.notify()
+    this.#forgetVersion()
   }
 
-  get isListed(): boolean {
-    return this.record.owner === 'user' || this.record.owner === 'reader'
+  /** It fetches what its remote path holds now. The files that it has saved stay. */
+  adoptVersion(target: Target, offering: readonly PeerKey[]): void {
+    const record = this.#record
+    const place = { ...record.place, ...target.place } as RemotePath
+    Object.assign(record, {
+      ...(!this.isUnresolved && { changed: true }),
+      cid: target.cid,
+      place,
+      places: [{ peer: place.peer, path: place.path }],
+      identity: identityOf(target),
+      isFolder: record.path === null ? undefined : record.isFolder,
+      size: null,
+      bytesDone: 0,
+      peers: [place.peer],
+      sources: record.sources.filter(isBanned)
+    })
+    this.#forgetVersion()
+    this.#candidates.update(record, offering)
   }
 
-  get isReplica(): boolean {
-    return this.record.owner === 'replica'
+  /** The directory of an unresolved download is chosen when its owner has answered. */
+  setDestination(destination: Destination): void {
+    Object.assign(this.#record, destination)
   }
 
-  get isRead(): boolean {
-    return this.#readers.size > 0
+  setRemoteProblem(problem: Problem | undefined): void {
+    this.#remoteProblem = problem
   }
 
-  /** It waits for its turn, since others run. */
-  get isQueued(): boolean {
-    const isHeld = this.isDormant || this.isUnresolved || this.diskPause !== undefined
-    return !this.isRunning && !isHeld && this.record.state === 'unfinished'
+  /** A source says that only some peers may have it. False: that was known. */
+  restrict(): boolean {
+    if (this.#secret.signal.aborted) return false
+    if (this.#record.finish === 'hold') this.#record.finish = 'keep-private'
+    this.#secret.abort()
+    this.#candidates.setFiles([])
+    this.#candidates.lookUpFiles(() => [])
+    return true
   }
 
-  /** Something is to be expected: blocks that a source was asked for, our turn at a busy one, or what is being verified. */
-  get isMoving(): boolean {
-    const { job } = this
-    if (job === undefined) return false
-    return (
-      job.state === 'verifying' ||
-      job.sources.some(({ state }) => state.status === 'active' || state.status === 'busy')
-    )
+  // The user
+
+  async pause(): Promise<void> {
+    this.#enter({ status: 'paused' })
+    await this.#run?.halt('paused')
+  }
+
+  resume(): void {
+    this.#diskFaults = 0
+    this.reopen()
+  }
+
+  /** An unfinished download tries again, with all its sources and a new plan. */
+  reopen(): void {
+    const { status } = this.#state
+    if (status === 'done') return
+    this.#record.error = null
+    this.#record.reason = undefined
+    if (status === 'failed') this.#ended = Promise.withResolvers()
+    this.changes.notify()
+    if (this.#isUnderWay) return
+    this.#disk = undefined
+    this.#candidates.forgetMisses()
+    this.#enter({ status: 'waiting' })
+  }
+
+  /** It has left the list. Its record keeps its last state. */
+  cancel(error: unknown): void {
+    this.#state = { status: 'failed', error }
+    this.#ended.resolve()
+    this.changes.notify()
+  }
+
+  /** @param problem - what the list shows, if not `error` */
+  fail(error: unknown, problem = problemOf(error)): void {
+    this.setError(problem)
+    this.#enter({ status: 'failed', error })
+  }
+
+  setError({ message, reason }: Problem): void {
+    this.#record.error = message
+    this.#record.reason = reason
+  }
+
+  moveTo(position: number): void {
+    this.#record.position = position
+  }
+
+  /** Hides a finished download from the list. */
+  clear(): void {
+    this.#record.isCleared = true
+  }
+
+  /** @returns whether that is news */
+  setMissing(isMissing: boolean): boolean {
+    if (this.#state.status !== 'done' || (this.#state.isMissing ?? false) === isMissing) return false
+    this.#enter({ ...this.#state, isMissing })
+    return true
+  }
+
+  /** A caller waits for it with a timeout, until the result is disposed. */
+  awaited(): Disposable {
+    this.#callers++
+    return { [Symbol.dispose]: () => void this.#callers-- }
+  }
+
+  // Readers
+
+  /** A paused or failed download resumes for its readers only. */
+  resumeForReader(): void {
+    const { status } = this.#state
+    this.queue()
+    if (status !== 'paused' && status !== 'failed') return
+    this.#isBorrowed ||= this.#record.owner === 'user'
+    if (this.#record.owner === 'user') this.#record.owner = 'reader'
+    this.reopen()
+  }
+
+  /** Its last reader has left. @returns whether it was in the user's list before */
+  returnFromReaders(): boolean {
+    const wasBorrowed = this.#isBorrowed
+    if (wasBorrowed) this.#record.owner = 'user'
+    this.#isBorrowed = false
+    return wasBorrowed
   }
 
   /** What is known of a file that it fetches: of its own, or of one in its folder. */
   file(cid: string): FetchedFile | undefined {
-    const { record } = this
+    const record = this.#record
     if (this.job instanceof FolderJob) return this.job.file(cid)
     if (record.isFolder || record.cid !== cid) return undefined
+    const job = (): DownloadJob | undefined => (this.job instanceof DownloadJob ? this.job : undefined)
     return {
       cid,
       name: record.name,
-      served: () => (this.job instanceof DownloadJob ? this.job.served() : undefined),
+      served: () => job()?.served(),
       placed: () => (record.state === 'done' ? { path: record.path ?? record.target } : undefined),
-      readAt: (reader, block) => this.#readAt(reader, block),
-      endReading: reader => this.#endReading(reader)
+      readAt: (reader, block) => {
+        this.#readers.set(reader, block)
+        job()?.readAt(reader, block)
+      },
+      endReading: reader => {
+        this.#readers.delete(reader)
+        job()?.endReading(reader)
+      }
     }
   }
 
-  offer(cid: string, files: JobPorts['files']): Offer | undefined {
-    const job = this.servingJob
-    if (job instanceof FolderJob) return offerIn(job, cid)
-    if (this.record.cid !== cid) return undefined
-    const [file] = job?.placement?.files() ?? []
-    // A file that was already there may be private.
-    const served = file && !file.wasThere ? servedFrom(this.record.name, file, files) : job?.served()
-    return served && { served, path: file?.placed }
+  // The scheduler
+
+  /** Looks up in the catalog who has it, or some of its files. @param offering - the peers that offer all of it now */
+  updateCandidates(offering?: readonly PeerKey[]): void {
+    const { finder, holdings, self } = this.#ports
+    if (offering !== undefined) this.#candidates.update(this.#record, offering)
+    this.#candidates.lookUpFiles(cid => [
+      ...(finder.announced?.(cid) ?? []),
+      ...(holdings.isPublic?.(cid) ? [self] : [])
+    ])
   }
 
-  /** A run that is just ending is waited for: what it comes to is no answer to who asks now. */
-  async notEnding(): Promise<void> {
-    if ((this.job ?? this.servingJob)?.isEnding || this.job?.pool.isClosed) await this.work
-  }
-
-  /** Resolves when it is done or failed. */
-  get ended(): Promise<void> {
-    return this.#ended.promise
-  }
-
-  /** Why it waits for the disk. */
-  get diskFault(): NodeError {
-    return new NodeError({
-      code: 'disk',
-      message: this.record.error ?? 'cannot write to disk',
-      ...withReason(this.#reason)
-    })
-  }
-
-  /** Older versions clear the error of a record and keep its reason. */
-  get #reason(): Reason | undefined {
-    return this.record.error === null ? undefined : asReason(this.record.reason)
-  }
-
-  setError({ message, reason }: Problem): void {
-    this.record.error = message
-    this.record.reason = reason
-  }
-
-  /** Pause between two progress events, ms. */
-  get progressMs(): number {
-    return Math.max(PROGRESS_MS, PROGRESS_MS_PER_SOURCE * this.#shownSources)
-  }
-
-  /** Whether `progressMs` have passed since it last was true. */
-  mayTell(now: number): boolean {
-    if (now - this.#toldAt < this.progressMs) return false
-    this.#toldAt = now
-    const { state, bytesDone = 0, bytesPending = 0 } = this.job ?? {}
-    this.#recentRate.sample(state === 'downloading' ? bytesDone + bytesPending : undefined, now)
-    return true
-  }
-
-  notify(): void {
-    this.changes.notify()
-    if (this.record.state === 'done') this.#ended.resolve()
-  }
-
-  fail(error: unknown): void {
-    this.failure = error
-    this.#ended.resolve()
-    this.notify()
-  }
-
-  /** It is to run once more. */
-  reopen(): void {
-    this.isDormant = false
-    this.diskPause = undefined
-    this.failure = undefined
-    this.record.error = null
-    this.record.reason = undefined
-    this.record.state = 'unfinished'
-    this.#ended = Promise.withResolvers()
-    this.notify()
-  }
-
-  /** From now on a halt ends the run, also while it is being prepared. */
-  begin(now: number): void {
-    this.#halt = new AbortController()
-    this.startedAt = now
-    this.isRunning = true
-    this.isOutdated = false
-  }
-
-  async run(ports: JobPorts): Promise<Finished> {
-    this.halted.throwIfAborted()
-    const running = this.#runJobs(ports)
-    // Without the result, which has an entry for each file of a folder.
-    this.#running = Promise.allSettled([running]).then(() => undefined)
-    return await running
-  }
-
-  async #runJobs(ports: JobPorts): Promise<Finished> {
-    const pool = new SourcePool(this.record, ports)
-    try {
-      const job = await this.#jobFor(pool, ports)
-      this.job = job
-      this.servingJob = job
-      if (job instanceof DownloadJob) for (const [reader, block] of this.#readers) job.readAt(reader, block)
-      const result = await job.run(this.halted)
-      return { result, placement: job.placement as Placement }
-    } finally {
-      await pool.close()
-      this.record.bytesDone = this.job?.bytesDone ?? this.record.bytesDone
-      this.record.sources = this.#sources().map(({ position: _, ...source }) => ({ ...source, rate: 0 }))
-      this.#flags = this.job?.flags ?? this.#flags
-      this.#lastFedAt = this.fedAt
-      this.job = undefined
+  /** Notes which peers have answered its run, and which have failed to. @returns those that answer again after a silence */
+  observe(connectionOf: ConnectionOf, now: number): PeerKey[] {
+    const [run, { status }] = [this.#run, this.#state]
+    if (run === undefined || (status !== 'searching' && status !== 'running')) return []
+    const recovered = this.#candidates.onAnswered(run.answering)
+    const expected = this.#candidates.promising(connectionOf)
+    if (run.expect(expected, now)) void this.interrupt('a source has connected')
+    else if (run.isStarved(now)) {
+      this.#candidates.onMissed(expected, connectionOf, { wasSilent: !run.isRefused })
+      run.expect([], now)
     }
+    return recovered
   }
 
-  async #jobFor(pool: SourcePool, ports: JobPorts): Promise<DownloadJob | FolderJob> {
-    const { record } = this
-    const { cid, size, isFolder } = record
-    const isKnown = isFolder || size !== null || parseCid(cid).codec === 'raw'
-    const first = isKnown ? undefined : new RootJob(record, pool)
-    this.job = first
-    const root = await first?.run(ports, this.halted)
-    if (root?.isFolder) {
-      const { owner, finish } = record
-      if (owner === 'reader' || owner === 'preview' || finish === 'decrypt') throw onlyFiles(cid)
-      record.isFolder = true
-    }
-    if (record.isFolder) return new FolderJob(record, pool, ports)
-    const checkpoints = checkpointsOf(record, ports.store)
-    return new DownloadJob(record, pool, ports, { flags: this.#flags, checkpoints, ...root })
+  onRecovered(peers: readonly PeerKey[]): void {
+    this.#candidates.onRecovered(peers)
   }
 
-  /** Ends its run, if it runs, and waits until it has ended. */
-  async halt(reason: string): Promise<void> {
-    this.#halt.abort(new Error(reason))
-    await this.#running
+  /** Lowers its claim by what it has written since the last call. @returns that */
+  settleDisk(): Omit<DiskClaim, 'isPromised'> | undefined {
+    const [claim, { size }] = [this.#disk, this.#record]
+    if (claim === undefined || size === null) return undefined
+    const bytes = Math.max(0, Math.min(claim.bytes, size - this.bytesDone))
+    this.#disk = { ...claim, bytes }
+    return { id: claim.id, bytes: claim.bytes - bytes }
   }
 
-  /** Changes whenever `view` does. */
-  get revision(): string {
-    return `${this.changes.count} ${this.#state()}`
-  }
-
-  view(): Download {
-    const { record, job } = this
-    const bytesDone = record.state === 'done' ? (record.size ?? 0) : (job?.bytesDone ?? record.bytesDone)
-    const rate = Math.round(job?.rate ?? 0)
-    const left = record.size === null ? null : Math.max(0, record.size - bytesDone - (job?.bytesPending ?? 0))
-    const flags = record.state === 'done' ? undefined : (job?.flags ?? this.#flags)
-    const pieces = flags && record.size !== null ? piecesOf(flags, blockCount(record.size)) : undefined
-    const sources = this.#sources()
-    this.#shownSources = sources.length
-    const average = (job && this.#recentRate.value) ?? rate
-    const waitingFor = this.#waitingFor(sources)
-    const problem = record.error === null && this.#state() === 'finding' ? this.remotePathProblem : undefined
+  facts(connectionOf: ConnectionOf, now: number): DownloadFacts {
+    const { id, account = '', position = 0, path, target } = this.#record
+    const [state, run, job, { self }] = [this.#state, this.#run, this.job, this.#ports]
+    const isActive = state.status === 'searching' || state.status === 'running'
+    const isRunning = state.status === 'running'
+    const expected = this.#candidates.promising(connectionOf)
+    const useful = job && (isRunning || job.hasSource) ? job.usefulPeers(expected) : expected
+    const { kind } = this
     return {
-      id: record.id,
-      cid: record.cid,
-      name: record.name,
-      size: record.size,
-      bytesDone,
-      ...(job?.bytesPending ? { bytesPending: job.bytesPending } : {}),
-      state: this.#state(),
-      rate,
-      etaS: left === null || average === 0 ? null : Math.ceil(left / average),
-      sources,
-      path: record.path ?? record.target,
-      error: problem?.message ?? record.error,
-      ...withReason(problem?.reason ?? this.#reason),
-      ...(waitingFor.length > 0 && { waitingFor }),
-      ...(record.state !== 'done' && { position: record.position }),
-      ...(record.place && {
-        place: {
-          peerId: record.place.peer,
-          path: record.place.path,
-          isFolder: record.place.isFolder === true
-        }
-      }),
-      ...(record.trash && { trash: record.trash }),
-      ...(record.names && { names: record.names }),
-      ...(record.changed && { changed: true }),
-      ...(this.isMissing && { missing: true }),
-      ...(pieces === undefined ? {} : { pieces }),
-      ...(record.finish === 'decrypt' && { decrypted: true }),
-      ...(record.renamed && { renamed: record.renamed }),
-      ...(record.updated && { updated: record.updated }),
-      ...(record.isFolder && { isFolder: true }),
-      ...(record.filtered && { filtered: true }),
-      ...(record.unmatched && { unmatched: record.unmatched }),
-      ...(record.skipped && { skipped: record.skipped }),
-      ...(record.finish === 'keep-private' ? { restricted: true } : {})
+      id,
+      account,
+      isFirst: position < 0,
+      kind,
+      status: isActive ? state.status : run ? 'ending' : 'waiting',
+      isListed: this.#listedBytes !== undefined || kind === 'follow',
+      hasSource: expected.length > 0 || job?.hasSource === true || (isRunning && !run?.isStarved(now)),
+      sources: useful.filter(peer => peer !== self && connectionOf(peer) !== undefined),
+      needsTurn: !(job?.isBusy || useful.includes(self)),
+      turns: isRunning ? state.turns : [],
+      // Many disks ignore the case of a name.
+      path: this.isForReaders
+        ? undefined
+        : resolve(path ?? target)
+            .normalize()
+            .toLowerCase(),
+      disk: this.#disk,
+      group: this.#candidates.key,
+      isAwaited: this.#callers > 0 || this.isForReaders || this.isRead,
+      startedAt: Math.max(this.#startedAt, job?.fedAt ?? -Infinity)
     }
   }
 
-  #state(): Download['state'] {
-    const { state } = this.record
-    if (state !== 'unfinished') return state
-    if (this.diskPause !== undefined) return 'paused'
-    if (this.isUnresolved) return 'finding'
-    if (this.#isInLine) return 'queued'
-    return (
-      (this.job ?? this.servingJob)?.state ?? (this.lacksSource && !this.isAwaited ? 'finding' : 'queued')
+  /**
+   * Carries out a decision.
+   *
+   * @param options.problem - describes a wait for the disk
+   * @returns the run that the caller has to perform, if one begins
+   */
+  obey(
+    decision: Decision,
+    { kind, account, group, sources, hasSource }: DownloadFacts,
+    { connectionOf, now, problem }: { connectionOf: ConnectionOf; now: number; problem?: Problem | undefined }
+  ): DownloadRun | undefined {
+    const [earlier, { status }] = [this.#run, this.#state]
+    if (decision.action !== 'wait') {
+      this.#run ??= new DownloadRun(this.#candidates.promising(connectionOf), now)
+      if (earlier === undefined || (status === 'running' && decision.action === 'search'))
+        this.#startedAt = now
+    }
+    if (decision.action === 'run') {
+      for (const peer of decision.turns) this.#run?.turns.add(peer)
+      if (this.#disk) this.#disk = { ...this.#disk, isPromised: true }
+      this.#enter({ status: 'running', turns: decision.turns })
+    } else {
+      const { action, reason } = decision
+      // These peers have nothing more for it, so a free turn there must not start it again.
+      if (reason === 'source-busy' && status === 'running' && action === 'wait') {
+        const used = [...(earlier?.turns ?? []), this.#ports.self]
+        this.#candidates.onMissed(
+          used.filter(peer => !sources.includes(peer)),
+          connectionOf
+        )
+      }
+      // The other download may save some of its files.
+      if (reason === 'same-path') this.#disk = undefined
+      const peers = reason === 'source-busy' ? sources : hasSource ? [] : this.#candidates.peers
+      const since = this.wait?.reason === reason ? this.wait.since : now
+      const wait = { reason, peers, since, line: `${reason} ${kind} ${account} ${group}`, problem }
+      this.#enter({ status: action === 'wait' ? 'waiting' : 'searching', wait })
+      if (action === 'wait') void this.#run?.halt('it has to wait')
+    }
+    return earlier === undefined ? this.#run : undefined
+  }
+
+  // Its run
+
+  /** Halts its run, and waits for its jobs. The scheduler starts another. */
+  async interrupt(reason: string): Promise<void> {
+    if (this.#isUnderWay) this.#enter({ status: 'waiting' })
+    await this.#run?.halt(reason)
+  }
+
+  /** Its remote path has other content, for which earlier misses say nothing. */
+  async restart(): Promise<void> {
+    this.#candidates.forgetMisses()
+    await this.interrupt('its content has changed')
+  }
+
+  /** A run that is just ending is waited for: its outcome is no answer to a new request. */
+  async notEnding(): Promise<void> {
+    const run = this.#run
+    if ((run?.job ?? run?.servingJob)?.isEnding || run?.job?.pool.isClosed) await run?.ended.promise
+  }
+
+  /** Runs the jobs of its run. */
+  async fetch(run: DownloadRun, ports: Omit<JobPorts, 'listed'>): Promise<Finished> {
+    // Without another holder the listing is fetched again, so that nothing is planned that its provider has withdrawn.
+    const { holders } = this.#candidates
+    const hasHolder = ports
+      .expected()
+      .some(peer => holders.includes(peer) && !this.#record.peers?.includes(peer))
+    const listed = (hasHolder && this.#listing) || new ListingCache()
+    this.#listing ??= listed
+    const onJobEnded = (): void => {
+      this.#flags = this.flags
+      this.note({ bytesDone: this.bytesDone })
+      this.#record.sources = this.sources.map(({ position: _, ...source }) => ({ ...source, rate: 0 }))
+    }
+    const finished = await run.fetch(
+      this.#record,
+      { ...ports, listed },
+      { flags: this.#flags, readers: this.#readers, onJobEnded }
     )
+    if (!run.halted.aborted) this.#enter({ status: 'finishing' })
+    return finished
   }
 
-  /** It runs, but its first answer waits behind the blocks of other downloads. */
-  get #isInLine(): boolean {
-    const { job, inLineAt, lacksSource } = this
-    return job?.state === 'finding' && !lacksSource && inLineAt > job.fedAt
+  note(findings: Findings): void {
+    const { isFolder, update, bytesDone } = this.#record
+    Object.assign(this.#record, findings)
+    // A resumed folder counts a part file only once it has verified that again.
+    if (isFolder && update === undefined) this.#record.bytesDone = Math.max(bytesDone, this.#record.bytesDone)
   }
 
-  /** Busy or offline peers, but not those that have refused it. */
-  #waitingFor(sources: readonly DownloadSource[]): NonNullable<Download['waitingFor']> {
-    const isWaiting =
-      this.isQueued ||
-      this.#state() === 'queued' ||
-      (this.#state() === 'finding' && (this.lacksSource || this.isUnresolved))
-    const refusing = sources.flatMap(each => (isRefusal(stateOf(each)) || isBanned(each) ? each.peerId : []))
-    return (isWaiting ? this.peers : [])
-      .filter(peer => !refusing.includes(peer))
-      .slice(0, MAX_AWAITED)
-      .map(peerId => ({ peerId, nickname: this.#nicknameOf?.(peerId) ?? '' }))
+  /** @param files - the cids of a folder's files */
+  onListed(bytes: number, files?: readonly string[]): void {
+    const record = this.#record
+    if (record.update === undefined) record.size ??= bytes
+    this.#listedBytes = bytes
+    this.#sizeUp()
+    if (files === undefined || this.secret.aborted || record.sourcePolicy !== undefined) return
+    this.#candidates.setFiles(files)
+    this.updateCandidates()
   }
 
-  /** Those of earlier runs, too: who gave what, and who was banned for what. */
-  #sources(): DownloadSource[] {
-    const all = new Map(this.record.sources.map(source => [source.peerId, source]))
-    for (const view of this.job?.sources ?? [])
-      all.set(view.peer, listedSource({ ...view, bytes: (all.get(view.peer)?.bytes ?? 0) + view.bytes }))
-    return [...all.values()].sort((a, b) => b.bytes - a.bytes).slice(0, MAX_SOURCES)
+  claimDisk(id: number, bytes: number): void {
+    this.#disk = { id, bytes, isPromised: false }
   }
 
-  #readAt(reader: symbol, block: number): void {
-    this.#readers.set(reader, block)
-    if (this.job instanceof DownloadJob) this.job.readAt(reader, block)
+  onDiskFault(error: unknown, pause: DiskPause, isAway: boolean): void {
+    this.#diskFaults++
+    this.setError(problemOf(error))
+    this.#enter({ status: 'disk-fault', pause, isAway })
   }
 
-  #endReading(reader: symbol): void {
-    this.#readers.delete(reader)
-    if (this.job instanceof DownloadJob) this.job.endReading(reader)
+  finish(fields: Partial<DownloadRecord>, { result, wasThere }: Finished): void {
+    Object.assign(this.#record, fields, { key: undefined })
+    this.#enter({ status: 'done', wasThere, result: this.isReplica ? result : undefined })
   }
-}
 
-function offerIn(job: FolderJob, cid: string): Offer | undefined {
-  const file = job.file(cid)
-  const served = file?.served() ?? job.folder(cid)
-  return served && { served, path: file?.placed()?.path }
-}
+  /** The outcome of its run is recorded. */
+  onRunEnded(): void {
+    this.#run?.ended.resolve()
+    this.#run = undefined
+    this.#sizeUp()
+    this.changes.notify()
+  }
 
-/** Bytes of what is flagged; 0 when the flags are not those of a file of `size` bytes. */
-function savedBytes(flags: Uint8Array, size: number): number {
-  const blocks = blockCount(size)
-  return flags.length === Math.ceil(blocks / 8) ? flaggedBytes(Bitset.fromBytes(flags, blocks), size) : 0
-}
-
-/**
- * Somebody waits for a download: hears how it goes on, and gives up when it gets nowhere. The download does not.
- *
- * @throws NodeError when it has failed, or when it got nothing for `timeoutMs`; or the reason of `signal`
- */
-export async function* waitFor(
-  item: DownloadItem,
-  { timeoutMs, clock, signal }: { timeoutMs?: number; clock: Clock; signal: AbortSignal }
-): AsyncGenerator<GetEvent> {
-  const since = clock.steadyNow()
-  for (let told: number | undefined; ; ) {
-    signal.throwIfAborted()
-    if (item.failure !== undefined) throw item.failure
-    if (item.record.state === 'done') break
-    if (item.changes.count !== told) {
-      told = item.changes.count
-      const isWaiting = item.job?.pool.awaitsPath === true && clock.steadyNow() - since >= CUT_OFF_MS
-      const waiting = isWaiting ? `${item.job?.trouble.message}; retrying until the timeout` : undefined
-      yield { type: 'progress', ...item.view(), ...(waiting !== undefined && { waiting }) }
-      await Promise.race([item.ended, sleep(clock, item.progressMs)])
-    } else if (timeoutMs === undefined) await item.changes.after(told, signal)
-    else {
-      // The timeout does not run while it waits for its turn, and thousands may wait.
-      const waitsForTurn = item.isQueued && !item.lacksSource
-      using limit = timeLimit(clock, waitsForTurn ? Math.max(LOOK_MS, timeoutMs) : LOOK_MS, signal)
-      await item.changes.after(told, limit.signal)
+  /** Ends its run, and keeps the scheduler from starting another. */
+  async #sleep(reason: string): Promise<void> {
+    while (this.#run !== undefined) {
+      const { status } = this.#state
+      if (status !== 'paused' && status !== 'failed' && status !== 'done') this.#enter({ status: 'dormant' })
+      await Promise.all([status === 'done' || this.#run.halt(reason), this.#run.ended.promise])
     }
-    if (timeoutMs === undefined) continue
-    const patience = item.job?.pool.isCutOff === true ? Math.min(timeoutMs, CUT_OFF_MS) : timeoutMs
-    const fedAt = item.isUnresolved ? since : item.job ? item.fedAt : (item.strandedAt ?? Infinity)
-    const stuck = whyStuck(item, Math.max(since, fedAt) + patience <= clock.steadyNow())
-    if (stuck !== undefined) throw stuck
   }
-  yield { type: 'done', ...item.view() }
-}
 
-/** Before the first byte a person hears at once that the disk takes nothing; later there may be room again. */
-function whyStuck(item: DownloadItem, isLate: boolean): NodeError | undefined {
-  const { job, diskPause, record, diskFault, isDiskAway, isQueued } = item
-  if (diskPause !== undefined) return record.bytesDone === 0 && !isDiskAway ? diskFault : undefined
-  if (!isLate) return undefined
-  if (item.isUnresolved) {
-    const message = `${item.view().waitingFor?.[0]?.nickname || record.place?.peer} cannot be reached`
-    return new NodeError({ code: 'unreachable', reason: 'peer-unreachable', message })
+  #forgetVersion(): void {
+    this.#candidates = new Candidates()
+    this.#candidates.update(this.#record, [])
+    this.#flags = undefined
+    this.#listing = undefined
+    this.#listedBytes = undefined
+    this.#disk = undefined
+    this.#sizeUp()
+    this.changes.notify()
   }
-  return isQueued ? noSource(record.name, 'unreachable', undefined) : job?.trouble
+
+  #sizeUp(): void {
+    const { cid, size, isFolder, update, bytesDone, state } = this.#record
+    if (state === 'done') return
+    if (!isFolder && cid !== '') this.#listedBytes ??= size ?? (parseCid(cid).codec === 'raw' ? 0 : undefined)
+    // The listing of an update has only the changed files.
+    this.#isSmall = (this.#listedBytes ?? Infinity) - (update ? 0 : bytesDone) <= BLOCK_BYTES
+  }
+
+  #enter(state: RunState): void {
+    const [{ status }, before, waited] = [state, this.#state.status, this.wait]
+    this.#state = state
+    this.#record.state =
+      status === 'paused' || status === 'failed' || status === 'done' ? status : 'unfinished'
+    if (status === 'failed' || status === 'done') this.#ended.resolve()
+    if (this.#record.state !== 'unfinished') this.#listing = undefined
+    if (status === 'done') this.#candidates = new Candidates()
+    const isSame =
+      status === before && waited?.line === this.wait?.line && `${waited?.peers}` === `${this.wait?.peers}`
+    if (!isSame || this.#record.state !== 'unfinished') this.changes.notify()
+  }
 }

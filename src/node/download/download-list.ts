@@ -7,6 +7,7 @@ import { NodeError } from '../api/errors.ts'
 import { DownloadItem } from './download-item.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import { type DownloadRecord, isOutdatedBy } from './download-record.ts'
+import { DownloadView } from './download-view.ts'
 import { dropUnused } from './placing/copies.ts'
 import { migrate } from './placing/migration.ts'
 
@@ -19,6 +20,7 @@ const JUST_BEFORE = 2 ** -20
 export class DownloadList {
   readonly #options: DownloadsOptions
   readonly #items = new Map<string, DownloadItem>()
+  readonly #views = new WeakMap<DownloadItem, DownloadView>()
   readonly #reported = new WeakMap<DownloadItem, string>()
   #ordered: readonly DownloadItem[] | undefined
   #lastPosition = 0
@@ -29,22 +31,34 @@ export class DownloadList {
 
   async load(): Promise<void> {
     const stored = await this.#options.store.load()
-    for (const { record, have } of stored.sort((a, b) => a.record.createdAt - b.record.createdAt)) {
+    for (const { record: saved, have } of stored.sort((a, b) => a.record.createdAt - b.record.createdAt)) {
       // Readers and replicas request their downloads again.
-      if (record.owner !== 'user' && record.state === 'unfinished') record.state = 'paused'
-      if (record.copy === undefined)
-        await migrate(record, this.#options).catch(error => this.#options.onError?.(error))
-      const item = new DownloadItem(record, have, this.#options.nicknameOf)
-      record.position ??= this.#lastPosition + 1
-      this.#lastPosition = Math.max(this.#lastPosition, record.position)
+      const isOrphan = saved.owner !== 'user' && saved.state === 'unfinished'
+      const record = await this.#migrated(isOrphan ? { ...saved, state: 'paused' } : saved)
+      const item = new DownloadItem(record, have, this.#options)
+      const { position = this.#lastPosition + 1 } = record
+      item.moveTo(position)
+      this.#lastPosition = Math.max(this.#lastPosition, position)
       // A follow requests its update again, if it still wants that version.
       const isFollows = record.update !== undefined && this.#options.destinations.follows.has(record.target)
-      item.isDormant = isFollows || record.recovery !== undefined || this.#options.resumes?.(record) === false
+      if (!isFollows && record.recovery === undefined && this.#options.resumes?.(record) !== false)
+        item.queue()
       this.#items.set(record.id, item)
       this.#ordered = undefined
-      this.#reported.set(item, item.revision)
+      this.#reported.set(item, this.viewOf(item).revision)
     }
     this.dropUnused()
+  }
+
+  async #migrated(record: DownloadRecord): Promise<DownloadRecord> {
+    if (record.copy !== undefined) return record
+    return (await migrate(record, this.#options).catch(error => this.#options.onError?.(error))) ?? record
+  }
+
+  viewOf(item: DownloadItem): DownloadView {
+    const view = this.#views.get(item) ?? new DownloadView(item, this.#options.nicknameOf)
+    this.#views.set(item, view)
+    return view
   }
 
   /** Oldest first. */
@@ -61,20 +75,20 @@ export class DownloadList {
   }
 
   /** @param among - it only moves ahead of the unfinished downloads with these ids */
-  moveToFront({ record }: DownloadItem, among?: (id: string) => boolean): void {
+  moveToFront(item: DownloadItem, among?: (id: string) => boolean): void {
     const first = this.inOrder().find(
       ({ record: { id, state } }) => !among || (state === 'unfinished' && among(id))
     )
-    const { position = 0 } = first?.record ?? record
-    record.position = among ? position - JUST_BEFORE : Math.min(0, position) - 1
+    const { position = 0 } = (first ?? item).record
+    item.moveTo(among ? position - JUST_BEFORE : Math.min(0, position) - 1)
     this.#ordered = undefined
   }
 
   /** Hides a finished download. Its record stays, for its files and for updates. */
   async clear(item: DownloadItem): Promise<void> {
     await this.#options.store.save({ ...item.record, isCleared: true })
-    item.record.isCleared = true
-    this.#options.emit?.({ type: 'download:updated', download: item.view(), removed: true })
+    item.clear()
+    this.#options.emit?.({ type: 'download:updated', download: this.viewOf(item).render(), removed: true })
   }
 
   has(item: DownloadItem): boolean {
@@ -104,7 +118,7 @@ export class DownloadList {
   }
 
   add(item: DownloadItem): void {
-    item.record.position = ++this.#lastPosition
+    item.moveTo(++this.#lastPosition)
     this.#items.set(item.record.id, item)
     this.#ordered &&= [...this.#ordered, item]
     this.report(item)
@@ -116,28 +130,28 @@ export class DownloadList {
     this.#items.delete(item.record.id)
     this.#ordered &&= this.#ordered.filter(other => other !== item)
     if (item.isListed && !item.record.isCleared)
-      this.#options.emit?.({ type: 'download:updated', download: item.view(), removed: true })
+      this.#options.emit?.({ type: 'download:updated', download: this.viewOf(item).render(), removed: true })
     await cleanUp?.()
     await this.#options.store.remove(item.record.id)
   }
 
   /** Never rejects: the record is still valid in memory, and the next change saves it again. */
   async save(item: DownloadItem): Promise<void> {
-    item.notify()
+    item.changes.notify()
     if (!this.has(item)) return
     this.report(item)
     await this.#options.store.save(item.record).catch(error => {
       if (item.record.error === null) item.setError(problemOf(error))
-      item.notify()
+      item.changes.notify()
     })
   }
 
   /** Emits the download if it has changed since its last event. */
   report(item: DownloadItem): void {
-    const { revision, isListed } = item
+    const [{ revision }, { isListed }] = [this.viewOf(item), item]
     if (!isListed || item.record.isCleared || this.#reported.get(item) === revision || !this.has(item)) return
     this.#reported.set(item, revision)
-    this.#options.emit?.({ type: 'download:updated', download: item.view() })
+    this.#options.emit?.({ type: 'download:updated', download: this.viewOf(item).render() })
   }
 
   /** Removes the finished downloads that `latest` outdates, and the oldest beyond the limit. */

@@ -22,6 +22,7 @@ import type { PlacedFile } from '../share/hashing/cache-hashes.ts'
 import type { PrivateLedger } from '../share/privacy/private-ledger.ts'
 import type { FolderFile } from '../share/share-ports.ts'
 import type { DownloadRecord, RemotePath, Target } from './download-record.ts'
+import type { Requester } from './scheduling/request-gate.ts'
 import type { DownloadLimit, RequestBudget } from './sources/download-limit.ts'
 
 export type Refused = { kind: 'refused'; reason: FileRefusal; position?: number | undefined }
@@ -46,6 +47,8 @@ export interface PieceOptions extends AskOptions {
   onBytes?: ((bytes: number) => void) | undefined
   /** Other downloaders are sources too, so the peer may refuse with `taken`. */
   crowd?: boolean | undefined
+  /** The request does not queue behind bulk requests. */
+  isPrompt?: boolean | undefined
 }
 
 export interface BlockOptions extends PieceOptions {
@@ -114,10 +117,7 @@ export interface BlockClient {
   open(peer: PeerKey, options: SessionOptions): Promise<BlockSession>
 }
 
-export interface SessionOptions extends AskOptions, SessionEvents {
-  /** Its requests do not queue behind those of other sessions. */
-  isUrgent?: boolean | undefined
-}
+export interface SessionOptions extends AskOptions, SessionEvents {}
 
 export interface SessionEvents {
   /** Told now and then while anything comes from the peer, also for other sessions. */
@@ -130,6 +130,8 @@ export interface SessionEvents {
 export interface FindProviders {
   /** Those of whom it is known already: a link, a search or the catalog names them. Nobody is asked. */
   known(cid: string): Promise<readonly PeerKey[]>
+  /** Those that list it publicly in the catalog. */
+  announced?(cid: string): readonly PeerKey[]
   /**
    * Asks strangers, who learn the cid and the name. Ends when these know no more for now; is then asked again later.
    *
@@ -395,6 +397,8 @@ export interface SourcePorts extends TransferPorts {
   onRestricted(): void
   /** Aborts when it is known that only some may have it: strangers are not asked for it, and nobody who else has it. */
   secret: AbortSignal
+  /** Connects a swarm of the download to the request gate. */
+  requester(wake: () => void): Requester
   /** Something that people see has changed. */
   onChange(): void
 }

@@ -10,6 +10,7 @@ import type { DownloadItem } from './download-item.ts'
 import type { DownloadStore, PartFiles } from './download-ports.ts'
 import { keptManifest } from './jobs/verified-blocks.ts'
 import type { FetchedFile } from './sources/fetched-file.ts'
+import { diskFaultOf, failureOf } from './wait-for-download.ts'
 
 /** A block that does not come is looked for again so often, ms: news are told as they come, their absence is not. */
 const LOOK_MS = 500
@@ -78,7 +79,11 @@ export class DownloadReading implements BlockReader {
   async read(block: number, signal: AbortSignal): Promise<Uint8Array> {
     this.#block = block
     this.#file?.readAt(this.#key, block)
-    return await this.#until(signal, file => this.#blockOf(file, block), `block ${block}`)
+    const bytes = await this.#until(signal, file => this.#blockOf(file, block), `block ${block}`)
+    // A player with a full buffer may take long to ask for the next one.
+    if (this.#isOpen && this.#block === block && block + 1 < this.manifest.blocks)
+      this.#file?.readAt(this.#key, block + 1)
+    return bytes
   }
 
   close(): void {
@@ -97,7 +102,7 @@ export class DownloadReading implements BlockReader {
     const { clock, stopped } = this.#ports
     const item = this.#item
     let movedAt = clock.steadyNow()
-    let wasQueued = item.isQueued
+    let wasQueued = isQueued(item)
     for (;;) {
       signal.throwIfAborted()
       stopped.throwIfAborted()
@@ -108,19 +113,19 @@ export class DownloadReading implements BlockReader {
       if (found !== undefined) return found
       throwIfOver(item)
       // Sources are waited for from its turn on.
-      if (item.isMoving || item.isQueued !== wasQueued) movedAt = clock.steadyNow()
+      if (isMoving(item) || isQueued(item) !== wasQueued) movedAt = clock.steadyNow()
       else if (clock.steadyNow() - movedAt > this.#timeoutMs) throw this.#timedOut(what)
-      wasQueued = item.isQueued
+      wasQueued = isQueued(item)
       using limit = timeLimit(clock, LOOK_MS, signal, stopped)
       await item.changes.after(seen, limit.signal)
     }
   }
 
   #timedOut(what: string): NodeError {
-    const { record, job, isQueued } = this.#item
+    const { record, job } = this.#item
     const trouble = record.cid === this.#cid ? job?.trouble : undefined
     if (trouble?.fault.code === 'bad-content') return trouble
-    if (!isQueued)
+    if (!isQueued(this.#item))
       return new NodeError({
         code: 'no-source',
         reason: 'sources-unreachable',
@@ -171,9 +176,21 @@ async function finishedManifest(
   throw new NodeError({ code: 'conflict', message: `${path} has changed since it was downloaded` })
 }
 
+function isQueued({ wait }: DownloadItem): boolean {
+  return wait !== undefined && wait.reason !== 'no-source'
+}
+
+/** It has open requests, waits in the upload queue of a source, or is being verified. */
+function isMoving({ job }: DownloadItem): boolean {
+  return (
+    job?.state === 'verifying' ||
+    job?.sources.some(({ state }) => state.status === 'active' || state.status === 'busy') === true
+  )
+}
+
 function throwIfOver(item: DownloadItem): void {
-  if (item.failure !== undefined) throw item.failure
-  if (item.diskPause !== undefined) throw item.diskFault
+  if (item.state.status === 'failed') throw failureOf(item)
+  if (item.isWaitingForDisk) throw diskFaultOf(item)
   if (item.record.state === 'paused')
     throw new NodeError({ code: 'conflict', message: `download ${item.record.id} was paused` })
 }

@@ -95,7 +95,10 @@ export interface FileTask {
 }
 
 /** A download as it is saved between runs. */
-export interface DownloadRecord extends FileTask {
+export type DownloadRecord = Readonly<RecordFields>
+
+/** Only `DownloadItem` changes them. */
+export interface RecordFields extends FileTask {
   owner: DownloadOwner
   /** Only `hold` is served to other peers, during the download and after it. */
   finish: 'hold' | 'keep-private' | 'decrypt'
@@ -224,16 +227,6 @@ export function remotePathOf({
 export function isSameRemotePath(a: RemotePath | undefined, b: RemotePath | undefined): boolean {
   if (a === undefined || a.peer !== b?.peer) return false
   return a.pinned && b.pinned ? a.pinned === b.pinned : a.path === b.path
-}
-
-/** A request with a code may join the download of an earlier send, which then reports to the new sender. */
-export function adoptCode(
-  record: DownloadRecord,
-  { code, rendezvous, sources, offer }: DownloadRequest,
-  now: number
-): void {
-  if (code !== undefined)
-    Object.assign(record, { code, rendezvous, offer, sourcePolicy: sources, codeAt: now })
 }
 
 /** The size of a folder is an estimate until its files have arrived. */

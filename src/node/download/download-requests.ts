@@ -12,7 +12,6 @@ import { DownloadItem } from './download-item.ts'
 import type { DownloadList } from './download-list.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import {
-  adoptCode,
   answers,
   copyOf,
   type Destination,
@@ -31,8 +30,11 @@ import { isUnchanged } from './placing/local-changes.ts'
 import type { RemotePathResolver } from './remote-path-resolver.ts'
 import { refuseBlocked } from './sources/usable-content.ts'
 
-/** Known providers saved with a record: as many as a link can name. */
-const MAX_PEERS = 16
+export interface Answer {
+  item: DownloadItem
+  /** It had finished before the request. */
+  isReused?: boolean
+}
 
 export class DownloadRequests {
   readonly #list: DownloadList
@@ -55,9 +57,9 @@ export class DownloadRequests {
   }
 
   /** The download that a request starts, joins or finds finished. */
-  async itemFor(given: DownloadRequest): Promise<DownloadItem> {
+  async answer(given: DownloadRequest): Promise<Answer> {
     const request = given.update && !given.copy ? this.#asBefore(given) : given
-    const find = async (): Promise<DownloadItem> => {
+    const find = async (): Promise<Answer> => {
       const destination = await freeDestination(request, this.#list.records(), this.#options)
       return await this.#requests.run(`${request.target.cid} ${destination.target}`, () =>
         this.#joinOrCreate(request, destination)
@@ -78,13 +80,7 @@ export class DownloadRequests {
     const item = items.find(({ job }) => job !== undefined) ?? items.find(it => it.record.state !== 'done')
     if (item === undefined) return await this.#create(request, destination)
     if (item.record.isFolder) throw onlyFiles(of.cid)
-    item.isDormant = false
-    if (item.record.state !== 'unfinished') {
-      // It is resumed for them only, and stays on the list when they have gone.
-      item.isKept = item.record.owner === 'user'
-      item.record.owner = 'reader'
-      item.reopen()
-    }
+    item.resumeForReader()
     return item
   }
 
@@ -126,7 +122,7 @@ export class DownloadRequests {
     return earlier === undefined || names.includes(name) ? target : { ...target, name: earlier }
   }
 
-  async #joinOrCreate(request: DownloadRequest, destination: Destination): Promise<DownloadItem> {
+  async #joinOrCreate(request: DownloadRequest, destination: Destination): Promise<Answer> {
     if (request.copy !== undefined)
       for (const item of this.#list.at(destination.target)) await item.switchVersion(request)
     const { cid, place } = request.target
@@ -148,23 +144,20 @@ export class DownloadRequests {
       await item.notEnding()
       if (!isSame(item) || !answers(item.record, request)) continue
       if (item.record.state !== 'done') {
-        if (request.update)
-          item.record.replaces ??= (await this.#earlierVersions(request, destination))?.map(copyOf)
-        if (cid !== '' && cid !== item.record.cid) await item.restart()
-        await item.askedAgain(request)
-        adoptCode(item.record, request, this.#options.clock.now())
+        const needsEarlier = request.update && item.record.replaces === undefined
+        const earlier = needsEarlier ? await this.#earlierVersions(request, destination) : undefined
+        if (cid !== '' && cid !== item.record.cid) await this.#resolver.restart(item)
+        await item.onRequested(request, earlier?.map(copyOf))
+        item.adoptCode(request, this.#options.clock.now())
         await this.#keep(item)
-        return item
+        return { item }
       }
       if (item.isReplica || !(await this.isIntact(item.record))) continue
-      adoptCode(item.record, request, this.#options.clock.now())
-      const isNews = request.code !== undefined || item.record.isCleared || item.isMissing
-      item.record.isCleared = undefined
-      item.isMissing = false
-      if (isNews) await this.#list.save(item)
-      return item
+      item.adoptCode(request, this.#options.clock.now())
+      if (item.onReused() || request.code !== undefined) await this.#list.save(item)
+      return { item, isReused: true }
     }
-    return await this.#create(request, destination)
+    return { item: await this.#create(request, destination) }
   }
 
   async #create(request: DownloadRequest, destination: Destination): Promise<DownloadItem> {
@@ -176,43 +169,57 @@ export class DownloadRequests {
     // Several nodes may put their downloads into one folder, and each knows its own by this.
     const id = `${Buffer.from(random.bytes(6)).toString('hex')}_${self.slice(-4)}`
     const record = newRecord(id, request, destination, now)
-    const item = new DownloadItem(record, undefined, this.#options.nicknameOf)
-    item.askedAt = clock.steadyNow()
     if (skipped !== undefined) {
       const { size, mtimeMs } = skipped
-      Object.assign(record, {
+      const result = {
         path: target,
         size,
-        state: 'done',
+        state: 'done' as const,
         finishedAt: now,
         mtimeMs,
         skipped: [target]
-      })
+      }
       // It is the answer, but it was never compared with the cid, so it is not remembered as a download.
-      return item
+      return new DownloadItem({ ...record, ...result }, undefined, this.#options)
     }
-    if (record.update !== undefined) {
-      const earlier = await this.#earlierVersions(request, destination)
-      record.replaces = earlier?.map(copyOf)
-      record.copy = request.copy ?? earlier?.[0]?.copy ?? id
-      record.places ??= earlier?.[0]?.places
-      // The folder of an ended follow is the user's to update.
-      if (request.copy === undefined && this.#options.placed.copy(record.copy)?.follow !== undefined)
-        this.#options.placed.write(record.copy, { copy: { follow: undefined } })
-      if (this.#list.at(target).some(other => other.staysPausedFor(request))) record.state = 'paused'
-      await this.#supersede(record)
-    }
+    const item = new DownloadItem(
+      record.update ? await this.#asUpdate(record, request) : record,
+      undefined,
+      this.#options
+    )
+    this.#resolver.onResolved(item)
     this.#list.add(item)
     try {
       await this.#keep(item)
     } catch (error) {
       await this.#list
-        .remove(item, () => item.halt('not kept'))
+        .remove(item, () => item.interrupt('not kept'))
         .catch(cause => this.#options.onError?.(cause))
       item.fail(error)
       throw error
     }
+    item.queue()
     return item
+  }
+
+  /** Gives the record of an update the versions that it replaces, and cancels the unfinished ones. */
+  async #asUpdate(record: DownloadRecord, request: DownloadRequest): Promise<DownloadRecord> {
+    const { placed } = this.#options
+    const earlier = await this.#earlierVersions(request, record)
+    const copy = request.copy ?? earlier?.[0]?.copy ?? record.id
+    // The folder of an ended follow is the user's to update.
+    if (request.copy === undefined && placed.copy(copy)?.follow !== undefined)
+      placed.write(copy, { copy: { follow: undefined } })
+    const isPaused = this.#list.at(record.target).some(other => other.staysPausedFor(request))
+    const update: DownloadRecord = {
+      ...record,
+      copy,
+      replaces: earlier?.map(copyOf),
+      places: record.places ?? earlier?.[0]?.places,
+      state: isPaused ? 'paused' : record.state
+    }
+    await this.#supersede(update)
+    return update
   }
 
   /** Unfinished downloads of other versions would write over an update. The index keeps the files that they delivered. */
@@ -238,8 +245,7 @@ export class DownloadRequests {
     const known = item.isUnresolved
       ? [(record.place as RemotePath).peer]
       : await this.#options.finder.known(record.cid)
-    record.peers = [...new Set([...known, ...(record.peers ?? [])])].slice(0, MAX_PEERS)
-    item.setCandidates(known)
+    item.addPeers(known)
     await this.#options.store.save(record)
   }
 }

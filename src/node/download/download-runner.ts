@@ -1,5 +1,5 @@
 /**
- * Runs the downloads whose turn it is, and retries those that wait for a disk or a source.
+ * Performs the runs that the scheduler begins, and retries the downloads that a disk fault has ended.
  */
 
 import { dirname, join } from 'node:path'
@@ -10,9 +10,10 @@ import { DISK_CHECK_MS, DiskPause, diskAt } from './disk-pause.ts'
 import type { DownloadItem } from './download-item.ts'
 import type { DownloadList } from './download-list.ts'
 import type { DownloadsOptions } from './download-ports.ts'
-import { DownloadQueue, frontOf } from './download-queue.ts'
 import type { DownloadRecord } from './download-record.ts'
 import { exceedsOffer, isReceivedPrivately } from './download-record.ts'
+import type { DownloadRun } from './download-run.ts'
+import { DownloadScheduling } from './download-scheduling.ts'
 import { finishDownload } from './finish-download.ts'
 import { placedSoFar } from './finished-result.ts'
 import { type JobPorts, localPorts } from './job-ports.ts'
@@ -21,20 +22,16 @@ import type { RemotePathResolver } from './remote-path-resolver.ts'
 import { localContentFor, publicOnly, refuseBlocked } from './sources/usable-content.ts'
 
 /** Queue polling interval, ms. */
-const LOOK_MS = 1_000
-/** Downloads without a source that are looked up in the catalog at each poll. */
-const LOOKUPS_PER_POLL = 100
+const POLL_MS = 1_000
 const ARRIVAL_GROUP = { size: 64, waitMs: 250 }
 
 export class DownloadRunner {
+  readonly scheduling: DownloadScheduling
   readonly #list: DownloadList
   readonly #options: DownloadsOptions
   readonly #resolver: RemotePathResolver
-  readonly #queue: DownloadQueue
   readonly #arrivals: Gathering
   readonly #working = new Set<Promise<unknown>>()
-  /** Downloads without a source that this round of lookups has not reached yet. */
-  #toLookUp: DownloadItem[] = []
   /** Why the downloads folder cannot be used, while its disk is not mounted. */
   folderAway: string | undefined
   /** Aborted unless the node is running. */
@@ -45,27 +42,29 @@ export class DownloadRunner {
     this.#list = list
     this.#options = options
     this.#arrivals = new Gathering(options.clock, ARRIVAL_GROUP)
-    this.#queue = new DownloadQueue(peer => (peer === options.self ? 0 : options.connectedAt?.(peer)))
+    this.scheduling = new DownloadScheduling(list, options, (item, run) =>
+      this.track(this.#perform(item, run))
+    )
   }
 
   async start(stopped: AbortSignal): Promise<void> {
     this.stopped = stopped
     this.folderAway = await this.#whyAway(this.#options.folder)
-    this.startWaiting(this.#list.inOrder())
-    // Also starts the next download when one has lost its sources.
-    this.every(LOOK_MS, () => this.#retryMounts())
-    this.every(LOOK_MS, () => this.#lookUpSources())
-    this.every(LOOK_MS, () => this.#resolver.poll(stopped).then(() => this.startWaiting()))
+    this.scheduling.start(stopped)
+    this.every(POLL_MS, () => this.scheduling.poll())
+    this.every(POLL_MS, () => this.scheduling.measureDisks())
+    this.every(POLL_MS, () => this.#retryMounts())
+    this.every(POLL_MS, () => this.#resolver.poll(stopped).then(() => this.scheduling.soon()))
     this.every(DISK_CHECK_MS, () => this.#retryDisks())
     // For throttled progress, and for states that depend on the queue.
-    this.every(LOOK_MS, async () => {
+    this.every(POLL_MS, async () => {
       for (const item of this.#list.items()) this.#reportProgress(item)
     })
   }
 
   async stop(): Promise<void> {
     this.#arrivals.release()
-    await Promise.all(this.#list.items().map(item => item.halt('stopped')))
+    await Promise.all(this.#list.items().map(item => item.interrupt('stopped')))
     while (this.#working.size > 0) await Promise.all(this.#working)
   }
 
@@ -83,27 +82,14 @@ export class DownloadRunner {
     this.stopped.addEventListener('abort', cancelTimer)
   }
 
-  /** @param items - those to consider */
-  startWaiting(items: readonly DownloadItem[] = frontOf(this.#list.inOrder())): void {
-    if (this.stopped.aborted) return
-    const now = this.#options.clock.steadyNow()
-    const { start, suspend } = this.#queue.next(items, now)
-    for (const item of suspend) if (!item.isHalted) this.track(item.halt('it has no source'))
-    for (const item of start) {
-      item.begin(now)
-      item.work = this.#run(item)
-      this.track(item.work)
-    }
-  }
-
   /** Removes a download and its part files. The files that it has placed stay. */
   async cancel(item: DownloadItem): Promise<void> {
     const { ledger, placed, onError } = this.#options
     const { record } = item
     await this.#list.remove(item, async () => {
-      await item.halt('cancelled')
+      await item.interrupt('cancelled')
       if (record.state === 'done') return
-      item.fail(new NodeError({ code: 'conflict', message: `download ${record.id} was cancelled` }))
+      item.cancel(new NodeError({ code: 'conflict', message: `download ${record.id} was cancelled` }))
       if (isReceivedPrivately(record))
         await ledger?.finish(record, placedSoFar(record, placed)).catch(onError)
       await this.#removeParts(record).catch(error => {
@@ -111,7 +97,7 @@ export class DownloadRunner {
         onError?.(error)
       })
     })
-    this.startWaiting()
+    this.scheduling.now()
   }
 
   async #removeParts({ id, copy = id, target, path, isFolder }: DownloadRecord): Promise<void> {
@@ -122,10 +108,11 @@ export class DownloadRunner {
   }
 
   /** Never rejects: what goes wrong is the download's state. */
-  async #run(item: DownloadItem): Promise<void> {
+  async #perform(item: DownloadItem, run: DownloadRun): Promise<void> {
+    const { record } = item
+    const before = record.bytesDone
     try {
-      const { record } = item
-      await this.#resolver.refresh(item)
+      await this.#resolver.refresh(item, run.halted)
       using _writing = this.#options.destinations.write(record.copy)
       // With nothing to update, it is an ordinary download.
       const isNew =
@@ -133,34 +120,38 @@ export class DownloadRunner {
         record.path === null &&
         !this.#options.destinations.follows.has(record.target) &&
         (await this.#options.files.stat(record.target)) === undefined
-      const { result, placement } = await item.run(await this.#portsFor(item))
-      if (isNew) result.updated = undefined
+      const finished = await item.fetch(run, await this.#portsFor(item, run))
+      if (isNew) finished.result.updated = undefined
+      void this.scheduling.soon()
       await this.#joinGroup(item)
-      await finishDownload(item, { result, placement }, this.#options)
-      this.#queue.onFinished(item)
+      await finishDownload(item, finished, this.#options, run.halted)
       this.track(this.#list.prune(record))
-      this.track(this.#retryDisks(result.path))
+      this.track(this.#retryDisks(finished.result.path))
     } catch (error) {
-      await this.#onFailure(item, error)
+      await this.#onFailure(item, run, error)
     }
-    item.servingJob = undefined
-    await this.#list.save(item)
-    item.isRunning = false
-    item.hasArrived = false
-    this.startWaiting()
+    run.stopServing()
+    this.scheduling.settleDisk(item)
+    // An early listing leaves nothing that is worth a write to the disk.
+    const wasListing =
+      item.wait?.reason === 'source-busy' && record.bytesDone === before && record.path === null
+    if (!wasListing) await this.#list.save(item)
+    item.onRunEnded()
+    void this.scheduling.soon()
   }
 
-  /** Small files are recorded and reshared in groups, which share their writes. Meanwhile, the next ones start. */
+  /** Small downloads are recorded and reshared in groups, which share their writes. Meanwhile, the next ones start. */
   async #joinGroup(item: DownloadItem): Promise<void> {
-    if (!item.isSmallFile || item.isUrgent) return
-    item.hasArrived = true
-    this.startWaiting()
-    const isComing = (other: DownloadItem): boolean =>
-      other.isRunning && !other.hasArrived && !other.lacksSource && other.isSmallFile
-    await this.#arrivals.join(this.#list.inOrder().some(isComing))
+    const isSmallFile = ({ isSmall, kind, record }: DownloadItem): boolean =>
+      isSmall && kind === 'file' && !record.isFolder
+    if (!isSmallFile(item)) return
+    await this.scheduling.soon()
+    await this.#arrivals.join(
+      this.#list.inOrder().some(other => other.state.status === 'running' && isSmallFile(other))
+    )
   }
 
-  async #portsFor(item: DownloadItem): Promise<JobPorts> {
+  async #portsFor(item: DownloadItem, run: DownloadRun): Promise<Omit<JobPorts, 'listed'>> {
     const { files, client, limit } = this.#options
     refuseBlocked(item.record, this.#options)
     await files.checkMounted(item.record.target)
@@ -170,21 +161,29 @@ export class DownloadRunner {
     const replaceable = new Set(item.record.update && item.record.replaces)
     return {
       ...this.#options,
-      ...(await localPorts(item.record, local, { ...this.#options, replaceable }, item.halted)),
-      client: { open: (peer, options) => client.open(peer, { ...options, isUrgent: item.isUrgent }) },
+      ...(await localPorts(
+        item.record,
+        local,
+        { ...this.#options, replaceable, progress: item },
+        run.halted
+      )),
+      ...this.scheduling.portsFor(item, run),
       ...(item.isReplica && { client: publicOnly(client), limit: limit?.background() }),
+      progress: item,
+      candidates: item.candidates,
       onRestricted: () => this.#onRestricted(item),
       secret: item.secret,
       onChange: () => {
-        if (!item.isHalted && exceedsOffer(item.record, item.job?.bytesDone)) this.track(this.cancel(item))
-        item.notify()
+        if (!run.halted.aborted && exceedsOffer(item.record, item.job?.bytesDone))
+          this.track(this.cancel(item))
+        item.changes.notify()
         this.#reportProgress(item)
       }
     }
   }
 
   #reportProgress(item: DownloadItem): void {
-    if (item.mayTell(this.#options.clock.steadyNow())) this.#list.report(item)
+    if (this.#list.viewOf(item).isDue(this.#options.clock.steadyNow())) this.#list.report(item)
   }
 
   /** Remembered at once: another run may need no source any more. */
@@ -198,18 +197,11 @@ export class DownloadRunner {
     if (isReceivedPrivately(record)) await this.#options.ledger?.begin(record)
   }
 
-  async #onFailure(item: DownloadItem, error: unknown): Promise<void> {
-    if (item.isHalted) return
-    const { record } = item
-    item.setError(problemOf(error))
-    if (isDiskPause(error)) {
-      const pause = await DiskPause.begin(record, ++item.diskFaults, this.#options)
-      item.isDiskAway = 'isAway' in (error as NodeError).fault
-      if (!item.isHalted) item.diskPause = pause
-      return
-    }
-    record.state = 'failed'
-    item.fail(error)
+  async #onFailure(item: DownloadItem, { halted }: DownloadRun, error: unknown): Promise<void> {
+    if (halted.aborted) return
+    if (!isDiskPause(error)) return item.fail(error)
+    const pause = await DiskPause.begin(item.record, item.diskFaults + 1, this.#options)
+    if (!halted.aborted) item.onDiskFault(error, pause, 'isAway' in (error as NodeError).fault)
   }
 
   /** Goes on with those whose disk may take something by now. `written`: path of a download that its disk took just now. */
@@ -217,28 +209,28 @@ export class DownloadRunner {
     const { clock, dataFolder } = this.#options
     let dataDisk: ReturnType<typeof diskAt> | undefined
     for (const item of this.#list.items()) {
-      const { diskPause } = item
-      if (diskPause === undefined || item.isDiskAway) continue
+      const { state } = item
+      if (state.status !== 'disk-fault' || state.isAway) continue
       const disk = await diskAt(written ?? item.record.target, this.#options)
       dataDisk ??= diskAt(dataFolder, this.#options)
       const isOver =
-        diskPause.isOver(disk, clock.steadyNow(), written !== undefined) ||
-        diskPause.isDataDiskFreed(await dataDisk)
-      if (isOver && item.diskPause === diskPause) item.reopen()
+        state.pause.isOver(disk, clock.steadyNow(), written !== undefined) ||
+        state.pause.isDataDiskFreed(await dataDisk)
+      if (isOver && item.state === state) item.reopen()
     }
-    if (dataDisk !== undefined) this.startWaiting()
+    if (dataDisk !== undefined) this.scheduling.now()
   }
 
   /** Resumes the downloads whose disk is mounted again. */
   async #retryMounts(): Promise<void> {
     if (this.folderAway !== undefined) this.folderAway = await this.#whyAway(this.#options.folder)
     for (const item of this.#list.items()) {
-      const { diskPause, isDiskAway, record } = item
-      if (diskPause === undefined || !isDiskAway) continue
+      const { state, record } = item
+      if (state.status !== 'disk-fault' || !state.isAway) continue
       const isBack = (await this.#whyAway(record.target)) === undefined
-      if (isBack && item.diskPause === diskPause) item.reopen()
+      if (isBack && item.state === state) item.reopen()
     }
-    this.startWaiting(this.#list.inOrder())
+    void this.scheduling.soon()
   }
 
   #whyAway(path: string): Promise<string | undefined> {
@@ -246,13 +238,5 @@ export class DownloadRunner {
       () => undefined,
       (error: Error) => error.message
     )
-  }
-
-  /** Notices new providers of downloads that are not searching. */
-  async #lookUpSources(): Promise<void> {
-    if (this.#toLookUp.length === 0)
-      this.#toLookUp = [...this.#list.items()].filter(item => item.lacksSource && item.isQueued)
-    for (const item of this.#toLookUp.splice(-LOOKUPS_PER_POLL))
-      item.setCandidates(await this.#options.finder.known(item.record.cid))
   }
 }

@@ -1,22 +1,17 @@
 /**
- * Downloads: what was asked for, a few at a time, kept across restarts until each is where it should be.
- *
- *   queued ──▶ finding ⇄ downloading ──▶ done
- *     ▲            │ pause, disk full     │
- *     └── paused ◀─┘                      └─▶ failed (it cannot be what was asked for; can be resumed)
- *
- * Whoever waits for one may give up; the download goes on until it is there or somebody ends it.
+ * The downloads of a node, kept across restarts until each is where it should be. A caller that waits for one may give up; the
+ * download continues until it is done or cancelled.
  */
 
 import { dirname } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
-import { problemOf, type Warning } from '../../base/reasons.ts'
+import type { Warning } from '../../base/reasons.ts'
 import type { BlockSource, ServedFile } from '../../swarm/index.ts'
 import type { Download, GetEvent } from '../api/api.ts'
 import { hasFault, NodeError, nodeStops } from '../api/errors.ts'
 import type { ResumeOptions } from '../api/requests.ts'
 import type { Copy } from '../placed/placed-index.ts'
-import { type DownloadItem, waitFor } from './download-item.ts'
+import type { DownloadItem } from './download-item.ts'
 import { DownloadList } from './download-list.ts'
 import type { DownloadResult, DownloadsOptions } from './download-ports.ts'
 import { DownloadReading } from './download-reading.ts'
@@ -29,8 +24,10 @@ import { FolderJob } from './jobs/folder-job.ts'
 import { followed } from './owners.ts'
 import { keepOrigin } from './placing/copies.ts'
 import { RemotePathResolver } from './remote-path-resolver.ts'
+import { servedFrom } from './sources/fetched-file.ts'
 import type { FollowedDownloads, PieceLog } from './sources/piece-log.ts'
 import { refuseBlocked } from './sources/usable-content.ts'
+import { waitFor } from './wait-for-download.ts'
 
 const PRUNE_TRASH_MS = 24 * 60 * 60_000
 /** How long a `get` waits for a source when it does not say, ms. */
@@ -75,10 +72,11 @@ export class Downloads implements BlockSource, FollowedDownloads {
   }
 
   async *get(request: DownloadRequest, options: { signal: AbortSignal }): AsyncGenerator<GetEvent> {
-    const item = await this.#requests.itemFor(request)
+    const { item, isReused } = await this.#requests.answer(request)
     const { timeoutMs = DEFAULT_TIMEOUT_MS } = request
     try {
-      yield* this.#waitFor(item, options.signal, timeoutMs)
+      for await (const event of this.#waitFor(item, options.signal, timeoutMs))
+        yield isReused ? { ...event, alreadySaved: true } : event
     } catch (error) {
       // The link may be an old one. Left waiting, it would roll the folder back whenever a source appears.
       const isUnstarted =
@@ -90,9 +88,9 @@ export class Downloads implements BlockSource, FollowedDownloads {
 
   /** Queues a download, or finds the one that answers the request. @returns its id */
   async add(request: DownloadRequest): Promise<string> {
-    const { record } = await this.#requests.itemFor(request)
-    this.#runner.startWaiting()
-    return record.id
+    const { item } = await this.#requests.answer(request)
+    this.#runner.scheduling.now()
+    return item.record.id
   }
 
   /**
@@ -106,28 +104,25 @@ export class Downloads implements BlockSource, FollowedDownloads {
   }
 
   async *#waitFor(item: DownloadItem, signal: AbortSignal, timeoutMs?: number): AsyncGenerator<GetEvent> {
-    item.watchers++
-    try {
-      this.#runner.startWaiting()
-      yield* waitFor(item, {
-        timeoutMs,
-        clock: this.#options.clock,
-        signal: AbortSignal.any([signal, this.#runner.stopped])
-      })
-    } finally {
-      item.watchers--
-    }
+    using _awaited = timeoutMs === undefined ? undefined : item.awaited()
+    if (item.state.status === 'waiting') this.#runner.scheduling.now()
+    yield* waitFor(item, this.#list.viewOf(item), {
+      timeoutMs,
+      clock: this.#options.clock,
+      signal: AbortSignal.any([signal, this.#runner.stopped])
+    })
   }
 
   /** What a replica's download wrote, if it finished in this run. */
   resultOf(id: string): DownloadResult | undefined {
-    return this.#list.find(id)?.result
+    const state = this.#list.find(id)?.state
+    return state?.status === 'done' ? state.result : undefined
   }
 
   /** Whether a download that is meant to run has had nothing from its sources for `ms`. */
   isStalled(id: string, ms: number): boolean {
-    const { job, isQueued = false, diskPause } = this.#list.find(id) ?? {}
-    return job === undefined ? isQueued || diskPause !== undefined : this.starvedMs(id) >= ms
+    const status = this.#list.find(id)?.state.status
+    return status === 'waiting' || status === 'disk-fault' || this.starvedMs(id) >= ms
   }
 
   /** Whether a download is paused, or only waits for large files and can afford to be interrupted. */
@@ -193,6 +188,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
         ? (folder ?? (await this.#requests.itemToRead(of)))
         : this.#list.item(options.id)
     this.#idleReaders.onBack(item)
+    if (item.isForReaders) item.resumeForReader()
     const { stopped } = this.#runner
     const opening = DownloadReading.open(
       item,
@@ -200,15 +196,15 @@ export class Downloads implements BlockSource, FollowedDownloads {
       { files, store, clock, stopped, onClose: () => this.#idleReaders.onLeft(item) },
       { timeoutMs: options.timeoutMs ?? DEFAULT_TIMEOUT_MS, signal: options.signal }
     )
-    this.#runner.startWaiting()
+    this.#runner.scheduling.now()
     return await opening
   }
 
   /** Restarts the downloads that contain a cid, so that they fail on it. */
   onBlocked(cid: string): void {
     for (const item of this.#list.items())
-      if (item.isRunning && (item.record.cid === cid || item.file(cid)))
-        this.#runner.track(item.halt('blocked'))
+      if (item.run && (item.record.cid === cid || item.file(cid)))
+        this.#runner.track(item.interrupt('blocked'))
   }
 
   warnings(): Warning[] {
@@ -230,33 +226,21 @@ export class Downloads implements BlockSource, FollowedDownloads {
   async endSend(id: string, code: string, error: NodeError): Promise<void> {
     const item = this.#list.find(id)
     if (item?.record.code !== code) return
-    const { record } = item
-    if (record.state !== 'done') {
-      item.isDormant = true
-      await item.halt('its send has ended')
-      await item.work
-    }
-    if (record.code !== code) return
-    record.code = undefined
-    if (record.state !== 'done') {
-      record.state = 'failed'
-      // The sender of an offer stops because of a full disk here, so that remains the cause.
-      if (record.offer === undefined || item.diskPause === undefined) item.setError(problemOf(error))
-      item.diskPause = undefined
-      item.fail(error)
-    }
+    await item.endSend(code, error)
     await this.#list.save(item)
   }
 
   /** @param cid - only the downloads of this content */
   list(cid?: string): Download[] {
     const items = [...this.#list.items()].filter(({ record }) => cid === undefined || record.cid === cid)
-    return items.flatMap(item => (item.isListed ? item.view() : []))
+    return items.flatMap(item => (item.isListed ? this.#show(item) : []))
   }
 
   /** As the user sees them: in the order of the queue, and without the cleared ones. */
   downloads(): Download[] {
-    return this.#list.inOrder().flatMap(item => (item.isListed && !item.record.isCleared ? item.view() : []))
+    return this.#list
+      .inOrder()
+      .flatMap(item => (item.isListed && !item.record.isCleared ? this.#show(item) : []))
   }
 
   /** Hides the finished downloads. @returns those @throws NodeError `disk` */
@@ -266,7 +250,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
       .filter(({ isListed, record }) => isListed && record.state === 'done' && !record.isCleared)
       .filter(({ record }) => among?.(record.id) ?? true)
     for (const item of done) if (this.#list.has(item)) await this.#list.clear(item)
-    return done.map(item => item.view())
+    return done.map(item => this.#show(item))
   }
 
   /** Checks in the background whether the finished downloads of these cids are still at their paths. */
@@ -274,33 +258,28 @@ export class Downloads implements BlockSource, FollowedDownloads {
     const check = async (item: DownloadItem): Promise<void> => {
       const isMissing =
         (await this.#options.files.lstat(item.record.path ?? item.record.target)) === undefined
-      if (isMissing === item.isMissing) return
-      item.isMissing = isMissing
-      item.notify()
-      this.#list.report(item)
+      if (item.setMissing(isMissing)) this.#list.report(item)
     }
     for (const item of this.#list.items())
       if (item.record.state === 'done' && cids.has(item.record.cid)) this.#runner.track(check(item))
   }
 
   previews(): Download[] {
-    return [...this.#list.items()].flatMap(item => (item.record.owner === 'preview' ? item.view() : []))
+    return [...this.#list.items()].flatMap(item => (item.record.owner === 'preview' ? this.#show(item) : []))
   }
 
   /** @throws NodeError `not-found`, or `conflict` when it has ended */
   async pause(id: string): Promise<Download> {
     const item = this.#unfinished(id)
-    item.diskPause = undefined
-    item.record.state = 'paused'
-    await item.halt('paused')
-    item.notify()
+    await item.pause()
+    item.changes.notify()
     this.#list.report(item)
-    if (!this.#list.has(item)) return item.view()
+    if (!this.#list.has(item)) return this.#show(item)
     await this.#options.store.save(item.record).catch(cause => {
       const message = `the download will stay paused only until the node restarts, because its state could not be saved: ${cause.message}`
       throw new NodeError({ code: 'disk', message }, { cause })
     })
-    return item.view()
+    return this.#show(item)
   }
 
   /** Also for failed ones. @param among - limits `first` to some downloads @throws as `pause` */
@@ -311,12 +290,11 @@ export class Downloads implements BlockSource, FollowedDownloads {
   ): Promise<Download> {
     const item = this.#unfinished(id)
     if (first) this.#list.moveToFront(item, among)
-    item.diskFaults = 0
-    item.reopen()
-    this.#runner.startWaiting()
+    item.resume()
+    this.#runner.scheduling.now()
     this.#list.report(item)
     await this.#options.store.save(item.record)
-    return item.view()
+    return this.#show(item)
   }
 
   /** @throws NodeError `not-found` */
@@ -329,14 +307,14 @@ export class Downloads implements BlockSource, FollowedDownloads {
     const partial = state !== 'done' && item.record.place ? this.#options.placed.copy(copy ?? id) : undefined
     this.#list.dropUnused([copy])
     if (partial?.isFolder && item.record.bytesDone > 0) keepOrigin(partial, this.#options)
-    return item.view()
+    return this.#show(item)
   }
 
   /** What running downloads have of a file, as far as it is for all. */
   async find(root: string, _asker: PeerKey): Promise<ServedFile | undefined> {
     const { files, onError } = this.#options
     for (const item of this.#offered()) {
-      const offer = item.offer(root, files)
+      const offer = offerOf(item, root, files)
       if (offer === undefined) continue
       const facts = offer.path === undefined ? undefined : await files.stat(offer.path).catch(onError)
       return { ...offer.served, ...facts?.traits }
@@ -366,7 +344,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
   /** The listed downloads of which other peers can fetch a part. */
   served(): Download[] {
     return [...this.#offered()]
-      .flatMap(item => (item.isListed ? item.view() : []))
+      .flatMap(item => (item.isListed ? this.#show(item) : []))
       .filter(({ state, bytesDone }) => state !== 'done' && bytesDone > 0)
   }
 
@@ -376,10 +354,14 @@ export class Downloads implements BlockSource, FollowedDownloads {
     return this.#list
       .items()
       .filter(
-        ({ servingJob, record, isListed, isReplica }) =>
-          servingJob && record.finish === 'hold' && (isListed ? reshare !== false : isReplica)
+        ({ run, record, isListed, isReplica }) =>
+          run?.servingJob && record.finish === 'hold' && (isListed ? reshare !== false : isReplica)
       )
       .filter(({ record }) => !reshares?.isUnshared(copyOf(record)))
+  }
+
+  #show(item: DownloadItem): Download {
+    return this.#list.viewOf(item).render()
   }
 
   #unfinished(id: string): DownloadItem {
@@ -390,13 +372,12 @@ export class Downloads implements BlockSource, FollowedDownloads {
 
   /** What is verified is kept for the next reader; what is nothing leaves the list. */
   async #endUnread(item: DownloadItem): Promise<void> {
-    const { record, job, isKept } = item
-    const isEmpty = (job?.bytesDone ?? record.bytesDone) === 0
-    if (isKept) record.owner = 'user'
-    item.isKept = false
+    const { record, job, bytesDone } = item
+    const isKept = item.returnFromReaders() || record.owner === 'preview'
     // A file that has all its bytes only needs its name.
-    if (job !== undefined && !isEmpty && job.bytesDone === record.size) return
-    await (isEmpty && !isKept ? this.cancel(record.id) : this.pause(record.id))
+    if (job !== undefined && bytesDone > 0 && bytesDone === record.size) return
+    if (item.state.status === 'finishing') return
+    await (bytesDone === 0 && !isKept ? this.cancel(record.id) : this.pause(record.id))
   }
 
   /** Deletes part files whose record was damaged or never written. */
@@ -411,9 +392,28 @@ export class Downloads implements BlockSource, FollowedDownloads {
   async #pruneTrash(): Promise<void> {
     const { files, clock, onError } = this.#options
     const trashes = new Set(
-      this.#list.items().flatMap(({ record }) => (record.updated ? [record.updated.trash] : []))
+      this.#list.items().flatMap(({ record }) => record.updated?.trash ?? record.trash ?? [])
     )
     for (const trash of trashes)
       await files.trash.prune(dirname(trash), clock.now(), clock.now() - PRUNE_TRASH_MS).catch(onError)
   }
+}
+
+/** What other downloaders can fetch of a running download. `path`: of a file that is complete. */
+function offerOf(
+  { run, record }: DownloadItem,
+  cid: string,
+  files: DownloadsOptions['files']
+): { served: ServedFile; path: string | undefined } | undefined {
+  const job = run?.servingJob
+  if (job instanceof FolderJob) {
+    const file = job.file(cid)
+    const served = file?.served() ?? job.folder(cid)
+    return served && { served, path: file?.placed()?.path }
+  }
+  if (record.cid !== cid) return undefined
+  const [file] = job?.placement?.files() ?? []
+  // A file that was already there may be private.
+  const served = file && !file.wasThere ? servedFrom(record.name, file, files) : job?.served()
+  return served && { served, path: file?.placed }
 }

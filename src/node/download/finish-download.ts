@@ -4,41 +4,42 @@
 
 import { dirname } from 'node:path'
 import { problemOf } from '../../base/reasons.ts'
-import type { DownloadItem, Finished } from './download-item.ts'
+import type { DownloadItem } from './download-item.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import { isReceivedPrivately } from './download-record.ts'
+import type { Finished } from './download-run.ts'
 import { deviationsOf, filesOf, resharedOf } from './finished-result.ts'
 
 /** @throws the failure of an update that lacks some files, after the others are recorded */
 export async function finishDownload(
   item: DownloadItem,
-  { result, placement }: Finished,
-  ports: DownloadsOptions
+  finished: Finished,
+  ports: DownloadsOptions,
+  halted: AbortSignal
 ): Promise<void> {
   const { files, clock } = ports
-  const { record } = item
+  const [{ record }, { result, placement }] = [item, finished]
   if (!('files' in result) && result.outcome === 'written') await files.syncFolder(dirname(result.path))
   // In this order: a file that the index has settled is not part of a later result.
   if (isReceivedPrivately(record))
-    await ports.ledger?.finish(record, await filesOf(record, result, files, item.halted))
+    await ports.ledger?.finish(record, await filesOf(record, result, files, halted))
   await placement.record()
   // A file that was already there may be private.
   const isFetched = 'files' in result || result.outcome === 'written'
   if (item.isListed && record.finish === 'hold' && isFetched)
-    await ports.reshares?.add(resharedOf(record, result, placement), item.halted).catch(error => {
-      if (error === item.halted.reason) return
+    await ports.reshares?.add(resharedOf(record, result, placement), halted).catch(error => {
+      if (error === halted.reason) return
       const { message, reason } = problemOf(error)
       item.setError({ message: `finished, but not shared: ${message}`, reason })
     })
   if ('files' in result && result.failure !== undefined) throw result.failure
   const facts = await files.stat(result.path)
-  if (item.isReplica) item.result = result
-  Object.assign(record, deviationsOf(record, result), {
-    state: 'done',
+  const fields = {
+    ...deviationsOf(record, result),
     path: result.path,
     size: record.size ?? ('manifest' in result ? result.manifest.size : 0),
-    key: undefined,
     finishedAt: clock.now(),
     mtimeMs: facts?.mtimeMs ?? 0
-  })
+  }
+  item.finish(fields, finished)
 }

@@ -1,13 +1,12 @@
 /**
- * Downloads for readers that nobody reads just now: they go on for a while, because a player that jumps hangs up and
- * asks again.
+ * Stops the downloads that have lost their last reader. A player that seeks reconnects, so they continue for a moment.
  */
 
 import type { Clock } from '../../base/ports.ts'
 import type { DownloadItem } from './download-item.ts'
 
-/** How long, ms. */
-const IDLE_READER_MS = 10_000
+/** Short, because on a slow line a skipped track delays the next one. */
+const IDLE_READER_MS = 500
 
 export class IdleReaderTimeout {
   readonly #clock: Clock
@@ -23,10 +22,10 @@ export class IdleReaderTimeout {
   /** The last reader may have gone. */
   onLeft(item: DownloadItem): void {
     this.onBack(item)
-    if (item.isRead || item.record.owner !== 'reader') return
+    if (item.isRead || !item.isForReaders) return
     const end = (): void => {
       this.#timers.delete(item)
-      if (!item.isRead && item.record.owner === 'reader' && item.record.state !== 'done') this.#onEnd(item)
+      if (!item.isRead && item.isForReaders && item.record.state !== 'done') this.#onEnd(item)
     }
     this.#timers.set(item, this.#clock.timers.after(IDLE_READER_MS, end))
   }

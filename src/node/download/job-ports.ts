@@ -2,15 +2,19 @@
  * What one run of a download may read locally, and how it is planned.
  */
 
+import type { PeerKey } from '../../base/ports.ts'
+import type { Copy } from '../placed/placed-index.ts'
 import type { DownloadsOptions, SourcePorts } from './download-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
 import { isReceivedPrivately } from './download-record.ts'
 import { changesOf } from './jobs/folder-changes.ts'
 import type { Listing } from './jobs/folder-listing.ts'
+import type { ListingCache } from './jobs/listing-cache.ts'
 import { openCopy, placeOneFile } from './placing/copies.ts'
 import { EarlierFiles, type EarlierPorts } from './placing/earlier-files.ts'
 import { checkFiles, spellingIn } from './placing/local-changes.ts'
 import { Placement } from './placing/placement.ts'
+import type { Candidates } from './sources/candidates.ts'
 import type { LocalContent } from './sources/usable-content.ts'
 
 interface PlannedFolder {
@@ -19,7 +23,30 @@ interface PlannedFolder {
   listing: Listing
 }
 
-export interface JobPorts extends SourcePorts {
+/** What a run finds out about its download. */
+export type Findings = Partial<
+  Pick<
+    DownloadRecord,
+    'size' | 'bytesDone' | 'isFolder' | 'path' | 'madeFolder' | 'copy' | 'filtered' | 'unmatched'
+  >
+>
+
+/** How a run reports to the scheduler. Both calls reject with the run's halt if the download has to wait. */
+export interface Admission {
+  /** Call it before anything is written. @param files - the cids of a folder's files */
+  onListed(bytes: number, files?: readonly string[]): Promise<void>
+  /** Claims the disk space for what the plan has to fetch. */
+  reserve(bytes: number): Promise<void>
+}
+
+export interface JobPorts extends SourcePorts, Admission {
+  progress: { note(findings: Findings): void }
+  candidates: Pick<Candidates, 'holders' | 'mayHave'>
+  /** The connected peers that may have some of the download. */
+  expected(): readonly PeerKey[]
+  hasTurn(peer: PeerKey): boolean
+  /** What an earlier run has listed. */
+  listed: ListingCache
   /** A block of content that anyone may read, by its sha2-256. Not verified. */
   publicBlock?(digest: Uint8Array): Promise<Uint8Array | undefined>
   earlier: EarlierFiles
@@ -30,7 +57,7 @@ export interface JobPorts extends SourcePorts {
 export async function localPorts(
   record: DownloadRecord,
   local: LocalContent,
-  options: DownloadsOptions & Pick<EarlierPorts, 'replaceable'>,
+  options: DownloadsOptions & Pick<EarlierPorts, 'replaceable'> & Pick<JobPorts, 'progress'>,
   signal: AbortSignal
 ): Promise<Pick<JobPorts, 'earlier' | 'own' | 'plan' | 'publicBlock'>> {
   const { placed, holdings } = options
@@ -43,8 +70,13 @@ export async function localPorts(
   const manifestOf: typeof options.files.manifestOf = (path, size, limit) =>
     options.files.manifestOf(path, size, limit, key)
   const ports = { ...options, files: { ...options.files, manifestOf }, earlier }
+  const open = (folder?: string, isNew?: boolean): Copy => {
+    const opened = openCopy(record, ports, folder, isNew)
+    options.progress.note({ copy: opened.id })
+    return opened
+  }
   const planFolder = async ({ path, isNew, listing }: PlannedFolder): Promise<Placement> => {
-    const opened = openCopy(record, ports, path, isNew)
+    const opened = open(path, isNew)
     if (opened.follow?.isAdopting && !isNew) {
       const spell = await spellingIn(path, options)
       for (const entry of [...listing.files, ...listing.allFolders, ...listing.folders])
@@ -62,7 +94,7 @@ export async function localPorts(
   return {
     earlier,
     own: async cid => (await local.find(cid)) ?? (await earlier.file(cid)),
-    plan: of => ('listing' in of ? planFolder(of) : placeOneFile(record, of.size, ports, signal)),
+    plan: of => ('listing' in of ? planFolder(of) : placeOneFile(record, open(), of.size, ports, signal)),
     publicBlock: async digest => await holdings.publicBlock?.(digest)
   }
 }

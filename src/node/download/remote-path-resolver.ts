@@ -8,9 +8,8 @@ import { TaskLanes } from '../timing/task-lanes.ts'
 import type { DownloadItem } from './download-item.ts'
 import type { DownloadList } from './download-list.ts'
 import type { DownloadsOptions } from './download-ports.ts'
-import { type DownloadRequest, identityOf, type RemotePath, type Target } from './download-record.ts'
+import type { DownloadRequest, RemotePath, Target } from './download-record.ts'
 import { freeDestination } from './owners.ts'
-import { isBanned } from './sources/source-state.ts'
 
 /** An answer is trusted for so long, and a download without a source asks again this often, ms. */
 const FRESH_MS = 3_000
@@ -23,6 +22,8 @@ export class RemotePathResolver {
   /** Requests for one name take turns, so that each sees the destinations of the others. */
   readonly #names = new TaskLanes(1)
   readonly #asking = new Set<PeerKey>()
+  /** When the owner was last asked for each download, by `steadyNow`. */
+  readonly #askedAt = new WeakMap<DownloadItem, number>()
 
   constructor(list: DownloadList, options: DownloadsOptions) {
     this.#list = list
@@ -33,11 +34,22 @@ export class RemotePathResolver {
     return this.#names.run(this.#options.files.safeName(name ?? cid).toLowerCase(), work)
   }
 
+  /** The request of a new download has just asked the owner. */
+  onResolved(item: DownloadItem): void {
+    this.#askedAt.set(item, this.#options.clock.steadyNow())
+  }
+
+  /** Ends a run, so that the next one fetches the current content. */
+  async restart(item: DownloadItem): Promise<void> {
+    this.#askedAt.delete(item)
+    await item.restart()
+  }
+
   /** Before a run. If the owner does not answer, it continues with the version that it knows. */
-  async refresh(item: DownloadItem): Promise<void> {
+  async refresh(item: DownloadItem, halted: AbortSignal): Promise<void> {
     if (!this.#isDue(item)) return
-    const target = await this.#ask(item, item.halted)
-    item.halted.throwIfAborted()
+    const target = await this.#ask(item, halted)
+    halted.throwIfAborted()
     if (target !== undefined) await this.#adopt(item, target)
   }
 
@@ -48,7 +60,7 @@ export class RemotePathResolver {
       .items()
       .filter(item =>
         item.isUnresolved
-          ? item.record.state === 'unfinished' && !item.isDormant
+          ? item.state.status === 'waiting'
           : item.job?.state === 'finding' && now - item.job.fedAt >= FRESH_MS && this.#isDue(item)
       )
     await Promise.all(
@@ -56,7 +68,7 @@ export class RemotePathResolver {
         Map.groupBy(waiting, ({ record }) => (record.place as RemotePath).peer),
         async ([peer, items]) => {
           const isOnline = this.#isConnected(peer)
-          const mayDial = items.every(({ askedAt }) => now - askedAt >= REDIAL_MS)
+          const mayDial = items.every(item => this.#ageOf(item) >= REDIAL_MS)
           if (this.#asking.has(peer) || !(isOnline || mayDial)) return
           this.#asking.add(peer)
           try {
@@ -74,14 +86,14 @@ export class RemotePathResolver {
     const { record } = item
     const target = await this.#ask(item, signal)
     if (target === undefined || !this.#list.has(item) || target.cid === record.cid) return
-    if (!item.isUnresolved) return await item.restart()
+    if (!item.isUnresolved) return await this.restart(item)
     await this.inTurn(record, async () => {
       if (record.place?.isDefault) {
         const request: DownloadRequest = {
           target: { ...target, name: record.sourceName ?? record.name },
           parents: record.tree !== undefined
         }
-        Object.assign(record, await freeDestination(request, this.#list.records(), this.#options))
+        item.setDestination(await freeDestination(request, this.#list.records(), this.#options))
       }
       await this.#adopt(item, target)
     })
@@ -89,25 +101,21 @@ export class RemotePathResolver {
 
   /** Undefined if the owner does not have it, or does not answer. Never rejects. */
   async #ask(item: DownloadItem, signal: AbortSignal): Promise<Target | undefined> {
-    const { clock, remotePaths, onError } = this.#options
+    const { remotePaths, onError } = this.#options
     try {
       const target = await remotePaths?.resolve(item.record.place as RemotePath, signal)
-      item.remotePathProblem = undefined
+      item.setRemoteProblem(undefined)
       return target
     } catch (error) {
       onError?.(error)
       if (signal.aborted || hasFault(error, 'unreachable') || hasFault(error, 'no-source')) return undefined
+      if (item.isUnresolved) item.fail(error)
       // Another peer may still have the version that is known.
-      item.remotePathProblem = item.isUnresolved ? undefined : problemOf(error)
-      if (item.isUnresolved) {
-        item.setError(problemOf(error))
-        item.record.state = 'failed'
-        item.fail(error)
-      }
+      else item.setRemoteProblem(problemOf(error))
       await this.#list.save(item)
       return undefined
     } finally {
-      item.askedAt = clock.steadyNow()
+      if (!signal.aborted) this.onResolved(item)
     }
   }
 
@@ -118,33 +126,23 @@ export class RemotePathResolver {
     if (target.restricted) item.restrict()
     if (target.cid === record.cid) return
     const known = await finder.known(target.cid)
-    if (!item.isUnresolved) record.changed = true
-    if (record.changed && !record.isFolder) {
+    if (!item.isUnresolved && !record.isFolder) {
       await files.remove(record)
       await store.removeData(record.id, ['have', 'hashes'])
-      item.forgetBlocks()
     }
-    const place = { ...record.place, ...target.place } as RemotePath
-    Object.assign(record, {
-      cid: target.cid,
-      place,
-      places: [{ peer: place.peer, path: place.path }],
-      identity: identityOf(target),
-      isFolder: record.path === null ? undefined : record.isFolder,
-      size: null,
-      bytesDone: 0,
-      peers: [place.peer],
-      sources: record.sources.filter(isBanned)
-    })
-    item.setCandidates(known)
+    item.adoptVersion(target, known)
     await this.#list.save(item)
   }
 
-  #isDue({ record, askedAt, isRead }: DownloadItem): boolean {
-    const { place, owner, update } = record
+  #isDue(item: DownloadItem): boolean {
+    const { place, owner, update } = item.record
     // An update was checked against its version, and a reader has a part of it already.
-    if (place === undefined || owner !== 'user' || update !== undefined || isRead) return false
-    return this.#isConnected(place.peer) && this.#options.clock.steadyNow() - askedAt >= FRESH_MS
+    if (place === undefined || owner !== 'user' || update !== undefined || item.isRead) return false
+    return this.#isConnected(place.peer) && this.#ageOf(item) >= FRESH_MS
+  }
+
+  #ageOf(item: DownloadItem): number {
+    return this.#options.clock.steadyNow() - (this.#askedAt.get(item) ?? -Infinity)
   }
 
   #isConnected(peer: PeerKey): boolean {

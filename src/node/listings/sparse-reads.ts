@@ -105,7 +105,7 @@ class SparseReader implements BlockReader {
     const length = blockLength(this.manifest.size, block)
     while (limit.mayAsk() === 0) await sleep(this.#ports.clock, LIMIT_POLL_MS, { signal })
     limit.onAsked(length)
-    const answer = await this.#session.block(this.manifest.root, block, { length, signal })
+    const answer = await this.#session.block(this.manifest.root, block, { length, signal, isPrompt: true })
     if (answer.kind === 'refused') throw new SourceRefused(answer)
     if (!verifyBlock(this.manifest, block, answer.bytes))
       throw new ContentError({ code: 'changed', name: this.name })

@@ -140,8 +140,9 @@ export class FileChannel {
     return this.#error === undefined
   }
 
-  /** Whether a request for `bytes` of blocks may be sent now. */
+  /** Whether a request for `bytes` of blocks may be sent now. It would keep an unwanted answer from being cut off. */
   hasRoom(bytes: number): boolean {
+    if (this.#open === 0 && this.#readingSince !== undefined) return false
     return this.isOpen && this.#open < MAX_REQUESTS_PER_STREAM && this.#asked + bytes <= MAX_STREAM_BYTES
   }
 

@@ -1,6 +1,6 @@
 /**
  * Asks peers for blocks over `/p2pnode/file/1.0.0`. All sessions with one peer share up to two streams, which stay
- * open for a while, so that thousands of small files take no stream each. Urgent sessions get a third while those are in use.
+ * open for a while, so that thousands of small files take no stream each. Listings and prompt requests get a third while those are busy.
  */
 import type { Libp2p } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
@@ -69,14 +69,9 @@ export class FileClient implements BlockClient {
   }
 
   async open(peer: PeerKey, options: SessionOptions): Promise<BlockSession> {
-    const isApart = options.isUrgent === true && (this.#lines.get(peer)?.sessions.size ?? 0) > 0
-    const key = isApart ? `${peer} urgent` : peer
-    const line =
-      this.#lines.get(key) ??
-      new PeerLine(peer, isApart ? 1 : MAX_CHANNELS, this.#options, () => this.#lines.delete(key))
-    this.#lines.set(key, line)
-    const session = new Session(line, options, this.#begun)
-    line.sessions.add(session)
+    const line = this.#lineOf(peer, 'main')
+    const session = new Session(line, () => this.#lineOf(peer, 'express'), options, this.#begun)
+    line.join(session)
     try {
       await line.ready(options.signal)
       return session
@@ -90,6 +85,15 @@ export class FileClient implements BlockClient {
   stop(): void {
     for (const line of [...this.#lines.values()]) line.end()
   }
+
+  #lineOf(peer: PeerKey, lane: 'main' | 'express'): PeerLine {
+    const key = `${peer} ${lane}`
+    const line =
+      this.#lines.get(key) ??
+      new PeerLine(peer, lane === 'main' ? MAX_CHANNELS : 1, this.#options, () => this.#lines.delete(key))
+    this.#lines.set(key, line)
+    return line
+  }
 }
 
 /** The streams to one peer, and those who wait for room on them. */
@@ -98,6 +102,8 @@ class PeerLine {
   readonly peer: PeerKey
   /** Of answers, on all streams. */
   bytesRead = 0
+  /** Bytes of the requests that are open or wait for room. */
+  readonly load = { bulk: 0, prompt: 0 }
   readonly #options: FileClientOptions
   readonly #maxChannels: number
   readonly #onEnd: () => void
@@ -119,7 +125,6 @@ class PeerLine {
 
   /** Resolves when there is a stream. */
   async ready(signal: AbortSignal): Promise<void> {
-    clearTimeout(this.#idleTimer)
     if (this.#channels.length > 0) return
     await abortable(this.#open(), signal)
   }
@@ -179,9 +184,13 @@ class PeerLine {
     })
   }
 
+  join(session: Session): void {
+    this.sessions.add(session)
+    clearTimeout(this.#idleTimer)
+  }
+
   leave(session: Session): void {
-    this.sessions.delete(session)
-    if (this.sessions.size > 0) return
+    if (!this.sessions.delete(session) || this.sessions.size > 0) return
     // The dial may still be queued, and would take a circuit that nobody uses.
     this.#dialing?.abort(CLOSED)
     this.#opening = undefined
@@ -277,12 +286,16 @@ class PeerLine {
 class Session implements BlockSession {
   readonly events: SessionEvents
   readonly #line: PeerLine
+  readonly #expressLine: () => PeerLine
+  /** Once the session has used it. */
+  #express: PeerLine | undefined
   /** What is being asked. */
   readonly #asks = new Set<AbortController>()
   readonly #begun: BegunBlocks
   #isClosed = false
 
-  constructor(line: PeerLine, events: SessionEvents, begun: BegunBlocks) {
+  constructor(line: PeerLine, expressLine: () => PeerLine, events: SessionEvents, begun: BegunBlocks) {
+    this.#expressLine = expressLine
     this.#begun = begun
     this.#line = line
     this.events = events
@@ -293,17 +306,21 @@ class Session implements BlockSession {
     onNode: (bytes: Uint8Array) => void,
     { signal, slots }: AskOptions & { slots?: readonly number[] | undefined }
   ): Promise<ManifestAnswer> {
-    return this.#ask(0, signal, (channel, own) => channel.manifest(root, onNode, { ...own, slots }))
+    return this.#ask(0, { signal, isPrompt: true }, (channel, own) =>
+      channel.manifest(root, onNode, { ...own, slots })
+    )
   }
 
   have(root: string, first: number, options: AskOptions): Promise<HaveAnswer> {
-    return this.#ask(0, options.signal, (channel, own) => channel.have(root, first, own))
+    return this.#ask(0, { signal: options.signal, isPrompt: true }, (channel, own) =>
+      channel.have(root, first, own)
+    )
   }
 
   block(root: string, block: number, options: BlockOptions): Promise<BlockAnswer> {
     const key = `${this.#line.peer} ${root} ${block}`
     const onCut = (begun: Uint8Array): void => setMostRecent(this.#begun, key, begun, MAX_BEGUN_BLOCKS)
-    return this.#ask(costOf(options.length), options.signal, async (channel, own) => {
+    return this.#ask(costOf(options.length), options, async (channel, own) => {
       const answer = await channel.block(root, block, {
         ...options,
         ...own,
@@ -316,7 +333,7 @@ class Session implements BlockSession {
   }
 
   leaves(roots: readonly string[], expected: number, options: PieceOptions): Promise<BlockAnswer[]> {
-    return this.#ask(expected, options.signal, (channel, own) =>
+    return this.#ask(expected, options, (channel, own) =>
       channel.leaves(roots, expected, { ...options, ...own })
     )
   }
@@ -330,22 +347,32 @@ class Session implements BlockSession {
   }
 
   bytesRead(): number {
-    return this.#line.bytesRead
+    return this.#line.bytesRead + (this.#express?.bytesRead ?? 0)
   }
 
   sources(root: string, options: AskOptions): Promise<KnownSource[]> {
-    return this.#ask(0, options.signal, (channel, own) => channel.sources(root, own))
+    return this.#ask(0, options, (channel, own) => channel.sources(root, own))
   }
 
   async close(): Promise<void> {
     this.#isClosed = true
     for (const ask of this.#asks) ask.abort(CLOSED)
     this.#line.leave(this)
+    this.#express?.leave(this)
+  }
+
+  /** Answers keep the order of their stream. Prompt blocks avoid only bulk blocks, so that they stay in order; listings avoid both. */
+  #promptLine(bytes: number): PeerLine {
+    const { bulk, prompt } = this.#line.load
+    if (bulk === 0 && (bytes > 0 || prompt === 0)) return this.#line
+    this.#express ??= this.#expressLine()
+    this.#express.join(this)
+    return bytes > 0 || this.#express.load.prompt < bulk + prompt ? this.#express : this.#line
   }
 
   async #ask<T>(
     bytes: number,
-    given: AbortSignal,
+    { signal: given, isPrompt }: Pick<PieceOptions, 'signal' | 'isPrompt'>,
     ask: (channel: FileChannel, options: ChannelOptions) => Promise<T>
   ): Promise<T> {
     given.throwIfAborted()
@@ -355,11 +382,16 @@ class Session implements BlockSession {
     const onAbort = (): void => own.abort(given.reason)
     given.addEventListener('abort', onAbort)
     this.#asks.add(own)
+    const [line, kind] = isPrompt
+      ? [this.#promptLine(bytes), 'prompt' as const]
+      : [this.#line, 'bulk' as const]
+    line.load[kind] += bytes
     try {
       const { signal } = own
       const { onRestricted } = this.events
-      return await this.#line.use(bytes, signal, channel => ask(channel, { signal, onRestricted }))
+      return await line.use(bytes, signal, channel => ask(channel, { signal, onRestricted }))
     } finally {
+      line.load[kind] -= bytes
       given.removeEventListener('abort', onAbort)
       this.#asks.delete(own)
     }

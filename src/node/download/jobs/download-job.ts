@@ -64,7 +64,7 @@ type Phase = { step: 'finding' } | { step: 'verifying' } | ({ step: 'fetching' }
 type Complete = Pick<Fetch, 'manifest' | 'part'> | FileResult
 
 export class DownloadJob implements Job {
-  readonly #task: FileTask
+  readonly #task: Readonly<FileTask>
   readonly #ports: JobPorts
   readonly #ended = new AbortController()
   readonly #complete = Promise.withResolvers<Complete>()
@@ -80,18 +80,19 @@ export class DownloadJob implements Job {
   /** Where the file belongs: beside the requested path if an update finds a conflict. */
   #target: string
   #traits: FileTraits = {}
+  #size: number | null
   #bytesDone: number
   #fedAt: number
   readonly #startedAt: number
   #firstBlockAt: number | undefined
 
-  /** @param task - its `size` and `bytesDone` are kept up to date */
-  constructor(task: FileTask, pool: SourcePool, ports: JobPorts, options: JobOptions) {
+  constructor(task: Readonly<FileTask>, pool: SourcePool, ports: JobPorts, options: JobOptions) {
     this.#task = task
     this.#options = options
     this.#ports = ports
     this.#placement = options.folder?.placement
     this.#target = task.target
+    this.#size = task.size
     this.#bytesDone = task.bytesDone
     this.#startedAt = ports.clock.steadyNow()
     this.#fedAt = this.#startedAt
@@ -144,11 +145,32 @@ export class DownloadJob implements Job {
     return this.pool.views()
   }
 
+  get hasSource(): boolean {
+    return this.pool.count > 0 && this.#fetch?.swarm.canProgress !== false
+  }
+
   /** It has a source with something to give, or needs none right now. */
   get isFed(): boolean {
+    return this.#phase.step === 'verifying' || this.hasSource
+  }
+
+  get isBusy(): boolean {
     return (
-      this.#phase.step === 'verifying' || (this.pool.count > 0 && this.#fetch?.swarm.canProgress !== false)
+      this.isEnding ||
+      this.#phase.step === 'verifying' ||
+      this.#readers.size > 0 ||
+      this.#fetch?.swarm.isBusy === true
     )
+  }
+
+  /** It can do nothing until it gets a turn at one of its sources. */
+  get isHeld(): boolean {
+    return this.#fetcher.isHeld
+  }
+
+  usefulPeers(expected: readonly PeerKey[]): PeerKey[] {
+    const remaining = this.pool.remaining(expected)
+    return this.isEnding ? [] : (this.#fetch?.swarm.usefulPeers(remaining) ?? remaining)
   }
 
   /** When it last had a source, or began, by `steadyNow`. */
@@ -177,6 +199,7 @@ export class DownloadJob implements Job {
   endReading(reader: symbol): void {
     this.#readers.delete(reader)
     this.#fetch?.swarm.endReading(reader)
+    this.#fetcher.pump()
   }
 
   /** Its verified blocks, for another downloader, which becomes a source in turn. */
@@ -187,7 +210,7 @@ export class DownloadJob implements Job {
 
   /** What is verified, for others to fetch. */
   served(): ServedFile | undefined {
-    const { cid, name, size } = this.#task
+    const [{ cid, name }, size] = [this.#task, this.#size]
     if (this.#fetch === undefined || size === null) return undefined
     const { manifest, blocks, part } = this.#fetch
     return {
@@ -229,6 +252,11 @@ export class DownloadJob implements Job {
     return this.#phase.step === 'fetching' ? this.#phase : undefined
   }
 
+  #setSize(size: number): void {
+    this.#size = size
+    if (this.#options.folder === undefined) this.#ports.progress.note({ size })
+  }
+
   async #work(): Promise<void> {
     const kept = this.#options.manifest ?? (await this.#options.checkpoints?.manifest())
     // What goes wrong with it ends the run by itself.
@@ -247,7 +275,7 @@ export class DownloadJob implements Job {
   }
 
   async #finish(complete: Complete): Promise<FileResult> {
-    const { id, size } = this.#task
+    const [{ id }, size] = [this.#task, this.#size]
     const { files } = this.#ports
     const [target, placement] = [this.#target, this.#placement as Placement]
     if ('outcome' in complete) {
@@ -291,7 +319,7 @@ export class DownloadJob implements Job {
     try {
       const part = await this.#open(size)
       if (part === undefined) throw new Error('the file already exists')
-      if (size !== null) this.#task.size = size
+      if (size !== null) this.#setSize(size)
       const flags = await this.#verifyPart(part, manifest)
       const { sequential } = this.#task
       const { random } = this.#ports
@@ -343,9 +371,12 @@ export class DownloadJob implements Job {
     const { files } = this.#ports
     const isAlone = this.#options.folder === undefined
     const found = isAlone ? await this.#verifying(this.#plan(size)) : undefined
-    if (found === undefined)
+    if (found === undefined) {
+      // The size of a single block is unknown, and the reserve covers it.
+      if (isAlone) await this.#ports.reserve((size ?? 1) - this.#bytesDone)
       return await files.open({ id, target: this.#target, key, size: size ?? undefined })
-    this.#task.size = found.manifest.size
+    }
+    this.#setSize(found.manifest.size)
     this.#bytesDone = found.manifest.size
     this.#complete.resolve(found)
     return undefined
@@ -376,7 +407,7 @@ export class DownloadJob implements Job {
   async #verifyPart(part: PartFile, manifest: Manifest): Promise<Bitset> {
     let verifiedBytes = 0
     const onBlock = (bytes: number): void => {
-      if (manifest.blocks === 1) this.#task.size = bytes
+      if (manifest.blocks === 1) this.#setSize(bytes)
       verifiedBytes += bytes
       this.#ports.onChange()
     }
@@ -412,10 +443,9 @@ export class DownloadJob implements Job {
     if (!(await part.write(block, bytes, manifest.digest(block)))) return false
     if (blocks.flags.has(block)) return true
     this.#traits = withTraits(this.#traits, traits)
-    if (manifest.blocks === 1) this.#task.size = length
+    if (manifest.blocks === 1) this.#setSize(length)
     const now = this.#ports.clock.steadyNow()
     this.#bytesDone += length
-    this.#task.bytesDone = this.#bytesDone
     this.#fedAt = now
     if (this.#fetch !== undefined) this.#firstBlockAt ??= now
     blocks.add(block, length, now)

@@ -20,9 +20,10 @@ import { type FetchedFile, servedFrom } from '../sources/fetched-file.ts'
 import type { PieceLog } from '../sources/piece-log.ts'
 import type { SourcePool } from '../sources/source-pool.ts'
 import type { SourceView } from '../sources/source-state.ts'
+import type { DownloadJob } from './download-job.ts'
 import { FileJobs } from './file-jobs.ts'
 import { FolderFiles } from './folder-files.ts'
-import { type FolderPlan, planFolder, type WantedFile } from './folder-plan.ts'
+import { bytesToFetch, type FolderPlan, planFolder, type WantedFile } from './folder-plan.ts'
 import { failureOf, ofMany, resultOf } from './folder-result.ts'
 import { GroupFetcher } from './group-fetcher.ts'
 import type { Job } from './job.ts'
@@ -46,6 +47,8 @@ export class FolderJob implements Job {
   readonly #jobs: FileJobs
   #files: FolderFiles | undefined
   #groups: GroupFetcher | undefined
+  /** The large files that have not begun. */
+  #unstarted = new Set<WantedFile>()
   readonly #ended = new AbortController()
   #signal = this.#ended.signal
   #fedAt: number
@@ -101,6 +104,45 @@ export class FolderJob implements Job {
     return this.#isLocal || this.#jobs.running.values().some(job => job.isFed)
       ? this.#ports.clock.steadyNow()
       : Math.max(this.#fedAt, this.#jobs.fedAt, this.pool.fedAt, this.#groups?.runner?.fedAt ?? 0)
+  }
+
+  get hasSource(): boolean {
+    const swarm = this.#groups?.runner?.plan.swarm
+    if (this.#isLocal || this.#jobs.running.values().some(job => job.hasSource)) return true
+    return this.pool.count > 0 && (swarm === undefined || (!swarm.isDone && swarm.canProgress))
+  }
+
+  get isBusy(): boolean {
+    const now = this.#ports.clock.steadyNow()
+    // A file that has just begun may be local.
+    const isAtWork = (job: DownloadJob): boolean => job.isBusy || (!job.isHeld && now - job.fedAt < STALL_MS)
+    return (
+      this.#isLocal ||
+      this.#groups?.runner?.plan.swarm.isBusy === true ||
+      this.#jobs.running.values().some(isAtWork)
+    )
+  }
+
+  usefulPeers(expected: readonly PeerKey[]): PeerKey[] {
+    const swarm = this.#groups?.runner?.plan.swarm
+    if (swarm === undefined) return this.#files?.plan.files.length === 0 ? [] : this.pool.remaining(expected)
+    const peers = expected.filter(peer => peer !== this.#ports.self)
+    const running = [...this.#jobs.running]
+    const isStuck = running.length >= CONCURRENT_FILES && running.every(([, job]) => job.isHeld)
+    const next = isStuck ? [] : [...this.#unstarted.values().take(1)]
+    return [
+      ...new Set([
+        ...swarm.usefulPeers(this.pool.remaining(peers)),
+        ...running.flatMap(([file, job]) => job.usefulPeers(this.#holdersOf(file, peers))),
+        ...next.flatMap(file => this.#holdersOf(file, peers))
+      ])
+    ]
+  }
+
+  /** Whether it has found all its files at their destination. */
+  get wasThere(): boolean {
+    const { files = [], there = [] } = this.#files?.plan ?? {}
+    return files.length === 0 && there.length > 0
   }
 
   /** A large file has been arriving for longer than a new run would need to continue it. So it progresses under any stream of versions. */
@@ -203,8 +245,7 @@ export class FolderJob implements Job {
 
   #tick(): void {
     this.pool.retry()
-    this.#groups?.runner?.pump()
-    if (this.#groups?.runner?.plan.swarm.isDone === false) this.#ports.onChange()
+    this.#groups?.tick()
   }
 
   async #locally<T>(work: Promise<T>): Promise<T> {
@@ -220,16 +261,21 @@ export class FolderJob implements Job {
   async #plan({ skipMissing }: { skipMissing: boolean }): Promise<FolderFiles> {
     const [record, signal] = [this.#record, this.#signal]
     const startedAt = this.#ports.clock.steadyNow()
-    this.#files = new FolderFiles(await planFolder(record, this.pool, this.#ports, { skipMissing, signal }), {
+    const plan = await planFolder(record, this.pool, this.#ports, { skipMissing, signal })
+    // The part files of an earlier run are on the disk already.
+    const missingBytes = Math.min(bytesToFetch(plan.files), (record.size ?? 0) - record.bytesDone)
+    this.#groups = undefined
+    this.#files = new FolderFiles(plan, {
       isUpdate: record.update !== undefined,
       signal,
       onPlaced: (wanted, { manifest }) => {
-        record.size = (record.size ?? 0) + manifest.size - wanted.size
+        this.#ports.progress.note({ size: (record.size ?? 0) + manifest.size - wanted.size })
         this.#jobs.closeLogs([wanted])
         this.#onProgress()
       }
     })
     this.#planningMs = this.#ports.clock.steadyNow() - startedAt
+    await this.#ports.reserve(missingBytes)
     this.#onProgress()
     return this.#files
   }
@@ -243,17 +289,26 @@ export class FolderJob implements Job {
     const onFault = (error: unknown): void => this.#ended.abort(error)
     const groups = new GroupFetcher(this.#record, files, { ...this.#ports, pool: this.pool, signal, onFault })
     this.#groups = groups
-    await groups.run()
-    let left = plan.files.filter(file => files.isMissing(file))
-    // Shortest first. A small file that no group has delivered has probably changed at the author, and comes last.
-    if (plan.placement.copy.follow !== undefined)
-      left.sort((a, b) => Number(b.isLarge) - Number(a.isLarge) || a.size - b.size)
+    await this.#locally(groups.start())
+    let left = this.#inOrder(
+      plan.files.filter(file => files.isMissing(file)),
+      plan
+    )
+    this.#unstarted = new Set(left.filter(({ isLarge }) => isLarge))
+    // It rejects only when the run ends, which the fetches report.
+    const grouped = groups.whileOffered().catch(() => undefined)
+    // Small files come first, unless that would leave a source idle that has only some of the files.
+    const expected = this.#ports.expected()
+    if (left.every(file => this.#holdersOf(file, expected).length === expected.length)) await grouped
     for (;;) {
       await forEachLimit(left, CONCURRENT_FILES, async file => {
+        this.#unstarted.delete(file)
+        if (!file.isLarge) await grouped
         // The source of the folder may be back.
         if (!file.isLarge && files.isMissing(file)) await groups.whileSwarmRuns(() => 0)
-        await this.#fetch(file, files)
+        if (files.isMissing(file)) await this.#fetch(file, files)
       })
+      signal.throwIfAborted()
       left = [...failed].flatMap(([file, error]) => (hasFault(error, 'no-source') ? file : []))
       if (left.length === 0 || plan.placement.copy.follow !== undefined) break
       await sleep(this.#ports.clock, RETRY_PAUSE_MS, { signal })
@@ -263,6 +318,22 @@ export class FolderJob implements Job {
     const failure = this.#record.update === undefined ? failureOf(plan) : undefined
     if (failure !== undefined) throw failure
     return plan
+  }
+
+  /**
+   * First the files that the most free sources have, or for a follow the shortest. Small files come last: one that no group delivers
+   * has probably changed at its owner.
+   */
+  #inOrder(files: readonly WantedFile[], { placement }: FolderPlan): WantedFile[] {
+    const free = this.#ports.expected().filter(this.#ports.hasTurn)
+    const keyOf = (file: WantedFile): number =>
+      placement.copy.follow ? file.size : -this.#holdersOf(file, free).length
+    const large = files.filter(({ isLarge }) => isLarge).sort((a, b) => keyOf(a) - keyOf(b))
+    return [...large, ...files.filter(({ isLarge }) => !isLarge)]
+  }
+
+  #holdersOf({ cid }: WantedFile, peers: readonly PeerKey[]): PeerKey[] {
+    return peers.filter(peer => this.#ports.candidates.mayHave(peer, cid))
   }
 
   #fetch(wanted: WantedFile, files: FolderFiles): Promise<void> {
@@ -282,7 +353,7 @@ export class FolderJob implements Job {
     this.#ports.onChange()
     if (now - this.#savedAt < SAVE_EVERY_MS) return
     this.#savedAt = now
-    this.#record.bytesDone = this.bytesDone
+    this.#ports.progress.note({ bytesDone: this.bytesDone })
     // What cannot be saved now is saved at the end, or said there.
     this.#saving = this.#ports.store.save(this.#record).catch(() => undefined)
   }

@@ -4,6 +4,7 @@
 
 import { join, posix, sep } from 'node:path'
 import { parseCid } from '../../../content/index.ts'
+import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import type { Row } from '../../placed/placed-index.ts'
 import type { FolderFile } from '../../share/share-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
@@ -47,24 +48,32 @@ export interface FolderPlan extends Pick<Listing, 'nodes' | 'unread' | 'folders'
 export async function planFolder(
   record: DownloadRecord,
   pool: SourcePool,
-  { files, placed, own, plan }: JobPorts,
+  { files, placed, own, plan, listed, progress, onListed }: JobPorts,
   { skipMissing, signal }: { skipMissing: boolean; signal: AbortSignal }
 ): Promise<FolderPlan> {
   // An update must know everything before it removes anything.
   const mayMiss = skipMissing && record.update === undefined
   const read = (cid: string, old?: NodeAt) =>
-    readFolder(cid, pool, own, { signal, isOptional: mayMiss && cid !== record.cid, old })
+    listed.read(cid, () =>
+      readFolder(cid, pool, own, { signal, isOptional: mayMiss && cid !== record.cid, old })
+    )
   const copy = placed.copy(record.copy ?? record.id)
   // This node has signed the names in a recovery, and only Windows needs their portable form.
   const names = record.recovery && sep === '/' ? { ...files, safeName: String } : files
   const listing = await listFolder(record, read, names, baseOf(record, copy, placed))
   if (copy?.follow !== undefined && listing.files.length > MAX_FOLLOWED_FILES) throw tooManyFiles(record.name)
-  if (listing.isFiltered) record.filtered = true
-  record.unmatched = listing.unmatched.length > 0 ? listing.unmatched : undefined
+  const { isFiltered, unmatched } = listing
+  progress.note({
+    ...(isFiltered && { filtered: true }),
+    unmatched: unmatched.length > 0 ? unmatched : undefined
+  })
+  await onListed(
+    bytesToFetch(listing.files),
+    listing.files.flatMap(({ cid, size }) => (size > 0 ? cid : []))
+  )
   const { privateFolders, isDifference, nodes, unread, folders } = listing
   const folder = await files.openFolder(record.path ?? record.target, privateFolders.includes(''))
-  record.path = folder.path
-  if (folder.isNew) record.madeFolder = true
+  progress.note({ path: folder.path, ...(folder.isNew && { madeFolder: true }) })
   const placement = await plan({ ...folder, listing })
   for (const inside of privateFolders)
     if (!(await placement.isProtected(inside))) await files.openFolder(join(folder.path, inside), true)
@@ -81,7 +90,7 @@ export async function planFolder(
   const all = isDifference ? wanted : listing.allFiles
   const leaves = all.flatMap(({ path, cid, size, isLarge }) => (isLarge ? [] : { path, cid, size }))
   // An earlier run may have counted the parts that no source can list now.
-  record.size = Math.max(unread.length > 0 ? (record.size ?? 0) : 0, bytesThere + bytesOf(wanted))
+  progress.note({ size: Math.max(unread.length > 0 ? (record.size ?? 0) : 0, bytesThere + bytesOf(wanted)) })
   return { ...folder, nodes, unread, folders, isShared, placement, files: wanted, there, bytesThere, leaves }
 }
 
@@ -91,6 +100,11 @@ function wantedFile(row: Row, target: string, firstNodes: ReadonlyMap<string, Ui
   const name = posix.basename(row.path)
   const { path, source } = row
   return { path, shown: shownPath(source), name, cid, size, isLarge, firstNode: firstNodes.get(cid), target }
+}
+
+/** The size of a small file is only hearsay, but it has one block at most. */
+export function bytesToFetch(files: ReadonlyArray<Pick<ListedFile, 'size' | 'isLarge'>>): number {
+  return files.reduce((sum, { size, isLarge }) => sum + (isLarge ? size : Math.min(size, BLOCK_BYTES)), 0)
 }
 
 function bytesOf(files: ReadonlyArray<{ size: number }>): number {

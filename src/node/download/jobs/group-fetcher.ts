@@ -48,8 +48,8 @@ export class GroupFetcher {
     this.#ports = ports
   }
 
-  /** Returns when the files have arrived, or no source offers the rest. The swarm keeps running until the download ends. */
-  async run(): Promise<void> {
+  /** Copies the files that are local, and starts the swarm, which keeps running until the download ends. */
+  async start(): Promise<void> {
     const { random, pool } = this.#ports
     const files = this.#files
     const small = files.plan.files.filter(file => !file.isLarge && files.isMissing(file))
@@ -74,7 +74,22 @@ export class GroupFetcher {
       use: (source, session) => runner.use(source, session),
       onLeft: peer => runner.onLeft(peer)
     })
-    await this.whileSwarmRuns(() => (pool.isCrowded ? CROWD_PATIENCE_MS : SWARM_PATIENCE_MS))
+    this.tick()
+  }
+
+  /** Returns when the files have arrived, or no source offers the rest. */
+  async whileOffered(): Promise<void> {
+    await this.whileSwarmRuns(() => (this.#ports.pool.isCrowded ? CROWD_PATIENCE_MS : SWARM_PATIENCE_MS))
+  }
+
+  /** Peers that have only some files of the folder become sources too. */
+  tick(): void {
+    const { pool, candidates, expected, onChange } = this.#ports
+    if (this.runner === undefined) return
+    this.runner.pump()
+    if (this.runner.plan.swarm.isDone) return
+    for (const peer of pool.remaining(expected())) if (candidates.holders.includes(peer)) pool.join(peer)
+    onChange()
   }
 
   /** Returns when the swarm is done, or could request nothing for `patienceMs`. */

@@ -3,6 +3,7 @@
  */
 
 import { abortable } from '../../../base/abort.ts'
+import type { PeerKey } from '../../../base/ports.ts'
 import { cidText, isDirectoryNode, type Manifest, ManifestVerifier, sha256 } from '../../../content/index.ts'
 import { SourceError } from '../../../swarm/index.ts'
 import { type NodeError, noSource } from '../../api/errors.ts'
@@ -21,6 +22,7 @@ export type Root = { isFolder: boolean; size?: number | undefined; manifest?: Ma
 
 export class RootJob implements Job {
   readonly state = 'finding'
+  readonly isBusy = false
   readonly pool: SourcePool
   readonly #task: FileTask
   readonly #root = Promise.withResolvers<Root>()
@@ -41,6 +43,14 @@ export class RootJob implements Job {
 
   get trouble(): NodeError {
     return noSource(this.#task.name, this.pool.trouble, this.pool.owner)
+  }
+
+  get hasSource(): boolean {
+    return this.pool.count > 0
+  }
+
+  usefulPeers(expected: readonly PeerKey[]): PeerKey[] {
+    return this.pool.remaining(expected)
   }
 
   /** Leaves the pool open for the next job. @throws NodeError `bad-content`, or the reason of `signal` */

@@ -5,7 +5,7 @@
  */
 
 import { Bitset } from '../../../base/bitset.ts'
-import { blockLength, buildManifest, type Manifest, verifyBlock } from '../../../content/index.ts'
+import { blockCount, blockLength, buildManifest, type Manifest, verifyBlock } from '../../../content/index.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import type { DownloadStore, PartFile } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
@@ -98,6 +98,12 @@ export async function verifyAgain(
 export function flaggedBytes(flags: Bitset, size: number): number {
   const last = flags.size - 1
   return flags.count * BLOCK_BYTES - (flags.has(last) ? BLOCK_BYTES - blockLength(size, last) : 0)
+}
+
+/** The same for stored flags; 0 if they are not those of a file of `size` bytes. */
+export function savedBytes(flags: Uint8Array, size: number): number {
+  const blocks = blockCount(size)
+  return flags.length === Math.ceil(blocks / 8) ? flaggedBytes(Bitset.fromBytes(flags, blocks), size) : 0
 }
 
 /** Saves the progress of a file for the next run. */

@@ -24,7 +24,6 @@ export function openCopy(
   const fits = (copy: Copy | undefined): copy is Copy => copy?.isFolder === isFolder && copy.root === root
   const known = [record.copy ?? record.id, record.id].map(id => placed.copy(id)).find(fits)
   const isLost = record.copy !== undefined && record.copy !== record.id && !placed.copy(record.copy)
-  record.copy = known?.id ?? record.id
   if (known !== undefined) return known
   // Something unrelated may take the name of a deleted download.
   const isEarlier = (each: Copy): boolean => {
@@ -48,11 +47,11 @@ export function openCopy(
 /** Plans the download of a single file. @param size - null for at most one block */
 export async function placeOneFile(
   record: DownloadRecord,
+  copy: Copy,
   size: number | null,
   ports: PlacementPorts,
   signal: AbortSignal
 ): Promise<Placement> {
-  const copy = openCopy(record, ports)
   const row = ports.placed.row(copy.id, SINGLE_FILE) ?? newRow(SINGLE_FILE, basename(record.target))
   const placement = new Placement(record, copy, ports, signal)
   await placement.begin({ rows: [{ ...row, wanted: { cid: record.cid, size: size ?? 0 } }] })

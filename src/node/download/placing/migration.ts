@@ -25,8 +25,8 @@ type ListedFile = [
 
 type Ports = Pick<DownloadsOptions, 'files' | 'store' | 'placed' | 'onError'>
 
-/** Gives a record of a released version its copy. Safe to repeat after a crash. @throws NodeError `disk` */
-export async function migrate(record: DownloadRecord, ports: Ports): Promise<void> {
+/** Returns a record of a released version with its copy. Safe to repeat after a crash. @throws NodeError `disk` */
+export async function migrate(record: DownloadRecord, ports: Ports): Promise<DownloadRecord> {
   const { id, target, path, state, cid, only } = record
   const isFolder = record.isFolder === true
   if (path !== null && record.finish !== 'decrypt') {
@@ -57,9 +57,12 @@ export async function migrate(record: DownloadRecord, ports: Ports): Promise<voi
     ports.placed.create(copy)
     ports.placed.write(id, { rows: rows.values(), isDurable: true })
   }
-  record.copy = id
-  await ports.store.save(record)
-  await ports.store.removeData(id, ['files', 'nodes', 'fetched', 'inherited'])
+  const migrated = { ...record, copy: id }
+  await ports.store
+    .save(migrated)
+    .then(() => ports.store.removeData(id, ['files', 'nodes', 'fetched', 'inherited']))
+    .catch(error => ports.onError?.(error))
+  return migrated
 }
 
 async function listOf(record: DownloadRecord, { store, onError }: Ports): Promise<ListedFile[]> {

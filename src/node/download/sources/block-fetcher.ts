@@ -65,6 +65,10 @@ export class BlockFetcher {
     return this.#runner?.rate ?? 0
   }
 
+  get isHeld(): boolean {
+    return this.#runner?.isHeld === true
+  }
+
   /** From now on blocks are requested. */
   begin({ swarm, blocks, size, keep }: FilePlan): void {
     const cid = this.#cid

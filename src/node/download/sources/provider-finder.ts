@@ -60,11 +60,14 @@ export class ProviderFinder implements FindProviders {
   }
 
   async known(cid: string): Promise<PeerKey[]> {
-    const announced = this.#store.byCid(cid).map(({ provider }) => provider)
     const listed = this.restricted?.cids.get(cid)?.peers ?? []
-    return [...new Set([...listed, ...(this.#named.get(cid) ?? []), ...announced])].filter(
+    return [...new Set([...listed, ...(this.#named.get(cid) ?? []), ...this.announced(cid)])].filter(
       peer => peer !== this.#self
     )
+  }
+
+  announced(cid: string): PeerKey[] {
+    return this.#store.byCid(cid).flatMap(({ provider }) => (provider === this.#self ? [] : provider))
   }
 
   async *find(cid: string, signal: AbortSignal, name = ''): AsyncGenerator<PeerKey> {

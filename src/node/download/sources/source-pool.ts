@@ -277,6 +277,18 @@ export class SourcePool {
     this.join(peer)
   }
 
+  /** The sources that have answered and are still there. */
+  heard(): PeerKey[] {
+    return [...this.#sources.values()].flatMap(({ peer, heard }) => (heard ? peer : []))
+  }
+
+  /** Those of `peers` that have not been tried in vain. */
+  remaining(peers: readonly PeerKey[]): PeerKey[] {
+    return peers.filter(
+      peer => this.#sources.get(peer)?.heard === true || !(this.#gone.has(peer) || this.#guests.has(peer))
+    )
+  }
+
   /** Sources whose session is open. */
   open(): Array<[Source, BlockSession]> {
     return [...this.#sources.values()].flatMap(source => (source.session ? [[source, source.session]] : []))
@@ -435,6 +447,10 @@ export class SourcePool {
     for (const view of this.#ports.swarm?.()?.sources(this.#now()) ?? [])
       views.set(view.peer, { ...view, bytes: views.get(view.peer)?.bytes ?? 0 })
     return [...views.values()]
+  }
+
+  onClosed(listener: () => void): void {
+    this.#closing.signal.addEventListener('abort', listener)
   }
 
   /** Work that is waited for before the pool is closed. */

@@ -5,10 +5,11 @@
 import { Bitset } from '../../../base/bitset.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { sample } from '../../../base/random.ts'
-import { type Have, RateMeter, type Swarm } from '../../../swarm/index.ts'
+import { type Have, RateMeter, type Swarm, type WantedBlock } from '../../../swarm/index.ts'
 import type { PieceRun, RejectedBlock } from '../../../wire/file-message.ts'
 import { sleep } from '../../timing/timers.ts'
 import type { BlockSession, PieceOptions, Refused, SourcePorts } from '../download-ports.ts'
+import type { Permit, Requester } from '../scheduling/request-gate.ts'
 import { SourceRefused } from './source-answers.ts'
 import { DROPPED, type Source, type SourcePool } from './source-pool.ts'
 
@@ -46,7 +47,7 @@ export interface FetchPlan {
 
 export type RunnerPorts = Pick<
   SourcePorts,
-  'limit' | 'clock' | 'random' | 'introduce' | 'secret' | 'onChange' | 'onError'
+  'limit' | 'clock' | 'random' | 'introduce' | 'secret' | 'requester' | 'onChange' | 'onError'
 > & {
   /** The download cannot continue, whatever the sources do. */
   onFault(error: unknown): void
@@ -60,6 +61,7 @@ export class SwarmRunner {
   readonly #pool: SourcePool
   readonly #ports: RunnerPorts
   readonly #meter: RateMeter
+  readonly #requester: Requester
   /** Requests that await their answer, by piece and peer. */
   readonly #fetches = new Map<string, AbortController>()
 
@@ -71,6 +73,8 @@ export class SwarmRunner {
     this.#pool = pool
     this.#ports = ports
     this.#meter = new RateMeter(ports.clock.steadyNow())
+    this.#requester = ports.requester(() => this.pump())
+    pool.onClosed(() => this.#requester.reset())
   }
 
   /** Bytes/s, verified or not: on a slow line one block takes a minute. */
@@ -78,12 +82,19 @@ export class SwarmRunner {
     return this.#meter.rate(this.#now())
   }
 
-  /** When a requested piece last made progress. Waiting in a source's queue, or for the rate limit, counts as progress. */
+  /** When a requested piece last made progress. Waiting for a turn, in a source's queue or for the rate limit counts as progress. */
   get fedAt(): number {
     const { swarm } = this.plan
     if (swarm.isDone || !swarm.canProgress) return 0
-    if (this.#queues > 0 || this.#ports.limit?.mayAsk() === 0) this.#waitedAt = this.#now()
+    if (this.isHeld || this.#queues > 0 || this.#ports.limit?.mayAsk() === 0) this.#waitedAt = this.#now()
     return Math.max(this.#pool.heardAt, this.#waitedAt)
+  }
+
+  /** It can do nothing until it gets a turn at one of its sources. */
+  get isHeld(): boolean {
+    const { swarm } = this.plan
+    const peers = swarm.isBusy ? [] : swarm.usefulPeers([])
+    return peers.length > 0 && !peers.some(this.#requester.hasTurn)
   }
 
   /** Downloads from a source until it leaves the pool. @throws why it has to leave */
@@ -119,7 +130,15 @@ export class SwarmRunner {
   pump(): void {
     if (this.#pool.isClosed) return
     const { swarm, pieces, bytesOf } = this.plan
-    for (const action of swarm.tick(this.#now(), this.#ports.limit?.mayAsk())) {
+    const hadRequestedAll = swarm.hasRequestedAll
+    const permits = new Map<string, Permit>()
+    const admit = (wanted: WantedBlock): boolean => {
+      const permit = this.#requester.permit(wanted, bytesOf(wanted.block))
+      if (permit !== undefined) permits.set(`${wanted.block} ${wanted.peer}`, permit)
+      return permit !== undefined
+    }
+    this.#requester.reset(swarm.awaitedPeers())
+    for (const action of swarm.tick(this.#now(), this.#ports.limit?.mayAsk(), admit)) {
       const { peer } = action
       const source = this.#pool.get(peer)
       if (action.kind === 'cancel') {
@@ -127,8 +146,11 @@ export class SwarmRunner {
       } else if (source?.session === undefined) {
         swarm.removeSource(peer)
       } else if (action.kind === 'request') {
-        for (const piece of action.blocks)
-          this.#pool.track(this.#fetch(source, source.session, piece, bytesOf(piece)))
+        for (const piece of action.blocks) {
+          const key = `${piece} ${peer}`
+          this.#pool.track(this.#fetch(source, source.session, piece, permits.get(key) as Permit))
+          permits.delete(key)
+        }
       } else {
         // A peer that lacks the only block has nothing at all.
         this.#pool.end(
@@ -138,6 +160,8 @@ export class SwarmRunner {
         )
       }
     }
+    for (const unused of permits.values()) unused.end()
+    if (swarm.hasRequestedAll && !hadRequestedAll) this.#requester.onRequestedAll()
   }
 
   /** Once for all the reports of this turn of the event loop: the busier the node, the more they are. */
@@ -229,8 +253,9 @@ export class SwarmRunner {
     }
   }
 
-  async #fetch(source: Source, session: BlockSession, piece: number, expectedBytes: number): Promise<void> {
+  async #fetch(source: Source, session: BlockSession, piece: number, permit: Permit): Promise<void> {
     const { swarm } = this.plan
+    const expectedBytes = this.plan.bytesOf(piece)
     const { limit, onChange } = this.#ports
     const { peer } = source
     // Only for this piece: what ends with the source ends when its session is closed.
@@ -244,10 +269,12 @@ export class SwarmRunner {
       this.bytesPending += bytes
       swarm.onBytes(peer, bytes, this.#now())
       this.#meter.add(bytes, this.#now())
+      permit.onBytes(bytes)
     }
     try {
       const crowd = this.#isPublic && swarm.isInCrowd(peer, this.#now())
-      const answer = await this.plan.fetch(session, piece, { signal: cancelled.signal, onBytes, crowd })
+      const options = { signal: cancelled.signal, onBytes, crowd, isPrompt: permit.isPrompt }
+      const answer = await this.plan.fetch(session, piece, options).finally(permit.end)
       limit?.onAsked((answer.kind === 'piece' ? answer.bytes : 0) - expectedBytes)
       if (answer.kind === 'piece') {
         swarm.onReceived(peer, piece, this.#now())

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict'
 import { decodeRecord, encodeRecord } from '../../../../src/adapters/files/download/saved-record.ts'
 import { DownloadItem } from '../../../../src/node/download/download-item.ts'
+import type { DownloadsOptions } from '../../../../src/node/download/download-ports.ts'
+import { DownloadView } from '../../../../src/node/download/download-view.ts'
+import { diskFaultOf } from '../../../../src/node/download/wait-for-download.ts'
 import { CID } from '../../../support/api-samples.ts'
 
 /** A download as it is loaded from a stored record. */
@@ -23,7 +26,7 @@ function loaded(fields: object): DownloadItem {
     sources: [],
     ...fields
   }
-  return new DownloadItem(decodeRecord(JSON.stringify(record)), undefined)
+  return new DownloadItem(decodeRecord(JSON.stringify(record)), undefined, {} as DownloadsOptions)
 }
 
 describe('the reason of a failed download', () => {
@@ -31,14 +34,17 @@ describe('the reason of a failed download', () => {
     const before = loaded({})
     before.setError({ message: 'no room', reason: 'disk-full' })
     const item = loaded(JSON.parse(encodeRecord(before.record)))
-    assert.partialDeepStrictEqual(item.view(), { error: 'no room', reason: 'disk-full' })
-    assert.equal(item.diskFault.reason, 'disk-full')
+    assert.partialDeepStrictEqual(new DownloadView(item, undefined).render(), {
+      error: 'no room',
+      reason: 'disk-full'
+    })
+    assert.equal(diskFaultOf(item).reason, 'disk-full')
     item.reopen()
     assert.equal('reason' in JSON.parse(encodeRecord(item.record)), false)
   })
 
   it('is omitted when another version has stored an unknown or outdated one', () => {
     for (const fields of [{ error: 'failed' }, { error: 'failed', reason: 'newer' }, { reason: 'disk-full' }])
-      assert.equal('reason' in loaded(fields).view(), false)
+      assert.equal('reason' in new DownloadView(loaded(fields), undefined).render(), false)
   })
 })

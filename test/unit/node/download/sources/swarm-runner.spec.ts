@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { setImmediate } from 'node:timers/promises'
 import { seededRandom } from '../../../../../src/base/random.ts'
 import type { BlockSession } from '../../../../../src/node/download/download-ports.ts'
+import { RequestGate } from '../../../../../src/node/download/scheduling/request-gate.ts'
 import { SourcePool } from '../../../../../src/node/download/sources/source-pool.ts'
 import { type FetchPlan, SwarmRunner } from '../../../../../src/node/download/sources/swarm-runner.ts'
 import { completeClock } from '../../../../../src/node/timing/system-clock.ts'
@@ -18,6 +19,11 @@ async function sourcesWith(answer: 'busy' | 'piece'): Promise<number> {
     random: seededRandom(1),
     clock: completeClock({ now: () => 0 }),
     secret: new AbortController().signal,
+    requester: (wake: () => void) =>
+      new RequestGate({ steadyNow: () => 0 }).requester(
+        { mayRun: () => true, hasTurn: () => true, isSmall: () => false, onRequestedAll: () => undefined },
+        wake
+      ),
     onChange: () => undefined,
     onFault: assert.ifError
   }

@@ -1,0 +1,18 @@
+/**
+ * The space that downloads leave free on a disk, and the fault when they cannot.
+ */
+import { formatBytes } from '../../base/format-bytes.ts'
+import type { NodeFault } from '../api/errors.ts'
+
+/** The database and the log write to the disk too. A guess. */
+export const RESERVE_BYTES = 16 * 1024 * 1024
+
+/** @param freeBytes - without the reserve @param promisedBytes - that running downloads have yet to write */
+export function diskFull(folder: string, bytes: number, freeBytes: number, promisedBytes = 0): NodeFault {
+  const [needed, free] = [bytes + promisedBytes, freeBytes].map(each =>
+    formatBytes(Math.max(0, each + RESERVE_BYTES))
+  )
+  const others = promisedBytes > 0 ? ` and ${formatBytes(promisedBytes)} for other downloads` : ''
+  const message = `not enough space on the disk that contains ${folder}: at least ${needed} needed, ${free} free (the amount needed includes a reserve of ${formatBytes(RESERVE_BYTES)}${others})`
+  return { code: 'disk', reason: 'disk-full', message }
+}

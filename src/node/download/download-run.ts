@@ -1,0 +1,169 @@
+/**
+ * One run of a download: the jobs that it needs, one after the other, until they finish or it is halted.
+ */
+import type { PeerKey } from '../../base/ports.ts'
+import { parseCid } from '../../content/index.ts'
+import { onlyFiles } from '../api/errors.ts'
+import type { DownloadResult } from './download-ports.ts'
+import type { DownloadRecord } from './download-record.ts'
+import type { JobPorts } from './job-ports.ts'
+import { DownloadJob } from './jobs/download-job.ts'
+import { FolderJob } from './jobs/folder-job.ts'
+import type { Job } from './jobs/job.ts'
+import { RootJob } from './jobs/root-job.ts'
+import { checkpointsOf } from './jobs/verified-blocks.ts'
+import type { Placement } from './placing/placement.ts'
+import { SourcePool } from './sources/source-pool.ts'
+import { hasEnded, isRefusal } from './sources/source-state.ts'
+
+/** A run without a source for so long, ms, gives up its turns and its disk space: most sources answer within a second. */
+const STARVED_MS = 3_000
+/** The same when a source has refused it, and no other is left. */
+const REFUSED_MS = 500
+
+export interface Finished {
+  result: DownloadResult
+  placement: Placement
+  /** Nothing had to be saved. */
+  wasThere: boolean
+}
+
+export interface RunOptions {
+  /** The verified blocks that an earlier run of a file has left. */
+  flags: Uint8Array | undefined
+  /** Where each reader of a file is. */
+  readers: ReadonlyMap<symbol, number>
+  /** Called before `job` is cleared. */
+  onJobEnded(): void
+}
+
+export class DownloadRun {
+  /** Settles when its outcome is recorded. */
+  readonly ended = Promise.withResolvers<void>()
+  /** The sources at which it has had a turn. */
+  readonly turns = new Set<PeerKey>()
+  readonly #halt = new AbortController()
+  #job: Job | undefined
+  #servingJob: DownloadJob | FolderJob | undefined
+  #jobsEnded: Promise<unknown> = Promise.resolve()
+  #expected: readonly PeerKey[]
+  /** When it began, or last gained a peer that is expected to have the content. */
+  #hopefulAt: number
+
+  constructor(expected: readonly PeerKey[], now: number) {
+    this.#expected = expected
+    this.#hopefulAt = now
+  }
+
+  get job(): Job | undefined {
+    return this.#job
+  }
+
+  /** As `job`, but it stays while the result is being recorded and reshared. */
+  get servingJob(): DownloadJob | FolderJob | undefined {
+    return this.#servingJob
+  }
+
+  get halted(): AbortSignal {
+    return this.#halt.signal
+  }
+
+  /** Every source that it has tried has left. */
+  get hasLostSources(): boolean {
+    const tried = this.#job?.sources ?? []
+    return tried.length > 0 && tried.every(({ state }) => state.status === 'left')
+  }
+
+  get isRefused(): boolean {
+    return this.hasLostSources && this.#job?.sources.some(({ state }) => isRefusal(state)) === true
+  }
+
+  /** The sources that have answered and are still there. */
+  get answering(): PeerKey[] {
+    if (this.#job?.hasSource !== true) return []
+    const delivering = this.#job.sources.filter(
+      ({ state, bytes }) => state.status === 'active' || (bytes > 0 && !hasEnded(state))
+    )
+    return [...this.#job.pool.heard(), ...delivering.map(({ peer }) => peer)]
+  }
+
+  isStarved(now: number): boolean {
+    if (this.#job?.hasSource) return false
+    const silentMs = now - Math.max(this.#hopefulAt, this.#job?.fedAt ?? -Infinity)
+    return silentMs >= STARVED_MS || (silentMs >= REFUSED_MS && this.isRefused)
+  }
+
+  /** @returns whether a new run would use one of these peers sooner than this one, which may be in its backoff */
+  expect(peers: readonly PeerKey[], now: number): boolean {
+    const added = peers.filter(peer => !this.#expected.includes(peer))
+    this.#expected = peers
+    if (added.length === 0) return false
+    const job = this.#job
+    const isIdle = job?.state === 'finding' && !job.hasSource && (this.hasLostSources || this.isStarved(now))
+    this.#hopefulAt = now
+    return isIdle && !job.sources.some(({ peer, state }) => added.includes(peer) && !hasEnded(state))
+  }
+
+  stopServing(): void {
+    this.#servingJob = undefined
+  }
+
+  /** Resolves when its jobs have ended. */
+  async halt(reason: string): Promise<void> {
+    this.#halt.abort(new Error(reason))
+    await this.#jobsEnded
+  }
+
+  async fetch(record: DownloadRecord, ports: JobPorts, options: RunOptions): Promise<Finished> {
+    this.halted.throwIfAborted()
+    const running = this.#runJobs(record, ports, options)
+    // Without the result, which has an entry for each file of a folder.
+    this.#jobsEnded = Promise.allSettled([running]).then(() => undefined)
+    return await running
+  }
+
+  async #runJobs(record: DownloadRecord, ports: JobPorts, options: RunOptions): Promise<Finished> {
+    const whole = this.#expected.filter(peer => !ports.candidates.holders.includes(peer))
+    const pool = new SourcePool(
+      { ...record, peers: [...new Set([...(record.peers ?? []), ...whole])] },
+      ports
+    )
+    try {
+      const job = await this.#jobFor(record, pool, ports, options.flags)
+      this.#job = job
+      this.#servingJob = job
+      if (job instanceof DownloadJob) for (const [reader, block] of options.readers) job.readAt(reader, block)
+      const result = await job.run(this.halted)
+      const wasThere =
+        job instanceof FolderJob ? job.wasThere : 'outcome' in result && result.outcome === 'found'
+      return { result, placement: job.placement as Placement, wasThere }
+    } finally {
+      await pool.close()
+      options.onJobEnded()
+      this.#job = undefined
+    }
+  }
+
+  async #jobFor(
+    record: DownloadRecord,
+    pool: SourcePool,
+    ports: JobPorts,
+    flags: RunOptions['flags']
+  ): Promise<DownloadJob | FolderJob> {
+    const { cid, size, isFolder, owner, finish } = record
+    const isKnown = isFolder || size !== null || parseCid(cid).codec === 'raw'
+    const first = isKnown ? undefined : new RootJob(record, pool)
+    this.#job = first
+    const root = await first?.run(ports, this.halted)
+    if (root?.isFolder) {
+      if (owner === 'reader' || owner === 'preview' || finish === 'decrypt') throw onlyFiles(cid)
+      ports.progress.note({ isFolder: true })
+    } else if (root !== undefined) await ports.onListed(root.size ?? 0)
+    if (record.isFolder) return new FolderJob(record, pool, ports)
+    return new DownloadJob(record, pool, ports, {
+      flags,
+      checkpoints: checkpointsOf(record, ports.store),
+      ...root
+    })
+  }
+}

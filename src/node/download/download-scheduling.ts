@@ -1,0 +1,204 @@
+/**
+ * Gives the scheduler the facts of the downloads, and has them carry out its decisions.
+ */
+import { dirname } from 'node:path'
+import type { PeerKey } from '../../base/ports.ts'
+import type { Problem } from '../../base/reasons.ts'
+import { diskFull } from './disk-full.ts'
+import type { DownloadItem } from './download-item.ts'
+import type { DownloadList } from './download-list.ts'
+import type { DownloadsOptions } from './download-ports.ts'
+import type { DownloadRun } from './download-run.ts'
+import type { JobPorts } from './job-ports.ts'
+import { DiskSpace } from './scheduling/disk-space.ts'
+import { type Permissions, RequestGate } from './scheduling/request-gate.ts'
+import { FRONT_LENGTH, type Schedule, schedule } from './scheduling/scheduler.ts'
+import type { DiskClaim, DownloadFacts } from './scheduling/situation.ts'
+import type { ConnectionOf } from './sources/candidates.ts'
+
+/** Cids that are looked up in the catalog at each poll. */
+const LOOKUPS_PER_POLL = 500
+
+type SchedulerPorts = Pick<JobPorts, 'onListed' | 'reserve' | 'requester' | 'hasTurn' | 'expected'>
+
+export class DownloadScheduling {
+  readonly #list: DownloadList
+  readonly #options: DownloadsOptions
+  readonly #perform: (item: DownloadItem, run: DownloadRun) => void
+  readonly #gate: RequestGate
+  readonly #disks: DiskSpace
+  readonly #servedAt = new Map<string, number>()
+  #starts = 0
+  #schedule: Schedule | undefined
+  #next: Promise<void> | undefined
+  /** The downloads that this round of lookups has not reached yet. */
+  #toLookUp: DownloadItem[] = []
+  #stopped = AbortSignal.abort()
+
+  /** @param perform - performs a run that has begun */
+  constructor(
+    list: DownloadList,
+    options: DownloadsOptions,
+    perform: (item: DownloadItem, run: DownloadRun) => void
+  ) {
+    this.#list = list
+    this.#options = options
+    this.#perform = perform
+    this.#gate = new RequestGate(options.clock)
+    this.#disks = new DiskSpace(options)
+  }
+
+  start(stopped: AbortSignal): void {
+    this.#stopped = stopped
+    this.#decide(this.#list.inOrder())
+  }
+
+  /** Considers only the front of the queue, so that a long one is cheap to advance. */
+  now(): void {
+    const counts = new Map<string, number>()
+    const isInFront = ({ wait, run }: DownloadItem): boolean => {
+      if (wait === undefined || run !== undefined) return true
+      const ahead = counts.get(wait.line) ?? 0
+      if (ahead < FRONT_LENGTH) counts.set(wait.line, ahead + 1)
+      return ahead < FRONT_LENGTH
+    }
+    this.#decide(this.#list.inOrder().filter(item => isInFront(item) || item.isRead))
+  }
+
+  /** As `now`, once for all the changes of this turn of the event loop. */
+  soon(): Promise<void> {
+    this.#next ??= new Promise<void>(resolve => setImmediate(resolve)).then(() => {
+      this.#next = undefined
+      this.now()
+    })
+    return this.#next
+  }
+
+  /** Notices what no event reports: connections, new providers and lost sources. */
+  async poll(): Promise<void> {
+    this.#gate.prune()
+    await this.#lookUpSources()
+    this.#decide(this.#list.inOrder())
+  }
+
+  /** Measures the disks on which downloads have claimed space. */
+  async measureDisks(): Promise<void> {
+    const scheduled = this.#list
+      .items()
+      .filter(({ isScheduled, diskId }) => isScheduled && diskId !== undefined)
+    const byDisk = new Map(scheduled.map(item => [item.diskId, item]))
+    await Promise.all(byDisk.values().map(item => this.#measure(item)))
+  }
+
+  /** Call it when a run has written its last byte. */
+  settleDisk(item: DownloadItem): void {
+    const written = item.settleDisk()
+    if (written !== undefined) this.#disks.onWritten(written.id, written.bytes)
+  }
+
+  portsFor(item: DownloadItem, { halted }: DownloadRun): SchedulerPorts {
+    const permissions: Permissions = {
+      mayRun: () => {
+        // It has just found a source.
+        if (item.state.status === 'searching') void this.soon()
+        return item.state.status === 'running'
+      },
+      hasTurn: peer =>
+        ('turns' in item.state && item.state.turns.includes(peer)) ||
+        this.#schedule?.isFree(peer, item.kind) === true,
+      isSmall: () => item.isSmall,
+      onRequestedAll: () => void (item.kind === 'folder' && this.soon())
+    }
+    const admit = async (): Promise<void> => {
+      await this.soon()
+      halted.throwIfAborted()
+    }
+    return {
+      hasTurn: permissions.hasTurn,
+      requester: wake => this.#gate.requester(permissions, wake),
+      expected: () => item.candidates.promising(this.#connections()),
+      onListed: async (bytes, files) => {
+        item.onListed(bytes, files)
+        await admit()
+      },
+      reserve: async bytes => {
+        const id = item.claimsDisk && bytes > 0 ? await this.#measure(item, item.isSmall) : undefined
+        if (id === undefined) return
+        item.claimDisk(id, bytes)
+        await admit()
+      }
+    }
+  }
+
+  #decide(items: readonly DownloadItem[]): void {
+    if (this.#stopped.aborted) return
+    const [now, connectionOf] = [this.#options.clock.steadyNow(), this.#connections()]
+    const scheduled = items.filter(({ isScheduled }) => isScheduled)
+    const recovered = scheduled.flatMap(item => item.observe(connectionOf, now))
+    if (recovered.length > 0) for (const item of this.#list.items()) item.onRecovered(recovered)
+    for (const item of scheduled) this.settleDisk(item)
+    const downloads = scheduled.map(item => item.facts(connectionOf, now))
+    this.#schedule = schedule({ downloads, freeBytes: this.#disks.freeBytes, servedAt: this.#servedAt }, now)
+    let hasGranted = false
+    for (const [i, facts] of downloads.entries()) {
+      const [item, decision] = [scheduled[i] as DownloadItem, this.#schedule.decisions.get(facts.id)]
+      if (decision === undefined) continue
+      if (decision.action === 'run' && facts.status !== 'running')
+        this.#servedAt.set(facts.account, ++this.#starts)
+      hasGranted ||=
+        decision.action === 'run' &&
+        (facts.status === 'searching' || decision.turns.some(peer => !facts.turns.includes(peer)))
+      const problem =
+        'reason' in decision && decision.reason === 'disk'
+          ? (item.wait?.problem ?? this.#lackOfSpace(item, facts, downloads))
+          : undefined
+      const run = item.obey(decision, facts, { connectionOf, now, problem })
+      if (run !== undefined) this.#perform(item, run)
+    }
+    if (hasGranted) this.#gate.wake()
+  }
+
+  #lackOfSpace(item: DownloadItem, { disk }: DownloadFacts, all: readonly DownloadFacts[]): Problem {
+    const { id, bytes } = disk as DiskClaim
+    const running = all.filter(
+      each => each.disk?.id === id && this.#schedule?.decisions.get(each.id)?.action === 'run'
+    )
+    const promised = running.reduce((sum, each) => sum + (each.disk?.bytes ?? 0), 0)
+    const { message } = diskFull(directoryOf(item), bytes, this.#disks.freeBytes.get(id) ?? 0, promised)
+    return { message, reason: 'disk-full' }
+  }
+
+  #measure(item: DownloadItem, mayReuse = false): Promise<number | undefined> {
+    // The measurement will include what has been written by now.
+    if (!mayReuse) for (const each of this.#list.items()) if (each.run !== undefined) this.settleDisk(each)
+    return this.#disks.measure(directoryOf(item), { mayReuse })
+  }
+
+  async #lookUpSources(): Promise<void> {
+    if (this.#toLookUp.length === 0)
+      this.#toLookUp = this.#list
+        .inOrder()
+        .filter(
+          item => item.isScheduled && (item.wait?.reason === 'no-source' || item.candidates.files.size > 0)
+        )
+        .reverse()
+    for (let left = LOOKUPS_PER_POLL; left > 0 && this.#toLookUp.length > 0; ) {
+      const item = this.#toLookUp.pop() as DownloadItem
+      left -= 1 + item.candidates.files.size
+      if (item.isScheduled) item.updateCandidates(await this.#options.finder.known(item.record.cid))
+    }
+  }
+
+  /** The connections of this moment. */
+  #connections(): ConnectionOf {
+    const known = new Map<PeerKey, number | undefined>([[this.#options.self, 0]])
+    return peer => {
+      if (!known.has(peer)) known.set(peer, this.#options.connectedAt?.(peer))
+      return known.get(peer)
+    }
+  }
+}
+
+function directoryOf({ record: { isFolder, path, target } }: DownloadItem): string {
+  return isFolder ? (path ?? target) : dirname(target)
+}

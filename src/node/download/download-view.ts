@@ -1,0 +1,130 @@
+/**
+ * A download as the API shows it.
+ */
+import { withReason } from '../../base/reasons.ts'
+import { blockCount } from '../../content/index.ts'
+import type { Download, DownloadSource } from '../api/api.ts'
+import type { DownloadItem } from './download-item.ts'
+import type { DownloadsOptions } from './download-ports.ts'
+import { piecesOf } from './pieces.ts'
+import { RecentRate } from './recent-rate.ts'
+import { isBanned, isRefusal, stateOf } from './sources/source-state.ts'
+
+/** Peers that a waiting download names. */
+const MAX_AWAITED = 3
+/** Interval between two progress events of one download, ms. */
+const PROGRESS_MS = 250
+/** Each event lists all sources, so in a crowd the interval is this long for each of them, ms. */
+const PROGRESS_MS_PER_SOURCE = 50
+
+export class DownloadView {
+  readonly #item: DownloadItem
+  readonly #nicknameOf: DownloadsOptions['nicknameOf']
+  readonly #recentRate = new RecentRate()
+  #reportedAt = 0
+  #shownSources = 0
+
+  constructor(item: DownloadItem, nicknameOf: DownloadsOptions['nicknameOf']) {
+    this.#item = item
+    this.#nicknameOf = nicknameOf
+  }
+
+  /** Interval between two progress events, ms. */
+  get progressMs(): number {
+    return Math.max(PROGRESS_MS, PROGRESS_MS_PER_SOURCE * this.#shownSources)
+  }
+
+  /** Changes whenever `render` does. */
+  get revision(): string {
+    return `${this.#item.changes.count} ${this.#state()}`
+  }
+
+  /** Whether `progressMs` have passed since it was last true. */
+  isDue(now: number): boolean {
+    if (now - this.#reportedAt < this.progressMs) return false
+    this.#reportedAt = now
+    const { state, bytesDone = 0, bytesPending = 0 } = this.#item.job ?? {}
+    this.#recentRate.sample(state === 'downloading' ? bytesDone + bytesPending : undefined, now)
+    return true
+  }
+
+  render(): Download {
+    const item = this.#item
+    const { record, job, sources } = item
+    const state = this.#state()
+    const bytesDone = state === 'done' ? (record.size ?? 0) : item.bytesDone
+    const rate = Math.round(job?.rate ?? 0)
+    const left = record.size === null ? null : Math.max(0, record.size - bytesDone - (job?.bytesPending ?? 0))
+    const flags = state === 'done' ? undefined : item.flags
+    const pieces = flags && record.size !== null ? piecesOf(flags, blockCount(record.size)) : undefined
+    this.#shownSources = sources.length
+    const average = (job && this.#recentRate.value) ?? rate
+    const problem = item.problem ?? (state === 'finding' ? item.remoteProblem : undefined)
+    return {
+      id: record.id,
+      cid: record.cid,
+      name: record.name,
+      size: record.size,
+      bytesDone,
+      ...(job?.bytesPending ? { bytesPending: job.bytesPending } : {}),
+      state,
+      rate,
+      etaS: left === null || average === 0 ? null : Math.ceil(left / average),
+      sources,
+      path: record.path ?? record.target,
+      error: problem?.message ?? null,
+      ...withReason(problem?.reason),
+      ...this.#wait(state, sources),
+      ...(record.state !== 'done' && { position: record.position }),
+      ...(record.place && {
+        place: {
+          peerId: record.place.peer,
+          path: record.place.path,
+          isFolder: record.place.isFolder === true
+        }
+      }),
+      ...(record.trash && { trash: record.trash }),
+      ...(record.names && { names: record.names }),
+      ...(record.changed && { changed: true }),
+      ...(item.state.status === 'done' && item.state.isMissing && { missing: true }),
+      ...(pieces === undefined ? {} : { pieces }),
+      ...(record.finish === 'decrypt' && { decrypted: true }),
+      ...(record.renamed && { renamed: record.renamed }),
+      ...(record.updated && { updated: record.updated }),
+      ...(record.isFolder && { isFolder: true }),
+      ...(record.filtered && { filtered: true }),
+      ...(record.unmatched && { unmatched: record.unmatched }),
+      ...(record.skipped && { skipped: record.skipped }),
+      ...(record.finish === 'keep-private' ? { restricted: true } : {})
+    }
+  }
+
+  #state(): Download['state'] {
+    const { record, state, wait, run, isWaitingForDisk, isUnresolved } = this.#item
+    if (record.state !== 'unfinished') return record.state
+    if (isWaitingForDisk) return 'paused'
+    if (isUnresolved) return 'finding'
+    if (wait !== undefined && wait.reason !== 'no-source') return 'queued'
+    if (run === undefined || state.status === 'waiting') return wait ? 'finding' : 'queued'
+    return (run?.job ?? run?.servingJob)?.state ?? 'finding'
+  }
+
+  /** It names busy or offline peers, but not those that have refused it. */
+  #wait(
+    state: Download['state'],
+    sources: readonly DownloadSource[]
+  ): Pick<Download, 'waitReason' | 'waitingFor'> {
+    const { wait, isWaitingForDisk, isUnresolved, record } = this.#item
+    if (isWaitingForDisk) return { waitReason: 'disk' }
+    const { reason, peers = [] } = isUnresolved
+      ? { reason: 'no-source' as const, peers: [record.place?.peer ?? ''] }
+      : (wait ?? {})
+    if (reason === undefined || (state !== 'queued' && state !== 'finding')) return {}
+    const refusing = sources.flatMap(each => (isRefusal(stateOf(each)) || isBanned(each) ? each.peerId : []))
+    const waitingFor = peers
+      .filter(peer => reason === 'source-busy' || !refusing.includes(peer))
+      .slice(0, MAX_AWAITED)
+      .map(peerId => ({ peerId, nickname: this.#nicknameOf?.(peerId) ?? '' }))
+    return { waitReason: reason, ...(waitingFor.length > 0 && { waitingFor }) }
+  }
+}
