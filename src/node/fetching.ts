@@ -1,9 +1,10 @@
 import type { ListedEntry } from '../wire/entry.ts'
 import type { AskOptions, Content, GetEvent, GetRequest } from './api/api.ts'
-import { badInput } from './api/errors.ts'
+import { badInput, type NodeError } from './api/errors.ts'
 import type { ReadRequest } from './api/requests.ts'
 import { openContent } from './download/content-reader.ts'
 import type { PartFiles } from './download/download-ports.ts'
+import type { Target } from './download/download-record.ts'
 import type { Downloads } from './download/downloads.ts'
 import type { Holdings } from './holdings/holdings.ts'
 import type { DownloadedFiles } from './listings/downloaded-files.ts'
@@ -11,7 +12,7 @@ import type { PeerFolders } from './listings/peer-folders.ts'
 import type { Previews } from './previews.ts'
 import { EncryptedFiles } from './replicas/encrypted-files.ts'
 import { isInside } from './share/share-refusals.ts'
-import { checkedTarget, type Targets } from './targets.ts'
+import { checkedTarget, type ResolveOptions, type Targets } from './targets.ts'
 
 export interface FetchingPorts {
   self: string
@@ -35,9 +36,9 @@ export class Fetching {
     this.#ports = ports
   }
 
-  async *get(request: GetRequest, options: AskOptions): AsyncGenerator<GetEvent> {
+  async *get(request: GetRequest, options: AskOptions & ResolveOptions): AsyncGenerator<GetEvent> {
     const { downloads } = this.#ports
-    this.checkOutput(request)
+    this.check(request)
     const { kind, text } = checkedTarget(request.target)
     if (kind === 'encrypted') return yield* this.#encrypted.get({ ...request, target: text }, options.signal)
     const { gaps, ...target } = await this.#ports.targets.resolve(request.target, {
@@ -46,6 +47,7 @@ export class Fetching {
       ifShown: request.ifShown,
       mayWait: request.update !== true
     })
+    if (request.names !== undefined && !mayBeFolder(target)) throw namesNeedFolder()
     if (options.publicOnly && target.place) target.place.publicOnly = true
     const entriesOf = (peer: string, path: string): AsyncIterable<ListedEntry> =>
       this.#ports.peerFolders.entries(peer, path, { signal: options.signal })
@@ -73,8 +75,15 @@ export class Fetching {
     return await openContent({ ...request, target }, ports, signal)
   }
 
-  /** @throws NodeError `bad-input` */
-  checkOutput({ output }: GetRequest): void {
+  /** The checks that need no peer. @throws NodeError `bad-input` */
+  check({ target, output, names, only, update }: GetRequest): void {
+    if (names !== undefined) {
+      if (only !== undefined || update)
+        throw badInput('names', 'names cannot be combined with only or update')
+      if (names.length === 0 || names.some(name => name.includes('/')))
+        throw badInput('names', 'names must be one or more file names, without slashes')
+      if (['code', 'encrypted'].includes(checkedTarget(target).kind)) throw namesNeedFolder()
+    }
     const { data, downloadsFolder } = this.#ports
     // With `overwrite` it could be our key.
     if (output !== undefined && isInside(data, output) && !isInside(downloadsFolder, output)) {
@@ -87,4 +96,13 @@ export class Fetching {
     const remember = async (link: string): Promise<void> => void (await this.#ports.targets.resolve(link))
     return new EncryptedFiles({ ...this.#ports, remember })
   }
+}
+
+/** The kind of a path is unknown while its owner is offline. */
+function mayBeFolder({ cid, place }: Target): boolean {
+  return cid === '' || place?.isFolder === true
+}
+
+function namesNeedFolder(): NodeError {
+  return badInput('names', 'names requires a target that is a folder of a peer, such as PEER/PATH')
 }

@@ -22,7 +22,7 @@ import { distinctNames, peerName, peersNamed } from '../typed/peer-name.ts'
 import type { Entry } from '../wire/entry.ts'
 import type { FolderId, NamedFolder } from '../wire/follow-message.ts'
 import type { AskOptions, Download, Gap, Hit, LinkView } from './api/api.ts'
-import { badInput, conflict, hasFault, listed, NodeError, notFound } from './api/errors.ts'
+import { badInput, conflict, hasFault, listed, NodeError, notFound, unreachable } from './api/errors.ts'
 import type { RemotePath, Target } from './download/download-record.ts'
 import type { ProviderFinder } from './download/sources/provider-finder.ts'
 import { FOLDER_MIME } from './library/folder-pages.ts'
@@ -70,8 +70,10 @@ export interface TargetPorts {
 }
 
 export interface ResolveOptions extends Partial<AskOptions> {
-  /** The lists of an account, in place of the owner's. */
+  /** The lists of an account, or a snapshot, in place of the owner's. */
   rows?: ListedRows
+  /** For a series of targets: how long each peer has left a request unanswered, ms. No later target waits for it that long again. */
+  unanswered?: Map<PeerKey, number>
   /** A name must then mean a folder of exactly one other node. */
   isFolderOfPeer?: boolean
   /** A name is not searched for. */
@@ -323,19 +325,21 @@ export class Targets {
   async #atPeer(
     peer: PeerKey,
     path: string,
-    { signal, identify, publicOnly, isQueued }: ResolveOptions & { isQueued?: boolean }
+    { signal, identify, publicOnly, isQueued, unanswered }: ResolveOptions & { isQueued?: boolean }
   ): Promise<Target & Pick<NamedFolder, 'listed'>> {
     if (path === '')
       throw badInput(
         'target',
         'this is a peer name; add a path (PEER/PATH), or list its files with: p2pnode browse PEER'
       )
-    const target = await this.#ports.resolveFolder(peer, path, {
-      signal,
-      publicOnly,
-      isQueued,
-      isFollow: identify !== undefined
-    })
+    if (unanswered?.get(peer) === Infinity)
+      throw unreachable(`${this.nickname(peer) ?? peer} cannot be reached`, 'peer-unreachable')
+    const target = await this.#ports
+      .resolveFolder(peer, path, { signal, publicOnly, isQueued, isFollow: identify !== undefined })
+      .catch(error => {
+        if (hasFault(error, 'unreachable')) unanswered?.set(peer, Infinity)
+        throw error
+      })
     const { cid, name = cid, restricted } = target
     await this.#remember({ cid, name, ...(restricted && { restricted }), addresses: [`/p2p/${peer}`] })
     return { ...target, from: peer }

@@ -6,6 +6,7 @@ import { basename } from 'node:path'
 import type {
   AggregateRequest,
   Audience,
+  BatchItem,
   Content,
   ContentRequest,
   DhtApi,
@@ -33,7 +34,8 @@ import type {
   SharePreview,
   StageReport,
   Upload,
-  Want
+  Want,
+  WatchRequest
 } from '../../src/node/api/api.ts'
 import { NodeError, notFound } from '../../src/node/api/errors.ts'
 import type { Entry } from '../../src/wire/entry.ts'
@@ -349,6 +351,23 @@ export class FakeNode implements NodeApi {
       throw new NodeError({ code: 'bad-content', message: 'wrong bytes' })
     if (this.endless) return await this.#untilAborted(signal)
     yield { type: 'done', ...download, bytesDone: 12, state: 'done' }
+  }
+
+  async getBatch(items: readonly BatchItem[]) {
+    this.asked.push(['getBatch', items])
+    const downloads = items.map(({ target }) => aDownload({ id: `d${target}` }))
+    return { results: downloads.map(({ id }) => ({ id })), downloads }
+  }
+
+  async *watchDownload(
+    id: string,
+    request: WatchRequest,
+    options: { signal: AbortSignal }
+  ): AsyncGenerator<GetEvent> {
+    this.asked.push(['watchDownload', { id, ...request }])
+    yield { type: 'progress', ...aDownload({ id }) }
+    if (this.endless) return await this.#untilAborted(options.signal)
+    yield { type: 'done', ...aDownload({ id, bytesDone: 12, state: 'done' }) }
   }
 
   readonly offers: NodeApi['offers'] = {

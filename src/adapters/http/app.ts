@@ -19,7 +19,7 @@ import type { LoginApi } from '../../node/api/setting-shapes.ts'
 import { inSubnets } from '../../node/peers/subnet.ts'
 import { type Account, Accounts } from './accounts/accounts.ts'
 import { guestView } from './accounts/guest-view.ts'
-import { checkDownload, checkRole, leastRole } from './accounts/rights.ts'
+import { checkRole, leastRole } from './accounts/rights.ts'
 import { accountKey, userHandlers } from './accounts/user-routes.ts'
 import { Answers } from './answers.ts'
 import { limitBodies } from './body-timeout.ts'
@@ -157,8 +157,6 @@ export function buildApi(options: ApiOptions): Api {
   })
   app.addHook('preHandler', (request, reply, done) => {
     if (ENDS_SESSIONS.test(request.routeOptions.url ?? '')) running.release(reply)
-    if (request.method === 'POST' && request.routeOptions.url === `${API_PATH}/downloads`)
-      checkDownload(roleOf(request), request.body as object)
     done()
   })
   limitBodies(app, ({ routeOptions }) => routeOptions.schema?.consumes !== undefined)

@@ -7,6 +7,7 @@ import { badInput } from '../../node/api/errors.ts'
 import { filesNamed } from '../../node/named-files.ts'
 import { isSentContent } from '../../node/send/receiving.ts'
 import { parseTarget } from '../../typed/parse-target.ts'
+import { checkDownload } from './accounts/rights.ts'
 import {
   type Answers,
   asEntryEvents,
@@ -88,8 +89,13 @@ export function nodeHandlers(answers: Answers, { contentPath, roleOf }: Callers)
     },
 
     'POST /downloads': (request, reply, node) => {
+      checkDownload(roleOf(request), request.body)
       const get = (signal: AbortSignal) => node.get(request.body, { signal, terminal: terminalOf(request) })
       return wantsEvents(request) ? answers.stream(reply, get) : startDownload(get(answers.closing))
+    },
+    'POST /downloads/batch': (request, _reply, node) => {
+      for (const item of request.body.items) checkDownload(roleOf(request), item)
+      return node.getBatch(request.body.items, { signal: answers.closing, terminal: terminalOf(request) })
     },
     'POST /downloads/pause': (_request, _reply, node) =>
       changeAll(node, 'pause', ['queued', 'finding', 'downloading', 'verifying']),

@@ -7,6 +7,7 @@ import { GuestNode } from '../../node/guests/guest-node.ts'
 import type { GuestPorts } from '../../node/guests/guest-ports.ts'
 import { NodeSummary } from '../../node/node-summary.ts'
 import type { OpenSends } from '../../node/open-sends.ts'
+import { batchPorts } from '../core/batch-ports.ts'
 import type { Feature } from '../core/feature.ts'
 import type { Base } from './downloads.ts'
 
@@ -68,6 +69,7 @@ export function createGuests(base: Base, more: Pick<GuestPorts, 'wants' | 'guest
     ...more,
     self,
     holdings: base.transfer.holdings,
+    batch: batchPorts(base),
     downloadsFolder: options.downloads
   }
   const guests = new Map<string, GuestApi>()

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { addedFolders, DownloadStore, mimeType } from '../../adapters/files/index.ts'
 import { apiOf } from '../../node/api/methods.ts'
 import { Downloads } from '../../node/download/downloads.ts'
+import { DownloadBatch } from '../../node/download-batch.ts'
 import { Fetching } from '../../node/fetching.ts'
 import { FolderPlaces } from '../../node/listings/folder-places.ts'
 import { Lookups } from '../../node/lookups.ts'
@@ -13,6 +14,7 @@ import { PeerRequests } from '../../node/peer-requests.ts'
 import { Previews } from '../../node/previews.ts'
 import { Targets } from '../../node/targets.ts'
 import { isFolder } from '../../wire/list-message.ts'
+import { batchPorts } from '../core/batch-ports.ts'
 import type { Core } from '../core/core.ts'
 import type { Feature } from '../core/feature.ts'
 import { peerOf } from '../core/network.ts'
@@ -156,6 +158,15 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
     api: {
       ...apiOf(downloads, 'list', 'get', 'served'),
       ...apiOf(fetching),
+      getBatch(items, options) {
+        const node = {
+          rows: search.rows,
+          get: fetching.get.bind(fetching),
+          list: listings.list.bind(listings)
+        }
+        return new DownloadBatch(node, batchPorts(core), options).queue(items)
+      },
+      watchDownload: (id, { timeoutMs }, { signal }) => downloads.watch(id, signal, timeoutMs),
       ...apiOf(targets),
       ...apiOf(lookups),
       ...apiOf(new PeerRequests({ ...network, host: view, catalog: catalog.sync, targets, peerOf })),

@@ -93,7 +93,7 @@ export function createSend(base: Base): Feature & { open: OpenSends } {
         return open.follow(events, basename(request.paths[0] ?? ''), signal)
       },
       get(request, options) {
-        fetching.checkOutput(request)
+        fetching.check(request)
         const { kind, text } = checkedTarget(request.target)
         return kind === 'code'
           ? receiving.get({ ...request, target: text }, options)

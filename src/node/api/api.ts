@@ -6,6 +6,7 @@ import type { FolderResult, SessionEvent as SearchEvent } from '../../search/ind
 import type { Entry, ListedEntry } from '../../wire/entry.ts'
 import type { AccessApi } from './access-shapes.ts'
 import type { Arrival } from './arrival-shapes.ts'
+import type { Batch, BatchItem } from './batch-shapes.ts'
 import type { FollowsApi } from './follow-shapes.ts'
 import type { GroupFoldersApi } from './group-folder-shapes.ts'
 import type { GroupApi, GroupTrashApi } from './group-shapes.ts'
@@ -35,7 +36,8 @@ import type {
   ResumeOptions,
   SearchQuery,
   SendRequest,
-  WantOptions
+  WantOptions,
+  WatchRequest
 } from './requests.ts'
 import type { SettingsApi } from './setting-shapes.ts'
 import type {
@@ -76,6 +78,7 @@ export type {
 export type { Visit } from '../../wire/search-message.ts'
 export type { AccessApi, Block, Lan } from './access-shapes.ts'
 export type { Arrival } from './arrival-shapes.ts'
+export type { Batch, BatchItem } from './batch-shapes.ts'
 export type { Follow, FollowRequest, FollowsApi } from './follow-shapes.ts'
 export type { GroupFolder, GroupFoldersApi } from './group-folder-shapes.ts'
 export type {
@@ -110,7 +113,8 @@ export type {
   SearchRequest,
   SearchStrategy,
   SendRequest,
-  WantOptions
+  WantOptions,
+  WatchRequest
 } from './requests.ts'
 export type { SettingValue, SettingView } from './setting-shapes.ts'
 export type {
@@ -285,6 +289,8 @@ export type GuestApi = Pick<
   | 'news'
   | 'clearDownloads'
   | 'get'
+  | 'getBatch'
+  | 'watchDownload'
   | 'openContent'
   | 'downloads'
   | 'pause'
@@ -395,6 +401,13 @@ export interface NodeApi {
 
   /** Starts a download or joins an unfinished one, and tells its progress until it is done. Throws NodeError when it fails. */
   get(request: GetRequest, options: AskOptions): AsyncIterable<GetEvent>
+  /**
+   * Queues downloads in order, and resolves without waiting for them. An item that fails does not stop the others. Row numbers refer
+   * to the list at the time of the call; if it lacks the highest, nothing is queued (NodeError `bad-input`).
+   */
+  getBatch(items: readonly BatchItem[], options: AskOptions): Promise<Batch>
+  /** The events of `get` for an existing download. Without `timeoutMs`, it waits for a source indefinitely. */
+  watchDownload(id: string, request: WatchRequest, options: { signal: AbortSignal }): AsyncIterable<GetEvent>
   downloads(): Download[]
   pause(id: string): Promise<Download>
   resume(id: string, options?: ResumeOptions): Promise<Download>

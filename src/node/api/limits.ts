@@ -18,6 +18,8 @@ export const MAX_SEARCH_MS = 10 * 60_000
 export const MAX_GET_MS = 24 * 60 * 60_000
 /** Patterns of what is wanted of a folder. */
 export const MAX_PATTERNS = 64
+/** Body with `MAX_BATCH_ITEMS` links and paths, bytes. */
+export const MAX_BATCH_BODY_BYTES = 32 * 1024 * 1024
 /** Peers that a share may be limited to. */
 export const MAX_AUDIENCE = 256
 /** Paths that are sent with one code. */

@@ -6,11 +6,12 @@ import * as z from 'zod'
 import { blockSchema, lanSchema } from './access-shapes.ts'
 import * as accounts from './account-shapes.ts'
 import { arrivalSchema } from './arrival-shapes.ts'
+import { batchBodySchema, batchSchema } from './batch-shapes.ts'
 import * as files from './file-shapes.ts'
 import { followParamsSchema, followSchema, resolveBodySchema } from './follow-shapes.ts'
 import * as folders from './group-folder-shapes.ts'
 import * as group from './group-shapes.ts'
-import { MAX_PARAM_LENGTH, MAX_SEND_BODY_BYTES, MAX_VALUES_BYTES } from './limits.ts'
+import { MAX_BATCH_BODY_BYTES, MAX_PARAM_LENGTH, MAX_SEND_BODY_BYTES, MAX_VALUES_BYTES } from './limits.ts'
 import {
   browseQuerySchema,
   browseSummarySchema,
@@ -324,8 +325,26 @@ export const OPERATIONS = {
     handled: ['stream, reveals', 'get', 'body', 'options'],
     role: 'user',
     body: requests.getBodySchema,
+    maxBodyBytes: MAX_BATCH_BODY_BYTES,
     status: 202,
     output: download,
+    events: shapes.getEventSchema
+  },
+  'POST /downloads/batch': {
+    summary: 'queue many downloads in order; the node continues if the client disconnects',
+    handled: ['wait, reveals', 'getBatch', 'body.items', 'options'],
+    role: 'user',
+    body: batchBodySchema,
+    maxBodyBytes: MAX_BATCH_BODY_BYTES,
+    status: 202,
+    output: batchSchema
+  },
+  'GET /downloads/:id/events': {
+    summary: 'stream the progress of a download until it is done',
+    call: ['stream, reveals', 'watchDownload', 'params.id', 'query', 'options'],
+    role: 'user',
+    params: id,
+    query: requests.watchQuerySchema,
     events: shapes.getEventSchema
   },
   'POST /downloads/pause': { summary: 'pause all downloads', ...downloadList },

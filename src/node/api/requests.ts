@@ -5,6 +5,7 @@
 
 import { isAbsolute } from 'node:path'
 import * as z from 'zod'
+import { MAX_BATCH_ITEMS } from '../../base/batch-limit.ts'
 import {
   MAX_COPIES,
   MAX_PATH_BYTES,
@@ -206,6 +207,16 @@ export const getBodySchema = z.object({
       description: 'download only the files in a folder that match these patterns',
       examples: [['*.jpg']]
     }),
+  names: z
+    .array(z.string().min(1).max(MAX_PATH_BYTES))
+    .min(1)
+    .max(MAX_BATCH_ITEMS)
+    .optional()
+    .meta({
+      description:
+        'download only the files with these exact names, directly inside a `PEER/PATH` folder; cannot be combined with `only` or `update`',
+      examples: [['summer.jpg']]
+    }),
   timeoutMs: z
     .number()
     .int()
@@ -267,6 +278,9 @@ export const contentQuerySchema = z.object({
     .optional()
     .meta({ description: 'a ticket for this content, used instead of the API token' })
 })
+
+export const watchQuerySchema = contentQuerySchema.pick({ timeoutMs: true })
+export type WatchRequest = z.infer<typeof watchQuerySchema>
 export type ReadRequest = Pick<GetRequest, 'target'> & Omit<z.infer<typeof contentQuerySchema>, 'ticket'>
 /** A row of the last search is soon another one: no ticket is for that. */
 export const ticketParamsSchema = z.object({

@@ -1,11 +1,15 @@
 /**
  * Records which account started a download or uploaded a file.
  */
+
+import { MAX_BATCH_ITEMS } from '../../base/batch-limit.ts'
 import type { StoredList } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 
-/** Of each kind; above the number of downloads that a node lists. The oldest record goes. */
-const MAX_ITEMS = 2_000
+/** The oldest record goes. */
+const MAX_UPLOADS = 2_000
+/** Room for a full batch beside the finished downloads and the queues of other accounts. */
+const MAX_DOWNLOADS = 2 * MAX_BATCH_ITEMS
 
 export interface GuestItem {
   /** The id of a download, or the path of an upload. */
@@ -40,22 +44,28 @@ export class GuestItems {
 
   /** Keeps an existing record unchanged. @throws NodeError `disk` */
   async add(item: GuestItem): Promise<void> {
-    if (this.#items.has(keyOf(item))) return
-    setMostRecent(this.#items, keyOf(item), item, MAX_ITEMS)
-    await this.#save()
+    if (this.note(item)) await this.save()
+  }
+
+  /** As `add`, but only in memory until the next `save`. @returns whether it is new */
+  note(item: GuestItem): boolean {
+    if (this.#items.has(keyOf(item))) return false
+    setMostRecent(this.#items, keyOf(item), item, MAX_DOWNLOADS)
+    return true
   }
 
   /** @throws NodeError `disk` */
   async addUploads(account: string, paths: readonly string[]): Promise<void> {
-    for (const id of paths) setMostRecent(this.#uploads, id, { id, account, isUpload: true }, MAX_ITEMS)
-    await this.#save()
+    for (const id of paths) setMostRecent(this.#uploads, id, { id, account, isUpload: true }, MAX_UPLOADS)
+    await this.save()
   }
 
   uploadsOf(account: string): string[] {
     return [...this.#uploads.values()].flatMap(item => (item.account === account ? item.id : []))
   }
 
-  async #save(): Promise<void> {
+  /** @throws NodeError `disk` */
+  async save(): Promise<void> {
     await this.#store.save([...this.#items.values(), ...this.#uploads.values()])
   }
 }

@@ -9,6 +9,8 @@ import type { Entry } from '../../wire/entry.ts'
 import type {
   AddedFile,
   AskOptions,
+  Batch,
+  BatchItem,
   Content,
   DoctorCheck,
   Download,
@@ -30,16 +32,20 @@ import type {
   Status,
   Upload,
   Want,
-  WantOptions
+  WantOptions,
+  WatchRequest
 } from '../api/api.ts'
 import { badInput, forbidden, type NodeError, notFound } from '../api/errors.ts'
 import type { ReadRequest, ResumeOptions } from '../api/requests.ts'
 import { parentsOf } from '../download/destination.ts'
+import type { DownloadRequest } from '../download/download-record.ts'
+import { type BatchNode, DownloadBatch } from '../download-batch.ts'
 import { parseDownloaded } from '../listings/downloaded-files.ts'
 import { ListedRows } from '../search/listed-rows.ts'
 import { withoutLink } from '../search/search-request.ts'
 import { isInside } from '../share/share-refusals.ts'
 import { checkedTarget, type Resolved, type ResolveOptions } from '../targets.ts'
+import type { GuestItem } from './guest-items.ts'
 import { GuestPolicy, withoutPrivateNames } from './guest-policy.ts'
 import type { GuestPorts } from './guest-ports.ts'
 
@@ -48,8 +54,9 @@ const IGNORE_FILE = /(?:^|\/)\s*\.p2pignore/i
 /** Among the downloads: for those that would otherwise be merged into a share. */
 const SEPARATE_FOLDER = 'from accounts'
 
-/** A node that can number its results in a list other than the owner's. */
+/** A node that can number its results in a list other than the owner's, and download for an account. */
 export interface HostNode extends GuestApi {
+  get(request: GetRequest & Pick<DownloadRequest, 'account'>, options: AskOptions): AsyncIterable<GetEvent>
   search(request: SearchQuery, options: SearchOptions, rows?: ListedRows): AsyncIterable<SearchEvent>
   browse(target: string, options: AskOptions, rows?: ListedRows): AsyncIterable<Entry>
 }
@@ -129,7 +136,37 @@ export class GuestNode implements GuestApi {
     return await this.#node.news({ signal, publicOnly: true })
   }
 
-  async *get(request: GetRequest, options: AskOptions): AsyncGenerator<GetEvent> {
+  get(request: GetRequest, options: AskOptions): AsyncIterable<GetEvent> {
+    return this.#get(request, options, item => this.#parts.guestItems.add(item))
+  }
+
+  async getBatch(items: readonly BatchItem[], options: AskOptions): Promise<Batch> {
+    const { guestItems, batch } = this.#parts
+    const node: BatchNode = {
+      rows: this.#rows,
+      list: (request, asked) => this.list(request, asked),
+      get: (request, asked) => this.#get(request, asked, item => guestItems.note(item))
+    }
+    try {
+      return await new DownloadBatch(node, batch, options).queue(items)
+    } finally {
+      // Each save rewrites all records.
+      await guestItems.save()
+    }
+  }
+
+  async *watchDownload(id: string, request: WatchRequest, options: AskOptions): AsyncGenerator<GetEvent> {
+    if (!this.#parts.downloads.list().some(each => each.id === id && this.#policy.maySee(each)))
+      throw notFound(`there is no download ${id}`)
+    for await (const event of this.#node.watchDownload(id, request, options)) yield this.#shown(event)
+  }
+
+  /** @param record - notes that this account has requested a download */
+  async *#get(
+    request: GetRequest,
+    options: AskOptions & ResolveOptions,
+    record: (item: GuestItem) => unknown
+  ): AsyncGenerator<GetEvent> {
     if (request.update) throw badInput('update', 'only an administrator can update a download')
     refuseRendezvous(request)
     const { target: link, resolved } = await this.#resolve(request.target, {
@@ -143,15 +180,21 @@ export class GuestNode implements GuestApi {
     const listedAt = request.listedAt ?? resolved?.listedAt
     const parents = request.parents && resolved ? parentsOf({ target: resolved, listedAt }) : []
     const output = await this.#outputFor(name, parents)
-    const earlier = new Set(this.#parts.downloads.list().map(({ id }) => id))
-    const body = { ...request, target, output, listedAt, parents: resolved && request.parents }
+    // A request by path may join a download of another version.
+    const earlier = new Set(this.#parts.downloads.list(place ? undefined : resolved?.cid).map(({ id }) => id))
+    const account = this.#account
+    const body = { ...request, target, output, listedAt, parents: resolved && request.parents, account }
     for await (const event of this.#node.get(body, { ...options, publicOnly: true })) {
       const isStarter = !earlier.has(event.id)
       const hasSecret = isSecret(target) && isStarter
-      await this.#parts.guestItems.add({ id: event.id, account: this.#account, hasSecret, isStarter })
-      if (!this.#policy.maySee(event)) throw unavailable()
-      yield { ...this.#policy.marked(event), ...(gaps && { gaps }) }
+      await record({ id: event.id, account, hasSecret, isStarter })
+      yield { ...this.#shown(event), ...(gaps && { gaps }) }
     }
+  }
+
+  #shown(event: GetEvent): GetEvent {
+    if (!this.#policy.maySee(event)) throw unavailable()
+    return this.#policy.marked(event)
   }
 
   async openContent(request: ReadRequest, options: AskOptions): Promise<Content> {
@@ -237,7 +280,7 @@ export class GuestNode implements GuestApi {
   /** Row numbers refer to this account's own lists. A code or an encrypted link is not resolved. */
   async #resolve(given: string, asked: ResolveOptions): Promise<{ target: string; resolved?: Resolved }> {
     if (isSecret(given)) return { target: given }
-    const options = { ...asked, rows: this.#rows, publicOnly: true }
+    const options = { rows: this.#rows, ...asked, publicOnly: true }
     const resolved = await this.#parts.targets.resolve(given, options)
     const { cid, name = cid, restricted, from } = resolved
     // Its owner is offline.

@@ -1,5 +1,6 @@
 import type { PartFiles } from '../download/download-ports.ts'
 import type { Downloads } from '../download/downloads.ts'
+import type { BatchPorts } from '../download-batch.ts'
 import type { Holdings } from '../holdings/holdings.ts'
 import type { Wants } from '../search/wants.ts'
 import type { Shares } from '../share/shares.ts'
@@ -16,4 +17,5 @@ export interface GuestPorts {
   files: PartFiles
   guestItems: GuestItems
   wants: Wants
+  batch: BatchPorts
 }

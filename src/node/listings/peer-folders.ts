@@ -171,16 +171,20 @@ export class PeerFolders {
   /**
    * Of the share with a name and cid; undefined if no other share has that name, or if the peer does not say.
    *
+   * @param options.unanswered - see `ResolveOptions`
    * @throws NodeError `unreachable`, only with `hasNamesake`: without an answer, two shares could be saved into one folder
    */
   async uniqueName(
     peer: PeerKey,
     { name, cid, hasNamesake }: Pick<ListedEntry, 'name' | 'cid'> & { hasNamesake: boolean },
-    options: Partial<AskOptions>
+    { unanswered, ...options }: Partial<AskOptions> & { unanswered?: Map<PeerKey, number> }
   ): Promise<string | undefined> {
     const given = options.signal ?? new AbortController().signal
-    using limit = timeLimit(this.#ports.clock, hasNamesake ? NAMESAKE_MS : NAME_MS, given)
+    const waitMs = hasNamesake ? NAMESAKE_MS : NAME_MS
+    const hasFailed = (unanswered?.get(peer) ?? 0) >= waitMs
+    using limit = timeLimit(this.#ports.clock, waitMs, given)
     try {
+      if (hasFailed) throw new Error('the peer did not answer an earlier request')
       for await (const [, items] of this.items(peer, [name], { ...options, signal: limit.signal }))
         return items
           .filter(isFolder)
@@ -188,6 +192,7 @@ export class PeerFolders {
           .find(entry => entry.cid === cid)?.uniquePath
     } catch (error) {
       given.throwIfAborted()
+      if (!hasFailed && !(error instanceof ListUnsupported)) unanswered?.set(peer, waitMs)
       if (hasNamesake && !(error instanceof ListUnsupported)) {
         const message = `${this.#ports.nameOf(peer)} has several items named ${name} and did not answer the request to identify the selected item; to save it separately, run: p2pnode get ${cid} -o DIRECTORY/`
         throw new NodeError({ code: 'unreachable', reason: 'peer-unreachable', message }, { cause: error })

@@ -138,6 +138,12 @@ export class ListedRows {
     throw new NodeError({ code: 'bad-input', field: 'target', message: refusal(number, rows) })
   }
 
+  /** A copy in which a terminal's list stays as it is now, whatever is searched later. */
+  async snapshot(terminal = ''): Promise<ListedRows> {
+    const rows = ((await this.#of(terminal)) ?? this.#last ?? []).slice()
+    return new ListedRows({ load: async () => rows, save: async () => undefined }, this.#onError)
+  }
+
   /** Whether the list has other content with the name and the peer of this row. A `PEER/PATH` row may be the same folder. */
   async hasNamesake({ cid, name, from }: SavedRow, terminal = ''): Promise<boolean> {
     const rows = (await this.#of(terminal)) ?? []

@@ -77,6 +77,8 @@ const LEAST: Record<string, (typeof ROLES)[number] | 'all'> = {
   'DELETE /api/v1/wants/:id': 'user',
   'GET /api/v1/downloads': 'viewer',
   'POST /api/v1/downloads': 'user',
+  'POST /api/v1/downloads/batch': 'user',
+  'GET /api/v1/downloads/:id/events': 'user',
   'POST /api/v1/downloads/:id/pause': 'user',
   'POST /api/v1/downloads/:id/resume': 'user',
   'DELETE /api/v1/downloads/:id': 'user',
@@ -215,6 +217,9 @@ describe('rights', () => {
       const payload = { target: CID, ...given }
       assert.equal((await ask('POST /api/v1/downloads', 'user', payload)).statusCode, 403)
       assert.equal((await ask('POST /api/v1/downloads', 'admin', payload)).statusCode, 202)
+      const batch = { items: [{ target: CID }, payload] }
+      assert.equal((await ask('POST /api/v1/downloads/batch', 'user', batch)).statusCode, 403)
+      assert.equal((await ask('POST /api/v1/downloads/batch', 'admin', batch)).statusCode, 202)
     }
     assert.equal((await ask('POST /api/v1/downloads', 'user', { target: CID })).statusCode, 202)
   })

@@ -1,0 +1,164 @@
+/**
+ * Queues many downloads for one request. The owner and the accounts each supply their own `get`, so a batch has the checks of a
+ * single download.
+ */
+
+import { posix } from 'node:path'
+import { setImmediate as yieldTurn } from 'node:timers/promises'
+import { folderOf, folderTarget } from '../base/hit-folders.ts'
+import type { Clock, PeerKey } from '../base/ports.ts'
+import { withReason } from '../base/reasons.ts'
+import { unless } from '../base/unless.ts'
+import { ContentError, readPasted } from '../content/index.ts'
+import { parseTarget } from '../typed/parse-target.ts'
+import { plainName } from '../wire/list-message.ts'
+import type { AskOptions, Batch, BatchItem, Download, GetEvent, GetRequest, NodeApi } from './api/api.ts'
+import { badInput, hasFault, NodeError } from './api/errors.ts'
+import type { ListedRows } from './search/listed-rows.ts'
+import type { ResolveOptions } from './targets.ts'
+import { timeLimit } from './timing/time-limit.ts'
+
+/** Files whose folder cannot be listed and queued in this time are queued one by one, ms. */
+const COMBINE_MS = 10_000
+
+export interface BatchPorts {
+  clock: Clock
+  isConnected(peer: PeerKey): boolean
+  onError(error: unknown): void
+}
+
+/** The node as the caller sees it. */
+export interface BatchNode extends Pick<NodeApi, 'list'> {
+  rows: ListedRows
+  get(request: GetRequest, options: AskOptions & ResolveOptions): AsyncIterable<GetEvent>
+}
+
+/** Items that are files directly inside one folder of a peer. */
+interface Siblings {
+  peer: PeerKey
+  path: string
+  items: BatchItem[]
+}
+
+export class DownloadBatch {
+  readonly #node: BatchNode
+  readonly #ports: BatchPorts
+  readonly #options: AskOptions & ResolveOptions
+  /** Peers that did not list a folder in time. */
+  readonly #slow = new Set<PeerKey>()
+  readonly #combined = new Map<BatchItem, Download>()
+
+  constructor(node: BatchNode, ports: BatchPorts, options: AskOptions) {
+    this.#node = node
+    this.#ports = ports
+    this.#options = { ...options, unanswered: new Map() }
+  }
+
+  /** @throws NodeError `bad-input`, before anything is queued, if the last list lacks the highest row; `stopping` */
+  async queue(items: readonly BatchItem[]): Promise<Batch> {
+    await this.#pinRows(items)
+    const siblings = siblingsByFirstItem(items)
+    const results: Batch['results'] = []
+    const downloads = new Map<string, Download>()
+    for (const item of items) {
+      try {
+        await this.#combine(siblings.get(item))
+        const download = this.#combined.get(item) ?? (await this.#start(item))
+        if (!downloads.has(download.id)) downloads.set(download.id, download)
+        results.push({ id: download.id })
+      } catch (error) {
+        this.#options.signal.throwIfAborted()
+        if (hasFault(error, 'stopping')) throw error
+        this.#ports.onError(error)
+        results.push({ error: reportOf(error) })
+        // A refusal may need no I/O, and thousands of them would block the event loop.
+        await yieldTurn()
+      }
+    }
+    return { results, downloads: [...downloads.values()] }
+  }
+
+  /** A later search must not change what the row numbers mean. */
+  async #pinRows(items: readonly BatchItem[]): Promise<void> {
+    const { terminal } = this.#options
+    const rows = await this.#node.rows.snapshot(terminal)
+    const highest = items
+      .map(({ target }) => parseTarget(target))
+      .reduce((most, { kind, text }) => (kind === 'row' ? Math.max(most, Number(text)) : most), 0)
+    if (highest > 0) await rows.get(highest, terminal)
+    this.#options.rows = rows
+  }
+
+  /** Queues as one download those files that their folder has now, publicly and with the requested content. */
+  async #combine(siblings: Siblings | undefined): Promise<void> {
+    if (siblings === undefined) return
+    const { peer, path, items } = siblings
+    // Another peer may have the files, but only their owner can resolve the folder.
+    if (!this.#ports.isConnected(peer) || this.#slow.has(peer)) return
+    using limit = timeLimit(this.#ports.clock, COMBINE_MS, this.#options.signal)
+    const { signal } = limit
+    try {
+      const listing = await this.#node.list({ place: peer, path, limit: Infinity }, { signal })
+      const cids = new Map(
+        listing.items.flatMap(it => (it.isFolder || it.restricted ? [] : [[it.path, it.cid]]))
+      )
+      const listed = items.filter(({ target, listedAt = '' }) => cids.get(listedAt) === cidOf(target))
+      const names = [...new Set(listed.map(({ listedAt = '' }) => posix.basename(listedAt)))]
+      if (names.length < 2 || listing.incomplete) return
+      const download = await this.#start({ target: folderTarget(peer, path), names, parents: true }, signal)
+      for (const item of listed) this.#combined.set(item, download)
+    } catch (error) {
+      if (signal.aborted) this.#slow.add(peer)
+      this.#ports.onError(error)
+    }
+  }
+
+  /** The first event of a download means that it is queued and saved. */
+  async #start({ listedBy: _, ...request }: BatchItem, signal = this.#options.signal): Promise<Download> {
+    signal.throwIfAborted()
+    // Both need a caller that waits for the outcome.
+    if (request.update) throw badInput('update', 'an update cannot be part of a batch')
+    if (parseTarget(request.target).kind === 'code')
+      throw badInput('target', 'a code cannot be part of a batch', 'misplaced-secret')
+    for await (const { type: _, ...download } of this.#node.get(request, { ...this.#options, signal }))
+      return download
+    throw new Error('the download ended unexpectedly')
+  }
+}
+
+function siblingsByFirstItem(items: readonly BatchItem[]): Map<BatchItem | undefined, Siblings> {
+  const folders = new Map<string, Siblings>()
+  for (const item of items.filter(mayCombine)) {
+    const [peer, path] = [item.listedBy as PeerKey, folderOf(item.listedAt as string)]
+    const folder = folders.get(folderTarget(peer, path)) ?? { peer, path, items: [] }
+    folder.items.push(item)
+    folders.set(folderTarget(peer, path), folder)
+  }
+  return new Map(folders.values().flatMap(each => (each.items.length > 1 ? [[each.items[0], each]] : [])))
+}
+
+/** Whether a download of its folder would save it at the same path, and report the path under which it was selected. */
+function mayCombine({ target, parents, listedBy, listedAt = '', ...options }: BatchItem): boolean {
+  // A file at the top of a share is saved without a folder.
+  const [share = '', ...folders] = folderOf(listedAt).split('/')
+  return (
+    parents === true &&
+    listedBy !== undefined &&
+    folders.length > 0 &&
+    plainName(share) === share &&
+    Object.values(options).every(value => value === undefined) &&
+    cidOf(target) !== undefined
+  )
+}
+
+function cidOf(target: string): string | undefined {
+  const { kind, text } = parseTarget(target)
+  return kind === 'link' ? unless(ContentError, () => readPasted(text).cid) : undefined
+}
+
+function reportOf(error: unknown): Batch['results'][number]['error'] {
+  if (!(error instanceof NodeError))
+    return { code: 'unexpected', message: error instanceof Error ? error.message : String(error) }
+  const { code, message, field, reason } = error
+  return { code, message, ...(field !== undefined && { field }), ...withReason(reason) }
+}
