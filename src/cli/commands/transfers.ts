@@ -8,7 +8,15 @@ import { formatBytes } from '../../base/format-bytes.ts'
 import { type ApiClient, nicknames } from '../../client/client.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
-import type { Download, GetEvent, GetRequest, TransferRates, Upload } from '../../node/api/api.ts'
+import type {
+  Batch,
+  BatchItem,
+  Download,
+  GetEvent,
+  GetRequest,
+  TransferRates,
+  Upload
+} from '../../node/api/api.ts'
 import { INCOMPLETE_SEARCH } from '../../node/api/errors.ts'
 import { MAX_GET_MS } from '../../node/api/limits.ts'
 import { parseChoice } from '../../node/api/typed-values.ts'
@@ -28,18 +36,18 @@ import {
 } from '../own-node.ts'
 import { noteRelayed } from '../reach-notes.ts'
 import { causeOf } from '../render/coverage.ts'
-import { commandProgress, progressText, queuePlace, sourceCount, stateText } from '../render/progress.ts'
+import { downloadTable, SHORT_ID_LENGTH } from '../render/download-table.ts'
+import { commandProgress, pipedStateText, progressText } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
 import { savedNotes } from '../render/saved-notes.ts'
-import { table } from '../render/table.ts'
-import { count, formatDuration, formatRate, percent, ratesText } from '../render/units.ts'
+import { count, formatDuration, formatRate, ratesText } from '../render/units.ts'
 import { shareAround } from '../share-around.ts'
-import type { Screen } from '../world.ts'
 import { cat, SENDER_SILENCE_MS } from './cat.ts'
 
 /** Uploads that are over, of which people see the last ones. */
 const SHOWN_OVER = 20
-const RELIST_MS = 1_000
+/** The default of `--timeout`, which the node applies by itself only to a single target. */
+const ROW_TIMEOUT_MS = 30_000
 const RESTRICTED_LINK = /[+?&]restricted=1/
 
 export interface GetFlags extends OwnNodeFlags {
@@ -182,7 +190,7 @@ async function get(context: Context, words: string[], flags: GetFlags): Promise<
   return await download(context, { client: await context.client(), owner: 'user' }, body, false)
 }
 
-/** Queues all rows, then follows one after the other. One that fails does not stop the rest. */
+/** Queues all rows at once, then follows each download by its id. One that fails does not stop the rest. */
 async function getRows(context: Context, rows: SelectedRow[], flags: GetFlags): Promise<number> {
   const { out, signal, world } = context
   // Two rows may have the same name, and the second would replace the first.
@@ -191,66 +199,78 @@ async function getRows(context: Context, rows: SelectedRow[], flags: GetFlags): 
   const client = await context.client()
   const into =
     flags.output === undefined || flags.output === '-' ? flags : { ...flags, output: `${flags.output}/` }
-  const bodies = rows.map(({ row, isInRange }) => ({
-    ...getRequest(String(row), into, world),
+  const { timeoutMs = ROW_TIMEOUT_MS, ...request } = getRequest('', into, world)
+  const items = rows.map(({ row, isInRange }) => ({
+    ...request,
+    target: String(row),
     ...(isInRange && { ifShown: true })
   }))
-  const highest = Math.max(...rows.map(({ row }) => row))
-  // If the list is shorter than the highest row, nothing is downloaded. Other errors recur when the row is queued.
-  await client.ask('GET /link', { query: { target: String(highest) } }).catch(error => {
-    if (!(error instanceof CliError) || error.code === 'bad-input') throw error
-  })
-  const failures = new Map<GetRequest, CliError>()
+  try {
+    return await followRows(context, client, items, timeoutMs)
+  } finally {
+    if (signal.aborted) out.note(t`the other downloads also continue in the background`)
+  }
+}
+
+async function followRows(
+  context: Context,
+  client: ApiClient,
+  items: BatchItem[],
+  timeoutMs: number
+): Promise<number> {
+  const { out, signal } = context
+  const { results, downloads } = await queueBatch(client, items)
+  const failures: CliError[] = []
+  const fail = ({ target }: GetRequest, error: CliError): void => {
+    failures.push(error)
+    out.note(t`row ${target}: ${safe(error.message)}`)
+  }
   const skipped: string[] = []
-  const attempt = async (body: GetRequest, work: Promise<unknown>): Promise<void> => {
-    try {
-      await work
-    } catch (error) {
-      if (signal.aborted) out.note(t`the other downloads also continue in the background`)
-      if (!(error instanceof CliError) || signal.aborted || error.code === 'not-running') throw error
-      if (error.reason === 'row-not-shown') return void skipped.push(body.target)
-      failures.set(body, error)
-      out.note(t`row ${body.target}: ${safe(error.message)}`)
-    }
+  for (const [i, item] of items.entries()) {
+    const error = results[i]?.error
+    if (error?.reason === 'row-not-shown') skipped.push(item.target)
+    else if (error !== undefined) fail(item, new CliError(error.code, error.message, error))
   }
-  const ids = new Map<GetRequest, string>()
-  for (const body of bodies)
-    await attempt(
-      body,
-      client.ask('POST /downloads', { body }).then(({ id }) => ids.set(body, id))
-    )
   if (skipped.length > 0) out.note(t`skipping rows that the search did not show: ${skipped.join(', ')}`)
-  const finished = finishedDownloads(client)
-  for (const [body, id] of ids)
-    await attempt(body, download(context, { client, owner: 'user' }, body, false, await finished(id)))
-  const [first] = failures.values()
+  for (const [i, item] of items.entries()) {
+    const queued = downloads.find(({ id }) => id === results[i]?.id)
+    if (queued === undefined) continue
+    const events: Events =
+      queued.state === 'done'
+        ? [{ type: 'done', ...queued }]
+        : client.events('GET /downloads/:id/events', { params: { id: queued.id }, query: { timeoutMs } })
+    await download(context, { client, owner: 'user' }, item, false, events).catch(error => {
+      if (!(error instanceof CliError) || signal.aborted || error.code === 'not-running') throw error
+      fail(item, error)
+    })
+  }
+  const [first] = failures
   if (first === undefined) return EXIT.done
-  const wanted = rows.length - skipped.length
-  const message = t`${failures.size} of ${wanted} rows were not downloaded`
-  throw new CliError(failures.size < wanted ? 'incomplete' : first.code, message, { cause: first })
+  const wanted = items.length - skipped.length
+  const message = t`${failures.length} of ${wanted} rows were not downloaded`
+  throw new CliError(failures.length < wanted ? 'incomplete' : first.code, message, { cause: first })
 }
 
-/** Requesting a finished folder again would need its owner, who may have left by now. */
-function finishedDownloads(client: ApiClient): (id: string) => Promise<Download | undefined> {
-  let done = new Map<string, Download>()
-  let listedAt = -Infinity
-  return async id => {
-    if (!done.has(id) && performance.now() - listedAt >= RELIST_MS) {
-      const { downloads } = await client.ask('GET /downloads')
-      done = new Map(downloads.flatMap(each => (each.state === 'done' ? [[each.id, each]] : [])))
-      listedAt = performance.now()
-    }
-    return done.get(id)
+async function queueBatch(client: ApiClient, items: BatchItem[]): Promise<Batch> {
+  try {
+    return await client.ask('POST /downloads/batch', { body: { items } })
+  } catch (cause) {
+    // An older node takes `batch` for the id of a download.
+    if (!(cause instanceof CliError) || !['method-not-allowed', 'not-found'].includes(cause.code)) throw cause
+    const message = t`the running node is an older version, and nothing was downloaded; get one row at a time, or restart the node with: p2pnode restart --upgrade`
+    throw new CliError('conflict', message, { cause })
   }
 }
 
-/** @param finished - its result, if that is known already */
+type Events = AsyncIterable<GetEvent> | GetEvent[]
+
+/** @param events - of a download that is already queued */
 async function download(
   { out, signal, world }: Context,
   { client: node, owner }: Pick<CommandNode, 'client' | 'owner'>,
   body: GetRequest,
   code: 'lan' | 'internet' | false,
-  finished?: Download
+  events: Events = node.events('POST /downloads', { body })
 ): Promise<number> {
   const share = body.output === undefined ? undefined : await shareAround(node, body.output)
   if (share?.includeReceived)
@@ -265,8 +285,7 @@ async function download(
   let told: string | null = null
   let isWayKnown = out.json || out.quiet
   try {
-    const known: GetEvent[] | undefined = finished && [{ type: 'done', ...finished }]
-    for await (const event of known ?? node.events('POST /downloads', { body })) {
+    for await (const event of events) {
       clearTimeout(silence)
       out.event(event)
       if (event.gaps !== undefined && running === undefined)
@@ -287,20 +306,7 @@ async function download(
         out.note(t`paused: ${safe(told)}; the download resumes once this is fixed`)
       } else {
         progress.stop()
-        if (!out.json) for (const line of savedNotes(event)) world.stderr.write(out.pasteable(`${line}\n`))
-        if (
-          body.output === undefined &&
-          event.isFolder &&
-          !event.renamed &&
-          basename(event.path) !== event.name
-        )
-          out.note(t`saved under a different name, because a folder named ${safe(event.name)} already exists`)
-        if (body.only !== undefined && event.isFolder !== true)
-          out.warn(
-            t`--only applies only to folders; ${safe(event.name)} is a single file, so it was not filtered`
-          )
-        if (body.update && event.updated === undefined)
-          out.note(t`there was nothing to update, so this is a new download`)
+        noteResult({ out, world }, body, event)
         if (!out.json) world.stdout.write(`${safe(event.path)}\n`)
         return EXIT.done
       }
@@ -327,6 +333,31 @@ async function download(
   )
 }
 
+/** What differs from the request, or from a plain download. */
+function noteResult(
+  { out, world }: Pick<Context, 'out' | 'world'>,
+  body: GetRequest,
+  result: Download
+): void {
+  const { name, path, isFolder, renamed, skipped, unmatched, updated } = result
+  // An update reports its own outcome.
+  const isRepeated = result.alreadySaved === true && updated === undefined
+  const notes = savedNotes(isRepeated ? { skipped, unmatched } : result)
+  if (!out.json) for (const line of notes) world.stderr.write(out.pasteable(`${line}\n`))
+  if (isRepeated)
+    out.note(
+      isFolder
+        ? t`${safe(name)}: the files were already there, so nothing was downloaded`
+        : t`${safe(name)}: the file was already there, so nothing was downloaded`
+    )
+  else if (body.output === undefined && isFolder && !renamed && basename(path) !== name)
+    out.note(t`saved under a different name, because a folder named ${safe(name)} already exists`)
+  if (body.only !== undefined && isFolder !== true)
+    out.warn(t`--only applies only to folders; ${safe(name)} is a single file, so it was not filtered`)
+  if (body.update && updated === undefined)
+    out.note(t`there was nothing to update, so this is a new download`)
+}
+
 /** Whether a download whose `get` has given up is still on its way. */
 async function goesOn(node: ApiClient, id: string): Promise<boolean> {
   try {
@@ -350,48 +381,21 @@ async function clear({ client, out }: Context) {
   out.result(cleared, () => `${t`cleared ${count(cleared.downloads.length, 'download')}`}\n`)
 }
 
-function downloadTable(downloads: readonly Download[], screen: Screen): string {
-  const stateOf = (download: Download): string => (screen.isTTY ? stateText(download) : t(download.state))
-  const lines = table(
-    downloads,
-    [
-      { title: 'ID', of: download => download.id },
-      {
-        title: 'STATE',
-        of: download => (download.restricted ? t`${stateOf(download)}, restricted` : stateOf(download))
-      },
-      { title: 'DONE', of: ({ bytesDone, size }) => percent(bytesDone, size), right: true },
-      { title: 'SIZE', of: ({ size }) => (size === null ? '?' : formatBytes(size)), right: true },
-      {
-        title: 'RATE',
-        of: ({ state, rate }) => (state === 'downloading' ? formatRate(rate) : ''),
-        right: true
-      },
-      { title: 'SOURCES', of: sourcesText, right: true },
-      { title: 'NAME', of: download => download.name, spare: true },
-      { title: 'PATH', of: download => download.path, cut: 'middle' }
-    ],
-    screen
-  )
-  const errors = downloads.flatMap(({ id, name, error }) =>
-    error === null ? [] : `${id}: ${safe(name)}: ${safe(error)}\n`
-  )
-  return lines + errors.join('')
-}
-
 const change =
   (
     operation: `POST /downloads/:id/${'pause' | 'resume'}` | 'DELETE /downloads/:id',
     actsOn?: readonly Download['state'][]
   ) =>
-  async ({ client, out }: Context, named: string, { first }: { first?: boolean }) => {
+  async ({ client, out, world }: Context, named: string, { first }: { first?: boolean }) => {
     const node = await client()
     const id = await downloadCalled(node, named, actsOn)
     const download = await (first
       ? node.ask('POST /downloads/:id/resume', { params: { id }, query: { first } })
       : node.ask(operation, { params: { id } }))
-    const describe = operation.startsWith('DELETE') ? removalText : progressText
-    out.result(download, () => `${safe(download.name)}: ${describe(download)}\n`)
+    const text = operation.startsWith('DELETE')
+      ? removalText(download)
+      : progressText(download, world.stdout.isTTY ? undefined : pipedStateText(download))
+    out.result(download, () => `${safe(download.name)}: ${text}\n`)
   }
 
 function removalText({ state, isFolder, bytesDone, path }: Download): string {
@@ -400,7 +404,7 @@ function removalText({ state, isFolder, bytesDone, path }: Download): string {
 }
 
 /**
- * Id of the download with this id or name. What is neither goes to the node, which says so.
+ * Id of the download with this id, shortened id or name. What is neither goes to the node, which says so.
  *
  * @param actsOn - the states that the command changes; without it, all
  */
@@ -412,6 +416,7 @@ async function downloadCalled(
   const { downloads } = await node.ask('GET /downloads')
   if (downloads.some(({ id }) => id === text)) return text
   let named = downloads.filter(({ name }) => name === text)
+  if (named.length === 0 && text.length >= SHORT_ID_LENGTH) return idBeginningWith(text, downloads)
   if (actsOn !== undefined && named.length > 1) {
     const changeable = named.filter(({ state }) => actsOn.includes(state))
     // Repeating a pause or a resume succeeds, as it does by id.
@@ -423,6 +428,12 @@ async function downloadCalled(
   if (others.length === 0) return found?.id ?? text
   const message = `${others.length + 1} downloads are called ${text}; specify an id from: p2pnode downloads`
   throw new CliError('conflict', message)
+}
+
+function idBeginningWith(text: string, downloads: readonly Download[]): string {
+  const ids = downloads.map(({ id }) => id).filter(id => id.startsWith(text))
+  if (ids.length > 1) throw new CliError('conflict', `several ids begin with ${text}: ${ids.join(', ')}`)
+  return ids[0] ?? text
 }
 
 async function uploads({ client, out }: Context) {
@@ -453,12 +464,6 @@ function uploadState({ state, position, sentAt }: Upload, now: number): string {
   if (position !== null) return `${state}, place ${position}`
   if (state === 'sending' || sentAt === undefined) return state
   return `${state} ${formatDuration(Math.max(0, now - sentAt))} ago`
-}
-
-/** How many sources, and our best place where all that remain are busy. */
-function sourcesText(download: Download): string {
-  const place = queuePlace(download)
-  return `${sourceCount(download)}${place === undefined ? '' : t`, place ${place}`}`
 }
 
 async function noteLimits(

@@ -43,6 +43,20 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'saved under a different name, because a folder named {} already exists':
     'guardada con otro nombre, porque ya existe una carpeta llamada {}',
   'waiting for {}': 'esperando a {}',
+  'waiting for {}, who is busy': 'esperando turno con {}',
+  'waiting for {}, who is offline': 'esperando a {}, que está sin conexión',
+  'waiting for {} offline peers': 'esperando a {} equipos sin conexión',
+  'looking for sources': 'buscando fuentes',
+  'waiting for other downloads': 'esperando a otras descargas',
+  'waiting for an overlapping download': 'esperando a otra con el mismo destino',
+  'paused until there is disk space': 'en pausa hasta que haya espacio',
+  'paused by a disk problem': 'en pausa por un problema del disco',
+  '{}: the files were already there, so nothing was downloaded':
+    '{}: los archivos ya estaban, así que no se descargó nada',
+  '{}: the file was already there, so nothing was downloaded':
+    '{}: el archivo ya estaba, así que no se descargó nada',
+  'the files that the new version replaced are in {}':
+    'los archivos que la versión nueva reemplazó están en {}',
   'the owner changed this content after you requested it; this is the new version':
     'su dueño lo cambió después de que lo pidieras; esta es la versión nueva',
   '{} hit': '{} resultado',
@@ -264,6 +278,8 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'las demás descargas también continúan en segundo plano',
   'row {}: {}': 'fila {}: {}',
   'skipping rows that the search did not show: {}': 'se omiten las filas que la búsqueda no mostró: {}',
+  'the running node is an older version, and nothing was downloaded; get one row at a time, or restart the node with: p2pnode restart --upgrade':
+    'el nodo en marcha es de una versión anterior y no se descargó nada; descarga las filas de una en una, o reinicia el nodo con: p2pnode restart --upgrade',
   '{} of {} rows were not downloaded': 'no se descargaron {} de {} filas',
   'saved; to apply it now: p2pnode restart': 'guardado; para aplicarlo ahora: p2pnode restart',
   'not available': 'ya no disponible',

@@ -5,7 +5,7 @@
 import type { NodeEvent } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import { networkName } from './network-name.ts'
-import { hashProgressText, progressText } from './progress.ts'
+import { hashProgressText, pipedStateText, progressText } from './progress.ts'
 import { safe } from './safe-text.ts'
 import { count } from './units.ts'
 
@@ -41,7 +41,7 @@ function text(event: NodeEvent): string {
     case 'search:ended':
       return `search ${event.text}: ${count(event.hits, 'hit')}`
     case 'download:updated':
-      return `download ${event.download.name}: ${event.removed ? 'removed from the list' : progressText(event.download)}`
+      return `download ${event.download.name}: ${event.removed ? 'removed from the list' : progressText(event.download, pipedStateText(event.download))}`
     case 'upload:began':
       return `${peerName(event)} gets ${event.name}`
     case 'want:matched':

@@ -12,7 +12,9 @@ import { safe, shorten, width } from './safe-text.ts'
 import { count, formatDuration, formatRate, percent } from './units.ts'
 
 /** What is known of something that is on its way. */
-type Moving = Pick<Download, 'name' | 'size' | 'bytesDone' | 'bytesPending'> & { state: string }
+type Moving = Pick<Download, 'name' | 'size' | 'bytesDone' | 'bytesPending' | 'waitReason'> & {
+  state: string
+}
 
 export interface Progress<Item extends Moving = Download> {
   show(item: Item): void
@@ -31,6 +33,9 @@ const LINE_EVERY_MS = 5_000
 const QUEUED_AFTER_MS = 1_000
 /** Bytes/s below which a rate is only the fading average of earlier data, and gives no useful estimate. */
 const STALLED_RATE = 1_000
+
+/** What a nickname keeps inside the reason for a wait. */
+const NICKNAME_COLUMNS = 16
 
 const SILENT: Progress<Moving> = { show: () => undefined, stop: () => undefined }
 
@@ -69,10 +74,9 @@ export function sourceCount({ state, sources }: Pick<Download, 'state' | 'source
 }
 
 /** What is known of a download in one line, without its name. */
-export function progressText(download: Download): string {
+export function progressText(download: Download, state = stateText(download)): string {
   const { size, rate, etaS, bytesPending = 0 } = download
   const bytesDone = Math.min(download.bytesDone + bytesPending, size ?? Number.POSITIVE_INFINITY)
-  const state = stateText(download)
   const place = queuePlace(download)
   const from =
     count(sourceCount(download), 'source') + (place === undefined ? '' : t`, position ${place} in the queue`)
@@ -88,8 +92,32 @@ export function progressText(download: Download): string {
   return `${percent(bytesDone, size)}, ${done}, ${isStalled ? t`waiting for data` : formatRate(rate) + left}, ${from}`
 }
 
-/** `queued at ana~7f3k` if that peer is busy, and `waiting for ana~7f3k` if it is offline. */
-export function stateText({ state, waitingFor = [] }: Download): string {
+/** The state of a download, or why it waits, in the words of the web interface. */
+export function stateText({ state, waitReason, reason, waitingFor = [] }: Download): string {
+  const [first] = waitingFor
+  const peer = first && shorten(safe(first.nickname || first.peerId.slice(-4)), NICKNAME_COLUMNS)
+  // Nodes up to 0.5.0 report only the peers.
+  switch (waitReason ?? (peer && (state === 'queued' ? 'source-busy' : 'no-source'))) {
+    case 'source-busy':
+      return peer === undefined ? t(state) : t`waiting for ${peer}, who is busy`
+    case 'no-source':
+      if (peer === undefined) return t`looking for sources`
+      return waitingFor.length === 1
+        ? t`waiting for ${peer}, who is offline`
+        : t`waiting for ${waitingFor.length} offline peers`
+    case 'limit':
+      return t`waiting for other downloads`
+    case 'same-path':
+      return t`waiting for an overlapping download`
+    case 'disk':
+      return reason === 'disk-full' ? t`paused until there is disk space` : t`paused by a disk problem`
+    default:
+      return t(state)
+  }
+}
+
+/** For results that scripts read: `queued at ana~7f3k` if that peer is busy, and `waiting for ana~7f3k` if it is offline. */
+export function pipedStateText({ state, waitingFor = [] }: Download): string {
   const peers = waitingFor.map(peer => safe(peerName(peer))).join(', ')
   if (peers === '') return t(state)
   return state === 'queued' ? t`queued at ${peers}` : t`waiting for ${peers}`
@@ -158,14 +186,15 @@ function barLine(name: string, done: number, text: string, columns: number): str
 }
 
 function lines<Item extends Moving>(screen: Screen, textOf: (item: Item) => string): Progress<Item> {
-  let state = ''
+  let told = ''
   let toldAt = 0
   let queued: NodeJS.Timeout | undefined
   return {
     show: download => {
       const now = Date.now()
-      if (download.state === state && now - toldAt < LINE_EVERY_MS) return
-      state = download.state
+      const { state, waitReason } = download
+      if (told === `${state} ${waitReason}` && now - toldAt < LINE_EVERY_MS) return
+      told = `${state} ${waitReason}`
       toldAt = now
       clearTimeout(queued)
       const line = `${safe(download.name)}: ${textOf(download)}\n`

@@ -14,12 +14,14 @@ export function savedNotes({
   skipped = [],
   unmatched = [],
   updated,
-  changed
-}: Pick<Download, 'changed' | 'renamed' | 'skipped' | 'unmatched' | 'updated'>): string[] {
+  changed,
+  trash
+}: Pick<Download, 'changed' | 'trash' | 'renamed' | 'skipped' | 'unmatched' | 'updated'>): string[] {
   // An update reports a name that is taken as a conflict.
   const shown = renamed.filter(({ path }) => !updated?.conflicts.some(({ savedAs }) => savedAs === path))
   return [
     ...(changed ? [t`the owner changed this content after you requested it; this is the new version`] : []),
+    ...(trash === undefined ? [] : [t`the files that the new version replaced are in ${safe(trash)}`]),
     ...unmatched.map(pattern => t`nothing in the folder matches ${safe(pattern)}`),
     ...shown.map(({ name, path, reason }) =>
       reason === 'exists'

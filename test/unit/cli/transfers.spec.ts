@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { resolve, sep } from 'node:path'
+import { HttpError } from '../../../src/adapters/http/errors.ts'
 import type { Upload } from '../../../src/node/api/api.ts'
 import { NodeError } from '../../../src/node/api/errors.ts'
 import { aDownload } from '../../support/api-samples.ts'
@@ -120,6 +121,38 @@ describe('commands that move files', () => {
       const { code, err } = await cli.command(line)
       assert.deepEqual([code, /^warning: --only applies only to folders/m.test(err)], [0, isWarned], line)
     }
+  })
+
+  it('get of rows sends each number once, and then waits by id', async () => {
+    await using cli = await startCliNode()
+    assert.equal((await cli.command('get 1,3 --timeout 5s')).code, 0)
+    assert.deepEqual(cli.node.asked, [
+      ['getBatch', [{ target: '1' }, { target: '3' }]],
+      ['watchDownload', { id: 'd1', timeoutMs: 5_000 }],
+      ['watchDownload', { id: 'd3', timeoutMs: 5_000 }]
+    ])
+  })
+
+  it('get of rows advises a restart of a node that has no batches', async () => {
+    await using cli = await startCliNode()
+    cli.node.getBatch = () => Promise.reject(new HttpError('method-not-allowed', 'no route'))
+    const { code, err } = await cli.command('get 1-3')
+    assert.deepEqual([code, cli.node.asked], [2, []])
+    assert.match(err, /older version.*p2pnode restart --upgrade/)
+  })
+
+  it('get reports renamed and replaced files once, and then that the files were already there', async () => {
+    await using cli = await startCliNode()
+    const renamed = [{ name: 'a.txt', path: '/dl/Trip/a (2).txt', reason: 'exists' as const }]
+    const done = aDownload({ name: 'Trip', state: 'done', isFolder: true, renamed, trash: '/dl/trash' })
+    const notes = async (alreadySaved: boolean) => {
+      cli.node.get = async function* () {
+        yield { type: 'done', ...done, alreadySaved }
+      }
+      return (await cli.command('get 1')).err
+    }
+    assert.match(await notes(false), /replaced are in \/dl\/trash\n.*saved the new one as/)
+    assert.equal(await notes(true), 'Trip: the files were already there, so nothing was downloaded\n')
   })
 
   it('get says at which place of a queue it waits', async () => {
