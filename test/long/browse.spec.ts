@@ -7,7 +7,7 @@ import { readdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { eventually, line, type ProcessNode, Testnet } from '../../src/testnet/index.ts'
-import { findChromium, launchChromium, openPage, PHONE, searchFor } from '../support/chromium.ts'
+import { findChromium, launchChromium, openPage, PHONE, post, searchFor } from '../support/chromium.ts'
 import { picture, sound, writeFiles } from '../support/page-samples.ts'
 
 const within = { within: 30_000 }
@@ -118,16 +118,24 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
     await page.getByRole('button', { name: 'Get selected' }).dblclick({ delay: 100 })
     await eventually(async () => (await saved('Lisbon')).join() === 'IMG_1.png,IMG_10.png', within)
 
+    for (const name of ['IMG_2.png', 'notes.txt']) {
+      await post(own, '/downloads', {
+        target: `${photographer.peerId}/Pictures/Lisbon/${name}`,
+        parents: true
+      })
+      await eventually(async () => (await saved('Lisbon')).includes(name), within)
+    }
+
     await page.getByRole('link', { name: /^Transfers/ }).click()
-    await lists('.transfers .head b', ['IMG_10.png', 'IMG_1.png'])
+    await lists('.transfers .head b', ['notes.txt', 'IMG_2.png', 'Lisbon'])
     const opening = page.context().waitForEvent('page')
-    await page.getByRole('button', { name: 'Open: IMG_10.png' }).click()
+    await page.getByRole('button', { name: 'Open: IMG_2.png' }).click()
     const opened = await opening
     await opened.locator('img').waitFor()
     await opened.close()
-    await rm(join(own.folder, 'downloads/Lisbon/IMG_1.png'))
-    await page.getByRole('button', { name: 'Open: IMG_1.png' }).click()
-    await page.getByText('IMG_1.png was moved, changed or deleted').waitFor()
+    await rm(join(own.folder, 'downloads/Lisbon/notes.txt'))
+    await page.getByRole('button', { name: 'Open: notes.txt' }).click()
+    await page.getByText('notes.txt was moved, changed or deleted').waitFor()
   })
 
   it('closes a picture with Back, and leaves no history entry for it', async () => {

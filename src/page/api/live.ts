@@ -3,8 +3,9 @@
  */
 
 import { batch, computed, effect, signal } from '@preact/signals'
-import { folderTarget } from '../../base/hit-folders.ts'
 import type {
+  Batch,
+  BatchItem,
   Download,
   Follow,
   GetRequest,
@@ -16,6 +17,7 @@ import type {
   Upload
 } from '../../node/api/api.ts'
 import { ApiError, ask, isAdmin, keyFor, session, stream } from './client.ts'
+import { namesOfDownload } from './download-names.ts'
 import { newestSetter } from './newest.ts'
 import { tryLock, untilRetry } from './tabs.ts'
 
@@ -376,14 +378,13 @@ export async function download(
   { signal, ...options }: { signal?: AbortSignal } & Omit<GetRequest, 'target'> = {}
 ): Promise<Download> {
   const body = { target, ...options }
-  return await applyResponse(ask('POST /downloads', { body, signal }), download => {
-    // A cleared download returns when it is requested again.
-    if (download.state === 'done') {
-      removed.delete(download.id)
-      downloadIndex.peek().byId.delete(download.id)
-    }
-    tell(download)
-  })
+  return await applyResponse(ask('POST /downloads', { body, signal }), tellRequested)
+}
+
+/** One request for all items, which the node completes even if the page is closed. */
+export async function downloadAll(items: BatchItem[]): Promise<Batch> {
+  const request = ask('POST /downloads/batch', { body: { items } })
+  return await applyResponse(request, ({ downloads }) => downloads.forEach(tellRequested))
 }
 
 export async function followFolder(target: string, only?: string[]): Promise<Follow> {
@@ -426,11 +427,13 @@ export async function clearFinished(): Promise<void> {
   })
 }
 
-/** The cid and the `PEER/PATH` whose whole content a download fetches. */
-export function namesOfDownload({ cid, place, filtered, skipped }: Download): string[] {
-  return filtered || skipped?.length
-    ? []
-    : [cid, place ? folderTarget(place.peerId, place.path) : ''].filter(Boolean)
+function tellRequested(download: Download): void {
+  // A cleared download returns when it is requested again.
+  if (download.state === 'done') {
+    removed.delete(download.id)
+    downloadIndex.peek().byId.delete(download.id)
+  }
+  tell(download)
 }
 
 /** Adds or updates a download. */

@@ -3,16 +3,16 @@
  */
 
 import { signal } from '@preact/signals'
+import { MAX_BATCH_ITEMS } from '../../base/batch-limit.ts'
 import { folderOf } from '../../base/hit-folders.ts'
 import type { Selection } from '../../node/api/listing-shapes.ts'
-import { ask, resolve, ticket } from '../api/client.ts'
-import { download } from '../api/live.ts'
+import { ApiError, ask, resolve, ticket } from '../api/client.ts'
+import { downloadAll } from '../api/live.ts'
 import { isPeer, needsConfirmation, type Row, totalsOf } from '../files/rows.ts'
-import { explain, joined } from '../ui/attempt.ts'
+import { Explained, explain, joined } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { say, warn } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
-import { downloadOf, pendingOf } from './row-downloads.ts'
 
 /** For the totals of a folder that a search has not counted, ms. */
 const COUNT_MS = 3_000
@@ -30,20 +30,32 @@ export async function getAll(wanted: readonly Row[]): Promise<boolean> {
     question.value = undefined
     if (!isYes) return false
   }
-  // A second download into a queued folder would save a numbered duplicate.
-  const included = new Set(rows.filter(row => pendingOf(row) && pendingOf(row) !== downloadOf(row)))
-  const failed: Array<{ name: string; error: unknown }> = []
-  for (const [i, row] of rows.entries()) {
-    const { target, name, path } = row
-    if (included.has(row)) continue
-    if (rows.length > 1) say(w.list.queuing(i + 1, rows.length))
-    await download(target as string, { parents: true, listedAt: path }).catch(error =>
-      failed.push({ name, error })
-    )
-  }
+  if (rows.length > 1) say(w.list.queuing(namesOf(rows)))
+  const failed = await queue(rows)
   if (failed[0] === undefined) say(w.browse.queued(namesOf(rows)))
   else warn(joined(w.list.notQueued(namesOf(failed)), explain(failed[0].error)))
   return failed.length === 0
+}
+
+/** The node turns the files of one folder into one download. @returns the rows that were not queued */
+async function queue(rows: readonly Row[]): Promise<Array<{ name: string; error: unknown }>> {
+  try {
+    if (rows.length > MAX_BATCH_ITEMS) throw new Explained(words.value.list.tooMany(MAX_BATCH_ITEMS))
+    const { results } = await downloadAll(
+      rows.map(({ target, path, place }) => ({
+        target: target as string,
+        parents: true,
+        listedAt: path,
+        ...(isPeer(place) && { listedBy: place })
+      }))
+    )
+    return rows.flatMap(({ name }, i) => {
+      const error = results[i]?.error
+      return error ? { name, error: new ApiError(error.code, error.message, error.field, error.reason) } : []
+    })
+  } catch (error) {
+    return rows.map(({ name }) => ({ name, error }))
+  }
 }
 
 export function GetQuestion() {

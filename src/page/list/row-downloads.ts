@@ -2,8 +2,10 @@
  * Finds the downloads of a row.
  */
 import { computed } from '@preact/signals'
+import { folderTarget } from '../../base/hit-folders.ts'
 import type { Download } from '../../node/api/api.ts'
-import { downloads, namesOfDownload } from '../api/live.ts'
+import { namesOfDownload } from '../api/download-names.ts'
+import { downloads } from '../api/live.ts'
 import { foldersAbove, type Row } from '../files/rows.ts'
 
 const latest = computed(
@@ -13,13 +15,17 @@ const latest = computed(
     )
 )
 
-export function downloadOf({ cid = '', target }: Row): Download | undefined {
-  return latest.value.get(cid) ?? latest.value.get(target ?? '')
+/** The download of the row itself, or of a selection that includes it. One that is still in the queue comes first. */
+export function downloadOf({ cid = '', target, place, path }: Row): Download | undefined {
+  const found = [cid, target ?? '', folderTarget(place, path)].flatMap(name => latest.value.get(name) ?? [])
+  return found.find(isPending) ?? found[0]
 }
 
 /** The download in the queue that fetches the row, or a folder above it. */
 export function pendingOf(row: Row): Download | undefined {
-  return [downloadOf(row), ...foldersAbove(row).map(folder => latest.value.get(folder))].find(
-    each => each && each.state !== 'done' && each.state !== 'failed'
-  )
+  return [downloadOf(row), ...foldersAbove(row).map(folder => latest.value.get(folder))].find(isPending)
+}
+
+function isPending(download: Download | undefined): boolean {
+  return download !== undefined && download.state !== 'done' && download.state !== 'failed'
 }

@@ -5,7 +5,10 @@ import type { Download } from '../../node/api/api.ts'
 import { inOrder } from '../ui/shapes.ts'
 import type { Words } from '../words/en.ts'
 
-type Progress = Pick<Download, 'size' | 'bytesDone' | 'state' | 'etaS' | 'pieces' | 'waitingFor'>
+type Progress = Pick<
+  Download,
+  'size' | 'bytesDone' | 'state' | 'etaS' | 'pieces' | 'waitingFor' | 'waitReason' | 'reason'
+>
 
 export function partOf({ size, bytesDone }: Pick<Download, 'size' | 'bytesDone'>): number {
   return size === null || size === 0 ? 0 : Math.min(1, bytesDone / size)
@@ -39,11 +42,23 @@ export function awaitedSources(
 export function progressOf(download: Progress, w: Words, awaited?: string[]): string {
   const { size, state, etaS } = download
   const how = size === null ? '' : w.progress(Math.floor(partOf(download) * 100), w.f.bytes(size), '')
-  if (awaited !== undefined)
-    return `${awaited.length === 0 ? w.states.finding : w.waitingOffline(awaited)}${how === '' ? '' : ` ${how}.`}`
-  const [busy] = download.waitingFor ?? []
-  if (state === 'queued' && busy?.nickname) return w.queuedAt(busy.nickname)
+  const wait = waitOf(download, w, awaited)
+  if (wait !== undefined) return how === '' || state === 'queued' ? wait : `${wait} ${how}.`
   if (state === 'downloading' && size !== null && etaS !== null) return how + w.left(w.f.duration(etaS))
   const why = state === 'done' ? '' : w.states[state]
   return `${why}${how === '' || state === 'queued' ? '' : ` ${how}.`}`
+}
+
+/** The one reason why a download waits. The command line uses the same words. */
+function waitOf(
+  { waitReason, reason, waitingFor = [] }: Progress,
+  w: Words,
+  awaited?: string[]
+): string | undefined {
+  const peers = waitingFor.map(({ peerId, nickname }) => nickname || peerId.slice(-4))
+  if (waitReason === 'source-busy') return peers[0] && w.waitingBusy(peers[0])
+  if (waitReason === 'disk') return w.waits[reason === 'disk-full' ? reason : 'disk']
+  if (waitReason === 'limit' || waitReason === 'same-path') return w.waits[waitReason]
+  const offline = waitReason === 'no-source' ? peers : awaited
+  return offline && (offline.length === 0 ? w.states.finding : w.waitingOffline(offline))
 }

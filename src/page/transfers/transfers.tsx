@@ -177,6 +177,7 @@ function DownloadRow({ download, isWaiting }: { download: Download; isWaiting: b
             </span>
           )}
         </div>
+        {download.names && <p>{w.selectedFiles(download.names.length)}</p>}
         {state === 'done' ? (
           <Saved download={download} />
         ) : (
@@ -225,11 +226,12 @@ async function openFile({ id, path }: Download): Promise<void> {
 }
 
 /** Where a finished download is, and which of its files were skipped or renamed. */
-function Saved({ download: { size, path, renamed = [], skipped = [] } }: { download: Download }) {
+function Saved({ download: { size, path, trash, renamed = [], skipped = [] } }: { download: Download }) {
   const w = words.value
   const notes = [...skipped.map(w.skippedFile), ...renamed.map(file => w.savedAs(file.name, file.path))]
   const lines = [
     skipped.length > 0 ? w.savedPartly(parentOf(path)) : w.arrived(w.f.bytes(size ?? 0), parentOf(path)),
+    ...(trash === undefined ? [] : [w.replacedFilesIn(trash)]),
     ...notes
   ]
   return <Lines lines={lines} />

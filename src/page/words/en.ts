@@ -617,8 +617,9 @@ export const en = {
     states: { queued: 'Queued', finding: 'Waiting', paused: 'Paused', failed: 'Failed' },
     large: (n: number, size: string) => `This will download ${files(n)} (${size}).`,
     unknownSize: 'The size is unknown because the peer has not responded. The download may be large.',
-    queuing: (n: number, all: number) =>
-      `Adding ${f.number(n)} of ${f.number(all)} to Transfers. Keep this page open.`,
+    queuing: (names: string) => `Adding ${names} to Transfers.`,
+    tooMany: (most: number) =>
+      `At most ${f.number(most)} items can be added at once. Select fewer, or their folder.`,
     notQueued: (names: string) => `Could not add ${names} to Transfers.`
   },
 
@@ -804,11 +805,19 @@ export const en = {
     paused: 'Paused.',
     failed: 'The download failed.'
   },
-  queuedAt: (name: string) => `Queued; waiting for ${name}.`,
-  waitingOffline: ([first = '', ...rest]: string[]) =>
-    rest.length === 0
-      ? `Waiting for ${first}, who is offline.`
-      : `Waiting for ${first} and ${others(rest.length)}, who are offline.`,
+  waitingBusy: (name: string) => `Waiting for ${name}, who is busy.`,
+  waits: {
+    limit: 'Waiting for other downloads.',
+    'same-path': 'Waiting for an overlapping download.',
+    'disk-full': 'Paused until there is disk space.',
+    disk: 'Paused by a disk problem.'
+  },
+  selectedFiles: (n: number) => `${files(n)} of this folder`,
+  replacedFilesIn: (folder: string) => `The files that the new version replaced are in ${folder}`,
+  waitingOffline: (names: string[]) =>
+    names.length === 1
+      ? `Waiting for ${names[0]}, who is offline.`
+      : `Waiting for ${f.number(names.length)} offline peers.`,
   fileMissing: (name: string) => `${name} was moved, changed or deleted after it was downloaded.`,
   inQueue: (name: string, before: number) => `Waiting in ${name}’s upload queue, behind ${others(before)}.`,
   arrived: (size: string, folder: string) => `Downloaded. ${size} saved in ${folder}.`,

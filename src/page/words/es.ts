@@ -619,8 +619,9 @@ export const es: Words = {
     states: { queued: 'En cola', finding: 'En espera', paused: 'En pausa', failed: 'Error' },
     large: (n, size) => `Vas a descargar ${files(n)} (${size}).`,
     unknownSize: 'Se desconoce el tamaño porque el otro nodo no ha respondido. La descarga puede ser grande.',
-    queuing: (n, all) =>
-      `Añadiendo ${f.number(n)} de ${f.number(all)} a Transferencias. No cierres esta página.`,
+    queuing: names => `Añadiendo ${names} a Transferencias.`,
+    tooMany: most =>
+      `Se pueden añadir como máximo ${f.number(most)} elementos a la vez. Selecciona menos, o su carpeta.`,
     notQueued: names => `No se pudo añadir ${names} a Transferencias.`
   },
 
@@ -832,11 +833,19 @@ export const es: Words = {
     paused: 'En pausa.',
     failed: 'La descarga falló.'
   },
-  queuedAt: name => `En cola; esperando a ${name}.`,
-  waitingOffline: ([first = '', ...rest]) =>
-    rest.length === 0
-      ? `Esperando a ${first}, que está sin conexión.`
-      : `Esperando a ${first} y ${f.number(rest.length)} más, que están sin conexión.`,
+  waitingBusy: name => `Esperando turno con ${name}.`,
+  waits: {
+    limit: 'Esperando a otras descargas.',
+    'same-path': 'Esperando a otra con el mismo destino.',
+    'disk-full': 'En pausa hasta que haya espacio.',
+    disk: 'En pausa por un problema del disco.'
+  },
+  selectedFiles: n => `${files(n)} de esta carpeta`,
+  replacedFilesIn: folder => `Los archivos que la versión nueva reemplazó están en ${folder}`,
+  waitingOffline: names =>
+    names.length === 1
+      ? `Esperando a ${names[0]}, que está sin conexión.`
+      : `Esperando a ${f.number(names.length)} equipos sin conexión.`,
   fileMissing: name => `${name} se movió, cambió o se eliminó después de descargarse.`,
   inQueue: (name, before) =>
     `En la cola de ${name}, detrás de ${before === 1 ? 'otra persona' : `otras ${f.number(before)} personas`}.`,

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { namesOfDownload } from '../../../src/page/api/download-names.ts'
 import {
   folderRow,
   foldersToList,
@@ -145,5 +146,14 @@ describe('the groups of downloads', () => {
       downloadGroups(downloads, '/d').map(({ key, items }) => `${key}: ${items.map(({ id }) => id)}`),
       ['running ben : 6', 'waiting ana B: 4', 'waiting ana A: 2,5', 'waiting ben A: 3', 'finished ana A: 1']
     )
+  })
+})
+
+describe('the download of a selection', () => {
+  it('stands for its files, and not for their folder', () => {
+    const place = { peerId: 'ana', path: 'M/A', isFolder: true }
+    assert.deepEqual(namesOfDownload(aDownload({ cid: 'c', place })), ['c', 'ana/M/A'])
+    const selection = aDownload({ place, names: ['1', '2', 'gone'], unmatched: ['gone'], filtered: true })
+    assert.deepEqual(namesOfDownload(selection), ['ana/M/A/1', 'ana/M/A/2'])
   })
 })
