@@ -85,7 +85,9 @@ export class GuestPolicy {
 
   #downloadsOf(cid: string): Download[] {
     const { downloads } = this.#parts
-    return [...downloads.list(), ...downloads.previews()].filter(each => each.cid === cid && !each.decrypted)
+    return [...downloads.list(cid), ...downloads.previews()].filter(
+      each => each.cid === cid && !each.decrypted
+    )
   }
 }
 
