@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { mkdir } from 'node:fs/promises'
 import { request } from 'node:http'
 import { createServer } from 'node:net'
+import { dirname } from 'node:path'
 import { DownloadStore } from '../../src/adapters/files/index.ts'
 import { readApiFile } from '../../src/adapters/http/api-file.ts'
 import { MAX_BATCH_ITEMS } from '../../src/base/batch-limit.ts'
@@ -255,6 +256,16 @@ describe('a batch of downloads', () => {
       assert.deepEqual(await saved(), JAZZ.slice(0, 2))
       await finish(await ben.api.getBatch(files.slice(1), { signal }))
       assert.deepEqual(await saved(), JAZZ)
+    })
+
+    it('saves them where a single file goes, also if an unrelated folder is there', async () => {
+      await share(ana, 'Music', JAZZ)
+      await share(await net.start('cleo'), 'Songs', ['Queen/Jazz/other.txt'])
+      await ben.get({ target: 'cleo/Songs/Queen/Jazz', parents: true })
+      const items = await selection('Music/Queen/Jazz')
+      const single = await ben.api.getBatch(items.slice(0, 1), { signal })
+      const { downloads } = await ben.api.getBatch(items.slice(1), { signal })
+      assert.equal(downloads[0]?.path, dirname(single.downloads[0]?.path ?? ''))
     })
 
     it('requests a file by itself if the folder has other content under its name', async () => {
