@@ -3,11 +3,12 @@
  */
 import assert from 'node:assert/strict'
 import { readFileSync, watch } from 'node:fs'
-import { cp, mkdtemp, readFile, realpath, rm, stat, truncate } from 'node:fs/promises'
+import { cp, mkdtemp, readdir, readFile, realpath, rm, stat, truncate } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { eventually, type ProgramRun, type TestApi } from '../../src/testnet/index.ts'
 import { remoteApi } from '../../src/testnet/process-node.ts'
+import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { SmallDisk, whyNoDisks } from '../network/torture-disk.ts'
 import { type Offered, offeredBy, startAlone } from '../support/offered.ts'
 import { unpackFixture } from '../support/old-data.ts'
@@ -20,7 +21,8 @@ const RELEASES = [
   ['commit b33fc4f', 'data-2', ['author', 'holder']],
   ['0.2.0', 'data-3', ['follower', 'author', 'founder', 'member']],
   ['0.3.0', 'data-4', ['ben', 'ana']],
-  ['0.4.0', 'data-5', ['ben', 'ana']]
+  ['0.4.0', 'data-5', ['ben', 'ana']],
+  ['0.5.0', 'data-6', ['ben', 'ana']]
 ] as const
 /** Each start continues the work of the previous one, and is killed after so many changes in the data folder. */
 const KILLED_AFTER = [1, 4, 8, 16, 32]
@@ -62,6 +64,10 @@ for (const [release, fixture, names] of RELEASES)
       }, WITHIN)
       assert.deepEqual(seen, new Set(Object.values(expected[name]?.files ?? {})))
       return run
+    }
+
+    async function startApi(name: string): Promise<TestApi> {
+      return await remoteApi(await startSame(name), join(folder, name))
     }
 
     async function assertUndamaged(run: ProgramRun, data: string): Promise<TestApi> {
@@ -121,7 +127,6 @@ for (const [release, fixture, names] of RELEASES)
 
     if (fixture === 'data-5')
       it('keeps its tags, its follow and its reshares, and gives a stranger no private download', async () => {
-        const startApi = async (name: string) => await remoteApi(await startSame(name), join(folder, name))
         const ben = await startApi('ben')
         const run = start('stranger')
         await run.line(({ type }) => type === 'ready', WITHIN.within)
@@ -143,5 +148,37 @@ for (const [release, fixture, names] of RELEASES)
           ])
           assert.equal(await readFile(join(folder, 'ben-downloads/album/north.txt'), 'utf8'), 'the north\n')
         }, WITHIN)
+      })
+
+    if (fixture === 'data-6')
+      it('finishes its downloads when their owner returns, and fetches no verified block again', async () => {
+        const ben = await startApi('ben')
+        const ana = await startApi('ana')
+        await ana.connect((await ben.status()).addresses[0] as string)
+        await eventually(async () => {
+          const states = (await ben.downloads()).map(({ state }) => state)
+          assert.deepEqual(states, ['done', 'done', 'done', 'done'])
+        }, WITHIN)
+
+        const originals = {
+          'Herons/Estuary/01.txt': 'music/Herons/Estuary/01.txt',
+          'Herons/Estuary/02.txt': 'music/Herons/Estuary/02.txt',
+          'Meadow/01.txt': 'music/Larks/Meadow/01.txt',
+          'Meadow/02.txt': 'music/Larks/Meadow/02.txt',
+          'Tides/concert.bin': 'music/Herons/Tides/concert.bin',
+          'Tides/programme.txt': 'music/Herons/Tides/programme.txt',
+          'river.bin': 'films/river.bin'
+        }
+        const downloads = join(folder, 'ben-downloads')
+        const saved = (await readdir(downloads, { recursive: true })).filter(path => path.includes('.'))
+        assert.deepEqual(saved.sort(), Object.keys(originals))
+        for (const [path, original] of Object.entries(originals))
+          assert.ok(
+            (await readFile(join(downloads, path))).equals(await readFile(join(folder, original))),
+            path
+          )
+        // Each of the two large files lacked four of its six blocks.
+        const sent = (await ana.stats()).traffic?.['sent /p2pnode/file/1.0.0'] ?? 0
+        assert.equal(Math.floor(sent / BLOCK_BYTES), 8)
       })
   })
