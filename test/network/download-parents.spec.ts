@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { basename, dirname, join, relative, sep } from 'node:path'
 import { eventually } from '../../src/testnet/index.ts'
 import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
@@ -86,7 +86,8 @@ describe('Downloads that keep their parent folders', () => {
     await get('--parents', 'ana/Music/Queen/Hits')
     assert.equal(await get('--parents', 'cleo/Records/Queen/Hits'), 'Queen/Hits (cleo)')
     assert.equal(await get('--parents', 'cleo/Records/Queen/Hits/c1.txt'), 'Queen/Hits (cleo)/c1.txt')
-    assert.equal(await get('--parents', 'cleo/Records/Queen'), 'Queen (cleo)')
+    assert.equal(await get('--parents', 'cleo/Records/Queen'), 'Queen')
+    assert.deepEqual(await readdir(join(downloads, 'Queen')), ['Hits', 'Hits (cleo)'])
     assert.equal(await get('--parents', 'ana/Music/Queen'), 'Queen')
     await get('--parents', 'ana/Music/ABBA')
     assert.equal(await get('--parents', 'cleo/Records/ABBA/Hits'), 'ABBA/Hits (cleo)')

@@ -64,9 +64,10 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
     nicknameOf: peer => targets.nickname(peer),
     remotePaths: {
       resolve: (place, signal) => targets.atRemotePath(place, signal),
-      async *cidsAt({ peer, path, pinned = path }, signal) {
+      async *filesAt({ peer, path, pinned = path }, signal) {
+        const depth = path.split('/').length
         for await (const entry of peerFolders.entries(peer, pinned, { signal }))
-          if (!isFolder(entry)) yield entry.cid
+          if (!isFolder(entry)) yield { ...entry, path: entry.path.split('/').slice(depth).join('/') }
       }
     },
     folder: options.downloads,

@@ -2,13 +2,14 @@
  * Where the result of a download is to be saved.
  */
 
-import { join, resolve } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import type { OnExists } from '../api/api.ts'
 import { badInput, NodeError } from '../api/errors.ts'
 import { containsReal, overlapsReal, pathInside } from '../share/share-refusals.ts'
 import type { DownloadsOptions, PartFiles, TargetFacts } from './download-ports.ts'
 import type { Destination, DownloadRecord, DownloadRequest } from './download-record.ts'
 import { nativePath } from './native-path.ts'
+import { localNames } from './occupants.ts'
 import { TRASH_FOLDER } from './placing/trash-rules.ts'
 
 type Ports = Pick<DownloadsOptions, 'folder' | 'files' | 'destinations' | 'dataFolder'>
@@ -35,20 +36,8 @@ export async function destinationInTree(
 ): Promise<Destination> {
   const { files } = ports
   const tree = resolve(request.output ?? ports.folder)
-  const { from, place, listedAt } = request.target
-  const path = place?.path ?? request.listedAt ?? listedAt ?? ''
-  // A track joins its album, also where that was saved apart from a namesake.
-  const outer = records.findLast(
-    each =>
-      each.tree === tree &&
-      each.isFolder &&
-      each.place?.peer === from &&
-      path.startsWith(`${each.place?.path}/`)
-  )
-  const depth = (outer?.place?.path.split('/').length ?? 1) - 1
-  const above = outer && depth > 0 ? pathInside(tree, outer.target).split('/') : []
   let folder = tree
-  for (const part of [...above, ...parentsOf(request).slice(depth)])
+  for (const part of localParents(request, tree, records))
     folder = await parentIn(folder, files.safeName(part), ports)
   const destination = await destinationOf({ target: request.target }, { folder, files })
   await refuseDataFolder(destination.target, ports)
@@ -60,6 +49,30 @@ export function parentsOf({ target, listedAt }: Pick<DownloadRequest, 'target' |
   const linked = target.folder && `share/${target.folder.path}`
   const path = target.place?.path ?? listedAt ?? linked ?? target.listedAt ?? ''
   return path.split('/').filter(Boolean).slice(1, -1)
+}
+
+/** A track joins its album, also where that or a folder above it was saved apart from a namesake. */
+function localParents(request: DownloadRequest, tree: string, records: readonly DownloadRecord[]): string[] {
+  const { from, place, listedAt } = request.target
+  const path = place?.path ?? request.listedAt ?? listedAt ?? ''
+  const parents = parentsOf(request)
+  const outer = records.findLast(each => {
+    if (
+      each.cid === '' ||
+      each.place === undefined ||
+      each.place.peer !== from ||
+      !path.startsWith(`${each.place.path}/`)
+    )
+      return false
+    // A top-level folder of a share has the same directory with and without its parents.
+    const isTopLevel = each.place.path.split('/').length === 2 && dirname(each.target) === tree
+    return each.tree === tree || (isTopLevel && each.place.isDefault === true)
+  })
+  if (outer?.place === undefined) return parents
+  const depth = outer.place.path.split('/').length - 1
+  if (depth === 0) return parents
+  const [inside, apart] = [parents.slice(depth), new Map(Object.entries(outer.apart ?? {}))]
+  return [...pathInside(tree, outer.target).split('/'), ...localNames(inside, apart)]
 }
 
 /** A parent merges with the directory of its name. It gets a number if a file, a follow or the trash has that name. */

@@ -427,8 +427,11 @@ export interface DownloadsOptions extends TransferPorts {
   /** Both ask the owner of the path. @throws NodeError `unreachable`, `not-found` */
   remotePaths?: {
     resolve(place: RemotePath, signal: AbortSignal): Promise<Target>
-    /** Of the files below it. */
-    cidsAt(place: RemotePath, signal: AbortSignal): AsyncIterable<string>
+    /** The files below it, with their paths inside it. */
+    filesAt(
+      place: RemotePath,
+      signal: AbortSignal
+    ): AsyncIterable<{ path: string; cid: string; size: number }>
   }
   /** Whether a file is a private download, or a copy of one. */
   isPrivate?(path: string, cid: string): Promise<boolean>

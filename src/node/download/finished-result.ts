@@ -22,7 +22,11 @@ export function deviationsOf(
     isBeside || record.sourceName !== undefined
       ? [{ name, path, reason: isBeside ? 'exists' : 'not-portable' }]
       : []
-  const renamed = 'files' in result ? [...root, ...result.renamed] : root
+  const inside = ('files' in result ? result.renamed : []).map(
+    (each): RenamedFile =>
+      Object.hasOwn(record.apart ?? {}, each.name) ? { ...each, reason: 'exists' } : each
+  )
+  const renamed = [...root, ...inside]
   const skipped = 'files' in result ? result.skipped : result.outcome === 'skipped' ? [path] : []
   return {
     renamed: renamed.length > 0 ? renamed : undefined,

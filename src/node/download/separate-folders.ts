@@ -1,16 +1,13 @@
 /**
- * Keeps different folders of one name in different directories: `Greatest Hits` and `Greatest Hits (Queen)`.
+ * Keeps different folders of one name in different directories: `Greatest Hits` and `Greatest Hits (Queen)`. Where two folders merge,
+ * the same rule applies to their subfolders.
  */
 
 import { basename, dirname, join } from 'node:path'
-import { reasonOf } from '../../base/reasons.ts'
+import { albumOf } from '../../base/hit-folders.ts'
 import { plainName } from '../../wire/list-message.ts'
-import { isFolderRow, type PlacedIndex } from '../placed/placed-index.ts'
-import { containsReal, pathInside } from '../share/share-refusals.ts'
-import { timeLimit } from '../timing/time-limit.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import {
-  copyOf,
   type Destination,
   type DownloadRecord,
   type DownloadRequest,
@@ -18,186 +15,245 @@ import {
   isSameRemotePath,
   type RemotePath
 } from './download-record.ts'
+import {
+  entryName,
+  type FolderTree,
+  type Occupant,
+  type OccupantPorts,
+  Occupants,
+  partsOf,
+  type SourceFolder,
+  subfolderOf
+} from './occupants.ts'
 
-/** Folders that cannot be compared in this time count as different, ms. */
-const COMPARE_MS = 10_000
+export type SeparatePorts = OccupantPorts & Pick<DownloadsOptions, 'destinations' | 'nicknameOf'>
 
-export type SeparatePorts = Pick<
-  DownloadsOptions,
-  'files' | 'destinations' | 'placed' | 'remotePaths' | 'clock' | 'nicknameOf' | 'onError'
->
+/** The occupants that a folder may meet in its parent directory. */
+interface Neighbourhood {
+  /** The default directory of the folder. */
+  plain: string
+  /** By directory, `plain` or `plain (…)`: those at and below it, oldest first. */
+  occupants: Map<string, Occupant[]>
+  /** Whether another subfolder of the same download needs a directory. */
+  isTaken(target: string): boolean
+  /** What to append to its name instead of the peer's nickname. */
+  label?: string | undefined
+}
 
-/** A download of a folder. It may have left the list. */
-interface Occupant extends Pick<DownloadRecord, 'cid' | 'target' | 'identity' | 'place' | 'madeFolder'> {
-  /** Undefined if the index has only a part of the folder. */
-  copy: string | undefined
-  isDone: boolean
-  /** It is this subfolder of its copy. */
-  inside?: string
+/** A directory, with the occupants at and below it. */
+interface Choice {
+  target: string
+  here: Occupant[]
+  below: Occupant[]
 }
 
 /**
- * The directory that a folder had before, or else the first that holds nothing, or a copy of it. A link or a cid has no place, so
- * it gets only the former.
+ * Chooses the directory of a folder, and other names for the subfolders that would mix with an unrelated download there.
  *
  * @param named - the default
  */
 export async function separateFolder(
-  { target: wanted, update }: DownloadRequest,
+  request: DownloadRequest,
   named: Destination,
   records: readonly DownloadRecord[],
   ports: SeparatePorts
 ): Promise<Destination> {
-  const { cid, place } = wanted
-  if (!place?.isFolder && wanted.folder === undefined) return named
-  const { files, destinations } = ports
-  const parent = dirname(named.target)
-  const all = occupantsOf(records, ports.placed)
-  const occupants = all.flatMap(other =>
-    dirname(other.target) === parent ? other : subfolderAt(named.target, other, ports.placed)
-  )
-  const isOwn = (other: Occupant): boolean =>
-    other.identity !== undefined && other.identity === identityOf(wanted)
-      ? true
-      : isSameRemotePath(other.place, place)
-  // Whether a share of the same name is a new version is for the update to decide.
-  const isSame = (other: Occupant): boolean =>
-    isOwn(other) ||
-    other.cid === cid ||
-    (update === true && isSameRemotePath(other.place, place && { ...place, pinned: undefined }))
-
-  const isUsable = async (target: string): Promise<boolean> => {
-    const isPlain = target === named.target
-    if (!isPlain && (await destinations.isFollowedPlace(target))) return false
-    // Anyone can write a link that names a folder.
-    if (!isPlain && place === undefined && (await destinations.overlapsShare(target))) return false
-    const exists = (await files.lstat(target)) !== undefined
-    const here = within(target, occupants).filter(({ isDone }) => exists || !isDone)
-    const last = here.at(-1)
-    if (here.some(isSame)) return true
-    if (place !== undefined && (await mixesBelow(place, target, all, ports))) return false
-    if (last === undefined) return isPlain || !exists
-    if (place === undefined || (last.place ?? last.identity) === undefined) return isPlain
-    const likeness = await areCopies(place, last, ports)
-    return likeness === 'absent' ? last.inside !== undefined : likeness
-  }
-
-  const isApart = (other: Occupant): boolean => basename(other.target).startsWith(`${named.name} (`)
-  const earlier = occupants.findLast(
-    other => isOwn(other) && (other.target === named.target || isApart(other))
-  )
-  if (earlier !== undefined && (await isUsable(earlier.target))) return { ...named, target: earlier.target }
-  if (place === undefined || (await isUsable(named.target))) return named
-  const parents = place.path.split('/').slice(0, -1)
-  // In a tree, the parent is the same for both.
-  const isSamePeer = within(named.target, occupants).at(-1)?.place?.peer === place.peer
-  const distinctName = named.tree === undefined ? parents.at(-1) : isSamePeer ? parents[0] : undefined
-  const label = distinctName ?? ports.nicknameOf?.(place.peer) ?? place.peer.slice(-4)
-  const labelled = join(parent, files.safeName(`${named.name} (${plainName(label)})`))
-  for (let number = 1; ; number++) {
-    const target = number === 1 ? labelled : `${labelled} (${number})`
-    if (await isUsable(target)) return { ...named, target }
-  }
+  const { cid, place, folder } = request.target
+  if (!place?.isFolder && folder === undefined) return named
+  const occupants = new Occupants(records, ports)
+  const near = await occupants.near(named.target)
+  const contents = async () => place && (await occupants.list(place))
+  const wanted: SourceFolder = { cid, place, identity: identityOf(request.target), contents }
+  const separation = new Separation(request.update === true, ports)
+  const chosen = await separation.choose(wanted, {
+    plain: named.target,
+    occupants: byPlainName(dirname(named.target), near).get(named.name.toLowerCase()) ?? new Map(),
+    isTaken: () => false,
+    // In a tree, the parent is the same for both.
+    label: named.tree === undefined ? place?.path.split('/').at(-2) : undefined
+  })
+  const apart = request.names === undefined ? await separation.renameInside(wanted, chosen) : []
+  return { ...named, target: chosen.target, ...(apart.length > 0 && { apart: Object.fromEntries(apart) }) }
 }
 
-/** The part of a larger download that is, or will be, at a path. */
-function subfolderAt(target: string, outer: Occupant, placed: PlacedIndex): Occupant[] {
-  if (outer.place === undefined || !containsReal(outer.target, target)) return []
-  const inside = pathInside(outer.target, target)
-  const isPlanned = placed.totals(outer.copy ?? '').files > 0
-  if (isPlanned && placed.at(outer.copy ?? '', inside).length === 0) return []
-  return [
-    {
-      cid: '',
-      target,
-      place: remotePathBelow(outer.place, inside),
-      copy: outer.copy,
-      isDone: outer.isDone,
-      inside
+class Separation {
+  readonly #isUpdate: boolean
+  readonly #ports: SeparatePorts
+
+  constructor(isUpdate: boolean, ports: SeparatePorts) {
+    this.#isUpdate = isUpdate
+    this.#ports = ports
+  }
+
+  /**
+   * The directory that a folder had before, or else the first that holds nothing, or a related folder. A link or a cid has no place,
+   * so it gets only the former.
+   */
+  async choose(wanted: SourceFolder, around: Neighbourhood): Promise<Choice> {
+    const { plain, occupants } = around
+    const { place } = wanted
+    const earlier = [...occupants]
+      .flatMap(([target, all]) => all.filter(other => other.target === target && isOwn(wanted, other)))
+      .sort((a, b) => a.order - b.order)
+      .at(-1)
+    const again = earlier && (await this.#ifUsable(earlier.target, wanted, around))
+    if (again !== undefined) return again
+    if (place === undefined) return await this.#inspect(plain, around)
+    // Comparing with each queued namesake would take a listing of each.
+    const saved = [...occupants].flatMap(([target, all]) => (all.some(({ isDone }) => isDone) ? target : []))
+    for (const target of new Set([plain, ...saved])) {
+      const choice = await this.#ifUsable(target, wanted, around)
+      if (choice !== undefined && (target === plain || choice.here.length > 0)) return choice
     }
-  ]
-}
-
-/** Whether a subfolder of `place` would land on a different folder that was downloaded with its parents. */
-async function mixesBelow(
-  place: RemotePath,
-  target: string,
-  all: readonly Occupant[],
-  ports: SeparatePorts
-): Promise<boolean> {
-  for (const other of all) {
-    if (other.place?.isDefault !== true || other.target === target || !containsReal(target, other.target))
-      continue
-    const ours = remotePathBelow(place, pathInside(target, other.target))
-    if (isSameRemotePath(ours, other.place) || (other.isDone && !(await ports.files.lstat(other.target))))
-      continue
-    if ((await areCopies(ours, other, ports)) === false) return true
+    const label = around.label ?? this.#labelOf(place, await this.#inspect(plain, around))
+    const labelled = join(
+      dirname(plain),
+      this.#ports.files.safeName(`${basename(plain)} (${plainName(label)})`)
+    )
+    for (let number = 1; ; number++) {
+      const choice = await this.#ifUsable(number === 1 ? labelled : `${labelled} (${number})`, wanted, around)
+      if (choice !== undefined) return choice
+    }
   }
-  return false
-}
 
-function remotePathBelow({ peer, path, pinned }: RemotePath, inside: string): RemotePath {
-  return { peer, path: `${path}/${inside}`, pinned: pinned && `${pinned}/${inside}` }
-}
-
-/** Oldest first. */
-function occupantsOf(records: readonly DownloadRecord[], placed: PlacedIndex): Occupant[] {
-  const listed = new Set(records.map(copyOf))
-  const unlisted = placed
-    .copies()
-    .filter(({ id, isFolder, follow }) => isFolder && follow === undefined && !listed.has(id))
-    .map(({ id, cid = '', root, identity }) => ({ cid, target: root, identity, copy: id, isDone: true }))
-  const folders = records.filter(
-    ({ cid, owner, isFolder, place }) => cid !== '' && owner !== 'replica' && (isFolder || place?.isFolder)
-  )
-  return [
-    ...unlisted,
-    ...folders.map(record => ({
-      ...record,
-      // Released versions recorded only the path.
-      place: record.place ?? (record.places?.length === 1 ? record.places[0] : undefined),
-      copy: record.filtered ? undefined : copyOf(record),
-      isDone: record.state === 'done'
+  /** The subfolders at any depth that need another name: their paths in `wanted`, and those names. */
+  async renameInside(
+    wanted: SourceFolder,
+    { target, here, below }: Choice
+  ): Promise<Array<[string, string]>> {
+    if (below.length === 0 && here.every(other => this.#isSame(wanted, other) && !other.hasRenamed)) return []
+    // A link cannot be listed, but an earlier download of it shows its subfolders.
+    const tree = (await wanted.contents()) ?? (await here.findLast(other => isOwn(wanted, other))?.contents())
+    if (tree === undefined || tree.folders.size === 0) return []
+    const parts: Occupant[][] = []
+    for (const other of here) parts.push(await partsOf(other))
+    const neighbours = byPlainName(target, [...below, ...parts.flat()])
+    const subfolders = Array.from(tree.folders.values(), folder => ({
+      folder,
+      plain: join(target, this.#ports.files.safeName(folder.name))
     }))
-  ]
+    const taken = new Set(subfolders.map(({ plain }) => plain.toLowerCase()))
+    const isTaken = (path: string): boolean => taken.has(path.toLowerCase())
+    const renamed: Array<[string, string]> = []
+    for (const { folder, plain } of subfolders) {
+      const occupants = neighbours.get(basename(plain).toLowerCase())
+      if (occupants === undefined) continue
+      const subfolder = subfolderOf(wanted, folder.name, folder)
+      const chosen = await this.choose(subfolder, { plain, occupants, isTaken })
+      taken.add(chosen.target.toLowerCase())
+      if (chosen.target !== plain) renamed.push([folder.name, basename(chosen.target)])
+      for (const [path, name] of await this.renameInside(subfolder, chosen))
+        renamed.push([`${folder.name}/${path}`, name])
+    }
+    return renamed
+  }
+
+  async #ifUsable(target: string, wanted: SourceFolder, around: Neighbourhood): Promise<Choice | undefined> {
+    const { destinations } = this.#ports
+    const isPlain = target === around.plain
+    if (!isPlain && (around.isTaken(target) || (await destinations.isFollowedPlace(target)))) return undefined
+    // Anyone can write a link that names a folder.
+    if (!isPlain && wanted.place === undefined && (await destinations.overlapsShare(target))) return undefined
+    const choice = await this.#inspect(target, around)
+    return (await this.#mayJoin(wanted, choice, isPlain)) ? choice : undefined
+  }
+
+  async #mayJoin(
+    wanted: SourceFolder,
+    { here, below, exists }: Choice & { exists: boolean },
+    isPlain: boolean
+  ): Promise<boolean> {
+    if (here.some(other => this.#isSame(wanted, other))) return true
+    const { place } = wanted
+    const last = here.at(-1)
+    if (last === undefined && !isPlain) return !exists && below.length === 0
+    if (place === undefined) return isPlain
+    // Without a listing, the subfolders that conflict are not known.
+    if (last === undefined) return below.length === 0 || (await wanted.contents()) !== undefined
+    if ((last.place ?? last.identity) === undefined) return isPlain
+    // A part of it is there already.
+    if (
+      below.some(other => other.place?.peer === place.peer && other.place.path.startsWith(`${place.path}/`))
+    )
+      return true
+    for (const other of here) if (await areRelated(wanted, other)) return true
+    return false
+  }
+
+  /** Leaves out the finished downloads whose directory was deleted. Many disks ignore the case of a name. */
+  async #inspect(target: string, { occupants }: Neighbourhood): Promise<Choice & { exists: boolean }> {
+    const exists = (await this.#ports.files.lstat(target)) !== undefined
+    const key = target.toLowerCase()
+    const all =
+      occupants.get(target) ?? occupants.entries().find(([path]) => path.toLowerCase() === key)?.[1] ?? []
+    const isHere = (other: Occupant): boolean => other.target.toLowerCase() === key
+    const created = all.findLast(other => isHere(other) && other.madeFolder)?.order ?? 0
+    const current = all.filter(({ isDone }) => exists || !isDone)
+    const here = current.filter(other => isHere(other) && (other.order >= created || !other.isDone))
+    return { target, exists, here, below: current.filter(other => !isHere(other)) }
+  }
+
+  /** Whether a share of the same name is a new version is for the update to decide. */
+  #isSame(wanted: SourceFolder, other: Occupant): boolean {
+    const { cid, place } = wanted
+    if (isOwn(wanted, other) || (cid !== undefined && other.cid === cid)) return true
+    return this.#isUpdate && isSameRemotePath(other.place, place && { ...place, pinned: undefined })
+  }
+
+  /** The peer's nickname, or the name of the share if the other folder is from the same peer. */
+  #labelOf({ peer, path }: RemotePath, { here }: Choice): string {
+    const share = here.at(-1)?.place?.peer === peer ? path.split('/').slice(0, -1)[0] : undefined
+    return share ?? this.#ports.nicknameOf?.(peer) ?? peer.slice(-4)
+  }
 }
 
-/** Those since the directory was last created. Many disks ignore the case of a name. */
-function within(target: string, occupants: readonly Occupant[]): Occupant[] {
-  const exact = occupants.filter(other => other.target === target)
-  const all =
-    exact.length > 0 ? exact : occupants.filter(other => other.target.toLowerCase() === target.toLowerCase())
-  return all.slice(
-    Math.max(
-      0,
-      all.findLastIndex(({ madeFolder }) => madeFolder)
-    )
-  )
+function isOwn({ identity, place }: SourceFolder, other: Occupant): boolean {
+  return (identity !== undefined && identity === other.identity) || isSameRemotePath(other.place, place)
 }
 
-/** As for search results: more than half of the files of each are in the other. `absent` if a peer has no such folder. */
-async function areCopies(
-  place: RemotePath,
-  other: Occupant,
-  { placed, remotePaths, clock, onError }: SeparatePorts
-): Promise<boolean | 'absent'> {
-  using limit = timeLimit(clock, COMPARE_MS)
-  const listed = async (at: RemotePath, most = Infinity): Promise<Set<string>> => {
-    const cids = new Set<string>()
-    for await (const cid of remotePaths?.cidsAt(at, limit.signal) ?? []) if (cids.add(cid).size > most) break
-    return cids
-  }
-  try {
-    const saved = new Set(
-      Iterator.from(placed.below(other.copy ?? '', other.inside ?? '')).flatMap(row =>
-        isFolderRow(row) || row.wanted === null ? [] : [row.wanted.cid]
-      )
-    )
-    const theirs = saved.size > 0 || other.place === undefined ? saved : await listed(other.place)
-    const ours = await listed(place, 2 * theirs.size)
-    return 2 * ours.intersection(theirs).size > Math.max(ours.size, theirs.size)
-  } catch (error) {
-    onError?.(error)
-    return reasonOf(error) === 'path-missing' && 'absent'
-  }
+/** Groups occupants by the entries of `directory`. `Hits (Owls)` is filed under both `hits` and `hits (owls)`. */
+function byPlainName(directory: string, all: readonly Occupant[]): Map<string, Neighbourhood['occupants']> {
+  const groups = new Map<string, Neighbourhood['occupants']>()
+  const sorted = all.toSorted((a, b) => a.order - b.order)
+  for (const [name, occupants] of Map.groupBy(sorted, other => entryName(directory, other)))
+    for (const { index } of name.matchAll(/ \(|$/g)) {
+      const plain = name.slice(0, index).toLowerCase()
+      groups.set(plain, (groups.get(plain) ?? new Map()).set(join(directory, name), occupants))
+    }
+  return groups
+}
+
+/** Whether two folders of one name belong in one directory, such as two copies of an album, or two collections of an artist. */
+async function areRelated(wanted: SourceFolder, other: Occupant): Promise<boolean> {
+  const theirs = await other.contents()
+  const ours = theirs && (await wanted.contents())
+  if (theirs === undefined || ours === undefined) return false
+  if (areCopies(ours, theirs)) return true
+  // Two rips of an album may have the same folder of scans.
+  if ([ours, theirs].some(tree => isMostly(tree, () => true)) && shareSubfolder(ours, theirs)) return true
+  const path = pathInShare(wanted)
+  const isNoDisc = (name: string): boolean => albumOf(name) === name
+  return path !== '' && path === pathInShare(other) && [ours, theirs].every(tree => isMostly(tree, isNoDisc))
+}
+
+/** As for search results: more than half of the files of each are in the other. */
+function areCopies({ cids: ours }: FolderTree, { cids: theirs }: FolderTree): boolean {
+  return 2 * ours.intersection(theirs).size > Math.max(ours.size, theirs.size)
+}
+
+/** Whether two subfolders with the same path are copies. */
+function shareSubfolder(ours: FolderTree, theirs: FolderTree): boolean {
+  return theirs.folders.entries().some(([local, other]) => {
+    const folder = ours.folders.get(other.name) ?? ours.folders.get(local)
+    return folder !== undefined && (areCopies(folder, other) || shareSubfolder(folder, other))
+  })
+}
+
+/** Whether most of its bytes are in subfolders with such names. */
+function isMostly({ folders, bytes }: FolderTree, counts: (name: string) => boolean): boolean {
+  return 2 * folders.values().reduce((sum, each) => sum + (counts(each.name) ? each.bytes : 0), 0) > bytes
+}
+
+function pathInShare({ place, identity }: SourceFolder): string {
+  return place?.path.split('/').slice(1).join('/') ?? JSON.parse(identity ?? '[]')[2] ?? ''
 }

@@ -79,7 +79,7 @@ export interface Listing {
 
 /** @param read - with `old`, it may leave out the shards that are equal to those @throws NodeError `bad-content` or `bad-input` */
 export async function listFolder(
-  record: Pick<DownloadRecord, 'cid' | 'only' | 'sourceName' | 'selection'> & { name?: string },
+  record: Pick<DownloadRecord, 'cid' | 'only' | 'sourceName' | 'selection' | 'apart'> & { name?: string },
   read: (cid: string, old?: NodeAt) => Promise<FolderOrFile | undefined>,
   names: Names,
   base?: Base
@@ -91,7 +91,7 @@ export async function listFolder(
     isFiltered = true
     return false
   }
-  const tree = new TreeWalk(root, read, names, base)
+  const tree = new TreeWalk(record, read, names, base)
   const top: Listed = { source: '', path: '', isRenamed: false, cid: root, size: 0 }
   let level = base?.node && base.row('')?.wanted?.cid === root ? [] : [top]
   for (let depth = 0; level.length > 0; depth++) {
@@ -128,10 +128,17 @@ class TreeWalk {
   readonly #read: Parameters<typeof listFolder>[1]
   readonly #names: Names
   readonly #base: Base | undefined
+  readonly #apart: ReadonlyMap<string, string>
   #entries = 0
 
-  constructor(root: string, read: Parameters<typeof listFolder>[1], names: Names, base: Base | undefined) {
-    this.#root = root
+  constructor(
+    { cid, apart = {} }: Parameters<typeof listFolder>[0],
+    read: Parameters<typeof listFolder>[1],
+    names: Names,
+    base: Base | undefined
+  ) {
+    this.#root = cid
+    this.#apart = new Map(Object.entries(apart))
     this.#read = read
     this.#names = names
     this.#base = base
@@ -165,7 +172,7 @@ class TreeWalk {
       throw refused(`${this.#root} has more than ${MAX_DIRECTORY_ENTRIES} entries`)
     for (const { link, ...child } of placesOf(
       changed,
-      { folder, path: item.path, isGone },
+      { folder, path: item.path, isGone, apart: this.#apart },
       this.#names,
       this.#base
     )) {
@@ -240,10 +247,18 @@ function selected(
   }
 }
 
+interface Parent extends Pick<Links, 'isGone'> {
+  /** Its source. */
+  folder: string
+  path: string
+  /** See `DownloadRecord.apart`. */
+  apart: ReadonlyMap<string, string>
+}
+
 /** The source and the local path of each link. What is here already keeps its path. */
 function placesOf(
   links: readonly DirectoryLink[],
-  { folder, path, isGone }: { folder: string; path: string; isGone: Links['isGone'] },
+  { folder, path, isGone, apart }: Parent,
   names: Names,
   base: Base | undefined
 ): Array<Pick<Listed, 'source' | 'path' | 'isRenamed'> & { link: DirectoryLink }> {
@@ -254,7 +269,8 @@ function placesOf(
     // Only a hostile folder has a name twice.
     const source = folder + (used.has(name) ? `${name}\u0002${i}` : name)
     used.add(name)
-    return { name: link.name, link, source, path: (base?.row(source) ?? base?.row(`${source}/`))?.path }
+    const row = base?.row(source) ?? base?.row(`${source}/`)
+    return { name: apart.get(source) ?? link.name, link, source, path: row?.path }
   })
   const stays = ({ wanted, source }: Row): boolean =>
     wanted === null ? used.has(posix.basename(source)) : !isGone(posix.basename(source))
@@ -263,12 +279,12 @@ function placesOf(
     base?.at(inside(name)).some(row => pathKey(row.path) === pathKey(inside(name)) && stays(row)) === true
   const fresh = all.filter(each => each.path === undefined)
   for (const { name, link: entry } of named(fresh, names, isTaken)) entry.path = inside(name)
-  return all.map(({ name, link, source, path = '' }) => ({
+  return all.map(({ link, source, path = '' }) => ({
     link,
     source,
     // The same string serves as both, which is most often so.
     path: path === source ? source : path,
-    isRenamed: posix.basename(path).normalize() !== name
+    isRenamed: posix.basename(path).normalize() !== link.name
   }))
 }
 

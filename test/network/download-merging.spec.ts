@@ -1,0 +1,160 @@
+import assert from 'node:assert/strict'
+import { rm } from 'node:fs/promises'
+import { basename } from 'node:path'
+import { eventually } from '../../src/testnet/index.ts'
+import { BackupNodes, WITHIN } from './backup-nodes.ts'
+import {
+  change,
+  type Files,
+  finished,
+  offeredPaths,
+  queuePaused,
+  SLOW,
+  startOwner,
+  tracks
+} from './saving-nodes.ts'
+
+const ANA = tracks('cd', 'Larks/Meadow', 'Larks/Hits')
+const CLEO = { ...tracks('cd', 'Larks/Meadow', 'Larks/Barn'), ...tracks('vinyl', 'Larks/Hits') }
+const MERGED = { ...ANA, ...tracks('cd', 'Larks/Barn'), ...tracks('vinyl', 'Larks/Hits (cleo)') }
+
+async function club(net: BackupNodes, anas: Files = ANA, cleos: Files = CLEO) {
+  const [ana, cleo] = [await startOwner(net, 'ana', anas, SLOW), await startOwner(net, 'cleo', cleos, SLOW)]
+  const ben = await net.start('ben')
+  return { ana, ben, cleo, saved: () => net.read('ben/downloads') }
+}
+
+describe('A folder that meets an earlier download', () => {
+  for (const parents of [true, false]) {
+    const how = parents ? 'with its parents' : 'without its parents'
+
+    it(`renames only the album that conflicts with a single album, ${how}`, async () => {
+      await using net = await BackupNodes.create()
+      const { ben, saved } = await club(net)
+      for (const album of ['Meadow', 'Hits'])
+        await ben.get({ target: `ana/Music/Larks/${album}`, parents: true })
+      const { renamed } = await ben.get({ target: 'cleo/Music/Larks', parents })
+      assert.deepEqual(await saved(), MERGED)
+      assert.deepEqual(renamed, [
+        { name: 'Hits', path: net.path('ben/downloads/Larks/Hits (cleo)'), reason: 'exists' }
+      ])
+    })
+
+    it(`merges two collections of an artist, and reshares both rips, ${how}`, async () => {
+      await using net = await BackupNodes.create()
+      const { ana, ben, cleo, saved } = await club(net)
+      for (const owner of ['ana', 'cleo']) await ben.get({ target: `${owner}/Music/Larks`, parents })
+      assert.deepEqual(await saved(), MERGED)
+
+      const { link } = await cleo.link(net.path('cleo/Music/Larks'))
+      await Promise.all([ana.kill(), cleo.kill()])
+      const dan = await net.start('dan')
+      const paths = Object.keys(MERGED).map(path => (parents ? path : path.replace('Larks/', '')))
+      await eventually(async () => assert.deepEqual(await offeredPaths(ben, dan), paths.sort()), WITHIN)
+      await dan.get({ target: link })
+      assert.deepEqual(await net.read('dan/downloads'), CLEO)
+    })
+
+    it(`finds the same directories for a repeated get, an update, an album and a track, ${how}`, async () => {
+      await using net = await BackupNodes.create()
+      const { ana, ben, cleo, saved } = await club(net)
+      const target = 'cleo/Music/Larks'
+      await ben.get({ target: 'ana/Music/Larks', parents })
+      for (const _ of [1, 2]) await ben.get({ target, parents })
+      for (const inside of ['Hits/1.txt', 'Hits'])
+        await ben.get({ target: `${target}/${inside}`, parents: true })
+      assert.deepEqual(await saved(), MERGED)
+
+      await change(net, cleo, tracks('vinyl', 'Larks/Live'))
+      await ben.get({ target: (await cleo.link(net.path('cleo/Music/Larks'))).link, parents })
+      await change(net, ana, tracks('cd', 'Larks/Live', 'Larks/Rare'))
+      await ben.get({ target: 'ana/Music/Larks', parents })
+      await change(net, cleo, tracks('vinyl', 'Larks/Rare'))
+      for (const owner of ['cleo', 'ana']) await ben.get({ target: `${owner}/Music/Larks`, update: true })
+      assert.deepEqual(await saved(), {
+        ...MERGED,
+        ...tracks('vinyl', 'Larks/Live', 'Larks/Rare (cleo)'),
+        ...tracks('cd', 'Larks/Live (ana)', 'Larks/Rare')
+      })
+    })
+  }
+
+  it('saves an album beside the other rip in an artist, and a copy of that album in the same directory', async () => {
+    await using net = await BackupNodes.create()
+    const { ben, saved } = await club(net)
+    await startOwner(net, 'dan', CLEO)
+    await ben.get({ target: 'ana/Music/Larks', parents: true })
+    for (const album of ['Hits', 'Meadow'])
+      await ben.get({ target: `cleo/Music/Larks/${album}`, parents: true })
+    await ben.get({ target: 'dan/Music/Larks', parents: true })
+    assert.deepEqual(await saved(), MERGED)
+  })
+
+  for (const [first, second, expected] of [
+    ['Larks/Hits', 'Larks', MERGED],
+    ['Larks', 'Larks', MERGED],
+    ['Larks', 'Larks/Hits', { ...ANA, ...tracks('vinyl', 'Larks/Hits (cleo)') }]
+  ] as const)
+    it(`keeps ${second} apart from a download of ${first} that is only queued, also after a restart`, async () => {
+      await using net = await BackupNodes.create()
+      const { ana, ben, cleo, saved } = await club(net)
+      const ids = [
+        await queuePaused(net, { owner: ana, node: ben }, { target: `ana/Music/${first}`, parents: true }),
+        await queuePaused(net, { owner: cleo, node: ben }, { target: `cleo/Music/${second}`, parents: true })
+      ].map(({ id }) => id)
+      await ben.kill()
+      const restarted = await net.start('ben')
+      for (const id of ids.reverse()) await finished(restarted, (await restarted.resume(id)).id)
+      assert.deepEqual(await saved(), expected)
+    })
+
+  it('renames the deepest folder that conflicts, and the whole of an album with discs', async () => {
+    await using net = await BackupNodes.create()
+    const albums = ['Pop/Larks/Hits', 'Pop/Owls/Live/CD1', 'Pop/Owls/Live/CD2']
+    const { ben, saved } = await club(net, tracks('cd', ...albums), tracks('vinyl', ...albums))
+    for (const owner of ['ana', 'cleo']) await ben.get({ target: `${owner}/Music/Pop` })
+    await ben.get({ target: 'cleo/Music/Pop/Owls/Live/CD2/1.txt', parents: true })
+    await ben.get({ target: 'cleo/Music/Pop/Owls', parents: true })
+    assert.deepEqual(await saved(), {
+      ...tracks('cd', ...albums),
+      ...tracks('vinyl', 'Pop/Larks/Hits (cleo)', 'Pop/Owls/Live (cleo)/CD1', 'Pop/Owls/Live (cleo)/CD2')
+    })
+  })
+
+  it('merges two shares that have an album in common', async () => {
+    await using net = await BackupNodes.create()
+    const { ben } = await club(net)
+    for (const owner of ['ana', 'cleo']) await ben.get({ target: `${owner}/Music` })
+    assert.deepEqual(await net.read('ben/downloads/Music'), MERGED)
+  })
+
+  it('stays apart from an unrelated folder with subfolders, and from another rip with the same scans', async () => {
+    await using net = await BackupNodes.create()
+    const withScans = (rip: string) => ({ ...tracks(rip, 'Rare'), 'Rare/Scans/front.txt': 'scan' })
+    const { ben, cleo } = await club(
+      net,
+      { ...tracks('cd', 'Larks/Hits/CD1', 'Larks/Hits/CD2'), ...withScans('cd') },
+      { ...tracks('vinyl', 'Owls/Hits/CD1', 'Owls/Hits/CD2'), ...withScans('vinyl') }
+    )
+    const get = async (target: string) => basename((await ben.get({ target })).path)
+    assert.deepEqual(
+      [await get('ana/Music/Larks/Hits'), await get('cleo/Music/Owls/Hits')],
+      ['Hits', 'Hits (Owls)']
+    )
+    assert.deepEqual([await get('ana/Music/Rare'), await get('cleo/Music/Rare')], ['Rare', 'Rare (Music)'])
+    await rm(net.path('cleo/Music/Rare'), { recursive: true })
+    await change(net, cleo, {})
+    assert.deepEqual([await get('ana/Music'), await get('cleo/Music')], ['Music', 'Music (cleo)'])
+  })
+
+  it('does not give a subfolder the name of another one', async () => {
+    await using net = await BackupNodes.create()
+    const { ben, saved } = await club(net, ANA, { ...CLEO, ...tracks('tape', 'Larks/Hits (cleo)') })
+    for (const owner of ['ana', 'cleo']) await ben.get({ target: `${owner}/Music/Larks` })
+    assert.deepEqual(await saved(), {
+      ...MERGED,
+      ...tracks('tape', 'Larks/Hits (cleo)'),
+      ...tracks('vinyl', 'Larks/Hits (cleo) (2)')
+    })
+  })
+})
