@@ -3,26 +3,61 @@
  */
 import { basename, dirname, join } from 'node:path'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
-import type { FileResult, PartFiles } from '../download-ports.ts'
+import { pathKey } from '../../placed/placed-index.ts'
+import type { DownloadsOptions, FileResult, PartFiles } from '../download-ports.ts'
 import type { FileTask } from '../download-record.ts'
 
-/**
- * Checks `target`, then the numbered names beside it. A `size` of null means at most one block.
- *
- * @param options.isReserved - paths that belong to other files of the same download
- */
+/** The last number in a name such as `a (1) (3).txt`. */
+const NUMBER = / \((\d+)\)(?!.* \(\d+\))/
+
+type Ports = Pick<DownloadsOptions, 'files' | 'onError'>
+
+/** Finds `name (2)`, `name (3)`, … also after a gap. It lists each directory once, so it serves one plan. */
+export class NumberedFiles {
+  readonly #ports: Ports
+  /** By directory, and by the key of the name with number 2: the numbers in use. */
+  readonly #numbers = new Map<string, Promise<Map<string, number[]>>>()
+
+  constructor(ports: Ports) {
+    this.#ports = ports
+  }
+
+  /** In ascending order. Never rejects. */
+  async beside(target: string): Promise<string[]> {
+    const { numberedName } = this.#ports.files
+    const [directory, name] = [dirname(target), basename(target)]
+    const listed = this.#numbers.get(directory) ?? this.#list(directory)
+    this.#numbers.set(directory, listed)
+    const numbers = (await listed).get(pathKey(numberedName(name, 2))) ?? []
+    return numbers.sort((a, b) => a - b).map(number => join(directory, numberedName(name, number)))
+  }
+
+  async #list(directory: string): Promise<Map<string, number[]>> {
+    const { files, onError } = this.#ports
+    const numbers = new Map<string, number[]>()
+    // A directory may be writable but not readable.
+    for (const { name } of (await files.list(directory).catch(onError)) ?? []) {
+      const number = Number(NUMBER.exec(name)?.[1] ?? 0)
+      if (number < 2) continue
+      const key = pathKey(name.replace(NUMBER, ' (2)'))
+      numbers.set(key, numbers.get(key) ?? []).get(key)?.push(number)
+    }
+    return numbers
+  }
+}
+
+/** The first of `paths` that has the content. A `size` of null means at most one block. */
 export async function existingCopy(
-  { cid, target, size, onExists, key }: Pick<FileTask, 'cid' | 'target' | 'size' | 'onExists' | 'key'>,
-  files: Pick<PartFiles, 'stat' | 'manifestOf' | 'numberedName'>,
-  { signal, isReserved }: { signal: AbortSignal; isReserved?: (path: string) => boolean }
+  { cid, size }: Pick<FileTask, 'cid' | 'size'>,
+  paths: readonly string[],
+  files: Pick<PartFiles, 'stat' | 'manifestOf'>,
+  signal: AbortSignal
 ): Promise<FileResult | undefined> {
-  for (let number = 1; number === 1 || onExists === 'rename'; number++) {
-    const path = number === 1 ? target : join(dirname(target), files.numberedName(basename(target), number))
-    if (number > 1 && isReserved?.(path)) continue
+  for (const path of paths) {
     const there = await files.stat(path)
-    if (there === undefined) break
+    if (there === undefined) continue
     const fits = size === null ? there.size <= BLOCK_BYTES : there.size === size
-    const manifest = fits ? await files.manifestOf(path, there.size, signal, key) : undefined
+    const manifest = fits ? await files.manifestOf(path, there.size, signal) : undefined
     if (manifest?.root === cid) return { path, manifest, outcome: 'found' }
   }
   return undefined

@@ -21,7 +21,7 @@ import type { DownloadsOptions, OldFile } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import { type Action, decide, type OnDisk } from './decide.ts'
 import type { EarlierFiles } from './earlier-files.ts'
-import { existingCopy } from './existing-copy.ts'
+import { existingCopy, NumberedFiles } from './existing-copy.ts'
 import { cidOf, type Found, type FoundFile, isIntact, lookAt, writtenOf } from './on-disk.ts'
 import { TRASH_FOLDER } from './trash-rules.ts'
 
@@ -55,12 +55,14 @@ export class Planner {
   readonly #blocked = new Map<string, Promise<boolean>>()
   /** Keys of the paths that this run will write. */
   readonly #reserved = new Set<string>()
+  readonly #numbered: NumberedFiles
 
   constructor(record: DownloadRecord, copy: Copy, ports: PlanPorts, signal: AbortSignal) {
     this.#record = record
     this.#copy = copy
     this.#ports = ports
     this.#signal = signal
+    this.#numbered = new NumberedFiles(ports)
     this.#marks = new Set(copy.follow?.marks)
   }
 
@@ -195,9 +197,10 @@ export class Planner {
     if (row.wanted === null) return 'forget'
     const { cid, size } = row.wanted
     const target = this.#absolute(row.path)
-    const isReserved = (path: string): boolean => this.#reserved.has(pathKey(this.#inside(row, path)))
-    const task = { cid, target, size: parseCid(cid).codec === 'raw' ? null : size, onExists }
-    const there = await existingCopy(task, files, { signal: this.#signal, isReserved })
+    const numbered = onExists === 'rename' ? await this.#numbered.beside(target) : []
+    const paths = [target, ...numbered.filter(path => !this.#reserved.has(pathKey(this.#inside(row, path))))]
+    const content = { cid, size: parseCid(cid).codec === 'raw' ? null : size }
+    const there = await existingCopy(content, paths, files, this.#signal)
     row.savedAs = null
     const maySkip = onExists === 'skip' && this.#copy.isFolder
     if (there === undefined) return maySkip && (await files.stat(target)) ? 'skipped' : 'add'

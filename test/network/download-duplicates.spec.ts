@@ -1,0 +1,32 @@
+import assert from 'node:assert/strict'
+import { rm } from 'node:fs/promises'
+import { BackupNodes } from './backup-nodes.ts'
+import { startOwner, tracks } from './saving-nodes.ts'
+
+const ALBUM = tracks('cd', 'Larks/Hits')
+
+describe('A file that is already at its destination', () => {
+  it('is not saved again by a download of its album or artist, in any order', async () => {
+    await using net = await BackupNodes.create()
+    await startOwner(net, 'ana', ALBUM)
+    const ben = await net.start('ben')
+    for (const path of ['Larks/Hits/1.txt', 'Larks/Hits', 'Larks', 'Larks/Hits/2.txt', 'Larks/Hits'])
+      await ben.get({ target: `ana/Music/${path}`, parents: true })
+    assert.deepEqual(await net.read('ben/downloads'), ALBUM)
+  })
+
+  for (const deleted of ['1.txt', '1 (2).txt'])
+    it(`is found under its number after ${deleted} was deleted`, async () => {
+      await using net = await BackupNodes.create()
+      await startOwner(net, 'ana', ALBUM)
+      const ben = await net.start('ben')
+      for (const name of ['1.txt', '1 (2).txt']) await net.write(`ben/downloads/Larks/Hits/${name}`)
+      await ben.get({ target: 'ana/Music/Larks/Hits', parents: true })
+      await rm(net.path(`ben/downloads/Larks/Hits/${deleted}`))
+      const before = await net.read('ben/downloads')
+      const { path } = await ben.get({ target: 'ana/Music/Larks/Hits/1.txt', parents: true })
+      await ben.get({ target: 'ana/Music/Larks', parents: true })
+      assert.deepEqual(await net.read('ben/downloads'), before)
+      assert.equal(path, net.path('ben/downloads/Larks/Hits/1 (3).txt'))
+    })
+})
