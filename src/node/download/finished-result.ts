@@ -13,8 +13,8 @@ import type { Placement } from './placing/placement.ts'
 /** Everything that is not where its name says. */
 export function deviationsOf(
   record: DownloadRecord,
-  result: DownloadResult
-): Pick<DownloadRecord, 'renamed' | 'skipped' | 'updated' | 'wasWritten'> {
+  result: DownloadResult & Pick<DownloadRecord, 'trash'>
+): Pick<DownloadRecord, 'renamed' | 'skipped' | 'updated' | 'trash' | 'wasWritten'> {
   const { path } = result
   const name = record.sourceName ?? basename(record.target)
   const isBeside = basename(path) !== (record.sourceName === undefined ? name : record.name)
@@ -32,6 +32,7 @@ export function deviationsOf(
     renamed: renamed.length > 0 ? renamed : undefined,
     skipped: skipped.length > 0 ? skipped : undefined,
     updated: result.updated,
+    trash: result.trash,
     wasWritten: 'files' in result ? undefined : result.outcome === 'written'
   }
 }

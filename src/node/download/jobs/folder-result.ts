@@ -7,6 +7,7 @@ import { reasonOf } from '../../../base/reasons.ts'
 import type { UpdateReport } from '../../api/api.ts'
 import { NodeError } from '../../api/errors.ts'
 import type { FolderResult } from '../download-ports.ts'
+import type { DownloadRecord } from '../download-record.ts'
 import { renamedIn } from '../finished-result.ts'
 import type { JobPorts } from '../job-ports.ts'
 import { shownPath } from './folder-listing.ts'
@@ -20,7 +21,7 @@ export async function resultOf(
   plan: FolderPlan,
   { files, placed }: JobPorts,
   signal: AbortSignal
-): Promise<FolderResult> {
+): Promise<FolderResult & Pick<DownloadRecord, 'trash'>> {
   const { path, folders, nodes, placement } = plan
   const { copy } = placement
   const renamed = renamedIn(copy, placed, copy.follow && MAX_LISTED)
@@ -40,6 +41,7 @@ export async function resultOf(
     renamed: [...new Map(renamed.map(each => [each.name, each])).values()],
     skipped: placement.skipped(),
     updated: placement.report(),
+    trash: await placement.usedTrash(),
     failure: withTrashed(failureOf(plan), copy.follow ? undefined : placement.report())
   }
 }

@@ -40,7 +40,10 @@ export class NumberedFiles {
       const number = Number(NUMBER.exec(name)?.[1] ?? 0)
       if (number < 2) continue
       const key = pathKey(name.replace(NUMBER, ' (2)'))
-      numbers.set(key, numbers.get(key) ?? []).get(key)?.push(number)
+      numbers
+        .set(key, numbers.get(key) ?? [])
+        .get(key)
+        ?.push(number)
     }
     return numbers
   }

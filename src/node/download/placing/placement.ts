@@ -94,6 +94,8 @@ export class Placement {
   readonly #touched = new Set<string>()
   #gone: Settled[] = []
   #folders: Row[] = []
+  /** This run or an interrupted one replaces files of a version that changed during the download. */
+  #replacesOwn = false
 
   constructor(record: DownloadRecord, copy: Copy, ports: PlacementPorts, signal: AbortSignal) {
     this.#record = record
@@ -149,6 +151,7 @@ export class Placement {
       if (donor !== undefined || (action === 'adopt' && this.copy.follow)) row.placing = cid
       this.#wanted.set(this.#absolute(placeOf(row)), step)
     }
+    this.#replacesOwn = this.#record.changed === true && steps.some(({ row }) => row.written !== null)
     for (const row of rows)
       Object.assign(row, { state: 'pending', note: row.note === 'empty' ? row.note : null })
     const follow = this.copy.follow && { ...this.copy.follow, isAdopting: false }
@@ -195,8 +198,8 @@ export class Placement {
     traits: FileTraits | undefined
   ): Promise<{ onExists: PlacePolicy; traits: FileTraits | undefined }> {
     const step = this.#wanted.get(target)
-    if (this.#record.update === undefined) return { onExists: this.#record.onExists, traits }
-    if (step?.action !== 'replace') return { onExists: { replaces: undefined }, traits }
+    const { update, onExists } = this.#record
+    if (step?.action !== 'replace') return { onExists: update ? { replaces: undefined } : onExists, traits }
     const replaces = await this.#prepareTrash(step)
     // A file that only its owner could read stays that way.
     const isPrivate = (step.found as FoundFile).facts.traits?.private === true
@@ -263,7 +266,7 @@ export class Placement {
     await this.#restoreEdited(this.#gone)
     await this.#removeFolders(this.#folders)
     await forEachLimit([...this.#touched], CONCURRENT_FILES, files.syncFolder)
-    if (this.#record.update)
+    if (this.#record.update || this.#replacesOwn)
       await files.trash.prune(this.copy.root, clock.now(), this.#startedAt).catch(onError)
   }
 
@@ -305,6 +308,12 @@ export class Placement {
 
   skipped(): string[] {
     return [...this.#wanted].flatMap(([target, { action }]) => (action === 'skipped' ? target : []))
+  }
+
+  /** The trash folder, if it holds files that this download saved before its folder changed. */
+  async usedTrash(): Promise<string | undefined> {
+    const trash = join(this.copy.root, TRASH_FOLDER)
+    return this.#replacesOwn && (await this.#ports.files.lstat(trash)) ? trash : undefined
   }
 
   /** Undefined for a plain download. */

@@ -189,7 +189,7 @@ export class Planner {
     return known
   }
 
-  /** A plain download replaces nothing by itself. It only recognises the files that are there already. */
+  /** A plain download recognises the files that are there already. It replaces only what it has saved of an earlier version. */
   async #forDownload(step: Step): Promise<Action> {
     const { files, earlier, clock } = this.#ports
     const { row } = step
@@ -202,6 +202,7 @@ export class Planner {
     const content = { cid, size: parseCid(cid).codec === 'raw' ? null : size }
     const there = await existingCopy(content, paths, files, this.#signal)
     row.savedAs = null
+    if (there === undefined && (await this.#findOutdated(step, paths))) return 'replace'
     const maySkip = onExists === 'skip' && this.#copy.isFolder
     if (there === undefined) return maySkip && (await files.stat(target)) ? 'skipped' : 'add'
     const [now, facts] = [clock.now(), await files.lstat(there.path)]
@@ -209,6 +210,21 @@ export class Planner {
     if (there.path !== target) row.savedAs = this.#inside(row, there.path)
     if (row.placing === cid || (row.written?.cid === cid && !row.isUsers)) return 'keep'
     return earlier.wrote(there.path, cid) ? 'adopt' : 'found'
+  }
+
+  /** Looks for the unedited file that this download saved before its folder changed, and makes it the step's. */
+  async #findOutdated(step: Step, paths: readonly string[]): Promise<boolean> {
+    const { row } = step
+    const own = [row.placing, row.isUsers ? null : row.written?.cid].filter(cid => cid != null)
+    if (!this.#record.changed || !this.#copy.isFolder || own.length === 0) return false
+    for (const path of paths) {
+      const found = await lookAt(path, { written: row.written, isAny: true }, this.#ports, this.#signal)
+      if (!own.includes(cidOf(found) ?? '')) continue
+      step.found = found
+      if (path !== paths[0]) row.savedAs = this.#inside(row, path)
+      return true
+    }
+    return false
   }
 
   async #forUpdate(step: Step): Promise<Action> {
