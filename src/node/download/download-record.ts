@@ -258,8 +258,12 @@ export function isOutdatedBy(earlier: DownloadRecord, latest: DownloadRecord): b
 }
 
 /** Whether a request for the same cid and path can join this download, or reuse its result. */
-export function answers(record: DownloadRecord, { only, key, onExists, update }: DownloadRequest): boolean {
+export function answers(
+  record: DownloadRecord,
+  { only, names, key, onExists, update }: DownloadRequest
+): boolean {
   if (String(record.only ?? '') !== String(only ?? '')) return false
+  if (JSON.stringify(record.names?.toSorted()) !== JSON.stringify(names?.toSorted())) return false
   if (key !== undefined || record.finish === 'decrypt')
     return key !== undefined && record.key !== undefined && Buffer.compare(key, record.key) === 0
   if (record.state !== 'done') return true

@@ -63,7 +63,7 @@ export interface Occupant extends SourceFolder, Pick<DownloadRecord, 'target' | 
   /** Some of its subfolders may have another name on this disk. */
   hasRenamed: boolean
   /** It saves no subfolders. */
-  isSelection?: boolean
+  isSelection?: boolean | undefined
 }
 
 type FolderDownload = Omit<Occupant, 'contents' | 'order' | 'hasRenamed'> &
@@ -135,7 +135,14 @@ export class Occupants {
     const unlisted = this.#ports.placed
       .copies()
       .filter(({ id, isFolder, follow }) => isFolder && follow === undefined && !listed.has(id))
-      .map(({ id, cid, root, identity }) => ({ cid, target: root, identity, copy: id, isDone: true }))
+      .map(({ id, cid, root, identity, isSelection }) => ({
+        cid,
+        target: root,
+        identity,
+        copy: id,
+        isDone: true,
+        isSelection
+      }))
     const folders = this.#records.filter(
       ({ cid, owner, isFolder, place }) => cid !== '' && owner !== 'replica' && (isFolder || place?.isFolder)
     )

@@ -19,6 +19,8 @@ export interface Copy {
   hasFinished?: boolean | undefined
   /** The patterns as they were typed, and as they apply inside the folder. */
   only?: { typed: string[]; inside: string[] } | undefined
+  /** Its last run listed only some named files, so its rows and nodes do not describe the whole version. */
+  isSelection?: boolean | undefined
   /** The author, share and path, where they are known. */
   identity?: string | undefined
   /** It is or was a follow's. */

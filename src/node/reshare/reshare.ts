@@ -378,7 +378,9 @@ export class Reshare implements Offer, CopyObserver {
   }
 
   #wholeCopies(): Copy[] {
-    return this.copies().filter(({ isFolder, origin, only }) => isFolder && origin === 'public' && !only)
+    return this.copies().filter(
+      ({ isFolder, origin, only, isSelection }) => isFolder && origin === 'public' && !only && !isSelection
+    )
   }
 
   /** A folder with an edited file keeps its author's cid, so that a download gets that file elsewhere or reports it as missing. */

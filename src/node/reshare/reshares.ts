@@ -69,7 +69,7 @@ export class Reshares {
     // A follower's files give the author's cid by themselves, unless one had to be renamed or saved next to an edit.
     const hasOtherNames = (): boolean =>
       placed.renamed(copy.id, 1).length + placed.withState(copy.id, ['conflict'], 1).length > 0
-    const needsNodes = copy.isFolder && (copy.follow === undefined || hasOtherNames())
+    const needsNodes = copy.isFolder && !copy.isSelection && (copy.follow === undefined || hasOtherNames())
     const arrival: Arrival = {
       real,
       isUpdate,

@@ -34,6 +34,8 @@ export function baseOf(
   const isDifference =
     record.update !== undefined &&
     copy.hasFinished === true &&
+    !copy.isSelection &&
+    record.names === undefined &&
     placed.row(copy.id, '')?.wanted != null &&
     String(copy.only?.typed) === String(record.only) &&
     mayReuse(copy.origin, record)
@@ -68,9 +70,13 @@ export function changesOf(
   const empty = new Set(listing.folders.flatMap(({ source, isEmpty }) => (isEmpty ? source : [])))
   for (const row of rows.values()) if (isFolderRow(row)) row.note = empty.has(row.source) ? 'empty' : null
   const isWanted = wantedBy(listing.only)
+  const names = record.names && new Set(record.names)
   // A file that was kept when the author deleted it stays, whatever the terms are now.
   const isOpen = (row: Row): boolean =>
-    !rows.has(row.source) && row.state !== 'kept' && (isFolderRow(row) || isWanted(row.path, row.source))
+    !rows.has(row.source) &&
+    row.state !== 'kept' &&
+    names?.has(row.source) !== false &&
+    (isFolderRow(row) || isWanted(row.path, row.source))
   for (const row of goneRows(copy, listing, placed)) if (isOpen(row)) want(row, null)
   if (listing.isDifference)
     for (const row of placed.withState(copy.id, copy.follow ? RETRIED : UNSETTLED))
@@ -86,7 +92,11 @@ export function changesOf(
     row => isFolderRow(row) && (row.wanted === null || listing.whole.has(row.source))
   )
   return {
-    copy: { only, ...(record.identity !== undefined && { identity: record.identity }) },
+    copy: {
+      only,
+      isSelection: names && true,
+      ...(record.identity !== undefined && { identity: record.identity })
+    },
     rows: [...rows.values()],
     cleared: hasRows ? cleared.map(({ source }) => source) : [],
     nodes: listing.stored

@@ -5,7 +5,7 @@
 import { posix } from 'node:path'
 import { cidText, type DirectoryLink, fileSizeOf } from '../../../content/index.ts'
 import { MAX_DIRECTORY_ENTRIES, MAX_PATH_DEPTH, MAX_REQUESTS_PER_STREAM } from '../../../wire/limits.ts'
-import { NodeError } from '../../api/errors.ts'
+import { listed, NodeError } from '../../api/errors.ts'
 import { pathKey, type Row, type StoredNode } from '../../placed/placed-index.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { PartFiles } from '../download-ports.ts'
@@ -53,6 +53,8 @@ export interface Listing {
   files: ListedFile[]
   /** Wanted or not. The small ones are in the same order at every downloader: breadth first, as the folders list them. */
   allFiles: ListedFile[]
+  /** Nothing is left out of `allFiles`, so other downloaders form the same groups of small files. */
+  hasAllFiles: boolean
   /** Wanted subfolders. */
   folders: ListedFolder[]
   /** Wanted or not, and the root. */
@@ -69,9 +71,9 @@ export interface Listing {
   privateFolders: string[]
   /** The patterns as they apply inside the folder. */
   only: string[] | undefined
-  /** `only` excludes a file or an empty folder. */
+  /** `only`, `names` or `selection` excludes a file or an empty folder. */
   isFiltered: boolean
-  /** The patterns, as typed, that match nothing. */
+  /** The patterns, as typed, and the names that match nothing. */
   unmatched: string[]
   /** Source paths of the subfolders and large files that `read` did not find. */
   unread: string[]
@@ -79,16 +81,21 @@ export interface Listing {
 
 /** @param read - with `old`, it may leave out the shards that are equal to those @throws NodeError `bad-content` or `bad-input` */
 export async function listFolder(
-  record: Pick<DownloadRecord, 'cid' | 'only' | 'sourceName' | 'selection' | 'apart'> & { name?: string },
+  record: Pick<DownloadRecord, 'cid' | 'only' | 'sourceName' | 'selection' | 'names' | 'apart'> & {
+    name?: string
+  },
   read: (cid: string, old?: NodeAt) => Promise<FolderOrFile | undefined>,
   names: Names,
   base?: Base
 ): Promise<Listing> {
   const { cid: root, selection } = record
-  let isFiltered = false
-  const isSelected = ({ cid }: Listed): boolean => {
-    if (selection?.has(cid) !== false) return true
-    isFiltered = true
+  const fileNames = record.names && new Set(record.names)
+  let hasOmitted = false
+  const isSelected = ({ cid, source }: Listed): boolean => {
+    // A selected name may turn out to be that of a subfolder, whose entries are not selected.
+    const isNamed = fileNames === undefined || (fileNames.has(source) && !source.includes('/'))
+    if (isNamed && selection?.has(cid) !== false) return true
+    hasOmitted = true
     return false
   }
   const tree = new TreeWalk(record, read, names, base)
@@ -101,16 +108,32 @@ export async function listFolder(
     for (const { files } of reads) for (const file of files.filter(isSelected)) tree.found.allFiles.push(file)
     level = reads.flatMap(({ below }) => below).filter(isSelected)
   }
-  if (selection !== undefined) {
-    const needed = withAncestors(tree.found.allFiles)
-    tree.found.allFolders = tree.found.allFolders.filter(({ path }) => needed.has(path))
+  const { found } = tree
+  if (selection !== undefined || fileNames !== undefined) {
+    const needed = withAncestors(found.allFiles)
+    hasOmitted ||= fileNames !== undefined && found.allFolders.length > needed.size
+    found.allFolders = found.allFolders.filter(({ path }) => needed.has(path))
   }
-  return { ...selected(record, tree.found, base), ...(selection && { isFiltered }) }
+  const listing = selected(record, found, base)
+  return {
+    ...listing,
+    hasAllFiles: !listing.isDifference && !hasOmitted && found.unread.length === 0,
+    isFiltered: listing.isFiltered || hasOmitted,
+    unmatched: [...listing.unmatched, ...(fileNames ? missingNames(fileNames, found) : [])]
+  }
+}
+
+/** @throws NodeError `bad-input` if the folder has none of them */
+function missingNames(names: ReadonlySet<string>, { allFiles, unread }: Walked): string[] {
+  const present = new Set([...allFiles.map(({ source }) => source), ...unread])
+  if (present.size > 0) return [...names.difference(present)]
+  const message = `the folder has none of the selected files: ${listed([...names])}`
+  throw new NodeError({ code: 'bad-input', field: 'names', message })
 }
 
 type Walked = Omit<
   Listing,
-  'hasBase' | 'isDifference' | 'files' | 'folders' | 'only' | 'isFiltered' | 'unmatched'
+  'hasBase' | 'isDifference' | 'hasAllFiles' | 'files' | 'folders' | 'only' | 'isFiltered' | 'unmatched'
 >
 
 class TreeWalk {
@@ -176,11 +199,11 @@ class TreeWalk {
       this.#names,
       this.#base
     )) {
-      const listed = { ...child, cid: cidText(link.codec, link.digest), size: link.dagSize }
-      if (link.codec !== 'raw') below.push(listed)
+      const entry = { ...child, cid: cidText(link.codec, link.digest), size: link.dagSize }
+      if (link.codec !== 'raw') below.push(entry)
       else {
         if (old !== undefined) found.removed.push(`${child.source}/`)
-        files.push({ ...listed, isLarge: false })
+        files.push({ ...entry, isLarge: false })
       }
     }
   }
@@ -215,7 +238,7 @@ function selected(
   { cid, name, sourceName = name, only: typed }: Parameters<typeof listFolder>[0],
   found: Walked,
   base: Base | undefined
-): Listing {
+): Omit<Listing, 'hasAllFiles'> {
   const { allFiles, privateFolders, unread } = found
   const subfolders = found.allFolders.filter(({ path }) => path !== '')
   const isDifference = base?.node !== undefined

@@ -17,7 +17,7 @@ export interface PlannedUpdate {
   gone: readonly Step[]
   /** Those of `gone` that move to another name. */
   donors: ReadonlySet<Step>
-  /** Only the files that `--only` selects are counted. */
+  /** Only the files that `only` or `names` selects are counted. */
   isPart: boolean
   now: number
 }

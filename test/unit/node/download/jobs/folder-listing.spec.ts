@@ -52,6 +52,22 @@ describe('what is fetched of a folder', () => {
       assert.deepEqual(await pathsOf(['A', 'a (2)', 'a'], undefined, base), ['A', 'a (2)', 'a (3)'])
     })
 
+  it('reads no subfolder or large file that is not among the selected names', async () => {
+    const entries = [
+      { name: 'a.txt', codec: 'raw' as const, digest, dagSize: 1 },
+      { name: 'Live', codec: 'dag-pb' as const, digest, dagSize: 1 }
+    ]
+    let reads = 0
+    const read = async () => ({ kind: 'folder' as const, entries: reads++ === 0 ? entries : [], nodes: [] })
+    const listing = await listFolder({ cid: ROOT, names: ['a.txt'] }, read, { safeName, numberedName })
+    assert.equal(reads, 1)
+    assert.partialDeepStrictEqual(listing, {
+      files: [{ path: 'a.txt' }],
+      isFiltered: true,
+      hasAllFiles: false
+    })
+  })
+
   it('is found by the name that its provider has, and by that on this disk', async () => {
     const names = ['a:b.txt', 'a_b.txt', 'c.txt']
     assert.deepEqual(await pathsOf(names, ['a:b.txt']), ['a_b (2).txt'])

@@ -1,0 +1,103 @@
+import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
+import { readdir, rm } from 'node:fs/promises'
+import { eventually } from '../../src/testnet/index.ts'
+import { BackupNodes, WITHIN } from './backup-nodes.ts'
+import {
+  change,
+  type Files,
+  finished,
+  offeredPaths,
+  queuePaused,
+  SLOW,
+  startOwner,
+  tracks
+} from './saving-nodes.ts'
+
+const NAMES = ['1.txt', '2.txt', '[1].txt', 'Caf\u00e9.txt', 'Live/1.txt', 'Live/Encore/2.txt']
+const BARN: Files = Object.fromEntries(NAMES.map(name => [`Larks/Barn/${name}`, `barn ${name}`]))
+const target = 'ana/Music/Larks/Barn'
+
+const selection = (names: string[], more: { parents?: boolean; update?: boolean } = {}) => ({
+  target,
+  names,
+  ...more
+})
+
+describe('A download of named files of a folder', () => {
+  for (const parents of [true, false])
+    it(`fetches and reshares exactly those, ${parents ? 'with' : 'without'} its parents`, async () => {
+      await using net = await BackupNodes.create()
+      const ana = await startOwner(net, 'ana', BARN)
+      await change(net, ana, {
+        'Larks/Barn/a.bin': randomBytes(2_000_000),
+        'Larks/Barn/b.bin': randomBytes(2_000_000)
+      })
+      const [ben, cleo] = [await net.start('ben'), await net.start('cleo')]
+      const present = ['1.txt', 'Caf\u00e9.txt', '[1].txt', 'a.bin']
+      const unmatched = ['2.TXT', '?.txt', 'Live', 'Live/1.txt']
+      const download = await ben.get(selection([...present, ...unmatched], { parents }))
+      assert.partialDeepStrictEqual(download, { filtered: true, unmatched, error: null })
+      assert.deepEqual((await readdir(download.path)).sort(), present)
+      const paths = present.map(name => (parents ? `Larks/Barn/${name}` : name))
+      await eventually(async () => assert.deepEqual(await offeredPaths(ben, cleo), paths), WITHIN)
+      await assert.rejects(ben.get(selection(['Live', 'typo'])), /none of the selected files/)
+    })
+
+  it('shares its directory with other selections and the whole folder, apart from another rip', async () => {
+    await using net = await BackupNodes.create()
+    await startOwner(net, 'ana', BARN)
+    await startOwner(net, 'cleo', tracks('vinyl', 'Larks/Barn'))
+    const ben = await net.start('ben')
+    await ben.get({ target: 'cleo/Music/Larks/Barn', parents: true })
+    const ids: string[] = []
+    for (const names of [
+      ['1.txt', '2.txt'],
+      ['2.txt', '1.txt'],
+      ['1.txt,2.txt', '[1].txt'],
+      ['2.txt', '[1].txt']
+    ])
+      ids.push((await ben.get(selection(names, { parents: true }))).id)
+    ids.push((await ben.get({ target, parents: true })).id)
+    assert.deepEqual(
+      ids.map(id => ids.indexOf(id)),
+      [0, 0, 2, 3, 4]
+    )
+    assert.deepEqual(await readdir(net.path('ben/downloads/Larks')), ['Barn', 'Barn (ana)'])
+    assert.deepEqual(
+      Object.values(await net.read('ben/downloads/Larks/Barn (ana)')).sort(),
+      Object.values(BARN).sort()
+    )
+  })
+
+  it('keeps its names across a restart', async () => {
+    await using net = await BackupNodes.create()
+    const owner = await startOwner(net, 'ana', BARN, SLOW)
+    const node = await net.start('ben')
+    const { id } = await queuePaused(net, { owner, node }, selection(['2.txt']))
+    await node.kill()
+    const ben = await net.start('ben')
+    await finished(ben, (await ben.resume(id)).id)
+    assert.deepEqual(await net.read('ben/downloads'), { 'Barn/2.txt': 'barn 2.txt' })
+  })
+
+  it('is completed by an update of the folder, and removes no other file when it is an update', async () => {
+    await using net = await BackupNodes.create()
+    const ana = await startOwner(net, 'ana', tracks('old', 'Larks/Barn', 'Larks/Barn/Live'))
+    const ben = await net.start('ben')
+    const saved = async () =>
+      Object.entries(await net.read('ben/downloads/Barn'))
+        .flatMap(([path, text]) => (path.startsWith('.') ? [] : text))
+        .sort()
+    await ben.get(selection(['1.txt']))
+    await ben.get({ target, update: true })
+    assert.deepEqual(await saved(), ['old Barn 1', 'old Barn 2', 'old Live 1', 'old Live 2'])
+
+    await rm(net.path('ana/Music/Larks/Barn/Live'), { recursive: true })
+    await change(net, ana, tracks('new', 'Larks/Barn'))
+    await ben.get(selection(['1.txt'], { update: true }))
+    assert.deepEqual(await saved(), ['new Barn 1', 'old Barn 2', 'old Live 1', 'old Live 2'])
+    await ben.get({ target, update: true })
+    assert.deepEqual(await saved(), ['new Barn 1', 'new Barn 2'])
+  })
+})
