@@ -137,14 +137,13 @@ function siblingsByFirstItem(items: readonly BatchItem[]): Map<BatchItem | undef
   return new Map(folders.values().flatMap(each => (each.items.length > 1 ? [[each.items[0], each]] : [])))
 }
 
-/** Whether a download of its folder would save it at the same path, and report the path under which it was selected. */
+/** Whether a download of its folder would report the path under which it was selected. */
 function mayCombine({ target, parents, listedBy, listedAt = '', ...options }: BatchItem): boolean {
-  // A file at the top of a share is saved without a folder.
-  const [share = '', ...folders] = folderOf(listedAt).split('/')
+  const [share = ''] = folderOf(listedAt).split('/')
   return (
     parents === true &&
     listedBy !== undefined &&
-    folders.length > 0 &&
+    share !== '' &&
     plainName(share) === share &&
     Object.values(options).every(value => value === undefined) &&
     cidOf(target) !== undefined

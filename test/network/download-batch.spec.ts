@@ -258,13 +258,15 @@ describe('a batch of downloads', () => {
       assert.deepEqual(await saved(), JAZZ)
     })
 
-    it('saves them where a single file goes, also if an unrelated folder is there', async () => {
+    it('keeps them apart from an unrelated folder, and lets a single file join them', async () => {
       await share(ana, 'Music', JAZZ)
       await share(await net.start('cleo'), 'Songs', ['Queen/Jazz/other.txt'])
       await ben.get({ target: 'cleo/Songs/Queen/Jazz', parents: true })
       const items = await selection('Music/Queen/Jazz')
-      const single = await ben.api.getBatch(items.slice(0, 1), { signal })
       const { downloads } = await ben.api.getBatch(items.slice(1), { signal })
+      await ben.get({ target: 'ana/Music/Queen/Jazz', parents: true, names: downloads[0]?.names })
+      const single = await ben.api.getBatch(items.slice(0, 1), { signal })
+      assert.match(downloads[0]?.path ?? '', /Jazz \(ana\)$/)
       assert.equal(downloads[0]?.path, dirname(single.downloads[0]?.path ?? ''))
     })
 
@@ -282,14 +284,14 @@ describe('a batch of downloads', () => {
       )
     })
 
-    it('downloads them one by one at the top of a share, and from a restricted share', async () => {
+    it('combines them at the top of a share too, but not in a restricted share', async () => {
       await share(ana, 'Music', ['1.txt', '2.txt'])
       await share(ana, 'Diary', ['May/a.txt', 'May/b.txt'], [ben.peerId])
       const items = [...(await selection('Music')), ...(await selection('Diary/May'))]
       const batch = await ben.api.getBatch(items, { signal })
       await finish(batch)
-      assert.deepEqual(names(batch.downloads), ['1.txt', '2.txt', 'a.txt', 'b.txt'])
-      assert.deepEqual(await saved(), ['1.txt', '2.txt', 'May/a.txt', 'May/b.txt'])
+      assert.deepEqual(names(batch.downloads), ['Music', 'a.txt', 'b.txt'])
+      assert.deepEqual(await saved(), ['May/a.txt', 'May/b.txt', 'Music/1.txt', 'Music/2.txt'])
     })
 
     it('gets them from the right one of two shares with the same name', async () => {

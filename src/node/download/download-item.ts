@@ -47,7 +47,7 @@ const MAX_PEERS = 16
 
 export interface Wait {
   reason: WaitReason
-  /** The busy or offline peers that have it. */
+  /** Its sources, or without any the offline peers that have it. */
   peers: readonly PeerKey[]
   /** When it began to wait for this reason, by `steadyNow`. */
   since: number
@@ -349,9 +349,12 @@ export class DownloadItem {
     this.#candidates.update(record, offering)
   }
 
-  /** The directory of an unresolved download is chosen when its owner has answered. */
-  setDestination(destination: Destination): void {
-    Object.assign(this.#record, destination)
+  /** An unresolved download gets its directory when its owner has answered. Any other keeps it, and only separates new subfolders. */
+  adoptDestination(destination: Destination): void {
+    const record = this.#record
+    if (this.isUnresolved) Object.assign(record, destination)
+    else if (destination.target === record.target && destination.apart)
+      record.apart = { ...destination.apart, ...record.apart }
   }
 
   setRemoteProblem(problem: Problem | undefined): void {
@@ -580,7 +583,7 @@ export class DownloadItem {
       }
       // The other download may save some of its files.
       if (reason === 'same-path') this.#disk = undefined
-      const peers = reason === 'source-busy' ? sources : hasSource ? [] : this.#candidates.peers
+      const peers = hasSource ? sources : this.#candidates.peers
       const since = this.wait?.reason === reason ? this.wait.since : now
       const wait = { reason, peers, since, line: `${reason} ${kind} ${account} ${group}`, problem }
       this.#enter({ status: action === 'wait' ? 'waiting' : 'searching', wait })

@@ -53,7 +53,7 @@ export type SourcePolicy = { only: PeerKey } | { first: PeerKey[]; patienceMs: n
 
 export interface DownloadRequest
   extends Omit<GetRequest, 'target'>,
-    Pick<DownloadRecord, 'recovery' | 'selection' | 'offer' | 'account' | 'names'> {
+    Pick<DownloadRecord, 'recovery' | 'selection' | 'offer' | 'account'> {
   target: Target
   /** In place of `output`, whose meaning depends on what exists. */
   destination?: Destination

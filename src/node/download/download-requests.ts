@@ -65,7 +65,7 @@ export class DownloadRequests {
         this.#joinOrCreate(request, destination)
       )
     }
-    return await (request.target.place === undefined ? find() : this.#resolver.inTurn(request.target, find))
+    return await (request.target.place === undefined ? find() : this.#resolver.inTurn(request, find))
   }
 
   async itemToRead(of: Target): Promise<DownloadItem> {

@@ -109,7 +109,7 @@ export class DownloadView {
     return (run?.job ?? run?.servingJob)?.state ?? 'finding'
   }
 
-  /** It names busy or offline peers, but not those that have refused it. */
+  /** It names its sources, or the offline peers that have not refused it. */
   #wait(
     state: Download['state'],
     sources: readonly DownloadSource[]
@@ -122,7 +122,7 @@ export class DownloadView {
     if (reason === undefined || (state !== 'queued' && state !== 'finding')) return {}
     const refusing = sources.flatMap(each => (isRefusal(stateOf(each)) || isBanned(each) ? each.peerId : []))
     const waitingFor = peers
-      .filter(peer => reason === 'source-busy' || !refusing.includes(peer))
+      .filter(peer => reason !== 'no-source' || !refusing.includes(peer))
       .slice(0, MAX_AWAITED)
       .map(peerId => ({ peerId, nickname: this.#nicknameOf?.(peerId) ?? '' }))
     return { waitReason: reason, ...(waitingFor.length > 0 && { waitingFor }) }

@@ -13,7 +13,7 @@ import type { Placement } from './placing/placement.ts'
 /** Everything that is not where its name says. */
 export function deviationsOf(
   record: DownloadRecord,
-  result: DownloadResult & Pick<DownloadRecord, 'trash'>
+  result: DownloadResult
 ): Pick<DownloadRecord, 'renamed' | 'skipped' | 'updated' | 'trash' | 'wasWritten'> {
   const { path } = result
   const name = record.sourceName ?? basename(record.target)
@@ -32,7 +32,7 @@ export function deviationsOf(
     renamed: renamed.length > 0 ? renamed : undefined,
     skipped: skipped.length > 0 ? skipped : undefined,
     updated: result.updated,
-    trash: result.trash,
+    trash: 'files' in result ? result.trash : undefined,
     wasWritten: 'files' in result ? undefined : result.outcome === 'written'
   }
 }

@@ -5,6 +5,7 @@ import type { PeerKey } from '../../base/ports.ts'
 import { problemOf } from '../../base/reasons.ts'
 import { hasFault } from '../api/errors.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
+import { parentsOf } from './destination.ts'
 import type { DownloadItem } from './download-item.ts'
 import type { DownloadList } from './download-list.ts'
 import type { DownloadsOptions } from './download-ports.ts'
@@ -19,7 +20,7 @@ const REDIAL_MS = 30_000
 export class RemotePathResolver {
   readonly #list: DownloadList
   readonly #options: DownloadsOptions
-  /** Requests for one name take turns, so that each sees the destinations of the others. */
+  /** Requests for one entry of the downloads folder take turns, so that each sees the destinations of the others. */
   readonly #names = new TaskLanes(1)
   readonly #asking = new Set<PeerKey>()
   /** When the owner was last asked for each download, by `steadyNow`. */
@@ -30,8 +31,10 @@ export class RemotePathResolver {
     this.#options = options
   }
 
-  inTurn<T>({ name, cid }: Target, work: () => Promise<T>): Promise<T> {
-    return this.#names.run(this.#options.files.safeName(name ?? cid).toLowerCase(), work)
+  inTurn<T>(request: DownloadRequest, work: () => Promise<T>): Promise<T> {
+    const { name, cid } = request.target
+    const [top = name ?? cid] = request.parents ? parentsOf(request) : []
+    return this.#names.run(this.#options.files.safeName(top).toLowerCase(), work)
   }
 
   /** The request of a new download has just asked the owner. */
@@ -86,17 +89,7 @@ export class RemotePathResolver {
     const { record } = item
     const target = await this.#ask(item, signal)
     if (target === undefined || !this.#list.has(item) || target.cid === record.cid) return
-    if (!item.isUnresolved) return await this.restart(item)
-    await this.inTurn(record, async () => {
-      if (record.place?.isDefault) {
-        const request: DownloadRequest = {
-          target: { ...target, name: record.sourceName ?? record.name },
-          parents: record.tree !== undefined
-        }
-        item.setDestination(await freeDestination(request, this.#list.records(), this.#options))
-      }
-      await this.#adopt(item, target)
-    })
+    await (item.isUnresolved ? this.#adopt(item, target) : this.restart(item))
   }
 
   /** Undefined if the owner does not have it, or does not answer. Never rejects. */
@@ -130,7 +123,16 @@ export class RemotePathResolver {
       await files.remove(record)
       await store.removeData(record.id, ['have', 'hashes'])
     }
-    item.adoptVersion(target, known)
+    const request: DownloadRequest = {
+      target: { ...target, name: record.sourceName ?? record.name },
+      parents: record.tree !== undefined,
+      names: record.names
+    }
+    await this.inTurn(request, async () => {
+      if (record.place?.isDefault && (item.isUnresolved || target.place?.isFolder))
+        item.adoptDestination(await freeDestination(request, this.#list.records(), this.#options))
+      item.adoptVersion(target, known)
+    })
     await this.#list.save(item)
   }
 

@@ -83,7 +83,7 @@ export async function planFolder(
   )
   const wanted = placement.missing().map(({ row, target }) => wantedFile(row, target, firstNodes))
   const there = placement.files()
-  const isShared = !isDifference && unread.length === 0 && record.selection === undefined
+  const isShared = listing.hasAllFiles && record.selection === undefined
   const bytesThere = isDifference
     ? placed.totals(placement.copy.id).bytes - bytesOf(wanted)
     : bytesOf(there.map(({ manifest }) => manifest))

@@ -7,7 +7,6 @@ import { reasonOf } from '../../../base/reasons.ts'
 import type { UpdateReport } from '../../api/api.ts'
 import { NodeError } from '../../api/errors.ts'
 import type { FolderResult } from '../download-ports.ts'
-import type { DownloadRecord } from '../download-record.ts'
 import { renamedIn } from '../finished-result.ts'
 import type { JobPorts } from '../job-ports.ts'
 import { shownPath } from './folder-listing.ts'
@@ -21,7 +20,7 @@ export async function resultOf(
   plan: FolderPlan,
   { files, placed }: JobPorts,
   signal: AbortSignal
-): Promise<FolderResult & Pick<DownloadRecord, 'trash'>> {
+): Promise<FolderResult> {
   const { path, folders, nodes, placement } = plan
   const { copy } = placement
   const renamed = renamedIn(copy, placed, copy.follow && MAX_LISTED)
