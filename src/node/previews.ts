@@ -8,7 +8,7 @@ import type { Target } from './download/download-record.ts'
 import type { Downloads } from './download/downloads.ts'
 import { readSparsely, type SparsePorts } from './listings/sparse-reads.ts'
 
-/** How long a buffer outlives its last reader, ms. It stops growing much sooner. */
+/** How long a buffer outlives its last reader, ms: a player that seeks reconnects. */
 const LINGER_MS = 10_000
 
 export interface PreviewPorts {

@@ -196,6 +196,11 @@ export class Swarm {
     this.#readers.delete(reader)
   }
 
+  /** Takes back all open requests. */
+  cancelAll(): void {
+    for (const source of this.#sources.values()) this.#cancel(source, [...source.asked])
+  }
+
   onRoundTrip(peer: PeerKey, ms: number): void {
     const source = this.#sources.get(peer)
     if (source !== undefined) source.roundTripMs = ms
@@ -420,14 +425,20 @@ export class Swarm {
   #makeWay(): void {
     for (const source of this.#sources.values()) {
       const [, ...waiting] = source.asked
-      const blocks = waiting.filter(block => !this.#isRead(block, READ_AHEAD_BLOCKS))
-      if (blocks.length === 0) continue
-      for (const block of blocks) {
-        source.asked.delete(block)
-        this.#table.release(block, source.peer)
-      }
-      this.#actions.push({ kind: 'cancel', peer: source.peer, blocks })
+      this.#cancel(
+        source,
+        waiting.filter(block => !this.#isRead(block, READ_AHEAD_BLOCKS))
+      )
     }
+  }
+
+  #cancel(source: Source, blocks: number[]): void {
+    if (blocks.length === 0) return
+    for (const block of blocks) {
+      source.asked.delete(block)
+      this.#table.release(block, source.peer)
+    }
+    this.#actions.push({ kind: 'cancel', peer: source.peer, blocks })
   }
 
   /** Of the blocks that others were asked for, the one that would come last, if this source brings it in half of that time. */

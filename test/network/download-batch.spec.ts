@@ -150,7 +150,7 @@ describe('a batch of downloads', () => {
     await share(ana, 'Music', JAZZ)
     await using cleo = await startWithAccount()
     await ana.kill()
-    await eventually(() => cleo.node.peers().length === 0, WITHIN)
+    await eventually(() => cleo.node.peers().every(({ peerId }) => peerId !== ana.peerId), WITHIN)
     let dials = 0
     await using refusing = createServer(socket => {
       dials++

@@ -211,10 +211,15 @@ describe('The download scheduler, with real nodes', function () {
     await eventually(() => filmBytes() > 0, WITHIN)
     const content = await ben.api.openContent({ target: 'ana/Media/track.flac', preview: true }, { signal })
     const seen: number[] = []
-    for await (const _ of content.read()) seen.push(filmBytes())
+    const reasons = new Set<unknown>()
+    for await (const _ of content.read()) {
+      seen.push(filmBytes())
+      for (const film of films) reasons.add(film().waitReason)
+    }
+    assert.ok(reasons.has('playback'))
     content.close()
-    // The requests that were open when the reader came have arrived by its third block.
-    assert.ok((seen[6] as number) - (seen[3] as number) <= BLOCK_BYTES, `${seen}`)
+    // With equal shares, the four films would get four times as much as the track.
+    assert.ok((seen[7] as number) - (seen[0] as number) <= 5 * BLOCK_BYTES, `${seen}`)
     await eventually(() => filmBytes() > (seen[7] as number), WITHIN)
   })
 

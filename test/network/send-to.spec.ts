@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
-import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { glob, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { NodeOptions, RunningNode } from '../../src/daemon.ts'
 import type { Offer } from '../../src/node/api/api.ts'
@@ -125,7 +125,9 @@ describe('a send to a device', () => {
       Array.fromAsync(getter.downloads.get(request, { signal: AbortSignal.timeout(30_000) })),
       /cancelled/
     )
-    await eventually(async () => assert.deepEqual(await readdir(join(getter.folder, 'files')), []))
+    await eventually(async () =>
+      assert.deepEqual(await Array.fromAsync(glob(join(getter.folder, 'files', '*'))), [])
+    )
   })
 
   it('is for one current member, with a limit on waiting offers', async () => {

@@ -72,11 +72,14 @@ describe(`a selection on the page${chromium === undefined ? ' [skipped: no chrom
     await page.getByLabel('Select Films').uncheck()
     await page.getByText(/^60 selected/).waitFor()
     await button(page, 'Get selected').click()
-    await eventually(async () => (await ben.downloads()).some(({ name }) => name.startsWith('note')), SOON)
+    await eventually(async () => (await ben.downloads()).some(({ name }) => name === 'Files'), SOON)
     await page.close()
     await eventually(
       async () =>
-        assert.deepEqual((await saved()).filter(name => name.startsWith('note')).sort(), NOTES.toSorted()),
+        assert.deepEqual(
+          (await saved('Files')).filter(name => name.startsWith('note')).sort(),
+          NOTES.toSorted()
+        ),
       SOON
     )
   })

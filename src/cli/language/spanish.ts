@@ -49,6 +49,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'looking for sources': 'buscando fuentes',
   'waiting for other downloads': 'esperando a otras descargas',
   'waiting for an overlapping download': 'esperando a otra con el mismo destino',
+  'waiting for playback': 'esperando a la reproducción',
   'paused until there is disk space': 'en pausa hasta que haya espacio',
   'paused by a disk problem': 'en pausa por un problema del disco',
   '{}: the files were already there, so nothing was downloaded':

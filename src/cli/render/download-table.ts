@@ -76,7 +76,7 @@ function shortIds(downloads: readonly Download[]): (download: Download) => strin
 }
 
 function activityText(download: Download): string {
-  if (download.state !== 'downloading') return marked(stateText(download), download)
+  if (download.state !== 'downloading' || download.waitReason) return marked(stateText(download), download)
   const place = queuePlace(download)
   const detail = place === undefined ? `, ${formatRate(download.rate)}` : t`, place ${place}`
   return marked(stateText(download) + detail, download)

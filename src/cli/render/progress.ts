@@ -86,7 +86,7 @@ export function progressText(download: Download, state = stateText(download)): s
   if (size === null)
     return bytesDone === 0 ? `${state}, ${from}` : `${formatBytes(bytesDone)}, ${formatRate(rate)}, ${from}`
   const done = t`${formatBytes(bytesDone)} of ${formatBytes(size)}`
-  if (download.state !== 'downloading') return `${state}, ${done}${reason}`
+  if (download.state !== 'downloading' || download.waitReason) return `${state}, ${done}${reason}`
   const left = etaS === null ? '' : t`, ${formatDuration(etaS * 1_000)} left`
   const isStalled = rate < STALLED_RATE && (etaS === null ? size > bytesDone : etaS > 60)
   return `${percent(bytesDone, size)}, ${done}, ${isStalled ? t`waiting for data` : formatRate(rate) + left}, ${from}`
@@ -109,6 +109,8 @@ export function stateText({ state, waitReason, reason, waitingFor = [] }: Downlo
       return t`waiting for other downloads`
     case 'same-path':
       return t`waiting for an overlapping download`
+    case 'playback':
+      return t`waiting for playback`
     case 'disk':
       return reason === 'disk-full' ? t`paused until there is disk space` : t`paused by a disk problem`
     default:

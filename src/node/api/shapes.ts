@@ -284,8 +284,9 @@ export const downloadSchema = z
     /**
      * Why it waits. `source-busy`: its sources serve earlier downloads. `no-source`: no connected peer has it. `limit`: the node runs as
      * many downloads as it may. `same-path`: another download writes to its destination. `disk`: see `error`.
+     * `playback`: it runs, but its source serves a reader first.
      */
-    waitReason: z.enum(['source-busy', 'no-source', 'limit', 'same-path', 'disk']).optional(),
+    waitReason: z.enum(['source-busy', 'no-source', 'limit', 'same-path', 'disk', 'playback']).optional(),
     /** Once done: all its files were at their destination before this request. */
     alreadySaved: z.boolean().optional(),
     /** The folder that holds the files that a newer version replaced during the download. */

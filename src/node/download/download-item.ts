@@ -63,7 +63,8 @@ export type RunState =
   /** Without `wait` until the scheduler has seen it. */
   | { status: 'waiting'; wait?: Wait }
   | { status: 'searching'; wait: Wait }
-  | { status: 'running'; turns: readonly PeerKey[] }
+  /** `isBehindReader`: its sources serve the reader of another download first. */
+  | { status: 'running'; turns: readonly PeerKey[]; isBehindReader: boolean }
   /** Its files have arrived, and the result is being recorded. */
   | { status: 'finishing' }
   | { status: 'paused' }
@@ -73,6 +74,14 @@ export type RunState =
   | { status: 'failed'; error?: unknown }
   /** `result`: of a replica, for its owner. `isMissing`: it was not at its path when that was last checked. */
   | { status: 'done'; wasThere?: boolean; result?: DownloadResult | undefined; isMissing?: boolean }
+
+interface Circumstances {
+  connectionOf: ConnectionOf
+  now: number
+  /** Describes a wait for the disk. */
+  problem: Problem | undefined
+  isBehindReader: boolean
+}
 
 type Ports = Pick<DownloadsOptions, 'self' | 'destinations' | 'finder' | 'holdings'>
 
@@ -100,6 +109,7 @@ export class DownloadItem {
   #diskFaults = 0
   /** It was paused in the user's list before its readers came. */
   #isBorrowed = false
+  #hasLostReaders = false
   #remoteProblem: Problem | undefined
 
   /** An unfinished download is dormant until it is queued. @param flags - its verified blocks, as they were saved last */
@@ -207,6 +217,11 @@ export class DownloadItem {
     return this.#readers.size > 0
   }
 
+  /** It requests nothing until a reader returns. */
+  get isAbandoned(): boolean {
+    return this.#hasLostReaders && this.isForReaders
+  }
+
   /** The owner of its remote path has not told its cid yet. */
   get isUnresolved(): boolean {
     return this.#record.cid === ''
@@ -232,7 +247,7 @@ export class DownloadItem {
   get kind(): DownloadKind {
     const { code, isFolder, place } = this.#record
     if (this.isReplica) return 'replica'
-    if (this.isForReaders || this.isRead || code !== undefined) return 'urgent'
+    if ((this.isForReaders && !this.isAbandoned) || this.isRead || code !== undefined) return 'urgent'
     if (this.#isFollow) return 'follow'
     return (isFolder ?? place?.isFolder) && !this.#isSmall ? 'folder' : 'file'
   }
@@ -442,6 +457,7 @@ export class DownloadItem {
   /** A paused or failed download resumes for its readers only. */
   resumeForReader(): void {
     const { status } = this.#state
+    this.#hasLostReaders = false
     this.queue()
     if (status !== 'paused' && status !== 'failed') return
     this.#isBorrowed ||= this.#record.owner === 'user'
@@ -449,7 +465,11 @@ export class DownloadItem {
     this.reopen()
   }
 
-  /** Its last reader has left. @returns whether it was in the user's list before */
+  abandon(): void {
+    this.#hasLostReaders = true
+  }
+
+  /** No reader has returned. @returns whether it was in the user's list before */
   returnFromReaders(): boolean {
     const wasBorrowed = this.#isBorrowed
     if (wasBorrowed) this.#record.owner = 'user'
@@ -531,10 +551,18 @@ export class DownloadItem {
       account,
       isFirst: position < 0,
       kind,
-      status: isActive ? state.status : run ? 'ending' : 'waiting',
+      status: isActive
+        ? state.status
+        : run === undefined
+          ? 'waiting'
+          : state.status === 'waiting' && !state.wait
+            ? 'restarting'
+            : 'ending',
       isListed: this.#listedBytes !== undefined || kind === 'follow',
       hasSource: expected.length > 0 || job?.hasSource === true || (isRunning && !run?.isStarved(now)),
-      sources: useful.filter(peer => peer !== self && connectionOf(peer) !== undefined),
+      sources: (this.isAbandoned ? [] : useful).filter(
+        peer => peer !== self && connectionOf(peer) !== undefined
+      ),
       needsTurn: !(job?.isBusy || useful.includes(self)),
       turns: isRunning ? state.turns : [],
       // Many disks ignore the case of a name.
@@ -550,16 +578,11 @@ export class DownloadItem {
     }
   }
 
-  /**
-   * Carries out a decision.
-   *
-   * @param options.problem - describes a wait for the disk
-   * @returns the run that the caller has to perform, if one begins
-   */
+  /** Carries out a decision. @returns the run that the caller has to perform, if one begins */
   obey(
     decision: Decision,
     { kind, account, group, sources, hasSource }: DownloadFacts,
-    { connectionOf, now, problem }: { connectionOf: ConnectionOf; now: number; problem?: Problem | undefined }
+    { connectionOf, now, problem, isBehindReader }: Circumstances
   ): DownloadRun | undefined {
     const [earlier, { status }] = [this.#run, this.#state]
     if (decision.action !== 'wait') {
@@ -570,7 +593,7 @@ export class DownloadItem {
     if (decision.action === 'run') {
       for (const peer of decision.turns) this.#run?.turns.add(peer)
       if (this.#disk) this.#disk = { ...this.#disk, isPromised: true }
-      this.#enter({ status: 'running', turns: decision.turns })
+      this.#enter({ status: 'running', turns: decision.turns, isBehindReader })
     } else {
       const { action, reason } = decision
       // These peers have nothing more for it, so a free turn there must not start it again.
@@ -583,7 +606,9 @@ export class DownloadItem {
       }
       // The other download may save some of its files.
       if (reason === 'same-path') this.#disk = undefined
-      const peers = hasSource ? sources : this.#candidates.peers
+      const peers = hasSource
+        ? sources
+        : this.#candidates.peers.filter(peer => connectionOf(peer) === undefined)
       const since = this.wait?.reason === reason ? this.wait.since : now
       const wait = { reason, peers, since, line: `${reason} ${kind} ${account} ${group}`, problem }
       this.#enter({ status: action === 'wait' ? 'waiting' : 'searching', wait })
@@ -645,7 +670,8 @@ export class DownloadItem {
   /** @param files - the cids of a folder's files */
   onListed(bytes: number, files?: readonly string[]): void {
     const record = this.#record
-    if (record.update === undefined) record.size ??= bytes
+    // For the list, until the plan has the exact size.
+    if (record.update === undefined && this.claimsDisk) record.size ??= bytes
     this.#listedBytes = bytes
     this.#sizeUp()
     if (files === undefined || this.secret.aborted || record.sourcePolicy !== undefined) return

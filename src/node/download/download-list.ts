@@ -23,6 +23,7 @@ export class DownloadList {
   readonly #views = new WeakMap<DownloadItem, DownloadView>()
   readonly #reported = new WeakMap<DownloadItem, string>()
   #ordered: readonly DownloadItem[] | undefined
+  #records: readonly DownloadRecord[] | undefined
   #lastPosition = 0
 
   constructor(options: DownloadsOptions) {
@@ -44,6 +45,7 @@ export class DownloadList {
       if (!isFollows && record.recovery === undefined && this.#options.resumes?.(record) !== false)
         item.queue()
       this.#items.set(record.id, item)
+      this.#records = undefined
       this.#ordered = undefined
       this.#reported.set(item, this.viewOf(item).revision)
     }
@@ -108,8 +110,9 @@ export class DownloadList {
     })
   }
 
-  records(): DownloadRecord[] {
-    return [...this.#items.values()].map(({ record }) => record)
+  records(): readonly DownloadRecord[] {
+    this.#records ??= [...this.#items.values()].map(({ record }) => record)
+    return this.#records
   }
 
   /** The listed downloads to a path. */
@@ -121,6 +124,7 @@ export class DownloadList {
     item.moveTo(++this.#lastPosition)
     this.#items.set(item.record.id, item)
     this.#ordered &&= [...this.#ordered, item]
+    this.#records &&= [...this.#records, item.record]
     this.report(item)
   }
 
@@ -128,6 +132,7 @@ export class DownloadList {
   async remove(item: DownloadItem, cleanUp?: () => Promise<void>): Promise<void> {
     if (!this.has(item)) return
     this.#items.delete(item.record.id)
+    this.#records = undefined
     this.#ordered &&= this.#ordered.filter(other => other !== item)
     if (item.isListed && !item.record.isCleared)
       this.#options.emit?.({ type: 'download:updated', download: this.viewOf(item).render(), removed: true })

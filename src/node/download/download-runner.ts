@@ -142,12 +142,11 @@ export class DownloadRunner {
 
   /** Small downloads are recorded and reshared in groups, which share their writes. Meanwhile, the next ones start. */
   async #joinGroup(item: DownloadItem): Promise<void> {
-    const isSmallFile = ({ isSmall, kind, record }: DownloadItem): boolean =>
-      isSmall && kind === 'file' && !record.isFolder
-    if (!isSmallFile(item)) return
+    const mayGroup = ({ isSmall, kind }: DownloadItem): boolean => isSmall && kind === 'file'
+    if (!mayGroup(item)) return
     await this.scheduling.soon()
     await this.#arrivals.join(
-      this.#list.inOrder().some(other => other.state.status === 'running' && isSmallFile(other))
+      this.#list.inOrder().some(other => other.state.status === 'running' && mayGroup(other))
     )
   }
 

@@ -30,6 +30,8 @@ export class DownloadScheduling {
   readonly #servedAt = new Map<string, number>()
   #starts = 0
   #schedule: Schedule | undefined
+  /** The downloads that the last schedule has considered. They include all that have a run. */
+  #front: readonly DownloadItem[] = []
   #next: Promise<void> | undefined
   /** The downloads that this round of lookups has not reached yet. */
   #toLookUp: DownloadItem[] = []
@@ -55,14 +57,17 @@ export class DownloadScheduling {
 
   /** Considers only the front of the queue, so that a long one is cheap to advance. */
   now(): void {
-    const counts = new Map<string, number>()
-    const isInFront = ({ wait, run }: DownloadItem): boolean => {
-      if (wait === undefined || run !== undefined) return true
-      const ahead = counts.get(wait.line) ?? 0
-      if (ahead < FRONT_LENGTH) counts.set(wait.line, ahead + 1)
-      return ahead < FRONT_LENGTH
-    }
-    this.#decide(this.#list.inOrder().filter(item => isInFront(item) || item.isRead))
+    this.#decideFront(this.#list.inOrder())
+  }
+
+  /** As `now`, after a request. A new download is the last in the queue, so the rest of the front is known. */
+  onRequested(item: DownloadItem): void {
+    const isNew = this.#list.inOrder().at(-1) === item
+    this.#decideFront(
+      isNew
+        ? [...this.#front.filter(each => each !== item && this.#list.has(each)), item]
+        : this.#list.inOrder()
+    )
   }
 
   /** As `now`, once for all the changes of this turn of the event loop. */
@@ -98,10 +103,12 @@ export class DownloadScheduling {
 
   portsFor(item: DownloadItem, { halted }: DownloadRun): SchedulerPorts {
     const permissions: Permissions = {
+      id: item.record.id,
+      isAbandoned: () => item.isAbandoned,
       mayRun: () => {
         // It has just found a source.
         if (item.state.status === 'searching') void this.soon()
-        return item.state.status === 'running'
+        return item.state.status === 'running' && !item.isAbandoned
       },
       hasTurn: peer =>
         ('turns' in item.state && item.state.turns.includes(peer)) ||
@@ -130,15 +137,30 @@ export class DownloadScheduling {
     }
   }
 
+  #decideFront(items: readonly DownloadItem[]): void {
+    const counts = new Map<string, number>()
+    this.#decide(
+      items.filter(item => {
+        const { wait } = item
+        if (wait === undefined || item.run !== undefined) return true
+        const ahead = counts.get(wait.line) ?? 0
+        if (ahead < FRONT_LENGTH) counts.set(wait.line, ahead + 1)
+        return ahead < FRONT_LENGTH || item.isRead
+      })
+    )
+  }
+
   #decide(items: readonly DownloadItem[]): void {
     if (this.#stopped.aborted) return
     const [now, connectionOf] = [this.#options.clock.steadyNow(), this.#connections()]
     const scheduled = items.filter(({ isScheduled }) => isScheduled)
+    this.#front = scheduled
     const recovered = scheduled.flatMap(item => item.observe(connectionOf, now))
     if (recovered.length > 0) for (const item of this.#list.items()) item.onRecovered(recovered)
     for (const item of scheduled) this.settleDisk(item)
     const downloads = scheduled.map(item => item.facts(connectionOf, now))
     this.#schedule = schedule({ downloads, freeBytes: this.#disks.freeBytes, servedAt: this.#servedAt }, now)
+    const behindReaders = this.#gate.behindReaders()
     let hasGranted = false
     for (const [i, facts] of downloads.entries()) {
       const [item, decision] = [scheduled[i] as DownloadItem, this.#schedule.decisions.get(facts.id)]
@@ -152,7 +174,12 @@ export class DownloadScheduling {
         'reason' in decision && decision.reason === 'disk'
           ? (item.wait?.problem ?? this.#lackOfSpace(item, facts, downloads))
           : undefined
-      const run = item.obey(decision, facts, { connectionOf, now, problem })
+      const run = item.obey(decision, facts, {
+        connectionOf,
+        now,
+        problem,
+        isBehindReader: behindReaders.has(facts.id)
+      })
       if (run !== undefined) this.#perform(item, run)
     }
     if (hasGranted) this.#gate.wake()
@@ -170,7 +197,7 @@ export class DownloadScheduling {
 
   #measure(item: DownloadItem, mayReuse = false): Promise<number | undefined> {
     // The measurement will include what has been written by now.
-    if (!mayReuse) for (const each of this.#list.items()) if (each.run !== undefined) this.settleDisk(each)
+    if (!mayReuse) for (const each of this.#front) this.settleDisk(each)
     return this.#disks.measure(directoryOf(item), { mayReuse })
   }
 
@@ -178,9 +205,7 @@ export class DownloadScheduling {
     if (this.#toLookUp.length === 0)
       this.#toLookUp = this.#list
         .inOrder()
-        .filter(
-          item => item.isScheduled && (item.wait?.reason === 'no-source' || item.candidates.files.size > 0)
-        )
+        .filter(item => item.isScheduled && (item.wait !== undefined || item.candidates.files.size > 0))
         .reverse()
     for (let left = LOOKUPS_PER_POLL; left > 0 && this.#toLookUp.length > 0; ) {
       const item = this.#toLookUp.pop() as DownloadItem

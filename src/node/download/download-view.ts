@@ -114,8 +114,9 @@ export class DownloadView {
     state: Download['state'],
     sources: readonly DownloadSource[]
   ): Pick<Download, 'waitReason' | 'waitingFor'> {
-    const { wait, isWaitingForDisk, isUnresolved, record } = this.#item
+    const { wait, isWaitingForDisk, isUnresolved, record, state: runState } = this.#item
     if (isWaitingForDisk) return { waitReason: 'disk' }
+    if ('isBehindReader' in runState && runState.isBehindReader) return { waitReason: 'playback' }
     const { reason, peers = [] } = isUnresolved
       ? { reason: 'no-source' as const, peers: [record.place?.peer ?? ''] }
       : (wait ?? {})

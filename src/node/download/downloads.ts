@@ -89,7 +89,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
   /** Queues a download, or finds the one that answers the request. @returns its id */
   async add(request: DownloadRequest): Promise<string> {
     const { item } = await this.#requests.answer(request)
-    this.#runner.scheduling.now()
+    this.#runner.scheduling.onRequested(item)
     return item.record.id
   }
 
@@ -105,7 +105,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
 
   async *#waitFor(item: DownloadItem, signal: AbortSignal, timeoutMs?: number): AsyncGenerator<GetEvent> {
     using _awaited = timeoutMs === undefined ? undefined : item.awaited()
-    if (item.state.status === 'waiting') this.#runner.scheduling.now()
+    if (item.state.status === 'waiting') this.#runner.scheduling.onRequested(item)
     yield* waitFor(item, this.#list.viewOf(item), {
       timeoutMs,
       clock: this.#options.clock,
@@ -373,10 +373,9 @@ export class Downloads implements BlockSource, FollowedDownloads {
   /** What is verified is kept for the next reader; what is nothing leaves the list. */
   async #endUnread(item: DownloadItem): Promise<void> {
     const { record, job, bytesDone } = item
-    const isKept = item.returnFromReaders() || record.owner === 'preview'
+    const isKept = item.returnFromReaders()
     // A file that has all its bytes only needs its name.
     if (job !== undefined && bytesDone > 0 && bytesDone === record.size) return
-    if (item.state.status === 'finishing') return
     await (bytesDone === 0 && !isKept ? this.cancel(record.id) : this.pause(record.id))
   }
 

@@ -58,7 +58,8 @@ function waitOf(
   const peers = waitingFor.map(({ peerId, nickname }) => nickname || peerId.slice(-4))
   if (waitReason === 'source-busy') return peers[0] && w.waitingBusy(peers[0])
   if (waitReason === 'disk') return w.waits[reason === 'disk-full' ? reason : 'disk']
-  if (waitReason === 'limit' || waitReason === 'same-path') return w.waits[waitReason]
+  if (waitReason === 'limit' || waitReason === 'same-path' || waitReason === 'playback')
+    return w.waits[waitReason]
   const offline = waitReason === 'no-source' ? peers : awaited
   return offline && (offline.length === 0 ? w.states.finding : w.waitingOffline(offline))
 }

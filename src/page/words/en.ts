@@ -809,6 +809,7 @@ export const en = {
   waits: {
     limit: 'Waiting for other downloads.',
     'same-path': 'Waiting for an overlapping download.',
+    playback: 'Waiting for playback.',
     'disk-full': 'Paused until there is disk space.',
     disk: 'Paused by a disk problem.'
   },

@@ -837,6 +837,7 @@ export const es: Words = {
   waits: {
     limit: 'Esperando a otras descargas.',
     'same-path': 'Esperando a otra con el mismo destino.',
+    playback: 'Esperando a la reproducción.',
     'disk-full': 'En pausa hasta que haya espacio.',
     disk: 'En pausa por un problema del disco.'
   },

@@ -25,6 +25,7 @@ const WAITS: Array<[Partial<Download>, string]> = [
     'waiting for 3 offline peers'
   ],
   [{ state: 'paused', waitReason: 'disk', reason: 'disk-full' }, 'paused until there is disk space'],
+  [{ state: 'downloading', waitReason: 'playback' }, 'waiting for playback'],
   [{ state: 'paused', waitReason: 'disk' }, 'paused by a disk problem']
 ]
 const name = 'Lectures on the History of Western Music (2024)'

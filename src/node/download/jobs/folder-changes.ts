@@ -35,7 +35,6 @@ export function baseOf(
     record.update !== undefined &&
     copy.hasFinished === true &&
     !copy.isSelection &&
-    record.names === undefined &&
     placed.row(copy.id, '')?.wanted != null &&
     String(copy.only?.typed) === String(record.only) &&
     mayReuse(copy.origin, record)
@@ -70,13 +69,9 @@ export function changesOf(
   const empty = new Set(listing.folders.flatMap(({ source, isEmpty }) => (isEmpty ? source : [])))
   for (const row of rows.values()) if (isFolderRow(row)) row.note = empty.has(row.source) ? 'empty' : null
   const isWanted = wantedBy(listing.only)
-  const names = record.names && new Set(record.names)
   // A file that was kept when the author deleted it stays, whatever the terms are now.
   const isOpen = (row: Row): boolean =>
-    !rows.has(row.source) &&
-    row.state !== 'kept' &&
-    names?.has(row.source) !== false &&
-    (isFolderRow(row) || isWanted(row.path, row.source))
+    !rows.has(row.source) && row.state !== 'kept' && (isFolderRow(row) || isWanted(row.path, row.source))
   for (const row of goneRows(copy, listing, placed)) if (isOpen(row)) want(row, null)
   if (listing.isDifference)
     for (const row of placed.withState(copy.id, copy.follow ? RETRIED : UNSETTLED))
@@ -94,7 +89,7 @@ export function changesOf(
   return {
     copy: {
       only,
-      isSelection: names && true,
+      isSelection: record.names && true,
       ...(record.identity !== undefined && { identity: record.identity })
     },
     rows: [...rows.values()],

@@ -362,12 +362,12 @@ export class Placement {
   /** @throws NeedsConfirmation, except for a follow, which applies the rest */
   async #confirm(wanted: readonly Step[]): Promise<void> {
     const { copy } = this
-    const { update, only, names } = this.#record
+    const { update, only } = this.#record
     if (copy.shrinking && update?.isConfirmed)
       this.#ports.placed.write(copy.id, { copy: { shrinking: undefined } })
     if (update?.isConfirmed !== false) return
     const donors = new Set([...this.#donorsFor(wanted).values()].flat())
-    const isPart = (only ?? names) !== undefined && copy.follow === undefined
+    const isPart = only !== undefined && copy.follow === undefined
     this.question = await holdBack(
       { copy, wanted, gone: this.#gone, donors, isPart, now: this.#startedAt },
       this.#ports

@@ -10,9 +10,12 @@ const RECENT_MS = 2_000
 
 /** What the scheduler allows one download. */
 export interface Permissions {
+  id: string
   /** Whether it may request anything now. */
   mayRun(): boolean
   hasTurn(peer: PeerKey): boolean
+  /** Its readers have left, so its open requests are unwanted. */
+  isAbandoned(): boolean
   /** It lacks at most one block. */
   isSmall(): boolean
   /** A swarm of it has requested its last missing block, so a source may be free. */
@@ -27,7 +30,7 @@ export interface Permit {
 }
 
 /** One swarm's access to the gate. */
-export interface Requester extends Pick<Permissions, 'hasTurn' | 'onRequestedAll'> {
+export interface Requester extends Pick<Permissions, 'hasTurn' | 'isAbandoned' | 'onRequestedAll'> {
   /**
    * Call it before each round of `permit` calls, and with nothing when the swarm ends.
    *
@@ -92,6 +95,7 @@ export class RequestGate {
     const lines = new Set<Line>()
     return {
       hasTurn: download.hasTurn,
+      isAbandoned: download.isAbandoned,
       onRequestedAll: download.onRequestedAll,
       reset: (awaited = []) => {
         this.#unscheduled.delete(client)
@@ -122,6 +126,15 @@ export class RequestGate {
   /** The scheduler has changed what downloads may do. */
   wake(): void {
     for (const client of [...this.#unscheduled]) client.wake()
+  }
+
+  /** The ids of the downloads that wait for the reader of another one, and have no open request. */
+  behindReaders(): Set<string> {
+    const lines = [...this.#lines.values()]
+    const idsOf = (clients: Iterable<Client>): string[] => Array.from(clients, ({ download }) => download.id)
+    const waiting = new Set(lines.flatMap(line => (line.readers.size > 0 ? idsOf(line.waiting) : [])))
+    if (waiting.size === 0) return waiting
+    return waiting.difference(new Set(lines.flatMap(line => idsOf([...line.open.values(), ...line.readers]))))
   }
 
   /** Forgets the sources that are no longer used. */

@@ -17,7 +17,7 @@ const MAX_WITH_REPLICAS = 4
 export const FRONT_LENGTH = 32
 
 export interface Schedule {
-  /** By id, for every download that is not `ending`. */
+  /** By id, for every download that is not `ending` or `restarting`. */
   decisions: ReadonlyMap<string, Decision>
   /** Whether a source has a turn left, for a running download that has only just found it. */
   isFree(peer: PeerKey, kind: DownloadKind): boolean
@@ -27,12 +27,16 @@ export function schedule({ downloads, freeBytes, servedAt }: Situation, now: num
   const ordered = inOrderOfService(downloads, servedAt)
   const grants = new Grants(ordered, freeBytes)
   const decisions = new Map<string, Decision>()
+  const serve = (download: DownloadFacts): void => {
+    if (download.status === 'restarting') grants.turns.take(download)
+    else decisions.set(download.id, grants.decide(download))
+  }
   // When few downloads can start, an idle source gets one before a busy source gets another.
   const later: DownloadFacts[] = []
   for (const download of ordered.filter(({ status }) => status !== 'ending'))
     if (!isRunning(download) && grants.turns.isShared(download)) later.push(download)
-    else decisions.set(download.id, grants.decide(download))
-  for (const download of later) decisions.set(download.id, grants.decide(download))
+    else serve(download)
+  later.forEach(serve)
 
   const waitingFor = (reason: WaitReason): DownloadFacts[] =>
     ordered.filter(({ id }) => {
@@ -88,7 +92,7 @@ class Grants {
     for (const download of running) this.#occupy(download)
     for (const download of running.filter(hasPromise)) this.#promise(download)
     for (const { status, path } of downloads)
-      if (status === 'ending' && path !== undefined) this.#paths.push(path)
+      if ((status === 'ending' || status === 'restarting') && path !== undefined) this.#paths.push(path)
   }
 
   decide(download: DownloadFacts): Decision {

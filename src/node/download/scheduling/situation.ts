@@ -27,8 +27,8 @@ export interface DownloadFacts {
   /** An administrator has moved it ahead of all accounts. */
   isFirst: boolean
   kind: DownloadKind
-  /** `ending`: its run requests nothing more, but may still write. */
-  status: 'waiting' | 'searching' | 'running' | 'ending'
+  /** `ending`: its run requests nothing more, but may still write. `restarting`: the same, and it keeps its place in the order. */
+  status: 'waiting' | 'searching' | 'running' | 'ending' | 'restarting'
   /** Its size is known, and the files of a folder. */
   isListed: boolean
   /** A source delivers it, or is expected to. */
@@ -60,7 +60,7 @@ export interface Situation {
   servedAt: ReadonlyMap<string, number>
 }
 
-export type WaitReason = NonNullable<Download['waitReason']>
+export type WaitReason = Exclude<Download['waitReason'], 'playback' | undefined>
 
 /** `search`: it looks for a source, or fetches its listing early, but requests no blocks. */
 export type Decision =

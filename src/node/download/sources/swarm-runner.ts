@@ -137,6 +137,7 @@ export class SwarmRunner {
       if (permit !== undefined) permits.set(`${wanted.block} ${wanted.peer}`, permit)
       return permit !== undefined
     }
+    if (this.#requester.isAbandoned()) swarm.cancelAll()
     this.#requester.reset(swarm.awaitedPeers())
     for (const action of swarm.tick(this.#now(), this.#ports.limit?.mayAsk(), admit)) {
       const { peer } = action

@@ -273,6 +273,8 @@ export class Evening {
       mayRun: () => download.status === 'running',
       hasTurn: (peer: string) =>
         download.turns.includes(peer) || this.#schedule?.isFree(peer, download.kind) === true,
+      id: download.id,
+      isAbandoned: () => false,
       isSmall: () => false,
       onRequestedAll: () => undefined
     }

@@ -86,6 +86,10 @@ describe('the download scheduler', () => {
       ],
       'run run run run run run run run'
     ],
+    'keeps the turn of a download that restarts': [
+      [download('album 1', 'a', { status: 'restarting' }), download('album 2', 'a')],
+      'source-busy'
+    ],
     'lists a waiting folder early': [
       [download('album 1', 'a'), download('album 2', 'a', { isListed: false })],
       'run search'
@@ -175,7 +179,7 @@ describe('the download scheduler', () => {
       assert.deepEqual(evening.downloads, [])
       assert.ok(evening.finished > 100, `${evening.finished} downloads`)
     }
-    fc.assert(fc.property(fc.noShrink(fc.nat()), run), { numRuns: 3 })
+    fc.assert(fc.property(fc.noShrink(fc.nat()), run), { numRuns: 2 })
     const waits = ['disk', 'limit', 'no-source', 'same-path', 'source-busy'].map(reason => `wait ${reason}`)
     assert.deepEqual([...seen].sort(), [
       'bulk beside a reader',

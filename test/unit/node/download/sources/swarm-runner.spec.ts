@@ -21,7 +21,14 @@ async function sourcesWith(answer: 'busy' | 'piece'): Promise<number> {
     secret: new AbortController().signal,
     requester: (wake: () => void) =>
       new RequestGate({ steadyNow: () => 0 }).requester(
-        { mayRun: () => true, hasTurn: () => true, isSmall: () => false, onRequestedAll: () => undefined },
+        {
+          id: 'd1',
+          isAbandoned: () => false,
+          mayRun: () => true,
+          hasTurn: () => true,
+          isSmall: () => false,
+          onRequestedAll: () => undefined
+        },
         wake
       ),
     onChange: () => undefined,
