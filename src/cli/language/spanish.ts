@@ -48,7 +48,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'waiting for {} offline peers': 'esperando a {} equipos sin conexión',
   'looking for sources': 'buscando fuentes',
   'waiting for other downloads': 'esperando a otras descargas',
-  'waiting for an overlapping download': 'esperando a otra con el mismo destino',
+  'waiting for an overlapping download': 'esperando a otra descarga (mismo destino)',
   'waiting for playback': 'esperando a la reproducción',
   'paused until there is disk space': 'en pausa hasta que haya espacio',
   'paused by a disk problem': 'en pausa por un problema del disco',

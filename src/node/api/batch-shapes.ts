@@ -11,7 +11,7 @@ import { downloadSchema } from './shapes.ts'
 const itemSchema = getBodySchema.omit({ timeoutMs: true, rendezvous: true }).extend({
   listedBy: z.string().min(1).max(MAX_PARAM_LENGTH).optional().meta({
     description:
-      'the PeerId whose list has `listedAt`; with `parents`, files of one folder become one download where possible'
+      'PeerId of the peer that lists the file at `listedAt`; with `parents`, files in the same folder are combined into one download where possible'
   })
 })
 export type BatchItem = z.infer<typeof itemSchema>
@@ -31,6 +31,8 @@ export const batchSchema = z.object({
   results: z
     .array(z.object({ id: z.string().optional(), error: errorSchema.optional() }))
     .meta({ description: 'for each item, in order: the `id` of its download, or an `error`' }),
-  downloads: z.array(downloadSchema).meta({ description: 'each download once, as it was when it was queued' })
+  downloads: z
+    .array(downloadSchema)
+    .meta({ description: 'the queued downloads, without duplicates, in their state when queued' })
 })
 export type Batch = z.infer<typeof batchSchema>

@@ -291,7 +291,7 @@ export const downloadSchema = z
     alreadySaved: z.boolean().optional(),
     /** The folder that holds the files that a newer version replaced during the download. */
     trash: z.string().optional(),
-    /** With a selection: the names of the only files of the folder that it fetches. */
+    /** Names of the selected files, if only part of the folder is downloaded. */
     names: z.array(z.string()).optional(),
     /** Until it is done: the lowest starts first. */
     position: z.number().optional(),

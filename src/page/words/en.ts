@@ -619,7 +619,7 @@ export const en = {
     unknownSize: 'The size is unknown because the peer has not responded. The download may be large.',
     queuing: (names: string) => `Adding ${names} to Transfers.`,
     tooMany: (most: number) =>
-      `At most ${f.number(most)} items can be added at once. Select fewer, or their folder.`,
+      `At most ${f.number(most)} items can be added at once. Select fewer items, or select their folder.`,
     notQueued: (names: string) => `Could not add ${names} to Transfers.`
   },
 

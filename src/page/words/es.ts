@@ -621,7 +621,7 @@ export const es: Words = {
     unknownSize: 'Se desconoce el tamaño porque el otro nodo no ha respondido. La descarga puede ser grande.',
     queuing: names => `Añadiendo ${names} a Transferencias.`,
     tooMany: most =>
-      `Se pueden añadir como máximo ${f.number(most)} elementos a la vez. Selecciona menos, o su carpeta.`,
+      `Se pueden añadir como máximo ${f.number(most)} elementos a la vez. Selecciona menos elementos o la carpeta que los contiene.`,
     notQueued: names => `No se pudo añadir ${names} a Transferencias.`
   },
 
@@ -836,7 +836,7 @@ export const es: Words = {
   waitingBusy: name => `Esperando turno con ${name}.`,
   waits: {
     limit: 'Esperando a otras descargas.',
-    'same-path': 'Esperando a otra con el mismo destino.',
+    'same-path': 'Esperando a otra descarga (mismo destino).',
     playback: 'Esperando a la reproducción.',
     'disk-full': 'En pausa hasta que haya espacio.',
     disk: 'En pausa por un problema del disco.'
