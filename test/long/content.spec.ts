@@ -203,20 +203,22 @@ describe('reading content', () => {
     assert.equal(await fault(open(getter, content(MIB).manifest.root, { timeoutMs: 300 })), 'no-source')
   })
 
-  it('says so when too many others read, and takes its turn when one of them goes', async () => {
-    const files = Array.from({ length: 9 }, (_, i) => content(MIB + 1, i + 1))
-    const stuck = files.slice(0, 8).map(file => served(file, { read: () => new Promise(() => undefined) }))
-    const last = files[8]!
-    await using stuckSeed = await startSeed(stuck)
-    await using seed = await startSeed([served(last)])
-    await using getter = await startGetter([stuckSeed, seed])
-    const readings = await Promise.all(stuck.map(({ root }) => open(getter, root)))
+  it('says so when too many others read from its source, and takes its turn when they have finished', async () => {
+    // Eight readers need no turn, and four more get those of files.
+    const [last, others] = [content(100, 99), Array.from({ length: 12 }, (_, i) => content(100, i + 1))]
+    const gate = new BlockGate(0)
+    await using seed = await startSeed([served(last), ...others.map(file => gate.guard(served(file)))])
+    await using getter = await startGetter([seed], { connectedAt: () => 1 })
+    const readings = others.map(({ manifest }) => open(getter, manifest.root))
+    await eventually(
+      () => getter.downloads.list().filter(({ state }) => state === 'downloading').length === 12
+    )
     const { root } = last.manifest
     assert.equal(await fault(open(getter, root, { timeoutMs: 300 })), 'busy')
     const waiting = open(getter, root)
-    readings[0]?.leave()
-    await getter.clock.expire(IDLE_READER_MS)
-    assert.ok((await bytesOf(await waiting, 0, MIB + 1)).equals(last.bytes))
+    gate.open()
+    await Promise.all(readings)
+    assert.ok((await bytesOf(await waiting, 0, 100)).equals(last.bytes))
   })
 
   it('ends at once when the reader goes while it waits', async () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
-import { cp, readdir, rm } from 'node:fs/promises'
+import { cp, readdir, rename, rm } from 'node:fs/promises'
 import type { Download, GetRequest } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
@@ -88,6 +88,15 @@ describe('The download scheduler, with real nodes', function () {
     await waiting
     const { bytesDone } = long()
     await eventually(() => long().bytesDone > bytesDone, WITHIN)
+  })
+
+  it('fetches at most four small files from a peer at once', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana', uploading(20_000)), await net.start('ben')]
+    await share(net, ana, 'Photos', album('.', 5, 900_000))
+    for (const n of [1, 2, 3, 4])
+      await becomes(await queue(ben, `ana/Photos/${n}.mp3`), { sources: [{ state: 'active' }] })
+    assert.partialDeepStrictEqual((await queue(ben, 'ana/Photos/5.mp3'))(), BUSY)
   })
 
   it('takes from an idle peer what that has of an album, and the rest when its turn comes', async () => {
@@ -199,6 +208,26 @@ describe('The download scheduler, with real nodes', function () {
     for (const row of rows) await becomes(row, DONE)
     await ben.kill()
     assert.ok(!(await readdir(net.path('disk'))).some(name => name.endsWith('.part')))
+  })
+
+  it('says that a half-done album was moved, and fetches all of it again', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana', uploading(3_000_000)), await net.start('ben')]
+    await share(net, ana, 'Music', album('Cave', 8, TRACK))
+    const cave = await queue(ben, 'ana/Music/Cave')
+    await eventually(() => cave().bytesDone > 0, WITHIN)
+    await rename(net.path('ben/downloads/Cave'), net.path('moved'))
+    await eventually(() => assert.match(cave().error ?? '', /Cave was moved or deleted/), WITHIN)
+    await ben.resume(cave().id)
+    await becomes(cave, DONE)
+    assert.deepEqual(await net.read('ben/downloads'), await net.read('Music'))
+  })
+
+  it('explains that several paths are read as one', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await share(net, ana, 'Music', { 'A/1.mp3': 9, 'B/1.mp3': 9 })
+    assert.match((await ben.cli('get', 'ana/Music/A', 'ana/Music/B')).err, /get one path at a time/)
   })
 
   it('holds back other downloads while a reader lacks its next blocks', async () => {

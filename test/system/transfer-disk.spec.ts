@@ -113,6 +113,16 @@ describe('a download whose disk is full', () => {
     await skipPauses(getter, isDone)
   })
 
+  it('starts when its disk is replaced by one with room', async () => {
+    await using seed = await startSeed([served(file)])
+    let mounted = { id: 1, freeBytes: MIB }
+    disk.room = Number.POSITIVE_INFINITY
+    await using getter = await startGetter([seed], { files: { ...disk.files, diskOf: async () => mounted } })
+    await assert.rejects(begin(getter, target), { reason: 'disk-full' })
+    mounted = { id: 2, freeBytes: 100 * MIB }
+    await eventually(() => getter.downloads.list()[0]?.state === 'done', { within: 30_000 })
+  })
+
   it('hashes again what somebody has written to meanwhile', async () => {
     await using seed = await startSeed([served(file)])
     await using getter = await startGetter([seed], { files: disk.files })

@@ -36,7 +36,7 @@ import {
 } from '../own-node.ts'
 import { noteRelayed } from '../reach-notes.ts'
 import { causeOf } from '../render/coverage.ts'
-import { downloadTable, SHORT_ID_LENGTH } from '../render/download-table.ts'
+import { downloadTable, SHORT_ID_LENGTH, savedName } from '../render/download-table.ts'
 import { commandProgress, pipedStateText, progressText } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
 import { savedNotes } from '../render/saved-notes.ts'
@@ -187,7 +187,15 @@ async function get(context: Context, words: string[], flags: GetFlags): Promise<
       node => download(context, node, body, isSent && (flags.isInternet ? 'internet' : 'lan')),
       body
     )
-  return await download(context, { client: await context.client(), owner: 'user' }, body, false)
+  try {
+    return await download(context, { client: await context.client(), owner: 'user' }, body, false)
+  } catch (error) {
+    // The words are joined, so that a path with spaces needs no quotes.
+    const areSeveralPaths = words.length > 1 && words.every(word => word.includes('/'))
+    if (areSeveralPaths && error instanceof CliError && error.reason === 'path-missing')
+      error.message = t`these words were read as one path, which was not found; get one path at a time, or several rows by number`
+    throw error
+  }
 }
 
 /** Queues all rows at once, then follows each download by its id. One that fails does not stop the rest. */
@@ -324,7 +332,8 @@ async function download(
     } else if (running !== undefined && (signal.aborted || (await goesOn(node, running.id)))) {
       out.note(t`the download continues in the background; see: p2pnode downloads`)
       out.note(t`cancel it with: p2pnode cancel ${running.id}`)
-    }
+    } else if (running !== undefined && error instanceof CliError && error.code === 'not-running')
+      out.note(t`the download resumes when the node is restarted`)
     throw error
   }
   throw new CliError(
@@ -399,7 +408,10 @@ const change =
   }
 
 function removalText({ state, isFolder, bytesDone, path }: Download): string {
-  if (state === 'done') return t`removed from the list; the file stays where it is`
+  if (state === 'done')
+    return isFolder
+      ? t`removed from the list; the folder stays where it is`
+      : t`removed from the list; the file stays where it is`
   return isFolder && bytesDone > 0 ? t`cancelled; complete files remain in ${safe(path)}` : t`cancelled`
 }
 
@@ -416,6 +428,7 @@ async function downloadCalled(
   const { downloads } = await node.ask('GET /downloads')
   if (downloads.some(({ id }) => id === text)) return text
   let named = downloads.filter(({ name }) => name === text)
+  if (named.length === 0) named = downloads.filter(download => savedName(download) === text)
   if (named.length === 0 && text.length >= SHORT_ID_LENGTH) return idBeginningWith(text, downloads)
   if (actsOn !== undefined && named.length > 1) {
     const changeable = named.filter(({ state }) => actsOn.includes(state))

@@ -112,6 +112,11 @@ export const SPANISH: Readonly<Record<string, string>> = {
   cancelled: 'cancelada',
   'cancelled; complete files remain in {}': 'cancelada; los archivos completos permanecen en {}',
   'removed from the list; the file stays where it is': 'quitada de la lista; el archivo permanece donde está',
+  'removed from the list; the folder stays where it is':
+    'quitada de la lista; la carpeta permanece donde está',
+  'the download resumes when the node is restarted': 'la descarga se reanudará cuando reinicies el nodo',
+  'these words were read as one path, which was not found; get one path at a time, or several rows by number':
+    'estas palabras se leyeron como una sola ruta, que no se encontró; descarga las rutas de una en una, o varias filas por su número',
   'not shared: {}: {}': 'sin compartir: {}: {}',
   'note: if you moved {}, run: p2pnode share --moved {} NEW_PATH':
     'nota: si moviste {}, ejecuta: p2pnode share --moved {} RUTA_NUEVA',

@@ -2,6 +2,7 @@
  * The list of downloads: for people in a terminal, and with fixed columns for scripts.
  */
 
+import { basename } from 'node:path'
 import { formatBytes } from '../../base/format-bytes.ts'
 import type { Download } from '../../node/api/api.ts'
 import { t } from '../language/language.ts'
@@ -49,6 +50,11 @@ export function downloadTable(downloads: readonly Download[], screen: Screen): s
   return table(downloads, screen.isTTY ? terminalColumns(downloads, idOf) : PIPED, screen) + errors.join('')
 }
 
+/** A folder that is kept apart from another of its name is shown as it is saved, such as `Jazz (Queen)`. */
+export function savedName({ name, path }: Download): string {
+  return basename(path).startsWith(`${name} (`) ? basename(path) : name
+}
+
 function terminalColumns(
   downloads: readonly Download[],
   idOf: (download: Download) => string
@@ -56,7 +62,8 @@ function terminalColumns(
   return [
     {
       title: 'NAME',
-      of: ({ name, names }) => (names ? `${name} (${count(names.length, 'file')})` : name),
+      of: download =>
+        savedName(download) + (download.names ? ` (${count(download.names.length, 'file')})` : ''),
       cut: 'middle'
     },
     { title: 'STATE', of: activityText },

@@ -80,7 +80,7 @@ export function progressText(download: Download, state = stateText(download)): s
   const place = queuePlace(download)
   const from =
     count(sourceCount(download), 'source') + (place === undefined ? '' : t`, position ${place} in the queue`)
-  const reason = download.state === 'finding' ? whyFinding(download) : ''
+  const reason = download.waitReason === 'no-source' ? whyFinding(download) : ''
   // The size is unknown before the first source has answered, and for a file of one block until that has arrived.
   if (size === null && download.state !== 'downloading') return state + reason
   if (size === null)

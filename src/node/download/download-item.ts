@@ -546,6 +546,8 @@ export class DownloadItem {
     const expected = this.#candidates.promising(connectionOf)
     const useful = job && (isRunning || job.hasSource) ? job.usefulPeers(expected) : expected
     const { kind } = this
+    // Only a folder makes way as soon as it has requested its last blocks.
+    const used = kind === 'folder' ? useful : [...new Set([...useful, ...(run?.active ?? [])])]
     return {
       id,
       account,
@@ -560,7 +562,7 @@ export class DownloadItem {
             : 'ending',
       isListed: this.#listedBytes !== undefined || kind === 'follow',
       hasSource: expected.length > 0 || job?.hasSource === true || (isRunning && !run?.isStarved(now)),
-      sources: (this.isAbandoned ? [] : useful).filter(
+      sources: (this.isAbandoned ? [] : used).filter(
         peer => peer !== self && connectionOf(peer) !== undefined
       ),
       needsTurn: !(job?.isBusy || useful.includes(self)),
@@ -663,8 +665,14 @@ export class DownloadItem {
   note(findings: Findings): void {
     const { isFolder, update, bytesDone } = this.#record
     Object.assign(this.#record, findings)
+    // Its earlier directory was moved or deleted.
+    if (findings.madeFolder) {
+      this.#record.bytesDone = 0
+      this.#sizeUp()
+    }
     // A resumed folder counts a part file only once it has verified that again.
-    if (isFolder && update === undefined) this.#record.bytesDone = Math.max(bytesDone, this.#record.bytesDone)
+    else if (isFolder && update === undefined)
+      this.#record.bytesDone = Math.max(bytesDone, this.#record.bytesDone)
   }
 
   /** @param files - the cids of a folder's files */
@@ -683,9 +691,9 @@ export class DownloadItem {
     this.#disk = { id, bytes, isPromised: false }
   }
 
-  onDiskFault(error: unknown, pause: DiskPause, isAway: boolean): void {
+  onDiskFault(problem: Problem, pause: DiskPause, isAway: boolean): void {
     this.#diskFaults++
-    this.setError(problemOf(error))
+    this.setError(problem)
     this.#enter({ status: 'disk-fault', pause, isAway })
   }
 

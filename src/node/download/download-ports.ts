@@ -329,6 +329,8 @@ export interface FolderResult {
   renamed: RenamedFile[]
   skipped: string[]
   updated?: UpdateReport | undefined
+  /** Every file was at its destination before the run. */
+  isAllFound: boolean
   /** Holds the files that a newer version has replaced during the download. */
   trash?: string | undefined
   /** Why some files of an update are not there. The others are. */

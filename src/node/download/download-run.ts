@@ -87,6 +87,11 @@ export class DownloadRun {
     return [...this.#job.pool.heard(), ...delivering.map(({ peer }) => peer)]
   }
 
+  /** The sources at which it has open requests. */
+  get active(): PeerKey[] {
+    return this.#job?.sources.flatMap(({ peer, state }) => (state.status === 'active' ? peer : [])) ?? []
+  }
+
   isStarved(now: number): boolean {
     if (this.#job?.hasSource) return false
     const silentMs = now - Math.max(this.#hopefulAt, this.#job?.fedAt ?? -Infinity)
@@ -128,14 +133,14 @@ export class DownloadRun {
       { ...record, peers: [...new Set([...(record.peers ?? []), ...whole])] },
       ports
     )
+    const isFirstRun = record.path === null
     try {
       const job = await this.#jobFor(record, pool, ports, options.flags)
       this.#job = job
       this.#servingJob = job
       if (job instanceof DownloadJob) for (const [reader, block] of options.readers) job.readAt(reader, block)
       const result = await job.run(this.halted)
-      const wasThere =
-        job instanceof FolderJob ? job.wasThere : 'outcome' in result && result.outcome === 'found'
+      const wasThere = isFirstRun && record.update === undefined && isAllFound(result)
       return { result, placement: job.placement as Placement, wasThere }
     } finally {
       await pool.close()
@@ -166,4 +171,8 @@ export class DownloadRun {
       ...root
     })
   }
+}
+
+function isAllFound(result: DownloadResult): boolean {
+  return 'files' in result ? result.isAllFound : result.outcome === 'found'
 }

@@ -3,7 +3,7 @@
  */
 
 import { dirname, join } from 'node:path'
-import { problemOf } from '../../base/reasons.ts'
+import { type Problem, problemOf } from '../../base/reasons.ts'
 import { isDiskPause, NodeError, nodeStops } from '../api/errors.ts'
 import { Gathering } from '../timing/gathering.ts'
 import { DISK_CHECK_MS, DiskPause, diskAt } from './disk-pause.ts'
@@ -100,9 +100,22 @@ export class DownloadRunner {
     this.scheduling.now()
   }
 
-  async #removeParts({ id, copy = id, target, path, isFolder }: DownloadRecord): Promise<void> {
+  async #removeParts({
+    id,
+    copy = id,
+    target,
+    path,
+    isFolder,
+    madeFolder,
+    update
+  }: DownloadRecord): Promise<void> {
     const { files, placed } = this.#options
-    if (isFolder) return await files.removeIn({ id, folder: path ?? target })
+    if (isFolder) {
+      await files.removeIn({ id, folder: path ?? target })
+      // A follow keeps its directory.
+      if (madeFolder && update === undefined) await files.removeEmptyFolder(path ?? target)
+      return
+    }
     const beside = placed.row(copy, SINGLE_FILE)?.savedAs
     await files.remove({ id, target: beside ? join(dirname(target), beside) : target })
   }
@@ -200,7 +213,19 @@ export class DownloadRunner {
     if (halted.aborted) return
     if (!isDiskPause(error)) return item.fail(error)
     const pause = await DiskPause.begin(item.record, item.diskFaults + 1, this.#options)
-    if (!halted.aborted) item.onDiskFault(error, pause, 'isAway' in (error as NodeError).fault)
+    const isAway = 'isAway' in (error as NodeError).fault
+    const problem = (!isAway && (await this.#ifMoved(item.record))) || problemOf(error)
+    if (!halted.aborted) item.onDiskFault(problem, pause, isAway)
+  }
+
+  /** The fault of one file would not tell the user that its whole folder is gone. */
+  async #ifMoved({ isFolder, path, update }: DownloadRecord): Promise<Problem | undefined> {
+    const { files, onError } = this.#options
+    if (!isFolder || path === null || update !== undefined) return undefined
+    const isGone = await files.stat(path).then(facts => facts === undefined, onError ?? (() => false))
+    return isGone
+      ? { message: `${path} was moved or deleted, and will be downloaded again unless you move it back` }
+      : undefined
   }
 
   /** Goes on with those whose disk may take something by now. `written`: path of a download that its disk took just now. */

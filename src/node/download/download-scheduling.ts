@@ -88,11 +88,19 @@ export class DownloadScheduling {
 
   /** Measures the disks on which downloads have claimed space. */
   async measureDisks(): Promise<void> {
-    const scheduled = this.#list
-      .items()
+    const claiming = this.#list
+      .inOrder()
       .filter(({ isScheduled, diskId }) => isScheduled && diskId !== undefined)
-    const byDisk = new Map(scheduled.map(item => [item.diskId, item]))
-    await Promise.all(byDisk.values().map(item => this.#measure(item)))
+    await Promise.all(
+      Array.from(
+        Map.groupBy(claiming, ({ diskId }) => diskId),
+        async ([id, items]) => {
+          // A disk that was mounted again may have another id.
+          if (((await this.#measure(items[0] as DownloadItem)) ?? id) === id) return
+          for (const item of items) if (item.wait?.reason === 'disk') item.reopen()
+        }
+      )
+    )
   }
 
   /** Call it when a run has written its last byte. */

@@ -45,6 +45,15 @@ describe('the list of downloads', () => {
     }
   })
 
+  it('tells two folders of one name apart, and accepts the name that it shows', async () => {
+    await using cli = await startCliNode()
+    cli.node.running = ['Jazz', 'Jazz (Queen)'].map((saved, i) =>
+      aDownload({ id: `d${i}`, name: 'Jazz', path: `/got/${saved}` })
+    )
+    assert.match((await cli.command('downloads', {}, TERMINAL)).out, /\nJazz {2}.*\nJazz \(Queen\) {2}/)
+    assert.equal((await cli.command(['pause', 'Jazz (Queen)', '--json'])).objects()[0].id, 'd1')
+  })
+
   it('keeps its columns and states in a pipe', async () => {
     await using cli = await startCliNode()
     cli.node.running = waiting.slice(0, 1)

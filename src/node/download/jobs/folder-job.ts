@@ -139,12 +139,6 @@ export class FolderJob implements Job {
     ]
   }
 
-  /** Whether it has found all its files at their destination. */
-  get wasThere(): boolean {
-    const { files = [], there = [] } = this.#files?.plan ?? {}
-    return files.length === 0 && there.length > 0
-  }
-
   /** A large file has been arriving for longer than a new run would need to continue it. So it progresses under any stream of versions. */
   get isHeldUp(): boolean {
     return this.#jobs.running.values().some(job => job.gainMs >= MIN_TURN_MS + this.#planningMs)
@@ -155,7 +149,7 @@ export class FolderJob implements Job {
     const unread = this.#files?.plan.unread ?? []
     const missing = [...unread, ...left.map(({ shown }) => shown)]
     const { fault } = noSource(
-      unread[0] ?? left[0]?.name ?? this.#record.name,
+      unread[0] ?? left[0]?.shown ?? this.#record.name,
       this.pool.trouble,
       this.pool.owner
     )
@@ -222,6 +216,7 @@ export class FolderJob implements Job {
     try {
       if (this.#record.update === undefined) files.expectSmall()
       let plan = await this.#fetchAll(await this.#plan({ skipMissing: true }))
+      const hasFetched = plan.files.length > 0
       // Everything available is saved. Wait for the rest, then continue as a resumed download does.
       if (plan.unread.length > 0 || (await this.#locally(plan.placement.hasLostFiles())))
         plan = await this.#fetchAll(await this.#plan({ skipMissing: false }))
@@ -230,7 +225,7 @@ export class FolderJob implements Job {
       // A run that was killed may have left some of files that are there now.
       if (isResumed && result.failure === undefined)
         await files.removeIn({ id: this.#record.id, folder: plan.path })
-      return result
+      return { ...result, isAllFound: result.isAllFound && !hasFetched }
     } finally {
       cancelTimer()
       this.#files?.small.log.close()

@@ -36,6 +36,7 @@ export async function resultOf(
   return {
     path,
     files: placement.files(),
+    isAllFound: plan.files.length + placement.skipped().length === 0 && plan.there.length > 0,
     nodes,
     renamed: [...new Map(renamed.map(each => [each.name, each])).values()],
     skipped: placement.skipped(),

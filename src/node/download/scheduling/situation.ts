@@ -33,7 +33,7 @@ export interface DownloadFacts {
   isListed: boolean
   /** A source delivers it, or is expected to. */
   hasSource: boolean
-  /** The connected peers from which it has something left to request. */
+  /** The connected peers from which it has something left to request, or, unless it is a folder, to receive. */
   sources: readonly PeerKey[]
   /** False while it has work that needs no turn: open requests, a reader, or local content. */
   needsTurn: boolean
