@@ -215,14 +215,25 @@ describe('rendering', () => {
     assert.match(progressText({ ...slow, rate: 3, etaS: 1e6 }), /KiB, waiting for data, 0 sources$/)
     const sources = [{ peerId: 'ann', bytes: 0, rate: 0, state: 'left: timeout' }]
     assert.match(
-      progressText(aDownload({ sources })),
-      /^finding, .*: the source is not responding; retrying$/
+      progressText(aDownload({ waitReason: 'no-source', sources })),
+      /^looking for sources, .*: the source is not responding; retrying$/
     )
+    // A run that has just begun still lists the sources of the one before.
+    assert.equal(progressText(aDownload({ sources })), 'finding, 0 B of 12 B')
     const lacking = { ...sources[0]!, peerId: 'bob', state: 'left: not-found' }
-    assert.match(progressText(aDownload({ sources: [lacking] })), /the source no longer offers it/)
-    assert.match(progressText(aDownload({ sources: [...sources, lacking] })), /no reachable source has/)
+    assert.match(
+      progressText(aDownload({ waitReason: 'no-source', sources: [lacking] })),
+      /the source no longer offers it/
+    )
+    assert.match(
+      progressText(aDownload({ waitReason: 'no-source', sources: [...sources, lacking] })),
+      /no reachable source has/
+    )
     const relayed = sources.map(source => ({ ...source, state: 'left: relay-used-up' }))
-    assert.match(progressText(aDownload({ sources: relayed })), /: the relay has used up its daily quota$/)
+    assert.match(
+      progressText(aDownload({ waitReason: 'no-source', sources: relayed })),
+      /: the relay has used up its daily quota$/
+    )
     assert.equal(progressText(aDownload({ size: null, state: 'downloading' })), 'downloading, 0 sources')
   })
 
