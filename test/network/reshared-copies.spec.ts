@@ -91,7 +91,9 @@ describe('A copy of a folder', () => {
     await Promise.all([ana.stop(), cai.stop()])
     const dan = await nodes.start('dan', [ben])
     await seesEdit(dan)
-    await eventually(() => assert.rejects(getSent(dan, `${ben.peerId}/Docs`, 2_000), /1 of 3 files .* plan/))
+    await eventually(() =>
+      assert.rejects(getSent(dan, `${ben.peerId}/Docs`, 2_000), /1 of 3 files .* sub\/plan/)
+    )
     await ben.stop()
     await eventually(async () => (await hits(dan.node, 'map'))[0]?.providers[0]?.peerId === dan.peerId)
   })
