@@ -100,22 +100,9 @@ export class DownloadRunner {
     this.scheduling.now()
   }
 
-  async #removeParts({
-    id,
-    copy = id,
-    target,
-    path,
-    isFolder,
-    madeFolder,
-    update
-  }: DownloadRecord): Promise<void> {
+  async #removeParts({ id, copy = id, target, path, isFolder }: DownloadRecord): Promise<void> {
     const { files, placed } = this.#options
-    if (isFolder) {
-      await files.removeIn({ id, folder: path ?? target })
-      // A follow keeps its directory.
-      if (madeFolder && update === undefined) await files.removeEmptyFolder(path ?? target)
-      return
-    }
+    if (isFolder) return await files.removeIn({ id, folder: path ?? target })
     const beside = placed.row(copy, SINGLE_FILE)?.savedAs
     await files.remove({ id, target: beside ? join(dirname(target), beside) : target })
   }
