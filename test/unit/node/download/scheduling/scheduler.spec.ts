@@ -197,7 +197,7 @@ function assertRules({ downloads, freeBytes }: Situation, { decisions }: Schedul
   )
   assert.equal(decisions.size, decided.length)
   const runs = decided.filter(({ decision }) => decision.action === 'run')
-  // A download that is told to wait holds its slot, path, space and turns until its run has ended.
+  // A download that the scheduler halts holds its slot, path, space and turns until its run has ended.
   const holding = decided.filter(each => runs.includes(each) || (each.status === 'running' && each.hasSource))
   const urgent = Math.min(8, holding.filter(({ kind }) => kind === 'urgent').length)
   const counted = holding.filter(({ kind }) => kind !== 'replica').length - urgent
