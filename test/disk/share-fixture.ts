@@ -134,6 +134,7 @@ export class ShareFixture implements AsyncDisposable {
     this.ledger = new PrivateLedger({
       ...ports,
       cache: index,
+      downloadsFolder: folder.join('home/downloads'),
       store: ledgerStoreIn(folder.join('data'), () => {}),
       onError: error => ports.onError?.(error)
     })

@@ -1,9 +1,22 @@
 import assert from 'node:assert/strict'
-import { appendFile, copyFile, readFile, rename, rm, stat, truncate, writeFile } from 'node:fs/promises'
+import { execFileSync } from 'node:child_process'
+import {
+  appendFile,
+  copyFile,
+  readFile,
+  rename,
+  rm,
+  stat,
+  symlink,
+  truncate,
+  writeFile
+} from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { JsonShareStore, Scanner } from '../../src/adapters/files/index.ts'
+import { withheldOf } from '../../src/node/share/share-summary.ts'
 import type { ShareOptions } from '../../src/node/share/shares.ts'
 import { writeTree } from '../support/file-tree.ts'
+import { requires } from '../support/platform.ts'
 import { cidOf, only, ShareFixture } from './share-fixture.ts'
 
 describe('Private downloads in a share', () => {
@@ -115,6 +128,87 @@ describe('Private downloads in a share', () => {
     assert.deepEqual(await shared(), ['album/fresh', 'album/own'])
     await restart()
     assert.deepEqual(net.ledger.warnings(), [])
+  })
+
+  it('are listed by a confirmation that is given during the first scan, and not called private until then', async () => {
+    await share()
+    await receive(join(root, 'passport'), 'passport')
+    await net.scan()
+    const [scanner, gate] = [new Scanner(), Promise.withResolvers<void>()]
+    const scan = scanner.scan.bind(scanner)
+    scanner.scan = async function* (...args) {
+      await gate.promise
+      yield* scan(...args)
+    }
+    await restart(() => rm(net.folder.join('data/private.db')), { scanner })
+    const { errors } = only(net)
+    const confirming = net.shares.confirm()
+    gate.resolve()
+    assert.partialDeepStrictEqual(await confirming, [{ confirmed: { published: ['passport'] } }])
+    assert.partialDeepStrictEqual(errors, [{ path: 'passport', reason: 'private-list-damaged' }])
+  })
+
+  it('stay withheld if a confirmation is cancelled, or cannot check them because hashing is paused', async () => {
+    await share()
+    await receive(net.folder.join('passport'), 'passport')
+    await restart(() => rm(net.folder.join('data/private.db')))
+    net.shares.pauseHashing()
+    await rename(net.folder.join('passport'), join(root, 'passport'))
+    await assert.rejects(net.shares.confirm(), /nothing was confirmed.*scan --resume/)
+    net.shares.resumeHashing()
+    await assert.rejects(net.shares.confirm(undefined, undefined, { signal: AbortSignal.abort() }))
+    assert.deepEqual(await shared(), ['album/own'])
+  })
+
+  for (const [how, command] of [
+    ['over the data folder', 'cp -a backup/. data'],
+    ['over the data folder, with new dates', 'cp -r backup/. data'],
+    ['with tar', 'tar -C backup -c . | tar -C data -x'],
+    ['into an empty folder', 'rm -r data && cp -a backup data']
+  ] as const)
+    it(`stay withheld after an older backup is restored ${how}`, async function () {
+      requires(this, 'Linux')
+      const shell = async (line: string) => execFileSync('sh', ['-c', line], { cwd: net.folder.path })
+      await share()
+      await receive(net.folder.join('contract'), 'contract')
+      await restart(() => shell('cp -a data backup'))
+      await receive(join(root, 'direct'), 'direct')
+      await receive(net.folder.join('moved'), 'moved')
+      await restart(() => shell(command))
+      await receive(net.folder.join('later'), 'later')
+      await rename(net.folder.join('moved'), join(root, 'moved'))
+      await restart()
+      assert.deepEqual(await shared(), ['album/own'])
+      assert.match(JSON.stringify([net.ledger.warnings(), net.shares.warnings()]), /shares --confirm/)
+      await rm(join(root, 'direct'))
+      assert.partialDeepStrictEqual(await net.shares.confirm(), [{ confirmed: { published: ['moved'] } }])
+      await restart(() => writeTree(root, { fresh: 'fresh' }))
+      assert.deepEqual(await shared(), ['album/fresh', 'album/moved', 'album/own'])
+    })
+
+  it('cause no doubt after a new mode, or a restore that loses none of them', async function () {
+    requires(this, 'Linux')
+    const shell = async (line: string) => execFileSync('sh', ['-c', line], { cwd: net.folder.path })
+    await share()
+    await receive(net.folder.join('contract'), 'contract')
+    await restart(() => shell('cp -a data backup'))
+    await restart(() => shell('cp -a backup/. data && chmod -R go-rwx data && echo fresh > album/fresh'))
+    assert.deepEqual(await shared(), ['album/fresh', 'album/own'])
+  })
+
+  it('are reported, like secrets, however many other errors the share has', async function () {
+    requires(this, 'Linux')
+    for (let i = 0; i < 150; i++) await symlink(net.folder.path, join(root, `link ${i}`))
+    await writeTree(root, { 'z/id_rsa': '-----BEGIN OPENSSH PRIVATE KEY-----\n' })
+    await receive(join(root, 'passport'), 'passport')
+    await share()
+    const { errors, moreErrors } = only(net)
+    assert.deepEqual([errors.length, moreErrors], [100, 52])
+    assert.deepEqual(
+      errors.slice(-2).map(({ path }) => path),
+      ['z/id_rsa', 'passport']
+    )
+    assert.equal(withheldOf(net.shares.list()).length, 1)
   })
 
   it('stay withheld in a share that was missing when the owner confirmed', async () => {

@@ -201,26 +201,27 @@ describe('Shares', () => {
     assert.deepEqual(net.events.at(-1), { type: 'share:removed', id: share.id, path: net.folder.join('s') })
   })
 
-  it('says of a file that peers would not take why it is not announced, and how many more there are', async () => {
+  it('remarks on paths that are too long to be announced, without calling them errors', async () => {
     await using net = await ShareFixture.start()
     const deep = `s/${`${'x'.repeat(240)}/`.repeat(4)}`
-    const tooLong = 'searches may miss this item because its path is too long to be announced'
     for (let i = 0; i < 103; i++) await net.folder.write(deep + i)
     await net.shares.share(net.folder.join('s'))
-    await net.scan()
-    await net.until(() => only(net).moreErrors === 3)
-    const { errors } = only(net)
-    assert.deepEqual(new Set(errors.map(({ message }) => message)), new Set([tooLong]))
-    assert.equal(new Set(errors.map(({ path }) => path)).size, 100)
+    const remark = () => only(net).remarks.join()
     // Still true when nothing has changed since.
-    await net.scan()
-    assert.deepEqual([only(net).errors.length, only(net).moreErrors], [100, 3])
+    for (let scan = 0; scan < 2; scan++) {
+      await net.scan()
+      assert.match(
+        remark(),
+        /^peers can browse and download these files, but searches may miss .* and 102 more$/
+      )
+      assert.deepEqual([only(net).errors, only(net).moreErrors], [[], 0])
+    }
     await unlink(net.folder.join(`${deep}0`))
-    await net.until(() => only(net).moreErrors === 2)
+    await net.until(() => remark().endsWith(' and 101 more'))
     await rm(net.folder.join('s'), { recursive: true })
     await net.folder.write(`${deep}0`)
     await net.scan()
-    await net.until(() => only(net).errors.length === 1 && only(net).moreErrors === 0)
+    await net.until(() => remark().endsWith('x/0'))
   })
 
   it('withdraws a file that was a share of its own as soon as it is deleted', async () => {

@@ -76,6 +76,15 @@ describe('A follow that is fetching a large file', () => {
     assert.equal(dan.node.downloads()[0]?.bytesDone, 0)
   })
 
+  it('serves no part that is unshared or restricted during an update or a first download', async () => {
+    const cai = await nodes.start('cai', [ana, ben], SLOW)
+    const first = await cai.node.follows.add({ target: (await ana.node.link(folder)).plainLink })
+    await eventually(() => (cai.node.downloads()[0]?.bytesDone ?? 0) > BLOCK_BYTES, SOON)
+    await ben.node.unshare(join(copy, 'films/film'))
+    await cai.node.share(join(first.path, 'films'), { to: [ana.peerId] })
+    for (const { node } of [ben, cai]) assert.deepEqual((await node.served()).downloads, [])
+  })
+
   it('stays paused across a restart and a newer version, and resumes with that version', async () => {
     const { id, cid } = await ben.node.pause(update().id)
     await ben.stop()

@@ -165,12 +165,54 @@ describe('Safeguards', () => {
     assert.deepEqual(await offered(ben), ['Downloads/Queen/Jazz/b'])
   })
 
+  for (const flags of [['--parents'], []])
+    it(`unshare or restrict any part of a download, for good, after get ${flags}`, async () => {
+      const paths = ['Hits/a', 'Jazz/b', 'Jazz/c', 'Live/d', 'live/e'].slice(
+        0,
+        process.platform === 'linux' ? 5 : 4
+      )
+      await share('Queen', paths)
+      await run(ben, 'get', ...flags, await linkOf('Queen'), '-o', net.path('ben/Music/'))
+      const root = ben.api.downloads()[0]!.path
+      const cids = ['Hits/a', 'Jazz/b', 'Live/d'].map(
+        path => ana.api.entries().find(each => each.path === `Queen/${path}`)!.cid
+      )
+      await run(ben, 'unshare', join(root, 'Hits'))
+      await run(ben, 'unshare', join(root, 'Jazz/b'))
+      assert.match((await run(ben, 'share', '--to', 'ana', join(root, 'Live'))).err, /only ana/)
+      assert.match((await ben.cli('unshare', join(root, 'Hits'))).err, /is not shared/)
+      const names = async () => (await offered(ben)).map(path => path.at(-1))
+      const kept = ['c', 'e'].slice(0, paths.length - 3)
+      assert.deepEqual(await names(), kept)
+
+      await write('Queen', ['Hits/f', 'Jazz/g'])
+      await offered(ana)
+      await run(ben, 'get', '--update', ...flags, await linkOf('Queen'), '-o', net.path('ben/Music/'))
+      assert.ok(existsSync(join(root, 'Hits/f')))
+      await Promise.all([ana.kill(), ben.kill()])
+      ben = await net.start('ben')
+      assert.deepEqual((await names()).sort(), [...kept, 'g'])
+      const cleo = await net.start('cleo')
+      const reads = cids.map(cid => cleo.cli('cat', '--timeout', '2s', cid))
+      assert.deepEqual(
+        (await Promise.all(reads)).map(({ out }) => out),
+        ['', '', '']
+      )
+    })
+
   it('keep a restricted share out of a public one, even after it is unshared', async () => {
     await share('Documents', ['flyer'])
     await share('Taxes', ['2025/payslip'], '--to', 'ben')
     move('Taxes', 'Documents/Old')
     if (process.platform !== 'win32') symlinkSync('Old/2025/payslip', net.path('Documents/link'))
     await offered(ana)
+    const { out } = await run(ana, 'shares')
+    assert.match(out, /Taxes: this folder is now inside another share/)
+    assert.doesNotMatch(out, /--moved/)
+    assert.match(
+      (await ana.cli('share', '--moved', 'Taxes', net.path('Documents/Old'))).err,
+      /move it out of that share/
+    )
     await run(ana, 'unshare', 'Taxes')
     await ana.kill()
     ana = await net.start('ana')

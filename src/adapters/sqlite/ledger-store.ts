@@ -6,6 +6,7 @@ import { sep } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { debuglog } from 'node:util'
 import type {
+  DataCopy,
   Doubt,
   LedgerEvidence,
   LedgerRecords,
@@ -83,6 +84,10 @@ export class SqliteLedgerStore implements LedgerStore {
     return this.#database.state.hasPaths
   }
 
+  get hasRecords(): boolean {
+    return this.#database.state.hasRecords
+  }
+
   async open(): Promise<void> {
     const database = this.#database
     const commits = await this.#evidence.expectedCommits()
@@ -126,8 +131,8 @@ export class SqliteLedgerStore implements LedgerStore {
     await this.flush().finally(() => this.#database.close())
   }
 
-  async isCopied(): Promise<boolean> {
-    return this.#evidence.isCopied()
+  async detectCopy(): Promise<DataCopy | undefined> {
+    return this.#evidence.detectCopy()
   }
 
   /** A restore does not hide damage. */

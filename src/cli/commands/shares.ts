@@ -17,7 +17,7 @@ import { TEMPORARY_NOTICE } from '../../daemon/core/temporary-node.ts'
 import type { Audience, Served, Share, SharePreview, WaitingFile } from '../../node/api/api.ts'
 import { badValue } from '../../node/api/errors.ts'
 import { PEER_ID } from '../../node/api/typed-values.ts'
-import { ALSO_PUBLIC, DOWNLOADS_UNSHARED } from '../../node/share/share-summary.ts'
+import { ALSO_PUBLIC, DOWNLOADS_UNSHARED, MOVED_INTO_SHARE } from '../../node/share/share-summary.ts'
 import { peerName, peersNamed } from '../../typed/peer-name.ts'
 import { changeAudience } from '../audience-change.ts'
 import type { Context, Runner } from '../context.ts'
@@ -396,9 +396,13 @@ export async function pathOf(node: ApiClient, target: string, world: World): Pro
   )
 }
 
-async function shares({ client, out, world, dataFolder }: Context, flags: SharesFlags) {
+async function shares(context: Context, flags: SharesFlags) {
+  const { client, out, world, dataFolder } = context
   const node = await client()
-  const confirmed = flags.confirm === undefined ? undefined : await confirm(node, flags.confirm, world)
+  const confirmed =
+    flags.confirm === undefined
+      ? undefined
+      : await withProgress(context, node, confirm(node, flags.confirm, world))
   if (flags.recover !== undefined)
     await node.ask('POST /shares/:id/recover', { params: { id: await pathOf(node, flags.recover, world) } })
   if (flags.forgetDisk !== undefined) {
@@ -418,8 +422,6 @@ async function shares({ client, out, world, dataFolder }: Context, flags: Shares
   out.result({ ...list, ...served, ...(confirmed && { confirmed }) }, () =>
     tables().filter(Boolean).join('\n')
   )
-  if (confirmed && list.shares.some(({ state }) => state === 'scanning'))
-    out.note(t`note: confirmed files may still be listed as "not shared" until the scan finishes`)
   if ((await readApiFile(dataFolder))?.temporary) out.note(`note: ${TEMPORARY_NOTICE}`)
   else if (list.shares.length + Object.keys(served).length === 0)
     out.note('nothing is shared; share a folder with: p2pnode share PATH')
@@ -486,35 +488,41 @@ async function scan(context: Context, target: string | undefined, flags: ScanFla
     return
   }
   const body = target === undefined ? {} : { id: await pathOf(node, target, world) }
-  const over = new AbortController()
-  const told = tellScan(context, node, over.signal)
-  const asked = node.ask('POST /shares/scan', { body })
-  const list = await asked.finally(async () => {
-    over.abort()
-    await told
-  })
+  const list = await withProgress(context, node, node.ask('POST /shares/scan', { body }), shares =>
+    out.event(Object.assign({ type: 'progress' }, { shares }))
+  )
   out.result({ type: 'done', ...list }, () => shareTable(list.shares, world.stdout, known))
 }
 
-/** Tells how a scan goes on, whenever that has changed. */
-async function tellScan({ out }: Context, node: ApiClient, over: AbortSignal): Promise<void> {
-  let before = ''
-  try {
-    for (;;) {
-      await delay(LOOK_EVERY_MS, undefined, { signal: over })
+/** Waits for a request that scans, and reports each change of the shares meanwhile. */
+async function withProgress<Result>(
+  { out }: Context,
+  node: ApiClient,
+  request: Promise<Result>,
+  onChange?: (shares: Share[]) => void
+): Promise<Result> {
+  const over = new AbortController()
+  const report = async (): Promise<void> => {
+    for (let before = ''; ; ) {
+      await delay(LOOK_EVERY_MS, undefined, { signal: over.signal })
       const { shares } = await node.ask('GET /shares')
       const state = JSON.stringify(shares)
-      if (over.aborted || state === before) continue
+      if (over.signal.aborted || state === before) continue
       before = state
-      out.event(Object.assign({ type: 'progress' }, { shares }))
+      onChange?.(shares)
       const pending = shares.reduce((sum, share) => sum + share.pending, 0)
-      const running = shares.flatMap(({ progress }) => progress ?? [])
-      const speed = running.map(hashProgressText).join('; ')
+      const speed = shares.flatMap(({ progress }) => (progress ? hashProgressText(progress) : [])).join('; ')
+      const names = shares.flatMap(({ state, name }) => (state === 'scanning' ? name : []))
       if (pending > 0) out.note(`${count(pending, 'file')} to hash: ${speed}`)
+      else if (names.length > 0) out.note(t`scanning ${safe(names.join(', '))}`)
     }
-  } catch {
-    // The scan is over, or the node is gone; the scan itself tells that.
   }
+  // It fails when the scan is over or the node is gone; the request reports the latter.
+  const reported = Promise.allSettled([report()])
+  return await request.finally(async () => {
+    over.abort()
+    await reported
+  })
 }
 
 function audienceText({ to, reshared }: Share, known: Nicknames): string {
@@ -570,8 +578,12 @@ function shareTable(shares: readonly Share[], screen: Screen, known: Nicknames):
   for (const { path, moreErrors, reshared } of shares)
     if (moreErrors > 0 && !reshared)
       told.push(`  ${t`to list all files of ${safe(path)}, run: p2pnode share --dry-run PATH`}\n`)
-  for (const { id, name, errors, reshared } of shares)
-    if (!reshared && errors.some(({ path, reason }) => path === '' && reason === 'path-missing'))
+  for (const { id, name, errors, reshared, remarks = [] } of shares)
+    if (
+      !reshared &&
+      !remarks.includes(MOVED_INTO_SHARE) &&
+      errors.some(({ path, reason }) => path === '' && reason === 'path-missing')
+    )
       told.push(`${t`note: if you moved ${safe(name)}, run: p2pnode share --moved ${id} NEW_PATH`}\n`)
   for (const { path, waiting = [], moreWaiting = 0 } of shares) {
     for (const file of waiting) told.push(`${waitingText(path, file, shown(path, file.path))}\n`)

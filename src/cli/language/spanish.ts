@@ -124,8 +124,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
     '{} también se llama {} y se sigue compartiendo; para dejar de compartirlo: p2pnode unshare {}',
   'to list all files of {}, run: p2pnode share --dry-run PATH':
     'para ver todos los archivos de {}, ejecuta: p2pnode share --dry-run RUTA',
-  'note: confirmed files may still be listed as "not shared" until the scan finishes':
-    'nota: los archivos confirmados pueden seguir apareciendo como «sin compartir» hasta que termine el escaneo',
+  'scanning {}': 'examinando {}',
   'not shared: {}': 'sin compartir: {}',
   'waiting: {}': 'en espera: {}',
   'waiting: {}: {}': 'en espera: {}: {}',

@@ -1,4 +1,4 @@
-import { isCopied, markOriginal } from '../../adapters/files/common/copy-witness.ts'
+import { detectCopy, markOriginal } from '../../adapters/files/common/copy-witness.ts'
 import { diskError } from '../../adapters/files/common/disk-error.ts'
 import { Witness } from '../../adapters/files/common/witness.ts'
 import { JsonLedger } from '../../adapters/files/index.ts'
@@ -23,8 +23,10 @@ export function ledgerStoreIn(
       await witness.expect(commits)
       if (!isInFormatFile) await storeFormat(data, true)
       isInFormatFile = true
+      // From now on, earlier backups lack a commit. A copy keeps its old mark until it is confirmed.
+      if (detectCopy(data) === undefined) markOriginal(data)
     },
-    isCopied: () => isCopied(data),
+    detectCopy: () => detectCopy(data),
     markOriginal() {
       try {
         markOriginal(data)

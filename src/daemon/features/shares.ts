@@ -140,7 +140,7 @@ export function createShares({ context, network, catalog, search, transfer, offe
       ...apiOf(shares, 'list'),
       shares: () => shares.list(),
       moveShare: (target, path, ifRelated) => shares.move(target, path, ifRelated),
-      confirmShares: (replaced, scope) => shares.confirm(replaced, scope),
+      confirmShares: (replaced, scope, options) => shares.confirm(replaced, scope, options),
       previewShare: (path, options) => shares.preview(path, options)
     },
     services: {

@@ -354,11 +354,12 @@ export interface NodeApi {
   forgetDisk(path: string): Promise<Share>
   /**
    * After a restore, or damage to the list of private downloads: publishes the files that were withheld for that reason.
+   * It first waits for a scan, and reports each file that it publishes.
    *
    * @param replaced - a share whose top folder was replaced: publishes only its deletions instead
    * @param scope - confirms only this share: its withheld files, or else its deletions
    */
-  confirmShares(replaced?: string, scope?: string): Promise<Share[]>
+  confirmShares(replaced?: string, scope?: string, options?: { signal: AbortSignal }): Promise<Share[]>
   /** What this node serves besides its shares. */
   served(): Promise<Served>
   /** Looks for changes in one share or in all. Resolves when they are hashed. */

@@ -222,7 +222,7 @@ export const OPERATIONS = {
   'POST /shares/confirm': {
     summary:
       'publish files that were withheld because a backup was restored or the list of private downloads was damaged',
-    call: ['wait, reveals', 'confirmShares', 'body.id', 'body.share'],
+    call: ['wait, reveals', 'confirmShares', 'body.id', 'body.share', 'options'],
     body: requests.confirmSharesBodySchema,
     ...shareList
   },

@@ -11,6 +11,7 @@ import type { Download, GetEvent } from '../api/api.ts'
 import { hasFault, NodeError, nodeStops } from '../api/errors.ts'
 import type { ResumeOptions } from '../api/requests.ts'
 import type { Copy } from '../placed/placed-index.ts'
+import { hasUnsharedPart } from '../share/unshared-parts.ts'
 import type { DownloadItem } from './download-item.ts'
 import { DownloadList } from './download-list.ts'
 import type { DownloadResult, DownloadsOptions } from './download-ports.ts'
@@ -350,7 +351,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
 
   /** Downloads that other peers may fetch from. */
   #offered(): Iterable<DownloadItem> {
-    const { reshare, reshares } = this.#options
+    const { reshare, reshares, placed } = this.#options
     return this.#list
       .items()
       .filter(
@@ -358,6 +359,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
           run?.servingJob && record.finish === 'hold' && (isListed ? reshare !== false : isReplica)
       )
       .filter(({ record }) => !reshares?.isUnshared(copyOf(record)))
+      .filter(({ record }) => !hasUnsharedPart(placed.copy(copyOf(record)), placed))
   }
 
   #show(item: DownloadItem): Download {

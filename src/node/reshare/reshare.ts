@@ -17,6 +17,7 @@ import { isUnderAny, ShareFiles } from '../share/share-files.ts'
 import type { ShareNews } from '../share/share-news.ts'
 import type { SavedShare, SharePorts } from '../share/share-ports.ts'
 import { containsReal, pathInside } from '../share/share-refusals.ts'
+import { unsharePart } from '../share/unshared-parts.ts'
 import type { CopyMonitor, CopyMonitors, CopyObserver, Inspected } from './copy-monitor.ts'
 import { completeRows, type MigrationPorts } from './migration.ts'
 import { branchFolders, editedFolders, storedFolders } from './stored-folders.ts'
@@ -152,22 +153,20 @@ export class Reshare implements Offer, CopyObserver {
 
   async unshareBelow(real: string): Promise<boolean> {
     const { placed } = this.#ports
-    const ended = this.#branchesBelow(new Set([pathInside(this.real, real)]))
-    const isOuter = ({ id, root, isFolder }: Copy): boolean =>
-      isFolder &&
-      root !== real &&
-      containsReal(root, real) &&
-      placed.at(id, pathInside(root, real)).length > 0
-    // A larger download would still offer them.
-    if (ended.length === 0 || this.copies().some(isOuter)) return false
+    const inside = pathInside(this.real, real)
+    // A check that is running could write the earlier rows back.
+    await this.#monitor.idle()
+    const branches = this.#branchesBelow(new Set([inside]))
     // As for a reshare that has left the list.
-    for (const { id, root } of ended) placed.write(id, { copy: { share: { id, real: root } } })
+    for (const { id, root } of branches) placed.write(id, { copy: { share: { id, real: root } } })
+    const outer = this.copies().filter(({ root }) => root !== real && containsReal(root, real))
+    const parts = outer.filter(({ id, root }) => unsharePart(id, pathInside(root, real), placed))
+    if (branches.length + parts.length === 0) return false
     await placed.sync()
-    for (const { branch } of ended)
-      for (const rows of this.entries.rowsBelow(branch.normalize()))
-        for (const row of rows) this.entries.removeRow(row)
+    for (const rows of this.entries.rowsBelow(inside.normalize()))
+      for (const row of rows) this.entries.removeRow(row)
     await this.entries.rows.flushed()
-    if (this.#ports.isStarted()) await this.#monitor.check(ended.map(({ branch }) => branch))
+    if (this.#ports.isStarted()) await this.#monitor.check([inside])
     return true
   }
 

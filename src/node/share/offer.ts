@@ -41,7 +41,7 @@ export interface Offer {
   idle(withBusy?: boolean): Promise<void>
   /** Whether a path inside is left out because it was received privately. */
   isWithheld?(inside: string): boolean
-  /** Only for a tree of downloads: unshares those at and below a real path. @returns whether there were any */
+  /** Only for a reshare: unshares its files at and below a real path inside. @returns whether there were any */
   unshareBelow?(real: string): Promise<boolean>
   /** Only if it can be followed: the unavailable paths of a folder inside. */
   marksIn?(path: string): string[]

@@ -7,12 +7,14 @@ import type { Share, ShareError } from '../api/api.ts'
 import { stampOf } from '../holdings/stamp.ts'
 import type { FileIndex, FileRow, Recalled, SectionKey } from '../library/ports.ts'
 import { shareError } from './left-out.ts'
+import type { Doubt } from './privacy/ports.ts'
 import { withheldIn } from './privacy/verdicts.ts'
 import { foldersAbove, type PublishedPaths, type WaitReason } from './published-paths.ts'
 import { announcedName } from './share-name.ts'
 import type { FileFacts, FoundError, SavedShare } from './share-ports.ts'
+import { WITHHOLDING } from './share-summary.ts'
 
-/** Errors that a share tells; the first ones. */
+/** Errors that a share lists. Withheld files and other errors can each claim half of them. */
 const MAX_ERRORS = 100
 
 /** A file that was found, until its row is written. */
@@ -68,8 +70,12 @@ export class ShareFiles {
   readonly #errors = new Map<string, KnownError[]>()
   /** Includes every folder that has errors below it. */
   readonly #errorFolders = new Set<string>()
+  /** Paths with an error that withholds them, such as a possible secret. */
+  readonly #protected = new Set<string>()
   /** Paths that peers would not take. */
   readonly #refused = new Set<string>()
+  /** Paths that peers can list and fetch, but that fit into no catalog page. */
+  readonly #unannounced = new Set<string>()
   readonly #late = new Map<string, Lateness>()
   #errorCount = 0
   #isCut = false
@@ -120,7 +126,7 @@ export class ShareFiles {
 
   /** Some file is left out for lack of room, or cannot be announced. */
   get hasRefused(): boolean {
-    return this.#isCut || this.#refused.size > 0
+    return this.#isCut || this.#refused.size + this.#unannounced.size > 0
   }
 
   get isCut(): boolean {
@@ -196,10 +202,13 @@ export class ShareFiles {
     this.addError({ path: known.path, ...problemOf(error), isUnreadable: true })
   }
 
-  /** Peers will not learn of a file. @param message - why, unless it has an error already */
-  onRefused(path: string, message?: string): void {
+  /** Peers will not learn of a file. Its error says why. */
+  onRefused(path: string): void {
     this.#refused.add(path)
-    if (message !== undefined) this.addError({ path, message })
+  }
+
+  onUnannounced(path: string): void {
+    this.#unannounced.add(path)
   }
 
   /** The row no longer counts, although it is still in the index. */
@@ -226,6 +235,7 @@ export class ShareFiles {
     if (errors.some(({ message }) => message === error.message)) return
     this.#errors.set(error.path, [...errors, error])
     this.#errorCount++
+    if (WITHHOLDING.has(error.reason)) this.#protected.add(error.path)
     for (const folder of foldersAbove(error.path)) this.#errorFolders.add(folder)
   }
 
@@ -251,24 +261,30 @@ export class ShareFiles {
   /** Forgets errors at and below some paths, or all. */
   clearErrors(paths?: ReadonlySet<string>): void {
     if (paths === undefined || paths.has('')) {
-      for (const all of [this.#errors, this.#errorFolders, this.#refused]) all.clear()
+      for (const all of [this.#errors, this.#errorFolders, this.#protected, this.#refused, this.#unannounced])
+        all.clear()
       this.#errorCount = 0
       this.#isCut = false
       return
     }
+    for (const path of this.#unannounced) if (isUnderAny(path, paths)) this.#unannounced.delete(path)
     for (const path of paths.isDisjointFrom(this.#errorFolders) ? paths : this.#errors.keys()) {
       if (!isUnderAny(path, paths)) continue
       this.#errorCount -= this.#errors.get(path)?.length ?? 0
       this.#errors.delete(path)
+      this.#protected.delete(path)
       this.#refused.delete(path)
     }
   }
 
-  view(state: Share['state']): Share {
+  /** @param doubt - replaces the verdicts of the rows */
+  view(state: Share['state'], doubt?: Doubt): Share {
     const { id, path, name, to } = this.#saved
     const isMissing = state === 'paused' && this.#errors.has('')
     const withheld = isMissing ? 0 : (this.#index?.section(id)?.withheld ?? 0)
-    const errors = [...this.#allErrors(withheld > 0).take(MAX_ERRORS)]
+    const held = [...this.#withheldErrors(withheld > 0, doubt).take(MAX_ERRORS)]
+    const others = this.#otherErrors().take(Math.max(MAX_ERRORS - held.length, MAX_ERRORS / 2))
+    const errors = [...others, ...held].slice(0, MAX_ERRORS)
     return {
       id,
       path,
@@ -282,16 +298,31 @@ export class ShareFiles {
       errors: errors.map(shareError),
       moreErrors: Math.max(0, this.#errorCount + withheld - MAX_ERRORS),
       warning: null,
-      remarks: [],
+      remarks: this.#unannouncedRemarks(),
       state,
       progress: null
     }
   }
 
-  *#allErrors(withWithheld: boolean): Generator<KnownError, undefined> {
-    for (const errors of this.#errors.values()) yield* errors
-    for (const { path, withheld } of withWithheld ? this.withheldAt('') : [])
-      if (withheld) yield { path, ...withheldIn(this.#saved.id, withheld) }
+  /** Those of the share as a whole come first. */
+  *#otherErrors(): Generator<KnownError, undefined> {
+    yield* this.#errors.get('') ?? []
+    for (const [path, errors] of this.#errors) if (path !== '' && !this.#protected.has(path)) yield* errors
+  }
+
+  *#withheldErrors(withRows: boolean, doubt: Doubt | undefined): Generator<KnownError, undefined> {
+    for (const path of this.#protected) if (path !== '') yield* this.#errors.get(path) ?? []
+    for (const { path, withheld } of withRows ? this.withheldAt('') : [])
+      if (withheld) yield { path, ...withheldIn(this.#saved.id, doubt ?? withheld) }
+  }
+
+  #unannouncedRemarks(): string[] {
+    const [first] = this.#unannounced
+    if (first === undefined) return []
+    const more = this.#unannounced.size > 1 ? ` and ${this.#unannounced.size - 1} more` : ''
+    return [
+      `peers can browse and download these files, but searches may miss them, because their paths are too long to be announced: ${first || this.#saved.name}${more}`
+    ]
   }
 
   #isWithheld(path: string): boolean {

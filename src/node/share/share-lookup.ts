@@ -40,7 +40,8 @@ export async function noShareAt(
   shares: readonly Offer[],
   scanner: Pick<ShareScanner, 'inspect'>
 ): Promise<NodeError> {
-  const [around] = isAbsolute(target) ? await sharesAround(target, shares, scanner) : []
+  const own = shares.filter(({ saved }) => saved.kind === 'share')
+  const [around] = isAbsolute(target) ? await sharesAround(target, own, scanner) : []
   const folder = around?.share.saved.path
   const message =
     folder === undefined

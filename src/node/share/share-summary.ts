@@ -4,8 +4,10 @@
 import { type Problem, type Reason, withReason } from '../../base/reasons.ts'
 import type { Share } from '../api/api.ts'
 
-/** The remark on a restricted share whose cid is public. */
 export const DOWNLOADS_UNSHARED = 'the downloads inside it are no longer shared either'
+export const MOVED_INTO_SHARE =
+  'this folder is now inside another share, which withholds it. Shares cannot be nested, so move the folder back to share it again'
+/** The remark on a restricted share whose cid is public. */
 export const ALSO_PUBLIC = 'the same content is also shared with everyone; see: p2pnode shares'
 
 export function sumsOf(
@@ -23,7 +25,7 @@ export function sumsOf(
   }
 }
 
-const WITHHOLDING: ReadonlySet<Reason | undefined> = new Set([
+export const WITHHOLDING: ReadonlySet<Reason | undefined> = new Set([
   'received-privately',
   'possible-secret',
   'restricted-folder'

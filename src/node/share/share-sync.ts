@@ -11,6 +11,7 @@ import type { Clock } from '../../base/ports.ts'
 import { problemOf } from '../../base/reasons.ts'
 import type { ListingState } from '../../wire/listing.ts'
 import type { Share, WaitingFile } from '../api/api.ts'
+import { conflict } from '../api/errors.ts'
 import type { Destinations } from '../destinations.ts'
 import type { FileIndex } from '../library/ports.ts'
 import { type EntriesPorts, ShareEntries } from './entries/share-entries.ts'
@@ -62,6 +63,7 @@ export class ShareSync implements Offer {
   #comparing: Promise<void> | undefined
   #kept: Share['kept']
   #recoveryRemark: string | undefined
+  #wasIdle = false
   #onIdle: Array<() => void> = []
 
   constructor(saved: SavedShare, ports: ShareSyncPorts) {
@@ -114,11 +116,9 @@ export class ShareSync implements Offer {
     return this.#scan.root.isMissing
   }
 
-  /** Whether its root and all disks inside are there, both now and as of the last scan. */
-  async isPresent(): Promise<boolean> {
-    const { root, disks } = this.#scan
-    if (root.isMissing || typeof (await root.inspect()) === 'string') return false
-    return !(await disks.hasChanged(root.real)) && disks.missing.size === 0
+  /** It withholds files after a restore, or has files that are not judged yet. */
+  get mayAwaitConfirmation(): boolean {
+    return !this.isKnown || this.#files.awaitsConfirmation
   }
 
   showKept(kept: Share['kept'], remark: string | undefined): void {
@@ -225,7 +225,11 @@ export class ShareSync implements Offer {
   }
 
   view(): Share {
-    const view = { ...this.#files.view(this.#state()), ...this.#scan.notes, ...this.#waiting() }
+    // The rows may carry the verdicts of a ledger that has been lost since.
+    const doubt = this.#wasIdle ? undefined : this.#ports.ledger.doubtIn(this.saved)
+    const files = this.#files.view(this.#state(), doubt)
+    const { notes } = this.#scan
+    const view = { ...files, ...notes, remarks: [...notes.remarks, ...files.remarks], ...this.#waiting() }
     if (this.saved.includeReceived) view.includeReceived = true
     // An offer without a number applies only while the folder is missing.
     if (this.#kept && (this.#kept.files !== null || this.#kept.isFetching || this.isMissing))
@@ -247,8 +251,8 @@ export class ShareSync implements Offer {
     const { folder } = this.entries
     const isBlocked = ['', ...foldersAbove(path), path].some(each => this.#whyUnavailable(each) !== undefined)
     // Followers may have files that are newer than the backup, and must not take them for deleted.
-    const isUnconfirmed =
-      this.#ports.ledger.doubtIn(this.saved) === 'restored' && this.#files.awaitsConfirmation
+    const { ledger } = this.#ports
+    const isUnconfirmed = (ledger.isUnconfirmed || this.saved.doubt) && this.#files.awaitsConfirmation
     const hasVersion = this.#files.hashed > 0 || this.#isEmptied()
     const isWhole =
       !isUnconfirmed && this.#isSettled() && this.#isCompared() && folder.isCurrent && hasVersion
@@ -330,6 +334,25 @@ export class ShareSync implements Offer {
     return [...this.#files.withheldAt('')].flatMap(({ path, withheld }) =>
       withheld === 'private' ? [] : path
     )
+  }
+
+  /**
+   * Waits for the scan, and returns the paths that a confirmation would publish. Files that are being written are among them.
+   *
+   * @returns undefined if the scan has failed, or the root or a disk inside is missing
+   * @throws NodeError `conflict` while files wait for paused hashing
+   */
+  async toConfirm(): Promise<string[] | undefined> {
+    const { root, disks } = this.#scan
+    const isAway = typeof (await root.inspect()) === 'string' || (await disks.hasChanged(root.real))
+    await this.idle()
+    if (isAway || root.isMissing || this.#abort.signal.aborted) return undefined
+    if (!this.#files.isOnlyBusyLeft)
+      throw conflict(
+        `nothing was confirmed, because hashing is paused and ${this.real} has unchecked files; first run: p2pnode scan --resume`
+      )
+    const isJudged = this.isKnown && this.#whyUnavailable('') === undefined
+    return isJudged ? [...new Set([...this.unconfirmed(), ...this.#files.late.keys()])] : undefined
   }
 
   /** Whether a folder is another directory than the share's, and has none of its published paths. */
@@ -439,6 +462,7 @@ export class ShareSync implements Offer {
   }
 
   #wakeIdle(): void {
+    this.#wasIdle ||= this.isKnown
     for (const wake of this.#onIdle.splice(0)) wake()
   }
 

@@ -16,7 +16,7 @@ import { HashQueue } from './hashing/hash-queue.ts'
 import type { Offer } from './offer.ts'
 import type { Doubt } from './privacy/ports.ts'
 import type { PrivateLedger } from './privacy/private-ledger.ts'
-import { restrictionFor } from './privacy/restricted-roots.ts'
+import { restrictionFor, wasFoundIn } from './privacy/restricted-roots.ts'
 import { RECEIVED_PRIVATELY, type Verdict, withheldIn } from './privacy/verdicts.ts'
 import { ShareFiles } from './share-files.ts'
 import type { ShareList } from './share-list.ts'
@@ -39,10 +39,11 @@ import {
   refuseOverlap,
   shareable
 } from './share-refusals.ts'
-import { DOWNLOADS_UNSHARED } from './share-summary.ts'
+import { DOWNLOADS_UNSHARED, MOVED_INTO_SHARE } from './share-summary.ts'
 import { ShareSync } from './share-sync.ts'
 import { SharedContent } from './shared-content.ts'
 import { SharedFolders } from './shared-folders.ts'
+import { unsharePart } from './unshared-parts.ts'
 
 export interface SharesOptions {
   /** Nothing in there may be shared. */
@@ -136,7 +137,18 @@ export class Shares {
   }
 
   list(): Share[] {
-    return this.#list.all().map(sync => sync.view())
+    return this.#list.all().map(offer => {
+      const view = offer.view()
+      return this.#isInsideOther(offer) ? { ...view, remarks: [...view.remarks, MOVED_INTO_SHARE] } : view
+    })
+  }
+
+  /** Whether the directory of a missing share is withheld by another share. */
+  #isInsideOther(offer: Offer): boolean {
+    const withholds = (outer: ShareSync): boolean =>
+      wasFoundIn(outer.saved, offer.saved) &&
+      outer.view().errors.some(({ reason }) => reason === 'restricted-folder')
+    return offer instanceof ShareSync && offer.isMissing && this.#own().some(withholds)
   }
 
   /** @param target - its id or path @throws NodeError `not-found` */
@@ -260,21 +272,28 @@ export class Shares {
 
   /**
    * Publishes what was withheld only because of a restore, a copy or damage. If none is unconfirmed, publishes the files that
-   * replaced top folders lack as deleted. A share that is missing, or has an unmounted disk, stays unconfirmed.
+   * replaced top folders lack as deleted. It waits for a scan, so that its result lists every such file. A share
+   * that is missing, or has an unmounted disk, stays unconfirmed.
    *
    * @param replaced - a share: only its deletions are published, and nothing that is withheld
    * @param scope - a share; all by default
-   * @throws NodeError `disk`, `not-found`
+   * @throws NodeError `disk`, `not-found`; `conflict` while files wait for paused hashing
    */
-  async confirm(replaced?: string, scope?: string): Promise<Share[]> {
+  async confirm(
+    replaced?: string,
+    scope?: string,
+    { signal = new AbortController().signal }: { signal?: AbortSignal } = {}
+  ): Promise<Share[]> {
     const target = replaced ?? scope
     const named = target === undefined ? undefined : await this.#find(target)
     const syncs = this.#own().filter(sync => (named ?? sync) === sync)
+    for (const sync of syncs) if (this.#ledger.isUnconfirmed || this.#doubtIn(sync)) sync.changed()
+    await abortable(Promise.all(syncs.map(sync => sync.idle())), signal)
     const isInDoubt =
       (named === undefined && this.#ledger.isUnconfirmed) || syncs.some(sync => this.#doubtIn(sync))
     const confirmed =
       isInDoubt && replaced === undefined
-        ? await this.#confirmWithheld(syncs)
+        ? await this.#confirmWithheld(syncs, signal)
         : new Map(syncs.map(sync => [sync.saved.id, { published: [], deleted: sync.confirmLacking() }]))
     return this.list().map(share =>
       confirmed.has(share.id) ? { ...share, confirmed: confirmed.get(share.id) } : share
@@ -282,21 +301,28 @@ export class Shares {
   }
 
   /** The other shares take over the ledger's doubt. */
-  async #confirmWithheld(scope: readonly ShareSync[]): Promise<Map<string, Share['confirmed']>> {
+  async #confirmWithheld(
+    scope: readonly ShareSync[],
+    signal: AbortSignal
+  ): Promise<Map<string, Share['confirmed']>> {
     const confirmed = new Map<string, Share['confirmed']>()
-    const doubtful = this.#own().filter(sync => this.#doubtIn(sync))
-    for (const sync of doubtful) {
-      const isConfirmed = scope.includes(sync) && (await sync.isPresent())
-      if (isConfirmed) confirmed.set(sync.saved.id, { published: sync.unconfirmed(), deleted: [] })
-      sync.saved.doubt = isConfirmed ? undefined : this.#doubtIn(sync)
+    for (const sync of scope.filter(sync => this.#doubtIn(sync))) {
+      const published = await abortable(sync.toConfirm(), signal)
+      if (published !== undefined) confirmed.set(sync.saved.id, { published, deleted: [] })
     }
+    const doubtful = this.#own().filter(sync => this.#doubtIn(sync))
+    for (const sync of doubtful)
+      sync.saved.doubt = confirmed.has(sync.saved.id) ? undefined : this.#doubtIn(sync)
     await this.#list.save(doubtful.map(({ saved }) => saved))
     await this.#ledger.confirm()
     return confirmed
   }
 
-  #doubtIn({ saved, real }: ShareSync): Doubt | undefined {
-    return this.#ledger.doubtIn(saved) ?? (this.#ledger.isUnrecorded(real) ? 'restored' : undefined)
+  #doubtIn(sync: ShareSync): Doubt | undefined {
+    const ledger = this.#ledger
+    const mayLackRecords =
+      ledger.isUnrecorded(sync.real) || (ledger.isUnconfirmed && sync.mayAwaitConfirmation)
+    return ledger.doubtIn(sync.saved) ?? (mayLackRecords ? 'restored' : undefined)
   }
 
   /** See `SavedShare.historyKey`. */
@@ -377,7 +403,8 @@ export class Shares {
     const sync = await this.#list.add(root, terms, this.#open, replaced)
     if (options.includeReceived) await this.#updateIncluding()
     sync.changed()
-    await this.#unshareBranches(root.real)
+    await this.#unshareDownloads(root.real)
+    if (terms.to !== 'all') await this.#unshareArriving(root.real, containsReal)
     return { ...sync.view(), ...(isPrivate && { remarks: [RECEIVED_PRIVATELY] }) }
   }
 
@@ -443,12 +470,13 @@ export class Shares {
     const real =
       this.#list.get(target)?.real ??
       (isAbsolute(target) ? await futureRealPath(target, this.#ports.scanner) : '')
-    const branch = await this.#unshareBranches(real)
+    const branch = await this.#unshareDownloads(real)
+    const arriving = await this.#unshareArriving(real, (a, b) => a === b)
     let sync: Offer
     try {
       sync = await this.#find(target)
     } catch (error) {
-      const ended = reasonOf(error) === 'not-shared' ? (this.#unshareArriving(target) ?? branch) : undefined
+      const ended = reasonOf(error) === 'not-shared' ? (arriving ?? branch) : undefined
       if (ended === undefined) throw error
       return new ShareFiles(ended).view('paused')
     }
@@ -471,7 +499,12 @@ export class Shares {
     const { saved } = await this.#find(target)
     return await this.#changes.run(saved.id, async () => {
       if (to === 'lan') await this.#ports.useLan()
-      await this.#list.setAudience(await this.#find(saved.id), to)
+      const offer = await this.#find(saved.id)
+      if (to !== 'all') {
+        await this.#unshareDownloads(offer.real)
+        await this.#unshareArriving(offer.real, containsReal)
+      }
+      await this.#list.setAudience(offer, to)
       for (const sync of this.#own()) if (sync.saved.keptOut !== undefined) sync.changed()
       return (await this.#find(saved.id)).view()
     })
@@ -517,13 +550,19 @@ export class Shares {
           `${path} is already shared; first run: p2pnode unshare ${occupant.saved.id}`,
           'already-shared'
         )
+      const outer = others.find(({ real }) => containsReal(real, root.real))
+      if (outer !== undefined)
+        throw refusal(
+          `${path} is inside the share ${outer.real}, and shares cannot be nested; move it out of that share, or end its own share with: p2pnode unshare ${id}`,
+          'already-shared'
+        )
       this.#refuseOverlap(path, root.real, others)
       if (ifRelated && (await sync.isUnrelatedTo(root)))
         throw refusal(`${path} has none of the files from ${sync.real}`, 'unrelated-folder')
       await this.#ledger.copyPaths(sync.real, root.real)
       for (const { real, saved } of this.#list.all('download'))
         if (containsReal(root.real, real)) await this.#list.remove(saved)
-      await this.#unshareBranches(root.real)
+      await this.#unshareDownloads(root.real)
       await this.#list.move(sync, root, resolve(path) === root.real ? undefined : resolve(path))
       await this.#updateIncluding()
       return (await this.#find(id)).view()
@@ -575,8 +614,8 @@ export class Shares {
     return this.#list.hasId(id)
   }
 
-  /** Unshares the downloads at and below a path that a tree around it offers. @returns them as one item, if there were any */
-  async #unshareBranches(real: string): Promise<SavedShare | undefined> {
+  /** Withdraws the files at and below a path from the reshares around it. @returns them as one item, if there were any */
+  async #unshareDownloads(real: string): Promise<SavedShare | undefined> {
     let ended: SavedShare | undefined
     for (const offer of this.#list.around(real))
       if (offer.real !== real && (await offer.unshareBelow?.(real)))
@@ -584,18 +623,27 @@ export class Shares {
     return ended
   }
 
-  /** A first download has no reshare yet. It gets the id of one that is not listed, as if that had been unshared. */
-  #unshareArriving(path: string): SavedShare | undefined {
-    const { placed, destinations } = this.#ports
-    const copy = placed
-      .copies()
-      .find(
-        ({ id, root, target, isFolder, hasFinished }) =>
-          (isFolder ? root : target) === path && target !== '' && (!hasFinished || destinations.isWriting(id))
-      )
-    if (copy === undefined || copy.share !== undefined) return undefined
-    placed.write(copy.id, { copy: { share: { id: copy.id, real: copy.root } }, isDurable: true })
-    return { id: copy.id, path, name: basename(path), kind: 'download', to: 'all' }
+  /**
+   * Withdraws a path from the unfinished downloads, which serve their files without a reshare. If the path `covers` a whole download, that
+   * gets the id of a reshare that is not listed, as if that had been unshared.
+   */
+  async #unshareArriving(
+    real: string,
+    covers: (real: string, download: string) => boolean
+  ): Promise<SavedShare | undefined> {
+    const { placed, destinations, scanner } = this.#ports
+    let ended: SavedShare | undefined
+    for (const copy of placed.copies()) {
+      const { id, root, target, isFolder, hasFinished } = copy
+      if (target === '' || (hasFinished && !destinations.isWriting(id))) continue
+      const path = await futureRealPath(isFolder ? root : target, scanner)
+      if (placed.copy(id) === undefined || placed.copy(id)?.share !== undefined) continue
+      if (covers(real, path)) placed.write(id, { copy: { share: { id, real: root } } })
+      else if (!containsReal(path, real) || !unsharePart(id, pathInside(path, real), placed)) continue
+      ended = { id, path: real, name: basename(real), kind: 'download', to: 'all' }
+    }
+    if (ended !== undefined) await placed.sync()
+    return ended
   }
 
   async #find(target: string): Promise<Offer> {

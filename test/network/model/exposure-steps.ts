@@ -2,6 +2,7 @@
  * The steps of the model-based test in which a private file is inside a public share, and a node's state is incomplete or old.
  */
 import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
 import {
   appendFileSync,
   cpSync,
@@ -72,6 +73,60 @@ export class ExposureSteps {
     await this.#startWith(RECEIVER, data => restoreFolder(data, backup, {}, pino({ level: 'silent' })))
   }
 
+  /** The receiver copies such a backup over its data folder, and confirms while its shares are being scanned. */
+  async restoreInPlace(how: 'get' | 'follow', use: (typeof USES)[number]): Promise<void> {
+    await this.shareAbove('get', use)
+    const [desk, backup] = [this.#world.freshFolder(), this.#world.freshFolder()]
+    await this.#share(desk)
+    const data = join(this.#world.node(RECEIVER).folder, 'data')
+    const copy = (from: string, to: string): unknown => execFileSync('cp', ['-a', `${from}/.`, to])
+    await this.#world.offline(RECEIVER, 'stop', async () => copy(data, backup))
+    await this.#receive(desk, how, use)
+    const latest = this.#world.freshFolder()
+    await this.#world.offline(RECEIVER, 'stop', async () => {
+      copy(data, latest)
+      copy(backup, data)
+    })
+    await this.#scan(RECEIVER)
+    await this.#assertNotListedBy(this.#world.node(RECEIVER))
+    // The later steps need the lost records.
+    await this.#world.offline(RECEIVER, 'stop', async () => copy(latest, data))
+    await (await this.#world.client(RECEIVER)).ask('POST /shares/confirm')
+    await this.#scan(RECEIVER)
+    await this.#assertNotListedBy(this.#world.node(RECEIVER))
+  }
+
+  /** The receiver loses its ledger, and confirms right after the start. Whatever that publishes, it has listed. */
+  async confirmEarly(use: (typeof USES)[number]): Promise<void> {
+    await this.shareAbove('get', use)
+    const data = this.#world.freshFolder()
+    await this.#world.offline(RECEIVER, 'stop', async () => {
+      cpSync(join(this.#world.node(RECEIVER).folder, 'data'), data, { recursive: true })
+      rmSync(join(data, 'private.db'))
+      // It must meet no peer, because the confirmation does publish the private files.
+      rmSync(join(data, 'peers'), { recursive: true, force: true })
+      await using running = await createNode({ ...this.#optionsOf(RECEIVER, data), listen: [] })
+      const shares = await running.node.confirmShares()
+      await running.node.scan(undefined, { signal })
+      const listed = shares.flatMap(
+        ({ name, confirmed }) => confirmed?.published.map(path => `${name}/${path}`) ?? []
+      )
+      const exposed = running.node
+        .entries()
+        .filter(({ name, mime }) => name.includes(PRIVATE_NAME) && mime !== 'inode/directory')
+      assert.notDeepEqual(exposed, [])
+      assert.deepEqual(
+        exposed.filter(({ path }) => !listed.includes(path)),
+        []
+      )
+    })
+  }
+
+  #optionsOf(index: number, data: string) {
+    const downloads = join(this.#world.node(index).folder, 'downloads')
+    return { data, downloads, listen: ['/ip4/127.0.0.1/tcp/0'], lan: false, dht: false, dial: false }
+  }
+
   async #receive(desk: string, how: 'get' | 'follow', use: (typeof USES)[number]): Promise<void> {
     const [author, receiver] = [this.#world.node(AUTHOR), this.#world.node(RECEIVER)]
     const name = `${PRIVATE_NAME} no${this.#count++}`
@@ -117,17 +172,9 @@ export class ExposureSteps {
   /** Runs a node on its own files with another data folder, then with its own again. */
   async #startWith(index: number, prepare: (data: string) => Promise<unknown>): Promise<void> {
     const data = this.#world.freshFolder()
-    const downloads = join(this.#world.node(index).folder, 'downloads')
     await this.#world.offline(index, 'kill', async () => {
       await prepare(data)
-      await using running = await createNode({
-        data,
-        downloads,
-        listen: ['/ip4/127.0.0.1/tcp/0'],
-        lan: false,
-        dht: false,
-        dial: false
-      }).catch(
+      await using running = await createNode(this.#optionsOf(index, data)).catch(
         (error: Error) =>
           void assert.match(error.message, /\b(key|group\.json|blocks\.json)\b/, 'only these prevent a start')
       )

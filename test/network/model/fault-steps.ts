@@ -24,6 +24,7 @@ import { assertSaved, sharedPart, snapshot, stateOf } from './trees.ts'
 import { AUTHOR, HOLDERS, SOON, type World } from './world.ts'
 
 export const RECORDS = ['files.db', 'placed.db', 'published.db', 'version-seq.json'] as const
+export const REBUILDABLE = ['files.db', 'others.db'] as const
 type Records = (typeof RECORDS)[number] | 'everything'
 
 export class FaultSteps {
@@ -124,6 +125,32 @@ export class FaultSteps {
     await this.#recover(feed, isExplained ? undefined : index)
   }
 
+  /** A rebuildable database is deleted while its node runs. */
+  async deleteDatabase(
+    kind: Kind,
+    index: number,
+    name: (typeof REBUILDABLE)[number],
+    changes: Change[]
+  ): Promise<void> {
+    const feed = await this.#follows.follow(kind)
+    for (const path of withCompanions(join(this.#world.node(index).folder, 'data', name)))
+      rmSync(path, { force: true })
+    // Enough files for a batch that a worker thread writes.
+    const many = Array.from({ length: 600 }, (_, i) => [`many ${this.#count}/${i}`, `${this.#count} ${i}`])
+    const extra = this.#world.freshFolder()
+    this.#count++
+    await writeTree(extra, Object.fromEntries(many))
+    const node = this.#world.node(index)
+    const { id } = await node.share(extra)
+    const client = await this.#world.client(index)
+    await eventually(async () => {
+      const { shares } = await client.ask('POST /shares/scan', { body: { id } })
+      assert.partialDeepStrictEqual(shares, [{ state: 'ready', files: many.length }])
+    }, SOON)
+    await node.unshare(id)
+    await this.#publish(feed, changes)
+  }
+
   /** A node returns to a backup from before the last version. The author's clock may have been wrong for that version. */
   async restoreRecords(
     kind: Kind,
@@ -154,6 +181,8 @@ export class FaultSteps {
       await this.#changeWithout(index, feed, later)
     })
     if (index === AUTHOR && records === 'everything') {
+      // An author that has private downloads withholds what was added after the backup.
+      await (await this.#world.client(AUTHOR)).ask('POST /shares/confirm')
       await this.#follows.change(feed, [])
       await this.#follows.converge(feed, HOLDERS, AUTHOR)
       assert.deepEqual([...before.difference(contents())], [], 'the restore removed files from a follower')

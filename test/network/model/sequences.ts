@@ -10,7 +10,7 @@ import { SAVES } from '../../support/saves.ts'
 import { whyNoDisks } from '../torture-disk.ts'
 import { AccessSteps, AUDIENCES } from './access-steps.ts'
 import { ExposureSteps, USES } from './exposure-steps.ts'
-import { FaultSteps, RECORDS, whyNoLocks } from './fault-steps.ts'
+import { FaultSteps, REBUILDABLE, RECORDS, whyNoLocks } from './fault-steps.ts'
 import { FEED_FOLDERS, FEED_PATHS, FEEDS, FollowSteps } from './follow-steps.ts'
 import { CONTRIBUTORS, GroupFolderSteps, KINDS } from './group-folder-steps.ts'
 import { GROUP_MISHAPS, LaptopSteps, MISHAPS } from './laptop-steps.ts'
@@ -146,7 +146,10 @@ const FAULT_COMMANDS = [
     fc.constantFrom(0, DAY_MS)
   ),
   command('restoreRecords', feed, holder, fc.constantFrom('placed.db', 'everything'), twice, fc.constant(0)),
+  command('deleteDatabase', feed, party, fc.constantFrom(...REBUILDABLE), changes),
   command('shareAbove', way, use),
+  command('restoreInPlace', way, use),
+  command('confirmEarly', use),
   command('loseFile', node, fc.nat(999), fc.constantFrom('delete', 'truncate')),
   command('loseFile', fc.constant(RECEIVER), fc.nat(999), fc.constantFrom('delete', 'truncate')),
   command('fullDisk', feed, party, changes),

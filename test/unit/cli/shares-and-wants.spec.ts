@@ -102,10 +102,16 @@ describe('commands for shares and wants', () => {
     assert.match((await command('shares')).out, RegExp(`p2pnode share --moved ${share.id} NEW_PATH`))
   })
 
-  it('shares --confirm says that its list may be out of date during a scan', async () => {
-    const share = await node.share(resolve('/music'))
-    share.state = 'scanning'
-    assert.match((await command('shares --confirm')).err, /until the scan finishes/)
+  it('shares --confirm names the share that it waits for @slow', async () => {
+    await node.share(resolve('/music'))
+    const { promise: reported, resolve: onReported } = Promise.withResolvers<void>()
+    let asked = 0
+    node.shares = () => {
+      if (++asked === 2) onReported()
+      return node.offered.map(share => ({ ...share, state: 'scanning', pending: 0 }))
+    }
+    node.confirmShares = () => reported.then(() => node.offered)
+    assert.equal((await command('shares --confirm')).err, 'scanning music\n')
   })
 
   it('shares suggests no command in which a shell would interpret a name', async () => {

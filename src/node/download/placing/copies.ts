@@ -27,6 +27,7 @@ export function openCopy(
   if (known !== undefined) return known
   // Something unrelated may take the name of a deleted download.
   const isEarlier = (each: Copy): boolean => {
+    if (each.target === '' && each.root === record.target && !isFolder) return true
     if (each.isFolder ? each.root !== root : each.target !== record.target) return false
     const isInPlace = each.isFolder ? !isNew : record.update !== undefined || record.onExists === 'overwrite'
     return (

@@ -25,7 +25,6 @@ import { ShareFolder } from './share-folder.ts'
 
 /** The row of a changed file stays until its successor replaces it, so that nobody misses the file, but at most so long, ms. */
 const OUTDATED_MS = 2_000
-const TOO_LONG = 'searches may miss this item because its path is too long to be announced'
 
 export interface EntriesPorts extends FetchedPorts {
   clock: Clock
@@ -230,7 +229,7 @@ export class ShareEntries implements ListedContent {
 
   /** Reports a public entry that fits into no page. */
   checkLength(entry: Pick<Entry, 'path' | 'mime'>, path: string): void {
-    if (this.#share.saved.to === 'all' && !fitsPage(entry)) this.#share.files.onRefused(path, TOO_LONG)
+    if (this.#share.saved.to === 'all' && !fitsPage(entry)) this.#share.files.onUnannounced(path)
   }
 
   /** It could not be hashed. */

@@ -76,13 +76,22 @@ export interface ReleasedLedger {
   remove(onCorrupt: (path: string, error: unknown) => void): Promise<void>
 }
 
+/** The data folder is a copy, so it may lack the private downloads between these times; ms since the epoch. */
+export interface DataCopy {
+  /** The last commit of its ledger, or else the first start. */
+  markedAt: number
+  copiedAt: number
+  /** It has overwritten a later state of the same folder. */
+  isInPlace: boolean
+}
+
 /** What the other files of a data folder say about its ledger. */
 export interface LedgerEvidence {
   /** The least number of commits that the database must have. */
   expectedCommits(): Promise<number>
   /** Call it once they are durable. */
   expect(commits: number): Promise<void>
-  isCopied(): boolean
+  detectCopy(): DataCopy | undefined
   markOriginal(): void
   releasedIn(data: string): ReleasedLedger
 }
@@ -94,12 +103,14 @@ export interface LedgerStore {
   readonly doubt: Doubt | undefined
   /** No earlier version's downloads are left to import from the placed index. */
   readonly hasPaths: boolean
+  /** Something has been received privately. */
+  readonly hasRecords: boolean
 
   open(): Promise<void>
   flush(): Promise<void>
   close(): Promise<void>
-  /** The data folder may be an old copy, which lacks the latest downloads. */
-  isCopied(): Promise<boolean>
+  detectCopy(): Promise<DataCopy | undefined>
+  setDoubt(doubt: Doubt): void
   confirm(): Promise<void>
   markPathsImported(): void
   /** Adds the records that are missing, and an unexamined place for each new file path. */

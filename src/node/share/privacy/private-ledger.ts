@@ -20,7 +20,7 @@ import { futureRealPath } from '../share-lookup.ts'
 import type { HashCache, SavedShare, ShareScanner } from '../share-ports.ts'
 import { containsReal, overlapsReal } from '../share-refusals.ts'
 import { Places } from './places.ts'
-import type { Doubt, LedgerStore, PrivateFile, PrivatePath, Receipt } from './ports.ts'
+import type { DataCopy, Doubt, LedgerStore, PrivateFile, PrivatePath, Receipt } from './ports.ts'
 import { type HashedAs, isDated, PrivateFiles } from './private-files.ts'
 import { PrivatePaths } from './private-paths.ts'
 import { isAllowedIn, isReleasedIn, type ShareTerms } from './receipts.ts'
@@ -82,6 +82,8 @@ export class PrivateLedger {
   readonly #listeners = new Set<(path: string | undefined) => void>()
   /** In a copied data folder: earlier files in the downloads folder may be private without a record. */
   #unrecorded: { folder: string; beforeMs: number } | undefined
+  /** The same, for the files anywhere that appeared while the copy was a backup. */
+  #copy: DataCopy | undefined
   #adopting: Promise<void> = Promise.resolve()
 
   constructor(ports: LedgerPorts) {
@@ -94,9 +96,12 @@ export class PrivateLedger {
   /** @throws NodeError `disk` */
   async start(): Promise<void> {
     const { store, scanner, clock, downloadsFolder, onError } = this.#ports
-    if (downloadsFolder !== undefined && (await store.isCopied().catch(onError)))
+    const copy = await store.detectCopy().catch(error => void onError(error))
+    if (downloadsFolder !== undefined && copy !== undefined)
       this.#unrecorded = { folder: await futureRealPath(downloadsFolder, scanner), beforeMs: clock.now() }
     await store.open()
+    if (copy?.isInPlace) store.setDoubt('restored')
+    this.#copy = store.hasRecords ? copy : undefined
     this.#paths.load()
     await this.#adoptOutside()
     this.#places.start()
@@ -180,10 +185,13 @@ export class PrivateLedger {
     }
   }
 
-  #doubtAbout({ absolute, birthtimeNs }: FileFacts): Doubt | undefined {
-    const gap = this.#unrecorded
-    const isInGap = gap && containsReal(gap.folder, absolute) && Number(birthtimeNs) / 1e6 < gap.beforeMs
-    return isInGap ? 'restored' : undefined
+  #doubtAbout({ absolute, birthtimeNs, status = '' }: FileFacts): Doubt | undefined {
+    const [gap, copy] = [this.#unrecorded, this.#copy]
+    if (gap === undefined) return undefined
+    const [bornAt, changedAt] = [Number(birthtimeNs) / 1e6, Number.parseInt(status, 10) / 1e6]
+    const isEarlierDownload = containsReal(gap.folder, absolute) && bornAt < gap.beforeMs
+    const isAfterBackup = copy && [bornAt, changedAt].some(at => copy.markedAt <= at && at <= copy.copiedAt)
+    return isEarlierDownload || isAfterBackup ? 'restored' : undefined
   }
 
   /** Whether a file is a private download or a copy of one, whatever the shares allow. */

@@ -20,6 +20,11 @@ export function isRootOf(share: SavedShare, directory: Directory): boolean {
   return identityOf(directory) !== undefined && identityOf(directory) === rootOf(share)
 }
 
+/** Whether a scan of `outer` has found the directory of a share. */
+export function wasFoundIn(outer: Outer, share: SavedShare): boolean {
+  return outer.keptOut?.includes(rootOf(share) ?? '') === true
+}
+
 function admitsReadersOf({ to, network }: SavedShare, outer: Outer): boolean {
   if (network !== outer.network) return false
   if (to === 'all' || to === outer.to) return true

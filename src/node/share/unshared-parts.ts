@@ -1,0 +1,33 @@
+/**
+ * The parts of a downloaded folder that the user has unshared. Each is recorded like a smaller download that was unshared: as a
+ * copy without rows, so that the choice also applies to what updates and later downloads save there.
+ */
+import { hash } from 'node:crypto'
+import { join } from 'node:path'
+import { type Copy, type PlacedIndex, placeOf, UNKNOWN_SHARE } from '../placed/placed-index.ts'
+import { containsReal } from './share-refusals.ts'
+
+/** Durable after `placed.sync`. @param inside - a file or subfolder of the copy @returns whether anything was still shared there */
+export function unsharePart(id: string, inside: string, placed: PlacedIndex): boolean {
+  const copy = placed.copy(id)
+  if (!copy?.isFolder) return false
+  // The index ignores case.
+  const rows = [...placed.at(id, inside), ...placed.below(id, inside)].filter(row =>
+    `${placeOf(row)}/`.normalize().startsWith(`${inside}/`.normalize())
+  )
+  const isShared = rows.some(({ written, origin }) => !written || origin === 'public' || origin === 'changed')
+  if (!isShared) return false
+  const root = join(copy.root, inside)
+  const part = hash('sha256', root).slice(0, 16)
+  placed.drop(part)
+  placed.create({ id: part, target: '', root, isFolder: true, share: { id: UNKNOWN_SHARE, real: root } })
+  placed.write(id, { rows: rows.map(row => ({ ...row, origin: 'local' })) })
+  return true
+}
+
+export function hasUnsharedPart(copy: Copy | undefined, placed: PlacedIndex): boolean {
+  if (!copy?.isFolder) return false
+  return placed
+    .copies({ share: UNKNOWN_SHARE })
+    .some(({ target, root }) => target === '' && root !== copy.root && containsReal(copy.root, root))
+}
