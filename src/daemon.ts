@@ -15,6 +15,7 @@ import {
   writeApiFile
 } from './adapters/http/index.ts'
 import { listenAddresses } from './adapters/libp2p/host/host.ts'
+import { DatabaseFile } from './adapters/sqlite/database-file.ts'
 import { openDataFolder } from './adapters/system/data-folder.ts'
 import { whyNotWritable } from './adapters/system/machine-check.ts'
 import { removeAbandonedScratch } from './adapters/system/scratch-folder.ts'
@@ -56,7 +57,7 @@ import { sleep } from './node/timing/timers.ts'
 export type { NodeOptions } from './daemon/core/library-options.ts'
 export type { DaemonOptions, Log, RunningDaemon, RunningNode } from './daemon/core/options.ts'
 
-/** How often the node checks that its data folder is still there, ms. */
+/** How often the node checks that its data folder and its databases are still there, ms. */
 const FOLDER_CHECK_MS = 1_000
 
 /** What a node has besides its core. */
@@ -247,6 +248,8 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
       } else if (stopped === undefined) events.emit({ type: 'node:restarted' })
     }
   }
+  const checkDatabases = (): void =>
+    DatabaseFile.checkAll(folder.path, err => given.log?.warn({ err }, 'checking the databases'))
   let node: NodeApi
   let listenedOn: string[] | undefined
   let stopped: Promise<void> | undefined
@@ -272,6 +275,8 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
       gated: gate.node,
       startNode: async other => (await startNode(other)).running
     }
+    // Closing a database would merge its log into a file that has replaced it.
+    signal.addEventListener('abort', checkDatabases)
     const parts = await assemble(lasting, { closing, signal, listenedOn }, featuresOf)
     node = parts.node
     await warnWhileUnwritable(parts.context, signal)
@@ -287,7 +292,8 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
   )
   const checkFolder = (): void => {
     loss = folder.loss()
-    if (loss !== undefined) stopSoon()
+    if (loss === undefined) checkDatabases()
+    else stopSoon()
   }
   const folderCheck = starting.use(setInterval(checkFolder, FOLDER_CHECK_MS))
   // A program's own timers may ignore `keepAlive`.

@@ -11,17 +11,21 @@ const SOON = { within: 20_000 }
 const { signal } = new AbortController()
 /** Ana adds a file of several blocks to her share and her index loses its block digests. */
 async function shareFilm(nodes: SendNodes) {
-  const ana = await nodes.start('ana')
-  const clock = { skippedMs: 0, now: (): number => Date.now() + clock.skippedMs }
-  const ben = await nodes.start('ben', [ana], { clock })
+  let ana = await nodes.start('ana')
   const note = await nodes.write('Trip/note', 'note')
   await ana.node.share(dirname(note))
   await ana.node.scan(undefined, { signal })
   const bytes = randomBytes(3e6)
   const film = await nodes.write('Trip/film', bytes)
   await ana.node.scan(undefined, { signal })
-  using database = new DatabaseSync(join(nodes.folder, 'ana/data/files.db'), { timeout: 5_000 })
+  await ana.stop()
+  const database = new DatabaseSync(join(nodes.folder, 'ana/data/files.db'))
   database.exec('delete from content')
+  database.close()
+  ana = await nodes.start('ana')
+  await ana.node.scan(undefined, { signal })
+  const clock = { skippedMs: 0, now: (): number => Date.now() + clock.skippedMs }
+  const ben = await nodes.start('ben', [ana], { clock })
   const linkOf = async (path: string) => (await ana.node.link(path)).plainLink
   return { ana, ben, clock, bytes, film: await linkOf(film), folder: await linkOf(dirname(film)) }
 }

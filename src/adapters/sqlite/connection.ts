@@ -5,5 +5,7 @@ export function connect(path: string, options: DatabaseSyncOptions = {}): Databa
   const database = new (process.getBuiltinModule('node:sqlite').DatabaseSync)(path, options)
   // On macOS, a plain fsync leaves the data in the drive's cache. Other systems ignore this.
   database.exec('pragma fullfsync = on')
+  // A container may have no writable temporary folder.
+  database.exec('pragma temp_store = memory')
   return database
 }

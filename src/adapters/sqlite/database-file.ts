@@ -1,41 +1,64 @@
 /**
- * One SQLite database: opened on first use, migrated, set aside when it is damaged, and optionally kept in memory while its disk fails.
+ * One SQLite database: opened on first use, and migrated. All stores recover from failures here:
+ *
+ *   on disk ──the disk fails──▶ in memory ──the disk works again──▶ on disk        damaged, deleted or replaced ──▶ set aside
  */
 import { randomUUID } from 'node:crypto'
 import { rmSync, statSync } from 'node:fs'
+import { dirname, relative } from 'node:path'
 import type { DatabaseSync, StatementSync } from 'node:sqlite'
+import { debuglog } from 'node:util'
+import { syncFolderSync } from '../os/atomic-write.ts'
+import { HeldFolder } from '../os/held-folder.ts'
 import { renameFileSync } from '../os/rename.ts'
 import { connect } from './connection.ts'
 import {
   deleteDatabase,
   inTransaction,
+  isBusy,
   isDamage,
+  isDiskFull,
+  isDiskTrouble,
+  isMemoryAddress,
   isSharedMemoryError,
   isUnusable,
   makeFile,
   setDatabaseAside
 } from './database.ts'
+import { FileStamp } from './file-stamp.ts'
 
 const BUSY_MS = 2_000
+/** Between two attempts to return to the disk. */
+const RETRY_MS = 60_000
 /** Only an exclusive connection can read an existing log without shared memory. */
 const ROLLBACK_JOURNAL =
   'pragma locking_mode = exclusive; pragma journal_mode = truncate; pragma locking_mode = normal'
+
+const debug = debuglog('p2pnode')
+/** The databases that this thread has open. */
+const opened = new Set<DatabaseFile>()
 
 export interface DatabaseOptions {
   /** The element at index N upgrades `user_version` N. Each runs in its own transaction. */
   migrations: ReadonlyArray<string | ((connection: DatabaseSync) => void)>
   /** `full`: every commit survives a power cut. `normal`: the latest may be lost. `off`: the file may be damaged. */
   synchronous: 'full' | 'normal' | 'off'
-  /** Other connections may use the file. This needs shared memory, which a network disk or a full disk may lack. */
+  /** An empty database may take its place. */
+  isRebuildable?: boolean | undefined
+  /** Other connections may use the file, unless the disk is too full for that. */
   isShared?: boolean | undefined
+  /** Another connection writes at any time. Each commit inside `writing` must then set a new `application_id`. */
+  isWrittenUnannounced?: boolean | undefined
   /** With `isShared`: uses a rollback journal instead of the write-ahead log, which needs shared memory. */
   lacksSharedMemory?: boolean | undefined
   /** How long a write waits for another connection, ms. */
   busyMs?: number | undefined
   /** Runs on each new connection, after the migrations. */
   onOpen?: ((connection: DatabaseSync) => void) | undefined
-  /** Receives the path to which a damaged file was moved. The database is empty afterwards. */
+  /** Receives the path to which a damaged file was moved. It does not exist if the file was deleted. */
   onCorrupt?: ((path: string, error: unknown) => void) | undefined
+  /** Receives the error because of which the database has moved to memory. */
+  onTrouble?: ((error: unknown) => void) | undefined
 }
 
 export class DatabaseFile implements Disposable {
@@ -46,12 +69,31 @@ export class DatabaseFile implements Disposable {
     arrays: new Map<string, StatementSync>()
   }
   #connection: DatabaseSync | undefined
-  #isInMemory = false
+  #isShared = false
+  #trouble: Error | undefined
+  #retryAt = 0
+  #stamp: FileStamp | undefined
+  /** Reveals that the shared memory was overwritten, which its file does not. */
+  #version: unknown
+  #writers = 0
+  #isVerified = false
+  /** The last comparison has failed, so the next cannot tell whose changes it finds. */
+  #isUnsure = false
 
   /** @param path - undefined for a database that exists only in memory */
   constructor(path: string | undefined, options: DatabaseOptions) {
     this.path = path ?? memoryAddress()
     this.#options = options
+  }
+
+  /** Call it regularly, so that idle databases in a folder also notice a change of their files, and return to the disk. */
+  static checkAll(folder: string, onError: (error: unknown) => void): void {
+    for (const database of [...opened])
+      try {
+        if (relative(folder, dirname(database.path)) === '') database.#check()
+      } catch (error) {
+        onError(error)
+      }
   }
 
   /** False until something is written. A full disk may leave an empty file, which it cannot initialize. */
@@ -63,15 +105,19 @@ export class DatabaseFile implements Disposable {
     return this.#connection !== undefined
   }
 
-  /** Between `moveToMemory` and `returnToDisk`. */
-  get isInMemory(): boolean {
-    return this.#isInMemory
+  /** Whether another thread can open it now. */
+  get isShared(): boolean {
+    return this.#isShared
+  }
+
+  /** Why it is kept in memory. Undefined while it is on the disk. */
+  get trouble(): Error | undefined {
+    return this.#trouble
   }
 
   /** Opens the file if necessary. It recovers from nothing, so call it inside `use` or `write`. */
   get connection(): DatabaseSync {
-    this.#connection ??= this.#open(this.path)
-    return this.#connection
+    return this.#connection ?? this.#switchTo(this.path)
   }
 
   /** A cached statement whose rows are objects. */
@@ -86,6 +132,7 @@ export class DatabaseFile implements Disposable {
 
   /** If the database is damaged, sets it aside and repeats `run` on a new one. */
   use<Result>(run: () => Result): Result {
+    this.verify()
     try {
       return run()
     } catch (error) {
@@ -97,7 +144,67 @@ export class DatabaseFile implements Disposable {
 
   /** As `use`, in one transaction. */
   write(run: () => void): void {
+    using _writing = this.writing()
     this.use(() => inTransaction(this.connection, run))
+  }
+
+  /** Opens the database, recovering if necessary. */
+  open(): void {
+    try {
+      this.use(() => this.connection)
+    } catch (error) {
+      this.recover(error)
+    }
+  }
+
+  /** Call it before a read. It examines the files once per turn of the event loop. @returns false if they were set aside */
+  verify(): boolean {
+    if (this.#isVerified || this.#writers > 0 || this.#stamp === undefined) return true
+    this.#isVerified = true
+    setImmediate(() => {
+      this.#isVerified = false
+    })
+    return this.#compare(false)
+  }
+
+  /** Hold it during every commit: any other change of the files counts as damage. Both ends may set them aside. */
+  writing(): Disposable {
+    this.#check()
+    this.#writers++
+    return { [Symbol.dispose]: () => void (--this.#writers === 0 && this.#compare(true)) }
+  }
+
+  /** Merges the log into the file. @returns false if another connection has prevented that */
+  checkpoint(): boolean {
+    if (!this.#compare(false) || !this.isOpen) return true
+    try {
+      return this.#pragma('wal_checkpoint(full)')?.busy === 0
+    } finally {
+      this.#stamp?.compare(() => true)
+    }
+  }
+
+  /** After this, a failed operation can be repeated: on a new database, or in memory. @throws an error that has no remedy */
+  recover(error: unknown): void {
+    if (this.isDamage(error)) this.setAside(error)
+    else this.#leaveDisk(error)
+  }
+
+  #leaveDisk(error: unknown): void {
+    const { isRebuildable, onTrouble } = this.#options
+    // Opening writes only to a file without tables. After another failure, the copy would lack the file's records.
+    const isCopyWhole = this.isOpen || isDiskFull(error) || !this.exists
+    if (!isDiskTrouble(error) || this.#trouble !== undefined || !(isCopyWhole || isRebuildable)) throw error
+    try {
+      this.#moveToMemory()
+    } catch (cause) {
+      if (!isRebuildable) throw cause
+      this.setAside(cause)
+      this.#moveToMemory()
+    }
+    this.#trouble = error as Error
+    this.#retryAt = performance.now() + RETRY_MS
+    onTrouble?.(error)
   }
 
   /** While opening, tables that are not ours count as damage too. */
@@ -105,43 +212,17 @@ export class DatabaseFile implements Disposable {
     return this.#connection === undefined ? isUnusable(error) : isDamage(error)
   }
 
-  /** @returns the new path of the file */
-  setAside(error: unknown): string {
+  setAside(error: unknown): void {
     this.close()
     const aside = setDatabaseAside(this.path)
     this.#options.onCorrupt?.(aside, error)
-    return aside
   }
 
-  /** Continues on a copy in memory, or on an empty database if the file cannot be opened. @throws if an open file cannot be read */
-  moveToMemory(): void {
-    const disk = this.#connection
-    const address = memoryAddress()
-    // A database in memory lasts as long as a connection to it.
-    using _keeper = connect(address)
-    if (disk?.isTransaction) disk.exec('rollback')
-    disk?.prepare('vacuum into ?').run(address)
-    const memory = this.#open(address)
-    this.close()
-    this.#connection = memory
-    this.#isInMemory = true
-  }
-
-  /** Replaces the file with the copy in memory. @throws if the disk still fails; the copy stays in use */
+  /** Replaces the file with the copy in memory, if there is one. @throws if the disk still fails; the copy stays in use */
   returnToDisk(): void {
-    const draft = `${this.path}-draft`
-    try {
-      rmSync(draft, { force: true })
-      makeFile(draft)
-      this.connection.prepare('vacuum into ?').run(draft)
-      deleteDatabase(this.path)
-      renameFileSync(draft, this.path)
-    } finally {
-      rmSync(draft, { force: true })
-    }
-    const disk = this.#open(this.path)
-    this.close()
-    this.#connection = disk
+    if (this.#trouble === undefined) return
+    this.#retryAt = performance.now() + RETRY_MS
+    this.#rewrite(() => deleteDatabase(this.path))
   }
 
   /** The next use opens the file again. */
@@ -150,11 +231,122 @@ export class DatabaseFile implements Disposable {
     this.#statements.arrays.clear()
     this.#connection?.close()
     this.#connection = undefined
-    this.#isInMemory = false
+    this.#trouble = undefined
+    this.#isShared = false
+    this.#stamp = undefined
+    opened.delete(this)
   }
 
   [Symbol.dispose](): void {
     this.close()
+  }
+
+  #check(): void {
+    if (this.#writers > 0 || !this.#compare(false)) return
+    try {
+      if (performance.now() >= this.#retryAt && !this.#connection?.isTransaction) this.returnToDisk()
+    } catch (error) {
+      debug('cannot write %s: %s', this.path, error)
+    }
+  }
+
+  /** @returns false if the files were set aside */
+  #compare(hasWritten: boolean): boolean {
+    let change: ReturnType<FileStamp['compare']>
+    try {
+      change = this.#stamp?.compare(
+        file => this.#isUnsure || (hasWritten && (file !== 0 || this.#mayHaveCheckpointed()))
+      )
+      if (change === undefined && this.#isShared) {
+        const before = this.#version
+        this.#version = this.#readVersion()
+        if (!hasWritten && !this.#isUnsure && this.#version !== before) change = 'overwritten'
+      }
+      this.#isUnsure = false
+      if (change === undefined) return true
+      // A node whose whole folder is gone stops, and recreates nothing.
+      HeldFolder.checkWritable(this.path)
+    } catch (error) {
+      this.#isUnsure = true
+      debug('cannot examine %s: %s', this.path, error)
+      return true
+    }
+    const error = new Error(`${this.path} was ${change} while it was in use`)
+    if (change === 'overwritten' || this.#options.isRebuildable || !this.#rescue(error)) this.setAside(error)
+    return false
+  }
+
+  /** With a log, only a checkpoint writes to the database. One that fails, as on a full disk, leaves the log long. */
+  #mayHaveCheckpointed(): boolean {
+    const { log, checkpointed } = this.#pragma('wal_checkpoint(noop)') ?? {}
+    return checkpointed !== 0 || Number(log) >= Number(this.#pragma('wal_autocheckpoint')?.wal_autocheckpoint)
+  }
+
+  /** The connection still reads the files that have lost their names, so no record need be lost. */
+  #rescue(error: Error): boolean {
+    let aside = ''
+    try {
+      this.#rewrite(() => {
+        this.close()
+        aside = setDatabaseAside(this.path)
+      })
+    } catch (cause) {
+      debug('cannot rewrite %s: %s', this.path, cause)
+      return false
+    }
+    this.#options.onCorrupt?.(aside, error)
+    return true
+  }
+
+  /** Continues on a copy, or on an empty database if the file is not open. */
+  #moveToMemory(): void {
+    const address = memoryAddress()
+    // A database in memory lasts as long as a connection to it.
+    using _keeper = connect(address)
+    this.#copyTo(address)
+    this.#switchTo(address)
+  }
+
+  /** Continues on a new file with the content of the connection. @param vacate - removes the old files */
+  #rewrite(vacate: () => void): void {
+    const draft = `${this.path}-draft`
+    try {
+      rmSync(draft, { force: true })
+      makeFile(draft)
+      this.#copyTo(draft)
+      vacate()
+      renameFileSync(draft, this.path)
+    } finally {
+      rmSync(draft, { force: true })
+    }
+    syncFolderSync(dirname(this.path))
+    this.#switchTo(this.path)
+  }
+
+  #copyTo(target: string): void {
+    if (this.#connection?.isTransaction) this.#connection.exec('rollback')
+    this.#connection?.prepare('vacuum into ?').run(target)
+  }
+
+  #switchTo(path: string): DatabaseSync {
+    const [connection, isShared] = this.#open(path, this.#options)
+    this.close()
+    this.#connection = connection
+    this.#isShared = isShared && !isMemoryAddress(path)
+    if (!isMemoryAddress(this.path)) opened.add(this)
+    if (isMemoryAddress(path)) return connection
+    this.#stamp = new FileStamp(path, this.#options.isWrittenUnannounced === true)
+    this.#version = this.#readVersion()
+    return connection
+  }
+
+  #readVersion(): unknown {
+    const name = this.#options.isWrittenUnannounced ? 'application_id' : 'data_version'
+    return this.#pragma(name)?.[name]
+  }
+
+  #pragma(text: string): Record<string, unknown> | undefined {
+    return this.sql(`pragma ${text}`).get()
   }
 
   #prepared(text: string, returnArrays: boolean): StatementSync {
@@ -167,12 +359,17 @@ export class DatabaseFile implements Disposable {
     return statement
   }
 
-  #open(path: string): DatabaseSync {
+  /** A disk may lack shared memory, and a full one also the room to switch to a rollback journal. */
+  #open(path: string, options: DatabaseOptions): [connection: DatabaseSync, isShared: boolean] {
+    const { isShared = false, lacksSharedMemory } = options
     try {
-      return this.#openWith(path, this.#options)
+      return [this.#openWith(path, options), isShared]
     } catch (error) {
-      if (!isSharedMemoryError(error)) throw error
-      return this.#openWith(path, { ...this.#options, lacksSharedMemory: true })
+      debug('cannot open %s: %s', path, error)
+      if (isSharedMemoryError(error) && !lacksSharedMemory)
+        return this.#open(path, { ...options, lacksSharedMemory: true })
+      if (!isShared || !isDiskTrouble(error) || isBusy(error)) throw error
+      return this.#open(path, { ...options, isShared: false, lacksSharedMemory: false })
     }
   }
 

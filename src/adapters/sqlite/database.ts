@@ -8,13 +8,16 @@ import type { DatabaseSync } from 'node:sqlite'
 import { setAside } from '../os/atomic-write.ts'
 import { HeldFolder } from '../os/held-folder.ts'
 
-/** Beside the file, which is named without them. */
-const SUFFIXES = ['-wal', '-shm']
+/** Of the database, its log and its shared memory. */
+export const SUFFIXES = ['', '-wal', '-shm']
+
+export function isMemoryAddress(path: string): boolean {
+  return path.startsWith('file:')
+}
 
 /** It names the user's files: nobody else may read it. SQLite gives the files beside it the same rights. */
 export function makeFile(path: string): void {
-  // An address, of what is in memory.
-  if (path.startsWith('file:')) return
+  if (isMemoryAddress(path)) return
   HeldFolder.checkWritable(path)
   mkdirSync(dirname(path), { recursive: true })
   if (existsSync(path)) return
@@ -46,7 +49,7 @@ export function setDatabaseAside(path: string): string {
 
 /** Deletes the file, if there is one. */
 export function deleteDatabase(path: string): void {
-  for (const suffix of ['', ...SUFFIXES]) rmSync(path + suffix, { force: true })
+  for (const suffix of SUFFIXES) rmSync(path + suffix, { force: true })
 }
 
 /** While opening also SQLITE_ERROR: tables that are not ours. */

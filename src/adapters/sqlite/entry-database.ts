@@ -1,8 +1,7 @@
 /**
  * The database of an entry store, as the store and the maintenance thread open it.
  */
-import type { DatabaseSync } from 'node:sqlite'
-import { DatabaseFile } from './database-file.ts'
+import { DatabaseFile, type DatabaseOptions } from './database-file.ts'
 
 const SCHEMA = `
 -- Who offers something. peer is a PeerId as text; numbers are small and stand in the words of each entry.
@@ -66,12 +65,15 @@ export interface OpenOptions {
 export function entryDatabase(
   path: string,
   { onNetwork, busyMs }: OpenOptions,
-  onOpen?: (connection: DatabaseSync) => void
+  { onOpen, ...listeners }: Pick<DatabaseOptions, 'onOpen' | 'onCorrupt' | 'onTrouble'> = {}
 ): DatabaseFile {
   return new DatabaseFile(path, {
+    ...listeners,
     migrations: [SCHEMA],
     synchronous: 'off',
+    isRebuildable: true,
     isShared: true,
+    isWrittenUnannounced: true,
     lacksSharedMemory: onNetwork,
     busyMs,
     onOpen: connection => {

@@ -3,11 +3,9 @@
  *
  * All calls are answered at once, on the caller's thread: a search takes a bounded number of candidates, the newest first, and
  * matches them here. What takes long - deleting, merging, waiting for the disk - is done by a thread of its own.
- *
- *   disk trouble ──▶ a copy in memory ──room again──▶ on disk        damaged ──▶ set aside, empty, `onCorrupt`
  */
 
-import { randomBytes } from 'node:crypto'
+import { randomBytes, randomInt } from 'node:crypto'
 import { rmSync } from 'node:fs'
 import type { DatabaseSync } from 'node:sqlite'
 import type { PeerKey } from '../../base/ports.ts'
@@ -27,11 +25,10 @@ import {
   type SearchRange,
   stepSearch
 } from '../../catalog/index.ts'
-import { NodeError } from '../../node/api/errors.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { cidFromBytes } from '../../wire/ids.ts'
 import { candidates, rowsOf } from './candidates.ts'
-import { deleteDatabase, isDamage, isDiskTrouble } from './database.ts'
+import { deleteDatabase } from './database.ts'
 import type { DatabaseFile } from './database-file.ts'
 import { entryDatabase } from './entry-database.ts'
 import { idsOf, Maintenance } from './maintenance.ts'
@@ -41,8 +38,6 @@ import { PageWriter } from './page-writer.ts'
 import { matchText } from './row-words.ts'
 import { type EntryRow, entryOf, prepareStatements, type Statements } from './statements.ts'
 
-/** How long a disk that made trouble is left alone, ms. */
-const RETRY_MS = 60_000
 /** Some candidates belong to dropped pages, or only seem to have an extension. */
 const SPARE_CANDIDATES = 100
 
@@ -65,7 +60,6 @@ type Change =
 
 export class SqliteEntryStore implements EntryStore {
   readonly #file: DatabaseFile
-  readonly #options: SqliteEntryStoreOptions
   readonly #schedule: MaintenanceSchedule | undefined
   /** Of a copy in memory, which no other thread can open. */
   #maintenance: Maintenance | undefined
@@ -77,33 +71,31 @@ export class SqliteEntryStore implements EntryStore {
   #gone = new Map<number, number>()
   /** What is written together. */
   #batch: Change[] | undefined
-  /** When to try the disk again, while there is only a copy in memory. */
-  #retryAt: number | undefined
-  #trouble: Error | undefined
   /** Prefix of cursors. It changes whenever row ids may be reused. */
   #run = ''
 
-  /** Makes an empty database, and deletes it at `close`. @throws NodeError `disk` when it cannot be opened */
+  /** Makes an empty database, and deletes it at `close`. */
   constructor(path: string, options: SqliteEntryStoreOptions = {}) {
     const { onNetwork, busyMs } = options
     const opening = { onNetwork, busyMs }
-    this.#options = options
-    this.#file = entryDatabase(path, opening, connection => this.#load(connection))
+    this.#file = entryDatabase(path, opening, {
+      onOpen: connection => this.#load(connection),
+      onCorrupt: (aside, error) => {
+        void this.#schedule?.stop()
+        this.#file.open()
+        options.onCorrupt?.(aside, error)
+      },
+      onTrouble: error => {
+        void this.#schedule?.stop()
+        options.onTrouble?.(error)
+      }
+    })
     if (options.tidy !== false)
       this.#schedule = new MaintenanceSchedule({ path, opening, onSwept: page => this.#gone.delete(page) })
     // Left by a node that ended while it returned to the disk.
     rmSync(`${path}-draft`, { force: true })
     deleteDatabase(path)
-    try {
-      this.#database = this.#file.connection
-    } catch (cause) {
-      if (isDiskTrouble(cause))
-        throw new NodeError(
-          { code: 'disk', message: `cannot open ${path}: ${(cause as Error).message}` },
-          { cause }
-        )
-      throw cause
-    }
+    this.#file.open()
   }
 
   async close(): Promise<void> {
@@ -207,22 +199,29 @@ export class SqliteEntryStore implements EntryStore {
 
   batch<Result>(run: () => Result): Result {
     if (this.#batch !== undefined) return run()
-    if (this.#retryAt !== undefined && performance.now() >= this.#retryAt) this.#returnToDisk()
+    using _writing = this.#file.writing()
     this.#batch = []
     try {
       this.#attempt(() => this.#database.exec('begin immediate'))
       try {
         return run()
       } finally {
+        const commit =
+          this.#batch.length > 0 ? `pragma application_id = ${randomInt(2 ** 31)}; commit` : 'commit'
         // Once more when it had to be done again somewhere else.
-        while (this.#database.isTransaction) this.#attempt(() => this.#database.exec('commit'))
+        while (this.#database.isTransaction) this.#attempt(() => this.#database.exec(commit))
       }
     } finally {
       const hasWritten = this.#batch.length > 0
       this.#batch = undefined
-      if (hasWritten && this.#retryAt === undefined) this.#schedule?.wrote(this.#goneEntries)
-      while (this.#maintenance?.sweep() || this.#maintenance?.merge());
+      if (hasWritten) this.#tidyUp()
     }
+  }
+
+  #tidyUp(): void {
+    if (this.#file.trouble === undefined) this.#schedule?.wrote(this.#goneEntries)
+    else this.#maintenance ??= new Maintenance(this.#database, page => this.#gone.delete(page))
+    while (this.#maintenance?.sweep() || this.#maintenance?.merge());
   }
 
   #change(change: Change): void {
@@ -239,9 +238,8 @@ export class SqliteEntryStore implements EntryStore {
     try {
       write()
     } catch (error) {
-      if (isDamage(error)) this.#beginAnew(error)
-      else if (isDiskTrouble(error)) this.#leaveDisk(error)
-      else throw error
+      this.#file.recover(error)
+      this.#redo()
     }
   }
 
@@ -252,40 +250,9 @@ export class SqliteEntryStore implements EntryStore {
     else if (page !== undefined) this.#writer.drop(page)
   }
 
-  /** The last disk error, until the database is back on the disk. */
+  /** Why it is kept in memory. */
   get trouble(): Error | undefined {
-    return this.#trouble
-  }
-
-  #onTrouble(error: unknown): void {
-    this.#trouble = error as Error
-    this.#options.onTrouble?.(error)
-  }
-
-  /** Goes on with a copy in memory. */
-  #leaveDisk(error: unknown): void {
-    void this.#schedule?.stop()
-    try {
-      this.#file.moveToMemory()
-    } catch (cause) {
-      // What cannot be read is as good as damaged.
-      this.#beginAnew(cause)
-      return
-    }
-    this.#retryAt = performance.now() + RETRY_MS
-    this.#maintenance = new Maintenance(this.#database, page => this.#gone.delete(page))
-    this.#redo()
-    this.#onTrouble(error)
-  }
-
-  /** Writes what is in memory, if the disk takes it by now. */
-  #returnToDisk(): void {
-    try {
-      this.#file.returnToDisk()
-    } catch (error) {
-      this.#trouble = error as Error
-      this.#retryAt = performance.now() + RETRY_MS
-    }
+    return this.#file.trouble
   }
 
   /** What the open batch has done so far is not in this database. */
@@ -303,14 +270,14 @@ export class SqliteEntryStore implements EntryStore {
     return this.#gone.values().reduce((sum, count) => sum + count, 0)
   }
 
-  /** Undefined when the database turns out to be damaged. */
+  /** Undefined when the database turns out to be damaged, or its disk fails. */
   #read<Result>(run: (sql: Statements) => Result): Result | undefined {
+    if (!this.#file.verify()) return undefined
     try {
       return run(this.#sql)
     } catch (error) {
-      if (isDamage(error)) this.#beginAnew(error)
-      else if (isDiskTrouble(error)) this.#onTrouble(error)
-      else throw error
+      this.#file.recover(error)
+      this.#redo()
       return undefined
     }
   }
@@ -324,16 +291,6 @@ export class SqliteEntryStore implements EntryStore {
     this.#run = randomBytes(6).toString('hex')
     this.#pages = pages
     this.#maintenance = undefined
-    this.#retryAt = undefined
-    this.#trouble = undefined
     this.#gone.clear()
-  }
-
-  #beginAnew(error: unknown): void {
-    void this.#schedule?.stop()
-    const aside = this.#file.setAside(error)
-    this.#database = this.#file.connection
-    this.#redo()
-    this.#options.onCorrupt?.(aside, error)
   }
 }

@@ -12,10 +12,9 @@ import { debuglog } from 'node:util'
 import { NodeError } from '../../node/api/errors.ts'
 import type { Doubt } from '../../node/share/privacy/ports.ts'
 import { inData } from '../../node/stored-state.ts'
-import { syncFolderSync } from '../os/atomic-write.ts'
 import { HeldFolder } from '../os/held-folder.ts'
 import { renameFileSync } from '../os/rename.ts'
-import { deleteDatabase, isDiskFull, isDiskTrouble } from './database.ts'
+import { deleteDatabase, isDiskFull } from './database.ts'
 import { DatabaseFile } from './database-file.ts'
 
 const PAGE_BYTES = 4_096
@@ -72,6 +71,7 @@ export class LedgerDatabase {
       synchronous: 'full',
       // Only a commit writes to the disk, so only a commit can find it full.
       onOpen: connection => connection.exec('pragma cache_spill = off'),
+      onTrouble: error => debug('cannot write %s: %s', this.path, error),
       onCorrupt: (path, error) => {
         this.change({ doubt: 'damaged' })
         onCorrupt(path, error)
@@ -85,7 +85,7 @@ export class LedgerDatabase {
 
   /** Something is not durable yet. */
   get isDirty(): boolean {
-    return this.#isChanged || this.#file.isInMemory
+    return this.#isChanged
   }
 
   /** Loads the state. It creates no file. @throws NodeError `disk` */
@@ -143,6 +143,7 @@ export class LedgerDatabase {
   /** @throws NodeError `disk`; the changes stay effective */
   commit(): void {
     this.#explaining('write', () => {
+      using _writing = this.#file.writing()
       if (this.#isChanged) {
         this.state.commits++
         this.#orInMemory(() => {
@@ -150,12 +151,10 @@ export class LedgerDatabase {
           this.#file.connection.exec('commit')
         })
         this.#pending = []
-        this.#isChanged = false
       }
       HeldFolder.checkWritable(this.path)
-      if (!this.#file.isInMemory) return
       this.#file.returnToDisk()
-      syncFolderSync(dirname(this.path))
+      this.#isChanged = false
     })
   }
 
@@ -172,18 +171,10 @@ export class LedgerDatabase {
   }
 
   #orInMemory<Result>(run: () => Result): Result {
-    let isOpen = false
     try {
-      return this.#use(() => {
-        isOpen = this.#file.connection.isOpen
-        return run()
-      })
+      return this.#use(run)
     } catch (error) {
-      // A file that cannot be opened may have records, which the copy would lack.
-      const isCopyWhole = isOpen || isDiskFull(error) || !this.#file.exists
-      if (!isDiskTrouble(error) || !isCopyWhole) throw error
-      debug('cannot write %s: %s', this.path, error)
-      this.#file.moveToMemory()
+      this.#file.recover(error)
       return this.#use(run)
     }
   }

@@ -57,6 +57,7 @@ function send(message: FromWorker): void {
 function openForWork(path: string, opening: OpenOptions): OpenDatabase | undefined {
   try {
     const database = entryDatabase(path, opening)
+    if (!database.exists) return undefined
     const maintenance = new Maintenance(database.connection, page => send({ kind: 'swept', path, page }))
     const opened = { path, maintenance, slices: 0, close: () => database.close() }
     open.set(path, opened)

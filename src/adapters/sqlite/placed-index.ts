@@ -28,7 +28,7 @@ const PAGE_ROWS = 500
 /** Sorts after every character. */
 const LAST = '\u{10ffff}'
 
-const SETTINGS = 'pragma journal_size_limit = 0; pragma cache_size = -4000; pragma temp_store = memory'
+const SETTINGS = 'pragma journal_size_limit = 0; pragma cache_size = -4000'
 
 const counting = (row: 'old' | 'new', sign: '+' | '-'): string => `
   update copies set
@@ -101,7 +101,10 @@ export class SqlitePlacedIndex implements PlacedIndex {
         connection.exec(SETTINGS)
         this.#open = { copies: readCopies(connection) }
       },
-      onCorrupt
+      onCorrupt: (aside, error) => {
+        if (!this.#file.isOpen) this.#open = undefined
+        onCorrupt?.(aside, error)
+      }
     })
   }
 
@@ -127,6 +130,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
   }
 
   create(copy: Copy): void {
+    using _writing = this.#file.writing()
     const open = this.#opened()
     const { lastInsertRowid } = this.#guarded(() =>
       this.#file.sql('insert into copies (json) values (?)').run(JSON.stringify(copy))
@@ -136,6 +140,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
   }
 
   write(id: string, change: IndexChange): void {
+    using _writing = this.#file.writing()
     const open = this.#opened()
     const entry = open.copies.get(id)
     if (entry === undefined) throw conflict('the record of the downloaded files was lost; try again')
@@ -170,6 +175,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
   }
 
   readonly sync = perTurn<void, void>(async () => {
+    using _writing = this.#file.writing()
     this.#opened()
     this.#guarded(() => {
       using _durable = this.#durably()
@@ -186,6 +192,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
   }
 
   drop(id: string): void {
+    using _writing = this.#file.writing()
     const open = this.#existing()
     const { number } = open?.copies.get(id) ?? {}
     if (open === undefined || number === undefined) return
@@ -300,6 +307,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
   }
 
   #existing(): Open | undefined {
+    this.#file.verify()
     return this.#open ?? (this.#file.exists ? this.#opened() : undefined)
   }
 
@@ -315,10 +323,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
     } catch (cause) {
       if (cause instanceof NodeError) throw cause
       const isLost = isDamage(cause) && this.#open !== undefined
-      if (isLost) {
-        this.#open = undefined
-        this.#file.setAside(cause)
-      }
+      if (isLost) this.#file.setAside(cause)
       const message = `cannot use ${this.#file.path}: ${(cause as Error).message}`
       const why = isLost
         ? { isLasting: true as const }

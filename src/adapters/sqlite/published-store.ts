@@ -80,6 +80,7 @@ export class SqlitePublishedStore implements PublishedStore {
     const query = 'select 1 from published where share = ? and cid = ?'
     return this.#database.use(() => {
       try {
+        using _writing = this.#database.writing()
         this.#database.sql(CID_INDEX).run()
       } catch (error) {
         // The query works without it.
@@ -106,6 +107,7 @@ export class SqlitePublishedStore implements PublishedStore {
   }
 
   linked(cid: string): FolderId[] {
+    if (!this.#database.exists) return []
     const rows = this.#database.use(() =>
       this.#database.sql('select share, path from linked where cid = ?').all(cid)
     )

@@ -2,6 +2,7 @@
  * The four jobs that define a node. They need no feature, and every feature is built on them.
  */
 import { randomBytes } from 'node:crypto'
+import { existsSync } from 'node:fs'
 import pino from 'pino'
 import type { Random } from '../../base/ports.ts'
 import type { Reason } from '../../base/reasons.ts'
@@ -74,7 +75,9 @@ async function openNetwork(lasting: Lasting, run: Run): Promise<Pick<Core, 'cont
   const warn = (message: string, reason?: Reason, isOver?: () => boolean): void =>
     network.view.warn(message, reason, isOver)
   const onCorrupt = (path: string, err: unknown): void => {
-    const message = `a damaged file was moved to ${path}`
+    const message = existsSync(path)
+      ? `a damaged file was moved to ${path}`
+      : `${path.replace(/\.corrupt-\d+$/, '')} was lost, which counts as damage`
     log.error({ err }, message)
     warn(message)
   }

@@ -77,7 +77,12 @@ export class OutsideSends {
     const { dataFolder, nickname } = this.#context
     const options = this.#context.settings.options()
     await using starting = new AsyncDisposableStack()
-    const folder = starting.use(await scratchFolder())
+    const folder = starting.use(
+      await scratchFolder().catch(err => {
+        this.#context.log.debug({ err }, 'no temporary folder')
+        return scratchFolder(this.#context.inData('spool'))
+      })
+    )
     const { node } = starting.use(
       await this.#context.startNode({
         ...options,

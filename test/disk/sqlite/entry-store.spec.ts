@@ -228,10 +228,14 @@ describe('SqliteEntryStore', () => {
     assert.equal(rows('select count(*) as n from provider'), 1_000)
   })
 
-  it('says which file it cannot open', () => {
+  it('starts in memory if its file cannot be opened', () => {
     mkdirSync(`${path}-journal`)
-    const message = `cannot open ${path}: unable to open database file`
-    assert.throws(() => open(), { name: 'NodeError', message, fault: { code: 'disk', message } })
+    const store = open()
+    store.putPage('ana', '01', [entry('apple')])
+    assert.deepEqual(
+      [find(store, 'apple'), store.trouble?.message],
+      [['apple'], 'unable to open database file']
+    )
   })
 
   it('keeps in memory what the disk does not take, finds it all the same, and drops it, too', () => {

@@ -19,6 +19,8 @@ export type WorkerAnswer = { result: TaskResult } | { failure: { message: string
 answerRequests(({ path, task }: WorkerRequest): WorkerAnswer => {
   try {
     using database = indexDatabase(path, { isShared: true })
+    // A new file would take over the shared memory that the main thread still uses.
+    if (!database.exists) throw new Error(`${path} was deleted`)
     database.connection.exec(`pragma cache_size = -${CACHE_KIB}`)
     const steps = runTask(database, task)
     for (;;) {

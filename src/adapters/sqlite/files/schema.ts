@@ -106,12 +106,13 @@ const SETTINGS = `
 
 export function indexDatabase(
   path: string | undefined,
-  options: Pick<DatabaseOptions, 'isShared' | 'onCorrupt'>
+  options: Pick<DatabaseOptions, 'isShared' | 'onCorrupt' | 'onTrouble'>
 ): DatabaseFile {
   return new DatabaseFile(path, {
     ...options,
     migrations: [SCHEMA, reindexWords, FOLDER_TIMES],
     synchronous: 'normal',
+    isRebuildable: true,
     onOpen: connection => connection.exec(SETTINGS)
   })
 }

@@ -1,0 +1,54 @@
+/**
+ * Notices that another program has deleted, replaced or overwritten the files of an open database, which SQLite does not.
+ *
+ * The files are never opened here, because closing a descriptor would release SQLite's locks.
+ */
+import { type BigIntStats, existsSync, realpathSync, statSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { gateOfReal } from '../os/disks.ts'
+import { SUFFIXES } from './database.ts'
+
+export class FileStamp {
+  readonly #paths: string[]
+  readonly #trustsTimes: boolean
+  #last: Array<BigIntStats | undefined>
+
+  /** @param isWrittenUnannounced - another thread writes at any time */
+  constructor(path: string, isWrittenUnannounced: boolean) {
+    this.#paths = existsSync(`${path}-wal`)
+      ? SUFFIXES.map(suffix => path + suffix).filter(existsSync)
+      : [path]
+    // Windows and network disks may update the time long after the write.
+    this.#trustsTimes =
+      !isWrittenUnannounced &&
+      process.platform !== 'win32' &&
+      gateOfReal(realpathSync.native(dirname(path))) === undefined
+    this.#last = this.#read()
+  }
+
+  /**
+   * Compares the files with the previous call.
+   *
+   * @param isOwnChange - whether SQLite may have changed the database (0), its log (1) or its shared memory (2) since then
+   */
+  compare(isOwnChange: (file: number) => boolean): 'deleted' | 'replaced' | 'overwritten' | undefined {
+    const earlier = this.#last
+    this.#last = this.#read()
+    for (const [file, before] of earlier.entries()) {
+      const now = this.#last[file]
+      if (before === undefined) continue
+      if (now === undefined) return 'deleted'
+      // On FAT, an empty file may get another number with its first byte.
+      if (now.ino !== before.ino && before.size > 0n) return 'replaced'
+      // SQLite shortens only the log, and readers also write to the shared memory.
+      if (now.size < before.size && (file !== 1 || !isOwnChange(file))) return 'overwritten'
+      if (this.#trustsTimes && file !== 2 && now.mtimeNs !== before.mtimeNs && !isOwnChange(file))
+        return 'overwritten'
+    }
+    return undefined
+  }
+
+  #read(): Array<BigIntStats | undefined> {
+    return this.#paths.map(path => statSync(path, { bigint: true, throwIfNoEntry: false }))
+  }
+}

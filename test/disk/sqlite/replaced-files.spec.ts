@@ -1,0 +1,155 @@
+/**
+ * Databases whose files another program deletes or replaces while they are open.
+ */
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import {
+  SqliteEntryStore,
+  SqlitePlacedIndex,
+  SqlitePublishedStore
+} from '../../../src/adapters/sqlite/index.ts'
+import { SqliteRestrictedCidStore } from '../../../src/adapters/sqlite/restricted-cid-store.ts'
+import { ledgerStoreIn } from '../../../src/daemon/features/ledger-store.ts'
+import { requires } from '../../support/platform.ts'
+import { entry } from '../../unit/catalog/fixtures.ts'
+import { temporaryFolder } from '../files/temporary.ts'
+import { openIndex, rowOf, sectionOf } from '../index-fixture.ts'
+
+interface Store {
+  add(name: string): unknown
+  has(name: string): boolean
+  close(): unknown
+}
+
+const SECTION = sectionOf('Photos')
+
+const STORES: Record<string, (path: string, onCorrupt: () => void) => Store> = {
+  'files.db'(path, onCorrupt) {
+    const index = openIndex(path, { onCorrupt })
+    return {
+      add: name => index.write(SECTION, [rowOf(SECTION, name)], []),
+      has: name => index.row(SECTION.id, name) !== undefined,
+      close: () => index.close()
+    }
+  },
+  'others.db'(path, onCorrupt) {
+    const store = new SqliteEntryStore(path, { onCorrupt, tidy: false })
+    return {
+      add: name => store.putPage('ana', name, [entry(name)]),
+      has: name => store.page('ana', name) !== undefined,
+      close: () => store.close()
+    }
+  },
+  'published.db'(path, onCorrupt) {
+    const store = new SqlitePublishedStore(path, { onCorrupt })
+    return {
+      add: name => store.update('share', new Map([[name, 'cid']])),
+      has: name => store.cidAt('share', name) !== undefined,
+      close: () => store.close()
+    }
+  },
+  'placed.db'(path, onCorrupt) {
+    const store = new SqlitePlacedIndex(path, onCorrupt)
+    return {
+      add: id => store.create({ id, target: id, root: id, isFolder: true }),
+      has: id => store.copy(id) !== undefined,
+      close: () => store.close()
+    }
+  },
+  'restricted.db'(path, onCorrupt) {
+    const store = new SqliteRestrictedCidStore(path, onCorrupt)
+    return {
+      add: cid => store.put([{ cid, name: cid, peers: [] }]),
+      has: cid => store.get(cid) !== undefined,
+      close: () => store.close()
+    }
+  },
+  'private.db'(path, onCorrupt) {
+    const store = ledgerStoreIn(join(path, '..'), () => {
+      assert.equal(store.doubt, 'damaged')
+      onCorrupt()
+    })
+    return {
+      add(cid) {
+        store.putFile({ inode: '1', born: '1', cid, at: 1 })
+        return store.flush()
+      },
+      has: cid => store.receiptsOf(cid).length > 0,
+      close: () => store.close()
+    }
+  }
+}
+
+/** Shell commands. The database is `$0`, and `old` has an earlier copy of its files. */
+const HARMS = {
+  deleted: 'rm "$0"*',
+  'deleted without its log': 'rm "$0"',
+  'deprived of its log': 'rm "$0-wal"',
+  'replaced by an older copy': 'mv old/* .',
+  'overwritten with an older copy': 'cp old/* .'
+}
+
+function shell(folder: string, command: string, name: string): void {
+  execFileSync('sh', ['-c', command, name], { cwd: folder })
+}
+
+describe('An open database', function () {
+  requires(this, 'a POSIX shell')
+
+  for (const [name, open] of Object.entries(STORES)) {
+    for (const [harm, command] of Object.entries(HARMS))
+      it(`${name} counts as damaged when it is ${harm}, and stores later changes`, async () => {
+        await using folder = await temporaryFolder()
+        let damages = 0
+        const store = open(folder.join(name), () => damages++)
+        await using _closed = { [Symbol.asyncDispose]: async () => void (await store.close()) }
+        await store.add('first')
+        shell(folder.path, 'mkdir old; cp "$0"* old', name)
+        await store.add('second')
+        shell(folder.path, command, name)
+        await nextTurn()
+        const isRescued = !['files.db', 'others.db'].includes(name) && !command.startsWith('cp')
+        assert.deepEqual([store.has('first'), store.has('second'), damages], [isRescued, isRescued, 1])
+        await store.add('third')
+        assert.deepEqual([store.has('third'), existsSync(folder.join(name)), damages], [true, true, 1])
+      })
+
+    it(`${name} is not damaged by a backup or a new mode`, async () => {
+      await using folder = await temporaryFolder()
+      const store = open(folder.join(name), assert.fail)
+      await using _closed = { [Symbol.asyncDispose]: async () => void (await store.close()) }
+      for (let i = 0; i < 20; i++) await store.add(`file ${i}`)
+      shell(folder.path, 'mkdir old; cp "$0"* old; chmod -R g+r .', name)
+      await store.add('last')
+      assert.ok(store.has('file 0'))
+    })
+  }
+
+  it('others.db counts as damaged when it is overwritten with a larger copy from an earlier run', async () => {
+    await using folder = await temporaryFolder()
+    let damages = 0
+    for (const count of [5, 1]) {
+      const store = STORES['others.db']!(folder.join('others.db'), () => damages++)
+      for (let i = 0; i < count; i++) store.add(`file ${i}`)
+      shell(folder.path, count > 1 ? 'mkdir old; cp "$0"* old' : 'cp old/* .', 'others.db')
+      store.has('file 0')
+      await store.close()
+    }
+    assert.equal(damages, 1)
+  })
+
+  it('files.db counts as damaged when it is deleted while its thread writes', async () => {
+    await using folder = await temporaryFolder()
+    let damages = 0
+    await using index = openIndex(folder.join('files.db'), { onCorrupt: () => damages++, onError: () => {} })
+    await index.write(SECTION, [rowOf(SECTION, 'first')], [])
+    const rows = Array.from({ length: 300 }, (_, i) => rowOf(SECTION, `new ${i}`))
+    const written = index.write(SECTION, rows, [])
+    shell(folder.path, HARMS.deleted, 'files.db')
+    await written
+    assert.deepEqual([index.section(SECTION.id)?.files, damages], [300, 1])
+  })
+})
