@@ -20,10 +20,10 @@ async function mountPoint(stack: AsyncDisposableStack): Promise<string> {
 }
 
 /** A mergerfs pool, whose inode numbers use all 64 bits. It lasts as long as `stack`. */
-export async function mountPool(stack: AsyncDisposableStack): Promise<string> {
+export async function mountPool(stack: AsyncDisposableStack, ...options: string[]): Promise<string> {
   const path = await mountPoint(stack)
   await mkdir(`${path}.branch`)
-  await run('mergerfs', '-o', 'use_ino,minfreespace=1M', `${path}.branch`, path)
+  await run('mergerfs', '-o', ['use_ino,minfreespace=1M', ...options].join(), `${path}.branch`, path)
   stack.defer(async () => void (await run('umount', '-l', path)))
   return path
 }

@@ -2,9 +2,10 @@
  * `api.json` in the data folder: how commands find a running node, and prove that they may talk to it.
  */
 
-import { readFile, rm } from 'node:fs/promises'
+import { readFile } from 'node:fs/promises'
 import { inData } from '../../node/stored-state.ts'
 import { writeAtomically } from '../os/atomic-write.ts'
+import { removeToSpareBlock, writeInSpareBlock } from '../os/spare-block.ts'
 
 export interface ApiAccess {
   /** `http://host:port` or `https://host:port`, without a path. */
@@ -23,10 +24,15 @@ export interface ApiAccess {
 }
 
 const FILE = 'api.json'
+/** Lends its block on a full disk. */
+const SPARE = 'datastore'
 
 /** Written whole or not at all, readable by its owner only: who has the token has the node. */
 export async function writeApiFile(dataFolder: string, access: ApiAccess): Promise<void> {
-  await writeAtomically(inData(dataFolder, FILE), `${JSON.stringify(access)}\n`, { durable: false })
+  const [path, text] = [inData(dataFolder, FILE), `${JSON.stringify(access)}\n`]
+  await writeAtomically(path, text, { durable: false }).catch(error =>
+    writeInSpareBlock(path, text, inData(dataFolder, SPARE), error)
+  )
 }
 
 /** @returns undefined when there is none, or what is there was not written by us */
@@ -51,5 +57,5 @@ export async function readApiFile(dataFolder: string): Promise<ApiAccess | undef
 }
 
 export async function removeApiFile(dataFolder: string): Promise<void> {
-  await rm(inData(dataFolder, FILE), { force: true })
+  removeToSpareBlock(inData(dataFolder, FILE), inData(dataFolder, SPARE))
 }

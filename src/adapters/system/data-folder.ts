@@ -14,11 +14,10 @@ import { inData } from '../../node/stored-state.ts'
 import { setAside, syncFolder, TEMPORARY_SUFFIX } from '../os/atomic-write.ts'
 import { HeldFolder } from '../os/held-folder.ts'
 import { renameFile } from '../os/rename.ts'
+import { BARRIER } from '../os/spare-block.ts'
 import { checkFormat, storeFormat } from './data-format.ts'
+import { PeerStore } from './peer-store.ts'
 import { guardStore, StoreInUse } from './store-guard.ts'
-
-/** Keys read at once when the store is looked through. */
-const SOME_KEYS = 1_000
 
 /**
  * What LevelDB calls an IO error, and is damage: a file that its lists name is gone, or a table is too short for what is said
@@ -32,16 +31,13 @@ const NO_LOCKS = /No locks available|Function not implemented|Operation not supp
 /** Where releases up to 0.4.0 keep their peer store: in a group, and in the open network. The first that exists is in use. */
 const OLD_STORES = ['group-datastore', 'datastore'] as const
 
-/** A file with this text replaces each old store. Versions up to 0.2.0 ignore `format.json`, but fail on such a file. */
-const BARRIER = `This data folder needs p2pnode 0.5.0 or newer.
-Do not delete this file: it keeps older versions from publishing private files.
-`
-
 const debug = debuglog('p2pnode')
 
 export interface DataFolder {
   path: string
   datastore: LevelDatastore
+  /** The store behind `datastore`. */
+  peers: Pick<PeerStore, 'trouble' | 'clear'>
   /** The store of peers was damaged: it lies at `path` now, and `datastore` began anew. */
   damage?: { path: string; error: unknown }
   /** Set once the folder has disappeared. Nothing is written to it after that. */
@@ -83,7 +79,7 @@ function folderLost(path: string): NodeError {
 }
 
 interface Store {
-  contents: Pick<DataFolder, 'datastore' | 'damage'>
+  contents: Pick<DataFolder, 'datastore' | 'peers' | 'damage'>
   close(): Promise<void>
 }
 
@@ -120,7 +116,7 @@ async function retireOldStores(path: string): Promise<DataFolder['damage']> {
 
 function placeBarrier(path: string): void {
   try {
-    writeFileSync(path, BARRIER, { flag: 'wx' })
+    writeFileSync(path, BARRIER, { flag: statSync(path, { throwIfNoEntry: false })?.size === 0 ? 'w' : 'wx' })
   } catch (error) {
     // Another node has just created its store there.
     if (isFolder(path)) throw new StoreInUse(undefined)
@@ -154,21 +150,11 @@ async function openStore(path: string): Promise<Store> {
   using opening = new DisposableStack()
   opening.use(guardStore(path))
   const datastore = new (await loadLevel())(path)
-  // The peer store reads small records all the time, and a trip through the thread pool costs more than the read.
-  datastore.db.get = (async (key: string) => datastore.db.getSync(key)) as typeof datastore.db.get
-  // Not `datastore.open()`: its error does not say why.
-  await datastore.db.open({ createIfMissing: true, compression: false })
-  try {
-    // LevelDB looks into a table when something in it is asked for, and the host would fail on that later.
-    const keys = datastore.db.keys()
-    while ((await keys.nextv(SOME_KEYS)).length > 0);
-    await keys.close()
-  } catch (error) {
-    await datastore.close()
-    throw error
-  }
+  const peers = new PeerStore(datastore.db)
+  datastore.db = peers as unknown as typeof datastore.db
+  await peers.open(error => isDiskTrouble(error, path))
   const guard = opening.move()
-  return { contents: { datastore }, close: () => datastore.close().finally(() => guard.dispose()) }
+  return { contents: { datastore, peers }, close: () => datastore.close().finally(() => guard.dispose()) }
 }
 
 /** Loaded late, so that a missing binary can be explained. classic-level ships none for Windows on ARM. */
@@ -182,6 +168,13 @@ async function loadLevel(): Promise<typeof LevelDatastore> {
         : `LevelDB cannot be loaded (${(cause as Error).message.trim().split('\n')[0]}); install p2pnode again`
     throw new NodeError({ code: 'disk', message }, { cause })
   }
+}
+
+/** Not a failure to lock the store. */
+function isDiskTrouble(error: unknown, store: string): boolean {
+  const { code, message } = reasonOf(error as Error)
+  const isDamaged = isDamage(error) || isWindowsDamage(error, store)
+  return code === 'LEVEL_IO_ERROR' && !isDamaged && !message.includes('LOCK:')
 }
 
 function isDamage(error: unknown): boolean {

@@ -20,6 +20,7 @@ import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
 
 const UNSAVED = 'the catalog cannot be saved, and is kept in memory'
+const PEERS_UNSAVED = 'the addresses of peers cannot be saved, and are kept in memory until the node stops'
 
 export interface CatalogParts extends Feature {
   index: SqliteFileIndex
@@ -140,10 +141,14 @@ export async function openCatalog(
     },
     services: { protocols: [exchange], work: [catalog] },
     stats: () => ({ exchange: exchange.counts.toJSON(), catalogue: catalog.stats() }),
-    warnings: () => [...catalog.warnings(), ...diskWarnings(index.trouble ?? others.trouble)]
+    warnings: () => [
+      ...catalog.warnings(),
+      ...diskWarnings(UNSAVED, index.trouble ?? others.trouble),
+      ...diskWarnings(PEERS_UNSAVED, context.folder.peers.trouble)
+    ]
   }
 }
 
-function diskWarnings(error: Error | undefined): Warning[] {
-  return error === undefined ? [] : [{ message: `${UNSAVED}: ${error.message}`, reason: reasonOf(error) }]
+function diskWarnings(what: string, error: Error | undefined): Warning[] {
+  return error === undefined ? [] : [{ message: `${what}: ${error.message}`, reason: reasonOf(error) }]
 }

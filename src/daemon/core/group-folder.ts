@@ -8,7 +8,6 @@
 import { existsSync } from 'node:fs'
 import { readdir, rm, statfs } from 'node:fs/promises'
 import { basename, join } from 'node:path'
-import type { Datastore } from 'interface-datastore'
 import * as z from 'zod'
 import { GroupFile, type SavedGroup } from '../../adapters/files/common/group-file.ts'
 import { JsonFile, type StateFileOptions } from '../../adapters/files/common/state-files.ts'
@@ -96,7 +95,7 @@ export class GroupFolder {
       onCorrupt: (path: string, err: unknown) => log.error({ err }, `a damaged file was moved to ${path}`)
     }
     if (existsSync(this.#in(LEAVING))) {
-      await this.#forgetNetwork(data.datastore, 'leave', files)
+      await this.#forgetNetwork(data, 'leave', files)
       await this.#leave(configured, files)
     }
     const saved = await this.file.load()
@@ -111,7 +110,7 @@ export class GroupFolder {
     const wasOpen = hasKey && !(await isGroupIdentity(this.#in('key')))
     await markIdentity(this.#in('key'), 'group')
     if (isEntering || wasOpen) {
-      await this.#forgetNetwork(data.datastore, 'enter', files)
+      await this.#forgetNetwork(data, 'enter', files)
       await this.#moveShares(state.id, files)
       await this.file.save(state)
     }
@@ -119,17 +118,12 @@ export class GroupFolder {
   }
 
   async #forgetNetwork(
-    datastore: Datastore,
+    data: DataFolder,
     move: 'enter' | 'leave',
     files: Required<Pick<StateFileOptions, 'onCorrupt'>>
   ): Promise<void> {
-    const clearPeers = async (): Promise<void> => {
-      const batch = datastore.batch()
-      for await (const key of datastore.queryKeys({})) batch.delete(key)
-      await batch.commit()
-    }
     const edits: Record<NameIn<'edited'>, () => Promise<void>> = {
-      peers: clearPeers,
+      peers: () => data.peers.clear(),
       downloads: () => this.#pauseDownloads(move, files),
       'placed.db': async () => (move === 'leave' ? this.#keepPlacedPrivate(files) : undefined),
       'wants.json': () => this.#forgetMatches(files)

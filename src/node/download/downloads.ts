@@ -307,7 +307,12 @@ export class Downloads implements BlockSource, FollowedDownloads {
     await this.#runner.cancel(item)
     const partial = state !== 'done' && item.record.place ? this.#options.placed.copy(copy ?? id) : undefined
     this.#list.dropUnused([copy])
-    if (partial?.isFolder && item.record.bytesDone > 0) keepOrigin(partial, this.#options)
+    try {
+      if (partial?.isFolder && item.record.bytesDone > 0) keepOrigin(partial, this.#options)
+    } catch (error) {
+      // The download is cancelled, even if a full disk refuses this record.
+      this.#options.onError?.(error)
+    }
     return this.#show(item)
   }
 

@@ -6,11 +6,13 @@
  * merge and the removal of the journal is harmless.
  */
 
-import { open, readFile, rm } from 'node:fs/promises'
+import { open, readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import * as z from 'zod'
+import { inData } from '../../../node/stored-state.ts'
 import { setAside } from '../../os/atomic-write.ts'
 import { HeldFolder } from '../../os/held-folder.ts'
+import { isNoSpace, removeToSpareBlock, writeInSpareBlock } from '../../os/spare-block.ts'
 import { diskError, isMissing } from './disk-error.ts'
 import { JsonList, type StateFileOptions } from './state-files.ts'
 import { syncFolder } from './sync-folder.ts'
@@ -29,6 +31,8 @@ export class JournaledList<Item extends object> {
   readonly #line: z.ZodType<Array<[string, Item | null]>>
   readonly #keyOf: (item: Item) => string
   readonly #options: StateFileOptions
+  /** Lends its block to the journal, so that a share can be removed on a full disk. */
+  readonly #spare: string | undefined
   /** The saved state. */
   #items = new Map<string, Item>()
   #listBytes = 0
@@ -48,6 +52,8 @@ export class JournaledList<Item extends object> {
     this.#line = z.array(z.tuple([z.string(), z.nullable(schema as z.ZodType<Item>)]))
     this.#keyOf = keyOf
     this.#options = options
+    this.#spare =
+      path === inData(dirname(path), 'shares.json') ? inData(dirname(path), 'group-datastore') : undefined
   }
 
   /** All readable items. Damaged files are set aside. Call it before any update. @throws NodeError `disk` */
@@ -91,10 +97,17 @@ export class JournaledList<Item extends object> {
     this.#next = undefined
     if (pending.size === 0) return
     const batch = structuredClone(pending)
-    if (this.#journalBytes > this.#listBytes) await this.#rewrite(this.#items)
-    if (this.#journalBytes === 0 && this.#listBytes < SHORT_LIST_BYTES)
-      return await this.#rewrite(apply(new Map(this.#items), batch))
-    await this.#append(Buffer.from(`${JSON.stringify([...batch])}\n`))
+    const spare = batch.values().some(item => item === null) ? this.#spare : undefined
+    try {
+      // Other changes must not use up the journal that a full disk has left to a short list.
+      const isShort = this.#listBytes < SHORT_LIST_BYTES
+      if (this.#journalBytes > (isShort ? 0 : this.#listBytes)) await this.#rewrite(this.#items)
+      if (this.#journalBytes === 0 && this.#listBytes < SHORT_LIST_BYTES)
+        return await this.#rewrite(apply(new Map(this.#items), batch))
+    } catch (error) {
+      if (spare === undefined || !isNoSpace(error)) throw error
+    }
+    await this.#append(Buffer.from(`${JSON.stringify([...batch])}\n`), spare)
     apply(this.#items, batch)
   }
 
@@ -105,12 +118,12 @@ export class JournaledList<Item extends object> {
     this.#listBytes = JSON.stringify(all).length
     if (this.#journalBytes === 0) return
     await this.#witness?.release()
-    await rm(this.#journal, { force: true })
+    removeToSpareBlock(this.#journal, this.#spare)
     await syncFolder(dirname(this.#journal))
     this.#journalBytes = 0
   }
 
-  async #append(line: Uint8Array): Promise<void> {
+  async #append(line: Uint8Array, spare: string | undefined): Promise<void> {
     HeldFolder.checkWritable(this.#journal)
     const at = this.#journalBytes
     try {
@@ -121,7 +134,9 @@ export class JournaledList<Item extends object> {
         done += (await file.write(line, done, line.length - done, at + done)).bytesWritten
       await file.sync()
     } catch (error) {
-      throw diskError(error, 'write', this.#journal)
+      const failure = diskError(error, 'write', this.#journal)
+      if (at > 0 || spare === undefined) throw failure
+      writeInSpareBlock(this.#journal, line, spare, failure)
     }
     if (at === 0) await syncFolder(dirname(this.#journal))
     this.#journalBytes += line.length

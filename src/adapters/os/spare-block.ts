@@ -1,0 +1,77 @@
+/**
+ * A full disk refuses a new file, but still lets an existing one be renamed and overwritten. The files that keep old versions out
+ * of a data folder also work when they are empty, so each can lend its disk block to one small file.
+ */
+import {
+  closeSync,
+  fchmodSync,
+  fsyncSync,
+  ftruncateSync,
+  openSync,
+  rmSync,
+  statSync,
+  writeFileSync
+} from 'node:fs'
+import { debuglog } from 'node:util'
+import { TEMPORARY_SUFFIX } from './atomic-write.ts'
+import { renameFileSync } from './rename.ts'
+
+/** A file with this text replaces each old store. Versions up to 0.2.0 ignore `format.json`, but fail on such a file. */
+export const BARRIER = `This data folder needs p2pnode 0.5.0 or newer.
+Do not delete this file: it keeps older versions from publishing private files.
+`
+
+const debug = debuglog('p2pnode')
+
+export function isNoSpace(error: unknown): boolean {
+  const { code, cause } = error as NodeJS.ErrnoException
+  return code === 'ENOSPC' || code === 'EDQUOT' || (cause instanceof Error && isNoSpace(cause))
+}
+
+/** Creates a file of mode 0600 in the block of `barrier`. @throws `failure` unless that solves it */
+export function writeInSpareBlock(
+  path: string,
+  content: string | Uint8Array,
+  barrier: string,
+  failure: unknown
+): void {
+  if (!isNoSpace(failure) || !sizeOf(barrier)) throw failure
+  const temporary = path + TEMPORARY_SUFFIX
+  renameFileSync(barrier, temporary)
+  try {
+    writeFileSync(barrier, '')
+    overwrite(temporary, content)
+    renameFileSync(temporary, path)
+  } catch (error) {
+    debug('cannot write %s in a spare block: %s', path, error)
+    renameFileSync(temporary, barrier)
+    overwrite(barrier, BARRIER)
+    throw failure
+  }
+}
+
+/** Deletes a file, if it exists. Its block goes to `barrier` if that is empty. */
+export function removeToSpareBlock(path: string, barrier: string | undefined): void {
+  try {
+    if (barrier !== undefined && sizeOf(barrier) === 0 && sizeOf(path)) {
+      renameFileSync(path, barrier)
+      overwrite(barrier, BARRIER)
+    }
+  } catch (error) {
+    debug('cannot return the block of %s: %s', path, error)
+  }
+  rmSync(path, { force: true })
+}
+
+function overwrite(path: string, content: string | Uint8Array): void {
+  using opened = new DisposableStack()
+  const fd = opened.adopt(openSync(path, 'r+'), closeSync)
+  fchmodSync(fd, 0o600)
+  writeFileSync(fd, content)
+  ftruncateSync(fd, Buffer.byteLength(content))
+  fsyncSync(fd)
+}
+
+function sizeOf(path: string): number | undefined {
+  return statSync(path, { throwIfNoEntry: false })?.size
+}
