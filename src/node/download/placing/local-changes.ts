@@ -96,7 +96,8 @@ export async function checkFiles(
       if (changed.length > 0)
         ports.placed.write(copy.id, { dropped, rows: changed.flatMap(({ next }) => next ?? []) })
     } catch (error) {
-      if (expectsRun) throw error
+      const hasOnlyStamps = changed.every(({ row, next }) => next?.state === row.state)
+      if (expectsRun && !(monitoring && hasOnlyStamps)) throw error
       // A full disk must not keep the intact files from being served.
       ports.onError?.(error)
     }
