@@ -1,10 +1,12 @@
 /**
  * Wildcard expansion, which cmd and PowerShell leave to the program.
  */
+
 import { readdir } from 'node:fs/promises'
 import { basename, dirname, join, parse } from 'node:path'
 import { diskError, isMissing } from '../../adapters/files/common/disk-error.ts'
 import { HiddenFiles, listHidden } from '../../adapters/files/share/hidden-files.ts'
+import { isHiddenName } from '../../base/hidden-name.ts'
 import type { World } from '../world.ts'
 import { typedPath } from './paths.ts'
 
@@ -21,7 +23,7 @@ export async function expandWildcards(paths: readonly string[], place: Place): P
   return expanded.flat()
 }
 
-/** Case-insensitive. As in a POSIX shell, wildcards match neither a leading dot nor a hidden file. */
+/** Case-insensitive. As in a POSIX shell, wildcards do not match hidden files. */
 async function matches(pattern: string, signal: AbortSignal): Promise<string[]> {
   if (!/[*?]/.test(pattern.slice(parse(pattern).root.length))) return [pattern]
   const last = basename(pattern)
@@ -31,7 +33,7 @@ async function matches(pattern: string, signal: AbortSignal): Promise<string[]> 
   for (const folder of await matches(dirname(pattern), signal)) {
     const hidden = listHidden && /[*?]/.test(last) ? new HiddenFiles(folder, listHidden, signal) : undefined
     for (const name of (await namesIn(folder)).sort()) {
-      if (!wanted.test(name) || (name.startsWith('.') && !last.startsWith('.'))) continue
+      if (!wanted.test(name) || (isHiddenName(name) && !last.startsWith('.'))) continue
       if (last.startsWith('.') || !(await hidden?.has(name))) found.push(join(folder, name))
     }
   }

@@ -3,6 +3,7 @@
  */
 
 import { basename, join } from 'node:path'
+import { isHiddenName } from '../../base/hidden-name.ts'
 import { mayHaveRecordedDate, recordedDate } from '../../base/recorded-date.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import { cidText, sha256 } from '../../content/index.ts'
@@ -93,7 +94,8 @@ export class GroupFolderFiles {
     const subfolders = this.#subfoldersOf(await this.#joined(id, isGuest))
     const [top, ...parts] = path.split('/')
     const root = subfolders.find(each => basename(each.path).normalize() === top)?.path
-    const isPlain = parts.length > 0 && parts.every(part => part !== '' && !/^\.|\0|\\\.\./.test(part))
+    const isPlain =
+      parts.length > 0 && parts.every(part => part !== '' && !isHiddenName(part) && !/\0|\\\.\./.test(part))
     const inside = parts.join('/')
     const found = root !== undefined && isPlain ? await this.#scan(root, inside) : []
     const file = found.find(each => each.path === inside)?.file

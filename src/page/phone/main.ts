@@ -1,6 +1,7 @@
 /**
  * The script of the upload page of `receive`: what was chosen, and a row for each file. It sends one file at a time.
  */
+import { isHiddenName } from '../../base/hidden-name.ts'
 import type { UploadWords } from '../../node/api/upload-words.ts'
 import { type Answer, upload } from './uploader.ts'
 
@@ -42,7 +43,7 @@ picker.onchange = folderPicker.onchange = event => {
   const hidden = new Set<string>()
   for (const file of files) {
     const parts = (file.webkitRelativePath || file.name).split('/')
-    const at = parts.findIndex((part, i) => i > 0 && part.startsWith('.'))
+    const at = parts.findIndex((part, i) => i > 0 && isHiddenName(part))
     if (at < 0) addFile(rows, file, parts.join('/'))
     else hidden.add(parts.slice(0, at + 1).join('/'))
   }
@@ -99,7 +100,7 @@ async function addEntry(rows: Rows, entry: FileSystemEntry, path: string): Promi
       const entries = await new Promise<FileSystemEntry[]>((...ends) => reader.readEntries(...ends))
       if (entries.length === 0) return isEmpty ? omit(rows, path, words.emptyFolder) : undefined
       for (const inner of entries) {
-        if (inner.name.startsWith('.')) omit(rows, `${path}/${inner.name}`, words.hidden)
+        if (isHiddenName(inner.name)) omit(rows, `${path}/${inner.name}`, words.hidden)
         else await addEntry(rows, inner, `${path}/${inner.name}`)
       }
     }

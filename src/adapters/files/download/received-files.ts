@@ -2,9 +2,11 @@
  * Writes the files that browsers upload to `receive`. Part files are recorded in the data folder before they are created, so
  * they are found after a crash, in whatever folder.
  */
+
 import { createHash } from 'node:crypto'
 import { dirname, join } from 'node:path'
 import * as z from 'zod'
+import { isHiddenName } from '../../../base/hidden-name.ts'
 import { blockCount, buildManifest } from '../../../content/index.ts'
 import { safeName } from '../../../content/safe-name.ts'
 import type { ReceivedFile, ReceivedFiles } from '../../../node/receive/receive-ports.ts'
@@ -45,10 +47,10 @@ export class DiskReceivedFiles implements ReceivedFiles {
     this.#list = new JsonList(file, { schema, keyOf: ({ path }) => path }, options)
   }
 
-  /** Without a leading dot, an upload cannot be a `.p2pignore` or a shell's startup file. */
+  /** An upload is never hidden, so it cannot be a `.p2pignore` or a shell's startup file. */
   nameOf(text: string): string {
     const name = safeName(text)
-    return name.startsWith('.') ? safeName(`_${name}`) : name
+    return isHiddenName(name) ? safeName(`_${name}`) : name
   }
 
   async prepare(folder: string): Promise<void> {

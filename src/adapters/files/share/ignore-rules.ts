@@ -5,6 +5,7 @@
 import { hash } from 'node:crypto'
 import { join, posix } from 'node:path'
 import ignore, { type Ignore } from 'ignore'
+import { isHiddenName } from '../../../base/hidden-name.ts'
 import { open } from '../../os/user-fs.ts'
 import { isMissing, meaning } from '../common/disk-error.ts'
 import { READ_FLAGS } from '../common/read-flags.ts'
@@ -183,11 +184,13 @@ async function readSmallFile(path: string): Promise<Buffer> {
 
 function whyName(name: string, isFolder: boolean): string | undefined {
   const lower = name.toLowerCase()
-  if (name.startsWith('.')) return 'hidden'
+  if (isHiddenName(name)) return 'hidden'
   if (SYSTEM_NAMES.has(lower) || lower === SYSTEM_FOLDER) return "the system's"
+  // Such as `Harbour ~Second Season~`.
+  const isTitle = isFolder && name.endsWith('~') && name.includes(' ~')
   const isTemporary =
     lower.startsWith('~$') ||
-    TEMPORARY_ENDS.some(end => lower.endsWith(end)) ||
+    (!isTitle && TEMPORARY_ENDS.some(end => lower.endsWith(end))) ||
     (isFolder && lower.endsWith(TEMPORARY_FOLDER_END))
   return isTemporary ? 'temporary' : undefined
 }

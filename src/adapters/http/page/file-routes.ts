@@ -8,6 +8,7 @@ import { basename, dirname, join, resolve } from 'node:path'
 import { PassThrough, pipeline, Readable } from 'node:stream'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import * as z from 'zod'
+import { isHiddenName } from '../../../base/hidden-name.ts'
 import { free } from '../../../base/read-buffers.ts'
 import type { FileToAdd, NodeApi, PutRequest, Replica } from '../../../node/api/api.ts'
 import { badInput } from '../../../node/api/errors.ts'
@@ -162,7 +163,7 @@ async function listing(given: string): Promise<Folder> {
   const found = await readdir(path, { withFileTypes: true }).catch(cause => {
     throw badInput('path', `${path} cannot be read: ${(cause as Error).message}`, cause as Error)
   })
-  const shown = found.filter(({ name }) => !name.startsWith('.'))
+  const shown = found.filter(({ name }) => !isHiddenName(name))
   const entries = await Promise.all(
     shown.slice(0, MAX_ENTRIES).map(async ({ name }) => {
       const facts = await stat(join(path, name)).catch(() => undefined)

@@ -57,6 +57,15 @@ describe('Scanner', () => {
     assert.deepEqual(paths('ignored'), ['a.log'])
   })
 
+  it('finds titles that begin with three dots or end with a tilde', async () => {
+    await using folder = await temporaryFolder()
+    const titles = ['... and more.txt', '...And Quiet/01.mp3', '...Ñu.mp3', 'Harbour ~Second Season~/01.mkv']
+    const others = ['..two', '....Four.swp', '...1', '...A.part', '...B/.c', 'backup~/a', 'file ~copy~']
+    for (const name of [...titles, ...others]) await folder.write(name)
+    assert.deepEqual(await scan(folder.path), { files: titles, errors: [] })
+    for (const title of titles) assert.deepEqual((await scan(folder.path, title)).files, [title])
+  })
+
   it('passes over hidden, temporary and partial files', async () => {
     await using folder = await temporaryFolder()
     const names = [
