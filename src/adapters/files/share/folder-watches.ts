@@ -15,23 +15,25 @@ import { type FolderListener, type SystemWatch, startWatch, startWatchOn } from 
 const MANY_EVENTS = 8_192
 const MANY_FOLDERS = 10_000
 
+type OnHeard = (watch: FolderWatch, name: string | null) => void
+
 /** The watch on one folder. */
 class Watched implements FolderListener {
   readonly key: string
   readonly watcher: SystemWatch
-  readonly #onHeard: () => void
+  readonly #onHeard: OnHeard
   listeners: FolderListener[] = []
   /** A folder of downloads has a listener for each of its files. */
   named: MultiMap<string, FolderListener> | undefined
 
-  constructor(key: string, onHeard: () => void, start: (listener: FolderListener) => SystemWatch) {
+  constructor(key: string, onHeard: OnHeard, start: (listener: FolderListener) => SystemWatch) {
     this.key = key
     this.#onHeard = onHeard
     this.watcher = start(this)
   }
 
   onEvent(type: 'change' | 'rename', name: string | null): void {
-    this.#onHeard()
+    this.#onHeard(this, name)
     this.tell(type, name)
   }
 
@@ -94,7 +96,9 @@ export class FolderWatches {
     this.#heapLimit = undefined
   }
 
-  readonly #onHeard = (): void => {
+  readonly #onHeard: OnHeard = (watch, name) => {
+    // The watch may have ended with its folder, so later listeners get a new one.
+    if (name === null && this.#watched.get(watch.key) === watch) this.#watched.delete(watch.key)
     if (this.#heard++ === 0) setImmediate(() => this.#onTurn())
   }
 

@@ -2,6 +2,7 @@
  * One watch of the system on a folder: in this thread, or for a network disk in a worker of that disk.
  */
 import { type FSWatcher, watch } from 'node:fs'
+import { isAbsolute } from 'node:path'
 import { AnsweringThread } from '../../os/answering-thread.ts'
 import type { DiskGate } from '../../os/disk-gate.ts'
 import { workerScript } from '../../os/workers.ts'
@@ -40,8 +41,15 @@ export function startWatch(folder: string, recursive: boolean, listener: FolderL
   return watcher.on('change', onChange).on('error', onError)
 }
 
-function onChange(this: { listener: FolderListener }, type: string, name: string | Buffer | null): void {
-  this.listener.onEvent(type as 'change' | 'rename', name == null ? null : String(name))
+function onChange(
+  this: FSWatcher & { listener: FolderListener },
+  type: string,
+  name: string | Buffer | null
+): void {
+  // On Windows, libuv repeats an event with the absolute path of a deleted folder until the watch is closed.
+  const isGone = name != null && isAbsolute(String(name))
+  if (isGone) this.close()
+  this.listener.onEvent(type as 'change' | 'rename', name == null || isGone ? null : String(name))
 }
 
 /** The folder went, or the drive: whoever looks again will see it. */

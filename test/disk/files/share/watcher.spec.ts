@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict'
-import { closeSync, openSync, writeSync } from 'node:fs'
+import { EventEmitter } from 'node:events'
+import fs, { closeSync, openSync, writeSync } from 'node:fs'
 import { appendFile, chmod, mkdir, rename, rm } from 'node:fs/promises'
 import { Watcher } from '../../../../src/adapters/files/index.ts'
+import { FolderWatches } from '../../../../src/adapters/files/share/folder-watches.ts'
 import { networkDisk } from '../../../../src/adapters/files/share/network-disk.ts'
 import { requires } from '../../../support/platform.ts'
+import { replaceBuiltin, stopPretending } from '../../../support/pretend.ts'
 import { type TemporaryFolder, temporaryFolder } from '../temporary.ts'
 
 /** Paths told so far, and a wait for one that fits. */
@@ -164,5 +167,26 @@ describe('Watcher', () => {
     await told.until('')
     for (const watch of watches) await watch.close()
     assert.equal(watcher.folders, 0)
+  })
+})
+
+describe('a watched folder that is deleted on Windows', () => {
+  afterEach(stopPretending)
+
+  it('ends its watch, is reported once, and gets a new watch when it returns', () => {
+    const open = new Set<EventEmitter>()
+    replaceBuiltin(fs, 'watch', () => {
+      const watcher: EventEmitter = Object.assign(new EventEmitter(), { close: () => open.delete(watcher) })
+      open.add(watcher)
+      return watcher
+    })
+    const watches = new FolderWatches()
+    const heard: Array<string | null> = []
+    watches.add('/music', false, undefined, { only: 'a.mp3', onEvent: (_, name) => heard.push(name) })
+    // Windows repeats this event until the watch is closed.
+    for (let i = 0; i < 3; i++) for (const watcher of open) watcher.emit('change', 'rename', '//?/C:/music')
+    assert.deepEqual([open.size, heard], [0, [null]])
+    watches.add('/music', false, undefined, { onEvent: () => undefined })
+    assert.equal(open.size, 1)
   })
 })
