@@ -13,7 +13,8 @@ services:
     <<: *node
     # Only this service builds the image: parallel builds of one tag can fail.
     build: .
-    command: start --name one --trust-lan any --share /share --api 0.0.0.0:4800
+    command: start --name one --share /share --api 0.0.0.0:4800
+    # Behind a published port, every caller can look like a LAN peer: give this node no LAN shares or pledge.
     # For nodes elsewhere: --bootstrap ADDRESS-OF-THIS-MACHINE:4801
     # For browsers elsewhere in the LAN: publish '4800:4800', and add --api-origin http://ADDRESS-OF-THIS-MACHINE:4800
     ports: ['127.0.0.1:4800:4800', '4801:4801', '4801:4801/udp']

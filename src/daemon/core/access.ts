@@ -59,5 +59,9 @@ export function createAccess(
         .flatMap(connection => (connection.status === 'open' ? networks.originOf(connection) : []))
   })
   const watch = new AccessWatch({ host, access, networks })
-  return { access, watch, services: [blocks, lan, watch] }
+  // In a container, the log may be all that the owner sees.
+  const logWarnings = async (): Promise<void> => {
+    for (const { message } of lan.warnings()) log.warn(message)
+  }
+  return { access, watch, services: [blocks, lan, watch, { start: logWarnings, stop: async () => {} }] }
 }

@@ -44,6 +44,8 @@ export interface LanTrustPorts {
   store: { load(): Promise<SavedTrust | undefined>; save(trust: SavedTrust): Promise<void> }
   networks: {
     list(): LocalNetwork[]
+    /** Of all local interfaces, including the IPv6 prefixes that `list` omits. */
+    subnets(): string[]
     /** Looks the hardware addresses up again. Never rejects. */
     refresh(): Promise<void>
     hasPeers(network: LocalNetwork): boolean
@@ -164,9 +166,7 @@ export class LanTrust {
   async forget(text?: string): Promise<void> {
     await this.#change(present => {
       const subnets = text === undefined ? present.map(({ subnet }) => subnet) : [checked(text)]
-      const fixed = subnets.find(subnet =>
-        this.#configured.some(each => containsSubnet(each, subnet) || containsSubnet(subnet, each))
-      )
+      const fixed = subnets.find(subnet => this.#configured.some(each => overlaps(each, subnet)))
       if (fixed !== undefined)
         throw conflict(
           `${fixed} is trusted because of the --trust-lan option; to stop trusting the network, restart the node without that option`
@@ -213,9 +213,19 @@ export class LanTrust {
   }
 
   warnings(): Problem[] {
-    if (!this.#isUsed) return []
-    const { networks } = this.#ports
+    const { networks, configured } = this.#ports
+    if (!this.#isUsed && configured.length === 0) return []
     const present = networks.list()
+    const local = [...present.map(({ subnet }) => subnet), ...networks.subnets()]
+    const unmatched = configured
+      .filter(text => text !== 'any' && !local.some(subnet => overlaps(subnet, checked(text))))
+      .map(
+        (text): Problem => ({
+          reason: 'untrusted-network',
+          message: `--trust-lan ${text} has no effect, because this node is not on that network; in a container, use --network host, and do not trust the container's own subnet or "any", which can include every caller; to list the local networks: p2pnode lan ls`
+        })
+      )
+    if (!this.#isUsed) return unmatched
     const untrusted = present.filter(network => !this.isTrusted(network))
     // Bridges of containers come and go, and deserve no warning while they are idle.
     const withheld = untrusted.filter(
@@ -229,11 +239,14 @@ export class LanTrust {
       this.#saved.networks.some(saved => saved.attachment !== undefined && isSame(saved, network))
     )
     return [
+      ...unmatched,
       ...withheld.map(({ subnet, isGatewayUnknown }): Problem => {
         const why = isGatewayUnknown ? ` (${UNKNOWN_GATEWAY}, so the network cannot be recognised)` : ''
+        // The network may then be the bridge of a container.
+        const advice = unmatched.length > 0 ? '' : `; to trust the network: p2pnode lan trust ${subnet}`
         return {
           reason: 'untrusted-network',
-          message: `the network ${subnet} is not trusted${why}: its peers get no LAN shares, no space pledged to the LAN, and no copies; to trust the network: p2pnode lan trust ${subnet}`
+          message: `the network ${subnet} is not trusted${why}: its peers get no LAN shares, no space pledged to the LAN, and no copies${advice}`
         }
       }),
       ...temporary.map(
@@ -287,6 +300,10 @@ function isSame({ subnet, gateway, attachment }: Grant, network: LocalNetwork): 
   if (subnet !== network.subnet || network.attachment === null) return false
   if (attachment !== undefined) return attachment === network.attachment
   return gateway === null ? !network.isGatewayUnknown : network.neighbours.includes(gateway)
+}
+
+function overlaps(one: string, other: string): boolean {
+  return containsSubnet(one, other) || containsSubnet(other, one)
 }
 
 /** Link-local networks all look alike, so they count only where there is nothing else. */

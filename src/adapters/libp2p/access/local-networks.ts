@@ -146,6 +146,10 @@ export class LocalNetworks {
     return this.#networksOf(lanInterfaces())
   }
 
+  subnets(): string[] {
+    return lanInterfaces().map(own => bareNetwork(own).subnet)
+  }
+
   hasPeers({ subnet }: LocalNetwork): boolean {
     return this.#options.connections().some(connection => this.subnetsOf(connection).includes(subnet))
   }

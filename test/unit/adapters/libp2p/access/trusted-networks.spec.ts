@@ -157,6 +157,26 @@ describe('LAN trust on macOS', () => {
     stopPretending()
   })
 
+  describe('with --trust-lan', () => {
+    it('warns of a subnet that matches no local network, and does not advise trusting another', async () => {
+      const laptop = await new Laptop({ router: HOME }).start(['192.168.77.0/24'])
+      assert.equal(laptop.trustsPeer, false)
+      const warnings = await laptop.warnings()
+      assert.match(warnings, /--trust-lan 192\.168\.77\.0\/24 has no effect.*--network host/)
+      assert.doesNotMatch(warnings, /lan trust/)
+    })
+
+    it('accepts any, a wider or narrower subnet, and the IPv6 prefix of an interface', async () => {
+      const laptop = new Laptop({ router: HOME })
+      listInterfaces(() => ({
+        en0: [EN0, { ...EN0, address: 'fd00::5', cidr: 'fd00::5/64', family: 'IPv6' }]
+      }))
+      rereadInterfaces()
+      await laptop.start(['any', '192.168.0.0/16', '192.168.1.64/26', 'fd00::/64'])
+      assert.equal(await laptop.warnings(), '')
+    })
+  })
+
   describe('when the ARP table is hidden', () => {
     const endings: Record<string, (laptop: Laptop) => Promise<unknown>> = {
       'the machine leaves the network': async laptop => {
