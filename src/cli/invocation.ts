@@ -4,6 +4,7 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { delimiter, isAbsolute, join, relative, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { COMMAND_NAME } from '../base/command-names.ts'
 import { isInside } from '../node/share/share-refusals.ts'
 import { defaultDataFolder } from './input/paths.ts'
 import type { World } from './world.ts'
@@ -11,9 +12,9 @@ import type { World } from './world.ts'
 /** bin/p2pnode, two folders up from src/cli and from dist/program alike. */
 export const PROGRAM = fileURLToPath(new URL('../../bin/p2pnode', import.meta.url))
 
-/** A quoted `p2pnode send` names the sender's process, and is no suggestion. */
-const SUGGESTED_COMMAND =
-  /(?<=[:,;] |[`(]|^ +|\b(?:or|and|then|run|with|use|con|ejecuta) )(?<!`(?=p2pnode send))p2pnode(?= (?!(?:is|has|was|will|does|can|cannot|could|needs|must|on|in|as|again|from)\b)(?:[a-z]|--help))/gm
+const COMMAND = new RegExp(`p2pnode(?= (?:${COMMAND_NAME}|--help))`, 'g')
+/** What precedes a suggested command on its line: an introduction, or another command and a conjunction. */
+const INTRODUCTION = /(?:: |[`(]|^ +|\b(?:run|ejecuta) |(?:: |[`(]|run )p2pnode .*(?:[,;]| or| and| then) )$/
 /** Earlier in its clause, these words make a command one for somebody else. */
 const FOR_OTHERS =
   /\b(?:they (?:\w+ )*run|ask (?:the|them|its|an?) |other (?:computer|machine|device)|pide|ejecut[ae]n|otro equipo)[^;]*$/i
@@ -54,11 +55,27 @@ export function invocation(place: Place, program = PROGRAM): string {
   return script === undefined ? `node ${word}` : isPowerShell(env) ? `& ${word}` : word
 }
 
-/** Makes the commands that a message suggests work in this shell, and for the node of `dataFolder`. */
-export function withInvocation(text: string, place: Place, dataFolder?: string): string {
-  return text.replace(SUGGESTED_COMMAND, (name, at: number) => {
+/**
+ * Makes the commands that a message suggests work in this shell, and for the node of `dataFolder`.
+ *
+ * @param names - file names and paths in the text, which stay unchanged
+ */
+export function withInvocation(
+  text: string,
+  place: Place,
+  dataFolder?: string,
+  names: readonly string[] = []
+): string {
+  return text.replace(COMMAND, (name, at: number) => {
+    const before = text.slice(text.lastIndexOf('\n', at) + 1, at)
     const [rest = ''] = text.slice(at).split(/[;\n]/, 1)
-    if (FOR_OTHERS.test(text.slice(text.lastIndexOf('\n', at) + 1, at))) return name
+    const isInName = names.some(each => {
+      const start = text.lastIndexOf(each, at)
+      return start >= 0 && at < start + each.length
+    })
+    // A quoted `p2pnode send` names the sender's process, and is no suggestion.
+    const isSender = before.endsWith('`') && rest.startsWith('p2pnode send')
+    if (isInName || isSender || !INTRODUCTION.test(before) || FOR_OTHERS.test(before)) return name
     // The end of a command is not marked in a message, so the flag comes first.
     return (
       invocation(place) +

@@ -40,12 +40,12 @@ export class Output {
   result(value: unknown, text: () => string): void {
     const { stdout } = this.#world
     // A script that reads a pipe gets the same text on every machine.
-    stdout.write(this.json ? jsonLine(value) : stdout.isTTY ? this.pasteable(text()) : text())
+    stdout.write(this.json ? jsonLine(value) : stdout.isTTY ? this.pasteable(text(), namesIn(value)) : text())
   }
 
   /** The text with its suggested commands in the form that works here. */
-  pasteable(text: string): string {
-    return withInvocation(text, this.#world, this.#dataFolder)
+  pasteable(text: string, names?: readonly string[]): string {
+    return withInvocation(text, this.#world, this.#dataFolder, names)
   }
 
   /** A result whose text is a table that fits the terminal. */
@@ -94,4 +94,14 @@ export class Output {
   #say(text: string): void {
     this.#world.stderr.write(this.pasteable(withoutInvitations(text)))
   }
+}
+
+/** The names and paths in a result that could be mistaken for a command. */
+function namesIn(value: unknown): string[] {
+  if (typeof value !== 'object' || value === null) return []
+  return Object.entries(value).flatMap(([key, each]) =>
+    (key === 'name' || key === 'path') && String(each).includes('p2pnode ')
+      ? safe(String(each))
+      : namesIn(each)
+  )
 }

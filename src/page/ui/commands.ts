@@ -2,12 +2,10 @@
  * The node words its advice for the command line. The page has buttons instead. Pure.
  */
 
-const COMMANDS =
-  'start|open|service|id|status|stats|events|doctor|restart|stop|leave|config|send|receive|shares?|unshare|scan|link|put|replicas|search|get|cat|downloads|pause|resume|cancel|uploads|follows?|unfollow|want|peers|connect|disconnect|browse|group|blocks?|unblock|lan|user'
+import { COMMAND_NAME } from '../../base/command-names.ts'
+
 /** A command or a flag, but not a path that contains the program's name. */
-export const COMMAND = new RegExp(
-  `(?<=^|[ (\`])(p2pnode (${COMMANDS})(?![\\w/\\\\.-]*[\\w/\\\\])|--[a-z]{2}|-o\\b)`
-)
+export const COMMAND = new RegExp(`(?<=^|[ (\`])(p2pnode ${COMMAND_NAME}|--[a-z]{2}|-o\\b)`)
 
 /** Removes the clauses that name a command or a flag. The result is empty if the message says nothing else. */
 export function withoutCommands(message: string): string {

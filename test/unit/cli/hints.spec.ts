@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { resolve } from 'node:path'
 import { commandFor, PROGRAM, withInvocation } from '../../../src/cli/invocation.ts'
 import { Output } from '../../../src/cli/output.ts'
+import { buildProgram } from '../../../src/cli/program.ts'
 import { aWorld } from '../../support/cli-world.ts'
 
 const cwd = resolve(PROGRAM, '../..')
@@ -16,6 +17,42 @@ describe('suggested commands', () => {
     Object.assign(world.stdout, { isTTY: true })
     out.result({}, () => text)
     assert.deepEqual(world.printed, { err: pasteable, out: text + pasteable })
+  })
+
+  it('are rewritten for every command, and in a list of commands', () => {
+    const world = aWorld({ cwd })
+    const { commands } = buildProgram(world, () => async () => undefined)
+    for (const text of [
+      ...commands.map(command => `see: p2pnode ${command.name()}`),
+      'to list the commands: p2pnode --help',
+      'join it (p2pnode group invite, p2pnode group join)',
+      'run: p2pnode stop; p2pnode start, or p2pnode restart.'
+    ])
+      assert.equal(withInvocation(text, world), text.replaceAll('p2pnode', 'bin/p2pnode'))
+  })
+
+  it('are not confused with file names', () => {
+    const world = aWorld({ cwd })
+    for (const name of [
+      'a, p2pnode notes',
+      'a, p2pnode shares',
+      'Working with p2pnode search',
+      'todo: p2pnode notes',
+      'log (p2pnode status.txt)',
+      'old; p2pnode get/a.txt'
+    ]) {
+      const text = `not shared: ${name}: it cannot be read; see: `
+      assert.equal(withInvocation(`${text}p2pnode shares`, world), `${text}bin/p2pnode shares`)
+    }
+  })
+
+  it('leave the names in a result unchanged, even if one reads like a suggestion', () => {
+    const world = aWorld({ cwd }, true)
+    Object.assign(world.stdout, { isTTY: true })
+    const name = 'Lesson 2: p2pnode share'
+    const out = new Output(world, { json: false, quiet: false, verbose: false })
+    out.result({ shares: [{ name }] }, () => `${name}\nsee: p2pnode shares\n`)
+    assert.equal(world.printed.out, `${name}\nsee: bin/p2pnode shares\n`)
   })
 
   it('stay unchanged if they are for somebody else, or complete already', () => {
