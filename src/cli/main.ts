@@ -1,8 +1,10 @@
 /**
  * p2pnode, the program: reads the command line, does it, ends with an exit code of docs/reference/scripting.md.
  */
+import { debuglog } from 'node:util'
 import { CommanderError } from 'commander'
 import { abandonDisksOnExit } from '../adapters/os/exit.ts'
+import { allowHeapLimits } from '../adapters/os/heap.ts'
 import { CliError, errorReport } from '../client/errors.ts'
 import { EXIT, exitCodeOf } from '../client/exit-codes.ts'
 import { runnerFor } from './context.ts'
@@ -17,6 +19,7 @@ const SECOND_SIGNAL_AFTER_MS = 1_000
 /** @param argv - arguments without node and script */
 export async function main(argv: readonly string[]): Promise<number> {
   abandonDisksOnExit()
+  allowHeapLimits()
   const interrupt = new AbortController()
   let firstAt = 0
   const onSignal = () => {
@@ -30,14 +33,19 @@ export async function main(argv: readonly string[]): Promise<number> {
     if (process.stdout.isTTY || process.stderr.isTTY) onSignal()
   })
   const world = processWorld(interrupt.signal)
+  const outputLost = Promise.withResolvers<number>()
   process.stdout.on('error', error => {
     if (world.outlivesOutput) return
     // Nobody reads any more: `p2pnode search … | head -1`.
-    process.exit((error as NodeJS.ErrnoException).code === 'EPIPE' ? EXIT.done : EXIT.disk)
+    outputLost.resolve((error as NodeJS.ErrnoException).code === 'EPIPE' ? EXIT.done : EXIT.disk)
+    // The command ends as after Ctrl-C, but without a message.
+    world.stderr = { write: text => debuglog('p2pnode')('after the output closed: %s', text) }
+    interrupt.abort()
   })
   // What is said beside the results may go unheard.
   process.stderr.on('error', () => undefined)
-  return await run(world.platform === 'win32' ? restoreTrailingBackslashes(argv) : argv, world)
+  const words = world.platform === 'win32' ? restoreTrailingBackslashes(argv) : argv
+  return await Promise.race([outputLost.promise, run(words, world)])
 }
 
 /** The program in a given world, which it leaves as it was. */

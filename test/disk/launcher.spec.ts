@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { cp, mkdtemp, rm, utimes } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { writeTree } from '../support/file-tree.ts'
+import { temporaryFolder } from './files/temporary.ts'
 
 describe('the launcher in a checkout', () => {
   it('runs the bundle, unless a source is newer', async () => {
@@ -27,5 +28,25 @@ describe('the launcher in a checkout', () => {
     const later = new Date(Date.now() + 60_000)
     await utimes(join(root, 'src/node/a.ts'), later, later)
     assert.deepEqual([run(), run('1')], ['source', 'bundle'])
+  })
+
+  it('forces the exit only if the command leaves something open, and keeps its exit code', async () => {
+    await using root = await temporaryFolder()
+    await cp(join(import.meta.dirname, '../../bin'), root.join('bin'), { recursive: true })
+    await writeTree(root.path, {
+      'package.json': '{ "type": "module" }',
+      'dist/program/main.js': `
+        const { exit } = process
+        process.exit = (...code) => { console.log('forced'); exit(...code) }
+        export function main([leftover]) {
+          if (leftover === 'timer') setInterval(() => {}, 1000)
+          if (leftover === 'failure') setTimeout(() => { throw new Error('late') })
+          return 3
+        }`
+    })
+    for (const [leftover, printed] of Object.entries({ none: '', timer: 'forced\n', failure: '' })) {
+      const { status, stdout, stderr } = spawnSync(process.execPath, [root.join('bin/p2pnode'), leftover])
+      assert.deepEqual([status, String(stdout), String(stderr)], [3, printed, ''], leftover)
+    }
   })
 })

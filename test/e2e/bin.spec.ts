@@ -16,7 +16,7 @@ const BIN = join(ROOT, 'bin', 'p2pnode')
 
 /** Makes this Node say that it is an old one, which cannot replace itself. */
 const PRETEND_OLD = `
-const versions = { ...process.versions, node: '20.11.0' }
+const versions = { ...process.versions, node: process.env.PRETENDED_NODE || '20.11.0' }
 Object.defineProperty(process, 'versions', { value: versions })
 if (process.env.WITHOUT_EXECVE) delete process.execve
 `
@@ -146,7 +146,8 @@ describe('bin/p2pnode', () => {
       await writeFile(join(packaged, 'node'), '#!/no/such/loader\n', { mode: 0o755 })
     })
 
-    const peers = (PATH: string) => run(['--require', old, join(copy, 'bin/p2pnode'), 'peers'], { PATH })
+    const peers = (PATH: string, PRETENDED_NODE = '') =>
+      run(['--require', old, join(copy, 'bin/p2pnode'), 'peers'], { PATH, PRETENDED_NODE })
 
     it('runs with a newer one of the PATH', async () => {
       const { code, err } = await peers(`${folder}:${dirname(process.execPath)}`)
@@ -157,6 +158,16 @@ describe('bin/p2pnode', () => {
       const { code, err } = await peers(folder)
       assert.equal(code, 1)
       assert.match(err, /^p2pnode needs Node 24\.15 or newer, this is 20\.11\.0.*\n$/)
+    })
+
+    it('refuses Node 25 before 25.9, as the library does', async () => {
+      const library = (PRETENDED_NODE: string) =>
+        run(['--require', old, join(ROOT, 'src/daemon/core/node-version.ts')], { PRETENDED_NODE })
+      for (const { code, err } of [await peers(folder, '25.8.2'), await library('25.8.2')]) {
+        assert.equal(code, 1)
+        assert.match(err, /needs Node 25\.9 or newer.* is 25\.8\.2/)
+      }
+      assert.deepEqual([(await peers(folder, '25.9.0')).code, (await library('25.9.0')).code], [7, 0])
     })
   })
 

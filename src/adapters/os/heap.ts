@@ -1,15 +1,17 @@
 /**
  * On a machine with plenty of memory, V8 lets garbage grow to several times the live heap before it collects.
  */
-import { setFlagsFromString } from 'node:v8'
 
 /** The lowest applies. */
 const limits: number[] = []
+let isAllowed = false
 
-/**
- * Limits the growth between two collections, until the result is disposed. This affects the whole process, so the library does it only for a very large share,
- * and never overrides the host's own flag.
- */
+/** The flag affects the whole process, so only the command calls this, and never the library. */
+export function allowHeapLimits(): void {
+  isAllowed = true
+}
+
+/** Limits the growth between two collections, until the result is disposed. It never overrides the user's own flag. */
 export function limitHeapGrowth(percent = 30): Disposable {
   limits.push(percent)
   apply()
@@ -22,6 +24,8 @@ export function limitHeapGrowth(percent = 30): Disposable {
 }
 
 function apply(): void {
-  if (process.execArgv.some(flag => /^--heap.growing.percent/.test(flag))) return
+  if (!isAllowed || process.execArgv.some(flag => /^--heap.growing.percent/.test(flag))) return
+  // Not imported: most commands never need the module.
+  const { setFlagsFromString } = process.getBuiltinModule('node:v8')
   setFlagsFromString(`--heap-growing-percent=${limits.length > 0 ? Math.min(...limits) : 0}`)
 }
