@@ -27,6 +27,7 @@ import { typedPath } from '../input/paths.ts'
 import { collect } from '../input/values.ts'
 import { expandWildcards } from '../input/wildcards.ts'
 import { number, t } from '../language/language.ts'
+import { noteLeftOut } from '../left-out-count.ts'
 import { hashProgressText } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
 import { table } from '../render/table.ts'
@@ -210,6 +211,7 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
     if (shared.some(({ state }) => state === 'scanning'))
       out.note(t`the files are being listed and hashed; see: p2pnode shares`)
     context.signal.throwIfAborted()
+    await noteLeftOut(context, node, shared, flags.wait === true)
     await warnOfMoved(context, node, shared)
     if (shared.length > 0 && to !== undefined && to !== 'all') {
       const hasCopies = await warnOfCopies(context, node, shared)

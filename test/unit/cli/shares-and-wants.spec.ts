@@ -38,6 +38,20 @@ describe('commands for shares and wants', () => {
     assert.deepEqual([mixed.code, mixed.err], [2, 'p2pnode: --to lan cannot be combined with another --to\n'])
   })
 
+  it('share says on standard error how many files it left out, and how to list them', async () => {
+    for (const line of ['share /music', 'share /music --wait']) {
+      const { code, out, err } = await command(line)
+      assert.equal(code, 0)
+      assert.match(err, /^left out 2 files or folders; to list them: .* share --dry-run \S*music$/m)
+      assert.doesNotMatch(out, /left out/)
+    }
+    assert.equal((await command('share /music --json')).err, '')
+    node.previewShare = async function* () {
+      yield { type: 'done', files: 1, bytes: 1, ignored: 0, refused: 0 }
+    }
+    assert.doesNotMatch((await command('share /music')).err, /left out/)
+  })
+
   it('share --to takes a connected peer by its nickname', async () => {
     const [id, twin] = [PEER, PEER.replace(/.{4}$/, '5wkM')]
     node.contacts = [id, twin].map(peerId => aPeer({ peerId, nickname: 'bob' }))
@@ -184,7 +198,7 @@ describe('commands for shares and wants', () => {
 
   it('share --with-secrets shares also what looks like a private key', async () => {
     await command('share /music --with-secrets')
-    assert.deepEqual(node.asked, [['share', { secrets: true }]])
+    assert.deepEqual(node.asked[0], ['share', { secrets: true }])
     assert.match((await command('share --help')).out, /--with-secrets +also share private keys/)
   })
 
