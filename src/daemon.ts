@@ -19,7 +19,7 @@ import { DatabaseFile } from './adapters/sqlite/database-file.ts'
 import { openDataFolder } from './adapters/system/data-folder.ts'
 import { whyNotWritable } from './adapters/system/machine-check.ts'
 import { removeAbandonedScratch } from './adapters/system/scratch-folder.ts'
-import { packageFolder } from './adapters/system/version.ts'
+import { packageFolder, packageVersion } from './adapters/system/version.ts'
 import { reasonOf } from './base/reasons.ts'
 import { createCore } from './daemon/core/core.ts'
 import { type Feature, type Notify, offline } from './daemon/core/feature.ts'
@@ -178,7 +178,8 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
     certificate: tls?.own,
     temporary: options.temporary,
     args: startArguments(options),
-    program: packageFolder()
+    program: packageFolder(),
+    version: packageVersion()
   })
   starting.defer(async () => {
     // A new folder at this path may belong to another node.

@@ -14,7 +14,8 @@ const LARGE_BYTES = 16 * 1024 * 1024
 /** For who is about to give a link away: it leads nowhere for those elsewhere. */
 export async function noteOnlyLan(node: ApiClient, out: Output, addresses: readonly string[]): Promise<void> {
   const { reach, group } = await node.ask('GET /status')
-  if (addresses.length === 0 || reach.by === 'rendezvous') return
+  // A node of version 0.1.0 does not report its reach.
+  if (addresses.length === 0 || reach === undefined || reach.by === 'rendezvous') return
   const { elsewhere, lan, loopback } = joinAddresses(addresses)
   const isLoopbackOnly = loopback !== undefined && lan === undefined && elsewhere === undefined
   const isStuck = isLoopbackOnly || reach.unreachedBootstrap !== undefined || Boolean(group)
@@ -44,14 +45,14 @@ export async function noteRelayed(node: ApiClient, out: Output, download: Downlo
   if (size < LARGE_BYTES) return true
   const { reach, peers } = await look(node)
   const isRelayed = (peerId: string) => peers.some(peer => peer.peerId === peerId && peer.path === 'relayed')
-  if (reach.advice !== null && sources.every(({ peerId }) => isRelayed(peerId)))
+  if (reach?.advice != null && sources.every(({ peerId }) => isRelayed(peerId)))
     out.note(
       `this download uses a relay, which has a daily quota (64 MiB by default); for a direct connection, ${reach.advice}`
     )
   return true
 }
 
-async function look(node: ApiClient): Promise<{ reach: Status['reach']; peers: Peer[] }> {
+async function look(node: ApiClient): Promise<{ reach: Status['reach'] | undefined; peers: Peer[] }> {
   const { reach } = await node.ask('GET /status')
   const { peers } = await node.ask('GET /peers')
   return { reach, peers }

@@ -7,15 +7,15 @@ import { readApiFile } from '../adapters/http/api-file.ts'
 import { isOlder, packageVersion } from '../adapters/system/version.ts'
 import type { ApiClient } from '../client/client.ts'
 import { CliError } from '../client/errors.ts'
+import type { Status } from '../node/api/api.ts'
 import type { Context } from './context.ts'
 import { commandFor } from './invocation.ts'
 import { runningNode, spawnNode, stopNode } from './node-process.ts'
 import { safe } from './render/safe-text.ts'
 import { LoginService } from './service/login-service.ts'
-import { ifAvailable } from './still-public.ts'
 
 const UNKNOWN_FLAGS =
-  'the older version does not record all its flags; a restart keeps the node name, folders, limits and resharing, but not flags such as --listen and --no-lan'
+  'the older version does not record all its flags; a restart keeps the node name, folders and limits, but can lose flags such as --listen, --no-lan and --no-reshare'
 
 export interface OlderNode {
   /** Says why it needs a restart. */
@@ -85,12 +85,24 @@ export async function upgradeNode(context: Context, isConfirmed: boolean): Promi
 
 /** Version 0.2.0 reports the value of each setting that can be saved, also when a flag has set it. */
 async function reportedFlags(node: ApiClient): Promise<string[]> {
-  const { settings = [] } = (await ifAvailable(node.ask('GET /settings'))) ?? {}
+  if (!(await node.supports('GET /settings'))) return flagsInStatus(await node.ask('GET /status'))
+  const { settings } = await node.ask('GET /settings')
   return settings.flatMap(({ name, kind, value, fixedBy }) => {
     if (fixedBy === null || value === null) return []
     if (kind === 'switch') return value === 'off' ? `--no-${name}` : []
     return [value].flat().map(each => `--${name}=${each}`)
   })
+}
+
+/** Version 0.1.0 reports only these. */
+function flagsInStatus({ nickname, downloads, rates }: Status): string[] {
+  return Object.entries({
+    name: nickname,
+    downloads,
+    'upload-rate': rates.upload,
+    'peer-upload-rate': rates.peerUpload,
+    'download-rate': rates.download
+  }).flatMap(([name, value]) => (value == null ? [] : `--${name}=${value}`))
 }
 
 async function howItRuns(context: Context): Promise<{ args: string[] | undefined; isService: boolean }> {

@@ -8,14 +8,14 @@ import { once } from 'node:events'
 import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http'
 import { type ApiAccess, readApiFile } from '../adapters/http/api-file.ts'
 import { TERMINAL_HEADER } from '../adapters/http/terminal.ts'
+import { isOlder } from '../adapters/system/version.ts'
 import { EventParser } from '../base/event-parser.ts'
-import { operationUrl, splitOperation, type UrlParts } from '../base/operation-url.ts'
+import { operationUrl, splitOperation } from '../base/operation-url.ts'
 import { quotable } from '../base/quotable.ts'
 import { asReason } from '../base/reasons.ts'
-import type { Arguments, EventOf, Input, Output, With } from '../node/api/operations.ts'
+import type { Arguments, EventOf, Input, OperationName, Output, With } from '../node/api/operations.ts'
 import { CliError, type ErrorReport } from './errors.ts'
-
-type Call = UrlParts & { body?: unknown }
+import { type Call, type Description, routeOf, supportedCall } from './older-node.ts'
 
 /** An `import` would ask the module for all that it exports, and so load `fetch`, which takes a command longer than all it does. */
 const { request } = process.getBuiltinModule('node:http')
@@ -31,11 +31,15 @@ const GONE = new Set([
   'ETIMEDOUT'
 ])
 
+/** Every release has these routes, so they need no check. */
+const UNIVERSAL = new Set(['GET /openapi.json', 'GET /status', 'POST /leave'])
+
 export class ApiClient {
   readonly #access: ApiAccess
   readonly #advice: string
   readonly #signal: AbortSignal
   readonly #terminal: string
+  #description: Description | undefined
 
   /**
    * @param advice - what is said when the node does not answer
@@ -57,7 +61,21 @@ export class ApiClient {
     return new ApiClient({ ...this.#access, url }, this.#advice, this.#signal, this.#terminal)
   }
 
-  /** @throws CliError as the node says, or `not-running` */
+  /** False if the node is too old for the operation. */
+  async supports(name: OperationName): Promise<boolean> {
+    const description = await this.#olderApi(name)
+    return description === undefined || routeOf(description, name) !== undefined
+  }
+
+  /** The OpenAPI document of a node that may be too old for the operation. */
+  async #olderApi(name: string): Promise<Description | undefined> {
+    const { version } = this.#access
+    if (UNIVERSAL.has(name) || (version !== undefined && !isOlder(version))) return undefined
+    this.#description ??= (await this.ask('GET /openapi.json')) as Description
+    return this.#description
+  }
+
+  /** @throws CliError as the node says, `conflict` if it is too old for the request, or `not-running` */
   async ask<Name extends With<'output'>>(
     name: Name,
     ...[call]: Arguments<Input<Name>>
@@ -124,9 +142,11 @@ export class ApiClient {
   async #send(
     name: string,
     accept: string,
-    { body, ...parts }: Call = {},
+    call: Call = {},
     more: Readonly<Record<string, string>> = {}
   ): Promise<IncomingMessage> {
+    const older = await this.#olderApi(name)
+    const { body, ...parts } = older === undefined ? call : supportedCall(older, name, call)
     const url = new URL(`/api/v1${operationUrl(name, parts)}`, this.#access.url)
     const [method] = splitOperation(name)
     const headers: Record<string, string> = {

@@ -1,6 +1,7 @@
 /**
  * Real nodes in this process, on loopback, driven through the command line.
  */
+
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { closeSync, openSync, readdirSync, writeSync } from 'node:fs'
@@ -8,6 +9,7 @@ import { mkdir, mkdtemp, readdir, readFile, realpath, rm, writeFile } from 'node
 import { tmpdir } from 'node:os'
 import { dirname, join, relative, sep } from 'node:path'
 import { newToken, startApi, writeApiFile } from '../../src/adapters/http/index.ts'
+import { packageVersion } from '../../src/adapters/system/version.ts'
 import { run } from '../../src/cli/main.ts'
 import { createNode, type NodeOptions } from '../../src/daemon.ts'
 import type { NodeApi, PutEvent, PutRequest, Replica } from '../../src/node/api/api.ts'
@@ -174,7 +176,7 @@ export async function nextAudit(author: BackupNode, cid: string): Promise<void> 
 async function serve(node: NodeApi, data: string): Promise<{ close(): Promise<void> }> {
   const token = newToken()
   const server = await startApi({ node, token, host: '127.0.0.1', port: 0, explicit: true })
-  await writeApiFile(data, { url: server.url, token, pid: process.pid })
+  await writeApiFile(data, { url: server.url, token, pid: process.pid, version: packageVersion() })
   return {
     async close() {
       await server.close()

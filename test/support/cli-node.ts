@@ -1,10 +1,12 @@
 /**
  * Commands as they are typed, and a node that answers them.
  */
+
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type ApiServer, newToken, startApi, writeApiFile } from '../../src/adapters/http/index.ts'
+import { packageVersion } from '../../src/adapters/system/version.ts'
 import { run } from '../../src/cli/main.ts'
 import type { Screen, World } from '../../src/cli/world.ts'
 import { aWorld } from './cli-world.ts'
@@ -31,7 +33,7 @@ export async function startCliNode(node = new FakeNode()): Promise<CliNode> {
   const token = newToken()
   const data = await mkdtemp(join(tmpdir(), 'p2pnode-cli-'))
   const server = await startApi({ node, token, host: '127.0.0.1', port: 0, explicit: true })
-  await writeApiFile(data, { url: server.url, token, pid: process.pid })
+  await writeApiFile(data, { url: server.url, token, pid: process.pid, version: packageVersion() })
   return {
     node,
     server,

@@ -21,6 +21,8 @@ export interface ApiAccess {
   args?: string[] | undefined
   /** The folder of the program that runs the node. Absent up to version 0.2.0. */
   program?: string | undefined
+  /** The version of that program. Absent up to version 0.5.0. */
+  version?: string | undefined
 }
 
 const FILE = 'api.json'
@@ -39,7 +41,7 @@ export async function writeApiFile(dataFolder: string, access: ApiAccess): Promi
 export async function readApiFile(dataFolder: string): Promise<ApiAccess | undefined> {
   try {
     const access = JSON.parse(await readFile(inData(dataFolder, FILE), 'utf8')) as Partial<ApiAccess> | null
-    const { url, token, pid, certificate, temporary, args, program } = access ?? {}
+    const { url, token, pid, certificate, temporary, args, program, version } = access ?? {}
     if (typeof url !== 'string' || !URL.canParse(url) || typeof token !== 'string') return undefined
     return {
       url,
@@ -48,7 +50,8 @@ export async function readApiFile(dataFolder: string): Promise<ApiAccess | undef
       ...(typeof certificate === 'string' ? { certificate } : {}),
       ...(temporary === true && { temporary }),
       ...(Array.isArray(args) && { args: args.map(String) }),
-      ...(typeof program === 'string' && { program })
+      ...(typeof program === 'string' && { program }),
+      ...(typeof version === 'string' && { version })
     }
   } catch (error) {
     if (error instanceof SyntaxError || (error as NodeJS.ErrnoException).code === 'ENOENT') return undefined

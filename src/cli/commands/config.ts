@@ -4,6 +4,7 @@
 
 import type { Command } from 'commander'
 import { checkFormat } from '../../adapters/system/data-format.ts'
+import { tooOld } from '../../client/older-node.ts'
 import { type DaemonOptions, nicknameOf, settingsOf } from '../../daemon/core/options.ts'
 import type { SavedSettings } from '../../daemon/core/saved-settings.ts'
 import { hostPort, type NamedSetting, SETTING_ROWS, type SettingKey } from '../../daemon/core/settings.ts'
@@ -56,6 +57,10 @@ async function set(context: Context, name: string, words: string[] | null): Prom
   const text = words?.join(' ') ?? null
   const value = isPath && text !== null ? typedPath(name, text, world) : text
   const node = await runningNode(context)
+  // The API description does not list the names of settings.
+  const known = (await node?.ask('GET /settings'))?.settings
+  const isSaved = SETTING_ROWS.some(row => row.name === name && row.savedAs !== undefined)
+  if (isSaved && known?.every(each => each.name !== name)) throw tooOld(`the setting ${name}`)
   const setting =
     (await node?.ask('PUT /settings/:name', { params: { name }, body: { value } })) ??
     (await setOffline(context, name, value))

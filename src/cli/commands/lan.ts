@@ -2,9 +2,10 @@
  * Trusted networks: lan ls, lan trust, lan forget.
  */
 import type { Command } from 'commander'
-import { CliError, errorReport } from '../../client/errors.ts'
+import { CliError } from '../../client/errors.ts'
 import type { Lan } from '../../node/api/api.ts'
 import type { Context, Runner } from '../context.ts'
+import { ifAvailable } from '../still-public.ts'
 
 export function addLanCommands(program: Command, run: Runner): void {
   const lan = program.command('lan').description('manage which local networks this node trusts')
@@ -25,16 +26,11 @@ export function addLanCommands(program: Command, run: Runner): void {
 
 /** For commands that depend on the LAN: names the networks trusted since `startedAt`, and what is withheld. */
 export async function explainLan({ client, out }: Context, startedAt: number): Promise<void> {
-  try {
-    const { networks, warnings } = await (await client()).ask('GET /lan')
-    for (const { subnet, since = 0 } of networks)
-      if (since >= startedAt)
-        out.note(`the network ${subnet} is now trusted; to undo this: p2pnode lan forget ${subnet}`)
-    for (const warning of warnings) out.note(`warning: ${warning}`)
-  } catch (error) {
-    // A node of an earlier release has no such route.
-    if (errorReport(error).code !== 'not-found') throw error
-  }
+  const { networks = [], warnings = [] } = (await ifAvailable((await client()).ask('GET /lan'))) ?? {}
+  for (const { subnet, since = 0 } of networks)
+    if (since >= startedAt)
+      out.note(`the network ${subnet} is now trusted; to undo this: p2pnode lan forget ${subnet}`)
+  for (const warning of warnings) out.note(`warning: ${warning}`)
 }
 
 async function change(

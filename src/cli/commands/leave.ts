@@ -67,6 +67,8 @@ async function leave(context: Context, flags: LeaveFlags) {
 
 async function handOver({ client, out, world }: Context, body: HandOverRequest): Promise<Outcome> {
   const node = await client()
+  // A node of version 0.1.0 has nothing that was put.
+  if (body.allShares !== true && !(await node.supports('POST /hand-over'))) return NOTHING
   const progress = await commandProgress<Described>({ out, world }, ({ text }) => text)
   let last: HandOverEvent | undefined
   try {
@@ -79,10 +81,6 @@ async function handOver({ client, out, world }: Context, body: HandOverRequest):
       last = event
       progress.show(shownOf(event))
     }
-  } catch (error) {
-    // A node of version 0.1.0 has no such route, and nothing that was put.
-    if (body.allShares === true || !(error instanceof CliError) || error.code !== 'not-found') throw error
-    return NOTHING
   } finally {
     progress.stop()
   }

@@ -60,6 +60,16 @@ function completeness({ complete, partial }: Status['catalogue']): string {
   return t`incomplete: each search also queries ${count(partial, 'peer')} with no cached file list`
 }
 
+/** @param reach - undefined from a node of version 0.1.0 */
+function reachRows(reach: Status['reach'] | undefined): [name: string, value: string][] {
+  if (reach === undefined) return []
+  const { detail, mappedPort, advice } = reach
+  const rows: [name: string, value: string][] = [['reachable', detail]]
+  if (mappedPort) rows.push(['router', t`maps ${mappedPort.ip}:${mappedPort.port} to this node`])
+  if (advice !== null) rows.push(['hint', advice])
+  return rows
+}
+
 function statusText(it: Status, now: number): string {
   const { shares, catalogue } = it
   const hashing = shares.pending > 0 ? t`, ${count(shares.pending, 'file')} to hash` : ''
@@ -72,16 +82,7 @@ function statusText(it: Status, now: number): string {
     ['network', networkName(it.group)],
     ...it.addresses.map(address => ['address', address] as [string, string]),
     ['peers', t`${it.peers} connected (${count(it.neighbours, 'neighbour')})`],
-    ['reachable', it.reach.detail],
-    ...(it.reach.mappedPort
-      ? [
-          ['router', t`maps ${it.reach.mappedPort.ip}:${it.reach.mappedPort.port} to this node`] as [
-            string,
-            string
-          ]
-        ]
-      : []),
-    ...(it.reach.advice === null ? [] : [['hint', it.reach.advice] as [string, string]]),
+    ...reachRows(it.reach),
     ['dht', t(it.dht)],
     ['limits', ratesText(it.rates) || t`none`],
     ['shares', `${shares.count}, ${count(shares.files, 'file')}, ${formatBytes(shares.bytes)}${hashing}`],
@@ -130,7 +131,10 @@ async function restart(context: Context, flags: { upgrade?: boolean; yes?: boole
   const { client, out } = context
   const node = await client()
   const served = await ifAvailable(node.ask('GET /served'))
-  const needsNewProcess = flags.upgrade === true || (await olderNode(context))?.isOrphan === true
+  const needsNewProcess =
+    flags.upgrade === true ||
+    !(await node.supports('POST /restart')) ||
+    (await olderNode(context))?.isOrphan === true
   await (needsNewProcess ? upgradeNode(context, flags.yes === true) : node.ask('POST /restart'))
   out.result({ restarted: true }, () => 'the node has restarted\n')
   for (const { name } of served?.sends ?? [])

@@ -122,8 +122,6 @@ async function send(context: Context, typed: string[], flags: SendFlags) {
         ...across
       }
     })) {
-      if (event.type === 'code' && to !== undefined && event.to === undefined)
-        throw new CliError('conflict', 'the running node is too old to support --to; run: p2pnode restart')
       out.event(event)
       if (event.type === 'code') {
         clearTimeout(slowScan)

@@ -8,15 +8,7 @@ import { formatBytes } from '../../base/format-bytes.ts'
 import { type ApiClient, nicknames } from '../../client/client.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
-import type {
-  Batch,
-  BatchItem,
-  Download,
-  GetEvent,
-  GetRequest,
-  TransferRates,
-  Upload
-} from '../../node/api/api.ts'
+import type { BatchItem, Download, GetEvent, GetRequest, TransferRates, Upload } from '../../node/api/api.ts'
 import { INCOMPLETE_SEARCH } from '../../node/api/errors.ts'
 import { MAX_GET_MS } from '../../node/api/limits.ts'
 import { parseChoice } from '../../node/api/typed-values.ts'
@@ -227,7 +219,7 @@ async function followRows(
   timeoutMs: number
 ): Promise<number> {
   const { out, signal } = context
-  const { results, downloads } = await queueBatch(client, items)
+  const { results, downloads } = await client.ask('POST /downloads/batch', { body: { items } })
   const failures: CliError[] = []
   const fail = ({ target }: GetRequest, error: CliError): void => {
     failures.push(error)
@@ -257,17 +249,6 @@ async function followRows(
   const wanted = items.length - skipped.length
   const message = t`${failures.length} of ${wanted} rows were not downloaded`
   throw new CliError(failures.length < wanted ? 'incomplete' : first.code, message, { cause: first })
-}
-
-async function queueBatch(client: ApiClient, items: BatchItem[]): Promise<Batch> {
-  try {
-    return await client.ask('POST /downloads/batch', { body: { items } })
-  } catch (cause) {
-    // An older node takes `batch` for the id of a download.
-    if (!(cause instanceof CliError) || !['method-not-allowed', 'not-found'].includes(cause.code)) throw cause
-    const message = t`the running node is an older version, and nothing was downloaded; get one row at a time, or restart the node with: p2pnode restart --upgrade`
-    throw new CliError('conflict', message, { cause })
-  }
 }
 
 type Events = AsyncIterable<GetEvent> | GetEvent[]

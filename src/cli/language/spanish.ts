@@ -145,6 +145,12 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'a este enlace le faltan archivos que ahora no están disponibles, y get --update los eliminaría; los seguidores los conservan. Consulta: p2pnode shares',
   'warning: {}: {}': 'aviso: {}: {}',
   'note: {}: {}': 'nota: {}: {}',
+  '{} file or folder': '{} archivo o carpeta',
+  '{} files or folders': '{} archivos o carpetas',
+  'left out {}; to list them: {}': 'sin compartir: {}; para ver la lista: {}',
+  'left out {} so far; for the full list: {}':
+    'sin compartir hasta ahora: {}; para ver la lista completa: {}',
+  'cannot count the files that {} leaves out: {}': 'no se pueden contar los archivos excluidos de {}: {}',
   'the files are being listed and hashed; see: p2pnode shares':
     'los archivos se están leyendo; míralo con: shares',
   'only {} can find and download these files, and only while connected to this node; to get a link: p2pnode link PATH':
@@ -283,8 +289,6 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'las demás descargas también continúan en segundo plano',
   'row {}: {}': 'fila {}: {}',
   'skipping rows that the search did not show: {}': 'se omiten las filas que la búsqueda no mostró: {}',
-  'the running node is an older version, and nothing was downloaded; get one row at a time, or restart the node with: p2pnode restart --upgrade':
-    'el nodo en marcha es de una versión anterior y no se descargó nada; descarga las filas de una en una, o reinicia el nodo con: p2pnode restart --upgrade',
   '{} of {} rows were not downloaded': 'no se descargaron {} de {} filas',
   'saved; to apply it now: p2pnode restart': 'guardado; para aplicarlo ahora: p2pnode restart',
   'not available': 'ya no disponible',

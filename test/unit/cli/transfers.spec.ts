@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { resolve, sep } from 'node:path'
-import { HttpError } from '../../../src/adapters/http/errors.ts'
 import type { Upload } from '../../../src/node/api/api.ts'
 import { NodeError } from '../../../src/node/api/errors.ts'
 import { aDownload } from '../../support/api-samples.ts'
@@ -131,14 +130,6 @@ describe('commands that move files', () => {
       ['watchDownload', { id: 'd1', timeoutMs: 5_000 }],
       ['watchDownload', { id: 'd3', timeoutMs: 5_000 }]
     ])
-  })
-
-  it('get of rows advises a restart of a node that has no batches', async () => {
-    await using cli = await startCliNode()
-    cli.node.getBatch = () => Promise.reject(new HttpError('method-not-allowed', 'no route'))
-    const { code, err } = await cli.command('get 1-3')
-    assert.deepEqual([code, cli.node.asked], [2, []])
-    assert.match(err, /older version.*p2pnode restart --upgrade/)
   })
 
   it('get reports renamed and replaced files once, and then that the files were already there', async () => {

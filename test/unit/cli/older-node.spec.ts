@@ -1,0 +1,106 @@
+import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { createServer, request, type Server } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { type ApiAccess, readApiFile, writeApiFile } from '../../../src/adapters/http/api-file.ts'
+import { type CliNode, startCliNode } from '../../support/cli-node.ts'
+
+const query = (name: string, schema: object = {}): object => ({ in: 'query', name, schema })
+const body = (schema: object): object => ({ requestBody: { content: { 'application/json': { schema } } } })
+
+/** The OpenAPI document of a node that lacks most routes and options. */
+const DESCRIPTION = {
+  paths: {
+    '/api/v1/peers': { get: {} },
+    '/api/v1/settings': { get: {} },
+    '/api/v1/search': {
+      get: { parameters: [query('text'), query('strategy', { enum: ['auto', 'flood'] })] }
+    },
+    '/api/v1/downloads': { post: body({ anyOf: [{ properties: { target: {} } }, { type: 'null' }] }) },
+    '/api/v1/downloads/{id}': { delete: {} }
+  }
+}
+
+describe('commands for a running node of an older version', () => {
+  let cli: CliNode
+  let proxy: Server
+  let access: ApiAccess
+  let requests: string[]
+
+  before(async () => {
+    cli = await startCliNode()
+    proxy = createServer((incoming, reply) => {
+      const { method, url = '', headers } = incoming
+      requests.push(`${method} ${url.replace('/api/v1', '')}`)
+      if (url.endsWith('/openapi.json')) return reply.end(JSON.stringify(DESCRIPTION))
+      if (url.endsWith('/settings')) return reply.end(JSON.stringify({ settings: [] }))
+      if (url.endsWith('/status'))
+        return reply.end(JSON.stringify({ ...cli.node.status(), reach: undefined }))
+      const target = new URL(url, cli.server.url)
+      const options = { method, headers: { ...headers, host: target.host }, agent: false }
+      return incoming.pipe(
+        request(target, options, answer =>
+          answer.pipe(reply.writeHead(answer.statusCode ?? 500, answer.headers))
+        )
+      )
+    })
+    await once(proxy.listen(0, '127.0.0.1'), 'listening')
+    const url = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`
+    access = { ...((await readApiFile(cli.data)) as ApiAccess), url }
+  })
+
+  beforeEach(async () => {
+    requests = []
+    await writeApiFile(cli.data, { ...access, version: undefined })
+  })
+
+  after(async () => {
+    await proxy[Symbol.asyncDispose]()
+    await cli[Symbol.asyncDispose]()
+  })
+
+  for (const [line, lacking] of Object.entries({
+    'downloads clear': 'this command',
+    'get 1-3': 'this command',
+    'get 1 --parents': 'the option "parents"',
+    'search lake --all': 'the option "all"',
+    'search lake --strategy index': 'the option "strategy" with this value'
+  }))
+    it(`${line} sends nothing, and advises a restart`, async () => {
+      const { code, err } = await cli.command(line)
+      assert.match(err, new RegExp(`older version that does not support ${lacking};.* restart --upgrade\n$`))
+      assert.deepEqual([code, requests], [2, ['GET /openapi.json']])
+    })
+
+  it('work if the node supports what the user asked for', async () => {
+    for (const line of ['get 1', 'search lake --strategy flood'])
+      assert.equal((await cli.command(line)).code, 0, line)
+    assert.deepEqual(
+      requests.filter(each => each.startsWith('GET /search')),
+      ['GET /search?text=lake&strategy=flood']
+    )
+  })
+
+  it('config set advises a restart for a setting that the node lacks', async () => {
+    const { code, err } = await cli.command('config set port-mapping off')
+    assert.equal(code, 2)
+    assert.match(err, /does not support the setting port-mapping;.* restart --upgrade/)
+  })
+
+  it('status shows a node that does not report its reach', async () => {
+    const { code, out } = await cli.command('status')
+    assert.deepEqual([code, /^peers /m.test(out), /^reachable /m.test(out)], [0, true, false])
+  })
+
+  it('restart replaces a node that cannot restart itself, but only with --yes', async () => {
+    const { code, err } = await cli.command('restart')
+    assert.equal(code, 2)
+    assert.match(err, /does not record all its flags.*add --yes/)
+  })
+
+  it('are not checked for a node of this version', async () => {
+    await writeApiFile(cli.data, access)
+    assert.equal((await cli.command('downloads clear')).code, 0)
+    assert.ok(!requests.includes('GET /openapi.json'))
+  })
+})
