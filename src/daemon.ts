@@ -207,7 +207,7 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
     },
     setShares: async paths => await runs.parts.configured?.set(paths),
     stop: async () => {
-      if (stopped === undefined) await runs.parts.node.leave()
+      if (stopped === undefined) await runs.parts.node.leave({ keep: true })
       await stop()
     }
   }

@@ -14,23 +14,26 @@ export interface AllEntriesInit {
   self: PeerKey
   own: Entries
   others: Entries
+  /** The lists of offline members. */
+  kept?: Entries | undefined
   isBlocked?: (cid: string) => boolean
 }
 
 export class AllEntries implements Entries {
   readonly #self: PeerKey
   readonly #own: Entries
-  readonly #others: Entries
+  /** Those of others. */
+  readonly #others: Entries[]
   readonly #isShown: (offer: Offer) => boolean
 
-  constructor({ self, own, others, isBlocked }: AllEntriesInit) {
+  constructor({ self, own, others, kept, isBlocked }: AllEntriesInit) {
     this.#isShown = ({ entry }) => !isBlocked?.(entry.cid)
     this.#self = self
     this.#own = own
-    this.#others = others
+    this.#others = kept === undefined ? [others] : [others, kept]
   }
 
-  /** Without a provider, `limit` applies to own entries and to those of others separately. */
+  /** Without a provider, `limit` applies to each store separately. */
   search(query: ParsedQuery, { limit, provider, cursor, usesTags }: SearchRange): FoundOffers {
     // The entries of others have no tags.
     const search = (store: Entries, range: SearchRange): FoundOffers =>
@@ -38,19 +41,25 @@ export class AllEntries implements Entries {
         ? store.search(query, { ...range, usesTags })
         : { offers: [] }
     if (provider === this.#self) return this.#shown(search(this.#own, { limit, cursor }))
-    if (provider !== undefined) return this.#shown(search(this.#others, { limit, provider, cursor }))
-    const [ownAt, othersAt] = cursor?.split(' ') ?? []
-    const step = (store: Entries, at: string | undefined): FoundOffers =>
-      at === END ? { offers: [] } : search(store, { limit, cursor: at })
-    const own = this.#shown(step(this.#own, ownAt))
-    const others = this.#shown(step(this.#others, othersAt))
+    if (provider !== undefined)
+      return this.#shown(search(this.#storeOf(provider), { limit, provider, cursor }))
+    const cursors = cursor?.split(' ') ?? []
+    const steps = [this.#own, ...this.#others].map(
+      (store, i): FoundOffers =>
+        cursors[i] === END ? { offers: [] } : this.#shown(search(store, { limit, cursor: cursors[i] }))
+    )
     return {
-      offers: [...own.offers, ...others.offers],
-      ...((own.cursor ?? others.cursor) !== undefined && {
-        cursor: `${own.cursor ?? END} ${others.cursor ?? END}`
+      offers: steps.flatMap(({ offers }) => offers),
+      ...(steps.some(step => step.cursor !== undefined) && {
+        cursor: steps.map(step => step.cursor ?? END).join(' ')
       }),
-      ...((own.isFailed ?? others.isFailed) && { isFailed: true })
+      ...(steps.some(({ isFailed }) => isFailed) && { isFailed: true })
     }
+  }
+
+  #storeOf(provider: PeerKey): Entries {
+    if (provider === this.#self) return this.#own
+    return this.#others.findLast(store => store.count(provider) > 0) ?? (this.#others[0] as Entries)
   }
 
   #shown(found: FoundOffers): FoundOffers {
@@ -58,12 +67,11 @@ export class AllEntries implements Entries {
   }
 
   byCid(cid: string): Offer[] {
-    return [...this.#own.byCid(cid), ...this.#others.byCid(cid)].filter(this.#isShown)
+    return [this.#own, ...this.#others].flatMap(store => store.byCid(cid)).filter(this.#isShown)
   }
 
   count(provider?: PeerKey): number {
-    return provider == null
-      ? this.#own.count() + this.#others.count()
-      : (provider === this.#self ? this.#own : this.#others).count(provider)
+    if (provider !== undefined) return this.#storeOf(provider).count(provider)
+    return this.#others.reduce((sum, store) => sum + store.count(), this.#own.count())
   }
 }

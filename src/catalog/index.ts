@@ -2,6 +2,7 @@ export { AllEntries } from './all-entries.ts'
 export { AnnounceBudget } from './announce-budget.ts'
 export { bytesOf, CACHE_LIMITS, type CacheLimits, PAGE_BYTES } from './cache-size.ts'
 export { QueryError } from './errors.ts'
+export { KEPT_LIMITS, KeptCatalog, type KeptCatalogInit, type KeptState } from './kept-catalog.ts'
 export {
   type HeadVerdict,
   KnownCatalog,
@@ -21,6 +22,7 @@ export type {
   EntryStore,
   FoundOffers,
   HeadSeal,
+  KeptStore,
   Offer,
   OwnPages,
   PageFacts,

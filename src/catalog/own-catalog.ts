@@ -42,6 +42,8 @@ export interface OwnCatalogInit {
   ttlS: number
   /** `seq` of the last head that was ever published with this key, 0 for none. */
   lastSeq: number
+  /** The node is in a group, whose members may keep its list. */
+  isKept?: boolean | undefined
 }
 
 export interface Published {
@@ -60,7 +62,7 @@ interface Delta {
   removed: EntryKey[]
 }
 
-type Content = Pick<Head, 'listing' | 'hasTags'>
+type Content = Pick<Head, 'listing' | 'hasTags' | 'isKept' | 'keepsSeq'>
 
 export class OwnCatalog {
   readonly #init: OwnCatalogInit
@@ -153,7 +155,8 @@ export class OwnCatalog {
       if (this.#pages === undefined || this.#withdrawal.isWaiting) await this.#settle()
       const content = {
         listing: this.#isCut && listing === 'whole' ? 'partial' : listing,
-        ...(hasTags && { hasTags })
+        ...(hasTags && { hasTags }),
+        ...(this.#init.isKept && { isKept: true as const })
       }
       return await this.#announce(this.#pages ?? [], content, now)
     })
@@ -174,10 +177,10 @@ export class OwnCatalog {
     this.#dirty = true
   }
 
-  /** Makes a head without entries. It does not wait for pages that are being built. */
-  async goodbye(now: number): Promise<Published> {
+  /** Makes a head without entries. It does not wait for pages that are being built. @param keepsSeq - see `Head` */
+  async goodbye(now: number, keepsSeq?: number): Promise<Published> {
     this.#hasBase = false
-    const published = await this.#announce([], {}, now)
+    const published = await this.#announce([], keepsSeq === undefined ? {} : { keepsSeq }, now)
     this.#hasBase = false
     return published
   }

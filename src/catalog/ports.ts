@@ -2,7 +2,7 @@
  * What the catalog needs from outside: a place for entries, signatures, and ways to other nodes.
  */
 import type { PeerKey } from '../base/ports.ts'
-import type { CatalogMessage, HeadNotice } from '../wire/catalog-message.ts'
+import type { CatalogMessage } from '../wire/catalog-message.ts'
 import type { Entry } from '../wire/entry.ts'
 import type { ParsedQuery } from './query-text.ts'
 
@@ -17,6 +17,8 @@ export interface SearchRange {
   limit: number
   /** Undefined: all providers. */
   provider?: PeerKey | undefined
+  /** Without `provider`: only these. */
+  among?: readonly PeerKey[] | undefined
   /** From the previous result. One of another run of the store starts again at the top. */
   cursor?: string | undefined
   /** Own entries also match by their tags, and come with them. */
@@ -75,6 +77,24 @@ export interface EntryStore {
   batch<Result>(run: () => Result): Result
 }
 
+/** A store that outlasts its node's run, and that can be read by path. A range includes `from`, and not `to`. */
+export interface KeptStore extends EntryStore {
+  providers(): PeerKey[]
+  /** In the order of their paths. */
+  filesBetween(provider: PeerKey, from: string, to: string, limit: number): Entry[]
+  totalsBetween(
+    provider: PeerKey,
+    from: string,
+    to: string
+  ): Pick<Entry, 'size' | 'modified'> & { files: number }
+  /** The entries that are folders. */
+  foldersBetween(provider: PeerKey, from: string, to: string): Entry[]
+  /** Bytes that it may still take without touching the disk's reserve; negative if that is in use. */
+  freeBytes(): number
+  /** Deletes everything, and returns the space to the disk. */
+  clear(): void
+}
+
 /** Pages in the order of their keys. `files`: all entries; `folders`: those that are folders; `bytes`: the sum of their sizes. */
 export type PageSet = ReadonlyArray<{ hash: string; files: number; bytes: number; folders: number }>
 
@@ -109,7 +129,7 @@ export interface CatalogLinks {
 
 /** The receiving side of the catalog exchange. */
 export interface CatalogServer {
-  onHeads(from: PeerKey, heads: readonly HeadNotice[], isLast: boolean): Promise<void>
+  onHeads(from: PeerKey, message: Extract<CatalogMessage, { type: 'heads' }>): Promise<void>
   /** Answers to a request, in order. Asking for the next one says that the peer took the one before. */
   answer(from: PeerKey, request: CatalogMessage, signal: AbortSignal): AsyncIterable<CatalogMessage>
 }

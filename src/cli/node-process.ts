@@ -77,7 +77,7 @@ export function isStopped(error: unknown): boolean {
 }
 
 export async function stopNode(node: ApiClient, signal: AbortSignal): Promise<void> {
-  await node.ask('POST /leave')
+  await node.ask('POST /leave', { body: { keep: true } })
   await untilGone(node, signal)
 }
 

@@ -45,6 +45,14 @@ export async function warnOfCopies(
   return puts.length > 0
 }
 
+/** After a withdrawal in a group. */
+export function warnIfStillListed({ out }: Context, { isStillListed }: Share): void {
+  if (isStillListed)
+    out.warn(
+      t`no member has received the withdrawal yet; the members keep listing these files until this node connects to one of them`
+    )
+}
+
 /** After Ctrl-C: names the shares that contain these paths. It uses its own client, because that of the command is aborted. */
 export async function warnStillShared({ out, dataFolder }: Context, paths: readonly string[]): Promise<void> {
   try {

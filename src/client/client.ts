@@ -61,10 +61,14 @@ export class ApiClient {
     return new ApiClient({ ...this.#access, url }, this.#advice, this.#signal, this.#terminal)
   }
 
-  /** False if the node is too old for the operation. */
-  async supports(name: OperationName): Promise<boolean> {
+  /** False if the node is too old for the operation, or for one of its query parameters. */
+  async supports(name: OperationName, parameter?: string): Promise<boolean> {
     const description = await this.#olderApi(name)
-    return description === undefined || routeOf(description, name) !== undefined
+    if (description === undefined) return true
+    const route = routeOf(description, name)
+    return parameter === undefined
+      ? route !== undefined
+      : route?.parameters?.some(each => each.name === parameter) === true
   }
 
   /** The OpenAPI document of a node that may be too old for the operation. */

@@ -98,7 +98,7 @@ export class DownloadBatch {
     using limit = timeLimit(this.#ports.clock, COMBINE_MS, this.#options.signal)
     const { signal } = limit
     try {
-      const listing = await this.#node.list({ place: peer, path, limit: Infinity }, { signal })
+      const listing = await this.#node.list({ place: peer, path, limit: Infinity, offline: true }, { signal })
       const cids = new Map(
         listing.items.flatMap(it => (it.isFolder || it.restricted ? [] : [[it.path, it.cid]]))
       )

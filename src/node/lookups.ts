@@ -65,6 +65,7 @@ export class Lookups {
             query &&
             (await this.#folders([...hits.values()], query, numbered, {
               ...options,
+              offline: request.offline,
               absent: absentIn(event)
             }))
           const shown = new Set((folders ?? numbered).map(({ row }) => row))
@@ -72,7 +73,9 @@ export class Lookups {
           if (event.next !== undefined) searches.skipRows(event.next, numbered.length)
           rows.noteSearch(event)
           this.#ports.onFound?.(new Set(hits.values().map(({ cid }) => cid)))
-          const offline = offlineMembers()
+          const offline = offlineMembers().map(each =>
+            request.offline ? each : { peerId: each.peerId, nickname: each.nickname }
+          )
           yield {
             ...event,
             ...(folders && { folders }),

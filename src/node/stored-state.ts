@@ -61,6 +61,8 @@ export const STATE = {
   'last-search.json': { scope: 'learned', durable: false },
   'seq.json': { scope: 'own', durable: false },
   'others.db': { scope: 'learned', durable: false },
+  'kept.db': { scope: 'learned', durable: false },
+  'kept-heads.json': { scope: 'learned', durable: true },
   'hashes.db': { scope: 'own', durable: false },
   'tags.db': { scope: 'own', durable: false },
   'catalogue.db': { scope: 'own', durable: false },

@@ -26,6 +26,7 @@ import { badInput, conflict, hasFault, listed, NodeError, notFound, unreachable 
 import type { RemotePath, Target } from './download/download-record.ts'
 import type { ProviderFinder } from './download/sources/provider-finder.ts'
 import { FOLDER_MIME } from './library/folder-pages.ts'
+import type { KeptContent } from './listings/kept-content.ts'
 import { cleanPath, type Listings } from './listings/listings.ts'
 import type { PeerFolders } from './listings/peer-folders.ts'
 import { filesNamed, onlyFile } from './named-files.ts'
@@ -48,6 +49,8 @@ interface Nicknames {
 
 export interface TargetPorts {
   resolveFolder: Listings['resolve']
+  /** What is at the path of an offline member, according to its kept list. */
+  kept?(place: RemotePath): Promise<KeptContent | undefined>
   uniqueName?: PeerFolders['uniqueName']
   self: PeerKey
   ownNickname?: string
@@ -325,13 +328,16 @@ export class Targets {
   async #atPeer(
     peer: PeerKey,
     path: string,
-    { signal, identify, publicOnly, isQueued, unanswered }: ResolveOptions & { isQueued?: boolean }
+    { signal, identify, publicOnly, isQueued, mayWait, unanswered }: ResolveOptions & { isQueued?: boolean }
   ): Promise<Target & Pick<NamedFolder, 'listed'>> {
     if (path === '')
       throw badInput(
         'target',
         'this is a peer name; add a path (PEER/PATH), or list its files with: p2pnode browse PEER'
       )
+    const kept =
+      (mayWait || isQueued) && identify === undefined && (await this.#fromKeptList(peer, cleanPath(path)))
+    if (kept) return kept
     if (unanswered?.get(peer) === Infinity)
       throw unreachable(`${this.nickname(peer) ?? peer} cannot be reached`, 'peer-unreachable')
     const target = await this.#ports
@@ -343,6 +349,15 @@ export class Targets {
     const { cid, name = cid, restricted } = target
     await this.#remember({ cid, name, ...(restricted && { restricted }), addresses: [`/p2p/${peer}`] })
     return { ...target, from: peer }
+  }
+
+  /** The owner is asked again when it returns. */
+  async #fromKeptList(peer: PeerKey, path: string): Promise<(Target & { listed: string }) | undefined> {
+    const { cid, folder } = (await this.#ports.kept?.({ peer, path })) ?? {}
+    if (cid === undefined) return undefined
+    this.#ports.finder.name(cid, [peer])
+    const name = path.slice(path.lastIndexOf('/') + 1)
+    return { cid, name, from: peer, listed: path, place: { peer, path, isFolder: folder !== undefined } }
   }
 
   /** `NICKNAME/PATH` if that peer has it, and otherwise the name, or the end of the path, of anyone's file. */

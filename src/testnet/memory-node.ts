@@ -27,7 +27,7 @@ export async function startMemoryNode({ index, folder, node }: StartOptions): Pr
     peerId: running.peerId,
     address: running.node.status().addresses[0] ?? '',
     folder,
-    stop: () => running.node.leave(),
+    stop: () => running.node.leave({ keep: true }),
     kill: running.stop,
     [Symbol.asyncDispose]: running.stop
   }

@@ -23,15 +23,16 @@ export interface HeadNotice {
   ageS?: number | undefined
 }
 
+/** With `kept`, a message is about the lists that a group keeps. `wantsKept` asks for all their heads. */
 export type CatalogMessage =
   /** Unasked: heads that are new to the sender. No answer. `last` ends the first exchange of a link. */
-  | { type: 'heads'; heads: HeadNotice[]; last?: true }
+  | { type: 'heads'; heads: HeadNotice[]; last?: true; kept?: true; wantsKept?: true }
   /** Request: the pages of a provider's newest head. Answer: `page-list`, or `unknown`. */
-  | { type: 'get-page-list'; provider: PeerKey }
+  | { type: 'get-page-list'; provider: PeerKey; kept?: true }
   /** `hashes`: all page hashes in order, hex; sha2-256 over them is the head's `pagesRoot`. */
   | { type: 'page-list'; envelope: Uint8Array; hashes: string[] }
   /** Request: some pages, by hash, hex. Answer: a `page` for each one still there, in the order asked, then `end`. `single`: also the only page of each of these providers. */
-  | { type: 'get-pages'; provider: PeerKey; hashes: string[]; single?: PeerKey[] }
+  | { type: 'get-pages'; provider: PeerKey; hashes: string[]; single?: PeerKey[]; kept?: true }
   /** `bytes`: the page as its provider encoded it. */
   | { type: 'page'; bytes: Uint8Array }
   | { type: 'end' }
@@ -47,13 +48,19 @@ const NOTICE = form.record<HeadNotice, pb.HeadNotice>({
 })
 
 const MESSAGE = form.oneOf<CatalogMessage, pb.CatalogMessage>({
-  heads: form.record({ heads: form.list(NOTICE, MAX_HEADS_PER_FRAME), last: form.flag }),
-  'get-page-list': form.record({ provider: form.peer }),
+  heads: form.record({
+    heads: form.list(NOTICE, MAX_HEADS_PER_FRAME),
+    last: form.flag,
+    kept: form.optionalFlag,
+    wantsKept: form.optionalFlag
+  }),
+  'get-page-list': form.record({ provider: form.peer, kept: form.optionalFlag }),
   'page-list': form.record({ envelope, hashes }),
   'get-pages': form.record({
     provider: form.peer,
     hashes,
-    single: form.orEmpty(form.list(form.peer, MAX_SINGLE_PAGES), [])
+    single: form.orEmpty(form.list(form.peer, MAX_SINGLE_PAGES), []),
+    kept: form.optionalFlag
   }),
   page: {
     toWire: ({ bytes }) => ({ encoded: some(bytes, 'page', MAX_PAGE_BYTES) }),

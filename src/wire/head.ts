@@ -26,6 +26,10 @@ export interface Head {
   folders?: number | undefined
   /** Its files also match by their tags, which are not in its pages. */
   hasTags?: true | undefined
+  /** The members of its group may keep its pages while it is offline. */
+  isKept?: true | undefined
+  /** Of a goodbye: the head whose pages stay kept. */
+  keepsSeq?: number | undefined
 }
 
 /** A head whose signature was checked, with the envelope that carries it. */
@@ -46,7 +50,9 @@ const HEAD = form.record<Head, pb.Head>({
   pagesRoot: form.exactly(HASH_BYTES),
   listing: form.orEmpty(LISTING, 0),
   folders: form.optional(form.count),
-  hasTags: form.optionalFlag
+  hasTags: form.optionalFlag,
+  isKept: form.optionalFlag,
+  keepsSeq: form.optional(form.count)
 })
 
 /** Payload of a signed envelope. Whether the signer is the provider, and whether `seq` is of our time, is for the caller to check. */

@@ -43,7 +43,7 @@ export function nodeHandlers(answers: Answers, { contentPath, roleOf }: Callers)
       const sinceId = lastEventId(request) ?? request.query.since
       return answers.events(reply, signal, asNumbered(node.events({ signal, sinceId })))
     },
-    'POST /leave': (request, reply, node) => leave(node, request, reply),
+    'POST /leave': (request, reply, node) => leave(node, request, reply, request.body?.keep),
     'POST /restart': (_request, _reply, node) => node.restart().then(() => ({ restarted: true as const })),
 
     'POST /shares': async ({ body: { path, yes, ...options } }, _reply, node) => {
@@ -150,8 +150,13 @@ export function nodeHandlers(answers: Answers, { contentPath, roleOf }: Callers)
 }
 
 /** Leaving stops this server too, so it starts after the response is sent. */
-export function leave(node: NodeApi, request: FastifyRequest, reply: FastifyReply): { leaving: true } {
-  reply.raw.once('close', () => node.leave().catch(error => request.log.error(error)))
+export function leave(
+  node: NodeApi,
+  request: FastifyRequest,
+  reply: FastifyReply,
+  keep?: boolean
+): { leaving: true } {
+  reply.raw.once('close', () => node.leave({ keep }).catch(error => request.log.error(error)))
   reply.header('connection', 'close')
   return { leaving: true }
 }

@@ -22,12 +22,12 @@ export interface Candidates {
 export function candidates(
   sql: Statements,
   query: ParsedQuery,
-  provider: number | undefined,
+  providers: readonly number[] | undefined,
   { floor, below }: IdRange,
   wanted = MAX_CANDIDATES
 ): Candidates {
   const most = Math.min(MAX_CANDIDATES, wanted)
-  const ids = candidateIds(sql, query, provider, [below, most + 1]).filter(id => id >= floor)
+  const ids = candidateIds(sql, query, providers, [below, most + 1]).filter(id => id >= floor)
   const examined = ids.slice(0, most)
   const rows = sql.fitting.all(JSON.stringify(examined), query.minSize, query.maxSize, query.newerThan)
   return {
@@ -39,7 +39,7 @@ export function candidates(
 function candidateIds(
   sql: Statements,
   query: ParsedQuery,
-  provider: number | undefined,
+  providers: readonly number[] | undefined,
   range: [below: number, limit: number]
 ): number[] {
   const idsOf = (rows: unknown): number[] => (rows as Array<[number]>).map(([id]) => id)
@@ -47,7 +47,7 @@ function candidateIds(
     return [...new Set(query.cids)]
       .flatMap(cid => idsOf(sql.idsByCid.all(cidToBytes(cid), ...range)))
       .sort((a, b) => b - a)
-  const text = matchText(query, provider, cheapPrefixes(sql, query.words))
+  const text = matchText(query, providers, cheapPrefixes(sql, query.words))
   return idsOf(text === undefined ? sql.ids.all(...range) : sql.idsByWords.all(text, ...range))
 }
 

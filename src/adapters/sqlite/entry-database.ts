@@ -30,7 +30,8 @@ create index page_gone on page (id) where gone = 1;
 create index page_by_provider on page (provider);
 
 -- Entries. Numbers grow, so the newest have the highest. page is the page that an entry was put with last: an entry that only
--- moves to another page, as most do when a page splits, keeps its number and its words.
+-- moves to another page, as most do when a page splits, keeps its number and its words. owner is the number of its
+-- provider, negated for a folder.
 create table entry (
   id integer primary key,
   page integer not null,
@@ -38,7 +39,8 @@ create table entry (
   path text not null,
   size integer not null,
   mime text not null,
-  modified integer not null
+  modified integer not null,
+  owner integer not null
 ) strict;
 create index entry_by_entry on entry (cid, path);
 
@@ -52,10 +54,14 @@ create virtual table entry_words using fts5 (
 insert into entry_words (entry_words, rank) values ('automerge', 0);
 insert into entry_words (entry_words, rank) values ('crisismerge', 1000);
 `
+/** It has all that the totals of a folder need. */
+const PATH_INDEX = 'create index entry_by_path on entry (owner, path, page, size, modified)'
 /** The maintenance thread makes most checkpoints. Under constant writes it never catches up, so writers make one at 16 MiB. */
 const SETTINGS = 'pragma wal_autocheckpoint = 4096; pragma cache_size = -8000'
 
 export interface OpenOptions {
+  /** It outlasts the run, so a change of the schema needs a migration. */
+  isKept?: boolean | undefined
   /** The file is on a network disk. */
   onNetwork?: boolean | undefined
   /** How long a write waits for another writer, ms. */
@@ -64,13 +70,13 @@ export interface OpenOptions {
 
 export function entryDatabase(
   path: string,
-  { onNetwork, busyMs }: OpenOptions,
+  { onNetwork, busyMs, isKept }: OpenOptions,
   { onOpen, ...listeners }: Pick<DatabaseOptions, 'onOpen' | 'onCorrupt' | 'onTrouble'> = {}
 ): DatabaseFile {
   return new DatabaseFile(path, {
     ...listeners,
-    migrations: [SCHEMA],
-    synchronous: 'off',
+    migrations: isKept ? [SCHEMA, PATH_INDEX] : [SCHEMA],
+    synchronous: isKept ? 'normal' : 'off',
     isRebuildable: true,
     isShared: true,
     isWrittenUnannounced: true,

@@ -6,17 +6,18 @@
  */
 
 import { randomBytes, randomInt } from 'node:crypto'
-import { rmSync } from 'node:fs'
+import { rmSync, statfsSync } from 'node:fs'
+import { dirname } from 'node:path'
 import type { DatabaseSync } from 'node:sqlite'
 import type { PeerKey } from '../../base/ports.ts'
 import {
   beginningOf,
   type CachedFolder,
-  type EntryStore,
   EVERYTHING,
   type FoundOffers,
   folderNameMarks,
   hasWords,
+  type KeptStore,
   matchesFilters,
   type Offer,
   type PageFacts,
@@ -25,10 +26,11 @@ import {
   type SearchRange,
   stepSearch
 } from '../../catalog/index.ts'
+import { RESERVE_BYTES } from '../../node/download/disk-full.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { cidFromBytes } from '../../wire/ids.ts'
 import { candidates, rowsOf } from './candidates.ts'
-import { deleteDatabase } from './database.ts'
+import { deleteDatabase, isBusy, isDiskTrouble } from './database.ts'
 import type { DatabaseFile } from './database-file.ts'
 import { entryDatabase } from './entry-database.ts'
 import { idsOf, Maintenance } from './maintenance.ts'
@@ -42,6 +44,8 @@ import { type EntryRow, entryOf, prepareStatements, type Statements } from './st
 const SPARE_CANDIDATES = 100
 
 export interface SqliteEntryStoreOptions {
+  /** The entries outlast the run. If the disk fails, they are deleted instead of being moved to memory. */
+  isKept?: boolean
   /** The file lies on a network disk. */
   onNetwork?: boolean
   /** False: nobody tidies up, for tests that do it themselves. */
@@ -58,8 +62,9 @@ type Change =
   | { kind: 'put'; provider: PeerKey; hash: string; entries: readonly Entry[] }
   | { kind: 'drop'; provider: PeerKey; hash: string }
 
-export class SqliteEntryStore implements EntryStore {
+export class SqliteEntryStore implements KeptStore {
   readonly #file: DatabaseFile
+  readonly #isKept: boolean
   readonly #schedule: MaintenanceSchedule | undefined
   /** Of a copy in memory, which no other thread can open. */
   #maintenance: Maintenance | undefined
@@ -74,10 +79,11 @@ export class SqliteEntryStore implements EntryStore {
   /** Prefix of cursors. It changes whenever row ids may be reused. */
   #run = ''
 
-  /** Makes an empty database, and deletes it at `close`. */
+  /** Unless it is kept, makes an empty database, and deletes it at `close`. */
   constructor(path: string, options: SqliteEntryStoreOptions = {}) {
-    const { onNetwork, busyMs } = options
-    const opening = { onNetwork, busyMs }
+    const { onNetwork, busyMs, isKept = false } = options
+    const opening = { onNetwork, busyMs, isKept }
+    this.#isKept = isKept
     this.#file = entryDatabase(path, opening, {
       onOpen: connection => this.#load(connection),
       onCorrupt: (aside, error) => {
@@ -94,15 +100,34 @@ export class SqliteEntryStore implements EntryStore {
       this.#schedule = new MaintenanceSchedule({ path, opening, onSwept: page => this.#gone.delete(page) })
     // Left by a node that ended while it returned to the disk.
     rmSync(`${path}-draft`, { force: true })
-    deleteDatabase(path)
+    if (!isKept) deleteDatabase(path)
     this.#file.open()
+    // The last run may have left dropped pages.
+    if (this.count() > 0 || this.#sql.goneEntries.get()?.n) this.#tidyUp()
   }
 
   async close(): Promise<void> {
     await this.#schedule?.stop()
     if (!this.#database.isOpen) return
     this.#file.close()
+    if (!this.#isKept) deleteDatabase(this.#file.path)
+  }
+
+  clear(): void {
+    void this.#schedule?.stop()
+    this.#file.close()
     deleteDatabase(this.#file.path)
+    this.#file.open()
+  }
+
+  freeBytes(): number {
+    if (this.trouble !== undefined) return 0
+    const { bavail, bsize } = statfsSync(dirname(this.#file.path))
+    return bavail * bsize - RESERVE_BYTES
+  }
+
+  providers(): PeerKey[] {
+    return this.#pages.providers()
   }
 
   putPage(provider: PeerKey, hash: string, entries: readonly Entry[]): void {
@@ -143,9 +168,10 @@ export class SqliteEntryStore implements EntryStore {
     })
   }
 
-  search(query: ParsedQuery, { limit, provider, cursor }: SearchRange): FoundOffers {
-    const number = provider === undefined ? undefined : this.#writer.numbers.get(provider)
-    if (provider !== undefined && (number === undefined || this.count(provider) === 0)) return { offers: [] }
+  search(query: ParsedQuery, { limit, provider, among, cursor }: SearchRange): FoundOffers {
+    const only = (provider === undefined ? among : [provider])?.filter(each => this.count(each) > 0)
+    if (only?.length === 0) return { offers: [] }
+    const numbers = only?.map(each => this.#writer.numbers.get(each) as number)
     const isInexact =
       query.phrases.length + query.excluded.length + query.cids.length > 0 || query.words.some(beginningOf)
     // Single words were looked up as they are; only what the index cannot say needs the path in words.
@@ -156,11 +182,11 @@ export class SqliteEntryStore implements EntryStore {
     const offers: Offer[] = []
     let isFailed = false
     const next = stepSearch({ run: this.#run, nextId: this.#writer.nextEntry }, cursor, range => {
-      const examined = this.#read(sql => candidates(sql, query, number, range, wanted))
+      const examined = this.#read(sql => candidates(sql, query, numbers, range, wanted))
       isFailed ||= examined === undefined
       for (const row of examined?.rows ?? []) {
         const page = this.#pages.byId(row[1])
-        if (page === undefined || (provider !== undefined && page.provider !== provider)) continue
+        if (page === undefined || only?.includes(page.provider) === false) continue
         const entry = entryOf(row)
         if (!matchesFilters(query, entry) || (needsWords && !hasWords(query, entry))) continue
         if (offers.length === limit) return row[0] + 1
@@ -177,13 +203,34 @@ export class SqliteEntryStore implements EntryStore {
     const number = this.#writer.numbers.get(provider)
     if (number === undefined) return undefined
     const marks = folderNameMarks(path.slice(path.lastIndexOf('/') + 1))
-    const values = [matchText({ ...EVERYTHING, marks }, number) as string, `${path}/`, `${path}0`]
+    const values = [matchText({ ...EVERYTHING, marks }, [number]) as string, `${path}/`, `${path}0`]
     const { files, size } = this.#read(sql => sql.totalsBelow.get(...values)) ?? {}
     const cids = (limit: number): string[] =>
       (this.#read(sql => sql.cidsBelow.all(...values, limit)) ?? []).map(({ cid }) =>
         cidFromBytes(cid as Uint8Array)
       )
     return files ? { files: files as number, size: size as number, cids } : undefined
+  }
+
+  filesBetween(provider: PeerKey, from: string, to: string, limit: number): Entry[] {
+    return this.#between(this.#numberOf(provider), from, to, limit)
+  }
+
+  foldersBetween(provider: PeerKey, from: string, to: string): Entry[] {
+    return this.#between(-this.#numberOf(provider), from, to, -1)
+  }
+
+  totalsBetween(provider: PeerKey, from: string, to: string): ReturnType<KeptStore['totalsBetween']> {
+    const totals = this.#read(sql => sql.totalsBetween.get(this.#numberOf(provider), from, to))
+    return { files: 0, size: 0, modified: 0, ...totals }
+  }
+
+  #between(...values: [owner: number, from: string, to: string, limit: number]): Entry[] {
+    return (this.#read(sql => sql.between.all(...values) as unknown as EntryRow[]) ?? []).map(entryOf)
+  }
+
+  #numberOf(provider: PeerKey): number {
+    return this.#writer.numbers.get(provider) ?? 0
   }
 
   byCid(cid: string): Offer[] {
@@ -238,9 +285,18 @@ export class SqliteEntryStore implements EntryStore {
     try {
       write()
     } catch (error) {
-      this.#file.recover(error)
-      this.#redo()
+      this.#recover(error)
     }
+  }
+
+  #recover(error: unknown): void {
+    if (this.#isKept && isBusy(error)) throw error
+    if (this.#isKept && isDiskTrouble(error)) {
+      this.#file.close()
+      deleteDatabase(this.#file.path)
+    }
+    this.#file.recover(error)
+    this.#redo()
   }
 
   #write(change: Change): void {
@@ -276,8 +332,7 @@ export class SqliteEntryStore implements EntryStore {
     try {
       return run(this.#sql)
     } catch (error) {
-      this.#file.recover(error)
-      this.#redo()
+      this.#recover(error)
       return undefined
     }
   }

@@ -62,6 +62,10 @@ export class PageIndex {
     return [...(this.#shelves.get(provider)?.pages.values() ?? [])]
   }
 
+  providers(): PeerKey[] {
+    return [...this.#shelves.keys()]
+  }
+
   count(provider?: PeerKey): number {
     return provider === undefined ? this.#entries : (this.#shelves.get(provider)?.entries ?? 0)
   }

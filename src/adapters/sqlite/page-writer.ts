@@ -84,7 +84,8 @@ export class PageWriter {
   #addEntry(entry: Entry, page: number, provider: number): number {
     const id = this.#nextEntry++
     const { cid, path, size, mime, modified } = entry
-    this.#sql.addEntry.run(id, page, cidToBytes(cid), path, size, mime, modified)
+    const owner = mime === 'inode/directory' ? -provider : provider
+    this.#sql.addEntry.run(id, page, cidToBytes(cid), path, size, mime, modified, owner)
     this.#sql.addWords.run(id, `${rowWords(entry)} ${providerWord(provider)}`)
     this.ids.set(entry, id)
     return id

@@ -38,7 +38,7 @@ export function termsOf(words: readonly string[], looseWords: readonly string[])
  */
 export function matchText(
   query: ParsedQuery,
-  provider?: number,
+  providers?: readonly number[],
   prefixes?: ReadonlyMap<string, string[]>
 ): string | undefined {
   const terms = query.words.flatMap(word => wordMatch(query, word, '', prefixes) ?? [])
@@ -52,7 +52,7 @@ export function matchText(
     terms,
     [...new Set(query.mimes)].map(mime => [`@${mime}`])
   )
-  if (provider !== undefined) terms.push(quoted(providerWord(provider)))
+  if (providers !== undefined) terms.push(anyOf(providers.map(providerWord).map(quoted)))
   if (terms.length === 0) return undefined
   const excluded = query.excluded
     .filter(words => words.length === 1)

@@ -14,6 +14,10 @@ const ENTRY = 'e.id, e.page, e.cid, e.path, e.size, e.mime, e.modified'
 const BELOW = `from entry_words w cross join entry e on e.id = w.rowid cross join page p on p.id = e.page
   where entry_words match ? and e.path > ? and e.path < ? and p.gone = 0 and e.mime <> 'inode/directory'`
 
+/** The entries of one owner in a range of paths. */
+const BETWEEN = `from entry e where e.owner = ? and e.path >= ? and e.path < ?
+  and e.page not in (select id from page where gone = 1)`
+
 export type Statements = ReturnType<typeof prepareStatements>
 
 export function prepareStatements(database: DatabaseSync) {
@@ -42,7 +46,7 @@ export function prepareStatements(database: DatabaseSync) {
     renumberPage: prepare('update page set id = ? where id = ?'),
     deletePage: prepare('delete from page where id = ?'),
     entriesOf: prepare('select entries from page where id = ?'),
-    addEntry: prepare('insert into entry values (?, ?, ?, ?, ?, ?, ?)'),
+    addEntry: prepare('insert into entry values (?, ?, ?, ?, ?, ?, ?, ?)'),
     addWords: prepare('insert into entry_words (rowid, words) values (?, ?)'),
     pagesOf: rows('select e.id, e.page from json_each(?) n cross join entry e on e.id = n.value'),
     moveEntries: prepare('update entry set page = ? where id in (select value from json_each(?))'),
@@ -63,6 +67,10 @@ export function prepareStatements(database: DatabaseSync) {
     ),
     totalsBelow: prepare(`select count(*) as files, total(e.size) as size ${BELOW}`),
     cidsBelow: prepare(`select e.cid ${BELOW} order by e.path limit +?`),
+    between: rows(`select ${ENTRY} ${BETWEEN} order by e.path limit +?`),
+    totalsBetween: prepare(
+      `select count(*) as files, total(e.size) as size, coalesce(max(e.modified), 0) as modified ${BETWEEN}`
+    ),
     // In the order of the words.
     occurrence: prepare('select term from temp.occurrence where term >= ? and term <= ? limit 1 offset +?'),
     fitting: rows(

@@ -10,6 +10,7 @@ import type { BrowseSummary } from '../../node/api/listing-shapes.ts'
 import { subfolderRows } from '../../node/search/folder-rows.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
 import type { Context } from '../context.ts'
+import { offlineMemberText, usesKeptLists } from '../kept-lists.ts'
 import { t } from '../language/language.ts'
 import { jsonLine, safe, shortenMiddle } from '../render/safe-text.ts'
 import { pad } from '../render/table.ts'
@@ -25,11 +26,19 @@ const LEAST_PATH_COLUMNS = 16
 
 type EntryCells = readonly [row: string, size: string, modified: string, cid: string, path: string]
 
-export async function browse({ client, out, world }: Context, typed: string): Promise<typeof EXIT.done> {
+export async function browse(
+  context: Context,
+  typed: string,
+  flags: { offline?: boolean } = {}
+): Promise<typeof EXIT.done> {
+  const { client, out, world } = context
   const { parseText } = await import('../../typed/parse-target.ts')
   const { kind, text } = parseText(typed)
   const peer = kind === 'link' ? text : typed
-  const query = world.stdout.isTTY && !out.json ? { collapseAbove: MAX_SHOWN_FILES } : {}
+  const query = {
+    ...(world.stdout.isTTY && !out.json && { collapseAbove: MAX_SHOWN_FILES }),
+    ...((await usesKeptLists(context, 'GET /browse/:peer', flags.offline)) && { offline: true })
+  }
   const printer = (out.json ? jsonPrinter : rowPrinter)(world.stdout)
   for await (const event of (await client()).events('GET /browse/:peer', { params: { peer }, query })) {
     if (event.type === 'entry') {
@@ -41,7 +50,9 @@ export async function browse({ client, out, world }: Context, typed: string): Pr
     printer.end(summary)
     if (summary.incomplete === 'scanning')
       out.warn(t`this peer is still scanning or changing its files, so the list may be incomplete`)
-    if (summary.incomplete === 'partial') out.warn(t`this peer cannot list some of its files`)
+    if (summary.offlineOwner)
+      out.warn(t`this is the kept list of an offline member: ${offlineMemberText(summary.offlineOwner)}`)
+    else if (summary.incomplete === 'partial') out.warn(t`this peer cannot list some of its files`)
     if (summary.collapsed) out.note(t`only the first level is shown; open a folder with: p2pnode browse ROW`)
     if (entries > 0) out.note('download one with: p2pnode get ROW')
     else if (summary.incomplete === undefined) out.note('this peer shares no files with you')
@@ -64,8 +75,10 @@ function jsonPrinter(screen: Screen): Printer {
       parts.push((count++ === 0 ? '' : ',') + jsonLine(entry).trimEnd())
       if (parts.length > JSON_CHUNK) screen.write(parts.splice(0).join(''))
     },
-    end: ({ incomplete }) =>
-      screen.write(parts.join('') + jsonLine({ entries: [], incomplete }).replace('{"entries":[', ''))
+    end: ({ incomplete, offlineOwner }) =>
+      screen.write(
+        parts.join('') + jsonLine({ entries: [], incomplete, offlineOwner }).replace('{"entries":[', '')
+      )
   }
 }
 

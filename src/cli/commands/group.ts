@@ -433,6 +433,7 @@ async function leave(context: Context, { force }: SwitchFlags): Promise<void> {
     () =>
       `${t`left the group ${safe(group.name)}; nothing is shared in the open network until you run: p2pnode share FOLDER`}\n`
   )
+  if (group.isStillListed) warnStillListed(context)
   if (group.isFounder)
     out.note(
       t`the group key is kept in the data folder; rejoining the group with any of its invitations makes this node the founder again`
@@ -441,7 +442,14 @@ async function leave(context: Context, { force }: SwitchFlags): Promise<void> {
 }
 
 /** The way out for a node that cannot start because its group file is damaged. */
-async function leaveStopped({ dataFolder, out }: Context): Promise<void> {
+function warnStillListed({ out }: Context): void {
+  out.warn(
+    t`no member has received the withdrawal of your list of files; they keep it for up to 90 days, or until the founder removes you`
+  )
+}
+
+async function leaveStopped(context: Context): Promise<void> {
+  const { dataFolder, out } = context
   const { GroupFolder } = await import('../../daemon/core/group-folder.ts')
   const { openDataFolder } = await import('../../adapters/system/data-folder.ts')
   const folder = new GroupFolder(dataFolder)
@@ -452,4 +460,5 @@ async function leaveStopped({ dataFolder, out }: Context): Promise<void> {
     { left: true },
     () => `${t`left the group; the node will start in the open network, with nothing shared`}\n`
   )
+  warnStillListed(context)
 }

@@ -17,6 +17,7 @@ import type { Context, Runner } from '../context.ts'
 import { queryText } from '../input/argv.ts'
 import { typedPath } from '../input/paths.ts'
 import { parseDurationMs, parseWhole } from '../input/values.ts'
+import { usesKeptLists } from '../kept-lists.ts'
 import { t } from '../language/language.ts'
 import { coverageLine } from '../render/coverage.ts'
 import { floodSvg } from '../render/flood-svg.ts'
@@ -32,6 +33,7 @@ export interface SearchFlags {
   all?: boolean
   from?: string
   network?: boolean
+  offline?: boolean
   ttl?: string
   strategy?: string
   wide?: boolean
@@ -69,6 +71,10 @@ export function addSearchCommands(program: Command, run: Runner): void {
     .option('--all', 'show every match; implies --wide')
     .option('--from <peer>', "search only this peer's files")
     .option('--network', 'send the query to peers even if it resembles part of a code or key')
+    .option(
+      '--offline',
+      "also search the kept lists of a group's offline members (the default in a terminal)"
+    )
     .option('--ttl <n>', `maximum number of hops for a flooded query, from 1 to ${MAX_QUERY_REACH}`)
     .option('--strategy <s>', 'search strategy: auto, flood or index')
     .option('--wide', 'query every reachable node, even in a large network')
@@ -92,6 +98,7 @@ export function searchRequest(text: string, flags: SearchFlags): SearchQuery {
   const request: SearchQuery = { ...(text !== '' && { text }), ...(more === true && { after: 'last' }) }
   if (flags.all === true) request.all = true
   if (flags.network === true) request.network = true
+  if (flags.offline === true) request.offline = true
   if (from !== undefined) request.from = from
   if (ttl !== undefined) request.ttl = parseWhole('--ttl', ttl, { min: 1, max: MAX_QUERY_REACH })
   if (strategy !== undefined)
@@ -106,7 +113,8 @@ export function searchRequest(text: string, flags: SearchFlags): SearchQuery {
 async function search(context: Context, words: string[], flags: SearchFlags) {
   const { client, out, world } = context
   const text = queryText(words)
-  const request = searchRequest(text, flags)
+  const offline = await usesKeptLists(context, 'GET /search', flags.offline)
+  const request = searchRequest(text, { ...flags, offline })
   const svg = flags.svg === undefined ? undefined : typedPath('--svg', flags.svg, world)
   const events = (await client()).events('GET /search', {
     query: { ...request, ...(!out.json && foldersFor(world.stdout)) }
@@ -174,6 +182,7 @@ async function showSimilar(
     ...foldersFor(world.stderr),
     strategy: request.strategy,
     all: request.all,
+    offline: request.offline,
     from: request.from,
     limit: request.limit,
     ttl: request.ttl,

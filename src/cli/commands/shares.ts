@@ -33,7 +33,7 @@ import { safe } from '../render/safe-text.ts'
 import { table } from '../render/table.ts'
 import { count } from '../render/units.ts'
 import { remarkOnSecret } from '../secret-remark.ts'
-import { ifAvailable, warnOfCopies, warnStillShared } from '../still-public.ts'
+import { ifAvailable, warnIfStillListed, warnOfCopies, warnStillShared } from '../still-public.ts'
 import type { Screen, World } from '../world.ts'
 import { explainLan } from './lan.ts'
 
@@ -205,6 +205,7 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
         return (await changeAudience(context, node, { path, to, known, flags })) ?? Promise.reject(error)
       })
       shared.push(flags.wait === true ? await hashed(context, node, share) : share)
+      warnIfStillListed(context, share)
       if (flags.withSecrets !== true) await remarkOnSecret(context, path)
     })
     if (shared.length > 0) out.result({ shares: shared }, () => shareTable(shared, world.stdout, known))
@@ -367,6 +368,7 @@ async function unshare(context: Context, targets: string[]) {
       out.note(
         t`the downloads inside that folder are no longer shared either; to share one: p2pnode share PATH`
       )
+    warnIfStillListed(context, share)
     if (share.configured)
       out.warn(
         t`the config file still lists ${safe(share.path)}, so that path will be public again at the next start`

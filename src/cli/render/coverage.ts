@@ -2,7 +2,7 @@
  * What a search has covered, what it has not, and what to do about that.
  */
 import type { Gap, GapReason, SearchEvent, SearchQuery } from '../../node/api/api.ts'
-import { peerName } from '../../typed/peer-name.ts'
+import { offlineMemberText } from '../kept-lists.ts'
 import { number, t } from '../language/language.ts'
 import { safe } from './safe-text.ts'
 import { count } from './units.ts'
@@ -18,7 +18,11 @@ export function coverageLine(done: SearchDone, request: SearchQuery): string {
       reason === 'unreachable' ? peers.map(({ peerId }) => peerId) : []
     )
   )
-  const peers = done.offlineMembers?.filter(({ peerId }) => !unreached.has(peerId)) ?? []
+  const members = done.offlineMembers?.filter(({ peerId, list }) => list || !unreached.has(peerId)) ?? []
+  // An incomplete list must be named, and the owner of any other is worth more than one without a list.
+  const urgency = ({ list }: (typeof members)[number]): number =>
+    list === undefined ? 0 : list === 'whole' ? 1 : 2
+  const peers = members.toSorted((a, b) => urgency(b) - urgency(a))
   const offline = peers.length === 0 ? '' : `; ${t`offline: ${namesOf({ count: peers.length, peers })}`}`
   return searchedText(done, request) + offline
 }
@@ -96,7 +100,7 @@ function remedyOf(
 }
 
 function namesOf({ count: all, peers }: Omit<Gap, 'reason'>): string {
-  const names = peers.slice(0, NAMED_PEERS).map(peer => safe(peerName(peer)))
+  const names = peers.slice(0, NAMED_PEERS).map(offlineMemberText)
   if (names.length === 0) return t`some nodes`
   return all > names.length ? t`${names.join(', ')} and ${number(all - names.length)} more` : names.join(', ')
 }

@@ -4,7 +4,7 @@ import { formatDuration } from './units.ts'
 
 /** Whether a member's device is online, or when it last was. */
 export function presenceText(
-  { isConnected, isOnline, lastSeenAt }: GroupMember['devices'][number],
+  { isConnected, isOnline, lastSeenAt }: Partial<GroupMember['devices'][number]>,
   now: number
 ): string {
   if (isConnected || isOnline) return t`online`

@@ -2,6 +2,7 @@
  * The file index, the library that reads it, and the catalog that is kept in step with the neighbours.
  */
 
+import { KeptHeadsFile } from '../../adapters/files/common/roster-file.ts'
 import { isOnNetworkDisk, SeqFile } from '../../adapters/files/index.ts'
 import { GossipAnnounceTopic } from '../../adapters/libp2p/announce/announce-topic.ts'
 import { CatalogExchange } from '../../adapters/libp2p/announce/catalog-exchange.ts'
@@ -12,6 +13,7 @@ import { reasonOf, type Warning } from '../../base/reasons.ts'
 import { AllEntries } from '../../catalog/index.ts'
 import { CatalogSync, type CatalogSyncInit } from '../../node/announce/catalog-sync.ts'
 import { Announced } from '../../node/library/announced.ts'
+import { KeptLibrary } from '../../node/library/kept-library.ts'
 import { Library } from '../../node/library/library.ts'
 import { AccessRequests } from '../../node/peers/access-requests.ts'
 import { authorOf } from '../../node/replicas/replica-name.ts'
@@ -29,6 +31,8 @@ export interface CatalogParts extends Feature {
   others: SqliteEntryStore
   store: AllEntries
   sync: CatalogSync
+  /** Only in a group. `store` also has the entries of its offline members. */
+  kept: { library: KeptLibrary; store: AllEntries } | undefined
 }
 
 export async function openCatalog(
@@ -73,6 +77,11 @@ export async function openCatalog(
   })
   closing.defer(async () => await others.close())
   const store = new AllEntries({ self, own, others, isBlocked })
+  const { members } = network
+  const keptStore =
+    members &&
+    new SqliteEntryStore(inData('kept.db'), { isKept: true, onNetwork, onCorrupt: context.onCorrupt })
+  closing.defer(async () => await keptStore?.close())
 
   const seqFile = new SeqFile(inData('seq.json'), { onCorrupt: context.onCorrupt })
   const exchange = new CatalogExchange({
@@ -88,11 +97,20 @@ export async function openCatalog(
     others,
     store,
     seal: new EnvelopeSeal(privateKey),
-    isBlocked,
+    isBlocked: id => isBlocked(id) || context.group?.isRemoved(id) === true,
     links: exchange,
     topic: new GossipAnnounceTopic(host.services.pubsub),
     clock,
     limits: cachedEntries === undefined ? {} : { maxEntries: cachedEntries },
+    kept: keptStore && {
+      store: keptStore,
+      heads: new KeptHeadsFile(inData('kept-heads.json'), context),
+      isMember: peer =>
+        context.group?.isMember(peer) === true &&
+        members?.records.recordOf(peer) !== undefined &&
+        !isBlocked(peer),
+      onChange: provider => context.notify(on => on.keptList?.(provider))
+    },
     lastSeq: temporary ? 0 : await seqFile.load(),
     onSeq: seq =>
       void seqFile.save(seq).catch(err => log.warn({ err }, 'the catalog sequence number was not saved')),
@@ -108,6 +126,15 @@ export async function openCatalog(
     browseRestricted,
     onError: err => log.debug({ err }, 'catalog')
   })
+  const kept =
+    keptStore &&
+    catalog.kept &&
+    new KeptLibrary({
+      catalog: catalog.kept.catalog,
+      store: keptStore,
+      isOffline: peer => members?.isOffline(peer) === true,
+      clock
+    })
   const requests = new AccessRequests({
     self,
     access,
@@ -125,6 +152,7 @@ export async function openCatalog(
     others,
     store,
     sync: catalog,
+    kept: kept && { library: kept, store: new AllEntries({ self, own, others, kept, isBlocked }) },
     api: {
       access: requests,
       entries: () => own.entries().filter(entry => authorOf(entry) === undefined)
@@ -133,7 +161,9 @@ export async function openCatalog(
       event(event) {
         if (event.type === 'neighbour:joined') catalog.onNeighbourJoined(event.peerId)
         if (event.type === 'neighbour:left') catalog.onNeighbourLeft(event.peerId)
+        if (event.type === 'group:changed') catalog.kept?.sweep()
       },
+      group: change => change === 'removals' && catalog.onBlocksChanged([]),
       access(block) {
         if (block?.kind === 'cid') own.onBlocksChanged()
         if (block) catalog.onBlocksChanged(block.kind === 'peer' ? [block.target] : (block.peers ?? []))

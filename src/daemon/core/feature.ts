@@ -34,6 +34,8 @@ interface Reactions {
   ownEntries(): void
   /** Entries of others were learned. */
   entries(provider: PeerKey, entries: readonly Entry[]): void
+  /** The kept list of a member has changed. */
+  keptList(provider: PeerKey): void
   /** Unsigned entries of a provider that is not cached. */
   hints(provider: PeerKey, entries: readonly Entry[]): void
   /** A peer has restricted shares for this node. */

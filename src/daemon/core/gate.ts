@@ -36,7 +36,7 @@ export class Gate {
         buildApi<GuestApi>(method =>
           method.name in GuestNode.prototype ? this.#guard(method, () => inner().asGuest(account)) : undefined
         ),
-      leave: () => this.#leave()
+      leave: options => this.#leave(options)
     }
   }
 
@@ -124,10 +124,10 @@ export class Gate {
   }
 
   /** Like `stop`, it may be repeated, and resolves when the data folder is free. */
-  async #leave(): Promise<void> {
+  async #leave(options: Parameters<NodeApi['leave']>[0]): Promise<void> {
     const { isStopped, restarting, closed } = this.#state
     while (!isStopped() && restarting() !== undefined) await restarting()
-    if (!isStopped()) await this.#inner().leave()
+    if (!isStopped()) await this.#inner().leave(options)
     await closed
   }
 }

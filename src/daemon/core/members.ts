@@ -53,6 +53,9 @@ export interface Members extends Feature {
   internet(): InternetFacts | undefined
   /** The other devices of the group. */
   devices(): Array<{ peer: PeerKey; isOnline: boolean }>
+  /** Neither this node nor a neighbour is connected to it. */
+  isOffline(peer: PeerKey): boolean
+  lastSeenAt(peer: PeerKey): number | undefined
   /** From a member's record. */
   nicknameOf(peer: PeerKey): string | undefined
   currentRoster(): Roster
@@ -205,6 +208,8 @@ export function createMembers(context: NodeContext, network: Network, membership
   return {
     rendezvous: () => inUse?.rendezvous,
     nicknameOf: peer => roster.recordOf(peer)?.nickname,
+    isOffline: peer => !roster.isOnline(peer) && network.contacts.connectedAt(peer) === undefined,
+    lastSeenAt: peer => roster.lastSeenAt(peer),
     devices,
     internet,
     currentRoster: () => {

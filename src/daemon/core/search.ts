@@ -39,7 +39,7 @@ export interface Search extends Feature {
 export function createSearch(
   context: NodeContext,
   network: Network,
-  { store, sync: catalog, library: own }: CatalogParts,
+  { store, sync: catalog, library: own, kept }: CatalogParts,
   { listings: restricted }: Restricted,
   offers: Offers
 ): Search {
@@ -107,6 +107,7 @@ export function createSearch(
     nickname,
     nicknameOf: peer => links.nickname(peer) ?? catalog.nickname(peer),
     store,
+    kept,
     catalog,
     links,
     library,
@@ -145,7 +146,7 @@ export function createSearch(
   const finder = new ProviderFinder({
     clock,
     self,
-    store,
+    store: { byCid: cid => [...store.byCid(cid), ...(kept?.library.onlineOffers(cid) ?? [])] },
     searches,
     restricted,
     routing: dial ? dht : undefined

@@ -35,9 +35,9 @@ export function createSummary(
     },
     peer => targets.nickname(peer) ?? peer
   )
-  const leave = async (): Promise<void> => {
+  const leave: NodeApi['leave'] = async ({ keep } = {}) => {
     events.emit({ type: 'node:leaving' })
-    await Promise.all([catalog.sync.leave(), search.index.leave()])
+    await Promise.all([catalog.sync.leave(keep), search.index.leave()])
     context.stopSoon()
   }
   return { api: { ...apiOf(summary), events: options => events.follow(options), leave }, services: {} }

@@ -4,11 +4,14 @@
 
 import { join } from 'node:path'
 import { addedFolders, DownloadStore, mimeType } from '../../adapters/files/index.ts'
+import type { PeerKey } from '../../base/ports.ts'
 import { apiOf } from '../../node/api/methods.ts'
+import type { OfflineMember } from '../../node/api/search-shapes.ts'
 import { Downloads } from '../../node/download/downloads.ts'
 import { DownloadBatch } from '../../node/download-batch.ts'
 import { Fetching } from '../../node/fetching.ts'
 import { FolderPlaces } from '../../node/listings/folder-places.ts'
+import { keptContentAt } from '../../node/listings/kept-content.ts'
 import { Lookups } from '../../node/lookups.ts'
 import { PeerRequests } from '../../node/peer-requests.ts'
 import { Previews } from '../../node/previews.ts'
@@ -64,9 +67,10 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
     nicknameOf: peer => targets.nickname(peer),
     remotePaths: {
       resolve: (place, signal) => targets.atRemotePath(place, signal),
+      keptFolder: async place => (await keptContentAt(catalog.kept?.library, place))?.folder,
       async *filesAt({ peer, path, pinned = path }, signal) {
         const depth = path.split('/').length
-        for await (const entry of peerFolders.entries(peer, pinned, { signal }))
+        for await (const entry of peerFolders.entries(peer, pinned, { signal, offline: pinned === path }))
           if (!isFolder(entry)) yield { ...entry, path: entry.path.split('/').slice(depth).join('/') }
       }
     },
@@ -106,12 +110,24 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
       searches: search.searches,
       own: holdings,
       peerOf,
+      // A node without neighbours does not know who is offline.
+      kept: async place =>
+        network.neighbours().length > 0 ? await keptContentAt(catalog.kept?.library, place) : undefined,
       uniqueName: (...share) => peerFolders.uniqueName(...share),
       resolveFolder: (...folder) => listings.resolve(...folder)
     },
     search.rows
   )
-  const listed = createListings({ ...core, ...sharing, downloads, targets })
+  const offlineMember = (peer: PeerKey): OfflineMember => {
+    const [lastSeenAt, list] = [network.members?.lastSeenAt(peer), catalog.kept?.library.stateOf(peer)]
+    return {
+      peerId: peer,
+      nickname: targets.nickname(peer) ?? '',
+      ...(lastSeenAt && { lastSeenAt }),
+      ...(list && { list })
+    }
+  }
+  const listed = createListings({ ...core, ...sharing, downloads, targets, offlineMember })
   const { listings, downloaded, peerFolders } = listed
   const asking = { targets, peerFolders, onUserWaits: () => transfer.hashPool.giveWay() }
   const folders = { data: context.dataFolder, downloadsFolder: options.downloads }
@@ -145,9 +161,7 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
       catalog.library.entriesWith(publicOnly ? 'account' : 'owner', cid).length > 0,
     offlineMembers: () =>
       (network.members?.devices() ?? []).flatMap(({ peer, isOnline }) =>
-        isOnline || context.group?.state.hidden?.includes(peer)
-          ? []
-          : { peerId: peer, nickname: targets.nickname(peer) ?? '' }
+        isOnline || context.group?.state.hidden?.includes(peer) ? [] : offlineMember(peer)
       )
   })
   offers.add({ partial: downloads })
@@ -174,6 +188,7 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
       ...listed.api
     },
     on: {
+      ...listed.on,
       access: block => block?.kind === 'cid' && isBlocked(block.target) && downloads.onBlocked(block.target)
     },
     services: { work: [files, migration, previews, downloads, ...(listed.services.work ?? [])] },

@@ -96,9 +96,14 @@ export function createGroup(base: Base): Feature & { isChanging(): boolean } {
   const { self, nickname, group: membership, privateKey, options, events, log } = context
   const { node, settings, restart } = context
   // The goodbye can take seconds, so serving ends first.
-  const withdraw = (): Promise<unknown> => {
+  const withdraw = async (): Promise<boolean> => {
     base.shares.pauseHashing()
-    return Promise.all([network.withdraw(), catalog.sync.leave(), base.search.index.leave()])
+    const [, isReceived] = await Promise.all([
+      network.withdraw(),
+      catalog.sync.leave(),
+      base.search.index.leave()
+    ])
+    return isReceived
   }
   const folder = new GroupFolder(context.dataFolder)
   const onError = (err: unknown): void => log.debug({ err }, 'group')
@@ -168,12 +173,13 @@ export function createGroup(base: Base): Feature & { isChanging(): boolean } {
     },
     checkSpace: () => folder.checkSpace(log),
     switchTo: async (decide, onSaved) => {
-      await withdraw().catch(onError)
+      const isReceived = await withdraw().catch(onError)
       await restart(async () => {
         await folder.switchTo(await decide())
         onSaved()
       })
       events.emit({ type: 'group:changed', group: node().group.current() })
+      return isReceived === true
     },
     backup: (path, group, replace) =>
       backups.write(path, group, host.peerStore, replace, {

@@ -7,6 +7,7 @@ import type { PeerKey } from '../../base/ports.ts'
 import type { NodeEvent } from '../../node/api/api.ts'
 import { NodeError, nodeStops, RANDOM_PORTS } from '../../node/api/errors.ts'
 import { apiOf } from '../../node/api/methods.ts'
+import type { OfflineMember } from '../../node/api/search-shapes.ts'
 import { CopySearch } from '../../node/listings/copy-search.ts'
 import { DownloadedFiles } from '../../node/listings/downloaded-files.ts'
 import { GroupFolderFiles } from '../../node/listings/group-folder-files.ts'
@@ -29,7 +30,9 @@ interface Listed extends Feature {
   peerFolders: PeerFolders
 }
 
-export function createListings(base: Omit<Base, 'fetching'>): Listed {
+export function createListings(
+  base: Omit<Base, 'fetching'> & { offlineMember(peer: PeerKey): OfflineMember }
+): Listed {
   const { self, nickname, events, clock, group, log, node } = base.context
   const { contacts, access } = base.network
   const { client, providers, library } = base.search
@@ -69,6 +72,12 @@ export function createListings(base: Omit<Base, 'fetching'>): Listed {
     clock,
     self,
     ownPage: request => catalog.library.list(request.publicOnly ? 'account' : 'owner', request),
+    kept: peer => {
+      const { library } = catalog.kept ?? {}
+      const owner = base.offlineMember(peer)
+      if (library === undefined || owner.list === undefined || owner.list === 'no-room') return undefined
+      return { owner, page: request => library.list(peer, request) }
+    },
     reach,
     list: (...request) => library.list(...request),
     wholeList: (peer, options) => catalog.sync.browse(peer, options),
@@ -122,6 +131,7 @@ export function createListings(base: Omit<Base, 'fetching'>): Listed {
       ...apiOf(newFolders),
       selectFiles: (selection, options) => listings.select(selection, options)
     },
+    on: { keptList: peer => listings.forget(peer) },
     services: {
       work: [
         listings,

@@ -17,6 +17,7 @@ import {
   SqlitePlacedIndex,
   SqlitePublishedStore
 } from '../../adapters/sqlite/index.ts'
+import type { Share } from '../../node/api/api.ts'
 import { apiOf } from '../../node/api/methods.ts'
 import { Destinations } from '../../node/destinations.ts'
 import { CopyMonitors } from '../../node/reshare/copy-monitor.ts'
@@ -124,6 +125,12 @@ export function createShares({ context, network, catalog, search, transfer, offe
   const endUpgrade = async (): Promise<void> => {
     if (await access.lan.endUpgrade()) deleteDatabase(inData('catalogue.db'))
   }
+  /** In a group, whose members keep the names of public files. */
+  const afterWithdrawal = async (share: Share, wasPublic: boolean): Promise<Share> => {
+    const hasMembers = Boolean(network.members?.devices().length)
+    if (!wasPublic || !hasMembers || (!options.temporary && (await catalog.sync.deliver()))) return share
+    return { ...share, isStillListed: true }
+  }
   return {
     shares,
     reshares,
@@ -139,6 +146,14 @@ export function createShares({ context, network, catalog, search, transfer, offe
     api: {
       ...apiOf(shares, 'list'),
       shares: () => shares.list(),
+      unshare: target => shares.unshare(target).then(share => afterWithdrawal(share, share.to === 'all')),
+      async setAudience(target, to) {
+        const before = await shares.find(target)
+        return await afterWithdrawal(
+          await shares.setAudience(target, to),
+          before.to === 'all' && to !== 'all'
+        )
+      },
       moveShare: (target, path, ifRelated) => shares.move(target, path, ifRelated),
       confirmShares: (replaced, scope, options) => shares.confirm(replaced, scope, options),
       previewShare: (path, options) => shares.preview(path, options)

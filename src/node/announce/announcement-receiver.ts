@@ -18,6 +18,7 @@ import { decodeAnnouncement } from '../../wire/announcement.ts'
 import type { HeadNotice } from '../../wire/catalog-message.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { WireError } from '../../wire/errors.ts'
+import type { SignedHead } from '../../wire/head.ts'
 import { MAX_ANNOUNCEMENT_BYTES } from '../../wire/limits.ts'
 
 /** Heads that one peer can have checked: all that a full table holds when it joins, then what changes. */
@@ -39,6 +40,8 @@ export interface AnnouncementReceiverInit {
   opener: HeadOpener
   clock: Clock
   isBlocked?: ((provider: PeerKey) => boolean) | undefined
+  /** Gets every verified head first. @param teller - has its kept pages @returns false if the cache must ignore it */
+  onVerified?: ((signed: SignedHead, from: PeerKey, teller: PeerKey | undefined) => boolean) | undefined
   /** What the catalog made of a head that it did not refuse. `forwarded`: the topic takes it on. */
   onVerdict(verdict: Exclude<HeadVerdict, { kind: 'refused' }>, forwarded: boolean): void
   /** Entries that an announcement adds for an uncached provider. No signature covers them. */
@@ -60,7 +63,7 @@ export class AnnouncementReceiver {
   }
 
   /** Heads that a peer pushed. The rest of a message is dropped after one that its provider did not sign. */
-  async onHeads(from: PeerKey, heads: readonly HeadNotice[]): Promise<void> {
+  async onHeads(from: PeerKey, heads: readonly HeadNotice[], areKept = false): Promise<void> {
     const { known, opener, clock, onVerdict } = this.#init
     let checks = 0
     for (const { envelope, hops, noPages, ageS } of heads) {
@@ -77,6 +80,7 @@ export class AnnouncementReceiver {
         return
       }
       if (this.#init.isBlocked?.(opened.signed.head.provider)) continue
+      if (!this.#isCurrent(opened.signed, from, areKept && !noPages) || areKept) continue
       const verdict = known.onHead(opened.signed, hops, from, clock.now(), noPages, ageS)
       if (verdict.kind !== 'refused') onVerdict(verdict, false)
     }
@@ -95,6 +99,7 @@ export class AnnouncementReceiver {
     if (opened.kind === 'bad') return this.#count(`announcement-${opened.reason}`, 'reject')
     if (this.#init.isBlocked?.(opened.signed.head.provider))
       return this.#count('announcement-blocked', 'ignore')
+    if (!this.#isCurrent(opened.signed, from, false)) return 'ignore'
 
     const now = clock.now()
     const verdict = known.onAnnouncement(opened.signed, announcement, from, now, entries =>
@@ -116,6 +121,11 @@ export class AnnouncementReceiver {
     if (forward !== 'forward') return this.#count(`announcement-${forward}`, 'ignore')
     this.counts.add('forwarded-bytes', bytes.length)
     return this.#count('forwarded', 'accept')
+  }
+
+  #isCurrent(signed: SignedHead, from: PeerKey, hasKeptPages: boolean): boolean {
+    const teller = hasKeptPages || from === signed.head.provider ? from : undefined
+    return this.#init.onVerified?.(signed, from, teller) !== false
   }
 
   #count(reason: string, verdict: TopicVerdict): TopicVerdict {

@@ -5,7 +5,7 @@
 import { Counters } from '../../base/counters.ts'
 import { PeerBuckets } from '../../base/peer-buckets.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
-import type { KnownCatalog, OwnCatalog, PageList } from '../../catalog/index.ts'
+import type { KeptCatalog, KnownCatalog, OwnCatalog, PageList } from '../../catalog/index.ts'
 import type { CatalogMessage } from '../../wire/catalog-message.ts'
 import { HASH_BYTES } from '../../wire/limits.ts'
 import { sleep } from '../timing/timers.ts'
@@ -19,8 +19,12 @@ export interface CatalogAnswersInit {
   self: PeerKey
   own: OwnCatalog
   known: KnownCatalog
+  /** Only in a group. */
+  kept?: KeptCatalog | undefined
   clock: Clock
 }
+
+type Others = Pick<KnownCatalog, 'pageList' | 'pageBytes'> | undefined
 
 export class CatalogAnswers {
   readonly #init: CatalogAnswersInit
@@ -33,13 +37,14 @@ export class CatalogAnswers {
 
   /** Answers to one request, each when its asker may have it. */
   async *answer(from: PeerKey, request: CatalogMessage, signal: AbortSignal): AsyncGenerator<CatalogMessage> {
+    const others = 'kept' in request && request.kept ? this.#init.kept : this.#init.known
     switch (request.type) {
       case 'get-page-list':
-        yield await this.#pageList(from, request.provider, signal)
+        yield await this.#pageList(from, this.#listOf(request.provider, others), signal)
         break
       case 'get-pages':
-        for (const [provider, hash] of this.#requested(request)) {
-          const bytes = this.#pageBytes(provider, hash)
+        for (const [provider, hash] of this.#requested(request, others)) {
+          const bytes = this.#pageBytes(provider, hash, others)
           if (bytes == null) continue
           await this.#pay(from, bytes.length, signal)
           this.counts.add('pages')
@@ -54,25 +59,23 @@ export class CatalogAnswers {
     }
   }
 
-  *#requested({
-    provider,
-    hashes,
-    single
-  }: Extract<CatalogMessage, { type: 'get-pages' }>): Generator<[PeerKey, string]> {
+  *#requested(
+    { provider, hashes, single }: Extract<CatalogMessage, { type: 'get-pages' }>,
+    others: Others
+  ): Generator<[PeerKey, string]> {
     for (const hash of new Set(hashes)) yield [provider, hash]
     for (const other of new Set(single)) {
-      const [only, second] = this.#listOf(other)?.hashes ?? []
+      const [only, second] = this.#listOf(other, others)?.hashes ?? []
       if (only !== undefined && second === undefined) yield [other, only]
     }
   }
 
-  #listOf(provider: PeerKey): PageList | undefined {
-    const { self, own, known } = this.#init
-    return provider === self ? own.pageList() : known.pageList(provider)
+  #listOf(provider: PeerKey, others: Others): PageList | undefined {
+    const { self, own } = this.#init
+    return provider === self ? own.pageList() : others?.pageList(provider)
   }
 
-  async #pageList(from: PeerKey, provider: PeerKey, signal: AbortSignal): Promise<CatalogMessage> {
-    const list = this.#listOf(provider)
+  async #pageList(from: PeerKey, list: PageList | undefined, signal: AbortSignal): Promise<CatalogMessage> {
     if (list == null) {
       this.counts.add('unknown')
       return { type: 'unknown' }
@@ -82,13 +85,14 @@ export class CatalogAnswers {
     return { type: 'page-list', ...list }
   }
 
-  #pageBytes(provider: PeerKey, hash: string): Uint8Array | undefined {
-    const { self, own, known } = this.#init
-    return provider === self ? own.pageBytes(hash) : known.pageBytes(provider, hash)
+  #pageBytes(provider: PeerKey, hash: string, others: Others): Uint8Array | undefined {
+    const { self, own } = this.#init
+    return provider === self ? own.pageBytes(hash) : others?.pageBytes(provider, hash)
   }
 
   async #pay(from: PeerKey, bytes: number, signal: AbortSignal): Promise<void> {
-    const { clock } = this.#init
+    const { self, clock } = this.#init
+    if (from === self) return
     const bucket = this.#buckets.of(from, clock.now())
     while (!bucket.take(bytes, clock.now())) {
       await sleep(clock, Math.max(1, bucket.waitMs(bytes, clock.now())), { signal, keepAlive: false })

@@ -43,10 +43,12 @@ const PULL_TIMEOUT_MS = 10 * 60_000
 type PullOutcome = 'complete' | 'uncached' | 'outdated' | 'failed'
 
 export interface CatalogPullsInit {
-  known: KnownCatalog
+  known: Pick<KnownCatalog, 'head' | 'hasAllOf' | 'wanted' | 'onPageList' | 'onPage'>
   opener: HeadOpener
-  links: CatalogLinks
+  links: Pick<CatalogLinks, 'request'>
   clock: Clock
+  /** A teller has answered with a later head than it had told. */
+  onLaterHead(signed: SignedHead, teller: PeerKey): void
   /** Entries of a provider came or went. */
   onChange(provider: PeerKey): void
   onError(error: unknown): void
@@ -251,16 +253,9 @@ export class CatalogPulls {
     if (answer?.type !== 'page-list') return { kind: 'failed' }
     const opened = await opener.open(answer.envelope)
     if (opened.kind === 'bad' || opened.signed.head.provider !== provider) return { kind: 'failed' }
-    if (opened.signed.head.seq > seq) this.#learn(opened.signed, teller)
+    if (opened.signed.head.seq > seq) this.#init.onLaterHead(opened.signed, teller)
     const verdict = known.onPageList(provider, opened.signed.head.seq, answer.hashes)
     return verdict.kind === 'reject' ? { kind: 'failed' } : verdict
-  }
-
-  /** The teller has a later head than it told: that is news, too. */
-  #learn(signed: SignedHead, teller: PeerKey): void {
-    const { known, clock } = this.#init
-    const distance = known.hops(signed.head.provider) ?? 1
-    known.onHead(signed, Math.max(0, distance - 1), teller, clock.now())
   }
 
   /** `some`, `none`: of these pages came, and the teller has no more of them. */

@@ -4,6 +4,7 @@
  *     change ─150 to 500 ms▶ head + delta ─▶ topic, neighbours        heads, announcements ─▶ known catalog ─▶ pulls
  */
 
+import { abortable } from '../../base/abort.ts'
 import { Counters } from '../../base/counters.ts'
 import type { Clock, PeerKey, Timers } from '../../base/ports.ts'
 import type { Problem } from '../../base/reasons.ts'
@@ -23,6 +24,7 @@ import {
 } from '../../catalog/index.ts'
 import type { Census } from '../../search/index.ts'
 import type { Entry, ListedEntry } from '../../wire/entry.ts'
+import type { SignedHead } from '../../wire/head.ts'
 import { MAX_CLOCK_AHEAD_MS } from '../../wire/limits.ts'
 import type { ListingState } from '../../wire/listing.ts'
 import type { Status } from '../api/api.ts'
@@ -34,6 +36,7 @@ import { CatalogAnswers } from './catalog-answers.ts'
 import { CatalogPulls } from './catalog-pulls.ts'
 import { FirstExchange } from './first-exchange.ts'
 import { HeadPushes } from './head-pushes.ts'
+import { KeptLists, type KeptPorts } from './kept-lists.ts'
 
 /** Between two announcements, ms: changes within this time go out together. After a silence they wait only this long. */
 export const ANNOUNCE_DELAY_MS = 500
@@ -66,6 +69,10 @@ const START_GRACE_MS = 1_000
 const CHECK_GRACE_MS = 10_000
 /** For goodbye to reach the neighbours, ms: stopping must not hang on a dead link. */
 const GOODBYE_MS = 2_000
+/** Before that, for the last changes of a list that stays kept. */
+const HAND_OVER_MS = 2_000
+/** For a withdrawal to reach one neighbour. */
+const DELIVERY_MS = 5_000
 
 const TOO_MANY =
   'this node announces at most one million files; peers with version 0.3.0 or earlier cannot find or browse the remaining files'
@@ -96,6 +103,8 @@ export interface CatalogSyncInit {
   /** Some public share is about to decide whether it offers what it had in an earlier run. */
   isUndecided?(): boolean
   limits?: Partial<CacheLimits> | undefined
+  /** Only in a group. */
+  kept?: KeptPorts | undefined
   /** A head was published: its `seq` is the next start's `lastSeq`. */
   onSeq?(seq: number): void
   /** Entries of a provider, or our own, changed; `entries`: how many there are now. */
@@ -111,6 +120,8 @@ export interface CatalogSyncInit {
 }
 
 export class CatalogSync {
+  /** Only in a group. */
+  readonly kept: KeptLists | undefined
   readonly #init: CatalogSyncInit
   readonly #limits: CacheLimits
   readonly #timers: Timers
@@ -153,7 +164,15 @@ export class CatalogSync {
     this.#limits = { ...CACHE_LIMITS, ...init.limits }
     this.#timers = clock.timers
     this.#opener = new HeadOpener(seal)
-    this.#own = new OwnCatalog({ self, nickname, pages: own, seal, ttlS: HEAD_TTL_S, lastSeq })
+    this.#own = new OwnCatalog({
+      self,
+      nickname,
+      pages: own,
+      seal,
+      ttlS: HEAD_TTL_S,
+      lastSeq,
+      isKept: init.kept !== undefined
+    })
     this.#known = new KnownCatalog({
       self,
       store: others,
@@ -171,28 +190,40 @@ export class CatalogSync {
       clock,
       onError
     }
-    this.#answers = new CatalogAnswers(parts)
+    this.kept = init.kept && new KeptLists({ ...parts, ...init.kept, answers: () => this.#answers })
+    this.#answers = new CatalogAnswers({ ...parts, kept: this.kept?.catalog })
     this.#pushes = new HeadPushes(parts)
-    this.#pulls = new CatalogPulls({ ...parts, onChange: provider => this.#onPulled(provider) })
+    this.#pulls = new CatalogPulls({
+      ...parts,
+      onLaterHead: (signed, teller) => {
+        const hops = Math.max(0, (this.#known.hops(signed.head.provider) ?? 1) - 1)
+        if (this.#onVerified(signed, teller, undefined)) this.#known.onHead(signed, hops, teller, clock.now())
+      },
+      onChange: provider => this.#onPulled(provider)
+    })
     this.#receiver = new AnnouncementReceiver({
       ...parts,
       isBlocked: init.isBlocked,
       onHints: init.onHints,
+      onVerified: (...head) => this.#onVerified(...head),
       onVerdict: (...about) => this.#onVerdict(...about)
     })
     this.#publishing = new DelayedTask(clock, () => this.#publish(), onError)
     this.#checkingListing = new DelayedTask(clock, () => this.#checkListing(), onError)
   }
 
-  /** Resolves at once: publishing, pushing and pulling go on by themselves until `stop`, or until `signal` aborts. */
+  /** Does not wait for peers: publishing, pushing and pulling go on by themselves until `stop`, or until `signal` aborts. */
   async start(signal: AbortSignal): Promise<void> {
     const { topic, links } = this.#init
     this.#stopping = new AbortController()
     this.#running = AbortSignal.any([signal, this.#stopping.signal])
+    await this.kept?.start(this.#running)
     links.serve({
-      onHeads: async (from, heads, isLast) => {
-        await this.#receiver.onHeads(from, heads)
-        if (isLast) this.#firstExchange.onFinished(from)
+      onHeads: async (from, { heads, last, kept, wantsKept }) => {
+        if (kept) this.kept?.onKeeper(from, wantsKept === true)
+        await this.#receiver.onHeads(from, heads, kept)
+        if (kept) this.#dropSuperseded()
+        if (last) this.#firstExchange.onFinished(from)
       },
       answer: (from, request, signal) => this.#answers.answer(from, request, signal)
     })
@@ -216,7 +247,8 @@ export class CatalogSync {
       this.#publishing.cancel(),
       this.#checkingListing.cancel(),
       this.#pushes.stop(),
-      this.#pulls.stop()
+      this.#pulls.stop(),
+      this.kept?.stop()
     ])
   }
 
@@ -241,16 +273,62 @@ export class CatalogSync {
     if (!this.#running.aborted) this.#checkingListing.within(SCAN_NOTICE_MS)
   }
 
-  /** Withdraws everything, and tells all who can be reached within 2 s. Nothing is published afterwards. */
-  async leave(): Promise<void> {
-    if (this.#left || this.#running.aborted) return
+  /**
+   * Says goodbye to all who can be reached within 2 s. Nothing is published afterwards.
+   *
+   * @param keep - a group keeps the list; otherwise it is withdrawn
+   * @returns false if no neighbour has received a goodbye that was due
+   */
+  async leave(keep = false): Promise<boolean> {
+    if (this.#left || this.#running.aborted) return true
     this.#left = true
     // `stop` waits for pages that are being built.
     for (const task of [this.#publishing, this.#checkingListing]) void task.cancel()
-    const { clock } = this.#init
-    if (this.#own.current === undefined && !this.#own.needsHead) return
+    const { clock, onError } = this.#init
+    if (this.#own.current === undefined && !this.#own.needsHead) return true
+    const kept = keep ? this.kept : undefined
+    // The list of the last run still holds.
+    if (kept && this.#isStarting() && !this.#own.isWithdrawing) return true
+    const keepsSeq = kept && (await this.#handOver(kept).catch(error => void onError?.(error)))
     using limit = timeLimit(clock, GOODBYE_MS)
-    await this.#spread(await this.#own.goodbye(clock.now()), limit.signal)
+    const announced = this.#announce(await this.#own.goodbye(clock.now(), keepsSeq)).catch(onError)
+    const [received] = await Promise.all([Promise.all(this.#pushes.pushOwn(limit.signal)), announced])
+    return received.includes(true)
+  }
+
+  /** Publishes the pending changes, and lets a neighbour pull them. @returns the head that has them @throws if that takes too long */
+  async #handOver(kept: KeptLists): Promise<number | undefined> {
+    using limit = timeLimit(this.#init.clock, HAND_OVER_MS)
+    await abortable(this.#own.settle(), limit.signal)
+    if (this.#own.dirty || this.#own.current === undefined || this.#listing() !== this.#toldListing())
+      await abortable(this.#publishPages(this.#own.waiting > 0 ? 'scanning' : this.#listing()), limit.signal)
+    const { seq = 0, files } = this.#own.current?.head ?? {}
+    if (!files || this.#own.isWithdrawing) return undefined
+    await kept.handOver(seq, limit.signal)
+    return seq
+  }
+
+  /** Publishes the pending changes now. @returns whether a neighbour has received them */
+  async deliver(): Promise<boolean> {
+    const { links, clock, onError } = this.#init
+    if (this.#left || this.#running.aborted || links.neighbours().length === 0) return false
+    using limit = timeLimit(clock, DELIVERY_MS, this.#running)
+    try {
+      await abortable(this.#own.settle(), limit.signal)
+      if (this.#left) return false
+      if (this.#own.dirty || this.#own.current === undefined)
+        await abortable(
+          this.#publishPages(this.#own.waiting > 0 ? 'scanning' : this.#listing()),
+          limit.signal
+        )
+      this.#tellChange(this.#init.self)
+      const pushes = this.#pushes.pushOwn(this.#running)
+      await abortable(Promise.any(pushes.map(async push => (await push) || Promise.reject())), limit.signal)
+      return true
+    } catch (error) {
+      onError?.(error)
+      return false
+    }
   }
 
   /** Another node with this key has stopped, and its last head may have replaced ours at the peers. */
@@ -264,12 +342,14 @@ export class CatalogSync {
   onNeighbourJoined(peer: PeerKey): void {
     this.#firstExchange.onJoined(peer, this.#init.links.hasLibrary(peer), this.#timers.uptime())
     this.#pushes.now()
+    this.kept?.onNeighbourJoined(peer)
   }
 
   onNeighbourLeft(peer: PeerKey): void {
     this.#firstExchange.onLeft(peer)
     this.#pushes.forget(peer)
     this.#known.onNeighbourLeft(peer)
+    this.kept?.onNeighbourLeft(peer)
   }
 
   /** The store of others' entries was lost: they are pulled again. */
@@ -315,6 +395,7 @@ export class CatalogSync {
   /** Forgets blocked providers, and asks the neighbours for the heads of those in `changed` that are no longer blocked. */
   onBlocksChanged(changed: readonly PeerKey[]): void {
     const { isBlocked, clock, links, onError } = this.#init
+    this.kept?.sweep()
     for (const provider of this.providers())
       if (isBlocked?.(provider) && this.#known.drop(provider, clock.now(), true) > 0)
         this.#tellChange(provider)
@@ -373,6 +454,7 @@ export class CatalogSync {
     const { counts, ...sizes } = this.#known.stats()
     return {
       ...sizes,
+      ...(this.#init.kept && { 'kept-entries': this.#init.kept.store.count() }),
       'own-waiting': this.#own.waiting,
       ...counts,
       ...this.#counts.toJSON(),
@@ -419,7 +501,12 @@ export class CatalogSync {
     // What came meanwhile may still wait for a page.
     if (this.#own.dirty) this.#publishing.within(ANNOUNCE_DELAY_MS)
     if (listing === 'scanning') this.onSharesChanged()
-    await this.#spread(published, this.#running)
+    try {
+      this.#pushes.onPublished(published.signed.head.seq, await this.#announce(published))
+    } finally {
+      // Neighbours that the topic does not reach are told beside it.
+      this.#pushes.now()
+    }
   }
 
   /** The entries of a long scan are announced late, so its start is announced immediately. */
@@ -473,19 +560,29 @@ export class CatalogSync {
     return this.#own.current?.head.listing ?? 'whole'
   }
 
-  /** Neighbours that the topic does not reach are told beside it. */
-  async #spread({ signed, announcement }: Published, signal: AbortSignal): Promise<void> {
+  /** @returns the peers that it was sent to */
+  #announce({ signed, announcement }: Published): Promise<PeerKey[]> {
     this.#init.onSeq?.(signed.head.seq)
     this.#counts.add('published')
     this.#counts.add('announced-bytes', announcement.length)
-    const announced = this.#init.topic.publish(announcement)
-    if (this.#left) await Promise.allSettled([announced, this.#pushes.pushOwn(signal)])
-    else {
-      try {
-        this.#pushes.onPublished(signed.head.seq, await announced)
-      } finally {
-        this.#pushes.now()
-      }
+    return this.#init.topic.publish(announcement)
+  }
+
+  /** @returns false if a later head is stored, as after a withdrawal in an earlier run */
+  #onVerified(signed: SignedHead, from: PeerKey, teller: PeerKey | undefined): boolean {
+    const { provider, seq } = signed.head
+    this.kept?.onHead(signed, teller)
+    return from === provider || seq >= (this.kept?.catalog.newest(provider)?.seq ?? 0)
+  }
+
+  /** The cache may have missed heads that came as kept ones. It has a moment to get a recent one, unless that is a goodbye. */
+  #dropSuperseded(): void {
+    const now = this.#init.clock.now()
+    for (const provider of new Set(this.providers()).difference(new Set(this.#init.links.neighbours()))) {
+      const { seq = 0, files } = this.kept?.catalog.newest(provider) ?? {}
+      const isMissed =
+        seq > (this.#known.head(provider)?.head.seq ?? 0) && (files === 0 || seq < now - EXPIRE_MS)
+      if (isMissed && this.#known.drop(provider, now) > 0) this.#tellChange(provider)
     }
   }
 
@@ -510,6 +607,7 @@ export class CatalogSync {
 
   #tellChange(provider: PeerKey): void {
     this.#init.onChange?.(provider, this.#init.store.count(provider))
+    this.kept?.onCached(provider)
   }
 
   #expire(): void {
@@ -519,6 +617,7 @@ export class CatalogSync {
     if (passedMs > CLOCK_STEP_MS || passedMs < -CLOCK_BACK_MS) this.#known.onClockStep(passedMs - EXPIRE_MS)
     if (Math.abs(passedMs - EXPIRE_MS) > CLOCK_BACK_MS) this.#known.clocks.forget()
     for (const provider of this.#known.expire(now)) this.#tellChange(provider)
+    if (this.kept) this.#dropSuperseded()
     // Providers that have left make room.
     if (!this.#known.isComplete()) this.#pulls.wake()
     // Timers stand still while a machine sleeps; what others know of us does not.

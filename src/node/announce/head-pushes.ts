@@ -106,14 +106,19 @@ export class HeadPushes {
     this.#told.delete(peer)
   }
 
-  /** Tells our own head to all neighbours; resolves when each took it, left, or `signal` aborted. */
-  async pushOwn(signal: AbortSignal): Promise<void> {
-    const { own, links } = this.#init
+  /** Tells our own head to all neighbours. @returns for each, whether it has taken it before `signal` aborted */
+  pushOwn(signal: AbortSignal): Array<Promise<boolean>> {
+    const { own, links, onError } = this.#init
     const envelope = own.current?.envelope
-    if (envelope == null) return
-    const notice = { envelope, hops: 0 }
-    await Promise.allSettled(
-      links.neighbours().map(peer => links.push(peer, { type: 'heads', heads: [notice] }, signal))
+    if (envelope == null) return []
+    return links.neighbours().map(peer =>
+      links.push(peer, { type: 'heads', heads: [{ envelope, hops: 0 }] }, signal).then(
+        () => true,
+        error => {
+          onError(error)
+          return false
+        }
+      )
     )
   }
 

@@ -215,6 +215,8 @@ export interface AskOptions {
   terminal?: string | undefined
   /** `search` and `browse` leave out restricted shares. */
   publicOnly?: boolean | undefined
+  /** `browse` uses the kept list of an offline member of the group. */
+  offline?: boolean | undefined
 }
 
 export interface BrowseOptions extends AskOptions {
@@ -442,6 +444,6 @@ export interface NodeApi {
   /** Events from now on, or those after `sinceId` that are still remembered. Ends when `signal` aborts. */
   events(options: { signal: AbortSignal; sinceId?: number }): AsyncIterable<NumberedEvent>
 
-  /** Says goodbye to the network, then stops the node. */
-  leave(): Promise<void>
+  /** Says goodbye to the network, then stops the node. With `keep`, the members of its group keep its list of files. */
+  leave(options?: { keep?: boolean | undefined }): Promise<void>
 }

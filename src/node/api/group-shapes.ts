@@ -105,6 +105,8 @@ export const groupSchema = z
     name: z.string(),
     isFounder: z.boolean(),
     isRemoved: z.boolean(),
+    /** Only after leaving: no member has received the withdrawal of this node's list of files. */
+    isStillListed: z.literal(true).optional(),
     /** Present while the group's Internet option is on. This node uses the DHT only in the state `on`. */
     internet: z.object({ state: z.enum(['on', 'asking', 'declined']), rendezvous }).optional()
   })

@@ -5,10 +5,15 @@
 import * as z from 'zod'
 import { SORTS } from '../../base/item-order.ts'
 import { MAX_PARAM_LENGTH } from './limits.ts'
-import { hitSchema, soundFields } from './search-shapes.ts'
+import { hitSchema, offlineMemberSchema, soundFields } from './search-shapes.ts'
 
 /** Items of one response. */
 const MAX_LISTING_LIMIT = 200
+
+export const offlineField = z
+  .stringbool()
+  .optional()
+  .meta({ description: "also use the kept lists of a group's offline members", examples: ['true'] })
 
 const folderSchema = z.object({
   place: z
@@ -58,6 +63,7 @@ export const listingQuerySchema = folderSchema.extend({
       description: 'list all pictures and videos in the folder, including its subfolders',
       examples: ['true']
     }),
+  offline: offlineField,
   offset: z.coerce
     .number()
     .int()
@@ -88,7 +94,12 @@ const incomplete = z.enum(['scanning', 'partial']).optional().meta({
     'why the listing is incomplete: the sharing node is still scanning, or has files that it cannot list'
 })
 
+const offlineOwner = offlineMemberSchema
+  .optional()
+  .meta({ description: 'present if the peer is offline, and this is its kept list' })
+
 export const browseQuerySchema = z.object({
+  offline: offlineField,
   collapseAbove: z.coerce
     .number()
     .int()
@@ -98,6 +109,7 @@ export const browseQuerySchema = z.object({
 })
 export const browseSummarySchema = z.object({
   incomplete,
+  offlineOwner,
   collapsed: z.literal(true).optional(),
   path: z.string().optional().meta({ description: 'the listed path, if it is inside a share' })
 })
@@ -168,6 +180,7 @@ export const listingSchema = z
     size: z.number(),
     target: z.string().nullable(),
     incomplete,
+    offlineOwner,
     counts: z.object({
       folders: z.number(),
       files: z.number(),

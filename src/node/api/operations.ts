@@ -127,6 +127,11 @@ export const OPERATIONS = {
   },
   'POST /leave': {
     summary: "withdraw the node's announcements and stop it",
+    body: z
+      .object({
+        keep: z.boolean().optional().meta({ description: 'the members of its group keep its list of files' })
+      })
+      .nullish(),
     status: 202,
     output: z.object({ leaving: z.literal(true) })
   },

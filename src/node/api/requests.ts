@@ -24,6 +24,7 @@ import {
   MAX_SEARCH_MS,
   MAX_SENT_PATHS
 } from './limits.ts'
+import { offlineField } from './listing-shapes.ts'
 import { failsWith } from './reason-shapes.ts'
 import { operationSchema } from './shapes.ts'
 
@@ -121,6 +122,7 @@ export const searchQuerySchema = z
         description: 'hits in the same folder count once towards `limit`; implies `folders`',
         examples: ['true']
       }),
+    offline: offlineField,
     without: z
       .string()
       .max(MAX_PARAM_LENGTH)

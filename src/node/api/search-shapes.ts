@@ -169,6 +169,17 @@ const folderResultSchema = z
   })
   .meta({ id: 'FolderResult' }) satisfies z.ZodType<FolderResult>
 
+export const offlineMemberSchema = z.object({
+  peerId: z.string(),
+  nickname: z.string(),
+  lastSeenAt: z.number().optional().meta({ description: 'only with `offline`; ms since the epoch' }),
+  list: z.enum(['whole', 'partial', 'no-room']).optional().meta({
+    description:
+      "only with `offline`: how much of the member's list this node keeps; absent if the member has none"
+  })
+})
+export type OfflineMember = z.infer<typeof offlineMemberSchema>
+
 const searchDoneSchema = z
   .object({
     type: z.literal('done'),
@@ -202,7 +213,7 @@ const searchDoneSchema = z
       .optional()
       .meta({ description: 'only with `folders` or `group`; best first' }),
     offlineMembers: z
-      .array(z.object({ peerId: z.string(), nickname: z.string() }))
+      .array(offlineMemberSchema)
       .optional()
       .meta({ description: 'the offline devices in the group' })
   })

@@ -175,6 +175,8 @@ export const shareSchema = z
     reshared: z.literal(true).optional(),
     /** Only in the answer to a confirmation: the paths that it has published, or published as deleted. */
     confirmed: z.object({ published: z.array(z.string()), deleted: z.array(z.string()) }).optional(),
+    /** Only in the answer to `unshare` or a narrower audience: no member of the group has received the withdrawal yet. */
+    isStillListed: z.literal(true).optional(),
     /** Only in the answer to `unshare`: the config file still lists it, so it is public again at the next start. */
     configured: z.literal(true).optional()
   })

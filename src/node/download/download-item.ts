@@ -682,7 +682,12 @@ export class DownloadItem {
     if (record.update === undefined && this.claimsDisk) record.size ??= bytes
     this.#listedBytes = bytes
     this.#sizeUp()
-    if (files === undefined || this.secret.aborted || record.sourcePolicy !== undefined) return
+    if (files !== undefined) this.expectFiles(files)
+  }
+
+  /** Whoever has some of these cids becomes a candidate. */
+  expectFiles(files: readonly string[]): void {
+    if (this.secret.aborted || this.#record.sourcePolicy !== undefined) return
     this.#candidates.setFiles(files)
     this.updateCandidates()
   }

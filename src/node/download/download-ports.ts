@@ -18,6 +18,7 @@ import type { Destinations } from '../destinations.ts'
 import type { Holdings } from '../holdings/holdings.ts'
 import type { FolderNodes } from '../holdings/ports.ts'
 import type { Copy, PlacedIndex } from '../placed/placed-index.ts'
+import type { FolderTree } from '../share/entries/folder-tree.ts'
 import type { PlacedFile } from '../share/hashing/cache-hashes.ts'
 import type { PrivateLedger } from '../share/privacy/private-ledger.ts'
 import type { FolderFile } from '../share/share-ports.ts'
@@ -431,6 +432,10 @@ export interface DownloadsOptions extends TransferPorts {
   /** Both ask the owner of the path. @throws NodeError `unreachable`, `not-found` */
   remotePaths?: {
     resolve(place: RemotePath, signal: AbortSignal): Promise<Target>
+    /** The folder of an offline member, from its kept list: its nodes, and the cids of its files. It asks nobody. */
+    keptFolder?(
+      place: RemotePath
+    ): Promise<{ tree: Pick<FolderTree, 'cid' | 'find'>; files: string[] } | undefined>
     /** The files below it, with their paths inside it. */
     filesAt(
       place: RemotePath,

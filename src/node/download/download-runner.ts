@@ -158,14 +158,21 @@ export class DownloadRunner {
     if (local.isPrivate) this.#onRestricted(item)
     await this.#withhold(item)
     const replaceable = new Set(item.record.update && item.record.replaces)
+    const ports = await localPorts(
+      item.record,
+      local,
+      { ...this.#options, replaceable, progress: item },
+      run.halted
+    )
+    // With the nodes of an offline owner's folder, any peer that has its files is enough.
+    const { place, cid } = item.record
+    const found = place?.isFolder ? await this.#options.remotePaths?.keptFolder?.(place) : undefined
+    const kept = found?.tree.cid === cid ? found : undefined
+    if (kept !== undefined) item.expectFiles(kept.files)
     return {
       ...this.#options,
-      ...(await localPorts(
-        item.record,
-        local,
-        { ...this.#options, replaceable, progress: item },
-        run.halted
-      )),
+      ...ports,
+      own: async root => kept?.tree.find(root) ?? (await ports.own(root)),
       ...this.scheduling.portsFor(item, run),
       ...(item.isReplica && { client: publicOnly(client), limit: limit?.background() }),
       progress: item,

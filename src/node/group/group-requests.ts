@@ -77,8 +77,9 @@ export interface GroupRequestPorts {
    *
    * @param decide - runs while the node is stopped. If it throws, the node restarts in the network that it was in.
    * @param onSaved - called once every later start is in the new network
+   * @returns false if no peer has received the withdrawal of this node's list
    */
-  switchTo(decide: () => Promise<GroupState | undefined>, onSaved: () => void): Promise<void>
+  switchTo(decide: () => Promise<GroupState | undefined>, onSaved: () => void): Promise<boolean>
   backup(path: string, membership: Membership, replace: boolean): Promise<GroupBackup>
   /** Checks a restore. The function that it returns restarts the node with the identity and group of the backup. */
   planRestore(path: string, options: RestoreOptions): Promise<() => Promise<RestoredGroup>>
@@ -402,8 +403,13 @@ export class GroupRequests implements GroupApi {
     return this.#change(async () => {
       const group = this.#membership().view()
       await this.#refuseStranding(options)
-      await this.#switchTo(undefined, `leaving the group ${group.name}`, async () => undefined)
-      return group
+      const hasMembers = [...this.#membership().devices].some(peer => peer !== this.#ports.self)
+      const isWithdrawn = await this.#switchTo(
+        undefined,
+        `leaving the group ${group.name}`,
+        async () => undefined
+      )
+      return isWithdrawn || !hasMembers || group.isRemoved ? group : { ...group, isStillListed: true }
     })
   }
 
@@ -429,14 +435,14 @@ export class GroupRequests implements GroupApi {
     next: string | undefined,
     activity: string,
     decide: () => Promise<GroupState | undefined>
-  ): Promise<void> {
+  ): Promise<boolean> {
     const network = (name: string | undefined): string =>
       name === undefined ? 'the open network' : `the group ${name}`
     let outcome = `the node is still in ${network(this.current()?.name)}`
     try {
       await this.#ports.checkSpace()
       this.#activity = activity
-      await this.#ports.switchTo(decide, () => {
+      return await this.#ports.switchTo(decide, () => {
         outcome = `the change is saved, and the node will start in ${network(next)}`
       })
     } catch (cause) {

@@ -27,7 +27,7 @@ export interface FolderPlacesPorts {
   census(): Pick<Census, 'providers'>
   restrictedProviders(): PeerKey[]
   isConnected(peer: PeerKey): boolean
-  peerFolders: Pick<PeerFolders, 'pages' | 'items'>
+  peerFolders: Pick<PeerFolders, 'pages' | 'items'> & Partial<Pick<PeerFolders, 'offlineOwner'>>
   clock: Clock
   onError(error: unknown): void
 }
@@ -45,10 +45,13 @@ export class FolderPlaces {
   }
 
   /** Leaves out the folders that no longer exist. */
-  async of(folders: readonly NamedFolder[], { signal, publicOnly, absent }: PlacesOptions): Promise<Place[]> {
+  async of(
+    folders: readonly NamedFolder[],
+    { signal, publicOnly, offline, absent }: PlacesOptions
+  ): Promise<Place[]> {
     const { census, restrictedProviders, clock, onError } = this.#ports
     using limit = timeLimit(clock, WAIT_MS + folders.length, signal)
-    const options = { signal: limit.signal, publicOnly }
+    const options = { signal: limit.signal, publicOnly, offline }
     const cached = new Set(
       census().providers.flatMap(({ peer, cacheStamp, listing }) =>
         cacheStamp !== undefined && listing === 'whole' ? peer : []
@@ -65,7 +68,8 @@ export class FolderPlaces {
       const isOnline = this.#ports.isConnected(peer) && !absent.has(peer)
       // A restricted share may have the name of a cached one.
       const asked = restricted.has(peer) && isOnline ? named : named.filter(each => !isInCache(each))
-      const items = await this.#itemsOf(peer, absent.has(peer) ? [] : asked, options)
+      const isKept = this.#ports.peerFolders.offlineOwner?.(peer, options) !== undefined
+      const items = await this.#itemsOf(peer, absent.has(peer) && !isKept ? [] : asked, options)
       const isSilent = asked.length > 0 && items.size === 0
       const found: Place[] = []
       for (const [i, folder] of named.entries()) {
@@ -77,7 +81,8 @@ export class FolderPlaces {
           items.has(folder.path) || !isInCache(folder)
             ? undefined
             : this.#ports.cache.folder(peer, folder.path)
-        if (items.has(folder.path)) found.push(...listedPlaces(folder, items))
+        if (items.has(folder.path))
+          found.push(...listedPlaces(folder, items).map(each => ({ ...each, isReachable: !isKept })))
         else if (totals === undefined) found.push(place)
         else {
           fromCache.set(Object.assign(place, { files: totals.files, size: totals.size }), totals)

@@ -42,7 +42,7 @@ export interface ListingPorts {
   self: PeerKey
   /** @throws NodeError `not-found` */
   peerNamed(text: string): PeerKey
-  folders: Pick<PeerFolders, 'pages' | 'wholeList'>
+  folders: Pick<PeerFolders, 'pages' | 'wholeList'> & Partial<Pick<PeerFolders, 'offlineOwner'>>
   /** Null when the peer does not answer. */
   serves(peer: PeerKey, cid: string, signal: AbortSignal): Promise<boolean | null>
   /** Those cids whose content this node has. */
@@ -81,7 +81,8 @@ export class Listings {
   }
 
   /** @throws NodeError `not-found`, or `unreachable` */
-  async list(request: ListingRequest, options: AskOptions): Promise<Listing> {
+  async list(request: ListingRequest, given: AskOptions): Promise<Listing> {
+    const options = { ...given, offline: request.offline }
     const { offset = 0, limit = DEFAULT_LIMIT } = request
     const place = this.#placeOf(request.place)
     const path = pathIn(place, request.path)
@@ -94,7 +95,9 @@ export class Listings {
       options.publicOnly === true
     )
     const folders = request.filter && { folders: items.filter(item => item instanceof TreeFolder).length }
+    const offlineOwner = this.#ports.folders.offlineOwner?.(place, options)
     return {
+      ...(offlineOwner && { offlineOwner }),
       path: folder.path,
       total: items.length,
       offset,
@@ -203,7 +206,8 @@ export class Listings {
   async #read(place: string, path: string, depth: Depth, options: AskOptions): Promise<Reading> {
     const { self, folders, ofDownload, ofGroupFolder } = this.#ports
     const { publicOnly = false } = options
-    const whole = `${place} ${publicOnly}`
+    const offline = folders.offlineOwner?.(place, options) !== undefined
+    const whole = `${place} ${publicOnly} ${offline}`
     const local = parseDownloaded(place)
     if (local !== undefined) {
       const entriesOf = local.isGroupFolder ? ofGroupFolder : ofDownload
@@ -211,7 +215,7 @@ export class Listings {
     }
     const peer = place === OWN_PLACE ? self : place
     const read = (signal: AbortSignal): Promise<Reading> =>
-      readFolder(folders.pages(peer, path, depth, { signal, publicOnly }), path, depth)
+      readFolder(folders.pages(peer, path, depth, { signal, publicOnly, offline }), path, depth)
     try {
       // A single item is cheap, and a download needs its current cid.
       if (depth !== 'item') return await this.#cached(`${whole} ${depth} ${path}`, options, read)

@@ -23,6 +23,7 @@ import { soundOf } from '../../wire/tags.ts'
 import { below, byPath } from '../announce/browse.ts'
 import type { AskOptions, BrowseOptions } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
+import type { OfflineMember } from '../api/search-shapes.ts'
 import { withinNewLimits } from '../library/folder-pages.ts'
 import type { RestrictedCids } from '../restricted/restricted-cids.ts'
 import { timeLimit } from '../timing/time-limit.ts'
@@ -45,6 +46,8 @@ export interface PeerFoldersPorts {
   clock: Clock
   self: PeerKey
   ownPage(request: FolderRequest): FolderPage
+  /** Undefined unless the peer is an offline member of the group, and this node keeps its list. */
+  kept?(peer: PeerKey): { owner: OfflineMember; page(request: FolderRequest): FolderPage } | undefined
   /** Dials the peer if necessary, and keeps that connection open. @throws NodeError `unreachable` */
   reach(peer: PeerKey, signal: AbortSignal): Promise<AsyncDisposable | undefined>
   list(peer: PeerKey, request: FolderRequest, signal: AbortSignal): Promise<LibraryMessage>
@@ -66,19 +69,31 @@ export class PeerFolders {
     this.#ports = ports
   }
 
+  /** Defined if a request with these options is answered from a kept list. */
+  offlineOwner(peer: PeerKey, options: AskOptions): OfflineMember | undefined {
+    return options.offline ? this.#ports.kept?.(peer)?.owner : undefined
+  }
+
+  /** Answers without the network, if that is possible. */
+  #localPages(peer: PeerKey, { offline }: AskOptions): PeerFoldersPorts['ownPage'] | undefined {
+    const { self, ownPage, kept } = this.#ports
+    return peer === self ? ownPage : offline ? kept?.(peer)?.page : undefined
+  }
+
   /** At least one. @throws ListUnsupported before the first; NodeError `unreachable` or `bad-content` */
   async *pages(peer: PeerKey, path: string, depth: Depth, options: AskOptions): AsyncGenerator<FolderPage> {
-    const { self, ownPage, reach } = this.#ports
+    const { self, reach } = this.#ports
     const { signal, publicOnly } = options
+    const local = this.#localPages(peer, options)
     await using connections = new AsyncDisposableStack()
     const pageOf = async (request: FolderRequest): Promise<FolderPage> =>
-      peer === self ? ownPage(request) : await this.#ask(peer, { ...request, publicOnly }, signal)
+      local?.(request) ?? (await this.#ask(peer, { ...request, publicOnly }, signal))
     const readTops = async (): Promise<Item[]> => (await pageOf({ path, depth: 'item' })).items
     let count = 0
     let tops: Item[] | undefined
     let meant: string | undefined
     for (let after: Item | undefined; ; await yieldTurn(undefined, { signal })) {
-      if (peer !== self) connections.use(await reach(peer, signal))
+      if (local === undefined) connections.use(await reach(peer, signal))
       const page = await pageOf({ path, depth, after })
       if (page.more)
         tops ??= path === '' ? await readTops() : page.items.filter(item => pathWithin(path, item) === path)
@@ -104,9 +119,11 @@ export class PeerFolders {
     paths: readonly string[],
     options: AskOptions
   ): AsyncGenerator<[path: string, items: Item[]]> {
-    const { self, ownPage, reach } = this.#ports
+    const { self, reach } = this.#ports
     const { signal, publicOnly } = options
-    await using _connection = peer === self || paths.length === 0 ? undefined : await reach(peer, signal)
+    const local = this.#localPages(peer, options)
+    await using _connection =
+      local !== undefined || paths.length === 0 ? undefined : await reach(peer, signal)
     for (const left = new Set(paths); left.size > 0; await yieldTurn(undefined, { signal })) {
       let bytes = 0
       const [path = '', ...also] = [...left.values().take(MAX_ALSO_PATHS)].filter(each => {
@@ -114,8 +131,8 @@ export class PeerFolders {
         return bytes < MAX_LIBRARY_FRAME_BYTES / 4
       })
       const request = { path, also, depth: 'item' as const, publicOnly }
-      const { items, more } =
-        peer === self ? ownPage(request) : await this.#admit(peer, await this.#ask(peer, request, signal))
+      const page = local?.(request) ?? (await this.#ask(peer, request, signal))
+      const { items, more } = peer === self ? page : await this.#admit(peer, page)
       const byPath = Map.groupBy(items, item => item.path)
       // The next page may have more items at the last path.
       if (more && byPath.size > 1) byPath.delete(items.at(-1)?.path ?? '')
@@ -149,6 +166,8 @@ export class PeerFolders {
     const { collapseAbove, summary = {} } = options
     let isFound = path === ''
     if (path.includes('/')) summary.path = path
+    const offlineOwner = this.offlineOwner(peer, options)
+    if (offlineOwner !== undefined) summary.offlineOwner = offlineOwner
     try {
       if (collapseAbove !== undefined && (await this.#countFiles(peer, path, options)) > collapseAbove)
         summary.collapsed = true

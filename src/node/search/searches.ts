@@ -31,6 +31,7 @@ import { encodeSearchMessage, type SearchMessage, type WireHit } from '../../wir
 import type { CatalogSync } from '../announce/catalog-sync.ts'
 import type { Hit, NodeEvent, SearchEvent, SearchOptions, SearchQuery } from '../api/api.ts'
 import { badInput, NodeError, nodeStops } from '../api/errors.ts'
+import type { KeptLibrary } from '../library/kept-library.ts'
 import { AnswerCpuBudget } from '../peers/answer-cpu-budget.ts'
 import type { RestrictedListings } from '../restricted/restricted-listings.ts'
 import { HIDDEN } from '../secrets.ts'
@@ -67,6 +68,8 @@ export interface SearchesOptions extends Pick<SearchAnswersPorts, 'folderPage' |
   /** Nickname of a peer, when it is known. */
   nicknameOf(peer: PeerKey): string | undefined
   store: Pick<EntryStore, 'search' | 'count' | 'byCid'>
+  /** The lists of offline members, and `store` with them. Only this node's own searches read them. */
+  kept?: { library: Pick<KeptLibrary, 'providers' | 'filesOf'>; store: SearchesOptions['store'] } | undefined
   catalog: Pick<CatalogSync, 'own' | 'census' | 'readPages'>
   links: SearchLinks
   library: LibraryLinks
@@ -115,7 +118,11 @@ export interface RunOptions extends Omit<SearchOptions, 'terminal'> {
 interface Search extends Omit<RunOptions, 'signal'> {
   checked: CheckedSearch
   progress: SearchProgress
-  local: UnlistedMatches | undefined
+  local: Pick<StoreSearch, 'find'> & Partial<Pick<UnlistedMatches, 'start'>>
+  /** It also reads the lists of offline members. */
+  kept: SearchesOptions['kept']
+  /** It reads only this one's, as if that were this node's own. */
+  keptFrom?: PeerKey
   /** It is for a restricted cid, which only the providers of restricted shares may see. */
   isPrivate: boolean
 }
@@ -153,14 +160,7 @@ export class Searches {
     this.finds = new ProviderFinds(options)
     this.found = new RecentOffers(store)
     this.relayed = new RecentOffers(store)
-    this.#store = new StoreSearch({
-      ...options,
-      livePeers: () =>
-        new Set(links.neighbours().flatMap(({ peer }) => (this.#engine.isFrozen(peer) ? [] : peer))),
-      cachedProviders: () =>
-        catalog.census().providers.flatMap(({ peer }) => (store.count(peer) > 0 ? peer : [])),
-      beginSlice
-    })
+    this.#store = this.#searchOf(store)
     const own = new OwnAnswers({
       ...options,
       store: this.#store,
@@ -181,6 +181,20 @@ export class Searches {
       },
       now
     )
+  }
+
+  #searchOf(store: SearchesOptions['store'], further: () => PeerKey[] = () => []): StoreSearch {
+    const { links, catalog } = this.#options
+    const cached = (): PeerKey[] =>
+      catalog.census().providers.flatMap(({ peer }) => (store.count(peer) > 0 ? peer : []))
+    return new StoreSearch({
+      ...this.#options,
+      store,
+      livePeers: () =>
+        new Set(links.neighbours().flatMap(({ peer }) => (this.#engine.isFrozen(peer) ? [] : peer))),
+      cachedProviders: () => [...new Set([...cached(), ...further()])],
+      beginSlice
+    })
   }
 
   async start(signal?: AbortSignal): Promise<void> {
@@ -255,10 +269,20 @@ export class Searches {
     const isPrivate = checked.isRestrictedLink || checked.query.cids.some(cid => restricted?.cids.get(cid))
     if (options.isLocal) checked.options.isWithheld = true
     if (isPrivate) Object.assign(checked.options, { strategy: 'auto', from: undefined })
+    const kept = request.offline === true && !isPrivate ? this.#options.kept : undefined
+    const stored = kept ? this.#searchOf(kept.store, () => kept.library.providers()) : this.#store
     const local =
-      (this.#options.unlisted ?? options.findCopies) &&
-      new UnlistedMatches(this.#store, this.#unlisted(checked.query, options), this.#options)
-    return { ...options, checked, progress: new SearchProgress(), local, isPrivate }
+      (this.#options.unlisted ?? options.findCopies)
+        ? new UnlistedMatches(stored, this.#unlisted(checked.query, options), this.#options)
+        : stored
+    const search = { ...options, checked, progress: new SearchProgress(), isPrivate, kept }
+    const { from } = checked.options
+    if (from === undefined || !kept?.library.providers().includes(from)) return { ...search, local }
+    return {
+      ...search,
+      keptFrom: from,
+      local: { find: (query, _, cursor, accepts) => stored.find(query, from, cursor, accepts) }
+    }
   }
 
   async *#unlisted(
@@ -308,10 +332,17 @@ export class Searches {
         if (!isAll || !hasMore || progress.isStuck) {
           const next = hasMore ? this.#continuations.add(search, clock.now()) : undefined
           const isEmpty = search.suggests && progress.shown.size === 0
-          const suggestions = isEmpty ? await suggestionsFor(search, this.#options, { self, signal }) : []
+          const suggestions = isEmpty
+            ? await suggestionsFor(
+                search,
+                { ...this.#options, store: search.kept?.store ?? this.#options.store },
+                { self, signal }
+              )
+            : []
           return yield {
             ...done,
             ...total,
+            coverage: this.#withKept(search, done.coverage),
             ...(next !== undefined && { next }),
             ...(suggestions.length > 0 && { suggestions })
           }
@@ -324,6 +355,23 @@ export class Searches {
     }
   }
 
+  /** Adds the offline members whose lists the search has read. */
+  #withKept(
+    { kept, checked: { options } }: Search,
+    coverage: SearchDone['coverage']
+  ): SearchDone['coverage'] {
+    if (kept === undefined || options.from !== undefined || options.strategy === 'flood') return coverage
+    const counted = new Set(this.#options.catalog.census().providers.map(({ peer }) => peer))
+    const peers = kept.library.providers().filter(peer => !counted.has(peer))
+    const files = peers.reduce((sum, peer) => sum + kept.library.filesOf(peer), 0)
+    return {
+      providers: coverage.providers + peers.length,
+      covered: coverage.covered + peers.length,
+      files: coverage.files + files,
+      filesCovered: coverage.filesCovered + files
+    }
+  }
+
   async *#page(
     search: Search,
     timeoutMs: number,
@@ -331,7 +379,7 @@ export class Searches {
     onHit: (hit: Exclude<SearchEvent, SearchDone>) => SearchEvent
   ): AsyncGenerator<SearchEvent, { done: SearchDone; hasMore: boolean }> {
     const { checked, progress, accepts, local } = search
-    if (local && progress.pages === 0) await abortable(local.start(), signal)
+    if (local.start && progress.pages === 0) await abortable(local.start(), signal)
     signal.throwIfAborted()
     this.#checkRoom()
     const { self, nickname, nicknameOf, isBlocked } = this.#options
@@ -347,11 +395,12 @@ export class Searches {
         reputation: this.#reputation,
         absences: this.finds.absences,
         ...checked.options,
+        ...(search.keptFrom !== undefined && { from: self }),
         timeoutMs
       },
       progress,
       accepts,
-      store: local ?? this.#store,
+      store: local,
       nicknameOf,
       isBlocked,
       counts: this.#counts,
@@ -412,13 +461,17 @@ export class Searches {
 
   #portsOf(search: Search): Omit<SearchPorts, 'onEvent'> {
     const { links, library, catalog, seal, index, providers, restricted, random, knownNodes } = this.#options
-    const { isPrivate, publicOnly, isBackground } = search
+    const { isPrivate, publicOnly, isBackground, kept, keptFrom } = search
+    const own = (): Census['own'] =>
+      kept && keptFrom ? { files: kept.library.filesOf(keptFrom), listing: 'whole' } : catalog.own()
+    const has: ProviderCheck['has'] = async (peer, cid, signal) =>
+      kept?.library.providers().includes(peer) ? null : ((await providers?.has(peer, cid, signal)) ?? null)
     return {
       now: () => this.#now(),
       random,
       census: () =>
-        isPrivate
-          ? { own: catalog.own(), providers: [], isJoining: false, hasHorizon: false }
+        isPrivate || keptFrom !== undefined
+          ? { own: own(), providers: [], isJoining: false, hasHorizon: false }
           : this.#census(),
       knownNodes: () => knownNodes?.() ?? 0,
       neighbours: () => (isPrivate ? [] : links.neighbours()),
@@ -440,8 +493,7 @@ export class Searches {
         void this.#request(async () => index?.ask(peer, decoy, options), onAnswered),
       confirm:
         providers &&
-        (({ peer, cid }, signal, onAnswered) =>
-          void this.#request(() => providers.has(peer, cid, signal), onAnswered))
+        (({ peer, cid }, signal, onAnswered) => void this.#request(() => has(peer, cid, signal), onAnswered))
     }
   }
 

@@ -200,6 +200,8 @@ async function send(
   name: OperationName,
   { body, signal, headers, ...parts }: AnyCall = {}
 ): Promise<Response> {
+  // Every listing may be that of an offline member.
+  if (name === 'GET /listing') parts.query = { ...parts.query, offline: true }
   const response = await fetch(resolve(`/api/v1${operationUrl(name, parts)}`), {
     method: splitOperation(name)[0],
     credentials: 'omit',

@@ -23,6 +23,7 @@ import { explain } from '../ui/attempt.ts'
 import { useCloseOnBack } from '../ui/close-on-back.ts'
 import { Island, Wave } from '../ui/parts.tsx'
 import { go, parameters, pathTo, pathToFolder } from '../ui/places.ts'
+import { keptListText } from '../ui/presence.ts'
 import { report } from '../ui/toast.tsx'
 import { isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
@@ -186,7 +187,12 @@ function Folder({ at, place, path }: Where & { at: string }) {
           <Wave /> {w.folderLoading}
         </p>
       )}
-      {listing?.incomplete && <p class="others">{w.browse[listing.incomplete]}</p>}
+      {listing?.offlineOwner && (
+        <p class="others">
+          <bdi>{keptListText(listing.offlineOwner, w)}</bdi>
+        </p>
+      )}
+      {listing?.incomplete && !listing.offlineOwner && <p class="others">{w.browse[listing.incomplete]}</p>}
       {listing?.total === 0 && query.filter && <p class="empty">{w.noMatch}</p>}
       {otherFiles > 0 && (
         <p class="others">

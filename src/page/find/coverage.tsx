@@ -5,6 +5,7 @@
 import type { Gap } from '../../node/api/api.ts'
 import { shownName } from '../api/live.ts'
 import * as search from '../search/search.ts'
+import { keptListText } from '../ui/presence.ts'
 import { words } from '../words/words.ts'
 
 const NAMED_PEERS = 3
@@ -18,6 +19,7 @@ export function Coverage() {
     const names = peers.slice(0, NAMED_PEERS).map(shownName)
     return w.coverage.nodes(names, count - names.length)
   }
+  const holders = new Set(search.hits.value.flatMap(({ providers }) => providers.map(({ peerId }) => peerId)))
   const has = (...reasons: Gap['reason'][]): boolean => gaps.some(({ reason }) => reasons.includes(reason))
   const again = (label: string, options: Parameters<typeof search.search>[1]) => (
     <button
@@ -36,6 +38,13 @@ export function Coverage() {
       ))}
       {offline.length > 0 && (
         <bdi> {w.offlineMembers(namesOf({ peers: offline, count: offline.length }))} </bdi>
+      )}
+      {offline.map(
+        member =>
+          member.list !== undefined &&
+          (member.list !== 'whole' || holders.has(member.peerId)) && (
+            <bdi key={member.peerId}>{keptListText(member, w)} </bdi>
+          )
       )}{' '}
       {has('withheld')
         ? again(w.coverage.askPeers, { network: true })

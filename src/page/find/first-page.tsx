@@ -110,12 +110,12 @@ function Home({ field }: { field: ComponentChildren }) {
           ))}
           {offline.map((device, i) => (
             <li key={device.peerId} class={`island-${drawn.length + i} offline`}>
-              <div>
+              <BrowseLink at={device.peerId}>
                 <Island seed={device.peerId} size={SIZES[drawn.length + i] as number} sea />
                 <b>
                   <bdi>{shownName(device)}</bdi>
                 </b>
-              </div>
+              </BrowseLink>
               <span>{presenceText(device, w)}</span>
             </li>
           ))}

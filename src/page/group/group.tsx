@@ -8,7 +8,7 @@ import { ask, isAdmin } from '../api/client.ts'
 import { shares, status } from '../api/live.ts'
 import { pastedInvitation } from '../ui/invitation.ts'
 import { pathTo } from '../ui/places.ts'
-import { say } from '../ui/toast.tsx'
+import { say, warn } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { Backup } from './backup.tsx'
 import { Internet } from './internet.tsx'
@@ -109,8 +109,9 @@ function Leave({ group }: { group: Group }) {
   const w = words.value.group
   const [isAsking, setAsking] = useState(false)
   const leave = async (force: boolean): Promise<void> => {
-    await ask('POST /group/leave', { body: { force } })
-    say(w.left)
+    const { isStillListed } = await ask('POST /group/leave', { body: { force } })
+    if (isStillListed) warn(`${w.left} ${words.value.notWithdrawn}`)
+    else say(w.left)
   }
   return (
     <section>

@@ -74,7 +74,7 @@ export function Members({ group }: { group: Group }) {
               return (
                 <p key={peerId}>
                   <Island seed={peerId} size={28} />
-                  {isThere ? <BrowseLink at={peerId}>{name}</BrowseLink> : name}
+                  {member.isRemoved ? name : <BrowseLink at={peerId}>{name}</BrowseLink>}
                   <span>{peerId === self ? w.thisDevice : presenceText(device, words.value)}</span>
                   {isThere && files !== undefined && <span>{words.value.entries(files)}</span>}
                   {isAdmin.value && !member.isRemoved && peerId !== self && (

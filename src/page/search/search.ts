@@ -136,6 +136,7 @@ async function collect(words: string, options: SearchQuery, signal: AbortSignal)
     ...filtered(words, filter.value),
     group: true,
     ttl: FAR,
+    offline: true,
     trace: isWatched.value || undefined,
     ...options
   }

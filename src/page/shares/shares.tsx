@@ -14,7 +14,7 @@ import { labelOf } from '../ui/kinds.ts'
 import { Pages, partOf } from '../ui/pages.tsx'
 import { Badge, Coast, Strip } from '../ui/parts.tsx'
 import { inOrder } from '../ui/shapes.ts'
-import { report } from '../ui/toast.tsx'
+import { report, warn } from '../ui/toast.tsx'
 import { isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
 import { ShareActions } from './actions.tsx'
@@ -144,7 +144,12 @@ function ShareRow({ share }: { share: Share }) {
     !replicas.value.replicas.some(each => each.isOwn && each.cid === cid)
   const stop = (): void => {
     const question = DROPPED.test(path) ? w.unshareDropSure(name, path) : w.unshareSure(name)
-    if (confirm(withCopiesNote(question, share))) attempt(ask('DELETE /shares/:id', { params: { id } }))
+    if (confirm(withCopiesNote(question, share)))
+      attempt(
+        ask('DELETE /shares/:id', { params: { id } }).then(
+          ({ isStillListed }) => isStillListed && warn(words.value.notWithdrawn)
+        )
+      )
   }
   const release = (): void => {
     if (confirm(w.received.releaseSure(name)))

@@ -586,6 +586,13 @@ export const en = {
       'This folder contains mostly music. Share its tags so that others can find it by artist, album and title.'
   },
   didYouMean: 'Did you mean:',
+  keptList: {
+    whole: (name: string, presence: string) => `${name} is ${presence}. You can still queue these files.`,
+    partial: (name: string, presence: string) => `${name} is ${presence}, and part of their list is missing.`,
+    'no-room': (name: string, presence: string) =>
+      `${name} is ${presence}, and their list is too large to keep.`
+  },
+  notWithdrawn: 'No member has received this change yet, so the members still see the names of these files.',
   offlineMembers: (names: string) => `Offline: ${names}.`,
   getFolder: 'Get folder',
   getFolderNamed: (name: string) => `Get folder ${name}`,

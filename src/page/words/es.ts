@@ -588,6 +588,13 @@ export const es: Words = {
       'Contiene sobre todo música. Comparte sus etiquetas para que otros la encuentren por artista, álbum y título.'
   },
   didYouMean: 'Quizá quisiste decir:',
+  keptList: {
+    whole: (name, presence) => `${name}: ${presence}. Aun así, puedes poner estos archivos en cola.`,
+    partial: (name, presence) => `${name}: ${presence}. Falta una parte de su lista.`,
+    'no-room': (name, presence) => `${name}: ${presence}. Su lista es demasiado grande para conservarla.`
+  },
+  notWithdrawn:
+    'Ningún miembro ha recibido aún este cambio, así que todavía ven los nombres de estos archivos.',
   offlineMembers: names => `Sin conexión: ${names}.`,
   getFolder: 'Obtener carpeta',
   getFolderNamed: name => `Obtener carpeta ${name}`,

@@ -2,6 +2,7 @@
  * What one page of a search is given, and what it decides: for the person who searches, and for its shell.
  */
 import type { PeerKey } from '../../base/ports.ts'
+import type { KeptState } from '../../catalog/index.ts'
 import type { FindRequest, FoundPage } from '../../wire/library-message.ts'
 import type { Ask, NeighbourFacts } from '../flood/actions.ts'
 import type { Absences } from './absences.ts'
@@ -84,7 +85,12 @@ export interface SearchDone {
   /** On request: the folders that have several of these hits, or that match themselves. */
   folders?: FolderResult[]
   /** In a group. */
-  offlineMembers?: Array<{ peerId: PeerKey; nickname: string }>
+  offlineMembers?: Array<{
+    peerId: PeerKey
+    nickname: string
+    lastSeenAt?: number | undefined
+    list?: KeptState | undefined
+  }>
 }
 
 /** One peer's copy of a folder. The totals are absent if the peer did not report them in time. */

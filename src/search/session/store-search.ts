@@ -59,22 +59,23 @@ export class StoreSearch {
   }
 
   /**
+   * @param only - true for this node's entries, or the only provider
    * @param cursor - null: the store is not read
    * @param accepts - leaves out entries before those of one cid are merged
    * @param isOwnSearch - tags are used, and every cached provider gets a part of the first step
    */
   find(
     query: ParsedQuery,
-    ownOnly: boolean,
+    only: boolean | PeerKey,
     cursor?: string | null,
     accepts: (entry: Entry) => boolean = () => true,
     unlisted: readonly Entry[] = [],
     isOwnSearch = true
   ): LocalHits {
-    const provider = ownOnly ? this.#options.self : undefined
+    const provider = only === true ? this.#options.self : only || undefined
     const isFirst = cursor === undefined && query.pieces.length > 0
     const range = { limit: MAX_OFFERS, provider, usesTags: isOwnSearch }
-    const providers = isOwnSearch && !ownOnly ? this.#options.cachedProviders : undefined
+    const providers = isOwnSearch && !only ? this.#options.cachedProviders : undefined
     const { offers, ...rest }: FoundOffers =
       cursor === null ? { offers: [] } : this.read(query, { ...range, cursor }, providers)
     const own = unlisted.flatMap(entry =>

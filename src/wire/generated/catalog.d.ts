@@ -13,6 +13,8 @@ export interface Head {
     listing: number;
     folders?: number;
     hasTags?: boolean;
+    isKept?: boolean;
+    keepsSeq?: number;
 }
 export declare namespace Head {
     const codec: () => Codec<Head>;
@@ -64,9 +66,17 @@ export declare namespace Head {
         field: '$.hasTags';
         value: boolean;
     }
+    interface HeadIsKeptFieldEvent {
+        field: '$.isKept';
+        value: boolean;
+    }
+    interface HeadKeepsSeqFieldEvent {
+        field: '$.keepsSeq';
+        value: number;
+    }
     function encode(obj: Partial<Head>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Head>): Head;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Head>): Generator<HeadProviderFieldEvent | HeadNicknameFieldEvent | HeadSeqFieldEvent | HeadTtlSFieldEvent | HeadFilesFieldEvent | HeadBytesFieldEvent | HeadPledgeFreeFieldEvent | HeadPageCountFieldEvent | HeadPagesRootFieldEvent | HeadListingFieldEvent | HeadFoldersFieldEvent | HeadHasTagsFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Head>): Generator<HeadProviderFieldEvent | HeadNicknameFieldEvent | HeadSeqFieldEvent | HeadTtlSFieldEvent | HeadFilesFieldEvent | HeadBytesFieldEvent | HeadPledgeFreeFieldEvent | HeadPageCountFieldEvent | HeadPagesRootFieldEvent | HeadListingFieldEvent | HeadFoldersFieldEvent | HeadHasTagsFieldEvent | HeadIsKeptFieldEvent | HeadKeepsSeqFieldEvent>;
 }
 export interface Page {
     entries: Entry[];
@@ -192,9 +202,21 @@ export declare namespace CatalogMessage {
         field: '$.heads.last';
         value: boolean;
     }
+    interface CatalogMessageHeadsKeptFieldEvent {
+        field: '$.heads.kept';
+        value: boolean;
+    }
+    interface CatalogMessageHeadsWantsKeptFieldEvent {
+        field: '$.heads.wantsKept';
+        value: boolean;
+    }
     interface CatalogMessageGetPageListProviderFieldEvent {
         field: '$.getPageList.provider';
         value: Uint8Array<ArrayBuffer>;
+    }
+    interface CatalogMessageGetPageListKeptFieldEvent {
+        field: '$.getPageList.kept';
+        value: boolean;
     }
     interface CatalogMessagePageListEnvelopeFieldEvent {
         field: '$.pageList.envelope';
@@ -217,13 +239,17 @@ export declare namespace CatalogMessage {
         index: number;
         value: Uint8Array<ArrayBuffer>;
     }
+    interface CatalogMessageGetPagesKeptFieldEvent {
+        field: '$.getPages.kept';
+        value: boolean;
+    }
     interface CatalogMessagePageEncodedFieldEvent {
         field: '$.page.encoded';
         value: Uint8Array<ArrayBuffer>;
     }
     function encode(obj: Partial<CatalogMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<CatalogMessage>): CatalogMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<CatalogMessage>): Generator<CatalogMessageHeadsHeadsEnvelopeFieldEvent | CatalogMessageHeadsHeadsHopsFieldEvent | CatalogMessageHeadsHeadsNoPagesFieldEvent | CatalogMessageHeadsHeadsAgeSFieldEvent | CatalogMessageHeadsLastFieldEvent | CatalogMessageGetPageListProviderFieldEvent | CatalogMessagePageListEnvelopeFieldEvent | CatalogMessagePageListHashesFieldEvent | CatalogMessageGetPagesProviderFieldEvent | CatalogMessageGetPagesHashesFieldEvent | CatalogMessageGetPagesSingleFieldEvent | CatalogMessagePageEncodedFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<CatalogMessage>): Generator<CatalogMessageHeadsHeadsEnvelopeFieldEvent | CatalogMessageHeadsHeadsHopsFieldEvent | CatalogMessageHeadsHeadsNoPagesFieldEvent | CatalogMessageHeadsHeadsAgeSFieldEvent | CatalogMessageHeadsLastFieldEvent | CatalogMessageHeadsKeptFieldEvent | CatalogMessageHeadsWantsKeptFieldEvent | CatalogMessageGetPageListProviderFieldEvent | CatalogMessageGetPageListKeptFieldEvent | CatalogMessagePageListEnvelopeFieldEvent | CatalogMessagePageListHashesFieldEvent | CatalogMessageGetPagesProviderFieldEvent | CatalogMessageGetPagesHashesFieldEvent | CatalogMessageGetPagesSingleFieldEvent | CatalogMessageGetPagesKeptFieldEvent | CatalogMessagePageEncodedFieldEvent>;
 }
 export interface HeadNotice {
     envelope: Uint8Array<ArrayBuffer>;
@@ -256,6 +282,8 @@ export declare namespace HeadNotice {
 export interface Heads {
     heads: HeadNotice[];
     last: boolean;
+    kept?: boolean;
+    wantsKept?: boolean;
 }
 export declare namespace Heads {
     const codec: () => Codec<Heads>;
@@ -283,12 +311,21 @@ export declare namespace Heads {
         field: '$.last';
         value: boolean;
     }
+    interface HeadsKeptFieldEvent {
+        field: '$.kept';
+        value: boolean;
+    }
+    interface HeadsWantsKeptFieldEvent {
+        field: '$.wantsKept';
+        value: boolean;
+    }
     function encode(obj: Partial<Heads>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Heads>): Heads;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Heads>): Generator<HeadsHeadsEnvelopeFieldEvent | HeadsHeadsHopsFieldEvent | HeadsHeadsNoPagesFieldEvent | HeadsHeadsAgeSFieldEvent | HeadsLastFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Heads>): Generator<HeadsHeadsEnvelopeFieldEvent | HeadsHeadsHopsFieldEvent | HeadsHeadsNoPagesFieldEvent | HeadsHeadsAgeSFieldEvent | HeadsLastFieldEvent | HeadsKeptFieldEvent | HeadsWantsKeptFieldEvent>;
 }
 export interface GetPageList {
     provider: Uint8Array<ArrayBuffer>;
+    kept?: boolean;
 }
 export declare namespace GetPageList {
     const codec: () => Codec<GetPageList>;
@@ -296,9 +333,13 @@ export declare namespace GetPageList {
         field: '$.provider';
         value: Uint8Array<ArrayBuffer>;
     }
+    interface GetPageListKeptFieldEvent {
+        field: '$.kept';
+        value: boolean;
+    }
     function encode(obj: Partial<GetPageList>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<GetPageList>): GetPageList;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<GetPageList>): Generator<GetPageListProviderFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<GetPageList>): Generator<GetPageListProviderFieldEvent | GetPageListKeptFieldEvent>;
 }
 export interface PageList {
     envelope: Uint8Array<ArrayBuffer>;
@@ -322,6 +363,7 @@ export interface GetPages {
     provider: Uint8Array<ArrayBuffer>;
     hashes: Uint8Array<ArrayBuffer>;
     single: Uint8Array<ArrayBuffer>[];
+    kept?: boolean;
 }
 export declare namespace GetPages {
     const codec: () => Codec<GetPages>;
@@ -338,9 +380,13 @@ export declare namespace GetPages {
         index: number;
         value: Uint8Array<ArrayBuffer>;
     }
+    interface GetPagesKeptFieldEvent {
+        field: '$.kept';
+        value: boolean;
+    }
     function encode(obj: Partial<GetPages>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<GetPages>): GetPages;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<GetPages>): Generator<GetPagesProviderFieldEvent | GetPagesHashesFieldEvent | GetPagesSingleFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<GetPages>): Generator<GetPagesProviderFieldEvent | GetPagesHashesFieldEvent | GetPagesSingleFieldEvent | GetPagesKeptFieldEvent>;
 }
 export interface PageCopy {
     encoded: Uint8Array<ArrayBuffer>;

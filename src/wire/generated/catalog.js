@@ -58,6 +58,14 @@ export var Head;
                     w.uint32(96);
                     w.bool(obj.hasTags);
                 }
+                if (obj.isKept != null) {
+                    w.uint32(104);
+                    w.bool(obj.isKept);
+                }
+                if (obj.keepsSeq != null) {
+                    w.uint32(112);
+                    w.uint64Number(obj.keepsSeq);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -124,6 +132,14 @@ export var Head;
                         }
                         case 12: {
                             obj.hasTags = reader.bool();
+                            break;
+                        }
+                        case 13: {
+                            obj.isKept = reader.bool();
+                            break;
+                        }
+                        case 14: {
+                            obj.keepsSeq = reader.uint64Number();
                             break;
                         }
                         default: {
@@ -219,6 +235,20 @@ export var Head;
                             yield {
                                 field: `${prefix}.hasTags`,
                                 value: reader.bool()
+                            };
+                            break;
+                        }
+                        case 13: {
+                            yield {
+                                field: `${prefix}.isKept`,
+                                value: reader.bool()
+                            };
+                            break;
+                        }
+                        case 14: {
+                            yield {
+                                field: `${prefix}.keepsSeq`,
+                                value: reader.uint64Number()
                             };
                             break;
                         }
@@ -900,6 +930,14 @@ export var Heads;
                     w.uint32(16);
                     w.bool(obj.last);
                 }
+                if (obj.kept != null) {
+                    w.uint32(24);
+                    w.bool(obj.kept);
+                }
+                if (obj.wantsKept != null) {
+                    w.uint32(32);
+                    w.bool(obj.wantsKept);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -923,6 +961,14 @@ export var Heads;
                         }
                         case 2: {
                             obj.last = reader.bool();
+                            break;
+                        }
+                        case 3: {
+                            obj.kept = reader.bool();
+                            break;
+                        }
+                        case 4: {
+                            obj.wantsKept = reader.bool();
                             break;
                         }
                         default: {
@@ -958,6 +1004,20 @@ export var Heads;
                         case 2: {
                             yield {
                                 field: `${prefix}.last`,
+                                value: reader.bool()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.kept`,
+                                value: reader.bool()
+                            };
+                            break;
+                        }
+                        case 4: {
+                            yield {
+                                field: `${prefix}.wantsKept`,
                                 value: reader.bool()
                             };
                             break;
@@ -998,6 +1058,10 @@ export var GetPageList;
                     w.uint32(10);
                     w.bytes(obj.provider);
                 }
+                if (obj.kept != null) {
+                    w.uint32(16);
+                    w.bool(obj.kept);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -1011,6 +1075,10 @@ export var GetPageList;
                     switch (tag >>> 3) {
                         case 1: {
                             obj.provider = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.kept = reader.bool();
                             break;
                         }
                         default: {
@@ -1029,6 +1097,13 @@ export var GetPageList;
                             yield {
                                 field: `${prefix}.provider`,
                                 value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.kept`,
+                                value: reader.bool()
                             };
                             break;
                         }
@@ -1164,6 +1239,10 @@ export var GetPages;
                         w.bytes(value);
                     }
                 }
+                if (obj.kept != null) {
+                    w.uint32(32);
+                    w.bool(obj.kept);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -1190,6 +1269,10 @@ export var GetPages;
                                 throw new MaxLengthError('Decode error - repeated field "single" had too many elements');
                             }
                             obj.single.push(reader.bytes());
+                            break;
+                        }
+                        case 4: {
+                            obj.kept = reader.bool();
                             break;
                         }
                         default: {
@@ -1231,6 +1314,13 @@ export var GetPages;
                                 value: reader.bytes()
                             };
                             obj.single++;
+                            break;
+                        }
+                        case 4: {
+                            yield {
+                                field: `${prefix}.kept`,
+                                value: reader.bool()
+                            };
                             break;
                         }
                         default: {

@@ -1,5 +1,5 @@
 /**
- * `members.json`: the records of a group's devices. Other members send them again if it is lost.
+ * What a node stores of a group's devices. Other members send it again if it is lost.
  */
 import * as z from 'zod'
 import type { RosterEntry } from '../../../node/group/roster.ts'
@@ -17,9 +17,18 @@ const RECORD = z.object({
 const ENTRIES = z.array(
   z.object({ peer: z.string(), record: RECORD.optional(), seenAt: z.number().optional() })
 )
+const HEADS = z.array(bytes)
 
+/** `members.json`: their records. */
 export class RosterFile extends JsonFile<RosterEntry[]> {
   constructor(path: string, options: StateFileOptions) {
     super(path, { schema: ENTRIES, empty: [], encode: entries => ENTRIES.encode(entries) }, options)
+  }
+}
+
+/** `kept-heads.json`: the signed heads of the devices. */
+export class KeptHeadsFile extends JsonFile<Uint8Array[]> {
+  constructor(path: string, options: StateFileOptions) {
+    super(path, { schema: HEADS, empty: [], encode: envelopes => HEADS.encode(envelopes as never) }, options)
   }
 }

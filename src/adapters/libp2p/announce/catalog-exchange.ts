@@ -127,7 +127,7 @@ export class CatalogExchange extends HostService<CatalogExchangeInit> implements
   ): Promise<void> {
     if (this.#server == null) return
     if (message.type === 'heads') {
-      await this.#server.onHeads(from, message.heads, message.last === true)
+      await this.#server.onHeads(from, message)
       return
     }
     for await (const answer of this.#server.answer(from, message, signal)) {

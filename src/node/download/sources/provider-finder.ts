@@ -67,7 +67,8 @@ export class ProviderFinder implements FindProviders {
   }
 
   announced(cid: string): PeerKey[] {
-    return this.#store.byCid(cid).flatMap(({ provider }) => (provider === this.#self ? [] : provider))
+    const providers = new Set(this.#store.byCid(cid).map(({ provider }) => provider))
+    return [...providers].filter(provider => provider !== this.#self)
   }
 
   async *find(cid: string, signal: AbortSignal, name = ''): AsyncGenerator<PeerKey> {

@@ -54,6 +54,7 @@ async function puller(
     opener: new HeadOpener(fakeSeal(SELF)),
     links,
     clock,
+    onLaterHead: (later, teller) => known.onHead(later, 1, teller, NOW),
     onChange: provider => changed.push(provider),
     onError: error => errors.push(error)
   })
@@ -235,6 +236,7 @@ describe('CatalogPulls', () => {
         opener,
         links,
         clock,
+        onLaterHead: () => {},
         onChange: () => {},
         onError: assert.ifError
       })
@@ -276,17 +278,14 @@ describe('CatalogPulls of many providers', () => {
       known,
       opener: new HeadOpener(fakeSeal(SELF)),
       links: {
-        neighbours: () => neighbours,
-        hasLibrary: () => true,
-        push: async () => {},
         request: async function* silent(to, message, signal) {
           asked.push({ to, provider: 'provider' in message ? message.provider : '' })
           await once(signal, 'abort')
           yield { type: 'end' }
-        },
-        serve: () => {}
+        }
       },
       clock,
+      onLaterHead: () => {},
       onChange: () => {},
       onError: error => assert.fail(String(error))
     })

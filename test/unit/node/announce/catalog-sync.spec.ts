@@ -155,7 +155,7 @@ describe('CatalogSync', () => {
     await using node = await alone()
     const tell = async (from: string, provider: string, seq: number) => {
       const { signed } = await ownCatalog(provider).publish(seq)
-      await node.onHeads(peer(from), [{ envelope: signed.envelope, hops: 1 }], false)
+      await node.onHeads(peer(from), { type: 'heads', heads: [{ envelope: signed.envelope, hops: 1 }] })
     }
     for (const from of ['bob', 'cleo']) await tell(from, `known to ${from}`, NOW - 60_000)
     for (const invented of ['x', 'y', 'z']) await tell('ana', invented, NOW + 180 * 60_000)
@@ -188,9 +188,9 @@ describe('CatalogSync', () => {
     await using node = await alone()
     const { signed } = (await headsOfAna())[1] as Published
     node.sync.onNeighbourJoined(ANA)
-    await node.onHeads(ANA, [], false)
+    await node.onHeads(ANA, { type: 'heads', heads: [] })
     assert.equal(node.sync.census().isJoining, true)
-    await node.onHeads(ANA, [{ envelope: signed.envelope, hops: 0 }], true)
+    await node.onHeads(ANA, { type: 'heads', heads: [{ envelope: signed.envelope, hops: 0 }], last: true })
     const { isJoining, providers } = node.sync.census()
     assert.deepEqual([isJoining, providers.length], [false, 1])
   })

@@ -1,0 +1,28 @@
+/**
+ * Whether a command uses the kept lists of a group's offline members, and what it says about them.
+ */
+import type { OfflineMember } from '../node/api/search-shapes.ts'
+import { peerName } from '../typed/peer-name.ts'
+import type { Context } from './context.ts'
+import { t } from './language/language.ts'
+import { presenceText } from './render/presence.ts'
+import { safe } from './render/safe-text.ts'
+
+/** A terminal uses them by default, if the running node has them. */
+export async function usesKeptLists(
+  { client, out, world }: Context,
+  route: 'GET /search' | 'GET /browse/:peer',
+  flag: boolean | undefined
+): Promise<boolean> {
+  if (flag === true || out.json || world.stdout.isTTY !== true) return flag === true
+  return await (await client()).supports(route, 'offline')
+}
+
+export function offlineMemberText({ list, ...member }: OfflineMember): string {
+  const notes = [
+    ...(member.lastSeenAt === undefined ? [] : [presenceText(member, Date.now())]),
+    ...(list === 'partial' ? [t`part of its list is missing`] : []),
+    ...(list === 'no-room' ? [t`its list is too large to keep`] : [])
+  ]
+  return safe(peerName(member)) + (notes.length > 0 ? ` (${notes.join('; ')})` : '')
+}

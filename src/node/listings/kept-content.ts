@@ -1,0 +1,42 @@
+/**
+ * What a download of an offline member's path fetches, according to its kept list.
+ */
+import { setImmediate as yieldTurn } from 'node:timers/promises'
+import type { PeerKey } from '../../base/ports.ts'
+import { type Item, isFolder } from '../../wire/list-message.ts'
+import type { KeptLibrary } from '../library/kept-library.ts'
+import { FolderTree } from '../share/entries/folder-tree.ts'
+import { runInSlices } from '../timing/run-in-slices.ts'
+
+export interface KeptContent {
+  cid: string
+  /** Only for a folder: its nodes, and the cids of its files. */
+  folder?: { tree: FolderTree; files: string[] }
+}
+
+/** Undefined if the list is not whole, lacks the path, or has different content under one path: only the owner knows then. */
+export async function keptContentAt(
+  library: KeptLibrary | undefined,
+  { peer, path }: { peer: PeerKey; path: string }
+): Promise<KeptContent | undefined> {
+  if (library?.stateOf(peer) !== 'whole') return undefined
+  const [top, namesake] = library.list(peer, { path: path.split('/')[0] as string, depth: 'item' }).items
+  // The files of shares with one name cannot be told apart.
+  if (top === undefined || namesake !== undefined || top.entries.length > 1) return undefined
+  const [item, rival] = library.list(peer, { path, depth: 'item' }).items
+  if (item === undefined || rival !== undefined) return undefined
+  if (!isFolder(item)) return { cid: item.cid as string }
+  const folder = { tree: new FolderTree(), files: [] as string[] }
+  for (let after: Item | undefined, more = true; more; await yieldTurn()) {
+    const page = library.list(peer, { path, depth: 'all', after })
+    if (page.listing !== 'whole') return undefined
+    for (const { path: each, cid, size } of page.items)
+      if (cid !== undefined && each !== path) {
+        folder.tree.set(each.slice(path.length + 1), { cid, size })
+        if (size > 0) folder.files.push(cid)
+      }
+    ;[after, more] = [page.items.at(-1), page.more]
+  }
+  await runInSlices(folder.tree.build())
+  return { cid: folder.tree.cid as string, folder }
+}

@@ -1,0 +1,152 @@
+import assert from 'node:assert/strict'
+import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import type { SearchQuery } from '../../src/node/api/api.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import { BLOCK_BYTES } from '../../src/wire/limits.ts'
+import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
+
+const { signal } = new AbortController()
+const MEADOW = { '01 Dawn.mp3': 'd'.repeat(BLOCK_BYTES + 1), '02 Noon.mp3': 'noon' }
+
+describe('The kept lists of a group', () => {
+  let net: BackupNodes
+  let ana: BackupNode
+  let ben: BackupNode
+
+  async function share(node: BackupNode, root: string, files: Record<string, string>, ...flags: string[]) {
+    for (const [path, text] of Object.entries(files)) await net.write(`${root}/${path}`, text)
+    assert.equal((await node.cli('share', '--wait', net.path(root), ...flags)).code, 0)
+  }
+  const inside = (folder: string, files: Record<string, string>) =>
+    Object.fromEntries(Object.entries(files).map(([path, text]) => [`${folder}/${path}`, text]))
+  async function admit(name: string, link: string, through: BackupNode, options = {}) {
+    const node = await net.start(name, options, [])
+    await node.group.join(link)
+    await eventually(() => node.connect(through.api.status().addresses[0]!), WITHIN)
+    await eventually(() => node.api.status().neighbours > 0 && through.api.status().neighbours > 0, WITHIN)
+    return node
+  }
+  const invite = async (name: string) => (await ana.group.invite(name)).link
+  async function stop(node: BackupNode, keep = true) {
+    await node.api.leave({ keep })
+    await node.kill()
+  }
+  async function restart(name: string, peers: BackupNode[] = []) {
+    const node = await net.start(name, {}, [])
+    for (const peer of peers) await node.connect(peer.api.status().addresses[0]!)
+    return node
+  }
+  const found = async (node: BackupNode, text: string, more: Partial<SearchQuery> = {}) =>
+    (await node.search({ text, offline: true, ...more })).hits.map(({ path }) => path).sort()
+  const finds = (node: BackupNode, text: string, count: number) =>
+    eventually(async () => assert.equal((await found(node, text)).length, count), WITHIN)
+  const keeps = (node: BackupNode, count: number) =>
+    eventually(async () => assert.equal((await node.stats()).catalogue?.['kept-entries'], count), WITHIN)
+
+  beforeEach(async () => {
+    net = await BackupNodes.create()
+    ana = await net.start('ana')
+    await ana.group.create('club')
+    // Its cache takes no list, as if the libraries were large.
+    ben = await admit('ben', await invite('ben'), ana, { cachedEntries: 1 })
+  })
+  afterEach(() => net[Symbol.asyncDispose]())
+
+  it('let a newcomer search, browse and queue the files of a member that it has never met', async () => {
+    const link = await invite('cleo')
+    await share(ben, 'Ben', inside('Larks - Meadow', { ...MEADOW, 'rip.log': 'log' }))
+    await share(ana, 'Music', { ...inside('Larks/Meadow', MEADOW), 'Larks/Harbour/01 Tide.mp3': 'tide' })
+    await share(ana, 'Taxes', { 'payslip.pdf': 'pay' }, '--to', ben.peerId)
+    await stop(ana)
+    await ben.kill()
+    ben = await restart('ben')
+    const cleo = await admit('cleo', link, ben)
+    await finds(cleo, 'harbour', 1)
+
+    assert.deepEqual(await found(cleo, 'harbour', { offline: false }), [])
+    assert.deepEqual(await found(cleo, 'dawn', { from: 'ana' }), ['Music/Larks/Meadow/01 Dawn.mp3'])
+    const { done } = await cleo.search({ text: 'harbuor', offline: true })
+    assert.partialDeepStrictEqual(done, { suggestions: ['harbour'], offlineMembers: [{ list: 'whole' }] })
+    const list = (offline: boolean) =>
+      cleo.api.list({ place: 'ana', path: 'Music/Larks', offline }, { signal })
+    assert.partialDeepStrictEqual(await list(true), {
+      offlineOwner: { nickname: 'ana' },
+      items: [
+        { name: 'Harbour', files: 1, size: 4 },
+        { name: 'Meadow', files: 2 }
+      ]
+    })
+    await assert.rejects(list(false), { code: 'unreachable' })
+    const { out, err } = await cleo.cli('browse', 'ana', '--offline')
+    assert.match(out, /Music\/Larks\/Harbour\/01 Tide.mp3/)
+    assert.doesNotMatch(out, /payslip|Taxes/)
+    assert.match(err, /kept list of an offline member: ana/)
+    for (const name of readdirSync(ben.data).filter(each => each.startsWith('kept')))
+      assert.ok(!readFileSync(join(ben.data, name)).includes('payslip'))
+
+    await cleo.get({ target: 'ana/Music/Larks/Meadow' })
+    assert.deepEqual(await net.read('cleo/downloads/Meadow'), MEADOW)
+    const waiting = cleo.get({ target: 'ana/Music/Larks/Harbour' })
+    await eventually(() => cleo.api.downloads().length === 2, WITHIN)
+    ana = await restart('ana', [cleo])
+    await waiting
+    assert.deepEqual(await net.read('cleo/downloads/Harbour'), { '01 Tide.mp3': 'tide' })
+  })
+
+  it('pull one page for a changed file, and nothing after a restart', async () => {
+    const files = Object.fromEntries(Array.from({ length: 600 }, (_, i) => [`${i % 7}/${i}`, `${i}`]))
+    await share(ana, 'Music', files)
+    await keeps(ben, 601)
+    const served = async () => (await ana.stats()).catalogue?.['served-pages'] as number
+    await ben.kill()
+    const before = await served()
+    ben = await net.start('ben', { cachedEntries: 1 }, [])
+    await ben.connect(ana.api.status().addresses[0]!)
+    await net.write('Music/new')
+    await ana.api.scan(undefined, { signal })
+    await keeps(ben, 602)
+    // The cid of the share's folder changes too, so its entry may move to another page.
+    assert.ok((await served()) - before <= 3)
+  })
+
+  it('never bring back what was withdrawn, whoever offers the older list', async () => {
+    let cleo = await admit('cleo', await invite('cleo'), ben)
+    await share(ana, 'Music', { dawn: 'dawn' })
+    await share(ana, 'Diary', { secret: 'secret' })
+    await keeps(cleo, 4)
+    await cleo.kill()
+    assert.doesNotMatch((await ana.cli('unshare', 'Diary')).err, /no member/)
+    await stop(ana)
+    await ben.kill()
+    // The heads must not depend on the database.
+    rmSync(join(ben.data, 'kept.db'))
+    cleo = await restart('cleo')
+    await finds(cleo, 'secret', 1)
+    ben = await restart('ben', [cleo])
+    await finds(cleo, 'secret', 0)
+    assert.deepEqual(await found(ben, 'secret'), [])
+    const { done } = await cleo.search({ text: 'dawn', offline: true })
+    assert.partialDeepStrictEqual(done.offlineMembers, [{ nickname: 'ana', list: 'partial' }])
+  })
+
+  it('end with a withdrawal, a removal, and a change of networks', async () => {
+    const cleo = await admit('cleo', await invite('cleo'), ben)
+    await share(ana, 'Music', { dawn: 'dawn' })
+    await share(cleo, 'Films', { noon: 'noon' })
+    await keeps(ben, 4)
+    await cleo.kill()
+    await ana.group.remove('cleo')
+    await keeps(ben, 2)
+    await eventually(async () => assert.deepEqual(await found(ana, 'noon'), []), WITHIN)
+    await share(ben, 'Books', { dusk: 'dusk' })
+    await stop(ana, false)
+    await keeps(ben, 0)
+    assert.match(
+      (await ben.cli('share', '--yes', '--to', 'lan', net.path('Books'))).err,
+      /no member has received/
+    )
+    assert.match((await ben.cli('group', 'leave')).err, /no member has received/)
+    for (const name of ['kept.db', 'kept-heads.json']) assert.ok(!existsSync(join(ben.data, name)))
+  })
+})
