@@ -164,13 +164,15 @@ describe('Private downloads in a share', () => {
     ['over the data folder', 'cp -a backup/. data'],
     ['over the data folder, with new dates', 'cp -r backup/. data'],
     ['with tar', 'tar -C backup -c . | tar -C data -x'],
-    ['into an empty folder', 'rm -r data && cp -a backup data']
+    ['into an empty folder', 'rm -r data && cp -a backup data'],
+    ['by renaming it', 'rm -r data && mv backup data']
   ] as const)
     it(`stay withheld after an older backup is restored ${how}`, async function () {
       requires(this, 'Linux')
       const shell = async (line: string) => execFileSync('sh', ['-c', line], { cwd: net.folder.path })
       await share()
-      await receive(net.folder.join('contract'), 'contract')
+      // A backup without a ledger does not overwrite that of the data folder.
+      if (!command.startsWith('rm')) await receive(net.folder.join('contract'), 'contract')
       await restart(() => shell('cp -a data backup'))
       await receive(join(root, 'direct'), 'direct')
       await receive(net.folder.join('moved'), 'moved')

@@ -200,6 +200,13 @@ describe('Safeguards', () => {
       )
     })
 
+  it('serve no names of a restricted part of a followed folder', async () => {
+    await follow(['open/a', 'secret/b'])
+    const { out, err } = await run(ben, 'share', '--wait', '--to', 'ana', net.path(`${COPY}/secret`))
+    assert.doesNotMatch(out, /also shared with everyone/)
+    assert.match(err, /only ana/)
+  })
+
   it('keep a restricted share out of a public one, even after it is unshared', async () => {
     await share('Documents', ['flyer'])
     await share('Taxes', ['2025/payslip'], '--to', 'ben')

@@ -84,10 +84,6 @@ export class SqliteLedgerStore implements LedgerStore {
     return this.#database.state.hasPaths
   }
 
-  get hasRecords(): boolean {
-    return this.#database.state.hasRecords
-  }
-
   async open(): Promise<void> {
     const database = this.#database
     const commits = await this.#evidence.expectedCommits()

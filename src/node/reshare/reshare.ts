@@ -17,7 +17,7 @@ import { isUnderAny, ShareFiles } from '../share/share-files.ts'
 import type { ShareNews } from '../share/share-news.ts'
 import type { SavedShare, SharePorts } from '../share/share-ports.ts'
 import { containsReal, pathInside } from '../share/share-refusals.ts'
-import { unsharePart } from '../share/unshared-parts.ts'
+import { hasUnsharedPart, unsharePart } from '../share/unshared-parts.ts'
 import type { CopyMonitor, CopyMonitors, CopyObserver, Inspected } from './copy-monitor.ts'
 import { completeRows, type MigrationPorts } from './migration.ts'
 import { branchFolders, editedFolders, storedFolders } from './stored-folders.ts'
@@ -377,8 +377,10 @@ export class Reshare implements Offer, CopyObserver {
   }
 
   #wholeCopies(): Copy[] {
+    const { placed } = this.#ports
     return this.copies().filter(
-      ({ isFolder, origin, only, isSelection }) => isFolder && origin === 'public' && !only && !isSelection
+      ({ id, isFolder, origin, only, isSelection }) =>
+        isFolder && origin === 'public' && !only && !isSelection && !hasUnsharedPart(placed.copy(id), placed)
     )
   }
 

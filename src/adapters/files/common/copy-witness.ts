@@ -25,7 +25,7 @@ export function detectCopy(data: string): DataCopy | undefined {
   const isBornLater = markedAt < birthtimeMs && birthtimeMs <= ctimeMs
   const isCopy = differs(ctimeMs) ? differs(mtimeMs) || birthtimeMs === 0 || isOther : isOther && isBornLater
   if (!isCopy) return undefined
-  return { markedAt, copiedAt: ctimeMs, isInPlace: isOther && folder === identityOf(statSync(dirname(path))) }
+  return { markedAt, isInPlace: isOther && folder === identityOf(statSync(dirname(path))) }
 }
 
 export function markOriginal(data: string): void {

@@ -76,11 +76,10 @@ export interface ReleasedLedger {
   remove(onCorrupt: (path: string, error: unknown) => void): Promise<void>
 }
 
-/** The data folder is a copy, so it may lack the private downloads between these times; ms since the epoch. */
+/** The data folder is a copy, so it may lack the latest private downloads. */
 export interface DataCopy {
-  /** The last commit of its ledger, or else the first start. */
+  /** The last commit of its ledger, or else the first start; ms since the epoch. */
   markedAt: number
-  copiedAt: number
   /** It has overwritten a later state of the same folder. */
   isInPlace: boolean
 }
@@ -103,8 +102,6 @@ export interface LedgerStore {
   readonly doubt: Doubt | undefined
   /** No earlier version's downloads are left to import from the placed index. */
   readonly hasPaths: boolean
-  /** Something has been received privately. */
-  readonly hasRecords: boolean
 
   open(): Promise<void>
   flush(): Promise<void>

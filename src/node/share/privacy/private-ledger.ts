@@ -20,7 +20,7 @@ import { futureRealPath } from '../share-lookup.ts'
 import type { HashCache, SavedShare, ShareScanner } from '../share-ports.ts'
 import { containsReal, overlapsReal } from '../share-refusals.ts'
 import { Places } from './places.ts'
-import type { DataCopy, Doubt, LedgerStore, PrivateFile, PrivatePath, Receipt } from './ports.ts'
+import type { Doubt, LedgerStore, PrivateFile, PrivatePath, Receipt } from './ports.ts'
 import { type HashedAs, isDated, PrivateFiles } from './private-files.ts'
 import { PrivatePaths } from './private-paths.ts'
 import { isAllowedIn, isReleasedIn, type ShareTerms } from './receipts.ts'
@@ -80,10 +80,11 @@ export class PrivateLedger {
   /** Destinations of the follows and downloads that have run since the start. They stay private even while they are missing. */
   readonly #active = new Set<string>()
   readonly #listeners = new Set<(path: string | undefined) => void>()
-  /** In a copied data folder: earlier files in the downloads folder may be private without a record. */
-  #unrecorded: { folder: string; beforeMs: number } | undefined
-  /** The same, for the files anywhere that appeared while the copy was a backup. */
-  #copy: DataCopy | undefined
+  /**
+   * In a copied data folder, these files may be private without a record: all that were in the downloads folder at the start, and
+   * elsewhere those that have appeared since the ledger's last commit.
+   */
+  #unrecorded: { folder: string; sinceMs: number; beforeMs: number } | undefined
   #adopting: Promise<void> = Promise.resolve()
 
   constructor(ports: LedgerPorts) {
@@ -98,10 +99,13 @@ export class PrivateLedger {
     const { store, scanner, clock, downloadsFolder, onError } = this.#ports
     const copy = await store.detectCopy().catch(error => void onError(error))
     if (downloadsFolder !== undefined && copy !== undefined)
-      this.#unrecorded = { folder: await futureRealPath(downloadsFolder, scanner), beforeMs: clock.now() }
+      this.#unrecorded = {
+        folder: await futureRealPath(downloadsFolder, scanner),
+        sinceMs: copy.markedAt,
+        beforeMs: clock.now()
+      }
     await store.open()
     if (copy?.isInPlace) store.setDoubt('restored')
-    this.#copy = store.hasRecords ? copy : undefined
     this.#paths.load()
     await this.#adoptOutside()
     this.#places.start()
@@ -186,12 +190,13 @@ export class PrivateLedger {
   }
 
   #doubtAbout({ absolute, birthtimeNs, status = '' }: FileFacts): Doubt | undefined {
-    const [gap, copy] = [this.#unrecorded, this.#copy]
+    const gap = this.#unrecorded
     if (gap === undefined) return undefined
     const [bornAt, changedAt] = [Number(birthtimeNs) / 1e6, Number.parseInt(status, 10) / 1e6]
-    const isEarlierDownload = containsReal(gap.folder, absolute) && bornAt < gap.beforeMs
-    const isAfterBackup = copy && [bornAt, changedAt].some(at => copy.markedAt <= at && at <= copy.copiedAt)
-    return isEarlierDownload || isAfterBackup ? 'restored' : undefined
+    const isInGap = containsReal(gap.folder, absolute)
+      ? bornAt < gap.beforeMs
+      : [bornAt, changedAt].some(at => gap.sinceMs <= at && at < gap.beforeMs)
+    return isInGap ? 'restored' : undefined
   }
 
   /** Whether a file is a private download or a copy of one, whatever the shares allow. */
