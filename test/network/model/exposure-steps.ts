@@ -122,6 +122,36 @@ export class ExposureSteps {
     })
   }
 
+  /** The author withdraws a share just before it stops, while a holder with the older list is away. */
+  async withdraw(away: number, how: 'kill' | 'stop', days: number): Promise<void> {
+    const [world, name] = [this.#world, `withdrawn no${this.#count++}x`]
+    const witness = HOLDERS.find(index => index !== away)!
+    const count = async (index: number, text: string): Promise<number> =>
+      (await world.node(index).search({ text, offline: true, timeoutMs: 2_000 })).hits.length
+    const all = (text: string, hits: number) =>
+      Promise.all(
+        HOLDERS.map(index => eventually(async () => assert.equal(await count(index, text), hits), SOON))
+      )
+    await writeTree(world.path(name), { file: name })
+    await world.node(AUTHOR).share(world.path(name))
+    await this.#scan(AUTHOR)
+    await world.offline(AUTHOR, 'stop', () => all(name, 2))
+    await world.end(away, 'stop')
+    await world.node(AUTHOR).unshare(world.path(name))
+    await world.offline(AUTHOR, 'stop', async () => {
+      using _clock = world.shiftClock(witness, days * 86_400_000)
+      await world.offline(witness, how)
+      await world.resume(away)
+      assert.equal(await count(witness, name), 0, 'the older list has come back')
+      await all(name, 0)
+      const stored = readdirSync(join(world.node(witness).folder, 'data')).filter(each =>
+        each.startsWith('kept')
+      )
+      for (const file of stored.map(each => readFileSync(join(world.node(witness).folder, 'data', each))))
+        for (const hidden of this.#model.hidden.names) assert.ok(!file.includes(hidden), `${hidden} is kept`)
+    })
+  }
+
   #optionsOf(index: number, data: string) {
     const downloads = join(this.#world.node(index).folder, 'downloads')
     return { data, downloads, listen: ['/ip4/127.0.0.1/tcp/0'], lan: false, dht: false, dial: false }

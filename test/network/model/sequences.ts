@@ -155,6 +155,8 @@ const FAULT_COMMANDS = [
   command('fullDisk', feed, party, changes),
   command('clockJump', feed, party, fc.constantFrom(DAY_MS, -DAY_MS, 600_000, -600_000), twice)
 ]
+/** In a group, with clocks. */
+const WITHDRAWAL = command('withdraw', holder, fc.constantFrom('kill', 'stop'), fc.constantFrom(0, 31))
 const MISHAP_COMMANDS = [MISHAPS, GROUP_MISHAPS].map(kinds =>
   command('mishap', fc.constantFrom(...kinds), fc.option(holder, { freq: 3 }), fc.boolean())
 )
@@ -166,7 +168,7 @@ export async function unavailableSteps(): Promise<Map<string, string>> {
 }
 
 export const STEP_NAMES: ReadonlySet<Name> = new Set(
-  [...COMMANDS, ...GROUP_COMMANDS, ...FOLLOW_COMMANDS, ...FAULT_COMMANDS, ...MISHAP_COMMANDS].map(
+  [...COMMANDS, ...GROUP_COMMANDS, ...FOLLOW_COMMANDS, ...FAULT_COMMANDS, ...MISHAP_COMMANDS, WITHDRAWAL].map(
     ({ name }) => name
   )
 )
@@ -199,6 +201,7 @@ export async function runSequence(
     ...(onlyFollows ? [] : COMMANDS),
     ...FOLLOW_COMMANDS,
     ...(isGroup ? GROUP_COMMANDS : []),
+    ...(isGroup && withFaults ? [WITHDRAWAL] : []),
     ...(withFaults ? [...FAULT_COMMANDS, ...MISHAP_COMMANDS.slice(0, isGroup ? 2 : 1)] : [])
   ].flatMap(({ name, arbitrary }) =>
     unavailable.has(name) || only?.includes(name) === false ? [] : [arbitrary]
