@@ -26,7 +26,7 @@ export type KeptState = 'whole' | 'partial' | 'no-room'
 export interface KeptCatalogInit {
   self: PeerKey
   store: EntryStore
-  /** It has a device record, and is neither removed nor blocked. */
+  /** It has a device record, and is not removed, blocked or hidden. */
   isMember(peer: PeerKey): boolean
   /** Whether the disk can take so many further entries. */
   hasRoom(entries: number): boolean

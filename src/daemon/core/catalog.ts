@@ -108,7 +108,8 @@ export async function openCatalog(
       isMember: peer =>
         context.group?.isMember(peer) === true &&
         members?.records.recordOf(peer) !== undefined &&
-        !isBlocked(peer),
+        !isBlocked(peer) &&
+        !context.group.state.hidden?.includes(peer),
       onChange: provider => context.notify(on => on.keptList?.(provider))
     },
     lastSeq: temporary ? 0 : await seqFile.load(),
