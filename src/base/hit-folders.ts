@@ -45,7 +45,30 @@ export function folderTarget(peerId: string, path: string): string {
   return `${peerId}/${path}`
 }
 
-/** The folder above a disc such as `CD1`; any other folder is its own album. */
+export function nameIn(path: string): string {
+  return path.slice(path.lastIndexOf('/') + 1)
+}
+
+/** A playlist has an audio type, but no sound. */
+export function isAudio({ mime }: { mime: string }): boolean {
+  return mime.startsWith('audio/') && !/mpegurl|scpls/.test(mime)
+}
+
+const DISC = /^(.*?)(?:^|[ _([-])(?:cd|dis[ck]o?)[ _.-]?(?:\d{1,2}|one|two|three|four)\b|^\d{1,2}[ _-]?cd$/i
+const ARTWORK = /^(?:scans?|art|artworks?|covers?|booklets?|images?|pics|pictures|lyrics|logs?|extras?)$/i
+const BONUS = /^(?:bonus(?:[ _-](?:tracks?|dis[ck]|cd))?|extras?)$/i
+
+/** The folder above a disc, such as `Live/CD1` or `Live/Live CD1`; any other folder is its own album. */
 export function albumOf(path: string): string {
-  return /(^|\/)(cd|dis[ck]o?)[ _-]?\d{1,2}\b[^/]*$/i.test(path) ? folderOf(path) : path
+  const disc = DISC.exec(nameIn(path))
+  const title = disc?.[1]?.replace(/[ _-]+$/, '').toLowerCase() ?? ''
+  return disc && nameIn(folderOf(path)).toLowerCase().includes(title) ? folderOf(path) : path
+}
+
+/** As `albumOf`, and also for a folder named like an album's artwork or bonus tracks. That holds only if the album has music. */
+export function albumOfExtras(path: string, hasAudio: boolean): string {
+  const extras = hasAudio ? BONUS : ARTWORK
+  for (const folder of [path, folderOf(path)])
+    if (folder.includes('/') && extras.test(nameIn(folder))) return albumOf(folderOf(folder))
+  return albumOf(path)
 }

@@ -26,7 +26,7 @@ export interface Description {
 
 /** Fields that a command adds by itself, and can do without. Any other unknown field fails the command. */
 const DISPENSABLE: Partial<Record<OperationName, readonly string[]>> = {
-  'GET /search': ['folders', 'group'],
+  'GET /search': ['folders', 'group', 'rows'],
   'GET /browse/:peer': ['collapseAbove'],
   'POST /shares': ['yes']
 }

@@ -56,14 +56,16 @@ export class DownloadBatch {
 
   /** @throws NodeError `bad-input`, before anything is queued, if the last list lacks the highest row; `stopping` */
   async queue(items: readonly BatchItem[]): Promise<Batch> {
-    await this.#pinRows(items)
+    const replacements = await this.#pinRows(items)
     const siblings = siblingsByFirstItem(items)
     const results: Batch['results'] = []
     const downloads = new Map<string, Download>()
     for (const item of items) {
       try {
         await this.#combine(siblings.get(item))
-        const download = this.#combined.get(item) ?? (await this.#start(item))
+        const whole = replacements.get(item) ?? item
+        const download = this.#combined.get(whole) ?? (await this.#start(whole))
+        this.#combined.set(whole, download)
         if (!downloads.has(download.id)) downloads.set(download.id, download)
         results.push({ id: download.id })
       } catch (error) {
@@ -78,15 +80,20 @@ export class DownloadBatch {
     return { results, downloads: [...downloads.values()] }
   }
 
-  /** A later search must not change what the row numbers mean. */
-  async #pinRows(items: readonly BatchItem[]): Promise<void> {
+  /** A later search must not change what the row numbers mean. @returns the rows that others replace */
+  async #pinRows(items: readonly BatchItem[]): Promise<Map<BatchItem | undefined, BatchItem | undefined>> {
     const { terminal } = this.#options
     const rows = await this.#node.rows.snapshot(terminal)
-    const highest = items
-      .map(({ target }) => parseTarget(target))
-      .reduce((most, { kind, text }) => (kind === 'row' ? Math.max(most, Number(text)) : most), 0)
+    const numbered = items.flatMap(item => {
+      const { kind, text } = parseTarget(item.target)
+      return kind === 'row' ? [[Number(text), item] as const] : []
+    })
+    const highest = numbered.reduce((most, [row]) => Math.max(most, row), 0)
     if (highest > 0) await rows.get(highest, terminal)
     this.#options.rows = rows
+    const byRow = new Map(numbered.filter(([, { output, names }]) => output === items[0]?.output && !names))
+    const replaced = await rows.replacements(byRow, terminal)
+    return new Map(replaced.entries().map(([row, other]) => [byRow.get(row), byRow.get(other)]))
   }
 
   /** Queues as one download those files that their folder has now, publicly and with the requested content. */

@@ -1,5 +1,7 @@
+import type { Clock, PeerKey } from '../base/ports.ts'
+import { setMostRecent } from '../base/set-most-recent.ts'
 import type { ParsedQuery } from '../catalog/index.ts'
-import type { FolderResult, SearchDone } from '../search/index.ts'
+import type { FolderResult, ResultRow, SearchDone } from '../search/index.ts'
 import type { ListedEntry } from '../wire/entry.ts'
 import type { BrowseOptions, Hit, SearchEvent, SearchOptions, SearchQuery } from './api/api.ts'
 import { MAX_LISTED_ROWS } from './api/limits.ts'
@@ -11,9 +13,15 @@ import type { SavedRow } from './node-ports.ts'
 import { folderResults, namedFolders } from './search/folder-results.ts'
 import { hitFolderRows } from './search/folder-rows.ts'
 import { type ListedRows, UNLISTED } from './search/listed-rows.ts'
+import { type Numbering, type RowContext, resultRows, rowFolders } from './search/result-rows.ts'
 import { acceptsWithout } from './search/search-request.ts'
 import type { RunOptions, Searches } from './search/searches.ts'
 import type { Targets } from './targets.ts'
+import { withPauses } from './timing/with-pauses.ts'
+
+/** How long new hits wait for the end of their page before they are shown in provisional rows, ms. */
+const PROVISIONAL_MS = 400
+const MAX_NUMBERINGS = 64
 
 export interface LookupsPorts extends Pick<RunOptions, 'findCopies'> {
   searches: Searches
@@ -22,8 +30,10 @@ export interface LookupsPorts extends Pick<RunOptions, 'findCopies'> {
   rows: ListedRows
   peerFolders: Pick<PeerFolders, 'entries'>
   places: Pick<FolderPlaces, 'of'>
-  /** Whether this node shares a cid. */
-  isOwn(cid: string, options: SearchOptions): boolean
+  /** Where this node shares a cid. */
+  ownPath(cid: string, options: SearchOptions): string | undefined
+  isConnected(peer: PeerKey): boolean
+  clock: Clock
   offlineMembers(): NonNullable<SearchDone['offlineMembers']>
   /** A page has ended. */
   onFound?(cids: ReadonlySet<string>): void
@@ -33,6 +43,8 @@ export interface LookupsPorts extends Pick<RunOptions, 'findCopies'> {
 
 export class Lookups {
   readonly #ports: LookupsPorts
+  /** By the token that continues the search. */
+  readonly #numberings = new Map<string, Numbering>()
 
   constructor(ports: LookupsPorts) {
     this.#ports = ports
@@ -43,32 +55,39 @@ export class Lookups {
     options: SearchOptions,
     listed: ListedRows = this.#ports.rows
   ): AsyncGenerator<SearchEvent> {
-    const { searches, findCopies, isOwn, offlineMembers } = this.#ports
+    const { searches, findCopies, ownPath, offlineMembers, clock } = this.#ports
     const after = request.after === 'last' ? listed.nextOf(options.terminal) : request.after
     const from = request.from === undefined ? undefined : this.#ports.targets.peer(request.from)
-    const accepts = acceptsWithout(request, options.accepts, cid => isOwn(cid, options))
+    const accepts = acceptsWithout(request, options.accepts, cid => ownPath(cid, options) !== undefined)
     const suggests = options.terminal !== UNLISTED
     const events = searches.search({ ...request, after, from }, { ...options, accepts, findCopies, suggests })
-    const isDescribed = request.group === true || request.folders === true
+    const isDescribed = request.group === true || request.folders === true || request.rows === true
     const query = isDescribed ? searches.queryOf({ ...request, after }) : undefined
     const rows = listed.begin(options.terminal, after)
     rows.noteSearch()
     const hits = new Map<number, Hit>()
+    let view = query && request.rows ? this.#rowContext(query, { ...request, after }, options) : undefined
+    let latest: Hit | undefined
     this.#ports.onUserWaits?.()
     try {
-      for await (const event of events) {
+      for await (const event of view ? withPauses(events, clock, PROVISIONAL_MS) : events) {
         this.#ports.onUserWaits?.()
+        if (event === undefined) {
+          if (view === undefined || latest === undefined) continue
+          const shown = provisionalRows([...hits.values()], view)
+          rows.replace(view.earlier.last, shown)
+          yield { ...latest, type: 'hit-updated', rows: shown }
+          continue
+        }
         if (event.type === 'done') {
+          const absent = query ? absentIn(event) : new Set<PeerKey>()
+          const asked = { ...options, offline: request.offline, absent }
+          const results = view && (await this.#rows([...hits.values()], view, event, asked))
+          if (view && results) rows.replace(view.earlier.last, results)
           // A grouped list numbers only the folders that it shows, so a mistyped row cannot fetch a whole share.
-          const numbered = request.group === true ? [] : hitFolderRows(hits.values())
-          const folders =
-            query &&
-            (await this.#folders([...hits.values()], query, numbered, {
-              ...options,
-              offline: request.offline,
-              absent: absentIn(event)
-            }))
-          const shown = new Set((folders ?? numbered).map(({ row }) => row))
+          const numbered = request.group || request.rows ? [] : hitFolderRows(hits.values())
+          const folders = query && !view && (await this.#folders([...hits.values()], query, numbered, asked))
+          const shown = new Set((folders || numbered).map(({ row }) => row))
           for (const folder of numbered) rows.set(folder.row, { ...folder, isHidden: !shown.has(folder.row) })
           if (event.next !== undefined) searches.skipRows(event.next, numbered.length)
           rows.noteSearch(event)
@@ -79,23 +98,60 @@ export class Lookups {
           yield {
             ...event,
             ...(folders && { folders }),
+            ...(results && { rows: results }),
             ...(offline.length > 0 && { offlineMembers: offline })
           }
           continue
         }
         // An update may concern a row of an earlier page.
-        if (event.row <= MAX_LISTED_ROWS && (event.type === 'hit' || hits.has(event.row)))
+        if ((view || event.row <= MAX_LISTED_ROWS) && (event.type === 'hit' || hits.has(event.row)))
           hits.set(event.row, event)
-        const shown = event.providers.find(({ confirmed }) => confirmed) ?? event.providers[0]
-        rows.set(event.row, { ...event, from: shown?.peerId, path: shown?.path ?? event.path })
+        if (view === undefined) rows.set(event.row, savedHit(event))
+        else if (request.all && hits.size >= MAX_LISTED_ROWS) {
+          // So many hits are printed as they arrive, with their own numbers.
+          for (const hit of hits.values()) rows.set(hit.row, savedHit(hit))
+          view = undefined
+        }
+        // Empty rows tell the client that the numbers of hits are not those for `get`.
+        const start = view && latest === undefined && { rows: [] }
+        latest = event
         const peers = event.providers.map(({ peerId }) => peerId)
         const denied = event.providers.flatMap(provider => (provider.denied ? [provider.peerId] : []))
         this.#ports.finder.name(event.cid, peers, denied)
-        yield event
+        yield { ...event, ...start }
       }
     } finally {
       rows.saveSoon()
     }
+  }
+
+  #rowContext(
+    query: ParsedQuery,
+    { after = '', all = false }: SearchQuery,
+    options: SearchOptions
+  ): RowContext {
+    const paths = new Map<string, string | undefined>()
+    return {
+      query,
+      isWhole: all,
+      earlier: this.#numberings.get(after) ?? { last: 0, folders: new Map() },
+      isConnected: this.#ports.isConnected,
+      ownPath: cid => (paths.has(cid) ? paths : paths.set(cid, this.#ports.ownPath(cid, options))).get(cid)
+    }
+  }
+
+  async #rows(
+    hits: Hit[],
+    view: RowContext,
+    { next }: SearchDone,
+    options: PlacesOptions
+  ): Promise<ResultRow[]> {
+    const isOwn = (cid: string): boolean => view.ownPath(cid) !== undefined
+    const places = await this.#ports.places.of(rowFolders(hits, view.query), { ...options, isOwn })
+    const isConnected = (peer: PeerKey): boolean => view.isConnected(peer) && !options.absent.has(peer)
+    const { rows, numbering } = resultRows(hits, places, { ...view, isConnected })
+    if (next !== undefined) setMostRecent(this.#numberings, next, numbering, MAX_NUMBERINGS)
+    return rows
   }
 
   /** @param numbered - the folders that have a row number. Those that need another are appended. */
@@ -128,6 +184,20 @@ export class Lookups {
     const entries = this.#ports.peerFolders.entries(peer, cleanPath(path), asked)
     yield* terminal === undefined ? entries : rows.number(entries, peer, options)
   }
+}
+
+/** Asks no peer, so the folders have no totals. */
+function provisionalRows(hits: Hit[], view: RowContext): ResultRow[] {
+  const places = rowFolders(hits, view.query).map(folder => ({
+    ...folder,
+    isReachable: folder.provider.confirmed || view.isConnected(folder.provider.peerId)
+  }))
+  return resultRows(hits, places, view).rows
+}
+
+function savedHit(hit: Hit): SavedRow {
+  const shown = hit.providers.find(({ confirmed }) => confirmed) ?? hit.providers[0]
+  return { ...hit, from: shown?.peerId, path: shown?.path ?? hit.path }
 }
 
 function absentIn({ gaps }: SearchDone): Set<string> {

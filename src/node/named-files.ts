@@ -7,7 +7,7 @@ import { formatLink } from '../content/index.ts'
 import { parseTarget, parseText } from '../typed/parse-target.ts'
 import { peerName } from '../typed/peer-name.ts'
 import type { Entry } from '../wire/entry.ts'
-import type { Gap, GuestApi, Hit, SearchQuery } from './api/api.ts'
+import type { AskOptions, Gap, GuestApi, Hit, ResultRow, SearchQuery } from './api/api.ts'
 import { badInput, INCOMPLETE_SEARCH } from './api/errors.ts'
 import { MAX_SEARCH_LIMIT } from './api/limits.ts'
 import type { NamedFile } from './api/search-shapes.ts'
@@ -15,6 +15,7 @@ import { confirmedFirst } from './search/hit-order.ts'
 import { UNLISTED } from './search/listed-rows.ts'
 
 const SEARCH_MS = 10_000
+const FOLDER_SEARCH_MS = 3_000
 /** The most selective words of a name are enough, and a query has room for only a few. */
 const MAX_WORDS = 6
 const MAX_LISTED = 10
@@ -25,6 +26,8 @@ export interface NamedFiles {
   files: NamedFile[]
   /** Why there may be others. */
   gaps: Gap[]
+  /** Something else has the words of the name. */
+  hasOthers?: boolean
 }
 
 /**
@@ -41,7 +44,12 @@ export async function filesNamed(
   if (text === '') return { files: [], gaps: [] }
   const ending = `/${name.replaceAll('\\', '/').replace(/^\.\/|\/$/g, '')}`
   const foldedEnding = folded(ending)
-  const accepts = ({ path }: Entry): boolean => folded(`/${path}`).endsWith(foldedEnding)
+  let hasOthers = false
+  const accepts = ({ path }: Entry): boolean => {
+    const isNamed = folded(`/${path}`).endsWith(foldedEnding)
+    hasOthers ||= !isNamed
+    return isNamed
+  }
   const hits = new Map<string, Hit>()
   let gaps: Gap[] = []
   let request: SearchQuery | undefined = { text, limit: MAX_SEARCH_LIMIT, timeoutMs: SEARCH_MS }
@@ -68,7 +76,18 @@ export async function filesNamed(
       return { cid, name, path, size, providers, link }
     }
   )
-  return { files, gaps }
+  return { files, gaps, hasOthers }
+}
+
+/** The folders that a search for a name shows as one result. The rows of the last search stay as they are. */
+export async function foldersMatching(
+  search: GuestApi['search'],
+  name: string,
+  options: AskOptions
+): Promise<ResultRow[]> {
+  const request = { text: queryFor(name), rows: true, timeoutMs: FOLDER_SEARCH_MS }
+  const events = await Array.fromAsync(search(request, { ...options, terminal: UNLISTED }))
+  return events.at(-1)?.rows?.filter(({ kind, showsMatches }) => kind !== 'file' && !showsMatches) ?? []
 }
 
 function folded(text: string): string {
@@ -90,8 +109,13 @@ function queryFor(name: string): string {
   return words.join(' ')
 }
 
-/** @throws NodeError `bad-input` when there is none, or there may be several */
-export function onlyFile(name: string, { files, gaps }: NamedFiles, what: 'file' | 'folder'): NamedFile {
+/** @param folders - candidates if there is none. @throws NodeError `bad-input` when there is none, or there may be several */
+export function onlyFile(
+  name: string,
+  { files, gaps }: NamedFiles,
+  what: 'file' | 'folder',
+  folders: readonly ResultRow[] = []
+): NamedFile {
   const [first, second] = files
   if (hasMore(gaps) && second === undefined)
     throw badInput(
@@ -101,11 +125,14 @@ export function onlyFile(name: string, { files, gaps }: NamedFiles, what: 'file'
     )
   if (first === undefined) {
     const where = gaps.length === 0 ? '' : INCOMPLETE_SEARCH
-    throw badInput(
-      'target',
-      `no ${what} named ${name} was found${where}; try: p2pnode search WORDS`,
-      'unknown-name'
-    )
+    const candidates = folders.slice(0, MAX_LISTED).map(({ holders: [holder], path, size }) => {
+      const place = `${holder && peerName(holder)}/${path}`
+      return `\n  ${place}${size === undefined ? '' : `  (${formatBytes(size)})`}`
+    })
+    if (folders.length > MAX_LISTED) candidates.push(`\n  (+${folders.length - MAX_LISTED})`)
+    const advice = folders.length === 0 ? '' : `\nthese folders match:${candidates.join('')}`
+    const message = `no ${what} named ${name} was found${where}; try: p2pnode search WORDS${advice}`
+    throw badInput('target', message, 'unknown-name')
   }
   if (files.length === 1) return first
   const choices = files.slice(0, MAX_LISTED).map(({ cid, path, size, providers }) => {

@@ -40,6 +40,10 @@ export interface SavedRow {
   path?: string | undefined
   /** A folder that has a number, but is not among the results. */
   isHidden?: boolean | undefined
+  /** The next rows are shown under it. */
+  isHeading?: boolean | undefined
+  /** `PEER/PATH` of its other copies. */
+  copies?: string[] | undefined
   /** In which it was listed; none for a script. */
   terminal?: string | undefined
 }

@@ -21,7 +21,7 @@ import { parseTarget, type Target as Typed } from '../typed/parse-target.ts'
 import { distinctNames, peerName, peersNamed } from '../typed/peer-name.ts'
 import type { Entry } from '../wire/entry.ts'
 import type { FolderId, NamedFolder } from '../wire/follow-message.ts'
-import type { AskOptions, Download, Gap, Hit, LinkView } from './api/api.ts'
+import type { AskOptions, Download, Gap, GuestApi, Hit, LinkView } from './api/api.ts'
 import { badInput, conflict, hasFault, listed, NodeError, notFound, unreachable } from './api/errors.ts'
 import type { RemotePath, Target } from './download/download-record.ts'
 import type { ProviderFinder } from './download/sources/provider-finder.ts'
@@ -29,7 +29,7 @@ import { FOLDER_MIME } from './library/folder-pages.ts'
 import type { KeptContent } from './listings/kept-content.ts'
 import { cleanPath, type Listings } from './listings/listings.ts'
 import type { PeerFolders } from './listings/peer-folders.ts'
-import { filesNamed, onlyFile } from './named-files.ts'
+import { filesNamed, foldersMatching, onlyFile } from './named-files.ts'
 import type { HostView } from './node-ports.ts'
 import type { Contacts } from './peers/ports.ts'
 import type { ListedRows } from './search/listed-rows.ts'
@@ -66,6 +66,8 @@ export interface TargetPorts {
   finder: Pick<ProviderFinder, 'name' | 'known' | 'restricted'>
   downloads: { list(cid: string): Download[] }
   searches: Pick<Searches, 'search'>
+  /** A search that can build result rows. */
+  searchRows?: GuestApi['search']
   /** Files and folders that this node shares. */
   own: BlockSource
   /** PeerId at the end of a multiaddr, if there is one. Throws NodeError when the text is no multiaddr. */
@@ -381,7 +383,7 @@ export class Targets {
 
   async #searched(text: string, options: ResolveOptions, isLocal = false): Promise<Resolved> {
     if (options.isKnownOnly) return await this.#linked(text)
-    const { self, searches, finder } = this.#ports
+    const { self, searches, searchRows, finder } = this.#ports
     const { signal = new AbortController().signal, publicOnly, isFolderOfPeer = false } = options
     const node: Parameters<typeof filesNamed>[0] = {
       search: (request, given) => searches.search(request, { ...given, publicOnly, isLocal }),
@@ -392,7 +394,10 @@ export class Targets {
     const accepts = (hit: Hit): boolean =>
       !isFolderOfPeer || (hit.mime === FOLDER_MIME && others(hit).length > 0)
     const named = await filesNamed(node, text, signal, accepts)
-    const file = onlyFile(text, named, isFolderOfPeer ? 'folder' : 'file')
+    const mayBeFolder = named.files.length === 0 && named.hasOthers && !isFolderOfPeer && !isLocal
+    const folders =
+      mayBeFolder && searchRows ? await foldersMatching(searchRows, text, { signal, publicOnly }) : []
+    const file = onlyFile(text, named, isFolderOfPeer ? 'folder' : 'file', folders)
     const gaps = named.gaps.filter(({ count, reason }) => count > 0 || reason !== 'withheld')
     const sources = others(file)
     if (isFolderOfPeer && sources.length > 1) {

@@ -22,9 +22,12 @@ export {
   SearchRun
 } from './session/search-run.ts'
 export type {
+  FileResult,
   FindAnswer,
+  FolderHolder,
   FolderResult,
   NeighbourView,
+  ResultRow,
   SearchDone,
   SessionEvent,
   SessionOptions

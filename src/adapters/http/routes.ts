@@ -69,7 +69,10 @@ export function nodeHandlers(answers: Answers, { contentPath, roleOf }: Callers)
         ? answers.stream(reply, search)
         : collectSearch(search(answers.signal(reply)))
     },
-    'GET /lookup': (request, reply, node) => filesNamed(node, request.query.name, answers.signal(reply)),
+    'GET /lookup': async (request, reply, node) => {
+      const { files, gaps } = await filesNamed(node, request.query.name, answers.signal(reply))
+      return { files, gaps }
+    },
     'GET /browse/:peer': (request, reply, node) => {
       const signal = answers.signal(reply)
       const summary = {}

@@ -8,7 +8,7 @@ import { asPrefixQuery } from '../../base/prefix-query.ts'
 import { nicknames } from '../../client/client.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
-import type { Hit, SearchEvent, SearchQuery } from '../../node/api/api.ts'
+import type { Hit, ResultRow, SearchEvent, SearchQuery } from '../../node/api/api.ts'
 import { badValue } from '../../node/api/errors.ts'
 import { MAX_LISTED_ROWS, MAX_SEARCH_LIMIT, MAX_SEARCH_MS } from '../../node/api/limits.ts'
 import { parseChoice } from '../../node/api/typed-values.ts'
@@ -122,7 +122,7 @@ async function search(context: Context, words: string[], flags: SearchFlags) {
   const found = new Map<string, string | null>()
   for await (const event of out.json ? events : shown(events, world.stdout, request)) {
     out.event(event)
-    if (event.type === 'hit') world.onHit?.(event.row)
+    noteRows(world, event)
     if (event.type === 'hit') for (const { peerId, nickname } of event.providers) found.set(peerId, nickname)
     if (event.type !== 'done') continue
     if (flags.explain === true && !out.json) {
@@ -191,13 +191,20 @@ async function showSimilar(
   const events = await Array.fromAsync((await client()).events('GET /search', { query }))
   if (!events.some(({ type }) => type === 'hit')) return undefined
   out.note(t`nothing matches ${safe(request.text ?? '')}; showing results for ${safe(text)}:`)
-  for await (const event of shown(events, world.stderr, request))
-    if (event.type === 'hit') world.onHit?.(event.row)
+  for await (const event of shown(events, world.stderr, request)) noteRows(world, event)
   return events.find(event => event.type === 'done')
 }
 
-function foldersFor({ isTTY }: Screen): Pick<SearchQuery, 'group' | 'folders'> {
-  return isTTY === true ? { group: true } : { folders: true }
+function noteRows({ onHit }: Context['world'], event: SearchEvent): void {
+  if (event.type === 'hit') onHit?.(event.row)
+  if (event.type !== 'done') return
+  for (const each of event.rows ?? [])
+    for (const { row } of [...(each.isRepeated ? [] : [each]), ...(each.matches ?? [])]) if (row) onHit?.(row)
+}
+
+/** A node without `rows` still understands `group`. */
+function foldersFor({ isTTY }: Screen): Pick<SearchQuery, 'group' | 'folders' | 'rows'> {
+  return isTTY === true ? { group: true, rows: true } : { folders: true }
 }
 
 /** The same events. Their hits are printed once, at the end, or earlier if there are too many to keep. */
@@ -207,6 +214,7 @@ async function* shown(
   { all }: SearchQuery
 ): AsyncGenerator<SearchEvent> {
   const hits = new Map<number, Hit>()
+  let rows: ResultRow[] | undefined
   using waiting = new WaitingLine(screen)
   const print = ({ folders = [], gaps = [], offlineMembers = [] }: Partial<SearchDone> = {}): void => {
     const results = { hits: [...hits.values()], folders }
@@ -216,19 +224,26 @@ async function* shown(
     ]
     const view = {
       columns: screen.columns ?? 0,
-      isWhole: all === true,
       offline: new Set(away.map(({ peerId }) => peerId))
     }
-    const lines = screen.isTTY === true ? terminalLines(results, view) : pipeLines(results)
+    const lines = rows
+      ? terminalLines(rows, view)
+      : pipeLines(results, screen.isTTY ? screen.columns : undefined)
     waiting.clear()
     if (lines.length > 0) screen.write(`${lines.join('\n')}\n`)
     hits.clear()
+    rows = undefined
   }
   try {
     for await (const event of events) {
+      rows = event.rows ?? rows
       if (event.type === 'done') print(event)
       else if (event.type === 'hit' || hits.has(event.row)) hits.set(event.row, event)
-      if (hits.size >= MAX_LISTED_ROWS) print()
+      if (all && hits.size >= MAX_LISTED_ROWS) {
+        // The node builds no rows from so many hits.
+        rows = undefined
+        print()
+      }
       if (hits.size > 0)
         waiting.show(() => t`${count(hits.size, 'hit')} so far; still searching (Ctrl-C shows them now)`)
       yield event

@@ -232,9 +232,11 @@ async function followRows(
     else if (error !== undefined) fail(item, new CliError(error.code, error.message, error))
   }
   if (skipped.length > 0) out.note(t`skipping rows that the search did not show: ${skipped.join(', ')}`)
+  const unseen = new Map(downloads.map(each => [each.id, each]))
   for (const [i, item] of items.entries()) {
-    const queued = downloads.find(({ id }) => id === results[i]?.id)
+    const queued = unseen.get(results[i]?.id ?? '')
     if (queued === undefined) continue
+    unseen.delete(queued.id)
     const events: Events =
       queued.state === 'done'
         ? [{ type: 'done', ...queued }]
@@ -303,10 +305,14 @@ async function download(
   } catch (error) {
     progress.stop()
     if (error instanceof CliError && error.code === 'incomplete') throw error
-    if (error instanceof CliError && error.reason === 'unknown-name')
-      error.message = error.message.includes(INCOMPLETE_SEARCH)
+    if (error instanceof CliError && error.reason === 'unknown-name') {
+      const [cause = '', ...folders] = error.message.split('\n')
+      error.message = cause.includes(INCOMPLETE_SEARCH)
         ? t`no file named ${body.target} was found, but not every node could be searched; try: p2pnode search WORDS`
         : t`no file named ${body.target} was found; try: p2pnode search WORDS`
+      if (folders.length > 0)
+        error.message += `\n${t`these folders match; download one with: p2pnode get "PEER/PATH"`}\n${folders.slice(1).join('\n')}`
+    }
     if (owner !== 'user') {
       if (running !== undefined && running.bytesDone > 0 && (owner === 'this-command' || signal.aborted))
         out.note(t`partial download kept; run the same command to resume`)

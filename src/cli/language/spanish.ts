@@ -285,6 +285,10 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'this node': 'este nodo',
   folder: 'carpeta',
   'offline: {}': 'sin conexión: {}',
+  'these folders match; download one with: p2pnode get "PEER/PATH"':
+    'estas carpetas coinciden; descarga una con: p2pnode get "PEER/PATH"',
+  'you have it': 'lo tienes',
+  'you have some': 'tienes parte',
   'size unknown': 'tamaño desconocido',
   unconfirmed: 'sin confirmar',
   'did you mean: {}': 'quizá quisiste decir: {}',

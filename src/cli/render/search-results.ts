@@ -1,10 +1,10 @@
 /**
- * The results of a search as lines of safe text: under folder headings for a terminal, and one row per line for a pipe.
+ * The results of a search as lines of safe text: the node's rows for a terminal, and one hit per line for a pipe.
  */
 import { formatBytes } from '../../base/format-bytes.ts'
-import { folderOf, folderTarget, placeOf } from '../../base/hit-folders.ts'
+import { folderOf } from '../../base/hit-folders.ts'
 import { soundLine, tagLine } from '../../base/tag-line.ts'
-import type { FolderResult, Hit } from '../../node/api/api.ts'
+import type { FileResult, FolderResult, Hit, ResultRow } from '../../node/api/api.ts'
 import { deniedLast, isDenied } from '../../node/search/hit-order.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import { t } from '../language/language.ts'
@@ -12,9 +12,6 @@ import { safe, shorten, shortenMiddle, width } from './safe-text.ts'
 import { pad } from './table.ts'
 import { count } from './units.ts'
 
-/** Files that a terminal shows of all folders together, and of each at least. */
-const SHOWN_FILES = 50
-const LEAST_FILES = 2
 const NAMED_HOLDERS = 2
 /** Of a terminal that does not state its width, and the most that are used. */
 const USUAL_COLUMNS = 80
@@ -28,25 +25,14 @@ export interface Results {
 
 export interface TerminalView {
   columns: number
-  /** No folder's files are cut short. */
-  isWhole: boolean
   /** Peers that are known to be offline. */
   offline: ReadonlySet<string>
 }
 
-type Holder = Pick<FolderResult['holders'][number], 'peerId' | 'nickname' | 'isOwn' | 'isReachable'>
+type Holder = ResultRow['holders'][number]
 
-interface Section {
-  /** Undefined if the folder is not a result itself. */
-  folder?: FolderResult
-  path: string
-  holders: Holder[]
-  hits: Hit[]
-  /** Of its best hit in the list. */
-  position: number
-}
-
-export function pipeLines({ hits, folders }: Results): string[] {
+/** @param columns - of a terminal whose node builds no rows */
+export function pipeLines({ hits, folders }: Results, columns?: number): string[] {
   const fileRows = new Set(hits.map(({ row }) => row))
   const folderLines = folders
     .filter(({ row }) => !fileRows.has(row))
@@ -55,7 +41,8 @@ export function pipeLines({ hits, folders }: Results): string[] {
       const who = nameOf(folder.holders[0] as Holder)
       return pipeLine(folder.row, t`folder`, `${folder.name}/`, totalsOf(folder), who, folder.path)
     })
-  return [...deniedLast(hits).map(hitLine), ...folderLines]
+  const lines = [...deniedLast(hits).map(hitLine), ...folderLines]
+  return columns ? lines.map(line => shorten(line.replace(/(?<=[^\s\d]) {3,}/g, '  '), columns - 1)) : lines
 }
 
 export function hitLine(hit: Hit): string {
@@ -72,113 +59,123 @@ export function hitLine(hit: Hit): string {
   return tags === undefined ? line : `${line}  ${safe(tagLine(tags))}`
 }
 
-export function terminalLines(results: Results, view: TerminalView): string[] {
+export function terminalLines(rows: readonly ResultRow[], view: TerminalView): string[] {
   const columns = Math.min(view.columns || USUAL_COLUMNS, MOST_COLUMNS) - 1
-  const sections = sectionsOf(results)
-  const digits = [...results.hits, ...results.folders].reduce(
-    (most, { row }) => Math.max(most, `${row}`.length),
-    3
-  )
-  const numbered = (row: number | undefined, text: string): string =>
-    `${pad(`${row ?? ''}`, digits, true)}  ${text}`
+  const digits = rows
+    .flatMap(each => [each, ...(each.matches ?? [])])
+    .reduce((most, { row = 0 }) => Math.max(most, `${row}`.length), 3)
   const room = columns - digits - 2
-  const most = view.isWhole ? Infinity : Math.max(LEAST_FILES, Math.floor(SHOWN_FILES / sections.length))
-  const lines = sections.flatMap(section => {
-    const { folder, hits } = section
-    const shown = hits.length > most + 1 ? hits.slice(0, most) : hits
-    const left = hits.length - shown.length
-    return [
-      ...headingLines(section, room, view).map((text, i) =>
-        numbered(i === 0 ? folder?.row : undefined, text)
-      ),
-      ...shown.flatMap(hit =>
-        fileLines(hit, room - 2).map((text, i) => numbered(i === 0 ? hit.row : undefined, `  ${text}`))
-      ),
-      ...(left > 0 ? [numbered(undefined, `  ${t`and ${left} more matches; add --all to list them`}`)] : [])
-    ]
-  })
+  const details = folderDetails(rows, room, view)
+  const indents = new Map<number | undefined, string>()
+  const lines: string[] = []
+  let lastPlace = ''
+  for (const result of rows) {
+    const indent = indents.get(result.parent) ?? ''
+    indents.set(result.row, `${indent}  `)
+    const add = (row: number | undefined, ...texts: string[]): void => {
+      for (const [i, text] of texts.entries())
+        lines.push(`${pad(`${(i === 0 && row) || ''}`, digits, true)}  ${indent}${text}`.trimEnd())
+    }
+    const addFile = (file: FileResult): void =>
+      add(file.row, ...fileLines(file, room - indent.length - 2).map(text => `  ${text}`))
+    const { kind, matches = [] } = result
+    const place = kind === 'file' ? placeLine(result, room - indent.length, view) : ''
+    if (place !== '' && place !== lastPlace) add(undefined, place)
+    lastPlace = place
+    if (kind === 'file') addFile(result)
+    else {
+      const aligned = details.get(result) ?? ''
+      const roomBeside = (text: string): number =>
+        Math.max(LEAST_NAME_COLUMNS / 2, room - indent.length - width(text) - 2)
+      // A long name takes the padding of its line.
+      const text = width(result.name) < roomBeside(aligned) ? aligned : aligned.trim().replace(/ {3,}/g, '  ')
+      const left = roomBeside(text)
+      const title = titleOf(indent === '' ? result.path : result.name, left)
+      add(result.isRepeated ? undefined : result.row, `${pad(title, left)}  ${text}`)
+    }
+    const listed = matches.filter(({ row }) => row !== undefined)
+    listed.forEach(addFile)
+    if (result.showsMatches && listed.length < matches.length)
+      add(undefined, `  ${t`and ${matches.length - listed.length} more matches; add --all to list them`}`)
+  }
   return lines.map(line => shorten(line, columns))
 }
 
-/** In the order of their best hits. */
-function sectionsOf({ hits, folders }: Results): Section[] {
-  const ordered = deniedLast(hits)
-  const positions = new Map(ordered.map(({ row }, i) => [row, i]))
-  const byRow = new Map(hits.map(hit => [hit.row, hit]))
-  const reachable = new Set(
-    hits.flatMap(({ providers }) => providers.flatMap(each => (each.confirmed ? each.peerId : [])))
-  )
-  const taken = new Set(folders.flatMap(({ row, rows }) => [row, ...rows]))
-  const headed = new Set(
-    folders.flatMap(({ holders }) => holders.map(({ peerId, path }) => folderTarget(peerId, path)))
-  )
-  // The entry of a shared folder that is a copy of another.
-  const isHeading = ({ providers, path }: Hit): boolean =>
-    providers.some(each => headed.has(folderTarget(each.peerId, each.path ?? path)))
-  const loose = Map.groupBy(
-    ordered.filter(hit => !taken.has(hit.row) && !isHeading(hit)),
-    hit => folderTarget(placeOf(hit).provider?.peerId ?? '', folderOf(placeOf(hit).path))
-  )
-  return [
-    ...folders.map(folder => ({
-      folder,
-      path: folder.path,
-      holders: folder.holders.map(each => ({
-        ...each,
-        isReachable: each.isReachable || reachable.has(each.peerId)
-      })),
-      hits: deniedLast(folder.rows.flatMap(row => byRow.get(row) ?? [])),
-      position: positions.get(folder.bestRow) ?? 0
-    })),
-    ...Array.from(loose.values(), some => {
-      const first = some[0] as Hit
-      const { provider, path } = placeOf(first)
-      const others = first.providers.filter(each => each !== provider && !each.denied)
-      const holders = [...(provider ? [provider] : []), ...(some.length === 1 ? others : [])].map(each => ({
-        ...each,
-        isOwn: each.how === 'own',
-        isReachable: reachable.has(each.peerId)
-      }))
-      return { path: folderOf(path), holders, hits: some, position: positions.get(first.row) ?? 0 }
-    })
-  ].sort((a, b) => a.position - b.position)
+/** Aligned in columns. File counts, and then all holders but one, give way to the names. */
+function folderDetails(rows: readonly ResultRow[], room: number, view: TerminalView): Map<ResultRow, string> {
+  const folders = rows.filter(({ kind }) => kind !== 'file')
+  const table = (hasCounts: boolean, named: number): string[] => {
+    const cells = folders.map(row => [
+      [shorten(safe(row.format ?? ''), 9), row.bitrate && Math.round(row.bitrate / 1_000)]
+        .filter(Boolean)
+        .join(' '),
+      totalsOf(hasCounts ? row : { size: row.size }),
+      [holdersOf(row, named, view), haveText(row)].filter(Boolean).join('  ')
+    ])
+    const widths = [0, 1, 2].map(i => cells.reduce((most, row) => Math.max(most, width(row[i] ?? '')), 0))
+    return cells.map(row =>
+      row.flatMap((cell, i) => (widths[i] ? pad(cell, widths[i], i === 1) : [])).join('  ')
+    )
+  }
+  const fits = ([line = '']: string[]): boolean => room - width(line) - 2 >= LEAST_NAME_COLUMNS
+  const lines = [table(true, NAMED_HOLDERS), table(true, 1)].find(fits) ?? table(false, 1)
+  return new Map(folders.map((row, i) => [row, lines[i] ?? '']))
 }
 
-/** Two lines if the path needs a whole one. */
-function headingLines(
-  { folder, path, holders, hits }: Section,
-  room: number,
-  { offline }: TerminalView
-): string[] {
-  const names = holders.slice(0, NAMED_HOLDERS).map(holder => safe(nameOf(holder)))
-  const others = holders.length > names.length ? ` +${holders.length - names.length}` : ''
-  const isOffline = holders.every(({ peerId }) => offline.has(peerId))
-  const state = holders.some(({ isReachable }) => isReachable)
-    ? ''
-    : ` (${isOffline ? t`offline` : t`unconfirmed`})`
-  const who = `${names.join(', ')}${others}${state}`
-  const isRestricted = folder === undefined ? hits.every(hit => hit.restricted) : folder.restricted
-  const details = [folder && totalsOf(folder), who, isRestricted && t`restricted`].filter(Boolean).join('  ')
-  if (path === '') return [details]
+/** As many of the last parts of a folder's path as fit. */
+function titleOf(path: string, room: number): string {
   const title = `${safe(path)}/`
-  return width(title) + 2 + width(details) <= room
-    ? [`${title}  ${details}`]
-    : [shortenMiddle(title, room), details]
+  if (width(title) <= room || !path.includes('/')) return shortenMiddle(title, room)
+  return titleOf(path.slice(path.indexOf('/') + 1), room)
 }
 
-function fileLines(hit: Hit, room: number): string[] {
-  const size = pad(formatBytes(hit.size), 8, true)
-  const note = isDenied(hit) ? t`not available` : soundLine(hit)
+function placeLine(file: ResultRow, room: number, view: TerminalView): string {
+  const who = holdersOf(file, NAMED_HOLDERS, view)
+  const folder = folderOf(file.path)
+  return folder === ''
+    ? who
+    : `${titleOf(folder, Math.max(LEAST_NAME_COLUMNS, room - width(who) - 2))}  ${who}`
+}
+
+/** A heading names only the peer whose folder it downloads. */
+function holdersOf(
+  { kind, holders, restricted }: ResultRow,
+  most: number,
+  { offline }: TerminalView
+): string {
+  const others = holders.filter(({ isOwn, denied }) => !isOwn && !denied)
+  const shown = kind === 'heading' || others.length === 0 ? holders.slice(0, 1) : others
+  const names = [...new Set(shown.map(holder => safe(nameOf(holder))))]
+  const isOffline = shown.every(({ peerId }) => offline.has(peerId))
+  return [
+    names.slice(0, most).join(', '),
+    names.length > most && ` +${names.length - most}`,
+    !shown.some(({ isReachable }) => isReachable) && ` (${isOffline ? t`offline` : t`unconfirmed`})`,
+    restricted && `  ${t`restricted`}`
+  ]
+    .filter(Boolean)
+    .join('')
+}
+
+function haveText({ have, holders }: FileResult): string {
+  if (have === undefined || holders.every(({ isOwn }) => isOwn)) return ''
+  return have === 'all' ? t`you have it` : t`you have some`
+}
+
+function fileLines(file: FileResult, room: number): string[] {
+  const size = pad(formatBytes(file.size ?? 0), 8, true)
+  const isGone = file.holders.length > 0 && file.holders.every(({ denied }) => denied)
+  const note = [haveText(file), isGone ? t`not available` : soundLine(file)].filter(Boolean).join('  ')
   const details = note !== '' && room - width(note) - 12 >= LEAST_NAME_COLUMNS ? `${note}  ${size}` : size
   const columns = Math.max(1, room - width(details) - 2)
-  const line = `${pad(shortenMiddle(safe(hit.name), columns), columns)}  ${details}`
-  const below = [details === size ? note : '', safe(tagLine(tagsBeyondPath(hit)))].filter(Boolean)
+  const line = `${pad(shortenMiddle(safe(file.name), columns), columns)}  ${details}`
+  const below = [details === size ? note : '', safe(tagLine(tagsBeyondPath(file)))].filter(Boolean)
   return below.length === 0 ? [line] : [line, `  ${below.join('  ')}`]
 }
 
 /** The heading and the name already show the others. */
-function tagsBeyondPath(hit: Hit): NonNullable<Hit['tags']> {
-  const path = placeOf(hit).path.toLowerCase()
+function tagsBeyondPath(hit: FileResult): NonNullable<Hit['tags']> {
+  const path = hit.path.toLowerCase()
   const unseen = (tag = ''): string | undefined =>
     tag
       .split('; ')
@@ -187,12 +184,12 @@ function tagsBeyondPath(hit: Hit): NonNullable<Hit['tags']> {
   return { artist: unseen(hit.tags?.artist), album: unseen(hit.tags?.album), title: unseen(hit.tags?.title) }
 }
 
-function totalsOf({ files, size }: FolderResult): string {
+function totalsOf({ files, size }: Pick<ResultRow, 'files' | 'size'>): string {
   if (size === undefined) return t`size unknown`
   return files === undefined ? formatBytes(size) : `${count(files, 'file')}, ${formatBytes(size)}`
 }
 
-function nameOf(holder: Omit<Holder, 'isReachable'>): string {
+function nameOf(holder: Pick<Holder, 'peerId' | 'nickname' | 'isOwn'>): string {
   return holder.isOwn ? t`this node` : peerName(holder)
 }
 

@@ -108,6 +108,7 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
       finder,
       downloads,
       searches: search.searches,
+      searchRows: (...request) => lookups.search(...request),
       own: holdings,
       peerOf,
       // A node without neighbours does not know who is offline.
@@ -151,14 +152,16 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
     clock,
     onError: err => log.debug({ err }, 'folders of a search')
   })
-  const lookups = new Lookups({
+  const lookups: Lookups = new Lookups({
     ...asking,
     ...search,
     places,
+    clock,
+    isConnected: peer => search.library.isConnected(peer),
     onFound: cids => downloads.recheck(cids),
     findCopies: downloaded.matching,
-    isOwn: (cid, { publicOnly }) =>
-      catalog.library.entriesWith(publicOnly ? 'account' : 'owner', cid).length > 0,
+    ownPath: (cid, { publicOnly }) =>
+      catalog.library.entriesWith(publicOnly ? 'account' : 'owner', cid)[0]?.path,
     offlineMembers: () =>
       (network.members?.devices() ?? []).flatMap(({ peer, isOnline }) =>
         isOnline || context.group?.state.hidden?.includes(peer) ? [] : offlineMember(peer)

@@ -2,7 +2,7 @@
  * What a node can be asked, by the library, the HTTP API and the CLI alike. The shapes here are the JSON of all three.
  */
 
-import type { FolderResult, SessionEvent as SearchEvent } from '../../search/index.ts'
+import type { FileResult, FolderResult, ResultRow, SessionEvent as SearchEvent } from '../../search/index.ts'
 import type { Entry, ListedEntry } from '../../wire/entry.ts'
 import type { AccessApi } from './access-shapes.ts'
 import type { Arrival } from './arrival-shapes.ts'
@@ -157,7 +157,7 @@ export type {
   Want,
   WantMatch
 } from './shapes.ts'
-export type { FolderResult, SearchEvent, SelectedFile, SettingsApi }
+export type { FileResult, FolderResult, ResultRow, SearchEvent, SelectedFile, SettingsApi }
 
 export interface ContentRequest {
   /** A cid, a link, a code, an address of IPFS such as `/ipfs/CID`, a row of the last search, `PEER/PATH` or a name. */

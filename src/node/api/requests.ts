@@ -115,6 +115,14 @@ export const searchQuerySchema = z
       .stringbool()
       .optional()
       .meta({ description: 'in the `done` event, list the folders that contain hits', examples: ['true'] }),
+    rows: z
+      .stringbool()
+      .optional()
+      .meta({
+        description:
+          'list the results as the web interface and a terminal show them, instead of `folders`; `get` then takes the numbers of these rows',
+        examples: ['true']
+      }),
     group: z
       .stringbool()
       .optional()

@@ -5,7 +5,7 @@
 import * as z from 'zod'
 import { GAP_REASONS } from '../../search/gap-reasons.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
-import type { FolderResult, Gap, Hit, Provider, SearchEvent, StageReport } from './api.ts'
+import type { FolderResult, Gap, Hit, Provider, ResultRow, SearchEvent, StageReport } from './api.ts'
 
 export const soundFields = {
   duration: z
@@ -144,6 +144,47 @@ const folderFields = {
   size: z.number().optional()
 }
 
+const holderSchema = z.object({
+  peerId: z.string(),
+  nickname: z.string(),
+  ...folderFields,
+  isOwn: z.boolean(),
+  isReachable: z.boolean()
+})
+
+const fileResultSchema = z.object({
+  ...hitSchema.pick({ name: true, path: true, tags: true, duration: true, bitrate: true, restricted: true })
+    .shape,
+  row: z.number().optional(),
+  target: z.string(),
+  cid: z.string().optional(),
+  size: z.number().optional(),
+  mime: z.string().optional(),
+  holders: z
+    .array(holderSchema.extend({ denied: z.literal(true).optional() }))
+    .meta({ description: 'every copy; the first is the offered one' }),
+  have: z.enum(['all', 'some']).optional().meta({ description: 'how many of its files this node has' }),
+  ownFolder: z.string().optional()
+})
+
+const resultRowSchema = fileResultSchema
+  .extend({
+    row: z.number(),
+    kind: z.enum(['heading', 'folder', 'file']),
+    parent: z.number().optional().meta({ description: 'the row of its heading' }),
+    isRepeated: z.literal(true).optional().meta({ description: 'an earlier page has this row' }),
+    files: folderFields.files,
+    format: z.string().optional(),
+    hasAudio: z.boolean().optional(),
+    matches: z.array(fileResultSchema).optional(),
+    showsMatches: z.boolean().optional().meta({ description: 'the files match, and not the folder' })
+  })
+  .meta({ id: 'ResultRow' }) satisfies z.ZodType<ResultRow>
+
+const rows = z.array(resultRowSchema).optional().meta({
+  description: 'only with `rows`: the results of this page, in display order; provisional until `done`'
+})
+
 const folderResultSchema = z
   .object({
     row: z.number(),
@@ -151,19 +192,9 @@ const folderResultSchema = z
     ...folderFields,
     target: z.string().meta({ description: 'PEER/PATH of the first provider, usable as a download target' }),
     restricted: z.literal(true).optional(),
-    holders: z
-      .array(
-        z.object({
-          peerId: z.string(),
-          nickname: z.string(),
-          ...folderFields,
-          isOwn: z.boolean(),
-          isReachable: z.boolean()
-        })
-      )
-      .meta({
-        description: 'peers with mostly the same files; the first has the most complete reachable copy'
-      }),
+    holders: z.array(holderSchema).meta({
+      description: 'peers with mostly the same files; the first has the most complete reachable copy'
+    }),
     rows: z.array(z.number()).meta({ description: 'row numbers of the hits directly in the folder' }),
     bestRow: z.number().meta({ description: 'row number of the best hit in the folder tree' })
   })
@@ -212,6 +243,7 @@ const searchDoneSchema = z
       .array(folderResultSchema)
       .optional()
       .meta({ description: 'only with `folders` or `group`; best first' }),
+    rows,
     offlineMembers: z
       .array(offlineMemberSchema)
       .optional()
@@ -220,8 +252,8 @@ const searchDoneSchema = z
   .meta({ id: 'SearchDone' })
 
 export const searchEventSchema = z.discriminatedUnion('type', [
-  hitSchema.extend({ type: z.literal('hit') }),
-  hitSchema.extend({ type: z.literal('hit-updated') }),
+  hitSchema.extend({ type: z.literal('hit'), rows }),
+  hitSchema.extend({ type: z.literal('hit-updated'), rows }),
   searchDoneSchema
 ]) satisfies z.ZodType<SearchEvent>
 

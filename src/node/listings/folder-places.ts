@@ -18,6 +18,9 @@ const WAIT_MS = 2_000
 const OPEN_REQUESTS = 16
 /** Larger folders are copies only if their totals are equal, or most of their files are hits. */
 const MAX_COMPARED_FILES = 500
+/** A folder that shows no sign of a copy is compared with this node's files if it is small, and cached or among the first. */
+const MAX_CHECKED_FILES = 100
+const MAX_CHECKED_FOLDERS = 16
 const MAX_SHARES = 1_000
 /** Cached folders that are read before other work gets a turn. */
 const READ_AT_ONCE = 50
@@ -35,6 +38,8 @@ export interface FolderPlacesPorts {
 export interface PlacesOptions extends AskOptions {
   /** The peers that the search could not reach, although they may be connected. */
   absent: ReadonlySet<PeerKey>
+  /** Also reads the cids that tell how much of each folder this node has. */
+  isOwn?: (cid: string) => boolean
 }
 
 export class FolderPlaces {
@@ -45,10 +50,8 @@ export class FolderPlaces {
   }
 
   /** Leaves out the folders that no longer exist. */
-  async of(
-    folders: readonly NamedFolder[],
-    { signal, publicOnly, offline, absent }: PlacesOptions
-  ): Promise<Place[]> {
+  async of(folders: readonly NamedFolder[], given: PlacesOptions): Promise<Place[]> {
+    const { signal, publicOnly, offline, absent, isOwn } = given
     const { census, restrictedProviders, clock, onError } = this.#ports
     using limit = timeLimit(clock, WAIT_MS + folders.length, signal)
     const options = { signal: limit.signal, publicOnly, offline }
@@ -93,9 +96,11 @@ export class FolderPlaces {
       places.set(peer, found)
     })
     const all = [...byPeer.keys()].flatMap(peer => places.get(peer) ?? [])
-    const undecided = undecidedPlaces(all).filter(
-      ({ files = 0, hits }) => files <= MAX_COMPARED_FILES && hits.length < files
-    )
+    const undecided = isOwn
+      ? unlistedPlaces(all, isOwn, fromCache)
+      : undecidedPlaces(all).filter(
+          ({ files = 0, hits }) => files <= MAX_COMPARED_FILES && hits.length < files
+        )
     await forEachLimit(undecided, OPEN_REQUESTS, async place => {
       const cids =
         fromCache.get(place)?.cids(MAX_COMPARED_FILES) ?? (await this.#cidsOf(place, options).catch(onError))
@@ -143,6 +148,24 @@ export class FolderPlaces {
         break
     return cids
   }
+}
+
+/** The places whose hits are not all of their files, and that are worth listing. */
+function unlistedPlaces(
+  places: readonly Place[],
+  isOwn: (cid: string) => boolean,
+  cached: ReadonlyMap<Place, unknown>
+): Place[] {
+  return places
+    .filter(
+      ({ files = 0, hits }) =>
+        files <= MAX_COMPARED_FILES && hits.filter(({ hit }) => !isFolder(hit)).length < files
+    )
+    .filter(
+      (place, i) =>
+        place.hits.some(({ hit }) => hit.providers.length > 1 || isOwn(hit.cid)) ||
+        ((place.files ?? 0) <= MAX_CHECKED_FILES && (i < MAX_CHECKED_FOLDERS || cached.has(place)))
+    )
 }
 
 /** One for each share that has the folder and some of its hits. */

@@ -4,7 +4,7 @@
  */
 import { folderOf, folderTarget, placesOf } from '../../base/hit-folders.ts'
 import { folderMatches, matchingFolderOf, type ParsedQuery } from '../../catalog/index.ts'
-import type { FolderResult } from '../../search/index.ts'
+import type { FolderHolder, FolderResult } from '../../search/index.ts'
 import { isFolder } from '../../wire/list-message.ts'
 import type { Hit, Provider } from '../api/api.ts'
 import { REPLICAS_OF_ONE_AUTHOR } from './folder-rows.ts'
@@ -32,8 +32,16 @@ export interface Place extends NamedFolder {
   cids?: ReadonlySet<string> | undefined
 }
 
-/** The folders that may become results: those with several matches, those that match, and the others that have their files. */
-export function namedFolders(hits: readonly Hit[], query: ParsedQuery): NamedFolder[] {
+/**
+ * The folders that may become results: those with several matches, those that match, and the others that have their files.
+ *
+ * @param homeOf - the folder that a hit in `folder` counts for. That one also matches by the folders above it.
+ */
+export function namedFolders(
+  hits: readonly Hit[],
+  query: ParsedQuery,
+  homeOf?: (peer: string, folder: string, hit: Hit) => string
+): NamedFolder[] {
   const folders = new Map<string, NamedFolder>()
   const matching = new Map<string, boolean>()
   const isMatch = (path: string): boolean => {
@@ -47,14 +55,14 @@ export function namedFolders(hits: readonly Hit[], query: ParsedQuery): NamedFol
   for (const hit of hits)
     for (const { provider, path } of placesOf(hit).slice(0, MAX_PLACES)) {
       let depth = isFolder(hit) ? 0 : 1
-      for (
-        let folder = depth === 0 ? path : folderOf(path);
-        folder !== '';
-        folder = folderOf(folder), depth++
-      ) {
-        if ((depth > 1 && !isMatch(folder)) || REPLICAS_OF_ONE_AUTHOR.test(folder)) continue
+      const start = depth === 0 ? path : folderOf(path)
+      const home = homeOf?.(provider.peerId, start, hit)
+      for (let folder = home ?? start; folder !== ''; folder = folderOf(folder), depth++) {
+        if (REPLICAS_OF_ONE_AUTHOR.test(folder)) continue
+        if (depth > (home !== undefined && isFolder(hit) ? 0 : 1) && !isMatch(folder)) continue
         const key = folderTarget(provider.peerId, folder)
         const named = folders.get(key) ?? { provider, path: folder, isMatch: isMatch(folder), hits: [] }
+        if (folder === home && named.hits.length === 0) named.isMatch = folderMatches(query, folder)
         folders.set(key, named)
         named.hits.push({ hit, path, depth })
         if (provider.confirmed) named.provider = provider
@@ -130,18 +138,23 @@ function describe(
     target: folderTarget(provider.peerId, path),
     ...(files !== undefined && { files, size }),
     ...(restricted && { restricted }),
-    holders: copies.map(copy => ({
-      peerId: copy.provider.peerId,
-      nickname: copy.provider.nickname,
-      path: copy.path,
-      ...(copy.files !== undefined && { files: copy.files, size: copy.size }),
-      isOwn: copy.provider.how === 'own',
-      isReachable: copy.isReachable
-    }))
+    holders: copies.map(holderOf)
   }
 }
 
-function isResult({ isMatch, hits }: Pick<NamedFolder, 'isMatch' | 'hits'>): boolean {
+export function holderOf({ provider, path, files, size, isReachable }: Place): FolderHolder {
+  const { peerId, nickname, how } = provider
+  return {
+    peerId,
+    nickname,
+    path,
+    ...(files !== undefined && { files, size }),
+    isOwn: how === 'own',
+    isReachable
+  }
+}
+
+export function isResult({ isMatch, hits }: Pick<NamedFolder, 'isMatch' | 'hits'>): boolean {
   return isMatch || hits.length > 1 || hits[0]?.depth === 0
 }
 

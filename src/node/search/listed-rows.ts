@@ -1,12 +1,12 @@
 /**
  * Rows that people saw, for `get N`. Each terminal has those of its own last list; who asks without one has the last of all.
  */
-import { folderTarget } from '../../base/hit-folders.ts'
+import { folderOf, folderTarget } from '../../base/hit-folders.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
 import { isFolder } from '../../wire/list-message.ts'
-import type { BrowseOptions } from '../api/api.ts'
+import type { BrowseOptions, FileResult, ResultRow } from '../api/api.ts'
 import { badInput, NodeError } from '../api/errors.ts'
 import { MAX_LISTED_ROWS } from '../api/limits.ts'
 import type { RowStore, SavedRow } from '../node-ports.ts'
@@ -49,6 +49,8 @@ export class ListedRows {
     after?: string
   ): {
     set(row: number, item: SavedRow): void
+    /** Replaces all rows after `last`. */
+    replace(last: number, results: readonly ResultRow[]): void
     /** The list is that of a search, which is still running or has reached `end`. */
     noteSearch(end?: { next?: string | undefined; truncated?: boolean }): void
     saveSoon(): void
@@ -56,7 +58,10 @@ export class ListedRows {
     const earlier = this.#searches.get(terminal)
     const rows = after !== undefined && after === earlier?.next ? [...earlier.rows] : []
     let isShown = false
-    const set = (row: number, { cid, name, size, restricted, from, path, isHidden }: SavedRow): void => {
+    const set = (
+      row: number,
+      { cid, name, size, restricted, from, path, isHidden, isHeading, copies }: SavedRow
+    ): void => {
       if (row > MAX_LISTED_ROWS || terminal === UNLISTED) return
       if (!isShown) this.#show(rows, terminal)
       isShown = true
@@ -68,7 +73,17 @@ export class ListedRows {
         ...(from !== undefined && { from }),
         ...(path !== undefined && { path }),
         ...(isHidden && { isHidden }),
+        ...(isHeading && { isHeading }),
+        ...(copies?.[0] !== undefined && { copies }),
         ...(terminal === '' ? {} : { terminal })
+      }
+    }
+    const replace = (last: number, results: readonly ResultRow[]): void => {
+      rows.splice(last)
+      for (const result of results) {
+        const isHeading = result.kind === 'heading' || result.showsMatches
+        if (!result.isRepeated) set(result.row, { ...savedRow(result), isHeading })
+        for (const match of result.matches ?? []) if (match.row !== undefined) set(match.row, savedRow(match))
       }
     }
     const noteSearch = (end?: { next?: string | undefined; truncated?: boolean }): void => {
@@ -77,7 +92,7 @@ export class ListedRows {
       const search = { rows, next: end?.next, isOver: end !== undefined, hasGaps: end?.truncated === true }
       for (const key of [terminal, '']) setMostRecent(this.#searches, key, search, MAX_TERMINALS)
     }
-    return { set, noteSearch, saveSoon: () => this.#saveSoon(rows) }
+    return { set, replace, noteSearch, saveSoon: () => this.#saveSoon(rows) }
   }
 
   /** The token that continues a terminal's last search. @throws NodeError when there is none */
@@ -152,10 +167,42 @@ export class ListedRows {
     )
   }
 
-  /** A search must not wait for a disk that a download keeps busy. A list that is replaced before its turn is skipped, and one that lacks its first page is not kept. */
+  /**
+   * For rows that are requested together, which must not save a file twice: the row that replaces each. A heading gives way to the
+   * rows under it, and any other folder includes the rows inside it.
+   */
+  async replacements(
+    requests: ReadonlyMap<number, { ifShown?: boolean | undefined }>,
+    terminal = ''
+  ): Promise<Map<number, number>> {
+    const rows = (await this.#of(terminal)) ?? []
+    const replaced = new Map<number, number>()
+    const chosen = [...requests].flatMap(([number, { ifShown }]) => {
+      const row = rows[number - 1]
+      if (row?.isHeading && requests.has(number + 1)) replaced.set(number, number + 1)
+      return row === undefined || replaced.has(number) || (ifShown && row.isHidden) ? [] : { ...row, number }
+    })
+    const placeOf = ({ cid, from = '', path = '' }: SavedRow): string =>
+      cid.includes('/') ? cid : folderTarget(from, path)
+    const byPlace = Map.groupBy(rows.filter(Boolean), placeOf)
+    // Several shares may have the same path.
+    const folders = new Map(
+      chosen.flatMap(row => (byPlace.get(placeOf(row))?.[1] ? [] : [[placeOf(row), row.number]]))
+    )
+    for (const row of chosen)
+      for (const place of [...(row.copies ?? []), placeOf(row)])
+        for (let above = folderOf(place); above !== ''; above = folderOf(above))
+          if (folders.has(above)) replaced.set(row.number, folders.get(above) as number)
+    for (const [row, other] of [...replaced].reverse()) replaced.set(row, replaced.get(other) ?? other)
+    return replaced
+  }
+
+  /** A search must not wait for a disk that a download keeps busy. A list that is replaced before its turn is skipped, and one that lacks some rows is not kept. */
   #saveSoon(rows: SavedRow[]): void {
     this.#saving = this.#saving
-      .then(() => (rows === this.#last ? this.#store.save(rows[0] === undefined ? [] : rows) : undefined))
+      .then(() =>
+        rows === this.#last ? this.#store.save(rows.findIndex(row => !row) < 0 ? rows : []) : undefined
+      )
       .catch(this.#onError)
   }
 
@@ -172,6 +219,12 @@ export class ListedRows {
     const owner = this.#last[0]?.terminal
     return terminal === '' || owner === undefined || owner === terminal ? this.#last : undefined
   }
+}
+
+function savedRow({ target, name, size = 0, restricted, holders }: FileResult): SavedRow {
+  const [first, ...others] = holders
+  const copies = others.flatMap(({ peerId, path, denied }) => (denied ? [] : folderTarget(peerId, path)))
+  return { cid: target, name, size, restricted, from: first?.peerId, path: first?.path, copies }
 }
 
 function refusal(number: number, rows: readonly SavedRow[] | undefined): string {

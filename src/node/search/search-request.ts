@@ -84,11 +84,12 @@ export function acceptsWithout(
   return entry => !isLeftOut(entry) && accepts?.(entry) !== false
 }
 
-type PageOptions = Pick<SessionOptions, 'limit' | 'timeoutMs' | 'isGrouped'>
+type PageOptions = Pick<SessionOptions, 'limit' | 'timeoutMs' | 'isGrouped' | 'isByAlbum'>
 
-function checkPage({ limit, timeoutMs, all, group }: SearchQuery, usual: PageOptions): PageOptions {
+function checkPage({ limit, timeoutMs, all, group, rows }: SearchQuery, usual: PageOptions): PageOptions {
   return {
-    isGrouped: group ?? usual.isGrouped,
+    isGrouped: (rows || group) ?? usual.isGrouped,
+    isByAlbum: rows,
     limit: whole('limit', limit, {
       from: 1,
       to: MAX_SEARCH_LIMIT,

@@ -3,7 +3,6 @@
  */
 import { folderOf, folderTarget } from '../../base/hit-folders.ts'
 import type { ListingItem } from '../../node/api/listing-shapes.ts'
-import { kindOf } from '../ui/kinds.ts'
 
 /** A larger download needs a confirmation. */
 const MANY_FILES = 1_000
@@ -29,7 +28,14 @@ export interface Row extends ListingItem {
   hasPart?: boolean | undefined
   /** Its holder has not reported `files` and `size`. */
   isUncounted?: boolean | undefined
-  /** The hits directly in a folder. */
+  /** Its other copies. */
+  copies?: ReadonlyArray<Pick<Row, 'place' | 'path'>> | undefined
+  /** Of a folder's tracks. */
+  format?: string | undefined
+  /** Undefined if it is not known. */
+  hasAudio?: boolean | undefined
+  isHeading?: boolean | undefined
+  /** The hits in a folder, or the rows under a heading. */
   matches?: readonly Row[] | undefined
   /** It expands to its `matches` instead of its listing. */
   showsMatches?: boolean | undefined
@@ -76,10 +82,7 @@ export function folderRow(
   return { ...rowOf(item, place, listedAt), isUncounted: totals.files === undefined }
 }
 
-/** A playlist has an audio type, but no sound. */
-export function isTrack({ mime }: Pick<Row, 'mime'>): boolean {
-  return kindOf(mime) === 'sound' && !/mpegurl|scpls/.test(mime)
-}
+export { isAudio as isTrack } from '../../base/hit-folders.ts'
 
 /** Each row, followed by its content if it is expanded. @param branchOf - undefined for a collapsed folder */
 export function linesOf(
@@ -100,10 +103,11 @@ export function linesOf(
   return lines
 }
 
-/** `PLACE/PATH` of each folder above a row. */
-export function foldersAbove({ place, path }: Pick<Row, 'place' | 'path'>): string[] {
+/** `PLACE/PATH` of each folder above a row or its copies. */
+export function foldersAbove({ place, path, copies = [] }: Pick<Row, 'place' | 'path' | 'copies'>): string[] {
   const above = folderOf(path)
-  return above === '' ? [] : [folderTarget(place, above), ...foldersAbove({ place, path: above })]
+  const own = above === '' ? [] : [folderTarget(place, above), ...foldersAbove({ place, path: above })]
+  return [...own, ...copies.flatMap(foldersAbove)]
 }
 
 /** @returns whether a row is inside one of these */

@@ -1,7 +1,6 @@
 import { useMemo, useRef } from 'preact/hooks'
 import { itemOrder } from '../../base/item-order.ts'
 import { groupFolders } from '../api/folders.ts'
-import { peers, status } from '../api/live.ts'
 import type { Row } from '../files/rows.ts'
 import { FollowButton } from '../follow/follow-button.tsx'
 import { FileList, type Order } from '../list/file-list.tsx'
@@ -9,8 +8,8 @@ import { useSelection } from '../list/selection.ts'
 import { SelectionBar } from '../list/selection-bar.tsx'
 import { withAlbums } from '../search/albums.ts'
 import { isNarrowed } from '../search/filter.ts'
-import { resultRows } from '../search/result-rows.ts'
 import * as search from '../search/search.ts'
+import { shownRows } from '../search/shown-rows.ts'
 import { words } from '../words/words.ts'
 
 /** For one search. */
@@ -20,14 +19,9 @@ export function Results({ order, onOrder }: { order: Order; onOrder(next: Order)
   /** Once the user points at the list, later results are appended, so that no click hits another row. */
   const read = useRef<{ rows: readonly Row[]; order: Order }>(undefined)
   const rows = useMemo(() => {
-    const found = resultRows(search.hits.value, search.folders.value, {
-      self: status.value?.peerId ?? '',
-      connected: new Set(peers.value.map(({ peerId }) => peerId)),
-      filter: search.filter.value,
-      listedAt: search.startedAt.value
-    })
+    const found = shownRows(search.rows.value, search.filter.value, search.startedAt.value)
     return sorted(withAlbums(found), order, read.current?.order === order ? read.current.rows : [])
-  }, [search.hits.value, search.folders.value, peers.value, groupFolders.value, order])
+  }, [search.rows.value, groupFolders.value, order])
   const hold = (): void => {
     read.current = { rows, order }
   }

@@ -45,13 +45,11 @@ export function RowLine({
   const w = words.value
   const { name, isFolder, tags, matches = [] } = row
   const above = kind === 'folder' || line.depth > 0 ? '' : folderOf(row.path)
-  const mayPlay = isFolder
-    ? matches.length === 0 || matches.length < row.files || matches.some(isTrack)
-    : isTrack(row)
+  const mayPlay = isFolder ? row.hasAudio !== false : isTrack(row)
   const isPlaying = track.value?.place === row.place && track.value.path === row.path
   return (
     <div
-      class={`line ${kind === 'results' ? 'hit' : ''} ${isChosen ? 'chosen' : ''} ${isPlaying ? 'playing' : ''}`}
+      class={`line ${kind === 'results' ? 'hit' : ''} ${row.isHeading ? 'heading' : ''} ${isChosen ? 'chosen' : ''} ${isPlaying ? 'playing' : ''}`}
       style={{ '--depth': line.depth }}
     >
       <Select name={name} isSelected={isSelected} onSelect={onSelect} />
@@ -88,7 +86,7 @@ export function RowLine({
             />
           </a>
         )}
-        {row.showsMatches && <span class="matches">{w.list.matches(matches.length)}</span>}
+        {row.showsMatches && !row.isHeading && <span class="matches">{w.list.matches(matches.length)}</span>}
         {tags && (
           <span class="music-tags">
             <Marked text={tagLine(tags)} words={marked} />
@@ -168,12 +166,9 @@ function minorLink(place: string, path?: string): string | undefined {
   return isWide.value ? pathToFolder(place, path) : undefined
 }
 
-/** `MP3 320`. A folder has the formats of its matching tracks. */
-function formatOf({ name, bitrate, isFolder, matches = [] }: Row): string {
-  if (!isFolder) return `${labelOf(name)}${bitrate ? ` ${Math.round(bitrate / 1_000)}` : ''}`
-  return [
-    ...new Set((matches.some(isTrack) ? matches.filter(isTrack) : matches).map(match => labelOf(match.name)))
-  ].join(' ')
+/** `MP3 320`. */
+function formatOf({ name, bitrate, isFolder, format = '' }: Row): string {
+  return `${isFolder ? format : labelOf(name)}${bitrate ? ` ${Math.round(bitrate / 1_000)}` : ''}`
 }
 
 function Marked({ text, words: wanted }: { text: string; words: string }) {

@@ -43,8 +43,9 @@ export function withAlbums(rows: readonly Row[]): Row[] {
       ? (albumsByCid.value.get(row.cid ?? '') ??
         albumAt(place === 'shares' ? status.value?.peerId : place, path))
       : undefined
-    if (album === undefined) return row
-    if (path.includes('/') || showsMatches) return { ...row, target: null }
+    const inner = row.isHeading ? { ...row, matches: withAlbums(row.matches ?? []) } : row
+    if (album === undefined) return inner
+    if (path.includes('/') || (showsMatches && !row.isHeading)) return { ...inner, target: null }
     return {
       ...folderRow(`group-folder:${album.id}`, '', row.listedAt, {}),
       name: album.name,

@@ -4,7 +4,7 @@
 
 import { batch, computed, signal } from '@preact/signals'
 import { asPrefixQuery } from '../../base/prefix-query.ts'
-import type { FolderResult, Hit, SearchEvent, SearchQuery } from '../../node/api/api.ts'
+import type { Hit, ResultRow, SearchEvent, SearchQuery } from '../../node/api/api.ts'
 import { ApiError, ask, stream } from '../api/client.ts'
 import { download } from '../api/live.ts'
 import { type Explanation, explain } from '../ui/attempt.ts'
@@ -24,8 +24,8 @@ export const phase = signal<Phase>('none')
 /** Results take the place of Home. */
 export const isShown = computed(() => phase.value === 'asking' || phase.value === 'over')
 export const hits = signal<readonly Hit[]>([])
-/** Of the pages that have ended. */
-export const folders = signal<readonly FolderResult[]>([])
+/** Of all pages. */
+export const rows = signal<readonly ResultRow[]>([])
 export const startedAt = signal(0)
 export const filter = signal(NO_FILTER)
 export const failure = signal<Explanation>('')
@@ -44,6 +44,7 @@ export const pastedLinks = new Map<string, string>()
 let running: AbortController | undefined
 /** Of the pages that have ended. */
 let lastRow = 0
+let endedRows: readonly ResultRow[] = []
 let lastOptions: Parameters<typeof search>[1]
 
 export function stop(): void {
@@ -65,7 +66,8 @@ function reset(words: string): void {
   done.value = undefined
   text.value = words
   hits.value = []
-  folders.value = []
+  rows.value = []
+  endedRows = []
   failure.value = ''
   phase.value = 'none'
 }
@@ -134,7 +136,7 @@ async function collect(words: string, options: SearchQuery, signal: AbortSignal)
   }
   const query = {
     ...filtered(words, filter.value),
-    group: true,
+    rows: true,
     ttl: FAR,
     offline: true,
     trace: isWatched.value || undefined,
@@ -142,10 +144,11 @@ async function collect(words: string, options: SearchQuery, signal: AbortSignal)
   }
   try {
     for await (const { data } of stream('GET /search', { query, signal })) {
+      if (data.rows !== undefined) rows.value = [...endedRows, ...data.rows]
       if (data.type === 'done') {
+        endedRows = rows.value
         batch(() => {
           done.value = data
-          folders.value = [...folders.value, ...(data.folders ?? [])]
           draw()
         })
         lastRow = [...byRow.keys()].reduce((last, row) => Math.max(last, row), 0)

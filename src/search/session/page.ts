@@ -1,7 +1,14 @@
 /**
  * The rows of one page: which of the hits that were found are shown, and in what order. Pure.
  */
-import { compareNames, folderOf, folderTarget, placesOf } from '../../base/hit-folders.ts'
+import {
+  albumOfExtras,
+  compareNames,
+  folderOf,
+  folderTarget,
+  isAudio,
+  placesOf
+} from '../../base/hit-folders.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import type { StageHit } from './hit-trust.ts'
 import { inPageOrder } from './page-order.ts'
@@ -139,9 +146,10 @@ export class Page {
 
   #foldersOf({ entry, providers }: StageHit): string[] {
     if (!this.#options.isGrouped) return []
-    return placesOf({ path: entry.path, providers }).flatMap(({ provider, path }) =>
-      path.includes('/') ? folderTarget(provider.peerId, folderOf(path)) : []
-    )
+    return placesOf({ path: entry.path, providers }).flatMap(({ provider, path }) => {
+      const album = this.#options.isByAlbum && albumOfExtras(folderOf(path), isAudio(entry))
+      return path.includes('/') ? folderTarget(provider.peerId, album || folderOf(path)) : []
+    })
   }
 
   #updateEarlier(hit: StageHit): void {

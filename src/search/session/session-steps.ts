@@ -27,6 +27,8 @@ export interface SessionOptions {
   limit: number
   /** The hits in one folder take one place together. */
   isGrouped?: boolean | undefined
+  /** The discs and artwork of an album count as its folder. */
+  isByAlbum?: boolean | undefined
   timeoutMs: number
   /** Have every node that the flood comes to report itself. */
   trace?: boolean | undefined
@@ -84,6 +86,8 @@ export interface SearchDone {
   suggestions?: string[]
   /** On request: the folders that have several of these hits, or that match themselves. */
   folders?: FolderResult[]
+  /** On request: the results as people see them. */
+  rows?: ResultRow[] | undefined
   /** In a group. */
   offlineMembers?: Array<{
     peerId: PeerKey
@@ -119,7 +123,43 @@ export interface FolderResult extends Pick<FolderHolder, 'path' | 'files' | 'siz
   bestRow: number
 }
 
-export type SessionEvent = ({ type: 'hit' } & Row) | ({ type: 'hit-updated' } & Row) | SearchDone
+/** A file among the result rows. Its path is that of the first holder, which is the offered one. */
+export interface FileResult
+  extends Pick<Row, 'name' | 'path' | 'tags' | 'duration' | 'bitrate' | 'restricted'> {
+  /** Absent for a match that a terminal does not list. */
+  row?: number | undefined
+  /** For `get`. */
+  target: string
+  cid?: string | undefined
+  size?: number | undefined
+  mime?: string | undefined
+  holders: Array<FolderHolder & { denied?: true | undefined }>
+  have?: 'all' | 'some' | undefined
+  /** Where this node has it. */
+  ownFolder?: string | undefined
+}
+
+export interface ResultRow extends FileResult {
+  row: number
+  kind: 'heading' | 'folder' | 'file'
+  /** The row of its heading. */
+  parent?: number | undefined
+  /** An earlier page has this row. */
+  isRepeated?: true | undefined
+  files?: number | undefined
+  /** The extensions of its matching tracks, or else of its matching files. */
+  format?: string | undefined
+  /** Undefined if it is not known. */
+  hasAudio?: boolean | undefined
+  matches?: FileResult[] | undefined
+  /** The query is about its `matches`, and not about the folder. */
+  showsMatches?: boolean | undefined
+}
+
+/** `rows`: on request, the provisional results of a page that has not ended. */
+type HitEvent = Row & Pick<SearchDone, 'rows'>
+
+export type SessionEvent = ({ type: 'hit' } & HitEvent) | ({ type: 'hit-updated' } & HitEvent) | SearchDone
 
 /** A query to the neighbours. */
 export interface OpenQuery {

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import type { ResultRow } from '../../../src/node/api/api.ts'
 import { namesOfDownload } from '../../../src/page/api/download-names.ts'
 import {
   folderRow,
@@ -9,69 +10,39 @@ import {
   without
 } from '../../../src/page/files/rows.ts'
 import { NO_FILTER } from '../../../src/page/search/filter.ts'
-import { resultRows } from '../../../src/page/search/result-rows.ts'
+import { shownRows } from '../../../src/page/search/shown-rows.ts'
 import { downloadGroups } from '../../../src/page/transfers/groups.ts'
-import { aDownload, aHit } from '../../support/api-samples.ts'
+import { aDownload } from '../../support/api-samples.ts'
 
-const context = { self: 'me', connected: new Set(['ana']), filter: NO_FILTER, listedAt: 0 }
-const hit = (row: number, path: string, peerId = 'ana', more = {}) =>
-  aHit({
-    row,
-    cid: `cid${row}`,
-    name: path.split('/').at(-1)!,
-    path,
-    providers: [{ peerId, nickname: peerId, how: 'known', confirmed: false, path, ...more }]
-  })
+const result = (row: number, path: string, more: Partial<ResultRow> = {}): ResultRow => ({
+  row,
+  kind: 'folder',
+  name: path,
+  path,
+  target: `ana/${path}`,
+  holders: [{ peerId: 'ana', nickname: '', path, isOwn: false, isReachable: true }],
+  ...more
+})
 
 describe('the rows of search results', () => {
-  it('group the hits of one place, and put denied hits last', () => {
-    const hits = [
-      hit(1, 'M/gone', 'ana', { denied: true }),
-      hit(2, 'M/A/2'),
-      hit(3, 'M/A/3', 'ben'),
-      hit(4, 'M/A/1')
+  it('stand under their heading, and join the matches of several pages', () => {
+    const album = (name: string) => ({ parent: 1, have: 'some' as const, matches: [result(9, name)] })
+    const results = [
+      result(1, 'M', { kind: 'heading' }),
+      result(2, 'M/A', album('1')),
+      result(1, 'M', { kind: 'heading', isRepeated: true }),
+      result(2, 'M/A', { ...album('2'), isRepeated: true }),
+      result(3, 'M/B', { parent: 1, have: 'all' })
     ]
-    const rows = resultRows(hits, [], context)
+    const [heading, ...others] = shownRows(results, NO_FILTER, 0)
+    assert.deepEqual([heading?.target, heading?.startsOpen, others], ['ana/M', true, []])
     assert.deepEqual(
-      rows.map(({ name, holders }) => `${name} ${holders[0]?.state}`),
-      ['A here', '3 away', 'gone denied']
+      heading?.matches?.map(({ name, matches, have, hasPart }) => [name, matches?.length, have, hasPart]),
+      [
+        ['A', 2, undefined, true],
+        ['B', 0, true, false]
+      ]
     )
-    assert.partialDeepStrictEqual(rows[0], {
-      target: 'ana/M/A',
-      isUncounted: true,
-      startsOpen: true,
-      matches: [{ name: '1' }, { name: '2' }]
-    })
-  })
-
-  it('join a folder that spans two pages, and distinguish a partial copy from a complete one', () => {
-    const holder = (peerId: string, size: number) => ({
-      peerId,
-      nickname: '',
-      path: 'M/A',
-      size,
-      isOwn: peerId === 'me',
-      isReachable: true
-    })
-    const marks = (ownSize: number) => {
-      const folders = [1, 2].map(row => ({
-        row: 50 + row,
-        name: 'A',
-        path: 'M/A',
-        target: 'ana/M/A',
-        files: 10,
-        size: 100,
-        rows: [row],
-        bestRow: row,
-        holders: [holder('ana', 100), holder('me', ownSize)]
-      }))
-      return resultRows([hit(1, 'M/A/1'), hit(2, 'M/A/2')], folders, context).map(row => [
-        row.matches?.length,
-        row.have,
-        row.hasPart
-      ])
-    }
-    assert.deepEqual([marks(70), marks(100)], [[[2, undefined, true]], [[2, true, true]]])
   })
 })
 

@@ -241,6 +241,8 @@ const ROWS = z.array(
     from: z.string().optional(),
     path: z.string().optional(),
     isHidden: z.boolean().optional(),
+    isHeading: z.boolean().optional(),
+    copies: z.array(z.string()).optional(),
     terminal: z.string().optional()
   })
 )

@@ -1,0 +1,99 @@
+/**
+ * Decides which folders are copies of each other, which copy is offered, and how much of it this node has. Pure.
+ */
+import { isAudio, nameIn } from '../../base/hit-folders.ts'
+import { wordsOf } from '../../catalog/index.ts'
+import type { FolderHolder, ResultRow } from '../../search/index.ts'
+
+export interface FolderCopy extends FolderHolder {
+  /** Of the files that are known. */
+  cids: ReadonlySet<string>
+  /** Those that identify it: different rips may have the same artwork. */
+  content: ReadonlySet<string>
+  /** The size of `content` if every file were known. */
+  count: number
+  /** `cids` has every file. */
+  isListed: boolean
+  /** No file is known by its type, so it may be a whole library. */
+  isOpaque: boolean
+  /** Of the folder itself. */
+  cid?: string | undefined
+}
+
+export type IsOwn = (cid: string) => boolean
+
+/** @param known - some or all of its files. @param all - the cids of all, if `known` lacks some */
+export function folderCopy(
+  holder: FolderHolder & Pick<FolderCopy, 'cid'>,
+  known: ReadonlyArray<{ cid: string; mime: string }>,
+  all?: ReadonlySet<string>
+): FolderCopy {
+  const cids = all ?? new Set(known.map(({ cid }) => cid))
+  const extras = known.some(isAudio) ? known.flatMap(file => (isAudio(file) ? [] : file.cid)) : []
+  const content = cids.difference(new Set(extras))
+  const unknown = all === undefined ? Math.max(0, (holder.files ?? 0) - known.length) : 0
+  const isListed = holder.files !== undefined && unknown === 0
+  return { ...holder, cids, content, count: content.size + unknown, isListed, isOpaque: known.length === 0 }
+}
+
+/** Each group begins with its largest copy. @param common - words that do not make two names similar */
+export function groupCopies<Copy extends FolderCopy>(
+  copies: readonly Copy[],
+  common: readonly string[] = []
+): Array<[Copy, ...Copy[]]> {
+  const groups: Array<[Copy, ...Copy[]]> = []
+  const byCid = new Map<string, typeof groups>()
+  for (const copy of copies.toSorted((a, b) => b.count - a.count)) {
+    const keys = [...copy.content, ...(copy.cid === undefined ? [] : [copy.cid])]
+    const overlaps = new Map<(typeof groups)[number], number>()
+    for (const key of keys)
+      for (const group of byCid.get(key) ?? []) overlaps.set(group, (overlaps.get(group) ?? 0) + 1)
+    const [closest] = [...overlaps]
+      .filter(([group, shared]) => isCopyOf(copy, group[0], shared, common) && !group.some(nestedWith(copy)))
+      .sort(([[a], x], [[b], y]) => y / b.count - x / a.count)
+    if (closest !== undefined) {
+      closest[0].push(copy)
+      continue
+    }
+    const group: [Copy] = [copy]
+    groups.push(group)
+    for (const key of keys) byCid.get(key)?.push(group) ?? byCid.set(key, [group])
+  }
+  return groups
+}
+
+export function nestedWith(a: FolderHolder): (b: FolderHolder) => boolean {
+  return b => a.peerId === b.peerId && (a.path.startsWith(`${b.path}/`) || b.path.startsWith(`${a.path}/`))
+}
+
+/** A small part of a folder is a partial copy only under a similar name, or on this node: the folder may be a collection. */
+function isCopyOf(copy: FolderCopy, larger: FolderCopy, shared: number, common: readonly string[]): boolean {
+  if (copy.files !== undefined && copy.files === larger.files && copy.size === larger.size)
+    if (!copy.isListed || !larger.isListed) return true
+  if (2 * shared > larger.count) return true
+  if (2 * shared <= copy.count || larger.isOpaque) return false
+  const [a, b] = [new Set(wordsOf(nameIn(copy.path))), new Set(wordsOf(nameIn(larger.path)))]
+  return copy.isOwn || a.isSubsetOf(b) || b.isSubsetOf(a) || !a.intersection(b).isSubsetOf(new Set(common))
+}
+
+/** The offered copy comes first: the most complete reachable one that has something to download. */
+export function offerOf<Copy extends FolderCopy>(
+  copies: readonly Copy[],
+  isOwn: IsOwn
+): { copies: [Copy, ...Copy[]]; have: ResultRow['have'] } {
+  const isHeld = (copy: Copy): boolean =>
+    copy.isOwn ||
+    (copy.cid !== undefined && isOwn(copy.cid)) ||
+    (copy.isListed && copy.cids.values().every(isOwn)) ||
+    (!copy.isListed && copies.some(own => own.isOwn && own.size !== undefined && own.size === copy.size))
+  const held = new Set(copies.filter(isHeld))
+  const byCompleteness = (a: Copy, b: Copy): number => b.count - a.count || (b.files ?? 0) - (a.files ?? 0)
+  const byReach = (a: Copy, b: Copy): number => Number(b.isReachable) - Number(a.isReachable)
+  const byHeld = (a: Copy, b: Copy): number => Number(held.has(a)) - Number(held.has(b))
+  const fullest = copies.toSorted(
+    (a, b) => byCompleteness(a, b) || byHeld(b, a) || byReach(a, b) || Number(a.isOwn) - Number(b.isOwn)
+  ) as [Copy, ...Copy[]]
+  if (held.has(fullest[0])) return { copies: fullest, have: 'all' }
+  const hasSome = held.size > 0 || copies.some(({ content }) => content.values().some(isOwn))
+  return { copies: fullest.sort((a, b) => byHeld(a, b) || byReach(a, b)), have: hasSome ? 'some' : undefined }
+}

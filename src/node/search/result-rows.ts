@@ -1,0 +1,262 @@
+/**
+ * Builds the rows that the web interface and a terminal show for one page of hits. Pure.
+ */
+import {
+  albumOf,
+  albumOfExtras,
+  compareNames,
+  folderOf,
+  folderTarget,
+  isAudio,
+  nameIn,
+  placeOf,
+  placesOf
+} from '../../base/hit-folders.ts'
+import { folderMatches, type ParsedQuery } from '../../catalog/index.ts'
+import type { FileResult, FolderHolder, ResultRow } from '../../search/index.ts'
+import { isFolder } from '../../wire/list-message.ts'
+import type { Hit } from '../api/api.ts'
+import { type FolderCopy, folderCopy, groupCopies, nestedWith, offerOf } from './folder-copies.ts'
+import { holderOf, isResult, type NamedFolder, namedFolders, type Place } from './folder-results.ts'
+import { deniedLast, isDenied } from './hit-order.ts'
+
+/** Matches that are numbered in all folders together, and in each at least. */
+const NUMBERED_MATCHES = 50
+const LEAST_MATCHES = 2
+/** Fewer matching tracks do not stand for their album. */
+const LEAST_TRACKS = 3
+
+export interface RowContext {
+  query: ParsedQuery
+  /** Where this node has a file or folder. */
+  ownPath(cid: string): string | undefined
+  isConnected(peer: string): boolean
+  /** Every match gets a number. */
+  isWhole: boolean
+  earlier: Numbering
+}
+
+/** What the pages of a search have shown so far. */
+export interface Numbering {
+  last: number
+  /** The rows of folders, by the `PEER/PATH` of each copy. */
+  folders: ReadonlyMap<string, number>
+}
+
+type Copy = FolderCopy & { place: Place }
+
+interface Branch {
+  result: Omit<ResultRow, 'row'>
+  /** `PEER/PATH` of each copy. */
+  places: string[]
+  /** The row of its best hit. */
+  rank: number
+  below: Branch[]
+}
+
+/** The folders that may become rows. Discs and artwork belong to their album. */
+export function rowFolders(hits: readonly Hit[], query: ParsedQuery): NamedFolder[] {
+  const albums = new Set(
+    hits
+      .filter(isAudio)
+      .flatMap(placesOf)
+      .map(({ provider, path }) => folderTarget(provider.peerId, albumOf(folderOf(path))))
+  )
+  return namedFolders(hits, query, (peer, folder, hit) => {
+    const album = albumOfExtras(folder, isAudio(hit))
+    return (albums.has(folderTarget(peer, album)) ? album : albumOf(folder)) || folder
+  })
+}
+
+/** In the order in which they are shown and numbered. @param places - of `rowFolders` */
+export function resultRows(
+  hits: readonly Hit[],
+  places: readonly Place[],
+  context: RowContext
+): { rows: ResultRow[]; numbering: Numbering } {
+  const copies = places.map(copyOf)
+  const groups = groupCopies(
+    copies.filter(({ place }) => !isHeading(place)),
+    context.query.words
+  )
+  const headings = copies.filter(({ place }) => isHeading(place))
+  const claimed = new Set<Hit>()
+  const branches = groups
+    .map(group => ({ group, own: deniedLast(new Set(group.flatMap(({ place }) => hitsIn(place)))) }))
+    .filter(({ group, own }) => own.length > 1 || group.some(({ place }) => isResult(place)))
+    .sort((a, b) => b.own.length - a.own.length)
+    .flatMap(({ group, own }) => {
+      // A hit names one path per peer, so a second copy of an artist's folder has only its own entry.
+      const whole = own.length === 0 && headings.find(({ size }) => size && size === group[0].size)
+      return whole ? [] : folderBranch(group, own, claimed, context)
+    })
+  for (const hit of headings.flatMap(({ place }) => artworkIn(place))) claimed.add(hit)
+  for (const { hit, depth } of places.flatMap(place => place.hits)) if (depth === 0) claimed.add(hit)
+  branches.push(...hits.flatMap(hit => (claimed.has(hit) ? [] : fileBranch(hit, context))))
+  return numbered(underHeadings(branches, headings, context), context)
+}
+
+function copyOf(place: Place): Copy {
+  const known = place.hits.flatMap(({ hit }) => (isFolder(hit) ? [] : hit))
+  const cid = place.hits.find(
+    ({ hit, path, depth }) => depth === 0 && isFolder(hit) && albumOf(path) === path
+  )?.hit.cid
+  return { ...folderCopy({ ...holderOf(place), cid }, known, place.cids), place }
+}
+
+function hitsIn({ hits }: Place): Hit[] {
+  return hits.flatMap(({ hit, depth }) => (depth === 1 && !isFolder(hit) ? hit : []))
+}
+
+/** At least half of its matches are in other results. */
+function isHeading(place: Place): boolean {
+  const below = place.hits.filter(({ hit, depth }) => depth > (isFolder(hit) ? 0 : 1)).length
+  return below > 0 && below >= hitsIn(place).length - artworkIn(place).length
+}
+
+/** The pictures directly in a folder that has music. */
+function artworkIn(place: Place): Hit[] {
+  const hasMusic = place.hits.some(({ hit }) => isAudio(hit))
+  return hasMusic ? hitsIn(place).filter(({ mime }) => mime.startsWith('image/')) : []
+}
+
+function branchOf(kind: ResultRow['kind'], group: readonly Copy[], context: RowContext): Branch {
+  const { copies, have } = offerOf(group, cid => context.ownPath(cid) !== undefined)
+  const [{ place, peerId, path, files, size, cid, content }] = copies
+  const known = place.hits.flatMap(({ hit }) => (isFolder(hit) ? [] : hit))
+  const ownFile = have && content.values().map(context.ownPath).find(Boolean)
+  const result = {
+    kind,
+    name: nameIn(path),
+    path,
+    target: folderTarget(peerId, path),
+    cid,
+    files,
+    size,
+    restricted: place.restricted,
+    holders: copies.map(copy => holderOf(copy.place)),
+    have,
+    ownFolder: copies.find(({ isOwn }) => isOwn)?.path ?? (ownFile ? albumOf(folderOf(ownFile)) : undefined),
+    hasAudio: known.some(isAudio) || (known.length === files ? false : undefined),
+    ...(kind === 'folder' && soundOfFolder(known, known.length === files))
+  }
+  const rank = group
+    .flatMap(copy => copy.place.hits)
+    .reduce((best, { hit }) => Math.min(best, hit.row), Infinity)
+  return { result, places: copies.map(each => folderTarget(each.peerId, each.path)), rank, below: [] }
+}
+
+/** @param claimed - the hits that other folders show; this one's are added */
+function folderBranch(group: readonly Copy[], own: Hit[], claimed: Set<Hit>, context: RowContext): Branch {
+  const branch = branchOf('folder', group, context)
+  const { files = 0, holders } = branch.result
+  const isMatch = group.some(({ path }) => folderMatches(context.query, path))
+  const isMost = 2 * own.length > files
+  const isOneResult = isMatch
+    ? isMost || context.query.filters.length === 0
+    : isMost && own.filter(isAudio).length >= LEAST_TRACKS
+  const matches = own.flatMap(hit =>
+    claimed.has(hit) && !isOneResult ? [] : fileResult(hit, context, holders[0])
+  )
+  for (const hit of own) claimed.add(hit)
+  if (isOneResult) matches.sort((a, b) => compareNames(a.path, b.path))
+  Object.assign(branch.result, { matches, showsMatches: !isOneResult && matches.length > 0 })
+  return branch
+}
+
+function soundOfFolder(
+  files: readonly Hit[],
+  isAll: boolean
+): Pick<ResultRow, 'format' | 'bitrate' | 'duration'> {
+  const tracks = files.filter(isAudio)
+  const endings = (tracks.length > 0 ? tracks : files).flatMap(
+    ({ name }) => /\.([a-z\d]{1,4})$/i.exec(name)?.[1]?.toUpperCase() ?? []
+  )
+  const rates = tracks.flatMap(({ bitrate }) => bitrate || [])
+  const times = tracks.flatMap(({ duration }) => duration || [])
+  const sum = (values: number[]): number => values.reduce((a, b) => a + b, 0)
+  return {
+    format: [...new Set(endings)].join(' ') || undefined,
+    bitrate: Math.round(sum(rates) / rates.length) || undefined,
+    duration: (isAll && times.length === tracks.length && sum(times)) || undefined
+  }
+}
+
+/** @param folder - the copy that it is shown in */
+function fileResult(hit: Hit, { ownPath, isConnected }: RowContext, folder?: FolderHolder): FileResult {
+  const { cid, size, mime, tags, duration, bitrate, restricted, providers } = hit
+  const places = placesOf(hit)
+  const { provider, path } = places.find(each => each.provider.peerId === folder?.peerId) ?? placeOf(hit)
+  const own = places.find(each => each.provider.how === 'own')?.path ?? ownPath(cid)
+  const holders = providers
+    .toSorted((a, b) => Number(b === provider) - Number(a === provider))
+    .map(({ peerId, nickname, how, confirmed, denied, path: at = hit.path }) => ({
+      peerId,
+      nickname,
+      path: at,
+      isOwn: how === 'own',
+      isReachable: !denied && (confirmed || isConnected(peerId)),
+      denied
+    }))
+  const mine = own !== undefined && { have: 'all' as const, ownFolder: folderOf(own) }
+  const name = folder === undefined ? hit.name : nameIn(path)
+  return { name, path, target: cid, cid, size, mime, tags, duration, bitrate, restricted, holders, ...mine }
+}
+
+function fileBranch(hit: Hit, context: RowContext): Branch {
+  return {
+    result: { kind: 'file', ...fileResult(hit, context) },
+    places: placesOf(hit).map(({ provider, path }) => folderTarget(provider.peerId, path)),
+    rank: isDenied(hit) ? Number.MAX_SAFE_INTEGER : hit.row,
+    below: []
+  }
+}
+
+/** Innermost headings first. Folders that contain the same result, such as an artist at several peers, are one heading. */
+function underHeadings(results: Branch[], headings: readonly Copy[], context: RowContext): Branch[] {
+  const byTarget = new Map(headings.map(each => [folderTarget(each.peerId, each.path), each]))
+  const above = (target: string): Copy[] => {
+    const folder = folderOf(target)
+    return folder === '' ? [] : [byTarget.get(folder) ?? [], above(folder)].flat()
+  }
+  const outer = new Set(byTarget.keys().flatMap(above))
+  const inner = headings.filter(each => !outer.has(each))
+  if (inner.length === 0) return results
+  const groupOf = new Map(inner.map(each => [each, [each]]))
+  const parents = results.map(({ places }) => places.flatMap(above).filter(each => groupOf.has(each)))
+  for (const [first, ...others] of parents)
+    for (const other of others) {
+      const [group = [], joined = []] = [first && groupOf.get(first), groupOf.get(other)]
+      if (group === joined || joined.some(each => group.some(nestedWith(each)))) continue
+      group.push(...joined)
+      for (const each of joined) groupOf.set(each, group)
+    }
+  const byGroup = Map.groupBy(results, (_, i) => groupOf.get(parents[i]?.[0] as Copy))
+  const level = [...byGroup].flatMap(([group, below]): Branch[] => {
+    if (group === undefined) return below
+    const rank = below.reduce((best, each) => Math.min(best, each.rank), Infinity)
+    return [{ ...branchOf('heading', group, context), below, rank }]
+  })
+  return underHeadings(level, [...outer], context)
+}
+
+function numbered(top: Branch[], { earlier, isWhole }: RowContext): ReturnType<typeof resultRows> {
+  const rows: ResultRow[] = []
+  const folders = new Map(earlier.folders)
+  let { last } = earlier
+  const most = isWhole ? Infinity : Math.max(LEAST_MATCHES, Math.floor(NUMBERED_MATCHES / top.length))
+  const isAway = ({ result }: Branch): number => Number(!result.holders.some(each => each.isReachable))
+  const add = ({ result, places, below }: Branch, parent?: number): void => {
+    const known = places.map(place => earlier.folders.get(place)).find(Boolean)
+    const row = known ?? ++last
+    if (result.kind !== 'file') for (const place of places) folders.set(place, row)
+    const all = result.matches?.length ?? 0
+    const count = !isWhole && !result.showsMatches ? 0 : all > most + 1 ? most : all
+    const matches = result.matches?.map((match, i) => (i < count ? { ...match, row: ++last } : match))
+    rows.push({ ...result, row, parent, matches, isRepeated: known === undefined ? undefined : true })
+    // Everything under a heading matches by that heading's name.
+    for (const each of below.sort((a, b) => isAway(a) - isAway(b) || a.rank - b.rank)) add(each, row)
+  }
+  for (const branch of top.sort((a, b) => a.rank - b.rank)) add(branch)
+  return { rows, numbering: { last, folders } }
+}

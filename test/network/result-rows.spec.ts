@@ -1,0 +1,117 @@
+import assert from 'node:assert/strict'
+import { readdir } from 'node:fs/promises'
+import { basename } from 'node:path'
+import { run } from '../../src/cli/main.ts'
+import { eventually } from '../../src/testnet/index.ts'
+import { aWorld } from '../support/cli-world.ts'
+import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
+
+const tracks = (folder: string, name: string, count: number, ending = 'mp3') =>
+  Array.from({ length: count }, (_, i) => `${folder}/${name}${i + 1}.${ending}`)
+
+const LIBRARIES = {
+  ana: [
+    ...tracks('Larks/Meadow', 'meadow', 6),
+    ...tracks('Larks/Barn', 'barn', 4),
+    ...tracks('Larks/Live/CD1', 'rain', 2),
+    ...tracks('Larks/Live/CD2', 'snow', 2),
+    'Larks/Live/cover.jpg',
+    'Larks/Live/Scans/back.jpg'
+  ],
+  cleo: [
+    ...tracks('Larks - Meadow', 'meadow', 2),
+    ...tracks('Larks - Barn', 'barn', 4),
+    ...tracks('Larks - Meadow (FLAC)', 'meadow', 6, 'flac')
+  ],
+  ben: [...tracks('Unsorted/b', 'barn', 4), 'Unsorted/rain1.mp3']
+}
+
+describe('Overlapping libraries', function () {
+  this.timeout(90_000)
+  let net: BackupNodes
+  let ben: BackupNode
+
+  before(async () => {
+    net = await BackupNodes.create()
+    for (const [name, paths] of Object.entries(LIBRARIES)) {
+      ben = await net.start(name, { reshare: false })
+      for (const path of paths) await net.write(`${name}/Music/${path}`, basename(path))
+      await ben.cli('share', '--wait', net.path(`${name}/Music`))
+    }
+    await eventually(async () => {
+      const { hits } = await ben.search({ text: 'larks', strategy: 'index' })
+      assert.equal(hits.flatMap(({ providers }) => providers).length, 28)
+    }, WITHIN)
+  })
+  after(() => net[Symbol.asyncDispose]())
+
+  /** The lines of a search in a terminal of 80 columns. */
+  async function terminal(...words: string[]): Promise<string[]> {
+    const world = aWorld()
+    Object.assign(world.stdout, { isTTY: true, columns: 80 })
+    assert.equal(await run(['--data', ben.data, 'search', ...words], world), 0, world.printed.err)
+    const lines = world.printed.out.split('\n').filter(Boolean)
+    return lines.map(line =>
+      line
+        .replace(/~\w+|(\d+ files, )?\d+ B/g, '')
+        .trim()
+        .replace(/ +/g, ' ')
+    )
+  }
+
+  async function saved(rows: string, folder: string): Promise<string[]> {
+    const { code, err } = await ben.cli('get', rows, '-o', `${net.path(folder)}/`)
+    assert.equal(code, 0, err)
+    const files = await readdir(net.path(folder), { recursive: true, withFileTypes: true })
+    return files.flatMap(file => (file.isFile() ? file.name : [])).sort()
+  }
+
+  it('have one line for each album or rip, and mark my files under any name', async () => {
+    const lines = await terminal('larks')
+    assert.deepEqual(
+      lines.map(line => Number.parseInt(line, 10)),
+      [1, 2, 3, 4, 5]
+    )
+    assert.deepEqual(lines.map(line => line.slice(2).replace(/.*Barn\/ MP3 \S+ \S+/, 'Barn')).sort(), [
+      'Barn you have it',
+      'Live/ MP3 ana you have some',
+      'Meadow/ MP3 ana +1',
+      'Music/Larks - Meadow (FLAC)/ FLAC cleo',
+      'Music/Larks/ ana you have some'
+    ])
+  })
+
+  it('have each album once on Home', async () => {
+    await eventually(async () => {
+      const { folders, rows } = await ben.api.news({ signal: AbortSignal.timeout(30_000) })
+      const shown = rows.map(
+        ({ copies, have }) => `${folders[copies[0] ?? 0]?.files} ${copies.length} ${have}`
+      )
+      assert.deepEqual(shown.sort(), ['4 2 all', '6 1 some', '6 1 undefined', '6 2 undefined'])
+    }, WITHIN)
+  })
+
+  it('offer the matching folders for a name that is no file', async () => {
+    const { code, err } = await ben.cli('get', 'Live')
+    assert.notEqual(code, 0)
+    assert.match(
+      err,
+      /no file named Live was found.*\nthese folders match.*\n +ana~\w+\/Music\/Larks\/Live +\(\d+ B\)\n$/
+    )
+  })
+
+  it('number the first result 1, also after the next page', async () => {
+    const [first] = await terminal('meadow', 'ext:mp3,flac', '--limit', '1')
+    assert.match(first ?? '', /^1 /)
+    assert.match((await terminal('--more'))[0] ?? '', /^2 /)
+    assert.equal((await saved('1', 'first')).length, 6)
+  })
+
+  it('save no file twice for a range', async () => {
+    await terminal('larks')
+    const names = await saved('1-5', 'albums')
+    assert.deepEqual([names.length, new Set(names).size], [22, 22])
+    await terminal('barn', '--all', '--from', 'ana')
+    assert.equal((await saved('1-5', 'listed')).length, 4)
+  })
+})

@@ -1,0 +1,132 @@
+import assert from 'node:assert/strict'
+import { albumOf, nameIn } from '../../../../src/base/hit-folders.ts'
+import { parseQuery } from '../../../../src/catalog/index.ts'
+import type { Hit } from '../../../../src/node/api/api.ts'
+import { type Numbering, resultRows, rowFolders } from '../../../../src/node/search/result-rows.ts'
+import { withPauses } from '../../../../src/node/timing/with-pauses.ts'
+import { aHit } from '../../../support/api-samples.ts'
+import { ManualClock } from '../../../support/manual-clock.ts'
+
+const tracks = (folder: string, count: number, name = 'song') =>
+  Array.from({ length: count }, (_, i) => `${folder}/${name}${i + 1}.mp3`)
+
+/** Every file matches, and its name is its cid. The peer `away` is offline. */
+function search(text: string, libraries: Record<string, string[]>, own: string[] = [], earlier?: Numbering) {
+  const files = Object.entries(libraries).flatMap(([peerId, paths]) => paths.map(path => ({ peerId, path })))
+  const hits = [...Map.groupBy(files, ({ path }) => nameIn(path))].map(
+    ([cid, places], i): Hit =>
+      aHit({
+        row: i + 1,
+        cid,
+        name: cid,
+        path: places[0]?.path ?? '',
+        mime: cid.endsWith('.mp3') ? 'audio/mpeg' : 'image/jpeg',
+        providers: places.map(each => ({
+          ...each,
+          nickname: '',
+          how: 'known',
+          confirmed: each.peerId !== 'away'
+        }))
+      })
+  )
+  const query = parseQuery(text, 0)
+  const places = rowFolders(hits, query).map(folder => {
+    const count = libraries[folder.provider.peerId]?.filter(path => path.startsWith(`${folder.path}/`)).length
+    return { ...folder, files: count, size: count, isReachable: folder.provider.confirmed }
+  })
+  const { rows, numbering } = resultRows(hits, places, {
+    query,
+    ownPath: cid => own.find(path => nameIn(path) === cid),
+    isConnected: () => false,
+    isWhole: false,
+    earlier: earlier ?? { last: 0, folders: new Map() }
+  })
+  const lines = rows.map(({ row, kind, holders, path, have }) =>
+    [row, kind, holders.map(({ peerId }) => peerId), path, have].filter(Boolean).join(' ')
+  )
+  return { rows, numbering, lines }
+}
+
+describe('Result rows', () => {
+  it('recognise discs, but not other albums', () => {
+    for (const disc of ['CD1', 'Disc 2 - Encore', '1-CD', 'Live CD1', 'Live (Disc Two)'])
+      assert.equal(albumOf(`Larks/Live/${disc}`), 'Larks/Live')
+    for (const album of ['Larks/Disco 2000', 'Larks/Live CD1', 'Larks/ACD 1'])
+      assert.equal(albumOf(album), album)
+  })
+
+  it('keep an album named like artwork, and hide the picture of an artist', () => {
+    const ana = [
+      'M/Larks/artist.jpg',
+      'M/Larks/single.mp3',
+      ...tracks('M/Larks/Covers', 2),
+      'M/Larks/One/a.mp3'
+    ]
+    assert.deepEqual(search('larks', { ana }).lines, [
+      '1 heading ana M/Larks',
+      '2 file ana M/Larks/single.mp3',
+      '3 folder ana M/Larks/Covers',
+      '4 folder ana M/Larks/One'
+    ])
+  })
+
+  it('keep rips apart that share only their scans', () => {
+    const rip = (name: string) => [
+      ...tracks('M/Meadow', 2, name),
+      ...[1, 2, 3].map(i => `M/Meadow/Scans/${i}.jpg`)
+    ]
+    assert.deepEqual(search('meadow', { ana: rip('a'), ben: rip('b') }, ['Mine/1.jpg']).lines, [
+      '1 folder ana M/Meadow',
+      '2 folder ben M/Meadow'
+    ])
+  })
+
+  it('join a small partial copy to its album, but no album to a collection', () => {
+    const { lines } = search('music', {
+      ana: tracks('Music/Meadow', 6),
+      ben: tracks('Music/1999 Meadow', 2),
+      cleo: [...tracks('Music/Party', 6), ...tracks('Music/Party', 9, 'other')]
+    })
+    assert.deepEqual(
+      lines
+        .filter(line => line.includes('folder'))
+        .map(line => line.slice(9))
+        .sort(),
+      ['ana,ben Music/Meadow', 'cleo Music/Party']
+    )
+  })
+
+  it('offer an offline copy only if no reachable one has anything new', () => {
+    const libraries = { away: tracks('M/Meadow', 5), ana: tracks('M/Meadow', 4) }
+    assert.deepEqual(
+      [0, 4, 5].flatMap(count => search('meadow', libraries, tracks('Mine', count)).lines),
+      ['1 folder ana,away M/Meadow', '1 folder away,ana M/Meadow some', '1 folder away,ana M/Meadow all']
+    )
+  })
+
+  it('number the matches of a folder that does not match, and continue on the next page', () => {
+    const first = search('rain', { ana: ['M/A/rain1.mp3', 'M/A/rain2.mp3'] })
+    assert.partialDeepStrictEqual(first.rows, [{ row: 1, matches: [{ row: 2 }, { row: 3 }] }])
+    const ana = ['M/A/rain3.mp3', 'M/A/rain4.mp3', 'M/B/rain5.mp3']
+    assert.partialDeepStrictEqual(search('rain', { ana }, [], first.numbering).rows, [
+      { row: 1, isRepeated: true, matches: [{ row: 4 }, { row: 5 }] },
+      { row: 6, kind: 'file' }
+    ])
+  })
+
+  it('can be shown while a search waits for a peer', async () => {
+    const clock = new ManualClock()
+    const { promise, resolve } = Promise.withResolvers<string>()
+    async function* events() {
+      yield 'hit'
+      yield await promise
+    }
+    const paused = withPauses(events(), clock, 400)
+    assert.equal((await paused.next()).value, 'hit')
+    const next = paused.next()
+    await clock.advance(400)
+    assert.deepEqual(await next, { done: false, value: undefined })
+    resolve('done')
+    assert.deepEqual(await Array.fromAsync(paused), ['done'])
+  })
+})
