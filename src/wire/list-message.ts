@@ -51,7 +51,7 @@ export interface Item extends Position, Sound, Pick<Entry, 'size' | 'mime' | 'mo
   /** Its share is a download or a replica, so the provider is not its author. */
   isCopy?: true | undefined
   tags?: Tags | undefined
-  /** Only in an answer to `newest`: when the newest file directly in the folder was first shared, ms since the epoch. */
+  /** Only in an answer to `newest`: when most of the folder's files were first shared, ms since the epoch. */
   since?: number | undefined
 }
 
@@ -59,6 +59,10 @@ export interface FolderPage {
   items: Item[]
   more: boolean
   listing: ListingState
+  /** Only in an answer to `newest`: the provider's time, ms since the epoch. */
+  now?: number | undefined
+  /** Only in an answer to `newest`: older folders were left out. */
+  isCut?: true | undefined
 }
 
 const POSITION = {
@@ -98,7 +102,13 @@ const ITEM = form.record<Item, pb.Item>(
 )
 
 export const LISTED = form.record<FolderPage, pb.Listed>(
-  { items: form.list(ITEM, MAX_FOUND_ENTRIES), more: form.bool, listing: LISTING },
+  {
+    items: form.list(ITEM, MAX_FOUND_ENTRIES),
+    more: form.bool,
+    listing: LISTING,
+    now: form.orEmpty(form.count, 0),
+    isCut: form.flag
+  },
   ({ items, more }) => items.length > 0 || !more
 )
 

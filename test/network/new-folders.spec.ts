@@ -57,6 +57,16 @@ describe('the new folders of peers', function () {
     await lists(ben.api, 'Music/Newest')
   })
 
+  it('stay old when they get artwork, or when their tracks are edited and renamed', async () => {
+    await add('Music/New/1.mp3')
+    await lists(ben.api, 'Music/New', 'Music/Old')
+    await nodes.write('Music/Old/1.mp3', 'with other tags')
+    await rename(nodes.path('Music/Old/1.mp3'), nodes.path('Music/Old/01 Dawn.mp3'))
+    await add('Music/Old/cover.jpg', 'Music/Old/Scans/back.jpg', 'Music/artist.jpg')
+    await add('Music/Newest/Newest CD1/1.mp3', 'Music/Newest/Newest CD2/1.mp3')
+    await lists(ben.api, 'Music/Newest', 'Music/New', 'Music/Old')
+  })
+
   it('exclude downloads, and mark what the node has', async () => {
     const [before] = await lists(ben.api, 'Music/Old')
     assert.equal(before?.have, undefined)
@@ -89,6 +99,7 @@ describe('the new folders of peers', function () {
         ...Array.from({ length: 60 }, (_, i) => `Music/${`${String(i).padEnd(length, 'x')}/`.repeat(3)}1.mp3`)
       )
       await eventually(async () => assert.equal((await ben.api.news(options)).folders.length, count), WITHIN)
+      assert.deepEqual((await ben.api.news(options)).cut, [ana.peerId])
       assert.ok(JSON.stringify(await ben.api.news(options)).length < 16_000)
     })
 })

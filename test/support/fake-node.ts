@@ -127,7 +127,7 @@ export class FakeNode implements NodeApi {
   }
 
   async news() {
-    return { folders: [], unanswered: [] }
+    return { folders: [], rows: [], cut: [], unanswered: [] }
   }
 
   async selectFiles() {

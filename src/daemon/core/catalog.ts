@@ -55,7 +55,7 @@ export async function openCatalog(
   })
   closing.defer(async () => await index.close())
   await index.importFrom(context.dataFolder)
-  const library = new Library({ self, index, isBlocked, onError })
+  const library = new Library({ self, index, isBlocked, now: () => Math.round(context.clock.now()), onError })
   const own: Announced = new Announced({
     self,
     library,

@@ -130,14 +130,26 @@ export const newsSchema = z
           files: z.number(),
           size: z.number(),
           since: z.number().meta({
-            description:
-              "when the folder's newest file (excluding subfolders) was first shared, according to the peer's clock"
+            description: "when most of the folder's files were first shared"
           }),
           restricted: z.literal(true).optional(),
           ...contentFields
         })
       )
       .meta({ description: 'newest first; up to 20 for each peer' }),
+    rows: z
+      .array(
+        z.object({
+          copies: z
+            .array(z.number())
+            .meta({ description: 'indexes in `folders`; the first is the offered copy' }),
+          since: z.number(),
+          have: z.enum(['all', 'some']).optional(),
+          hasAudio: z.boolean()
+        })
+      )
+      .meta({ description: 'each album or other folder once, newest first' }),
+    cut: z.array(z.string()).meta({ description: 'peers that have more folders than they listed' }),
     unanswered: z
       .array(z.string())
       .meta({ description: 'peers that have not answered yet; their folders are missing or outdated' })

@@ -87,8 +87,12 @@ export function folderPage(
     return { hasNamesake: namesakes[1] && true, ...(namesakes[1] && isOnlyOriginal && { keepsName: true }) }
   }
   if (request.newest && path === '') {
-    const items = newestItems(all, namingOf).filter(({ cid }) => cid === undefined || !isBlocked(cid))
-    return { items: withinNewLimits(items).sort(comparePositions), more: false, listing }
+    const newest = newestItems(all, namingOf)
+      .filter(({ cid }) => cid === undefined || !isBlocked(cid))
+      .take(MAX_NEW_FOLDERS + 1)
+      .toArray()
+    const items = withinNewLimits(newest.values()).sort(comparePositions)
+    return { items, more: false, listing, ...(items.length < newest.length && { isCut: true }) }
   }
   const listsAt = (requested: string, depth: Depth): Array<Iterator<Item>> =>
     sharesAt(requested).map(share => {

@@ -31,6 +31,7 @@ export interface LibraryPorts {
   self: PeerKey
   index: FileIndex
   isBlocked(cid: string): boolean
+  now?(): number
   onError(error: unknown): void
 }
 
@@ -196,7 +197,8 @@ export class Library {
       }))
     )
     const isLocal = viewer === 'owner' || viewer === 'account'
-    return folderPage(shares, request, isLocal ? undefined : this.#ports.isBlocked)
+    const page = folderPage(shares, request, isLocal ? undefined : this.#ports.isBlocked)
+    return request.newest ? { ...page, now: this.#ports.now?.() } : page
   }
 
   /** The files and folders with a cid. Their disks have not been checked. */

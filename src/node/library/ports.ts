@@ -159,7 +159,7 @@ export interface FileIndex extends HashCache {
   folder(section: string, path: string): FolderRow | undefined
   /** The paths of all folders, in small groups. */
   folders(section: string): Iterable<string[]>
-  /** Newest first, by the `since` of the files directly in them at the last `buildFolders`. */
+  /** Newest first, by the median `since` of their own files and those of their discs, at the last `buildFolders`. */
   newestFolders(section: string, limit: number): Array<[path: string, since: number]>
   hasFolderNamed(section: string, name: string): boolean
   /** In the order of JavaScript strings, starting at `from`. Each subfolder appears again with a slash. */

@@ -2,10 +2,13 @@
  * Collects the newest folders of the connected peers. A slow peer delays nobody: its answer is kept for the next call.
  */
 import { abortable } from '../../base/abort.ts'
+import { albumOfExtras, isAudio } from '../../base/hit-folders.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
-import { type Item, needsUniquePath, uniquePath } from '../../wire/list-message.ts'
+import { setMostRecent } from '../../base/set-most-recent.ts'
+import { type Item, isFolder, MAX_NEW_FOLDERS, needsUniquePath, uniquePath } from '../../wire/list-message.ts'
 import type { AskOptions } from '../api/api.ts'
 import type { News } from '../api/listing-shapes.ts'
+import { folderCopy, groupCopies, offerOf } from '../search/folder-copies.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { ListingPorts } from './listings.ts'
 import type { PeerFolders } from './peer-folders.ts'
@@ -13,18 +16,31 @@ import type { PeerFolders } from './peer-folders.ts'
 const WAIT_MS = 1_000
 /** No catalog reports a change of a restricted share, so an answer expires. */
 const REUSE_MS = 30_000
+/** A smaller difference between two clocks may be the delay of the answer, ms. */
+const SKEW_MS = 30_000
+const MAX_FUTURE_DATES = 2_000
+/** Of each folder, for finding its copies. */
+const MAX_FILES = 200
 
 export interface NewFoldersPorts extends Pick<ListingPorts, 'held'> {
   connected(): PeerKey[]
-  folders: Pick<PeerFolders, 'newest'>
+  folders: Pick<PeerFolders, 'newest' | 'pages'>
   clock: Clock
   stopped: AbortSignal
   onError(error: unknown): void
 }
 
+interface NewFolder extends Pick<Item, 'path' | 'cid' | 'files' | 'size' | 'restricted'> {
+  /** By this node's clock. */
+  since: number
+  /** Its first files, once they are listed. */
+  content?: Array<{ cid: string; mime: string }> | undefined
+}
+
 interface Answer {
   /** Undefined until the first answer, and after a failure. */
-  items?: Item[] | undefined
+  items?: NewFolder[] | undefined
+  isCut?: boolean
   loading?: Promise<void> | undefined
   /** By `steadyNow`. */
   expiresAt: number
@@ -34,6 +50,8 @@ export class NewFolders {
   readonly #ports: NewFoldersPorts
   readonly #forOwner = new Map<PeerKey, Answer>()
   readonly #forAccounts = new Map<PeerKey, Answer>()
+  /** When this node first saw each date that was in the future, by peer and date. */
+  readonly #futureDates = new Map<string, number>()
 
   constructor(ports: NewFoldersPorts) {
     this.#ports = ports
@@ -58,29 +76,83 @@ export class NewFolders {
     using limit = timeLimit(clock, WAIT_MS, signal)
     await abortable(Promise.all(answers.values().map(({ loading }) => loading)), limit.signal).catch(onError)
     signal.throwIfAborted()
-    const found = [...answers].flatMap(([peerId, { items = [] }]) => items.map(item => ({ peerId, item })))
-    const own = held(
-      found.flatMap(({ item }) => item.cid ?? []),
-      publicOnly
+    const found = [...answers]
+      .flatMap(([peerId, { items = [] }]) => items.map(item => ({ peerId, ...item })))
+      .sort((a, b) => b.since - a.since)
+    const cids = found.flatMap(({ cid, content = [] }) =>
+      [cid ?? [], ...content.map(file => file.cid)].flat()
     )
-    const folders = found.map(({ peerId, item }) => {
-      const { cid, files, size, since = 0, restricted } = item
-      const path = needsUniquePath(item) ? uniquePath(item) : item.path
-      const have = own.has(cid ?? '') || undefined
-      return { peerId, path, cid, files, size, since: Math.min(since, clock.now()), restricted, have }
+    const own = held([...new Set(cids)], publicOnly)
+    const copies = found.map(({ content = [], ...folder }, index) => ({
+      ...folderCopy({ ...folder, nickname: '', isOwn: false, isReachable: true }, content),
+      ...{ index, since: folder.since, hasAudio: content.some(isAudio) }
+    }))
+    const rows = groupCopies(copies).map(group => {
+      const offer = offerOf(group, cid => own.has(cid))
+      const since = Math.min(...group.map(copy => copy.since))
+      return {
+        ...offer,
+        copies: offer.copies.map(({ index }) => index),
+        since,
+        hasAudio: offer.copies[0].hasAudio
+      }
     })
     return {
-      folders: folders.sort((a, b) => b.since - a.since),
+      folders: found.map(({ content: _, ...folder }) => ({
+        ...folder,
+        have: own.has(folder.cid ?? '') || undefined
+      })),
+      rows: rows.sort((a, b) => b.since - a.since),
+      cut: [...answers].flatMap(([peer, { items, isCut }]) => (items && isCut ? peer : [])),
       unanswered: [...answers].flatMap(([peer, { items, loading }]) => (items && !loading ? [] : peer))
     }
   }
 
   async #load(peer: PeerKey, answer: Answer, publicOnly: boolean): Promise<void> {
     const { folders, clock, stopped, onError } = this.#ports
+    const options = { signal: stopped, publicOnly }
+    const known = new Map(answer.items?.map(({ cid, content }) => [cid, content]))
     answer.expiresAt = clock.steadyNow() + REUSE_MS
-    answer.items = await folders
-      .newest(peer, { signal: stopped, publicOnly })
-      .catch(error => void onError(error))
+    const page = await folders.newest(peer, options).catch(error => void onError(error))
+    const skew = (page?.now ?? clock.now()) - clock.now()
+    const items = page?.items.map((item): NewFolder => {
+      const { cid, files, size, restricted } = item
+      const path = needsUniquePath(item) ? uniquePath(item) : item.path
+      const since = this.#dateOf(peer, item, Math.abs(skew) > SKEW_MS ? skew : 0)
+      return { path, cid, files, size, since, restricted, content: cid ? known.get(cid) : undefined }
+    })
+    // Version 0.5.0 does not say whether it cut its list, and lists artwork separately.
+    answer.isCut = page?.now === undefined ? items?.length === MAX_NEW_FOLDERS : page.isCut === true
+    answer.items = items
+    try {
+      for (const item of items ?? []) item.content ??= await this.#contentOf(peer, item.path, options)
+    } catch (error) {
+      onError(error)
+    }
+    const albums = new Set(items?.flatMap(({ path, content }) => (content?.some(isAudio) ? path : [])))
+    answer.items = items?.filter(({ path }) => {
+      const album = albumOfExtras(path, albums.has(path))
+      return album === path || !albums.has(album)
+    })
     answer.loading = undefined
+  }
+
+  /** A date in the future counts from when it was first seen, so that it ages like any other. */
+  #dateOf(peer: PeerKey, { since = 0 }: Item, skew: number): number {
+    const now = this.#ports.clock.now()
+    const key = `${peer} ${since}`
+    const date = this.#futureDates.get(key) ?? Math.min(since - skew, now)
+    if (date < since - skew) setMostRecent(this.#futureDates, key, date, MAX_FUTURE_DATES)
+    return date
+  }
+
+  async #contentOf(peer: PeerKey, path: string, options: AskOptions): Promise<NewFolder['content']> {
+    const files: NonNullable<NewFolder['content']> = []
+    for await (const { items } of this.#ports.folders.pages(peer, path, 'all', options)) {
+      for (const item of items)
+        if (item.cid && !isFolder(item)) files.push({ cid: item.cid, mime: item.mime })
+      if (files.length >= MAX_FILES) break
+    }
+    return files.slice(0, MAX_FILES)
   }
 }

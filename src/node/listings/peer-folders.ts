@@ -144,7 +144,7 @@ export class PeerFolders {
   }
 
   /** The newest folders of a connected peer. @throws NodeError `unreachable` or `bad-content` */
-  async newest(peer: PeerKey, { signal, publicOnly }: AskOptions): Promise<Item[]> {
+  async newest(peer: PeerKey, { signal, publicOnly }: AskOptions): Promise<FolderPage> {
     const page = await this.#ask(
       peer,
       { path: '', depth: 'item', newest: true, after: END, publicOnly },
@@ -153,7 +153,7 @@ export class PeerFolders {
     const items = withinNewLimits(
       page.items.values().filter(item => isFolder(item) && item.since !== undefined)
     )
-    return (await this.#admit(peer, { ...page, items })).items
+    return await this.#admit(peer, { ...page, items })
   }
 
   async *wholeList(peer: PeerKey, options: AskOptions): AsyncGenerator<ListedEntry> {

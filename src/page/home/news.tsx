@@ -20,9 +20,10 @@ const NAMED_PEERS = 3
 const RETRY_MS = 3_000
 const REFRESH_MS = 60_000
 
-const news = signal<News & { askedAt: number }>({ folders: [], unanswered: [], askedAt: 0 })
+const NO_NEWS: News & { askedAt: number } = { folders: [], rows: [], cut: [], unanswered: [], askedAt: 0 }
+const news = signal(NO_NEWS)
 
-/** Keeps them current while Home is shown. Equal folders of several peers are one row. Home lists group folders elsewhere. */
+/** Keeps them current while Home is shown. Home lists group folders elsewhere. */
 export function useNewFolders(): Row[] {
   useEffect(() => {
     const ended = new AbortController()
@@ -37,7 +38,7 @@ export function useNewFolders(): Row[] {
       if (!ended.signal.aborted)
         timer = setTimeout(read, news.value.unanswered.length > 0 ? RETRY_MS : REFRESH_MS)
     }
-    if (isViewer.value || peers.value.length === 0) news.value = { folders: [], unanswered: [], askedAt: 0 }
+    if (isViewer.value || peers.value.length === 0) news.value = NO_NEWS
     else void read()
     return () => {
       ended.abort()
@@ -45,14 +46,18 @@ export function useNewFolders(): Row[] {
     }
   }, [peers.value])
   return useMemo(() => {
-    const folders = news.value.folders.filter(({ peerId, path }) => albumAt(peerId, path) === undefined)
-    return [...Map.groupBy(folders, folder => folder.cid ?? folder).values()].map((copies): Row => {
-      const [{ peerId, path, cid, have, since, ...totals }] = copies as [News['folders'][number]]
-      const holders = [...new Set(copies.map(copy => copy.peerId))].map(each => ({
-        peerId: each,
+    const { folders, rows, askedAt } = news.value
+    return rows.flatMap(({ copies: indexes, since, have, hasAudio }): Row[] => {
+      const copies = indexes.flatMap(index => folders[index] ?? [])
+      const [first] = copies
+      if (first === undefined || albumAt(first.peerId, first.path) !== undefined) return []
+      const holders = [...new Set(copies.map(copy => copy.peerId))].map(peerId => ({
+        peerId,
         state: 'here' as const
       }))
-      return { ...folderRow(peerId, path, news.value.askedAt, totals), cid, have, holders, modified: since }
+      const mine = { have: have === 'all' || undefined, hasPart: have === 'some' }
+      const row = folderRow(first.peerId, first.path, askedAt, first)
+      return [{ ...row, ...mine, cid: first.cid, holders, hasAudio, modified: since }]
     })
   }, [news.value, groupFolders.value])
 }
@@ -62,8 +67,9 @@ export function NewFolders({ rows }: { rows: readonly Row[] }) {
   const selection = useSelection()
   const [isAll, setAll] = useState(false)
   const shown = useMemo(() => (isAll ? rows : rows.slice(0, SHOWN)), [rows, isAll])
-  const { unanswered } = news.value
-  const names = unanswered.slice(0, NAMED_PEERS).map(nameOf)
+  const { unanswered, cut } = news.value
+  const named = (all: string[]): string =>
+    w.coverage.nodes(all.slice(0, NAMED_PEERS).map(nameOf), Math.max(0, all.length - NAMED_PEERS))
   return (
     <section class="news" aria-label={w.news.title}>
       <h2>{w.news.title}</h2>
@@ -74,10 +80,8 @@ export function NewFolders({ rows }: { rows: readonly Row[] }) {
             {isAll ? w.list.fewer : w.group.showAll(rows.length)}
           </button>
         )}{' '}
-        {isAll && w.news.limit}{' '}
-        {names.length > 0 && (
-          <bdi>{w.news.unanswered(w.coverage.nodes(names, unanswered.length - names.length))}</bdi>
-        )}
+        {cut.length > 0 && <bdi>{w.news.cut(named(cut))}</bdi>}{' '}
+        {unanswered.length > 0 && <bdi>{w.news.unanswered(named(unanswered))}</bdi>}
       </p>
       <SelectionBar selection={selection} />
     </section>

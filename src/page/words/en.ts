@@ -648,7 +648,7 @@ export const en = {
   news: {
     title: 'New from your peers',
     since: 'First shared',
-    limit: 'Showing up to 20 folders per connected peer.',
+    cut: (names: string) => `Showing only the newest folders from ${names}.`,
     unanswered: (names: string) => `No response yet from ${names}.`
   },
 

@@ -649,7 +649,7 @@ export const es: Words = {
   news: {
     title: 'Novedades de otros nodos',
     since: 'Compartido el',
-    limit: 'Se muestran hasta 20 carpetas por cada nodo conectado.',
+    cut: names => `Solo se muestran las carpetas más recientes de ${names}.`,
     unanswered: names => `Aún no hay respuesta de ${names}.`
   },
 

@@ -289,9 +289,17 @@ export declare namespace LibraryMessage {
         field: '$.listed.listing';
         value: number;
     }
+    interface LibraryMessageListedNowFieldEvent {
+        field: '$.listed.now';
+        value: number;
+    }
+    interface LibraryMessageListedIsCutFieldEvent {
+        field: '$.listed.isCut';
+        value: boolean;
+    }
     function encode(obj: Partial<LibraryMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<LibraryMessage>): LibraryMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<LibraryMessage>): Generator<LibraryMessageFindTextFieldEvent | LibraryMessageFindCursorFieldEvent | LibraryMessageFindLimitFieldEvent | LibraryMessageFindSuggestFieldEvent | LibraryMessageFoundEntriesCidFieldEvent | LibraryMessageFoundEntriesPathFieldEvent | LibraryMessageFoundEntriesSizeFieldEvent | LibraryMessageFoundEntriesMimeFieldEvent | LibraryMessageFoundEntriesModifiedFieldEvent | LibraryMessageFoundCursorFieldEvent | LibraryMessageFoundListingFieldEvent | LibraryMessageFoundFilesFieldEvent | LibraryMessageFoundTagsArtistFieldEvent | LibraryMessageFoundTagsAlbumFieldEvent | LibraryMessageFoundTagsTitleFieldEvent | LibraryMessageFoundSoundsDurationFieldEvent | LibraryMessageFoundSoundsBitrateFieldEvent | LibraryMessageFoundNearEntriesCidFieldEvent | LibraryMessageFoundNearEntriesPathFieldEvent | LibraryMessageFoundNearEntriesSizeFieldEvent | LibraryMessageFoundNearEntriesMimeFieldEvent | LibraryMessageFoundNearEntriesModifiedFieldEvent | LibraryMessageFoundNearTagsArtistFieldEvent | LibraryMessageFoundNearTagsAlbumFieldEvent | LibraryMessageFoundNearTagsTitleFieldEvent | LibraryMessageFoundNearSoundsDurationFieldEvent | LibraryMessageFoundNearSoundsBitrateFieldEvent | LibraryMessageBusyRetryMsFieldEvent | LibraryMessageListPathFieldEvent | LibraryMessageListDepthFieldEvent | LibraryMessageListAfterPathFieldEvent | LibraryMessageListAfterShareFieldEvent | LibraryMessageListPublicOnlyFieldEvent | LibraryMessageListAlsoFieldEvent | LibraryMessageListNewestFieldEvent | LibraryMessageListedItemsPathFieldEvent | LibraryMessageListedItemsShareFieldEvent | LibraryMessageListedItemsCidFieldEvent | LibraryMessageListedItemsSizeFieldEvent | LibraryMessageListedItemsMimeFieldEvent | LibraryMessageListedItemsModifiedFieldEvent | LibraryMessageListedItemsFilesFieldEvent | LibraryMessageListedItemsEntriesCidFieldEvent | LibraryMessageListedItemsEntriesPathFieldEvent | LibraryMessageListedItemsEntriesSizeFieldEvent | LibraryMessageListedItemsEntriesMimeFieldEvent | LibraryMessageListedItemsEntriesModifiedFieldEvent | LibraryMessageListedItemsRestrictedFieldEvent | LibraryMessageListedItemsHasNamesakeFieldEvent | LibraryMessageListedItemsIsCopyFieldEvent | LibraryMessageListedItemsDurationFieldEvent | LibraryMessageListedItemsBitrateFieldEvent | LibraryMessageListedItemsKeepsNameFieldEvent | LibraryMessageListedItemsTagsArtistFieldEvent | LibraryMessageListedItemsTagsAlbumFieldEvent | LibraryMessageListedItemsTagsTitleFieldEvent | LibraryMessageListedItemsSinceFieldEvent | LibraryMessageListedMoreFieldEvent | LibraryMessageListedListingFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<LibraryMessage>): Generator<LibraryMessageFindTextFieldEvent | LibraryMessageFindCursorFieldEvent | LibraryMessageFindLimitFieldEvent | LibraryMessageFindSuggestFieldEvent | LibraryMessageFoundEntriesCidFieldEvent | LibraryMessageFoundEntriesPathFieldEvent | LibraryMessageFoundEntriesSizeFieldEvent | LibraryMessageFoundEntriesMimeFieldEvent | LibraryMessageFoundEntriesModifiedFieldEvent | LibraryMessageFoundCursorFieldEvent | LibraryMessageFoundListingFieldEvent | LibraryMessageFoundFilesFieldEvent | LibraryMessageFoundTagsArtistFieldEvent | LibraryMessageFoundTagsAlbumFieldEvent | LibraryMessageFoundTagsTitleFieldEvent | LibraryMessageFoundSoundsDurationFieldEvent | LibraryMessageFoundSoundsBitrateFieldEvent | LibraryMessageFoundNearEntriesCidFieldEvent | LibraryMessageFoundNearEntriesPathFieldEvent | LibraryMessageFoundNearEntriesSizeFieldEvent | LibraryMessageFoundNearEntriesMimeFieldEvent | LibraryMessageFoundNearEntriesModifiedFieldEvent | LibraryMessageFoundNearTagsArtistFieldEvent | LibraryMessageFoundNearTagsAlbumFieldEvent | LibraryMessageFoundNearTagsTitleFieldEvent | LibraryMessageFoundNearSoundsDurationFieldEvent | LibraryMessageFoundNearSoundsBitrateFieldEvent | LibraryMessageBusyRetryMsFieldEvent | LibraryMessageListPathFieldEvent | LibraryMessageListDepthFieldEvent | LibraryMessageListAfterPathFieldEvent | LibraryMessageListAfterShareFieldEvent | LibraryMessageListPublicOnlyFieldEvent | LibraryMessageListAlsoFieldEvent | LibraryMessageListNewestFieldEvent | LibraryMessageListedItemsPathFieldEvent | LibraryMessageListedItemsShareFieldEvent | LibraryMessageListedItemsCidFieldEvent | LibraryMessageListedItemsSizeFieldEvent | LibraryMessageListedItemsMimeFieldEvent | LibraryMessageListedItemsModifiedFieldEvent | LibraryMessageListedItemsFilesFieldEvent | LibraryMessageListedItemsEntriesCidFieldEvent | LibraryMessageListedItemsEntriesPathFieldEvent | LibraryMessageListedItemsEntriesSizeFieldEvent | LibraryMessageListedItemsEntriesMimeFieldEvent | LibraryMessageListedItemsEntriesModifiedFieldEvent | LibraryMessageListedItemsRestrictedFieldEvent | LibraryMessageListedItemsHasNamesakeFieldEvent | LibraryMessageListedItemsIsCopyFieldEvent | LibraryMessageListedItemsDurationFieldEvent | LibraryMessageListedItemsBitrateFieldEvent | LibraryMessageListedItemsKeepsNameFieldEvent | LibraryMessageListedItemsTagsArtistFieldEvent | LibraryMessageListedItemsTagsAlbumFieldEvent | LibraryMessageListedItemsTagsTitleFieldEvent | LibraryMessageListedItemsSinceFieldEvent | LibraryMessageListedMoreFieldEvent | LibraryMessageListedListingFieldEvent | LibraryMessageListedNowFieldEvent | LibraryMessageListedIsCutFieldEvent>;
 }
 export interface Find {
     text: Uint8Array<ArrayBuffer>;
@@ -595,6 +603,8 @@ export interface Listed {
     items: Item[];
     more: boolean;
     listing: number;
+    now: number;
+    isCut: boolean;
 }
 export declare namespace Listed {
     const codec: () => Codec<Listed>;
@@ -716,9 +726,17 @@ export declare namespace Listed {
         field: '$.listing';
         value: number;
     }
+    interface ListedNowFieldEvent {
+        field: '$.now';
+        value: number;
+    }
+    interface ListedIsCutFieldEvent {
+        field: '$.isCut';
+        value: boolean;
+    }
     function encode(obj: Partial<Listed>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Listed;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Generator<ListedItemsPathFieldEvent | ListedItemsShareFieldEvent | ListedItemsCidFieldEvent | ListedItemsSizeFieldEvent | ListedItemsMimeFieldEvent | ListedItemsModifiedFieldEvent | ListedItemsFilesFieldEvent | ListedItemsEntriesCidFieldEvent | ListedItemsEntriesPathFieldEvent | ListedItemsEntriesSizeFieldEvent | ListedItemsEntriesMimeFieldEvent | ListedItemsEntriesModifiedFieldEvent | ListedItemsRestrictedFieldEvent | ListedItemsHasNamesakeFieldEvent | ListedItemsIsCopyFieldEvent | ListedItemsDurationFieldEvent | ListedItemsBitrateFieldEvent | ListedItemsKeepsNameFieldEvent | ListedItemsTagsArtistFieldEvent | ListedItemsTagsAlbumFieldEvent | ListedItemsTagsTitleFieldEvent | ListedItemsSinceFieldEvent | ListedMoreFieldEvent | ListedListingFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Generator<ListedItemsPathFieldEvent | ListedItemsShareFieldEvent | ListedItemsCidFieldEvent | ListedItemsSizeFieldEvent | ListedItemsMimeFieldEvent | ListedItemsModifiedFieldEvent | ListedItemsFilesFieldEvent | ListedItemsEntriesCidFieldEvent | ListedItemsEntriesPathFieldEvent | ListedItemsEntriesSizeFieldEvent | ListedItemsEntriesMimeFieldEvent | ListedItemsEntriesModifiedFieldEvent | ListedItemsRestrictedFieldEvent | ListedItemsHasNamesakeFieldEvent | ListedItemsIsCopyFieldEvent | ListedItemsDurationFieldEvent | ListedItemsBitrateFieldEvent | ListedItemsKeepsNameFieldEvent | ListedItemsTagsArtistFieldEvent | ListedItemsTagsAlbumFieldEvent | ListedItemsTagsTitleFieldEvent | ListedItemsSinceFieldEvent | ListedMoreFieldEvent | ListedListingFieldEvent | ListedNowFieldEvent | ListedIsCutFieldEvent>;
 }
 export interface Item {
     path: Uint8Array<ArrayBuffer>;

@@ -1116,6 +1116,14 @@ export var Listed;
                     w.uint32(24);
                     w.uint32(obj.listing);
                 }
+                if ((obj.now != null && obj.now !== 0)) {
+                    w.uint32(32);
+                    w.uint64Number(obj.now);
+                }
+                if ((obj.isCut != null && obj.isCut !== false)) {
+                    w.uint32(40);
+                    w.bool(obj.isCut);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -1123,7 +1131,9 @@ export var Listed;
                 const obj = {
                     items: [],
                     more: false,
-                    listing: 0
+                    listing: 0,
+                    now: 0,
+                    isCut: false
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -1144,6 +1154,14 @@ export var Listed;
                         }
                         case 3: {
                             obj.listing = reader.uint32();
+                            break;
+                        }
+                        case 4: {
+                            obj.now = reader.uint64Number();
+                            break;
+                        }
+                        case 5: {
+                            obj.isCut = reader.bool();
                             break;
                         }
                         default: {
@@ -1187,6 +1205,20 @@ export var Listed;
                             yield {
                                 field: `${prefix}.listing`,
                                 value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 4: {
+                            yield {
+                                field: `${prefix}.now`,
+                                value: reader.uint64Number()
+                            };
+                            break;
+                        }
+                        case 5: {
+                            yield {
+                                field: `${prefix}.isCut`,
+                                value: reader.bool()
                             };
                             break;
                         }

@@ -1,6 +1,7 @@
 /**
  * Computes the cids of the folders that have changed, and encodes their directory nodes.
  */
+import { albumOf, albumOfExtras, isAudio } from '../../../base/hit-folders.ts'
 import {
   buildDirectory,
   cidText,
@@ -15,9 +16,11 @@ import {
   wasSharded
 } from '../../../content/index.ts'
 import type { DatabaseFile } from '../database-file.ts'
-import { nameFrom, storedName } from './schema.ts'
+import { joinPath, nameFrom, storedName } from './schema.ts'
 
 const NAMES_PER_STEP = 1_000
+/** So many pictures beside subfolders, as in an artist's folder, do not make it new. */
+const MAX_COVERS = 3
 
 type Subfolder = [
   name: string,
@@ -84,7 +87,7 @@ function* buildFolder(database: DatabaseFile, id: number): Generator<void, void>
     : buildDirectory(entriesIn(database, id, false))
   const earlier = differs ? buildDirectory(entriesIn(database, id, true), wasSharded) : undefined
   const newest = database
-    .sql('select max(modified) as time, max(since) as since from file where folder = ? and withheld is null')
+    .sql('select max(modified) as time from file where folder = ? and withheld is null')
     .get(id)
   database
     .sql(
@@ -97,9 +100,36 @@ function* buildFolder(database: DatabaseFile, id: number): Generator<void, void>
       earlier?.dagSize ?? null,
       Number(takesShards),
       subfolders.reduce((time, each) => Math.max(time, each[5]), Number(newest?.time)),
-      newest?.since ?? null,
+      firstShared(database, id),
       id
     )
+}
+
+/** When most of a folder's tracks, or else most of its files, were first shared. Its discs and artwork lose their own times. */
+function firstShared(database: DatabaseFile, id: number): number | null {
+  const [share, inside, total] = database
+    .rows('select s.name, path, f.files from folder f join section s on number = section where f.id = ?')
+    .get(id) as unknown as [string, string, number]
+  const path = joinPath(share, inside)
+  const subfolders = database
+    .rows('select id, name from folder where parent = ?')
+    .all(id) as unknown as Array<[number, string]>
+  const filesIn = (folder: number): Array<{ mime: string; since: number | null }> =>
+    database.sql('select mime, since from file where folder = ? and withheld is null').all(folder) as never
+  const discs = subfolders.flatMap(([each, name]) => (albumOf(`${path}/${name}`) === path ? each : []))
+  const files = [id, ...discs].flatMap(filesIn)
+  const tracks = files.filter(isAudio)
+  const isPart = (name: string, hasAudio: boolean): boolean =>
+    albumOfExtras(`${path}/${name}`, hasAudio) === path
+  const extras = (tracks.length > 0 ? subfolders : []).flatMap(([each, name]) =>
+    isPart(name, true) || (isPart(name, false) && !filesIn(each).some(isAudio)) ? each : []
+  )
+  for (const part of [...discs, ...extras])
+    database.sql('update folder set since = null where id = ?1 or parent = ?1').run(part)
+  const isArtwork = files.length <= MAX_COVERS && files.every(({ mime }) => mime.startsWith('image/'))
+  if (isArtwork && total > files.length) return null
+  const times = Float64Array.from(tracks.length > 0 ? tracks : files, ({ since }) => since ?? 0).sort()
+  return times[(times.length - 1) >> 1] || null
 }
 
 function* markAllStale(database: DatabaseFile, folder: number): Generator<void, void> {

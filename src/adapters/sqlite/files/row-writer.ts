@@ -195,9 +195,17 @@ export class RowWriter {
     this.#countIn(folder, name, entry, 1, withheld !== undefined)
   }
 
-  /** On a disk whose inode numbers do not last, only its content identifies a renamed file. */
-  #firstShared({ file, cid, since }: NewRow): number | null {
-    if (!file.isRenumbered || file.written || since === null) return since
+  /** An inode and its creation time identify a file that was renamed and edited. Where inode numbers do not last, its content does. */
+  #firstShared({ file, cid, since, withheld }: NewRow): number | null {
+    if (file.written || since === null) return since
+    if (!file.isRenumbered) {
+      if (withheld !== undefined || file.birthtimeNs <= 0n) return since
+      const same = this.#database
+        .sql(`select since from file where inode = ?1 and stamp like ?2 and withheld is null
+          union all select since from hashed where inode = ?1 and stamp like ?2 and was_shared limit 1`)
+        .get(inodeKey(file), `%-${file.birthtimeNs}`)
+      return same === undefined ? since : (same.since as number | null)
+    }
     const { number, root } = this.#section
     const earlier = this.#database
       .sql(`select since from file where key = ?1 and cid = ?2 and +id between ?3 and ?4 and withheld is null

@@ -90,7 +90,7 @@ const SCHEMA = `
   create table blocked (key integer primary key) strict;
 `
 
-/** A migration. folder.since: the latest of its own files, as of its last build. */
+/** A migration. folder.since: when it became new, as of its last build. */
 const FOLDER_TIMES = `
   alter table folder add since integer;
   update folder set since = (select max(file.since) from file where file.folder = folder.id and withheld is null);

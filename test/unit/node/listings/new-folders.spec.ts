@@ -1,0 +1,55 @@
+import assert from 'node:assert/strict'
+import { NewFolders } from '../../../../src/node/listings/new-folders.ts'
+import type { FolderPage, Item } from '../../../../src/wire/list-message.ts'
+import { ManualClock } from '../../../support/manual-clock.ts'
+
+const HOUR = 3_600_000
+
+describe('New folders', () => {
+  for (const reportsTime of [true, false])
+    it(`of a peer whose clock is ahead grow old, if it ${reportsTime ? 'reports' : 'omits'} its time`, async () => {
+      const clock = new ManualClock()
+      await clock.advance(HOUR)
+      const { signal } = new AbortController()
+      const dates = new Map([['ahead', clock.now() + 24 * HOUR]])
+      const item = (path: string, mime: string): Item => ({
+        path,
+        mime,
+        cid: path,
+        share: 's',
+        files: 1,
+        size: 1,
+        modified: 0,
+        entries: []
+      })
+      const page = (items: Item[]): FolderPage => ({ items, more: false, listing: 'whole' })
+      const folders = new NewFolders({
+        connected: () => [...dates.keys()],
+        folders: {
+          newest: async peer => ({
+            ...page([{ ...item(peer, 'inode/directory'), since: dates.get(peer) }]),
+            now: reportsTime ? clock.now() + (peer === 'ahead' ? 24 * HOUR : 0) : undefined
+          }),
+          async *pages(peer) {
+            yield page([item(`${peer}/1`, peer === 'ahead' ? 'audio/mpeg' : 'application/pdf')])
+          }
+        },
+        held: () => new Set(),
+        clock,
+        stopped: signal,
+        onError: assert.ifError
+      })
+      if (!reportsTime) await folders.news({ signal })
+      await clock.advance(HOUR)
+      dates.set('ana', clock.now() - 1_000)
+      const news = await folders.news({ signal })
+      assert.deepEqual(
+        news.folders.map(({ path }) => path),
+        ['ana', 'ahead']
+      )
+      assert.deepEqual(
+        news.rows.map(({ hasAudio }) => hasAudio),
+        [false, true]
+      )
+    })
+})
