@@ -177,6 +177,7 @@ const resultRowSchema = fileResultSchema
     format: z.string().optional(),
     hasAudio: z.boolean().optional(),
     matches: z.array(fileResultSchema).optional(),
+    isNamed: z.boolean().optional().meta({ description: "the folder's own path matches" }),
     showsMatches: z.boolean().optional().meta({ description: 'the files match, and not the folder' })
   })
   .meta({ id: 'ResultRow' }) satisfies z.ZodType<ResultRow>

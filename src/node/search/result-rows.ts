@@ -160,7 +160,11 @@ function folderBranch(group: readonly Copy[], own: Hit[], claimed: Set<Hit>, con
   )
   for (const hit of own) claimed.add(hit)
   if (isOneResult) matches.sort((a, b) => compareNames(a.path, b.path))
-  Object.assign(branch.result, { matches, showsMatches: !isOneResult && matches.length > 0 })
+  Object.assign(branch.result, {
+    matches,
+    isNamed: isMatch,
+    showsMatches: !isOneResult && matches.length > 0
+  })
   return branch
 }
 

@@ -35,7 +35,10 @@ export function shownRows(results: readonly ResultRow[], filter: Filter, listedA
   }
   const rows = (byParent.get(undefined) ?? []).map(convert)
   const [only] = rows
-  return rows.length === 1 && only?.showsMatches && !isOnlyFolders ? [{ ...only, startsOpen: true }] : rows
+  const isByFile = only?.showsMatches || results[0]?.isNamed === false
+  return only && rows.length === 1 && isByFile && !isOnlyFolders
+    ? [{ ...only, showsMatches: true, startsOpen: true }]
+    : rows
 }
 
 function fileRow(file: FileResult, listedAt: number): Row {

@@ -152,6 +152,8 @@ export interface ResultRow extends FileResult {
   /** Undefined if it is not known. */
   hasAudio?: boolean | undefined
   matches?: FileResult[] | undefined
+  /** Its own path matches the query. */
+  isNamed?: boolean | undefined
   /** The query is about its `matches`, and not about the folder. */
   showsMatches?: boolean | undefined
 }
