@@ -49,7 +49,7 @@ export async function warnOfCopies(
 export function warnIfStillListed({ out }: Context, { isStillListed }: Share): void {
   if (isStillListed)
     out.warn(
-      t`no member has received the withdrawal yet; the members keep listing these files until this node connects to one of them`
+      t`no group member has received this change yet; members still see the names of these files until this node connects to one of them`
     )
 }
 

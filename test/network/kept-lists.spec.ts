@@ -81,7 +81,7 @@ describe('The kept lists of a group', () => {
     const { out, err } = await cleo.cli('browse', 'ana', '--offline')
     assert.match(out, /Music\/Larks\/Harbour\/01 Tide.mp3/)
     assert.doesNotMatch(out, /payslip|Taxes/)
-    assert.match(err, /kept list of an offline member: ana/)
+    assert.match(err, /kept file list of an offline member: ana/)
     for (const name of readdirSync(ben.data).filter(each => each.startsWith('kept')))
       assert.ok(!readFileSync(join(ben.data, name)).includes('payslip'))
 
@@ -144,9 +144,9 @@ describe('The kept lists of a group', () => {
     await keeps(ben, 0)
     assert.match(
       (await ben.cli('share', '--yes', '--to', 'lan', net.path('Books'))).err,
-      /no member has received/
+      /no group member has received/
     )
-    assert.match((await ben.cli('group', 'leave')).err, /no member has received/)
+    assert.match((await ben.cli('group', 'leave')).err, /no member has been notified/)
     for (const name of ['kept.db', 'kept-heads.json']) assert.ok(!existsSync(join(ben.data, name)))
   })
 })

@@ -51,7 +51,7 @@ export async function browse(
     if (summary.incomplete === 'scanning')
       out.warn(t`this peer is still scanning or changing its files, so the list may be incomplete`)
     if (summary.offlineOwner)
-      out.warn(t`this is the kept list of an offline member: ${offlineMemberText(summary.offlineOwner)}`)
+      out.warn(t`showing the kept file list of an offline member: ${offlineMemberText(summary.offlineOwner)}`)
     else if (summary.incomplete === 'partial') out.warn(t`this peer cannot list some of its files`)
     if (summary.collapsed) out.note(t`only the first level is shown; open a folder with: p2pnode browse ROW`)
     if (entries > 0) out.note('download one with: p2pnode get ROW')

@@ -444,7 +444,7 @@ async function leave(context: Context, { force }: SwitchFlags): Promise<void> {
 /** The way out for a node that cannot start because its group file is damaged. */
 function warnStillListed({ out }: Context): void {
   out.warn(
-    t`no member has received the withdrawal of your list of files; they keep it for up to 90 days, or until the founder removes you`
+    t`no member has been notified that your file list is withdrawn; members keep the list for up to 90 days, or until the founder removes you`
   )
 }
 

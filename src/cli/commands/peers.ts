@@ -32,7 +32,7 @@ export function addPeerCommands(program: Command, run: Runner): void {
     .description(
       'list shared files by peer or folder; takes PEER, PEER/PATH, a name or a search result number'
     )
-    .option('--offline', "use the kept list of a group's offline member (the default in a terminal)")
+    .option('--offline', 'show the kept file list of an offline group member (the default in a terminal)')
     .action(run(browse))
 }
 

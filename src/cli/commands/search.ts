@@ -73,7 +73,7 @@ export function addSearchCommands(program: Command, run: Runner): void {
     .option('--network', 'send the query to peers even if it resembles part of a code or key')
     .option(
       '--offline',
-      "also search the kept lists of a group's offline members (the default in a terminal)"
+      'also search the kept file lists of offline group members (the default in a terminal)'
     )
     .option('--ttl <n>', `maximum number of hops for a flooded query, from 1 to ${MAX_QUERY_REACH}`)
     .option('--strategy <s>', 'search strategy: auto, flood or index')

@@ -168,14 +168,14 @@ export const SPANISH: Readonly<Record<string, string>> = {
     'este nodo aún está examinando o modificando sus archivos, así que la lista puede estar incompleta',
   'still searching: the owner may be offline, or still scanning its files':
     'todavía se está buscando: puede que su propietario esté desconectado o siga examinando sus archivos',
-  'this is the kept list of an offline member: {}':
-    'esta es la lista conservada de un miembro desconectado: {}',
+  'showing the kept file list of an offline member: {}':
+    'se muestra la lista de archivos conservada de un miembro desconectado: {}',
   'part of its list is missing': 'falta una parte de su lista',
   'its list is too large to keep': 'su lista es demasiado grande para conservarla',
-  'no member has received the withdrawal yet; the members keep listing these files until this node connects to one of them':
-    'ningún miembro ha recibido aún la retirada; los miembros seguirán mostrando estos archivos hasta que este nodo se conecte con alguno',
-  'no member has received the withdrawal of your list of files; they keep it for up to 90 days, or until the founder removes you':
-    'ningún miembro ha recibido la retirada de tu lista de archivos; la conservarán hasta 90 días, o hasta que el fundador te expulse',
+  'no group member has received this change yet; members still see the names of these files until this node connects to one of them':
+    'ningún miembro del grupo ha recibido aún este cambio; los miembros seguirán viendo los nombres de estos archivos hasta que este nodo se conecte con alguno',
+  'no member has been notified that your file list is withdrawn; members keep the list for up to 90 days, or until the founder removes you':
+    'ningún miembro ha recibido el aviso de que has retirado tu lista de archivos; los miembros la conservarán un máximo de 90 días, o hasta que el fundador te expulse',
   'this peer cannot list some of its files': 'este nodo no puede listar algunos de sus archivos',
   'followers keep files that are newer than the backup, but followers running version 0.3.0 or older move them to the trash':
     'los seguidores conservan tus archivos más recientes, pero los que usan la versión 0.3.0 o anterior los mueven a su papelera',

@@ -77,7 +77,7 @@ async function openNetwork(lasting: Lasting, run: Run): Promise<Pick<Core, 'cont
   const onCorrupt = (path: string, err: unknown): void => {
     const message = existsSync(path)
       ? `a damaged file was moved to ${path}`
-      : `${path.replace(/\.corrupt-\d+$/, '')} was lost, which counts as damage`
+      : `${path.replace(/\.corrupt-\d+$/, '')} was lost, and is treated as a damaged file`
     log.error({ err }, message)
     warn(message)
   }

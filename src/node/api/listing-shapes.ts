@@ -13,7 +13,7 @@ const MAX_LISTING_LIMIT = 200
 export const offlineField = z
   .stringbool()
   .optional()
-  .meta({ description: "also use the kept lists of a group's offline members", examples: ['true'] })
+  .meta({ description: 'also use the kept file lists of offline group members', examples: ['true'] })
 
 const folderSchema = z.object({
   place: z
@@ -96,7 +96,7 @@ const incomplete = z.enum(['scanning', 'partial']).optional().meta({
 
 const offlineOwner = offlineMemberSchema
   .optional()
-  .meta({ description: 'present if the peer is offline, and this is its kept list' })
+  .meta({ description: 'present if the peer is offline and the listing comes from its kept list' })
 
 export const browseQuerySchema = z.object({
   offline: offlineField,
@@ -142,13 +142,13 @@ export const newsSchema = z
         z.object({
           copies: z
             .array(z.number())
-            .meta({ description: 'indexes in `folders`; the first is the offered copy' }),
+            .meta({ description: 'indexes into `folders`; the first is the preferred copy' }),
           since: z.number(),
           have: z.enum(['all', 'some']).optional(),
           hasAudio: z.boolean()
         })
       )
-      .meta({ description: 'each album or other folder once, newest first' }),
+      .meta({ description: 'one row per album or other folder, newest first' }),
     cut: z.array(z.string()).meta({ description: 'peers that have more folders than they listed' }),
     unanswered: z
       .array(z.string())

@@ -129,7 +129,7 @@ export const OPERATIONS = {
     summary: "withdraw the node's announcements and stop it",
     body: z
       .object({
-        keep: z.boolean().optional().meta({ description: 'the members of its group keep its list of files' })
+        keep: z.boolean().optional().meta({ description: "let group members keep this node's file list" })
       })
       .nullish(),
     status: 202,

@@ -120,7 +120,7 @@ export const searchQuerySchema = z
       .optional()
       .meta({
         description:
-          'list the results as the web interface and a terminal show them, instead of `folders`; `get` then takes the numbers of these rows',
+          'list the results as the web interface and a terminal show them, instead of `folders`; `get` then accepts these row numbers',
         examples: ['true']
       }),
     group: z

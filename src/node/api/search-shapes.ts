@@ -162,7 +162,7 @@ const fileResultSchema = z.object({
   mime: z.string().optional(),
   holders: z
     .array(holderSchema.extend({ denied: z.literal(true).optional() }))
-    .meta({ description: 'every copy; the first is the offered one' }),
+    .meta({ description: 'all copies; the first is the preferred one' }),
   have: z.enum(['all', 'some']).optional().meta({ description: 'how many of its files this node has' }),
   ownFolder: z.string().optional()
 })
@@ -171,14 +171,17 @@ const resultRowSchema = fileResultSchema
   .extend({
     row: z.number(),
     kind: z.enum(['heading', 'folder', 'file']),
-    parent: z.number().optional().meta({ description: 'the row of its heading' }),
-    isRepeated: z.literal(true).optional().meta({ description: 'an earlier page has this row' }),
+    parent: z.number().optional().meta({ description: 'row number of the heading above this row' }),
+    isRepeated: z.literal(true).optional().meta({ description: 'this row also appeared on an earlier page' }),
     files: folderFields.files,
     format: z.string().optional(),
     hasAudio: z.boolean().optional(),
     matches: z.array(fileResultSchema).optional(),
     isNamed: z.boolean().optional().meta({ description: "the folder's own path matches" }),
-    showsMatches: z.boolean().optional().meta({ description: 'the files match, and not the folder' })
+    showsMatches: z
+      .boolean()
+      .optional()
+      .meta({ description: 'the query matches files in the folder, not the folder itself' })
   })
   .meta({ id: 'ResultRow' }) satisfies z.ZodType<ResultRow>
 
@@ -207,7 +210,7 @@ export const offlineMemberSchema = z.object({
   lastSeenAt: z.number().optional().meta({ description: 'only with `offline`; ms since the epoch' }),
   list: z.enum(['whole', 'partial', 'no-room']).optional().meta({
     description:
-      "only with `offline`: how much of the member's list this node keeps; absent if the member has none"
+      "only with `offline`: how much of the member's list this node keeps; absent if the member has no list"
   })
 })
 export type OfflineMember = z.infer<typeof offlineMemberSchema>

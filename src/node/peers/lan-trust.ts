@@ -222,7 +222,7 @@ export class LanTrust {
       .map(
         (text): Problem => ({
           reason: 'untrusted-network',
-          message: `--trust-lan ${text} has no effect, because this node is not on that network; in a container, use --network host, and do not trust the container's own subnet or "any", which can include every caller; to list the local networks: p2pnode lan ls`
+          message: `--trust-lan ${text} has no effect, because this node is not on that network; in a container, use --network host, and do not trust the container's own subnet or "any", which can give every peer LAN access; to list the local networks: p2pnode lan ls`
         })
       )
     if (!this.#isUsed) return unmatched

@@ -553,7 +553,7 @@ export class Shares {
       const outer = others.find(({ real }) => containsReal(real, root.real))
       if (outer !== undefined)
         throw refusal(
-          `${path} is inside the share ${outer.real}, and shares cannot be nested; move it out of that share, or end its own share with: p2pnode unshare ${id}`,
+          `${path} is inside the share ${outer.real}, and shares cannot be nested; move it out of that share, or unshare it with: p2pnode unshare ${id}`,
           'already-shared'
         )
       this.#refuseOverlap(path, root.real, others)
