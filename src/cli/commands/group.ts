@@ -441,13 +441,13 @@ async function leave(context: Context, { force }: SwitchFlags): Promise<void> {
   await notePaused(context)
 }
 
-/** The way out for a node that cannot start because its group file is damaged. */
 function warnStillListed({ out }: Context): void {
   out.warn(
     t`no member has been notified that your file list is withdrawn; members keep the list for up to 90 days, or until the founder removes you`
   )
 }
 
+/** The way out for a node that cannot start because its group file is damaged. */
 async function leaveStopped(context: Context): Promise<void> {
   const { dataFolder, out } = context
   const { GroupFolder } = await import('../../daemon/core/group-folder.ts')
