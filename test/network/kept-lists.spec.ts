@@ -140,6 +140,7 @@ describe('The kept lists of a group', () => {
     await keeps(ben, 2)
     await eventually(async () => assert.deepEqual(await found(ana, 'noon'), []), WITHIN)
     await share(ben, 'Books', { dusk: 'dusk' })
+    await keeps(ana, 2)
     await stop(ana, false)
     await keeps(ben, 0)
     assert.match(

@@ -100,7 +100,7 @@ function Folder({ at, place, path }: Where & { at: string }) {
     ? isAlbum
     : isChosen
       ? given.view === 'pictures'
-      : (suitsGrid ?? isMostlyPictures) === true
+      : (suitsGrid ?? isMostlyPictures) === true && !listing?.offlineOwner
   const otherFiles =
     isAlbum && listing !== undefined && !query.filter ? listing.counts.files - listing.total : 0
   // The controls stay, and keep the focus, while another order loads.
@@ -363,7 +363,7 @@ function FolderActions({
   canPlay
 }: Where & { folder: Listing; matches: number | undefined; canPlay: boolean }) {
   const w = words.value
-  const { counts, size } = folder
+  const { counts, size, offlineOwner } = folder
   const row = folderRow(place, path, 0, folder)
   return (
     <div class="doing">
@@ -377,15 +377,17 @@ function FolderActions({
           {row.target !== null && (
             <>
               <button type="button" class="main" onClick={() => void getAll([row])}>
-                {w.getFolder}
+                {offlineOwner ? w.getLater : w.getFolder}
               </button>
               <FollowButton target={row.target} name={row.name} />
             </>
           )}
-          <button type="button" onClick={() => void saveZip({ place, path }).catch(report)}>
-            {w.browse.zip}
-          </button>
-          {canPlay && (
+          {!offlineOwner && (
+            <button type="button" onClick={() => void saveZip({ place, path }).catch(report)}>
+              {w.browse.zip}
+            </button>
+          )}
+          {canPlay && !offlineOwner && (
             <button type="button" onClick={() => play([row])}>
               {w.browse.playAll}
             </button>

@@ -46,8 +46,8 @@ export class Pager {
   }
 
   /** Its key stays when the folder moves to its next version. */
-  rowOf(item: ListingItem): Row {
-    return { ...rowOf(item, this.#query.place, Date.now()), key: item.path }
+  rowOf(item: ListingItem, listing = this.listing.peek()): Row {
+    return { ...rowOf(item, this.#query.place, Date.now(), listing), key: item.path }
   }
 
   /** Fetches the items from `from` up to `to`, and stops fetching others. */
@@ -110,7 +110,7 @@ export class Pager {
       batch(() => {
         this.#pages.value = new Map([
           ...kept.slice(1 - MAX_PAGES),
-          [page, listing.items.map(item => this.rowOf(item))]
+          [page, listing.items.map(item => this.rowOf(item, listing))]
         ])
         this.listing.value = listing
         this.revision.value = Math.max(this.revision.peek(), refreshes)

@@ -2,7 +2,7 @@
  * The rows of the list that shows search results, folders and what is new. Pure.
  */
 import { folderOf, folderTarget } from '../../base/hit-folders.ts'
-import type { ListingItem } from '../../node/api/listing-shapes.ts'
+import type { Listing, ListingItem } from '../../node/api/listing-shapes.ts'
 
 /** A larger download needs a confirmation. */
 const MANY_FILES = 1_000
@@ -64,8 +64,14 @@ export function isPeer(place: string): boolean {
   return place !== 'shares' && !place.includes(':')
 }
 
-export function rowOf(item: ListingItem, place: string, listedAt: number): Row {
-  const holders: Holder[] = isPeer(place) ? [{ peerId: place, state: 'here' }] : []
+export function rowOf(
+  item: ListingItem,
+  place: string,
+  listedAt: number,
+  listing?: Pick<Listing, 'offlineOwner'>
+): Row {
+  const state = listing?.offlineOwner ? 'away' : 'here'
+  const holders: Holder[] = isPeer(place) ? [{ peerId: place, state }] : []
   return { ...item, key: folderTarget(place, item.path), place, holders, listedAt }
 }
 
@@ -80,6 +86,11 @@ export function folderRow(
   const target = isPeer(place) && path !== '' ? folderTarget(place, path) : null
   const item = { name, path, isFolder: true, mime: 'inode/directory', modified: 0, files, size, target }
   return { ...rowOf(item, place, listedAt), isUncounted: totals.files === undefined }
+}
+
+/** Neither this node nor an online peer is known to have it. */
+export function isOffline({ have, holders }: Row): boolean {
+  return !have && holders.length > 0 && holders.every(({ state }) => state !== 'here')
 }
 
 export { isAudio as isTrack } from '../../base/hit-folders.ts'

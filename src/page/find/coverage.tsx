@@ -20,6 +20,8 @@ export function Coverage() {
     return w.coverage.nodes(names, count - names.length)
   }
   const holders = new Set(search.hits.value.flatMap(({ providers }) => providers.map(({ peerId }) => peerId)))
+  const described = offline.filter(({ list, peerId }) => list && (list !== 'whole' || holders.has(peerId)))
+  const others = offline.filter(member => !described.includes(member))
   const has = (...reasons: Gap['reason'][]): boolean => gaps.some(({ reason }) => reasons.includes(reason))
   const again = (label: string, options: Parameters<typeof search.search>[1]) => (
     <button
@@ -36,16 +38,10 @@ export function Coverage() {
       {gaps.map(gap => (
         <bdi key={gap.reason}>{w.coverage.gaps[gap.reason](namesOf(gap))} </bdi>
       ))}
-      {offline.length > 0 && (
-        <bdi> {w.offlineMembers(namesOf({ peers: offline, count: offline.length }))} </bdi>
-      )}
-      {offline.map(
-        member =>
-          member.list !== undefined &&
-          (member.list !== 'whole' || holders.has(member.peerId)) && (
-            <bdi key={member.peerId}>{keptListText(member, w)} </bdi>
-          )
-      )}{' '}
+      {others.length > 0 && <bdi> {w.offlineMembers(namesOf({ peers: others, count: others.length }))}</bdi>}
+      {described.map(member => (
+        <bdi key={member.peerId}> {keptListText(member, w)}</bdi>
+      ))}{' '}
       {has('withheld')
         ? again(w.coverage.askPeers, { network: true })
         : next === undefined &&

@@ -38,13 +38,13 @@ export function useBranches(
 async function list({ place, path, matches = [] }: Row, signal: AbortSignal): Promise<Branch> {
   const askedAt = Date.now()
   try {
-    const { items, total, incomplete } = await ask('GET /listing', {
+    const { items, total, incomplete, offlineOwner } = await ask('GET /listing', {
       query: { place, path, limit: MAX_ROWS },
       signal
     })
     const hits = new Map(matches.map(match => [match.cid, match]))
     const rows = items.map(item => {
-      const row = rowOf(item, place, askedAt)
+      const row = rowOf(item, place, askedAt, { offlineOwner })
       return { ...row, holders: hits.get(item.cid)?.holders ?? row.holders }
     })
     return { rows, lack: total > items.length ? { more: total - items.length } : incomplete }

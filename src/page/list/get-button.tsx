@@ -35,7 +35,8 @@ export function GetButton({ row, label }: { row: Row; label?: string }) {
       </a>
     )
   }
-  const named = isFolder ? w.getFolderNamed(name) : w.getNamed(name)
+  const isLater = !row.holders.some(({ state }) => state === 'here')
+  const named = isLater ? `${w.getLater}: ${name}` : isFolder ? w.getFolderNamed(name) : w.getNamed(name)
   return (
     <>
       {row.hasPart && <span class="part" role="img" aria-label={w.list.hasPart} title={w.list.hasPart} />}
@@ -45,7 +46,7 @@ export function GetButton({ row, label }: { row: Row; label?: string }) {
         aria-label={label === undefined ? named : undefined}
         onClick={() => void getAll([row])}
       >
-        {label ?? (row.holders.some(({ state }) => state === 'here') ? w.get : w.getLater)}
+        {label ?? (isLater ? w.getLater : w.get)}
       </button>
     </>
   )

@@ -5,7 +5,7 @@
 import { folderOf } from '../../base/hit-folders.ts'
 import { soundLine, tagLine } from '../../base/tag-line.ts'
 import { nameOf } from '../api/live.ts'
-import { isTrack, type Line, type Row } from '../files/rows.ts'
+import { isOffline, isTrack, type Line, type Row } from '../files/rows.ts'
 import { play, track } from '../player/playback.ts'
 import { Icon } from '../ui/icon.tsx'
 import { labelOf, marked as markedParts } from '../ui/kinds.ts'
@@ -45,7 +45,7 @@ export function RowLine({
   const w = words.value
   const { name, isFolder, tags, matches = [] } = row
   const above = kind === 'folder' || line.depth > 0 ? '' : folderOf(row.path)
-  const mayPlay = isFolder ? row.hasAudio !== false : isTrack(row)
+  const mayPlay = (isFolder ? row.hasAudio !== false : isTrack(row)) && !isOffline(row)
   const isPlaying = track.value?.place === row.place && track.value.path === row.path
   return (
     <div
