@@ -17,7 +17,7 @@ import { musicTree, RARE_WORD } from './music-tree.ts'
 import { median } from './transfer/peers.ts'
 
 /** Until the maintenance thread has ended and the heap has shrunk. */
-const SETTLE_MS = 60_000
+const SETTLE_MS = 150_000
 const WITHIN = { within: 30 * 60_000 }
 
 export async function main(args: string[]): Promise<void> {
@@ -85,7 +85,7 @@ export async function main(args: string[]): Promise<void> {
     `${Math.round(names.reduce((sum, name) => sum + statSync(join(data, name)).size, 0) / 1e6)} MB`
   )
   await net.restart(0)
-  await (await net.restart(1)).connect(keeper().address)
+  await (await net.restart(Number(values.members))).connect(keeper().address)
   print('added memory after a restart', `${Math.round((await settledMiB()) - emptyMiB)} MiB`)
   print('received after a restart of both', `${Math.round((await received()) / 1_000)} KB`)
 }

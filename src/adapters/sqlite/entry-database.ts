@@ -57,7 +57,9 @@ insert into entry_words (entry_words, rank) values ('crisismerge', 1000);
 /** It has all that the totals of a folder need. */
 const PATH_INDEX = 'create index entry_by_path on entry (owner, path, page, size, modified)'
 /** The maintenance thread makes most checkpoints. Under constant writes it never catches up, so writers make one at 16 MiB. */
-const SETTINGS = 'pragma wal_autocheckpoint = 4096; pragma cache_size = -8000'
+const CHECKPOINT_PAGES = 4_096
+/** Kept lists are far larger than any cache, so they rely on that of the operating system. */
+const CACHE_KIB = { cached: 8_000, kept: 1_000 }
 
 export interface OpenOptions {
   /** It outlasts the run, so a change of the schema needs a migration. */
@@ -83,7 +85,8 @@ export function entryDatabase(
     lacksSharedMemory: onNetwork,
     busyMs,
     onOpen: connection => {
-      connection.exec(SETTINGS)
+      connection.exec(`pragma wal_autocheckpoint = ${CHECKPOINT_PAGES}`)
+      connection.exec(`pragma cache_size = -${isKept ? CACHE_KIB.kept : CACHE_KIB.cached}`)
       onOpen?.(connection)
     }
   })
