@@ -94,6 +94,21 @@ describe('The kept lists of a group', () => {
     assert.deepEqual(await net.read('cleo/downloads/Harbour'), { '01 Tide.mp3': 'tide' })
   })
 
+  it('complete a partial copy of an album in its folder', async () => {
+    const album = Object.fromEntries([1, 2, 3, 4].map(i => [`${i}.mp3`, `track ${i}`]))
+    const cleo = await admit('cleo', await invite('cleo'), ben)
+    await share(ana, 'Music', inside('Larks/Meadow', album))
+    await share(ben, 'Tunes', { 'Meadow/1.mp3': 'track 1' })
+    await keeps(cleo, 7)
+    await stop(ana)
+    await cleo.get({ target: 'ben/Tunes/Meadow' })
+    const waiting = cleo.get({ target: 'ana/Music/Larks/Meadow' })
+    await eventually(() => cleo.api.downloads().length === 2, WITHIN)
+    await restart('ana', [cleo])
+    await waiting
+    assert.deepEqual(await net.read('cleo/downloads'), inside('Meadow', album))
+  })
+
   it('pull one page for a changed file, and nothing after a restart', async () => {
     const files = Object.fromEntries(Array.from({ length: 600 }, (_, i) => [`${i % 7}/${i}`, `${i}`]))
     await share(ana, 'Music', files)

@@ -292,6 +292,7 @@ export const SPANISH: Readonly<Record<string, string>> = {
   'size unknown': 'tamaño desconocido',
   unconfirmed: 'sin confirmar',
   'did you mean: {}': 'quizá quisiste decir: {}',
+  'a more complete copy is offline: {}': 'hay una copia más completa sin conexión: {}',
   'and {} more matches; add --all to list them': 'y {} resultados más; --all los muestra',
   '{} so far; still searching (Ctrl-C shows them now)':
     '{} hasta ahora; sigue buscando (Ctrl-C los muestra ya)',

@@ -93,6 +93,8 @@ export function terminalLines(rows: readonly ResultRow[], view: TerminalView): s
       const title = titleOf(indent === '' ? result.path : result.name, left)
       add(result.isRepeated ? undefined : result.row, `${pad(title, left)}  ${text}`)
     }
+    if (result.offlineFiles)
+      add(undefined, `  ${t`a more complete copy is offline: ${count(result.offlineFiles, 'file')}`}`)
     const listed = matches.filter(({ row }) => row !== undefined)
     listed.forEach(addFile)
     if (result.showsMatches && listed.length < matches.length)
@@ -145,12 +147,15 @@ function holdersOf(
 ): string {
   const others = holders.filter(({ isOwn, denied }) => !isOwn && !denied)
   const shown = kind === 'heading' || others.length === 0 ? holders.slice(0, 1) : others
-  const names = [...new Set(shown.map(holder => safe(nameOf(holder))))]
+  const isReachable = shown.some(holder => holder.isReachable)
+  const noteOn = ({ peerId }: Holder): string =>
+    isReachable && offline.has(peerId) ? ` (${t`offline`})` : ''
+  const names = [...new Set(shown.map(holder => safe(nameOf(holder)) + noteOn(holder)))]
   const isOffline = shown.every(({ peerId }) => offline.has(peerId))
   return [
     names.slice(0, most).join(', '),
     names.length > most && ` +${names.length - most}`,
-    !shown.some(({ isReachable }) => isReachable) && ` (${isOffline ? t`offline` : t`unconfirmed`})`,
+    !isReachable && ` (${isOffline ? t`offline` : t`unconfirmed`})`,
     restricted && `  ${t`restricted`}`
   ]
     .filter(Boolean)

@@ -174,6 +174,10 @@ const resultRowSchema = fileResultSchema
     parent: z.number().optional().meta({ description: 'row number of the heading above this row' }),
     isRepeated: z.literal(true).optional().meta({ description: 'this row also appeared on an earlier page' }),
     files: folderFields.files,
+    offlineFiles: z
+      .number()
+      .optional()
+      .meta({ description: 'number of files in a more complete copy whose holder is offline' }),
     format: z.string().optional(),
     hasAudio: z.boolean().optional(),
     matches: z.array(fileResultSchema).optional(),

@@ -228,7 +228,7 @@ async function areRelated(wanted: SourceFolder, other: Occupant): Promise<boolea
   const theirs = await other.contents()
   const ours = theirs && (await wanted.contents())
   if (theirs === undefined || ours === undefined) return false
-  if (areCopies(ours, theirs)) return true
+  if (areCopies(ours, theirs) || isPartOf(ours, theirs) || isPartOf(theirs, ours)) return true
   // Two rips of an album may have the same folder of scans.
   if ([ours, theirs].some(tree => isMostly(tree, () => true)) && shareSubfolder(ours, theirs)) return true
   const path = pathInShare(wanted)
@@ -239,6 +239,10 @@ async function areRelated(wanted: SourceFolder, other: Occupant): Promise<boolea
 /** As for search results: more than half of the files of each are in the other. */
 function areCopies({ cids: ours }: FolderTree, { cids: theirs }: FolderTree): boolean {
   return 2 * ours.intersection(theirs).size > Math.max(ours.size, theirs.size)
+}
+
+function isPartOf({ cids: part }: FolderTree, { cids: whole }: FolderTree): boolean {
+  return part.size > 0 && part.isSubsetOf(whole)
 }
 
 /** Whether two subfolders with the same path are copies. */

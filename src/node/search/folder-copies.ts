@@ -93,7 +93,8 @@ export function offerOf<Copy extends FolderCopy>(
   const fullest = copies.toSorted(
     (a, b) => byCompleteness(a, b) || byHeld(b, a) || byReach(a, b) || Number(a.isOwn) - Number(b.isOwn)
   ) as [Copy, ...Copy[]]
-  if (held.has(fullest[0])) return { copies: fullest, have: 'all' }
+  const hasNewTrack = (copy: Copy): boolean => !held.has(copy) && !copy.content.values().every(isOwn)
+  if (held.has(fullest[0]) && !copies.some(hasNewTrack)) return { copies: fullest, have: 'all' }
   const hasSome = held.size > 0 || copies.some(({ content }) => content.values().some(isOwn))
   return { copies: fullest.sort((a, b) => byHeld(a, b) || byReach(a, b)), have: hasSome ? 'some' : undefined }
 }

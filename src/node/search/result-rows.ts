@@ -122,7 +122,8 @@ function artworkIn(place: Place): Hit[] {
 
 function branchOf(kind: ResultRow['kind'], group: readonly Copy[], context: RowContext): Branch {
   const { copies, have } = offerOf(group, cid => context.ownPath(cid) !== undefined)
-  const [{ place, peerId, path, files, size, cid, content }] = copies
+  const [{ place, peerId, path, files, size, cid, content, count }] = copies
+  const fuller = copies.find(copy => !copy.isReachable && copy.count > count)
   const known = place.hits.flatMap(({ hit }) => (isFolder(hit) ? [] : hit))
   const ownFile = have && content.values().map(context.ownPath).find(Boolean)
   const result = {
@@ -136,6 +137,7 @@ function branchOf(kind: ResultRow['kind'], group: readonly Copy[], context: RowC
     restricted: place.restricted,
     holders: copies.map(copy => holderOf(copy.place)),
     have,
+    offlineFiles: kind === 'folder' && have !== 'all' ? fuller?.files : undefined,
     ownFolder: copies.find(({ isOwn }) => isOwn)?.path ?? (ownFile ? albumOf(folderOf(ownFile)) : undefined),
     hasAudio: known.some(isAudio) || (known.length === files ? false : undefined),
     ...(kind === 'folder' && soundOfFolder(known, known.length === files))

@@ -30,6 +30,8 @@ export interface Row extends ListingItem {
   isUncounted?: boolean | undefined
   /** Its other copies. */
   copies?: ReadonlyArray<Pick<Row, 'place' | 'path'>> | undefined
+  /** The files of a more complete copy whose holder is offline. */
+  offlineFiles?: number | undefined
   /** Of a folder's tracks. */
   format?: string | undefined
   /** Undefined if it is not known. */

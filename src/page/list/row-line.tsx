@@ -87,6 +87,7 @@ export function RowLine({
           </a>
         )}
         {row.showsMatches && !row.isHeading && <span class="matches">{w.list.matches(matches.length)}</span>}
+        {row.offlineFiles && <span class="matches">{w.list.offlineFiles(row.offlineFiles)}</span>}
         {tags && (
           <span class="music-tags">
             <Marked text={tagLine(tags)} words={marked} />

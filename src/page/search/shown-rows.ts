@@ -28,7 +28,7 @@ export function shownRows(results: readonly ResultRow[], filter: Filter, listedA
       ...common(isHeading ? { ...result, holders: holders.slice(0, 1) } : result),
       // Folders sort by the format of their content.
       mime: matches.find(({ mime }) => mime.startsWith('audio/'))?.mime ?? matches[0]?.mime ?? '',
-      ...{ format, bitrate, duration, hasAudio, matches, isHeading },
+      ...{ format, bitrate, duration, hasAudio, matches, isHeading, offlineFiles: result.offlineFiles },
       showsMatches: matches.length > 0 && (isHeading || showsMatches || isFiltered),
       startsOpen: isHeading || (showsMatches && matches.length <= FEW_MATCHES && !isOnlyFolders)
     }

@@ -618,6 +618,7 @@ export const en = {
       `Your browser is saving ${files(n)}, one per source. Allow multiple downloads if it asks.`,
     selectAll: 'Select all',
     expand: (name: string) => `Contents of ${name}`,
+    offlineFiles: (n: number) => `${f.number(n)} files in an offline copy`,
     matches: (n: number) => (n === 1 ? '1 match' : `${f.number(n)} matches`),
     more: (n: number) => `Open the folder to see ${f.number(n)} more`,
     hasPart: 'You have some of these files',

@@ -620,6 +620,7 @@ export const es: Words = {
       `Tu navegador está guardando ${files(n)}, uno por fuente. Permite varias descargas si te lo pide.`,
     selectAll: 'Seleccionar todo',
     expand: name => `Contenido de ${name}`,
+    offlineFiles: n => `${f.number(n)} archivos en una copia sin conexión`,
     matches: n => (n === 1 ? '1 coincidencia' : `${f.number(n)} coincidencias`),
     more: n => `Abre la carpeta para ver ${f.number(n)} más`,
     hasPart: 'Ya tienes algunos de estos archivos',

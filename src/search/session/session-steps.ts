@@ -147,6 +147,8 @@ export interface ResultRow extends FileResult {
   /** An earlier page has this row. */
   isRepeated?: true | undefined
   files?: number | undefined
+  /** The files of a more complete copy whose holder is offline. */
+  offlineFiles?: number | undefined
   /** The extensions of its matching tracks, or else of its matching files. */
   format?: string | undefined
   /** Undefined if it is not known. */

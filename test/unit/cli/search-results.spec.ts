@@ -59,6 +59,11 @@ describe('Search results on a terminal', () => {
     assert.match(linesOf(away, { offline: new Set([ANA.peerId]) })[0] ?? '', /ana~aaaa \(offline\)$/)
   })
 
+  it('say when a more complete copy is offline', () => {
+    const row = { ...folderAt(1, 'Music/Meadow', []), offlineFiles: 14 }
+    assert.equal(squeezed(linesOf([row]))[1], 'a more complete copy is offline: 14 files')
+  })
+
   it('say which are restricted', () => {
     assert.match(linesOf([fileAt(1, 'Notes/a.txt', { restricted: true })])[0] ?? '', /ana~aaaa +restricted$/)
   })

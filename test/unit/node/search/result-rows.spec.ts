@@ -102,6 +102,13 @@ describe('Result rows', () => {
       [0, 4, 5].flatMap(count => search('meadow', libraries, tracks('Mine', count)).lines),
       ['1 folder ana,away M/Meadow', '1 folder away,ana M/Meadow some', '1 folder away,ana M/Meadow all']
     )
+    assert.equal(search('meadow', libraries).rows[0]?.offlineFiles, 5)
+  })
+
+  it('do not say that this node has an album if another copy has a track that it lacks', () => {
+    const edition = (bonus: string) => [...tracks('M/Meadow', 3), `M/Meadow/${bonus}.mp3`]
+    const { lines } = search('meadow', { ana: edition('live'), ben: edition('demo') }, edition('live'))
+    assert.deepEqual(lines, ['1 folder ben,ana M/Meadow some'])
   })
 
   it('number the matches of a folder that does not match, and continue on the next page', () => {
