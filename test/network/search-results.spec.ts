@@ -43,6 +43,9 @@ function knows(node: BackupNode, text: string, places: number) {
     // A wide search also finds providers that have not announced themselves yet.
     const known = (await node.search({ text: 'size:>1GB', strategy: 'index' })).done
     assert.equal(known.coverage.files, done.coverage.files)
+    // It also finds files that are newer than their provider's last announcement.
+    const files = hits.filter(({ mime, restricted }) => mime !== 'inode/directory' && !restricted)
+    assert.ok(known.coverage.files >= files.flatMap(({ providers }) => providers).length)
   }, WITHIN)
 }
 
