@@ -74,9 +74,9 @@ export function createListings(
     ownPage: request => catalog.library.list(request.publicOnly ? 'account' : 'owner', request),
     kept: peer => {
       const { library } = catalog.kept ?? {}
-      const owner = base.offlineMember(peer)
-      if (library === undefined || owner.list === undefined || owner.list === 'no-room') return undefined
-      return { owner, page: request => library.list(peer, request) }
+      const state = library?.stateOf(peer)
+      if (library === undefined || state === undefined || state === 'no-room') return undefined
+      return { owner: base.offlineMember(peer), page: request => library.list(peer, request) }
     },
     reach,
     list: (...request) => library.list(...request),

@@ -39,7 +39,8 @@ export class KeptLibrary {
   /** Undefined unless the peer is offline, and has a list that it wants kept. */
   stateOf(peer: PeerKey): KeptState | undefined {
     const { catalog, isOffline, clock } = this.#ports
-    return isOffline(peer) ? catalog.stateOf(peer, clock.now()) : undefined
+    const state = catalog.stateOf(peer, clock.now())
+    return state !== undefined && isOffline(peer) ? state : undefined
   }
 
   /** The offline members of which some entries are here. */
