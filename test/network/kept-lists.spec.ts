@@ -109,6 +109,30 @@ describe('The kept lists of a group', () => {
     assert.deepEqual(await net.read('cleo/downloads'), inside('Meadow', album))
   })
 
+  it('name the owner that a folder waits for, after another member has sent some of its files', async () => {
+    const album = Object.fromEntries([1, 2, 3, 4].map(i => [`${i}.mp3`, `${i}`.repeat(BLOCK_BYTES + 1)]))
+    const cleo = await admit('cleo', await invite('cleo'), ben)
+    await share(ana, 'Music', inside('Larks/Meadow', album))
+    await share(ben, 'Tunes', { 'Meadow/1.mp3': album['1.mp3']! })
+    await keeps(cleo, 7)
+    await stop(ana)
+    await eventually(
+      async () =>
+        (await cleo.search({ text: 'x', offline: true })).done.offlineMembers?.[0]?.list === 'whole',
+      WITHIN
+    )
+    const waiting = cleo.get({ target: 'ana/Music/Larks/Meadow' })
+    const expected = {
+      state: 'finding',
+      bytesDone: BLOCK_BYTES + 1,
+      waitReason: 'no-source',
+      waitingFor: [{ nickname: 'ana' }]
+    }
+    await eventually(() => assert.partialDeepStrictEqual(cleo.api.downloads(), [expected]), WITHIN)
+    await restart('ana', [cleo])
+    await waiting
+  })
+
   it('pull one page for a changed file, and nothing after a restart', async () => {
     const files = Object.fromEntries(Array.from({ length: 600 }, (_, i) => [`${i % 7}/${i}`, `${i}`]))
     await share(ana, 'Music', files)

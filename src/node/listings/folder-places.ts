@@ -180,9 +180,9 @@ function listedPlaces(folder: NamedFolder, items: ReadonlyMap<string, Item[]>): 
             share === item.share && [cid, ...entries.map(each => each.cid)].includes(hit.cid)
         ) === true
     const hits = shares.length === 1 ? folder.hits : folder.hits.filter(isIts)
-    const { files, size, restricted } = item
+    const { files, size, restricted, cid } = item
     // A peer does not list the files of its copy of a group folder.
-    const totals = files > 0 && { files, size }
+    const totals = files > 0 && { files, size, cid }
     const path = needsUniquePath(item) ? uniquePath(item) : folder.path
     return hits.length === 0 ? [] : { ...folder, path, hits, ...totals, restricted, isReachable: true }
   })

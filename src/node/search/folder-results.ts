@@ -28,6 +28,8 @@ export interface Place extends NamedFolder {
   size?: number | undefined
   restricted?: true | undefined
   isReachable: boolean
+  /** Of the folder itself, if its provider has listed it. */
+  cid?: string | undefined
   /** Of all its files. Needed only where `mayBeCopies` holds. */
   cids?: ReadonlySet<string> | undefined
 }

@@ -98,9 +98,10 @@ export function resultRows(
 
 function copyOf(place: Place): Copy {
   const known = place.hits.flatMap(({ hit }) => (isFolder(hit) ? [] : hit))
-  const cid = place.hits.find(
+  const entry = place.hits.find(
     ({ hit, path, depth }) => depth === 0 && isFolder(hit) && albumOf(path) === path
-  )?.hit.cid
+  )
+  const cid = entry?.hit.cid ?? place.cid
   return { ...folderCopy({ ...holderOf(place), cid }, known, place.cids), place }
 }
 
