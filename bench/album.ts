@@ -1,53 +1,106 @@
 /**
- * What the first screen of a peer's photos costs: `npm run bench -- album`. Two nodes on loopback, and Chromium.
+ * A peer's photos and music behind an uplink of 2 Mbit/s, in Chromium. Needs root, for the shaped link.
  *
- * Prints the file data that the owner's node sent, as a share of the size of the photos that are on the screen.
+ *   npm run bench -- album
  */
+import { randomBytes } from 'node:crypto'
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { setTimeout as wait } from 'node:timers/promises'
-import { eventually, line, type ProcessNode, Testnet } from '../src/testnet/index.ts'
-import { cameraJpeg, landscape } from '../test/support/camera-jpeg.ts'
-import { findChromium, launchChromium, openPage } from '../test/support/chromium.ts'
-import { writeFiles } from '../test/support/page-samples.ts'
+import Vips from 'wasm-vips'
+import { eventually, type LanHost, type ProcessNode } from '../src/testnet/index.ts'
+import { findChromium, launchChromium } from '../test/support/chromium.ts'
+import { sound, writeFiles } from '../test/support/page-samples.ts'
+import { counter, printTable, scratch, shapedLan, startNodes, timed } from './lines/lab.ts'
+import { machine } from './machine.ts'
 
-const PHOTOS = 48
-const PHOTO_BYTES = 4_000_000
-const LIMIT = 1 / 3
-/** For requests that follow the last visible tile, ms. */
-const REST_MS = 2_000
-const SCREENS = [
-  { width: 1366, height: 768 },
-  { width: 390, height: 844 }
-]
-/** Runs in the page: for each tile on the screen, whether it has its picture. */
-const VISIBLE = `[...document.querySelectorAll('.tiles li')]
-  .filter(tile => tile.getBoundingClientRect().top < innerHeight)
-  .map(tile => tile.querySelector('img') !== null)`
+const KBIT = 2_000
+const PHOTOS = 200
+const SCREEN_TILES = 28
+const WITHIN = { within: 120_000 }
+/** Runs in the page. */
+const LISTEN = `window.heard = []
+  for (const type of ['playing', 'ended']) addEventListener(type, () => heard.push([type, performance.now()]), true)`
 
 export async function main(): Promise<void> {
   const chromium = await findChromium()
   if (chromium === undefined) throw new Error('no chromium in PATH')
-  await using net = await Testnet.start({ nodes: 2, topology: line, isolation: 'process' })
-  await using browser = await launchChromium(chromium)
-  const [owner, viewer] = net.nodes as [ProcessNode, ProcessNode]
-  const folder = join(owner.folder, 'photos')
+  await using folder = await scratch()
+  await using lan = await shapedLan(2)
+  await using stack = new AsyncDisposableStack()
+  const [anaHost, benHost] = lan.hosts as [LanHost, LanHost]
+  await lan.limit(0, KBIT)
+  const [ana, ben] = (await startNodes(lan, folder.path, stack)) as [ProcessNode, ProcessNode]
+  const [media, photo] = [join(ana.folder, 'Media'), await aPhoto()]
   for (let i = 0; i < PHOTOS; i++)
-    await writeFiles(folder, { [`IMG_${i}.jpg`]: cameraJpeg(landscape(i), { bytes: PHOTO_BYTES }) })
-  await owner.share(folder)
-  const sent = async (): Promise<number> => (await owner.uploads()).reduce((sum, { bytes }) => sum + bytes, 0)
-  for (const viewport of SCREENS) {
-    await using page = await openPage(browser, viewer, [], { viewport })
-    const before = await sent()
-    await page.goto(`${viewer.api}/#/browse?at=${owner.peerId}&path=photos`)
-    const tiles = (): Promise<boolean[]> => page.evaluate(VISIBLE)
-    await page.locator('.tiles img').first().waitFor()
-    await eventually(async () => (await tiles()).every(Boolean), { within: 120_000 })
-    await wait(REST_MS)
-    const [{ length }, bytes] = [await tiles(), (await sent()) - before]
-    const share = bytes / (length * PHOTO_BYTES)
-    console.log(
-      `${viewport.width} × ${viewport.height}: ${length} photos, ${(bytes / 1e6).toFixed(1)} MB sent, ${(100 * share).toFixed(1)} % of their bytes`
-    )
-    if (share >= LIMIT) process.exitCode = 1
-  }
+    await writeFiles(media, { [`Photos/IMG_${i}.jpg`]: Buffer.concat([photo, randomBytes(8)]) })
+  await writeFiles(media, { 'Album/1.wav': aTrack(30), 'Album/2.wav': aTrack(180) })
+  await ana.cli('share', '--wait', media)
+
+  const launcher = join(folder.path, 'chromium')
+  await writeFile(launcher, `#!/bin/sh\nexec ip netns exec ${benHost.namespace} ${chromium} "$@"\n`, {
+    mode: 0o755
+  })
+  await using browser = await launchChromium(launcher)
+  const page = await browser.newPage({ locale: 'en', viewport: { width: 1366, height: 800 } })
+  const { url } = (await ben.cli('open', '--print')).objects[0] as { url?: string }
+  await page.goto(String(url))
+  await page.locator('.node').waitFor()
+  const open = (path: string) =>
+    page.evaluate(`location.hash = '#/browse?at=${ana.peerId}&path=Media/${path}'`)
+  const tiles = (count: number) =>
+    page
+      .locator('.tile img')
+      .nth(count - 1)
+      .waitFor({ timeout: WITHIN.within })
+
+  console.log(`${machine()}\n`)
+  const print = printTable(['measurement', 'result'])
+  const sentBefore = await counter(anaHost, 'tx')
+  const first = await timed(() => open('Photos').then(() => tiles(1)))
+  const rest = await timed(() => tiles(SCREEN_TILES))
+  const sent = (await counter(anaHost, 'tx')) - sentBefore
+  print(`first tile of ${PHOTOS} photos of ${(photo.length / 1e6).toFixed(1)} MB`, `${first.toFixed(1)} s`)
+  print(`${SCREEN_TILES} tiles`, `${(first + rest).toFixed(1)} s, ${Math.round(sent / 1_000)} KB`)
+  const opened = await timed(async () => {
+    await page.locator('.tile').nth(9).click()
+    await page.locator('.viewer img').waitFor()
+  })
+  print('a photo in the viewer', `${opened.toFixed(1)} s`)
+
+  await page.getByRole('button', { name: 'Close' }).click()
+  await page.getByRole('dialog').waitFor({ state: 'detached' })
+  await open('Album')
+  await page.evaluate(LISTEN)
+  await page.getByRole('button', { name: 'Play all' }).click()
+  const gapMs = await eventually(async () => {
+    const heard = await page.evaluate<Array<[string, number]>>('heard')
+    const end = heard.findIndex(([type]) => type === 'ended')
+    const [endedAt, playingAt] = [heard[end]?.[1], heard[end + 1]?.[1]]
+    if (endedAt === undefined || playingAt === undefined) throw new Error('the second track has not started')
+    return playingAt - endedAt
+  }, WITHIN)
+  print('silence between two tracks', `${(gapMs / 1_000).toFixed(2)} s`)
+}
+
+/** Twelve megapixels, with detail at every scale. */
+async function aPhoto(): Promise<Buffer> {
+  const vips = await Vips({ dynamicLibraries: [] })
+  const noise = (scale: number, sigma: number, seed: number): Vips.Image =>
+    vips.Image.gaussnoise(4_000 / scale, 3_000 / scale, { mean: 32, sigma, seed }).resize(scale)
+  const band = (seed: number): Vips.Image =>
+    noise(500, 40, seed)
+      .add(noise(50, 15, 1))
+      .add(noise(10, 10, 2))
+      .add(noise(1, 11, 3))
+  const image = vips.Image.bandjoin([4, 5, 6].map(band)).cast('uchar').copy({ interpretation: 'srgb' })
+  const jpeg = Buffer.from(image.jpegsaveBuffer({ Q: 85 }))
+  vips.shutdown()
+  return jpeg
+}
+
+/** Noise of 320 kbit/s. */
+function aTrack(seconds: number): Buffer {
+  const header = sound(0, 5 * 1_000 * seconds).subarray(0, 44)
+  for (const at of [24, 28]) header.writeUInt32LE(40_000, at)
+  return Buffer.concat([header, randomBytes(40_000 * seconds)])
 }

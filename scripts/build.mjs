@@ -23,7 +23,7 @@ const options = {
   target: 'node24',
   conditions: ['p2pnode-source'],
   // They have binaries, which they look for beside themselves.
-  external: ['classic-level', 'node-datachannel'],
+  external: ['classic-level', 'node-datachannel', 'wasm-vips'],
   // For what was written for `require`.
   banner: {
     js: "import { createRequire as requireIn } from 'node:module'; const require = requireIn(import.meta.url);"

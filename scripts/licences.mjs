@@ -4,6 +4,8 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
+export const LICENCE_FILE = /^(licen[cs]e|(third-party-)?notice|copying)/i
+
 /** Their names, versions and licences, word for word. */
 export function licences(files) {
   const packages = new Set(files.map(file => /^(?:.*\/)?node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file)?.[0]))
@@ -12,7 +14,7 @@ export function licences(files) {
     .sort()
     .map(folder => {
       const { name, version, license } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
-      const texts = readdirSync(folder).filter(file => /^(licen[cs]e|notice|copying)/i.test(file))
+      const texts = readdirSync(folder).filter(file => LICENCE_FILE.test(file))
       const whole = texts.map(file => readFileSync(join(folder, file), 'utf8').trim())
       return [`${name} ${version} (${license})`, ...whole].join('\n\n')
     })

@@ -141,14 +141,15 @@ function thumbnailOf(bytes: Uint8Array): Exif['thumbnail'] {
   // Some cameras pad it. Without its end marker, a browser would draw a part of it.
   const last = bytes.findLastIndex(byte => byte !== 0 && byte !== 0xff)
   if (bytes[last] !== 0xd9 || bytes[last - 1] !== 0xff) return undefined
-  for (const { marker, data } of segmentsOf(bytes)) {
-    if (marker < 0xc0 || marker > 0xc2) continue
-    const [height, width] = [bigEndian(data, 1), bigEndian(data, 3)]
-    const fits =
-      Math.min(width, height) >= MIN_THUMBNAIL_SIDE && Math.max(width, height) <= MAX_THUMBNAIL_SIDE
-    return fits ? { bytes, width, height } : undefined
-  }
-  return undefined
+  const { width = 0, height = 0 } = jpegSize(bytes) ?? {}
+  const fits = Math.min(width, height) >= MIN_THUMBNAIL_SIDE && Math.max(width, height) <= MAX_THUMBNAIL_SIDE
+  return fits ? { bytes, width, height } : undefined
+}
+
+/** Undefined unless the bytes begin like a baseline or progressive JPEG. */
+export function jpegSize(bytes: Uint8Array): Size | undefined {
+  const frame = segmentsOf(bytes).find(({ marker }) => marker >= 0xc0 && marker <= 0xc2)
+  return frame && { width: bigEndian(frame.data, 3), height: bigEndian(frame.data, 1) }
 }
 
 function bigEndian(bytes: Uint8Array, at: number): number {

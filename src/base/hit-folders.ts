@@ -58,6 +58,10 @@ const DISC = /^(.*?)(?:^|[ _([-])(?:cd|dis[ck]o?)[ _.-]?(?:\d{1,2}|one|two|three
 const ARTWORK = /^(?:scans?|art|artworks?|covers?|booklets?|images?|pics|pictures|lyrics|logs?|extras?)$/i
 const BONUS = /^(?:bonus(?:[ _-](?:tracks?|dis[ck]|cd))?|extras?)$/i
 
+export function isArtworkName(name: string): boolean {
+  return ARTWORK.test(name)
+}
+
 /** The folder above a disc, such as `Live/CD1` or `Live/Live CD1`; any other folder is its own album. */
 export function albumOf(path: string): string {
   const disc = DISC.exec(nameIn(path))

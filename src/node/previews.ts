@@ -2,14 +2,18 @@
  * Fetches files only to show them. They are buffered in a private folder, never listed or served, and deleted after their last reader.
  */
 import { sep } from 'node:path'
+import { isAudio } from '../base/hit-folders.ts'
 import type { Clock } from '../base/ports.ts'
-import type { BlockReader } from './download/content-reader.ts'
+import type { BlockReader, ReadOptions } from './download/content-reader.ts'
 import type { Target } from './download/download-record.ts'
 import type { Downloads } from './download/downloads.ts'
 import { readSparsely, type SparsePorts } from './listings/sparse-reads.ts'
 
 /** How long a buffer outlives its last reader, ms: a player that seeks reconnects. */
 const LINGER_MS = 10_000
+/** A browser closes its request during a pause, so the buffers of the latest tracks stay longer: the previous, the current and the next. */
+const TRACK_LINGER_MS = 60 * 60_000
+const LINGERING_TRACKS = 3
 
 export interface PreviewPorts {
   clock: Clock
@@ -18,6 +22,7 @@ export interface PreviewPorts {
   folder: string
   /** Deletes a file or folder that may not exist. */
   remove(path: string): Promise<void>
+  mimeOf(name: string): string
   onError(error: unknown): void
 }
 
@@ -25,6 +30,8 @@ export class Previews {
   readonly #ports: PreviewPorts
   /** By cid. */
   readonly #uses = new Map<string, { readers: number; cancelExpiry?: () => void }>()
+  /** The cids of the tracks that were opened last, the latest at the end. */
+  readonly #tracks = new Set<string>()
 
   constructor(ports: PreviewPorts) {
     this.#ports = ports
@@ -43,10 +50,7 @@ export class Previews {
   }
 
   /** Reads from the user's own download of the file, if there is one. @throws as `Downloads.read` */
-  async read(
-    target: Target,
-    options: { timeoutMs: number | undefined; signal: AbortSignal }
-  ): Promise<BlockReader> {
+  async read(target: Target, options: ReadOptions): Promise<BlockReader> {
     const { downloads, folder } = this.#ports
     using opening = new DisposableStack()
     opening.use(this.#use(target.cid))
@@ -56,6 +60,7 @@ export class Previews {
     const reader = opening.adopt(await downloads.read(target, { ...options, id }), each => each.close())
     const open = opening.move()
     const { name, manifest } = reader
+    if (isAudio({ mime: this.#ports.mimeOf(name) })) this.#onTrack(target.cid)
     return {
       name,
       manifest,
@@ -65,10 +70,7 @@ export class Previews {
   }
 
   /** Fetches only the blocks that are read, unless the file is being fetched anyway. @throws as `read` */
-  async readSparsely(
-    target: Target,
-    options: { timeoutMs: number | undefined; signal: AbortSignal }
-  ): Promise<BlockReader> {
+  async readSparsely(target: Target, options: ReadOptions): Promise<BlockReader> {
     const download = (): Promise<BlockReader> => this.read(target, options)
     if (this.#uses.has(target.cid) || (await this.#readableDownload(target.cid)) !== undefined)
       return await download()
@@ -91,13 +93,28 @@ export class Previews {
     use.readers++
     return {
       [Symbol.dispose]: () => {
-        if (--use.readers > 0 || !this.#uses.has(cid)) return
-        use.cancelExpiry = this.#ports.clock.timers.after(
-          LINGER_MS,
-          () => void this.#discard(cid).catch(this.#ports.onError)
-        )
+        use.readers--
+        this.#expire(cid)
       }
     }
+  }
+
+  #onTrack(cid: string): void {
+    this.#tracks.delete(cid)
+    const [oldest = cid] = this.#tracks.add(cid)
+    if (this.#tracks.size <= LINGERING_TRACKS) return
+    this.#tracks.delete(oldest)
+    this.#expire(oldest)
+  }
+
+  /** Plans the deletion of a buffer that has no reader. */
+  #expire(cid: string): void {
+    const { clock, onError } = this.#ports
+    const use = this.#uses.get(cid)
+    if (use?.readers !== 0) return
+    use.cancelExpiry?.()
+    const afterMs = this.#tracks.has(cid) ? TRACK_LINGER_MS : LINGER_MS
+    use.cancelExpiry = clock.timers.after(afterMs, () => void this.#discard(cid).catch(onError))
   }
 
   async #clear(): Promise<void> {

@@ -81,6 +81,7 @@ export const STATE = {
   'disks.json': { scope: 'own', durable: true },
   spool: { scope: 'own', durable: false },
   previews: { scope: 'own', durable: false },
+  thumbnails: { scope: 'own', durable: false },
 
   'replicas.json': { scope: 'served', durable: true },
   'replica-drops.json': { scope: 'served', durable: true },

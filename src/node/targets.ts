@@ -518,7 +518,8 @@ export class Targets {
   }
 }
 
-function checkedLink(text: string, advice = ''): Link {
+/** @throws NodeError `bad-input` */
+export function checkedLink(text: string, advice = ''): Link {
   try {
     return readPasted(text)
   } catch (cause) {

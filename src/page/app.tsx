@@ -6,7 +6,7 @@ import { useEffect, useRef, useState } from 'preact/hooks'
 import type { Problem } from '../base/reasons.ts'
 import type { Group } from '../node/api/group-shapes.ts'
 import { isAdmin, isViewer, session } from './api/client.ts'
-import { arrivals, decisions, groupSubfolders, hasFolders } from './api/folders.ts'
+import { arrivals, decisions, groupSubfolders } from './api/folders.ts'
 import { found, link, moving, peers, shares, shownName, status, wasStopped } from './api/live.ts'
 import { Closed } from './closed.tsx'
 import { Field, SearchLink } from './find/field.tsx'
@@ -15,7 +15,7 @@ import { Consent } from './group/consent.tsx'
 import { OfferQuestions } from './group/offers.tsx'
 import { GetQuestion } from './list/actions.tsx'
 import { playlist } from './player/playback.ts'
-import { text as searched, isShown as showsResults } from './search/search.ts'
+import { clear as clearSearch, isShown as showsResults } from './search/search.ts'
 import { Settings } from './settings.tsx'
 import { DropProgress, DropZone } from './shares/drop-zone.tsx'
 import { FolderPicker } from './shares/folder-picker.tsx'
@@ -26,7 +26,6 @@ import { lazy } from './ui/lazy.tsx'
 import { Island } from './ui/parts.tsx'
 import { PLACES, pathTo, place } from './ui/places.ts'
 import { Message, say } from './ui/toast.tsx'
-import { inAddress } from './ui/typed.ts'
 import { words } from './words/words.ts'
 
 const Player = lazy(async () => (await import('./player/player.tsx')).Player)
@@ -94,14 +93,18 @@ function ArrivalNotice() {
   return null
 }
 
+/** A doubtful search text is not in the address, so the address alone does not end its results. */
+function leaveResults({ ctrlKey, metaKey }: MouseEvent): void {
+  if (showsResults.value && !ctrlKey && !metaKey) clearSearch()
+}
+
 function Header() {
   const w = words.value
   const [isOpen, setOpen] = useState(false)
-  const isHome = hasFolders.value && searched.value === ''
   const count = peers.value.filter(({ neighbour }) => neighbour).length
   return (
     <header class="top">
-      <a class="logo" href={pathTo('find')}>
+      <a class="logo" href={pathTo('find')} onClick={leaveResults}>
         <img src="icon.svg" width="28" height="28" alt="" />
         p2pnode
       </a>
@@ -109,11 +112,14 @@ function Header() {
         {PLACES.map(name => (
           <a
             key={name}
-            href={pathTo(name, name === 'find' ? { q: inAddress(searched.value) } : {})}
-            aria-current={place.value === name ? 'page' : undefined}
+            href={pathTo(name)}
+            aria-current={
+              place.value === name && !(name === 'find' && showsResults.value) ? 'page' : undefined
+            }
+            onClick={name === 'find' ? leaveResults : undefined}
           >
-            {name === 'find' && isHome ? w.home.title : w[name]}
-            {name === 'find' && isHome && decisions.value > 0 && (
+            {name === 'find' ? w.home.title : w[name]}
+            {name === 'find' && decisions.value > 0 && (
               <span class="count" title={w.home.decisions}>
                 {decisions.value}
               </span>

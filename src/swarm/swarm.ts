@@ -58,6 +58,9 @@ export interface SwarmOptions {
   groupBytes?: number
 }
 
+/** Identifies a reader. One that reads ahead, such as for the next track, sets the order of blocks, but has no priority. */
+export type Reader = symbol | { isAhead: true }
+
 export class Swarm {
   readonly #table: BlockTable
   readonly #sequential: boolean
@@ -65,7 +68,7 @@ export class Swarm {
   readonly #random: Random
   readonly #sources = new Map<PeerKey, Source>()
   /** Where somebody reads the file while it comes. */
-  readonly #readers = new Map<symbol, number>()
+  readonly #readers = new Map<Reader, number>()
   /** The block that each former source was sending. It can resume there. */
   readonly #interrupted = new Map<PeerKey, number>()
   /** How often each peer has timed out. An overloaded source would only have its work cancelled again and again. */
@@ -122,7 +125,7 @@ export class Swarm {
   /** The sources from which a reader lacks one of its next blocks. */
   awaitedPeers(): PeerKey[] {
     if (this.#readers.size === 0) return []
-    const next = [...this.#readers.values()]
+    const next = this.#urgentPositions()
       .flatMap(position => Array.from({ length: URGENT_BLOCKS }, (_, i) => position + i))
       .filter(block => block < this.#table.size)
     const isAwaited = (source: Source): boolean =>
@@ -187,12 +190,12 @@ export class Swarm {
   }
 
   /** Somebody reads from `block` on, until `endReading`: what lies there is fetched before all else. */
-  readAt(reader: symbol, block: number): void {
+  readAt(reader: Reader, block: number): void {
     this.#readers.set(reader, block)
-    if (this.#table.isMissing(block)) this.#makeWay()
+    if (typeof reader === 'symbol' && this.#table.isMissing(block)) this.#makeWay()
   }
 
-  endReading(reader: symbol): void {
+  endReading(reader: Reader): void {
     this.#readers.delete(reader)
   }
 
@@ -392,7 +395,11 @@ export class Swarm {
     if (late !== undefined) return late
     if (this.#table.missing === 0) return this.#pickLate(source, now, () => true)
     if (!mayBegin) return undefined
-    const next = this.#pickForReaders(source)
+    const next =
+      this.#readers.size === 0
+        ? undefined
+        : (this.#pickForReaders(source, this.#urgentPositions()) ??
+          this.#pickForReaders(source, this.#readers.values()))
     if (next !== undefined) return next
     const found = this.#sequential
       ? this.#table.pickFirst(source.have, source.cursor)
@@ -402,10 +409,10 @@ export class Swarm {
   }
 
   /** The missing block that some reader comes to soonest. */
-  #pickForReaders(source: Source): number | undefined {
+  #pickForReaders(source: Source, positions: Iterable<number>): number | undefined {
     let best: number | undefined
     let bestAway = Number.POSITIVE_INFINITY
-    for (const position of this.#readers.values()) {
+    for (const position of positions) {
       const { block } = this.#table.pickFirst(source.have, position)
       if (block === undefined || block - position >= bestAway) continue
       best = block
@@ -414,11 +421,16 @@ export class Swarm {
     return best
   }
 
-  /** Whether `block` is one of the next `count` of some reader. */
+  #urgentPositions(): number[] {
+    return [...this.#readers].flatMap(([reader, position]) => (typeof reader === 'symbol' ? position : []))
+  }
+
+  /** Whether `block` is one of the next `count` of a reader with priority. */
   #isRead(block: number, count: number): boolean {
-    for (const position of this.#readers.values())
-      if (block >= position && block < position + count) return true
-    return false
+    return (
+      this.#readers.size > 0 &&
+      this.#urgentPositions().some(position => block >= position && block < position + count)
+    )
   }
 
   /** A reader has jumped: what was asked for elsewhere and is not on its way yet has to wait. */

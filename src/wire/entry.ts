@@ -30,6 +30,9 @@ export interface ListedEntry extends Entry {
   /** Of music in a share with tags: seconds, and bits per second. */
   duration?: number | undefined
   bitrate?: number | undefined
+  /** Its place in an album. */
+  disc?: number | undefined
+  track?: number | undefined
 }
 
 /** What tells two entries of one provider apart. */

@@ -15,6 +15,7 @@ import {
 import { type FolderPage, type FolderRequest, LIST, LISTED } from './list-message.ts'
 import { CURSOR, LISTING, type ListingState } from './listing.ts'
 import { besideEntries, type TaggedEntry } from './tags.ts'
+import { GET_THUMBNAIL, THUMBNAIL, type Thumbnail, type ThumbnailRequest } from './thumbnail-message.ts'
 
 export interface FindRequest {
   text: string
@@ -42,6 +43,8 @@ export type LibraryMessage =
   | ({ type: 'found' } & FoundPage)
   | ({ type: 'list' } & FolderRequest)
   | ({ type: 'listed' } & FolderPage)
+  | ({ type: 'get-thumbnail' } & ThumbnailRequest)
+  | ({ type: 'thumbnail' } & Thumbnail)
   | { type: 'busy'; retryMs: number }
   | { type: 'unsupported' }
 
@@ -70,6 +73,8 @@ const MESSAGE = form.oneOf<LibraryMessage, pb.LibraryMessage>(
     ),
     list: LIST,
     listed: LISTED,
+    'get-thumbnail': GET_THUMBNAIL,
+    thumbnail: THUMBNAIL,
     busy: form.record({ retryMs: form.uint32 }),
     unsupported: form.record({})
   },

@@ -70,7 +70,7 @@ const POSITION = {
   share: form.checked(form.text(MAX_SHARE_ID_BYTES), id => /^[\w-]+$/.test(id))
 }
 
-const REQUESTED_PATH = form.text(MAX_PATH_BYTES + MAX_SHARE_ID_BYTES + 1)
+export const REQUESTED_PATH = form.text(MAX_PATH_BYTES + MAX_SHARE_ID_BYTES + 1)
 
 export const LIST = form.record<FolderRequest, pb.List>({
   path: REQUESTED_PATH,

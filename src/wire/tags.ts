@@ -11,12 +11,14 @@ export const TAG_FIELDS = ['artist', 'album', 'title'] as const
 export type TagField = (typeof TAG_FIELDS)[number]
 export type Tags = { [Field in TagField]?: string | undefined }
 
-/** What the header of a music file says about its audio. */
+/** What the header of a music file says about its audio, and about its place in an album. */
 export interface Sound {
   /** Seconds. */
   duration?: number | undefined
   /** Bits per second. */
   bitrate?: number | undefined
+  disc?: number | undefined
+  track?: number | undefined
 }
 
 /** Everything that is read from a music file. */
@@ -34,7 +36,8 @@ const TEXT = form.orEmpty(
   form.NO_BYTES
 )
 export const TAGS = form.record<Tags, pb.Tags>({ artist: TEXT, album: TEXT, title: TEXT })
-export const SOUND_FIELDS = { duration: form.orEmpty(form.uint32, 0), bitrate: form.orEmpty(form.uint32, 0) }
+const NUMBER = form.orEmpty(form.uint32, 0)
+export const SOUND_FIELDS = { duration: NUMBER, bitrate: NUMBER, disc: NUMBER, track: NUMBER }
 const SOUND = form.record<Sound, pb.Sound>(SOUND_FIELDS)
 
 /** The texts that are present. */
@@ -47,8 +50,13 @@ export function artistsOf(tags: Tags | undefined): string[] {
 }
 
 /** Only the fields that are known. */
-export function soundOf({ duration, bitrate }: Sound = {}): Sound {
-  return { ...(duration && { duration }), ...(bitrate && { bitrate }) }
+export function soundOf({ duration, bitrate, disc, track }: Sound = {}): Sound {
+  return {
+    ...(duration && { duration }),
+    ...(bitrate && { bitrate }),
+    ...(disc && { disc }),
+    ...(track && { track })
+  }
 }
 
 /** Adds the tags and the sound, unless the entry has its own. */
@@ -57,8 +65,12 @@ export function withTags<Base extends object>(
   music: Music | undefined
 ): Base & Omit<TaggedEntry, keyof Entry> {
   if (music === undefined) return entry
-  const { duration: _, bitrate: __, ...tags } = music
-  return { ...(tagTexts(tags).length > 0 && { tags }), ...soundOf(music), ...entry }
+  const { duration, bitrate, disc, track, ...tags } = music
+  return {
+    ...(tagTexts(tags).length > 0 && { tags }),
+    ...soundOf({ duration, bitrate, disc, track }),
+    ...entry
+  }
 }
 
 /** The inverse of `withTags`. */
@@ -66,8 +78,8 @@ export function musicOf(entry: Omit<TaggedEntry, keyof Entry>): Music | undefine
   return entry.tags || hasSound(entry) ? { ...entry.tags, ...soundOf(entry) } : undefined
 }
 
-function hasSound({ duration, bitrate }: Sound): boolean {
-  return Boolean(duration || bitrate)
+function hasSound({ duration, bitrate, disc, track }: Sound): boolean {
+  return Boolean(duration || bitrate || disc || track)
 }
 
 /** Adds `tags` and `sound` to a message with one entry. */

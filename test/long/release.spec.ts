@@ -99,7 +99,13 @@ describe(`the archive${missing.length > 0 ? ` (skipped: needs ${missing})` : ''}
           binaries.some(file => needed.test(file)),
           String(needed)
         )
-      for (const needed of ['licences/node.txt', 'licences/addons.txt', 'manual/docs/guides/node.md'])
+      for (const needed of [
+        'vips.wasm',
+        'wasm-vips/THIRD-PARTY-NOTICES.md',
+        'licences/node.txt',
+        'licences/addons.txt',
+        'manual/docs/guides/node.md'
+      ])
         assert.ok(
           files.some(file => file.endsWith(needed)),
           needed

@@ -52,7 +52,7 @@ describe(`the pages of three nodes${chromium === undefined ? ' [skipped: no chro
 
   async function find(name: string): Promise<void> {
     await eventually(async () => (await asker.search(name)).hits.length > 0, { within: WITHIN_MS })
-    await page.getByRole('link', { name: 'Find', exact: true }).click()
+    await page.getByRole('link', { name: 'Home', exact: true }).click()
     await page.getByRole('searchbox').fill(name)
     await page.keyboard.press('Enter')
   }

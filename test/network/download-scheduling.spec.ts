@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { cp, readdir, rename, rm } from 'node:fs/promises'
+import { join } from 'node:path'
 import type { Download, GetRequest } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
+import { SkippingClock } from '../support/manual-clock.ts'
 import { type BackupNode, BackupNodes, WITHIN } from './backup-nodes.ts'
 import { SmallDisk, whyNoDisks } from './torture-disk.ts'
 
@@ -250,6 +252,44 @@ describe('The download scheduler, with real nodes', function () {
     // With equal shares, the four films would get four times as much as the track.
     assert.ok((seen[7] as number) - (seen[0] as number) <= 5 * BLOCK_BYTES, `${seen}`)
     await eventually(() => filmBytes() > (seen[7] as number), WITHIN)
+  })
+
+  it('gives a track that is fetched ahead no priority', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana', uploading(4_000_000)), await net.start('ben')]
+    await share(net, ana, 'Media', { 'next.flac': 6 * BLOCK_BYTES, 'film.mkv': 20 * BLOCK_BYTES })
+    const film = await queue(ben, 'ana/Media/film.mkv')
+    await eventually(() => film().bytesDone > 0, WITHIN)
+    const request = { target: 'ana/Media/next.flac', preview: true, ahead: true }
+    const content = await ben.api.openContent(request, { signal })
+    const before = film().bytesDone
+    for await (const _ of content.read()) assert.equal(film().waitReason, undefined)
+    content.close()
+    assert.ok(film().bytesDone - before >= 3 * BLOCK_BYTES, `${film().bytesDone - before}`)
+  })
+
+  it('keeps what it has of the last three tracks through a long pause', async () => {
+    await using net = await BackupNodes.create()
+    const clock = new SkippingClock()
+    const [ana, ben] = [await net.start('ana', uploading(4_000_000)), await net.start('ben', { clock })]
+    await share(net, ana, 'Media', { 'long.flac': 8 * BLOCK_BYTES, '1.mp3': 1, '2.mp3': 2, '3.mp3': 3 })
+    const play = async (name: string, end?: number) => {
+      const content = await ben.api.openContent({ target: `ana/Media/${name}`, preview: true }, { signal })
+      await Array.fromAsync(content.read({ end }))
+      content.close()
+    }
+    await play('long.flac', 4 * BLOCK_BYTES)
+    await clock.skip(20_000)
+    await play('long.flac')
+    const [{ bytes = 0 } = {}] = await ana.uploads()
+    assert.ok(bytes < 12 * BLOCK_BYTES, `${bytes} bytes`)
+    for (const name of ['1.mp3', '2.mp3', '3.mp3']) await play(name)
+    await clock.skip(20_000)
+    await eventually(
+      async () =>
+        assert.deepEqual((await readdir(join(ben.data, 'previews'))).sort(), ['1.mp3', '2.mp3', '3.mp3']),
+      WITHIN
+    )
   })
 
   it('stops fetching a track when its reader leaves, and continues from its buffer when one returns', async () => {

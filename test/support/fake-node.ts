@@ -130,6 +130,10 @@ export class FakeNode implements NodeApi {
     return { folders: [], rows: [], cut: [], unanswered: [] }
   }
 
+  async thumbnail() {
+    return {}
+  }
+
   async selectFiles() {
     return []
   }

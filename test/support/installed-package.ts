@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { eventually } from '../../src/testnet/index.ts'
+import { picture } from './page-samples.ts'
 
 const run = promisify(execFile)
 
@@ -34,6 +35,7 @@ export class InstalledPackage implements AsyncDisposable {
   async works(): Promise<void> {
     await mkdir(join(this.folder, 'shared'))
     await writeFile(join(this.folder, 'shared/poem.txt'), 'roses are red')
+    await writeFile(join(this.folder, 'shared/cover.png'), picture(1))
     const address = await this.#start('ana', '--share', join(this.folder, 'shared'))
     await this.#start('bob', '--bootstrap', address)
     const cid = await eventually(
@@ -46,6 +48,15 @@ export class InstalledPackage implements AsyncDisposable {
     )
     await this.#cli('bob', 'get', cid)
     assert.equal(await readFile(join(this.folder, 'bob-got/poem.txt'), 'utf8'), 'roses are red')
+    const { url, token } = JSON.parse(await readFile(join(this.folder, 'bob/api.json'), 'utf8'))
+    await eventually(
+      async () => {
+        const headers = { authorization: `Bearer ${token}` }
+        const cover = await fetch(`${url}/api/v1/thumbnail?place=ana&path=shared`, { headers })
+        assert.equal(cover.headers.get('content-type'), 'image/jpeg')
+      },
+      { within: 60_000, what: 'a thumbnail' }
+    )
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -21,7 +21,7 @@ const signal = new AbortController().signal
 /** Stated here once more, so that a change of the table is a decision. */
 const REFUSED =
   `addFile addValues addWant aggregate browse connect get getBatch watchDownload list news openContent resume resumeHashing scan search
-  confirmShares moveShare recoverShare selectFiles send setAudience share access.trustLan access.unblock dht.closest dht.providers drops.share follows.add
+  confirmShares moveShare recoverShare selectFiles thumbnail send setAudience share access.trustLan access.unblock dht.closest dht.providers drops.share follows.add
   follows.confirm follows.decline follows.resolve groupFolders.create groupFolders.join groupFolders.move groupTrash.restore
   offers.accept replicas.drop replicas.handOver replicas.put replicas.restore`.split(/\s+/)
 
@@ -89,7 +89,7 @@ describe('the gate of a node', () => {
     const guest = daemon.node.asGuest('kim')
     assert.deepEqual(
       Object.keys(guest).sort(),
-      'addFile addWant browse cancel clearDownloads doctor downloads entriesOf events get getBatch link list news openContent pause removeWant resume search selectFiles shares status uploads wants watchDownload'.split(
+      'addFile addWant browse cancel clearDownloads doctor downloads entriesOf events get getBatch link list news openContent pause removeWant resume search selectFiles shares status thumbnail uploads wants watchDownload'.split(
         ' '
       )
     )

@@ -110,7 +110,7 @@ describe(`a club's page${chromium === undefined ? ' [skipped: no chromium in PAT
     await page.getByText('This page will notify you').waitFor()
     await page.getByRole('link', { name: 'p2pnode' }).click()
     await writeFiles(join(ana.folder, 'Music'), NEW_ALBUM)
-    await row(page, 'Björk Covers').getByText('4 files').waitFor()
+    await page.locator('.covers li', { hasText: 'Björk Covers' }).locator('img').waitFor()
     await check('home')
     await page.getByRole('link', { name: 'Show the matches for “meadowlark”' }).click()
     await row(page, 'Meadowlark').waitFor()
@@ -127,7 +127,7 @@ describe(`a club's page${chromium === undefined ? ' [skipped: no chromium in PAT
     await button(page, 'Play Meadowlark').click()
     await plays(page, 'Dawn')
     await page.locator('.player').getByText(`Meadowlark · ${MARKUP}`).waitFor()
-    await eventually(() => page.evaluate("document.querySelector('img.cover')?.naturalWidth === 640"), SOON)
+    await eventually(() => page.evaluate("document.querySelector('.player img')?.naturalWidth === 320"), SOON)
     await page.getByLabel('Playback position').fill('100')
     for (const name of ['Transfers', 'My shares', 'Network']) {
       await page.getByRole('link', { name: RegExp(`^${name}`) }).click()
@@ -144,10 +144,10 @@ describe(`a club's page${chromium === undefined ? ' [skipped: no chromium in PAT
     await button(page.locator('.toast'), 'Close').click()
   })
 
-  it('shows 14 results at once, sorts and expands them, and marks what the node has', async () => {
+  it('shows 12 results at once, sorts and expands them, and marks what the node has', async () => {
     await searchFor(page, 'harbour lights')
     await button(page, 'Find more').waitFor()
-    assert.ok((await visibleRows(page)) >= 14)
+    assert.ok((await visibleRows(page)) >= 12)
     await check('results')
     await searchFor(page, '"harbour lights 1"')
     await row(page, 'Harbour Lights 1').getByLabel('You have some of these files').waitFor()
@@ -214,7 +214,7 @@ describe(`a club's page${chromium === undefined ? ' [skipped: no chromium in PAT
     await button(page, 'Start next: Greatest Hits Live').click()
     await eventually(async () => assert.equal((await ben.downloads())[0]?.name, 'Greatest Hits Live'), SOON)
     await eventually(async () => {
-      const heads = await page.locator('.group-head p').allTextContents()
+      const heads = await page.locator('.queue .origin').allTextContents()
       assert.deepEqual(
         heads.filter(text => text.includes('·')),
         ['Cascade', 'Aurora', 'Borealis'].map(name => `cleo · ${name}`)
@@ -234,12 +234,12 @@ describe(`a club's page${chromium === undefined ? ' [skipped: no chromium in PAT
     await uploader.getByText('ben · Music/Aurora/Greatest Hits').waitFor()
   })
 
-  it('skips a track whose only source has gone offline', async () => {
+  it('waits for a track whose only source has gone offline', async () => {
     await searchFor(page, 'lullaby')
     await button(page, 'Play Lullaby.mp3').waitFor()
     await cleo.stop()
     await button(page, 'Play Lullaby.mp3').click()
-    await page.getByText('Skipped Lullaby.mp3').waitFor()
+    await page.getByText('Waiting for cleo…').waitFor()
   })
 
   it('continues on a phone with an account, while a member is offline', async () => {
@@ -266,7 +266,7 @@ describe(`a club's page${chromium === undefined ? ' [skipped: no chromium in PAT
     await button(phone, 'Close').tap()
     await phone.getByRole('link', { name: 'p2pnode' }).tap()
     await button(phone, 'Get folder Björk Covers').tap()
-    await row(phone, 'Björk Covers').getByText('You have it').waitFor()
+    await phone.locator('.covers li', { hasText: 'Björk Covers' }).getByText('You have it').waitFor()
     assert.deepEqual(await saved('Meadowlark', 'Björk Covers'), ['CD1', 'CD2', 'cover.png'])
     await phone.getByRole('link', { name: /^Transfers/ }).tap()
     await button(phone, 'Clear finished').tap()
@@ -281,7 +281,7 @@ describe(`a club's page${chromium === undefined ? ' [skipped: no chromium in PAT
     await page.getByLabel('Language').selectOption('es')
     await page.keyboard.press('Escape')
     await page.getByLabel('Ordenar por').waitFor()
-    assert.ok((await visibleRows(page)) >= 14)
+    assert.ok((await visibleRows(page)) >= 12)
     await page.locator('.lines input').first().click()
     await check('spanish')
   })

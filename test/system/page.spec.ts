@@ -229,7 +229,7 @@ describe('the page', () => {
       const response = await route.fetch()
       await getting.getByRole('link', { name: 'Transfers' }).click()
       await getting.getByText(/^Downloaded. 11 B/).waitFor()
-      await getting.getByRole('link', { name: 'Find' }).click()
+      await getting.getByRole('link', { name: 'Home' }).click()
       await route.fulfill({ response })
     })
     // As somebody types it who has heard it.

@@ -17,7 +17,7 @@ import {
   startDownload,
   wantsEvents
 } from './answers.ts'
-import { sendContent } from './content.ts'
+import { sendContent, sendThumbnail } from './content.ts'
 import { handlers } from './operations.ts'
 import type { Callers } from './page/session-routes.ts'
 import { checkHome } from './publishing.ts'
@@ -85,6 +85,8 @@ export function nodeHandlers(answers: Answers, { contentPath, roleOf }: Callers)
       if (wantsEvents(request)) return answers.events(reply, signal, asEntryEvents(entries, summary))
       return answers.list(reply, 'entries', entries, summary)
     },
+    'GET /thumbnail': async (request, reply, node) =>
+      sendThumbnail(reply, await node.thumbnail(request.query, { signal: answers.signal(reply) })),
     'POST /archives': async (request, reply, node) => {
       // A browser shows an error here, but not once it has navigated to the archive.
       await node.selectFiles(request.body, { signal: answers.signal(reply) })
@@ -106,7 +108,7 @@ export function nodeHandlers(answers: Answers, { contentPath, roleOf }: Callers)
 
     'GET /content/:cid': async (request, reply, node) => {
       const signal = answers.signal(reply)
-      const { ticket: _, ...options } = request.query
+      const { ticket: _, pdf, ...options } = request.query
       const wanted = { target: request.params.cid, ...options }
       const content =
         (await archives.open(wanted.target, node, signal)) ??
@@ -114,7 +116,21 @@ export function nodeHandlers(answers: Answers, { contentPath, roleOf }: Callers)
       // The signal aborts at the end of every response, even one that is never sent.
       signal.addEventListener('abort', () => content.close(), { once: true })
       if (signal.aborted) content.close()
-      return await sendContent(request, reply, content)
+      return await sendContent(request, reply, content, pdf)
+    },
+    'POST /content/:cid/prefetch': async (request, reply, node) => {
+      const wanted = { target: request.params.cid, ...request.query, preview: true, ahead: true }
+      // Reading the file of a code would tell its sender that it has arrived.
+      if (parseTarget(wanted.target).kind !== 'link')
+        throw badInput('cid', 'only a cid or a p2p: link can be prefetched')
+      const content = await node.openContent(wanted, { signal: answers.signal(reply) })
+      try {
+        let size = 0
+        for await (const bytes of content.read()) size += bytes.length
+        return { size }
+      } finally {
+        content.close()
+      }
     },
     'POST /content/:cid/receipt': async (request, reply, node) => {
       if (parseTarget(request.params.cid).kind !== 'code')

@@ -19,6 +19,7 @@ export interface Transfer extends Feature {
   holdings: Holdings
   reader: DiskReader
   hashPool: HashPool
+  uploads: Uploads
   rates: TransferRates
   limit: DownloadLimit
   setRates(rates: Partial<TransferRates>): void
@@ -89,6 +90,7 @@ export function createTransfer({
     holdings,
     reader,
     hashPool,
+    uploads,
     rates,
     limit,
     setRates: next => {

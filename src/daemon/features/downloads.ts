@@ -23,6 +23,7 @@ import type { Feature } from '../core/feature.ts'
 import { peerOf } from '../core/network.ts'
 import { createListings } from './listings.ts'
 import type { Sharing } from './shares.ts'
+import { createThumbnails } from './thumbnails.ts'
 
 export interface Downloading extends Feature {
   downloads: Downloads
@@ -87,6 +88,7 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
     peers: { clock, client, finder, limit, isBlocked, onError },
     folder: inData('previews'),
     remove: addedFolders(disks).remove,
+    mimeOf: mimeType,
     onError
   })
   const { view, links } = network
@@ -130,6 +132,7 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
   }
   const listed = createListings({ ...core, ...sharing, downloads, targets, offlineMember })
   const { listings, downloaded, peerFolders } = listed
+  const thumbnails = createThumbnails(core, { listings, downloaded, peerFolders })
   const asking = { targets, peerFolders, onUserWaits: () => transfer.hashPool.giveWay() }
   const folders = { data: context.dataFolder, downloadsFolder: options.downloads }
   const fetching = new Fetching({
@@ -188,13 +191,22 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
       ...apiOf(targets),
       ...apiOf(lookups),
       ...apiOf(new PeerRequests({ ...network, host: view, catalog: catalog.sync, targets, peerOf })),
-      ...listed.api
+      ...listed.api,
+      ...thumbnails.api
     },
     on: {
       ...listed.on,
       access: block => block?.kind === 'cid' && isBlocked(block.target) && downloads.onBlocked(block.target)
     },
-    services: { work: [files, migration, previews, downloads, ...(listed.services.work ?? [])] },
+    services: {
+      work: [
+        files,
+        migration,
+        previews,
+        downloads,
+        ...[listed, thumbnails].flatMap(({ services }) => services.work ?? [])
+      ]
+    },
     warnings: () => downloads.warnings()
   }
 }

@@ -79,7 +79,7 @@ export function createListings(
       return { owner: base.offlineMember(peer), page: request => library.list(peer, request) }
     },
     reach,
-    list: (...request) => library.list(...request),
+    request: (...request) => library.request(...request),
     wholeList: (peer, options) => catalog.sync.browse(peer, options),
     restrictedCids: base.restricted.listings.cids,
     isBlocked: cid => access.isBlocked(cid),

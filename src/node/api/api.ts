@@ -16,7 +16,9 @@ import type {
   ListingRequest,
   News,
   SelectedFile,
-  Selection
+  Selection,
+  ThumbnailQuery,
+  ThumbnailResult
 } from './listing-shapes.ts'
 import type { OffersApi } from './offer-shapes.ts'
 import type { ReceiveEvent, ReceiveRequest } from './receive-shapes.ts'
@@ -91,7 +93,15 @@ export type {
   Stranded,
   SwitchOptions
 } from './group-shapes.ts'
-export type { Listing, ListingItem, ListingRequest, News, Selection } from './listing-shapes.ts'
+export type {
+  Listing,
+  ListingItem,
+  ListingRequest,
+  News,
+  Selection,
+  ThumbnailQuery,
+  ThumbnailResult
+} from './listing-shapes.ts'
 export type { Offer, OfferList, OfferSender, OffersApi } from './offer-shapes.ts'
 export type { ReceiveEvent, ReceiveRequest } from './receive-shapes.ts'
 export type {
@@ -168,6 +178,8 @@ export interface ContentRequest {
   preview?: boolean | undefined
   /** With `preview`: fetches only the blocks that are read, if a known provider serves them at once. */
   sparse?: boolean | undefined
+  /** With `preview`: the blocks that are read get no priority over other downloads. */
+  ahead?: boolean | undefined
 }
 
 /** A file that can be read by position, also while it is still being fetched. */
@@ -288,6 +300,7 @@ export type GuestApi = Pick<
   | 'browse'
   | 'list'
   | 'selectFiles'
+  | 'thumbnail'
   | 'news'
   | 'clearDownloads'
   | 'get'
@@ -399,6 +412,8 @@ export interface NodeApi {
   list(request: ListingRequest, options: AskOptions): Promise<Listing>
   /** Every file at or below some items of such a folder. */
   selectFiles(selection: Selection, options: AskOptions): Promise<SelectedFile[]>
+  /** A small JPEG of a picture, of a track's cover, or of a folder's cover. One from a peer is not verified. */
+  thumbnail(query: ThumbnailQuery, options: AskOptions): Promise<ThumbnailResult>
   /** The folders that the connected peers have shared most recently. */
   news(options: AskOptions): Promise<News>
 

@@ -4,6 +4,7 @@
 
 import * as z from 'zod'
 import { SORTS } from '../../base/item-order.ts'
+import type { Thumbnail } from '../../wire/thumbnail-message.ts'
 import { MAX_PARAM_LENGTH } from './limits.ts'
 import { hitSchema, offlineMemberSchema, soundFields } from './search-shapes.ts'
 
@@ -88,6 +89,26 @@ export const selectionSchema = folderSchema.extend({
     .meta({ description: 'the items to include; all by default', examples: [['cover.jpg']] })
 })
 export type Selection = z.infer<typeof selectionSchema>
+
+export const thumbnailQuerySchema = folderSchema.extend({
+  target: z
+    .string()
+    .min(1)
+    .max(MAX_PARAM_LENGTH)
+    .optional()
+    .meta({
+      description: 'instead of `path`: the `target` or cid of a picture or track in that place',
+      examples: ['download:3f9c2a7b1d04/cover.jpg']
+    }),
+  size: z
+    .enum(['small', 'large'])
+    .optional()
+    .meta({ description: 'at most 320 px (the default) or 1,280 px', examples: ['small'] })
+})
+export type ThumbnailQuery = z.infer<typeof thumbnailQuerySchema>
+
+/** `isUnsupported`: the node that has the file makes no thumbnails. */
+export type ThumbnailResult = Thumbnail & { isUnsupported?: true }
 
 const incomplete = z.enum(['scanning', 'partial']).optional().meta({
   description:

@@ -18,7 +18,8 @@ import {
   listingQuerySchema,
   listingSchema,
   newsSchema,
-  selectionSchema
+  selectionSchema,
+  thumbnailQuerySchema
 } from './listing-shapes.ts'
 import * as offers from './offer-shapes.ts'
 import { receiveBodySchema, receiveEventSchema } from './receive-shapes.ts'
@@ -282,6 +283,12 @@ export const OPERATIONS = {
     query: listingQuerySchema,
     output: listingSchema
   },
+  'GET /thumbnail': {
+    summary: 'get a small JPEG of a picture, or the cover of a track or folder',
+    handled: ['wait, reveals', 'thumbnail'],
+    role: 'user',
+    query: thumbnailQuerySchema
+  },
   'POST /archives': {
     summary: 'create a ZIP download URL that needs no API token',
     handled: ['wait, reveals', 'selectFiles'],
@@ -436,6 +443,13 @@ export const OPERATIONS = {
     role: 'user',
     params: requests.contentParamsSchema,
     query: requests.contentQuerySchema
+  },
+  'POST /content/:cid/prefetch': {
+    summary: 'fetch a preview in advance, without priority, and wait until it has arrived',
+    role: 'user',
+    params: requests.ticketParamsSchema,
+    query: requests.contentQuerySchema.pick({ timeoutMs: true }),
+    output: z.object({ size: z.number() })
   },
   'POST /content/:cid/receipt': {
     summary: 'confirm receipt of a file sent with a code',

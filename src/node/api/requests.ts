@@ -274,6 +274,13 @@ export const contentQuerySchema = z.object({
       description: 'with `preview`: fetch only the blocks in the requested range',
       examples: ['true']
     }),
+  pdf: z
+    .stringbool()
+    .optional()
+    .meta({
+      description: 'if the file is a PDF, let a browser show it in its own viewer',
+      examples: ['true']
+    }),
   rendezvous: z
     .string()
     .transform(text => text.split(','))
@@ -291,7 +298,8 @@ export const contentQuerySchema = z.object({
 
 export const watchQuerySchema = contentQuerySchema.pick({ timeoutMs: true })
 export type WatchRequest = z.infer<typeof watchQuerySchema>
-export type ReadRequest = Pick<GetRequest, 'target'> & Omit<z.infer<typeof contentQuerySchema>, 'ticket'>
+export type ReadRequest = Pick<GetRequest, 'target'> &
+  Omit<z.infer<typeof contentQuerySchema>, 'ticket' | 'pdf'> & { ahead?: boolean | undefined }
 /** A row of the last search is soon another one: no ticket is for that. */
 export const ticketParamsSchema = z.object({
   cid: getBodySchema.shape.target

@@ -15,7 +15,15 @@ export const soundFields = {
   bitrate: z
     .number()
     .optional()
-    .meta({ description: 'bitrate in bit/s; only for music in a share with tags enabled' })
+    .meta({ description: 'bitrate in bit/s; only for music in a share with tags enabled' }),
+  disc: z
+    .number()
+    .optional()
+    .meta({ description: 'disc number; only for music in a share with tags enabled' }),
+  track: z
+    .number()
+    .optional()
+    .meta({ description: 'track number; only for music in a share with tags enabled' })
 }
 
 export const entrySchema = z

@@ -19,6 +19,8 @@ export interface BlockReader {
   close(): void
 }
 
+export type ReadOptions = Pick<ContentRequest, 'timeoutMs' | 'ahead'> & { signal: AbortSignal }
+
 export interface ContentPorts {
   /** Files that this node shares, and folders. */
   own: BlockSource
@@ -27,10 +29,7 @@ export interface ContentPorts {
   /** Told before each block is read. */
   onRead?(): void
   /** A reader of the download of a cid, which begins when there is none. */
-  download(
-    target: Target,
-    options: { timeoutMs: number | undefined; signal: AbortSignal }
-  ): Promise<BlockReader>
+  download(target: Target, options: ReadOptions): Promise<BlockReader>
 }
 
 /**
@@ -39,13 +38,13 @@ export interface ContentPorts {
  * @throws NodeError `no-source`, `busy`, `bad-content`, `disk`, or `bad-input` for a folder
  */
 export async function openContent(
-  { target, timeoutMs }: Omit<ContentRequest, 'target'> & { target: Target },
+  { target, timeoutMs, ahead }: Omit<ContentRequest, 'target'> & { target: Target },
   ports: ContentPorts,
   signal: AbortSignal
 ): Promise<Content> {
   const { cid } = target
   const own = await openOwn(cid, ports, signal)
-  return own ?? contentOf(await ports.download(target, { timeoutMs, signal }), cid, ports, signal)
+  return own ?? contentOf(await ports.download(target, { timeoutMs, ahead, signal }), cid, ports, signal)
 }
 
 /** Opens what lies here, undefined when it does not. @throws NodeError `bad-input` for a folder */

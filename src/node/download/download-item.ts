@@ -12,6 +12,7 @@ import { resolve } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
 import { asReason, type Problem, problemOf } from '../../base/reasons.ts'
 import { parseCid } from '../../content/index.ts'
+import type { Reader } from '../../swarm/index.ts'
 import { BLOCK_BYTES } from '../../wire/limits.ts'
 import type { DownloadSource } from '../api/api.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
@@ -91,7 +92,7 @@ export class DownloadItem {
   readonly #ports: Ports
   readonly #secret = new AbortController()
   /** Where each reader is. */
-  readonly #readers = new Map<symbol, number>()
+  readonly #readers = new Map<Reader, number>()
   #state: RunState
   #run: DownloadRun | undefined
   #ended = Promise.withResolvers<void>()

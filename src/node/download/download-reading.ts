@@ -3,9 +3,10 @@
  */
 import type { Clock } from '../../base/ports.ts'
 import { buildManifest, type Manifest } from '../../content/index.ts'
+import type { Reader } from '../../swarm/index.ts'
 import { NodeError, onlyFiles } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { type BlockReader, servedManifest } from './content-reader.ts'
+import { type BlockReader, type ReadOptions, servedManifest } from './content-reader.ts'
 import type { DownloadItem } from './download-item.ts'
 import type { DownloadStore, PartFiles } from './download-ports.ts'
 import { keptManifest } from './jobs/verified-blocks.ts'
@@ -30,7 +31,7 @@ export class DownloadReading implements BlockReader {
   readonly #cid: string
   readonly #ports: ReadingPorts
   readonly #timeoutMs: number
-  readonly #key = Symbol('reader')
+  readonly #key: Reader
   #file: FetchedFile | undefined
   #job: DownloadItem['job']
   #manifest: Manifest | undefined
@@ -38,7 +39,8 @@ export class DownloadReading implements BlockReader {
   #isOpen = true
 
   /** Use `open`. */
-  private constructor(item: DownloadItem, cid: string, ports: ReadingPorts, timeoutMs: number) {
+  private constructor(item: DownloadItem, cid: string, ports: ReadingPorts, timeoutMs: number, key: Reader) {
+    this.#key = key
     this.#item = item
     this.#cid = cid
     this.#ports = ports
@@ -56,9 +58,15 @@ export class DownloadReading implements BlockReader {
     item: DownloadItem,
     cid: string,
     ports: ReadingPorts,
-    { timeoutMs, signal }: { timeoutMs: number; signal: AbortSignal }
+    { timeoutMs, ahead, signal }: ReadOptions & { timeoutMs: number }
   ): Promise<DownloadReading> {
-    const reading = new DownloadReading(item, cid, ports, timeoutMs)
+    const reading = new DownloadReading(
+      item,
+      cid,
+      ports,
+      timeoutMs,
+      ahead ? { isAhead: true } : Symbol('reader')
+    )
     try {
       reading.#manifest = await reading.#until(signal, file => reading.#manifestOf(file), 'the metadata')
       return reading

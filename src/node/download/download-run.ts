@@ -1,8 +1,10 @@
 /**
  * One run of a download: the jobs that it needs, one after the other, until they finish or it is halted.
  */
+
 import type { PeerKey } from '../../base/ports.ts'
 import { parseCid } from '../../content/index.ts'
+import type { Reader } from '../../swarm/index.ts'
 import { onlyFiles } from '../api/errors.ts'
 import type { DownloadResult } from './download-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
@@ -32,7 +34,7 @@ export interface RunOptions {
   /** The verified blocks that an earlier run of a file has left. */
   flags: Uint8Array | undefined
   /** Where each reader of a file is. */
-  readers: ReadonlyMap<symbol, number>
+  readers: ReadonlyMap<Reader, number>
   /** Called before `job` is cleared. */
   onJobEnded(): void
 }

@@ -12,6 +12,7 @@ import { hasFault, NodeError, nodeStops } from '../api/errors.ts'
 import type { ResumeOptions } from '../api/requests.ts'
 import type { Copy } from '../placed/placed-index.ts'
 import { hasUnsharedPart } from '../share/unshared-parts.ts'
+import type { ReadOptions } from './content-reader.ts'
 import type { DownloadItem } from './download-item.ts'
 import { DownloadList } from './download-list.ts'
 import type { DownloadResult, DownloadsOptions } from './download-ports.ts'
@@ -175,10 +176,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
    * @param options.id - read from this download
    * @throws NodeError as `get`; `busy` when too many others are read; `bad-input` for a folder
    */
-  async read(
-    of: Target,
-    options: { id?: string; timeoutMs?: number | undefined; signal: AbortSignal }
-  ): Promise<DownloadReading> {
+  async read(of: Target, options: ReadOptions & { id?: string }): Promise<DownloadReading> {
     const { files, store, clock } = this.#options
     refuseBlocked(of, this.#options)
     const folder = this.#list
@@ -195,7 +193,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
       item,
       of.cid,
       { files, store, clock, stopped, onClose: () => this.#idleReaders.onLeft(item) },
-      { timeoutMs: options.timeoutMs ?? DEFAULT_TIMEOUT_MS, signal: options.signal }
+      { ...options, timeoutMs: options.timeoutMs ?? DEFAULT_TIMEOUT_MS }
     )
     this.#runner.scheduling.now()
     return await opening

@@ -15,7 +15,7 @@ export class IdleReaderTimeout {
   readonly #onEnd: (item: DownloadItem) => void
   readonly #timers = new Map<DownloadItem, Array<() => void>>()
 
-  /** @param onEnd - no reader has returned to a listed download */
+  /** @param onEnd - no reader has returned */
   constructor(clock: Clock, onEnd: (item: DownloadItem) => void) {
     this.#clock = clock
     this.#onEnd = onEnd
@@ -27,7 +27,7 @@ export class IdleReaderTimeout {
     if (item.isRead || !item.isForReaders) return
     const end = (): void => {
       this.#timers.delete(item)
-      if (!item.isRead && item.record.owner === 'reader' && item.record.state !== 'done') this.#onEnd(item)
+      if (!item.isRead && item.isForReaders && item.record.state !== 'done') this.#onEnd(item)
     }
     const { timers } = this.#clock
     this.#timers.set(item, [timers.after(FETCH_MS, () => item.abandon()), timers.after(IDLE_READER_MS, end)])

@@ -30,6 +30,8 @@ import type {
   Selection,
   Share,
   Status,
+  ThumbnailQuery,
+  ThumbnailResult,
   Upload,
   Want,
   WantOptions,
@@ -130,6 +132,11 @@ export class GuestNode implements GuestApi {
   async selectFiles(selection: Selection, { signal }: AskOptions): Promise<SelectedFile[]> {
     this.#checkDownloaded(selection.place)
     return await this.#node.selectFiles(selection, { signal, publicOnly: true })
+  }
+
+  async thumbnail(query: ThumbnailQuery, { signal }: AskOptions): Promise<ThumbnailResult> {
+    for (const text of [query.place, query.target ?? '']) this.#checkDownloaded(text)
+    return await this.#node.thumbnail(query, { signal, publicOnly: true })
   }
 
   async news({ signal }: AskOptions): Promise<News> {

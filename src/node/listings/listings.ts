@@ -84,7 +84,7 @@ export class Listings {
   async list(request: ListingRequest, given: AskOptions): Promise<Listing> {
     const options = { ...given, offline: request.offline }
     const { offset = 0, limit = DEFAULT_LIMIT } = request
-    const place = this.#placeOf(request.place)
+    const place = this.placeOf(request.place)
     const path = pathIn(place, request.path)
     const reading = await this.#read(place, path, request.album ? 'all' : 'children', options)
     const folder = folderIn(reading, path)
@@ -112,7 +112,7 @@ export class Listings {
 
   /** Every file at or below the selected items. @throws as `list` */
   async select(selection: Selection, options: AskOptions): Promise<SelectedFile[]> {
-    const place = this.#placeOf(selection.place)
+    const place = this.placeOf(selection.place)
     const path = pathIn(place, selection.path)
     const folder = folderIn(await this.#read(place, path, 'children', options), path)
     const files = new Map<string, ListedEntry>()
@@ -144,7 +144,7 @@ export class Listings {
     given: Partial<AskOptions> & { isFollow: boolean; isQueued?: boolean | undefined }
   ): Promise<ListedTarget> {
     const { signal = this.#stopped.signal, publicOnly, isFollow } = given
-    const [place, path] = [this.#placeOf(peer), cleanPath(typed)]
+    const [place, path] = [this.placeOf(peer), cleanPath(typed)]
     const giveUpAt = this.#ports.clock.steadyNow() + SETTLE_MS
     for (let attempts = 0; ; attempts++) {
       if (attempts > 0) {
@@ -197,7 +197,8 @@ export class Listings {
     return isCertain || (await this.#ports.serves(place, cid, options.signal)) !== false ? cid : undefined
   }
 
-  #placeOf(text: string): string {
+  /** A PeerId, `shares`, or the place of a download or group folder. @throws NodeError `not-found` */
+  placeOf(text: string): string {
     if (text === OWN_PLACE || text === this.#ports.self) return OWN_PLACE
     return parseDownloaded(text) !== undefined || isPeerId(text) ? text : this.#ports.peerNamed(text)
   }

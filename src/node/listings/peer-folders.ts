@@ -20,6 +20,7 @@ import {
   uniquePath
 } from '../../wire/list-message.ts'
 import { soundOf } from '../../wire/tags.ts'
+import type { Thumbnail, ThumbnailRequest } from '../../wire/thumbnail-message.ts'
 import { below, byPath } from '../announce/browse.ts'
 import type { AskOptions, BrowseOptions } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
@@ -50,7 +51,7 @@ export interface PeerFoldersPorts {
   kept?(peer: PeerKey): { owner: OfflineMember; page(request: FolderRequest): FolderPage } | undefined
   /** Dials the peer if necessary, and keeps that connection open. @throws NodeError `unreachable` */
   reach(peer: PeerKey, signal: AbortSignal): Promise<AsyncDisposable | undefined>
-  list(peer: PeerKey, request: FolderRequest, signal: AbortSignal): Promise<LibraryMessage>
+  request(peer: PeerKey, request: LibraryMessage, signal: AbortSignal): Promise<LibraryMessage>
   /** Of a connected peer, from its catalog. */
   wholeList(peer: PeerKey, options: AskOptions): AsyncIterable<ListedEntry>
   restrictedCids: Pick<RestrictedCids, 'add'>
@@ -156,6 +157,22 @@ export class PeerFolders {
     return await this.#admit(peer, { ...page, items })
   }
 
+  /** Undefined if the peer makes no thumbnails. The picture is not verified. @throws NodeError `unreachable` */
+  async thumbnail(
+    peer: PeerKey,
+    request: ThumbnailRequest,
+    signal: AbortSignal
+  ): Promise<Thumbnail | undefined> {
+    await using _connection = await this.#ports.reach(peer, signal)
+    const answer = await this.#request(
+      peer,
+      { type: 'get-thumbnail', ...request },
+      'sent no thumbnail',
+      signal
+    )
+    return answer.type === 'thumbnail' ? { jpeg: answer.jpeg, kind: answer.kind } : undefined
+  }
+
   async *wholeList(peer: PeerKey, options: AskOptions): AsyncGenerator<ListedEntry> {
     await using _connection = await this.#ports.reach(peer, options.signal)
     yield* this.#ports.wholeList(peer, options)
@@ -227,22 +244,34 @@ export class PeerFolders {
     return 0
   }
 
-  async #ask(peer: PeerKey, request: FolderRequest, signal: AbortSignal): Promise<FolderPage> {
-    const { list, nameOf } = this.#ports
-    using limit = timeLimit(this.#ports.clock, PAGE_MS, signal)
-    let answer: LibraryMessage
+  /** Repeats the request while the peer is busy. @param failure - what the error says of the peer */
+  async #request(
+    peer: PeerKey,
+    message: LibraryMessage,
+    failure: string,
+    signal: AbortSignal
+  ): Promise<LibraryMessage> {
+    const { request, nameOf, clock } = this.#ports
+    using limit = timeLimit(clock, PAGE_MS, signal)
     try {
-      for (answer = await list(peer, request, limit.signal); answer.type === 'busy'; ) {
-        await sleep(this.#ports.clock, Math.min(MIN_RETRY_MS + answer.retryMs, PAGE_MS), {
-          signal: limit.signal
-        })
-        answer = await list(peer, request, limit.signal)
+      for (;;) {
+        const answer = await request(peer, message, limit.signal)
+        if (answer.type !== 'busy') return answer
+        await sleep(clock, Math.min(MIN_RETRY_MS + answer.retryMs, PAGE_MS), { signal: limit.signal })
       }
     } catch (cause) {
       signal.throwIfAborted()
-      const message = `${nameOf(peer)} ${request.after ? 'stopped sending its file list' : 'cannot be reached'}`
-      throw new NodeError({ code: 'unreachable', reason: 'peer-unreachable', message }, { cause })
+      throw new NodeError(
+        { code: 'unreachable', reason: 'peer-unreachable', message: `${nameOf(peer)} ${failure}` },
+        { cause }
+      )
     }
+  }
+
+  async #ask(peer: PeerKey, request: FolderRequest, signal: AbortSignal): Promise<FolderPage> {
+    const { nameOf } = this.#ports
+    const failure = request.after ? 'stopped sending its file list' : 'cannot be reached'
+    const answer = await this.#request(peer, { type: 'list', ...request }, failure, signal)
     if (answer.type === 'unsupported' && request.newest) return { items: [], more: false, listing: 'whole' }
     if (answer.type === 'unsupported' && request.after === undefined) throw new ListUnsupported()
     if (answer.type === 'listed' && answers(answer, request)) return answer

@@ -196,7 +196,8 @@ export async function logout(): Promise<void> {
   session.value = 'closed'
 }
 
-async function send(
+/** For a response that is neither JSON nor a file. @throws as `ask` */
+export async function send(
   name: OperationName,
   { body, signal, headers, ...parts }: AnyCall = {}
 ): Promise<Response> {

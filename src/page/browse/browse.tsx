@@ -8,6 +8,7 @@ import { folderTarget } from '../../base/hit-folders.ts'
 import { SORTS } from '../../base/item-order.ts'
 import type { Listing, ListingRequest } from '../../node/api/listing-shapes.ts'
 import { catalogChanges, downloads, nameOf, peers, shares, status, versionOf } from '../api/live.ts'
+import { Cover } from '../files/cover.tsx'
 import { type Located, type Pager, usePager } from '../files/pager.ts'
 import { folderRow, isPeer, isTrack, type Line, linesOf, outermost, type Row } from '../files/rows.ts'
 import { albumWords } from '../files/words.ts'
@@ -129,7 +130,6 @@ function Folder({ at, place, path }: Where & { at: string }) {
         <Tile
           item={row}
           href={hrefOf(row)}
-          isRemote={isPeer(place)}
           isSelected={selection.selected.has(row.key)}
           onSelect={isRange =>
             selection.toggle(
@@ -316,7 +316,11 @@ function Heading({
   if (place.startsWith(DOWNLOAD)) crumbs.unshift({ name: w.transfers, href: pathTo('transfers') })
   return (
     <header>
-      {isPeer(place) && <Island seed={place} size={44} />}
+      {path !== '' || place.startsWith(DOWNLOAD) ? (
+        <Cover folder={{ place, path }} />
+      ) : (
+        isPeer(place) && <Island seed={place} size={44} />
+      )}
       <div>
         {crumbs.length > 0 && (
           <nav class="crumbs" aria-label={w.browse.path}>

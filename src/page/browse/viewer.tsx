@@ -6,13 +6,13 @@ import type { Listing, ListingRequest } from '../../node/api/listing-shapes.ts'
 import { View } from '../files/file-view.tsx'
 import type { Located } from '../files/pager.ts'
 import { rowOf } from '../files/rows.ts'
+import { versionKey } from '../files/thumbnails.ts'
 import { albumWords } from '../files/words.ts'
 import { getAll, saveAll } from '../list/actions.tsx'
 import { play } from '../player/playback.ts'
 import { explain, useAttempt } from '../ui/attempt.ts'
 import { Dialog, Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
-import { versionKey } from './thumbnails.ts'
 import { useViewed } from './tracking.ts'
 import { DeleteButton, type Trash, TrashOutcome } from './trash.tsx'
 
@@ -46,7 +46,11 @@ export function Viewer({ query, revision, listing, start, trash, isRemote, onClo
   const rows = item === undefined ? [] : [rowOf(item, query.place, 0)]
   const failure = error === undefined ? trouble : explain(error)
   return (
-    <Dialog title={w.preview} class="viewer" onClose={onClose}>
+    <Dialog
+      title={w.preview}
+      class={item?.mime.startsWith('video/') ? 'viewer wide' : 'viewer'}
+      onClose={onClose}
+    >
       <header>
         <h2 aria-live="polite" title={item?.name}>
           <bdi>{item?.name ?? w.preview}</bdi>
@@ -61,7 +65,7 @@ export function Viewer({ query, revision, listing, start, trash, isRemote, onClo
         ) : (
           <View
             key={versionKey({ ...item, target })}
-            hit={{ ...item, cid: target }}
+            hit={{ ...item, place: query.place, cid: target }}
             onPlay={() => play(rows)}
           />
         )}

@@ -3,6 +3,7 @@
  */
 
 import { useEffect, useState } from 'preact/hooks'
+import { hasThumbnail } from '../../base/covers.ts'
 import type { Hit } from '../../node/api/api.ts'
 import { read, ticket } from '../api/client.ts'
 import { type Explanation, explain } from '../ui/attempt.ts'
@@ -10,6 +11,7 @@ import { kindOf, viewOf } from '../ui/kinds.ts'
 import { Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 import { isHeic, showsHeic } from './heic.ts'
+import { fetchThumbnail, type Thumbnail, useBlobUrl } from './thumbnails.ts'
 import { albumWords } from './words.ts'
 
 /** Of a text, bytes. */
@@ -18,15 +20,18 @@ const TEXT_BYTES = 32 * 1024
 const MOST_LINES = 15
 /** A larger picture is fetched only by who wants to have it, bytes. */
 export const PICTURE_BYTES = 40e6
+/** A smaller picture is shown as it is, with its animation and transparency. */
+const REDUCED_BYTES = 250_000
 
 /** `cid` is any target that the node can read. */
-type Shown = Pick<Hit, 'cid' | 'name' | 'size' | 'mime'> & { version?: string | undefined }
+type Shown = Pick<Hit, 'cid' | 'name' | 'size' | 'mime'> & { place: string; version?: string | undefined }
 
 /** @param onPlay - hands an audio file to the player */
 export function View({ hit, onPlay }: { hit: Shown; onPlay(): void }) {
   const w = words.value
   const view = viewOf(hit.mime)
   const [isPlaying, setPlaying] = useState(false)
+  if (hit.mime === 'application/pdf') return <PdfLink hit={hit} />
   if (view === undefined) return <p class="none">{w.noPreview}</p>
   if (view === 'text') return <Text hit={hit} />
   if (view === 'player' && !isPlaying)
@@ -42,26 +47,86 @@ export function View({ hit, onPlay }: { hit: Shown; onPlay(): void }) {
   if (isHeic(hit.mime) && !showsHeic())
     return <p class="none">{showsHeic() === false && albumWords.value.heic}</p>
   if (view === 'picture' && hit.size > PICTURE_BYTES) return <p class="none">{w.tooLarge}</p>
+  if (hasThumbnail(hit) && hit.size > REDUCED_BYTES) return <ReducedPicture hit={hit} />
   return <Media hit={hit} isPicture={view === 'picture'} />
 }
 
-/** The address holds a ticket for this file alone. */
-function Media({ hit, isPicture }: { hit: Shown; isPicture: boolean }) {
+/** The large thumbnail, and the original on request or if there are no thumbnails. */
+function ReducedPicture({ hit }: { hit: Shown }) {
   const w = words.value
-  const [trouble, setTrouble] = useState<Explanation>('')
-  const [path, setPath] = useState<string>()
-  const [state, setState] = useState<'coming' | 'here' | 'sound-only' | 'failed'>('coming')
+  const [thumbnail, setThumbnail] = useState<Thumbnail>()
+  const [wantsOriginal, setWantsOriginal] = useState(false)
+  const url = useBlobUrl(thumbnail?.blob)
   useEffect(() => {
-    // A page reuses a picture that it has loaded from the same URL, without asking the node.
-    const version = hit.version === undefined ? '' : `&version=${encodeURIComponent(hit.version)}`
-    ticket(hit.cid).then(
-      url => setPath(url + version),
+    const ended = new AbortController()
+    fetchThumbnail({ place: hit.place, target: hit.cid, size: 'large' }, ended.signal).then(
+      setThumbnail,
       error => {
-        setTrouble(explain(error))
-        setState('failed')
+        console.debug('the picture could not be reduced', error)
+        // Another peer may have the file.
+        if (!ended.signal.aborted) setWantsOriginal(true)
       }
     )
+    return () => ended.abort()
   }, [hit.cid, hit.version])
+  if (wantsOriginal || thumbnail?.isUnsupported) return <Media hit={hit} isPicture />
+  return (
+    <div class="stage" aria-busy={thumbnail === undefined}>
+      {url !== undefined ? (
+        <img src={url} alt={hit.name} />
+      ) : (
+        <p>
+          {thumbnail === undefined ? (
+            <>
+              <Wave /> {w.loadingPreview}
+            </>
+          ) : (
+            albumWords.value.noThumbnail
+          )}
+        </p>
+      )}
+      {thumbnail !== undefined && (
+        <button type="button" class="to-original" onClick={() => setWantsOriginal(true)}>
+          {albumWords.value.original(w.f.bytes(hit.size))}
+        </button>
+      )}
+    </div>
+  )
+}
+
+/** A link, because a browser blocks a tab that a script opens after a wait. */
+function PdfLink({ hit }: { hit: Shown }) {
+  const [url, trouble] = useTicket(hit)
+  if (trouble !== '') return <p class="trouble">{trouble}</p>
+  return (
+    <p class="stage">
+      <a class="button" href={url && `${url}&pdf=true`} target="_blank" rel="noopener noreferrer">
+        {albumWords.value.openPdf}
+      </a>
+    </p>
+  )
+}
+
+/** The address holds a ticket for this file alone. */
+function useTicket({ cid, version }: Shown): [url: string | undefined, trouble: Explanation] {
+  const [url, setUrl] = useState<string>()
+  const [trouble, setTrouble] = useState<Explanation>('')
+  useEffect(() => {
+    // A page reuses a picture that it has loaded from the same URL, without asking the node.
+    const suffix = version === undefined ? '' : `&version=${encodeURIComponent(version)}`
+    ticket(cid).then(
+      given => setUrl(given + suffix),
+      error => setTrouble(explain(error))
+    )
+  }, [cid, version])
+  return [url, trouble]
+}
+
+function Media({ hit, isPicture }: { hit: Shown; isPicture: boolean }) {
+  const w = words.value
+  const [path, trouble] = useTicket(hit)
+  const [loaded, setState] = useState<'coming' | 'here' | 'sound-only' | 'failed'>('coming')
+  const state = trouble === '' ? loaded : 'failed'
   // A browser that lacks the video's codec plays its sound, and reports no error.
   const onSize = ({ currentTarget }: { currentTarget: HTMLVideoElement }): void =>
     setState(hit.mime.startsWith('video/') && currentTarget.videoWidth === 0 ? 'sound-only' : 'here')

@@ -1,5 +1,5 @@
 /**
- * The rows of the list that shows search results, folders and what is new. Pure.
+ * The rows of the list that shows search results and folders. Pure.
  */
 import { folderOf, folderTarget } from '../../base/hit-folders.ts'
 import type { Listing, ListingItem } from '../../node/api/listing-shapes.ts'

@@ -17,6 +17,9 @@ const en = {
   noVideo:
     'This browser cannot display this video. Phones often record in HEVC, which not every browser supports. Save the video and open it in a video player.',
   noHeic: 'No preview',
+  noThumbnail: 'No preview is available. The picture may be damaged, too large or no longer shared.',
+  original: (size: string) => `Show original (${size})`,
+  openPdf: 'Open PDF in a new tab',
   delete: 'Delete',
   deleteOwn: (n: number) => `Delete mine (${number(n)})`,
   deleted: (n: number) => `Moved ${words.value.files(n)} to the trash.`,
@@ -35,6 +38,10 @@ const es: typeof en = {
   noVideo:
     'Este navegador no puede mostrar este vídeo. Los móviles suelen grabar en HEVC, que no todos los navegadores admiten. Guarda el vídeo y ábrelo en un reproductor.',
   noHeic: 'Sin vista previa',
+  noThumbnail:
+    'No hay vista previa. Puede que la imagen esté dañada, sea demasiado grande o ya no se comparta.',
+  original: size => `Ver original (${size})`,
+  openPdf: 'Abrir el PDF en una pestaña nueva',
   delete: 'Eliminar',
   deleteOwn: n => `Eliminar los míos (${number(n)})`,
   deleted: n => `Has movido ${words.value.files(n)} a la papelera.`,

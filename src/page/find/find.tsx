@@ -61,10 +61,17 @@ function Life() {
   const counted = w.filesAndFolders(count - folders, count === folders ? folders : 0)
   const isAsking = search.phase.value === 'asking'
   const isUnfiltered = !isNarrowed(search.filter.value)
+  const isEmpty =
+    isUnfiltered && !isAsking && count === 0 && search.failure.value === '' && !search.isStopped.value
   return (
-    <div class="life" role="status">
+    <div class={isEmpty ? 'life nothing' : 'life'} role="status">
       {isAsking && <Wave />}
-      <p>
+      {isEmpty && (
+        <h2>
+          <bdi>{w.none(search.text.value)}</bdi>
+        </h2>
+      )}
+      <p hidden={isEmpty}>
         {search.failure.value !== '' && (
           <>
             <span class="trouble">
@@ -94,10 +101,8 @@ function Life() {
           ))}
         </p>
       )}
-      {isUnfiltered && !isAsking && count === 0 && search.failure.value === '' && !search.isStopped.value && (
-        <WantLine text={search.text.value} />
-      )}
       <Coverage />
+      {isEmpty && <WantLine text={search.text.value} />}
     </div>
   )
 }

@@ -18,7 +18,6 @@ export function WantLine({ text }: { text: string }) {
   }
   return (
     <p>
-      <b>{w.none(text)}</b>{' '}
       {isSaved ? (
         w.told
       ) : (

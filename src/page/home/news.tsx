@@ -3,18 +3,23 @@
  */
 import { signal } from '@preact/signals'
 import { useEffect, useMemo, useState } from 'preact/hooks'
+import { folderOf, nameIn } from '../../base/hit-folders.ts'
 import type { News } from '../../node/api/api.ts'
 import { ask, isViewer } from '../api/client.ts'
 import { groupFolders } from '../api/folders.ts'
 import { nameOf, peers } from '../api/live.ts'
-import { folderRow, type Row } from '../files/rows.ts'
-import { FileList } from '../list/file-list.tsx'
+import { Cover } from '../files/cover.tsx'
+import { folderRow, linesOf, type Row } from '../files/rows.ts'
+import { GetButton } from '../list/get-button.tsx'
+import { Holders, PlayButton, Select } from '../list/row-line.tsx'
 import { useSelection } from '../list/selection.ts'
 import { SelectionBar } from '../list/selection-bar.tsx'
 import { albumAt } from '../search/albums.ts'
+import { pathToFolder } from '../ui/places.ts'
+import { isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
 
-const SHOWN = 6
+const SHOWN = { wide: 12, narrow: 6 }
 const NAMED_PEERS = 3
 /** No event reports a late answer or a change of a restricted share, ms. */
 const RETRY_MS = 3_000
@@ -66,16 +71,45 @@ export function NewFolders({ rows }: { rows: readonly Row[] }) {
   const w = words.value
   const selection = useSelection()
   const [isAll, setAll] = useState(false)
-  const shown = useMemo(() => (isAll ? rows : rows.slice(0, SHOWN)), [rows, isAll])
+  const most = SHOWN[isWide.value ? 'wide' : 'narrow']
+  const shown = isAll ? rows : rows.slice(0, most)
+  const lines = linesOf(shown, () => undefined)
   const { unanswered, cut } = news.value
   const named = (all: string[]): string =>
     w.coverage.nodes(all.slice(0, NAMED_PEERS).map(nameOf), Math.max(0, all.length - NAMED_PEERS))
   return (
     <section class="news" aria-label={w.news.title}>
       <h2>{w.news.title}</h2>
-      <FileList label={w.browse.items} kind="news" rows={shown} selection={selection} />
+      <ul class="covers" aria-label={w.browse.items}>
+        {shown.map((row, i) => (
+          <li key={row.key}>
+            <a
+              href={pathToFolder(row.place, row.path)}
+              title={`${row.path}\n${w.news.since(w.f.date(row.modified))}`}
+            >
+              <Cover folder={row} />
+              <b class="name">
+                <bdi>{row.name}</bdi>
+              </b>
+            </a>
+            <p class="in-folder">
+              <bdi>{nameIn(folderOf(row.path)) || w.files(row.files)}</bdi>
+            </p>
+            <Holders row={row} />
+            <span class="col-get">
+              <GetButton row={row} />
+            </span>
+            <Select
+              name={row.name}
+              isSelected={selection.has(row)}
+              onSelect={isRange => selection.toggle(lines, i, isRange)}
+            />
+            <PlayButton row={row} />
+          </li>
+        ))}
+      </ul>
       <p>
-        {rows.length > SHOWN && (
+        {rows.length > most && (
           <button type="button" class="link" aria-expanded={isAll} onClick={() => setAll(!isAll)}>
             {isAll ? w.list.fewer : w.group.showAll(rows.length)}
           </button>

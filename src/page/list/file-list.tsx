@@ -24,11 +24,11 @@ interface Props {
   label: string
   /** Undefined for a row that is not loaded. */
   rows: ReadonlyArray<Row | undefined>
-  /** `folder`: all rows have one holder and one parent. `news`: each has a date. */
-  kind: 'results' | 'folder' | 'news'
+  /** `folder`: all rows have one holder and one parent. */
+  kind: 'results' | 'folder'
   selection: Selection
-  order?: Order
-  onOrder?(next: Order): void
+  order: Order
+  onOrder(next: Order): void
   /** Words to mark in names. */
   marked?: string
   hrefOf?(folder: Row): string
@@ -118,7 +118,7 @@ function extend(selection: Selection, from: Line, to: Line, all: readonly Line[]
   selection.set(isBack ? [from] : [from, to], !isBack, all)
 }
 
-function Headings({ kind, order, onOrder, selection, lines }: Props & { lines: readonly Line[] }) {
+function Headings({ order, onOrder, selection, lines }: Props & { lines: readonly Line[] }) {
   const w = words.value
   const columns = ['name', 'holders', 'modified', 'format', 'duration', 'size'] as const
   const isAny = selection.selected.size > 0
@@ -135,25 +135,21 @@ function Headings({ kind, order, onOrder, selection, lines }: Props & { lines: r
         <span aria-hidden="true">{w.list.selectAll}</span>
       </label>
       {columns.map(sort => {
-        const label = kind === 'news' && sort === 'modified' ? w.news.since : w.list.columns[sort]
-        const now = order?.sort === sort ? order.order : undefined
+        const label = w.list.columns[sort]
+        const now = order.sort === sort ? order.order : undefined
         const isUp = now === undefined ? sort === 'name' || sort === 'format' : now === 'desc'
         return (
           <span key={sort} class={`col-${sort}`}>
-            {onOrder === undefined ? (
-              label
-            ) : (
-              <button
-                type="button"
-                class="link"
-                data-repeats
-                data-order={now}
-                aria-pressed={now !== undefined}
-                onClick={() => onOrder({ sort, order: isUp ? 'asc' : 'desc' })}
-              >
-                {label}
-              </button>
-            )}
+            <button
+              type="button"
+              class="link"
+              data-repeats
+              data-order={now}
+              aria-pressed={now !== undefined}
+              onClick={() => onOrder({ sort, order: isUp ? 'asc' : 'desc' })}
+            >
+              {label}
+            </button>
           </span>
         )
       })}
@@ -166,7 +162,7 @@ export function SortMenu({
   kind,
   order: { sort, order },
   onOrder
-}: Required<Pick<Props, 'kind' | 'order' | 'onOrder'>>) {
+}: Pick<Props, 'kind' | 'order' | 'onOrder'>) {
   const w = words.value
   const absent = kind === 'folder' ? 'holders' : 'modified'
   return (

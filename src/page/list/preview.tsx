@@ -1,5 +1,5 @@
 /**
- * The chosen file: its content, who has it, and how to get it. Beside the list, or above it on a phone.
+ * The chosen file: its content, who has it, and how to get it. Beside the list, or above it on a phone and for a video.
  */
 import type { ComponentChildren } from 'preact'
 import { folderOf } from '../../base/hit-folders.ts'
@@ -25,20 +25,27 @@ interface Props {
 }
 
 export function Preview({ row, onClose }: Props) {
-  if (isWide.value) return <Details row={row} onClose={onClose} />
-  return <InDialog onClose={onClose}>{close => <Details row={row} onClose={close} />}</InDialog>
+  const isVideo = kindOf(row.mime) === 'video'
+  if (isWide.value && !isVideo) return <Details row={row} onClose={onClose} />
+  return (
+    <InDialog isWide={isVideo} onClose={onClose}>
+      {close => <Details row={row} onClose={close} />}
+    </InDialog>
+  )
 }
 
 function InDialog({
+  isWide: wide,
   onClose,
   children
 }: {
+  isWide: boolean
   onClose(): void
   children(close: () => void): ComponentChildren
 }) {
   const close = useCloseOnBack(true, onClose)
   return (
-    <Dialog title={words.value.preview} onClose={close}>
+    <Dialog title={words.value.preview} class={wide ? 'wide' : ''} onClose={close}>
       {children(close)}
     </Dialog>
   )

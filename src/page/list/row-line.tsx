@@ -5,6 +5,7 @@
 import { folderOf } from '../../base/hit-folders.ts'
 import { soundLine, tagLine } from '../../base/tag-line.ts'
 import { nameOf } from '../api/live.ts'
+import { Cover, FileIcon } from '../files/cover.tsx'
 import { isOffline, isTrack, type Line, type Row } from '../files/rows.ts'
 import { play, track } from '../player/playback.ts'
 import { Icon } from '../ui/icon.tsx'
@@ -19,7 +20,7 @@ const NAMED_HOLDERS = 2
 interface Props {
   row: Row
   line: Line
-  kind: 'results' | 'folder' | 'news'
+  kind: 'results' | 'folder'
   /** Where a folder leads. */
   href: string
   marked: string
@@ -45,11 +46,12 @@ export function RowLine({
   const w = words.value
   const { name, isFolder, tags, matches = [] } = row
   const above = kind === 'folder' || line.depth > 0 ? '' : folderOf(row.path)
-  const mayPlay = (isFolder ? row.hasAudio !== false : isTrack(row)) && !isOffline(row)
+  // In a folder, the heading has the artist and the album.
+  const isRepetition = kind === 'folder' && tags?.title !== undefined && name.includes(tags.title)
   const isPlaying = track.value?.place === row.place && track.value.path === row.path
   return (
     <div
-      class={`line ${kind === 'results' ? 'hit' : ''} ${row.isHeading ? 'heading' : ''} ${isChosen ? 'chosen' : ''} ${isPlaying ? 'playing' : ''}`}
+      class={`line ${isFolder ? 'folder' : ''} ${kind === 'results' ? 'hit' : ''} ${row.isHeading ? 'heading' : ''} ${isChosen ? 'chosen' : ''} ${isPlaying ? 'playing' : ''}`}
       style={{ '--depth': line.depth }}
     >
       <Select name={name} isSelected={isSelected} onSelect={onSelect} />
@@ -65,6 +67,7 @@ export function RowLine({
             <Icon name="expand" />
           </button>
         )}
+        {isFolder ? <Cover folder={row} /> : <FileIcon mime={row.mime} />}
         {isFolder ? (
           <a class="name" href={href} title={name}>
             <Marked text={name} words={marked} />
@@ -88,7 +91,7 @@ export function RowLine({
         )}
         {row.showsMatches && !row.isHeading && <span class="matches">{w.list.matches(matches.length)}</span>}
         {row.offlineFiles && <span class="matches">{w.list.offlineFiles(row.offlineFiles)}</span>}
-        {tags && (
+        {tags && !isRepetition && (
           <span class="music-tags">
             <Marked text={tagLine(tags)} words={marked} />
           </span>
@@ -104,22 +107,28 @@ export function RowLine({
         </span>
       </p>
       <span class="col-play">
-        {mayPlay && (
-          <button
-            type="button"
-            class="icon"
-            aria-label={w.player.playNamed(name)}
-            title={w.player.play}
-            onClick={() => play([row])}
-          >
-            <Icon name="play" />
-          </button>
-        )}
+        <PlayButton row={row} />
       </span>
       <span class="col-get">
         <GetButton row={row} />
       </span>
     </div>
+  )
+}
+
+export function PlayButton({ row }: { row: Row }) {
+  const { player } = words.value
+  if (!(row.isFolder ? row.hasAudio !== false : isTrack(row)) || isOffline(row)) return null
+  return (
+    <button
+      type="button"
+      class="icon"
+      aria-label={player.playNamed(row.name)}
+      title={player.play}
+      onClick={() => play([row])}
+    >
+      <Icon name="play" />
+    </button>
   )
 }
 
@@ -140,7 +149,7 @@ export function Select({
   )
 }
 
-function Holders({ row: { holders, have } }: { row: Row }) {
+export function Holders({ row: { holders, have } }: { row: Row }) {
   const w = words.value
   const present = holders.filter(({ state }) => state !== 'denied')
   const named = present

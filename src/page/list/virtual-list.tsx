@@ -8,7 +8,7 @@ import { isWide } from '../ui/wide.ts'
 import { drawnRange } from './drawn-range.ts'
 
 /** Px. */
-const ROW_HEIGHT = { wide: 34, narrow: 60 }
+const ROW_HEIGHT = { wide: 38, narrow: 60 }
 const TILE_WIDTH = 168
 const MIN_COLUMNS = 3
 /** Pages that are scrolled past faster than this are not fetched, ms. */

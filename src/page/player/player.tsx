@@ -2,86 +2,49 @@
  * The player below every view.
  */
 
-import type { RefObject } from 'preact'
-import { useEffect, useRef, useState } from 'preact/hooks'
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { folderOf } from '../../base/hit-folders.ts'
 import { soundLine } from '../../base/tag-line.ts'
-import { ticket } from '../api/client.ts'
-import { isOnline } from '../api/live.ts'
-import { isPeer } from '../files/rows.ts'
+import { nameOf } from '../api/live.ts'
+import { KindIcon } from '../files/cover.tsx'
+import { useBlobUrl } from '../files/thumbnails.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { Icon } from '../ui/icon.tsx'
 import { Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
-import { hasNext, index, playlist, skip, skipped, step, stop, track, tracks } from './playback.ts'
+import { Deck, isPaused, outage } from './deck.ts'
+import { hasNext, index, playlist, skipped, stop, track, tracks } from './playback.ts'
 import { coverOf, type Track } from './tracks.ts'
-
-/** How long a track waits for a source, ms. */
-const SOURCE_MS = 10_000
 
 export function Player() {
   const w = words.value
   const current = track.value
   // One element plays all tracks: phones let it continue without another tap.
   const audio = useRef<HTMLAudioElement>(null)
-  const [{ isPaused, isWaiting, time, length }, setState] = useState({
-    isPaused: false,
-    isWaiting: true,
-    time: 0,
-    length: 0
-  })
-  const direction = useRef<1 | -1>(1)
+  const [deck, setDeck] = useState<Deck>()
+  useLayoutEffect(() => {
+    const made = new Deck(audio.current as HTMLAudioElement)
+    setDeck(made)
+    return made.start()
+  }, [])
+  const [{ hasData, time, length }, setState] = useState({ hasData: false, time: 0, length: 0 })
   const cover = useCover(current)
-  const move = (by: 1 | -1): void => {
-    direction.current = by
-    step(by)
-  }
   const read = ({
-    currentTarget: { paused, error, readyState, currentTime, duration }
+    currentTarget: { readyState, currentTime, duration }
   }: {
     currentTarget: HTMLAudioElement
   }): void =>
     setState({
-      isPaused: paused || error !== null,
-      isWaiting: !paused && error === null && readyState < HTMLMediaElement.HAVE_FUTURE_DATA,
+      hasData: readyState >= HTMLMediaElement.HAVE_FUTURE_DATA,
       time: currentTime,
       length: Number.isFinite(duration) ? duration : 0
     })
-  const fail = (error?: unknown): void => {
-    if (current === undefined) return
-    skip(current.name, error)
-    // Otherwise Previous could not pass a broken track.
-    move(index.value === 0 ? 1 : direction.current)
-  }
-  useEffect(() => {
-    const element = audio.current
-    if (element === null || !current?.target) return undefined
-    let isCurrent = true
-    ticket(current.target).then(
-      url => {
-        if (!isCurrent) return
-        element.src = `${url}&timeoutMs=${SOURCE_MS}`
-        resume(element)
-      },
-      error => isCurrent && fail(error)
-    )
-    return () => {
-      isCurrent = false
-      // This ends its request, and with it the download.
-      element.removeAttribute('src')
-      element.load()
-    }
-  }, [current])
-  // A browser repeats a failed request several times before it reports an error.
-  useEffect(() => {
-    if (!isWaiting || current === undefined || !isPeer(current.place)) return undefined
-    const timer = setInterval(() => {
-      if (isOnline(current.place)) return
-      audio.current?.pause()
-      fail()
-    }, SOURCE_MS)
-    return () => clearInterval(timer)
-  }, [current, isWaiting])
+  const waitText =
+    outage.value === 'node'
+      ? w.player.reconnecting
+      : outage.value === 'source'
+        ? w.player.waitingFor(nameOf(current?.place ?? ''))
+        : !hasData && !isPaused.value && w.player.loading
   const folder = folderOf(current?.path ?? '')
   const {
     title = current?.name ?? w.player.looking,
@@ -91,10 +54,12 @@ export function Player() {
       .slice(artist ? -1 : -2)
       .join(' / ')
   } = current?.tags ?? {}
-  useMediaSession(audio, { title, artist, album, artwork: cover === undefined ? [] : [{ src: cover }] }, move)
+  useMediaSession(deck, { title, artist, album, artwork: cover === undefined ? [] : [{ src: cover }] })
   return (
     <section class="player" aria-label={w.player.title}>
-      {cover === undefined ? <span class="cover" /> : <img class="cover" src={cover} alt="" />}
+      <span class="cover" data-kind="sound">
+        {cover === undefined ? <KindIcon kind="sound" /> : <img src={cover} alt="" />}
+      </span>
       <p role="status">
         <b title={current?.name}>
           <bdi>{title}</bdi>
@@ -120,14 +85,14 @@ export function Player() {
           name="previous"
           label={w.browse.previous}
           isOff={index.value === 0}
-          onClick={() => move(-1)}
+          onClick={() => deck?.move(-1)}
         />
         <Control
-          name={isPaused ? 'play' : 'pause'}
-          label={isPaused ? w.player.play : w.pause}
-          onClick={() => (isPaused ? resume(audio.current) : audio.current?.pause())}
+          name={isPaused.value ? 'play' : 'pause'}
+          label={isPaused.value ? w.player.play : w.pause}
+          onClick={() => (isPaused.value ? deck?.play() : deck?.pause())}
         />
-        <Control name="next" label={w.browse.next} isOff={!hasNext.value} onClick={() => move(1)} />
+        <Control name="next" label={w.browse.next} isOff={!hasNext.value} onClick={() => deck?.move(1)} />
         <Control name="stop" label={w.stop} onClick={stop} />
       </div>
       <div class="seek">
@@ -138,12 +103,12 @@ export function Player() {
           max={length}
           step="any"
           value={time}
-          onInput={({ currentTarget }) => seek(audio.current, currentTarget.valueAsNumber)}
+          onInput={({ currentTarget }) => deck?.seek(currentTarget.valueAsNumber)}
         />
         <span>
-          {isWaiting ? (
+          {waitText ? (
             <>
-              <Wave /> {w.player.loading}
+              <Wave /> <bdi>{waitText}</bdi>
             </>
           ) : (
             `${clock(time)} / ${clock(length)}`
@@ -170,12 +135,7 @@ export function Player() {
         onSeeking={read}
         onTimeUpdate={read}
         onDurationChange={read}
-        onPlaying={() => (direction.current = 1)}
-        onEnded={() => move(1)}
-        onError={event => {
-          read(event)
-          fail()
-        }}
+        onCanPlay={read}
       />
     </section>
   )
@@ -202,58 +162,42 @@ function Control({
   )
 }
 
-function resume(element: HTMLAudioElement | null): void {
-  if (element?.error) element.load()
-  element?.play().catch(error => console.debug('playback did not start', error))
-}
-
-function seek(element: HTMLAudioElement | null, seconds: number): void {
-  if (element !== null) element.currentTime = seconds
-}
-
 function clock(seconds: number): string {
   return soundLine({ duration: seconds }) || '0:00'
 }
 
+/** The last cover stays until that of the next track is known, so that it does not flicker within an album. */
 function useCover(current: Track | undefined): string | undefined {
-  const [url, setUrl] = useState<string>()
-  const [place, folder] = [current?.place, folderOf(current?.path ?? '')]
+  const [blob, setBlob] = useState<Blob>()
   useEffect(() => {
     const ended = new AbortController()
-    const load = async (): Promise<void> => {
-      const target = place && (await coverOf(place, folder, ended.signal))
-      const found = target && (await ticket(target))
-      if (found && !ended.signal.aborted) setUrl(found)
-    }
-    setUrl(undefined)
-    load().catch(error => console.debug('the cover could not be loaded', error))
+    if (current !== undefined)
+      void coverOf(current, ended.signal)
+        .catch(error => void console.debug('the cover could not be loaded', error))
+        .then(found => ended.signal.aborted || setBlob(found))
     return () => ended.abort()
-  }, [place, folder])
-  return url
+  }, [current])
+  return useBlobUrl(blob)
 }
 
 /** Connects the system's media keys and lock screen. A video of the page pauses the music. */
-function useMediaSession(
-  audio: RefObject<HTMLAudioElement | null>,
-  metadata: MediaMetadataInit,
-  move: (by: 1 | -1) => void
-): void {
+function useMediaSession(deck: Deck | undefined, metadata: MediaMetadataInit): void {
   const session: MediaSession | undefined = navigator.mediaSession
   useEffect(() => {
     if (session) session.metadata = new MediaMetadata(metadata)
   }, [JSON.stringify(metadata)])
   useEffect(() => {
     const handlers: Array<[MediaSessionAction, MediaSessionActionHandler]> = [
-      ['play', () => resume(audio.current)],
-      ['pause', () => audio.current?.pause()],
-      ['previoustrack', () => move(-1)],
-      ['nexttrack', () => move(1)],
-      ['seekto', ({ seekTime = 0 }) => seek(audio.current, seekTime)],
+      ['play', () => deck?.play()],
+      ['pause', () => deck?.pause()],
+      ['previoustrack', () => deck?.move(-1)],
+      ['nexttrack', () => deck?.move(1)],
+      ['seekto', ({ seekTime = 0 }) => deck?.seek(seekTime)],
       ['stop', stop]
     ]
     for (const [action, handler] of handlers) session?.setActionHandler(action, handler)
     const ended = new AbortController()
-    addEventListener('play', ({ target }) => target !== audio.current && audio.current?.pause(), {
+    addEventListener('play', ({ target }) => target instanceof HTMLVideoElement && deck?.pause(), {
       capture: true,
       signal: ended.signal
     })
@@ -262,5 +206,5 @@ function useMediaSession(
       for (const [action] of handlers) session?.setActionHandler(action, null)
       if (session) session.metadata = null
     }
-  }, [])
+  }, [deck])
 }

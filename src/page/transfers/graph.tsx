@@ -27,7 +27,7 @@ export function Graph() {
         <path class="line" d={`M0 ${paths.middle}H${WIDTH}`} />
       </svg>
       <p class="minutes" aria-hidden="true">
-        {[5, 4, 3, 2, 1, 0].map(minute => (
+        {[5, 0].map(minute => (
           <span key={minute}>{w.minutesAgo(minute)}</span>
         ))}
       </p>

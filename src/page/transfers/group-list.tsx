@@ -11,13 +11,15 @@ import { words } from '../words/words.ts'
 import type { Group } from './groups.ts'
 
 const SHOWN = 5
+/** The rows of a smaller group name their peer and folder themselves. */
+const LEAST_FOR_HEADING = 3
 
 interface Props<Item> {
   label: string
   groups: ReadonlyArray<Group<Item>>
   actions?(group: Group<Item>): ComponentChild
-  /** An `li` with a key. */
-  children(item: Item, group: Group<Item>): ComponentChild
+  /** An `li` with a key. @param origin - undefined below the heading of its group */
+  children(item: Item, group: Group<Item>, origin: ComponentChild): ComponentChild
 }
 
 export function GroupList<Item>({ label, groups, actions, children }: Props<Item>) {
@@ -29,26 +31,12 @@ export function GroupList<Item>({ label, groups, actions, children }: Props<Item
   )
   const { from, visible } = partOf(lines, page)
   const heading = (group: Group<Item>) => {
-    const { key, peer, folder, items } = group
+    const { key, peer, items } = group
     const isOpen = open.includes(key)
     return (
       <li key={key} class="group-head">
         {peer !== '' && <Island seed={peer} size={22} />}
-        <p>
-          {peer === '' ? (
-            w.queue.noPeer
-          ) : (
-            <BrowseLink at={peer}>
-              <bdi>{nameOf(peer)}</bdi>
-            </BrowseLink>
-          )}
-          {folder !== '' && (
-            <>
-              {' '}
-              · <bdi>{folder}</bdi>
-            </>
-          )}
-        </p>
+        <Origin group={group} />
         {items.length > SHOWN && (
           <button
             type="button"
@@ -74,14 +62,35 @@ export function GroupList<Item>({ label, groups, actions, children }: Props<Item
               <h3>{w.queue.stages[group.stage]}</h3>
             </li>
           )
+          const hasHeading = group.items.length >= LEAST_FOR_HEADING
           return [
             ...(group.stage === before?.stage ? [] : [stage]),
-            ...(group === before ? [] : [heading(group)]),
-            children(item, group)
+            ...(group === before || !hasHeading ? [] : [heading(group)]),
+            children(item, group, hasHeading ? undefined : <Origin group={group} />)
           ]
         })}
       </ul>
       <Pages label={label} from={from} count={lines.length} onTurn={setPage} />
     </>
+  )
+}
+
+function Origin({ group: { peer, folder } }: { group: Group<unknown> }) {
+  return (
+    <p class="origin" title={folder}>
+      {peer === '' ? (
+        words.value.queue.noPeer
+      ) : (
+        <BrowseLink at={peer}>
+          <bdi>{nameOf(peer)}</bdi>
+        </BrowseLink>
+      )}
+      {folder !== '' && (
+        <>
+          {' '}
+          · <bdi>{folder}</bdi>
+        </>
+      )}
+    </p>
   )
 }

@@ -2,6 +2,7 @@
  * Transfers: what is moving, and how long will it take?
  */
 
+import type { ComponentChild } from 'preact'
 import { useState } from 'preact/hooks'
 import type { Download, Upload } from '../../node/api/api.ts'
 import { ApiError, checkTicket, isAdmin, isViewer, ticket } from '../api/client.ts'
@@ -19,6 +20,7 @@ import {
   status,
   uploads
 } from '../api/live.ts'
+import { Cover } from '../files/cover.tsx'
 import { FollowButton } from '../follow/follow-button.tsx'
 import { albumsByCid } from '../search/albums.ts'
 import { pastedLinks } from '../search/search.ts'
@@ -69,8 +71,13 @@ export function Transfers() {
           groups={downloadGroups(listed, status.value?.downloads ?? '')}
           actions={group => <GroupActions group={group} />}
         >
-          {(download, { stage }) => (
-            <DownloadRow key={download.id} download={download} isWaiting={stage === 'waiting'} />
+          {(download, { stage }, origin) => (
+            <DownloadRow
+              key={download.id}
+              download={download}
+              isWaiting={stage === 'waiting'}
+              origin={origin}
+            />
           )}
         </GroupList>
       </section>
@@ -81,7 +88,9 @@ export function Transfers() {
           <p class="empty">{w.nothingOut}</p>
         )}
         <GroupList label={w.goingOut} groups={uploadGroups(named)}>
-          {upload => <UploadRow key={`${upload.peerId} ${upload.cid}`} upload={upload} />}
+          {(upload, _, origin) => (
+            <UploadRow key={`${upload.peerId} ${upload.cid}`} upload={upload} origin={origin} />
+          )}
         </GroupList>
       </section>
       {isAdmin.value && <Followed />}
@@ -120,63 +129,47 @@ function GroupActions({ group: { stage, peer, folder, items } }: { group: Group<
   )
 }
 
-function DownloadRow({ download, isWaiting }: { download: Download; isWaiting: boolean }) {
+function DownloadRow({
+  download,
+  isWaiting,
+  origin
+}: {
+  download: Download
+  isWaiting: boolean
+  origin: ComponentChild
+}) {
   const w = words.value
   const { id, state, readOnly } = download
   const { name } = groupSubfolders.value.get(download.path) ?? download
   const isFolder = download.isFolder ?? download.place?.isFolder
+  const { place } = download
+  const listed =
+    state === 'done'
+      ? { place: `download:${id}`, path: '' }
+      : place && { place: place.peerId, path: place.path }
   const link = pastedLinks.get(id)
   const givers = download.sources.filter(({ rate }) => rate > 0)
   const queued = download.sources.find(({ position }) => position !== undefined)
   return (
-    <li class="row">
-      <Badge kind={isFolder ? 'folder' : 'other'} label={labelOf(name)} />
+    <li class={origin ? 'row download' : 'row download grouped'}>
+      {isFolder && listed ? (
+        <Cover folder={listed} />
+      ) : (
+        <Badge kind={isFolder ? 'folder' : 'other'} label={labelOf(name)} />
+      )}
       <div class="what">
-        <div class="head">
-          <b title={name}>
-            {state === 'done' ? (
-              <BrowseLink at={`download:${id}`}>
-                <bdi>{name}</bdi>
-              </BrowseLink>
-            ) : (
+        <b title={name}>
+          {state === 'done' ? (
+            <BrowseLink at={`download:${id}`}>
               <bdi>{name}</bdi>
-            )}
-          </b>
-          {!isViewer.value && (
-            <span class="acts">
-              {!readOnly && isWaiting && state !== 'failed' && (
-                <Act label={w.queue.startNext} name={name} onClick={() => startNext(id)} />
-              )}
-              {!readOnly && isMoving(download) && (
-                <Act label={w.pause} name={name} onClick={() => pauseOrResume(id, 'pause')} />
-              )}
-              {state === 'done' && !isFolder && !download.decrypted && (
-                <Act label={w.open} name={name} onClick={() => openFile(download)} />
-              )}
-              {state === 'done' && isFolder && (
-                <a href={pathToFolder(`download:${id}`)} aria-label={`${w.open}: ${name}`}>
-                  {w.open}
-                </a>
-              )}
-              {state === 'done' && isFolder && link !== undefined && (
-                <FollowButton target={link} name={name} class="link" />
-              )}
-              {!readOnly && state === 'paused' && (
-                <Act label={w.resume} name={name} onClick={() => pauseOrResume(id, 'resume')} />
-              )}
-              {!readOnly && state === 'failed' && (
-                <Act label={w.retry} name={name} onClick={() => pauseOrResume(id, 'resume')} />
-              )}
-              {!readOnly && (
-                <Act
-                  label={state === 'done' ? w.removeShort : w.cancel}
-                  name={name}
-                  onClick={() => cancel(id)}
-                />
-              )}
-            </span>
+            </BrowseLink>
+          ) : (
+            <bdi>{name}</bdi>
           )}
-        </div>
+        </b>
+        {origin}
+      </div>
+      <div class="state">
         {download.names && <p>{w.selectedFiles(download.names.length)}</p>}
         {state === 'done' ? (
           <Saved download={download} />
@@ -208,6 +201,36 @@ function DownloadRow({ download, isWaiting }: { download: Download; isWaiting: b
           </>
         )}
       </div>
+      {!isViewer.value && (
+        <span class="acts">
+          {!readOnly && isWaiting && state !== 'failed' && (
+            <Act label={w.queue.startNext} name={name} onClick={() => startNext(id)} />
+          )}
+          {!readOnly && isMoving(download) && (
+            <Act label={w.pause} name={name} onClick={() => pauseOrResume(id, 'pause')} />
+          )}
+          {state === 'done' && !isFolder && !download.decrypted && (
+            <Act label={w.open} name={name} onClick={() => openFile(download)} />
+          )}
+          {state === 'done' && isFolder && (
+            <a href={pathToFolder(`download:${id}`)} aria-label={`${w.open}: ${name}`}>
+              {w.open}
+            </a>
+          )}
+          {state === 'done' && isFolder && link !== undefined && (
+            <FollowButton target={link} name={name} class="link" />
+          )}
+          {!readOnly && state === 'paused' && (
+            <Act label={w.resume} name={name} onClick={() => pauseOrResume(id, 'resume')} />
+          )}
+          {!readOnly && state === 'failed' && (
+            <Act label={w.retry} name={name} onClick={() => pauseOrResume(id, 'resume')} />
+          )}
+          {!readOnly && (
+            <Act label={state === 'done' ? w.removeShort : w.cancel} name={name} onClick={() => cancel(id)} />
+          )}
+        </span>
+      )}
     </li>
   )
 }
@@ -218,7 +241,7 @@ async function openFile({ id, path }: Download): Promise<void> {
   try {
     const url = await ticket(`download:${id}/${name}`)
     await checkTicket(url)
-    window.open(url, '_blank', 'noopener')
+    window.open(`${url}&pdf=true`, '_blank', 'noopener')
   } catch (error) {
     const isMissing = error instanceof ApiError && error.code === 'not-found'
     throw isMissing ? new Explained(words.value.fileMissing(name)) : error
@@ -237,7 +260,13 @@ function Saved({ download: { size, path, trash, renamed = [], skipped = [] } }: 
   return <Lines lines={lines} />
 }
 
-function UploadRow({ upload: { name, state, bytes, rate, position, sentAt = 0 } }: { upload: Upload }) {
+function UploadRow({
+  upload: { name, state, bytes, rate, position, sentAt = 0 },
+  origin
+}: {
+  upload: Upload
+  origin: ComponentChild
+}) {
   const w = words.value
   return (
     <li class="row">
@@ -246,6 +275,7 @@ function UploadRow({ upload: { name, state, bytes, rate, position, sentAt = 0 } 
         <b title={name}>
           <bdi>{name}</bdi>
         </b>
+        {origin}
         <p>
           {position === null
             ? `${w.sentNow(w.f.bytes(bytes))}, ${state === 'sending' ? `${w.f.bytes(rate)}/s` : w.f.time(sentAt)}.`

@@ -639,6 +639,8 @@ export const en = {
     volume: 'Volume',
     loading: 'Loading…',
     looking: 'Looking for tracks…',
+    reconnecting: 'Reconnecting…',
+    waitingFor: (name: string) => `Waiting for ${name}…`,
     position: (n: number, all: number, hasMore: boolean) =>
       `${f.number(n)} of ${f.number(all)}${hasMore ? '+' : ''} ·`,
     noTracks: 'No audio files found.',
@@ -648,7 +650,7 @@ export const en = {
 
   news: {
     title: 'New from your peers',
-    since: 'First shared',
+    since: (date: string) => `First shared: ${date}`,
     cut: (names: string) => `Showing only the newest folders from ${names}.`,
     unanswered: (names: string) => `No response yet from ${names}.`
   },

@@ -641,6 +641,8 @@ export const es: Words = {
     volume: 'Volumen',
     loading: 'Cargando…',
     looking: 'Buscando pistas…',
+    reconnecting: 'Reconectando…',
+    waitingFor: name => `Esperando a ${name}…`,
     position: (n, all, hasMore) => `${f.number(n)} de ${f.number(all)}${hasMore ? '+' : ''} ·`,
     noTracks: 'No se encontraron archivos de audio.',
     skipped: name => `Se omitió ${name}: no está disponible o este navegador no puede reproducirlo.`,
@@ -649,7 +651,7 @@ export const es: Words = {
 
   news: {
     title: 'Novedades de otros nodos',
-    since: 'Compartido el',
+    since: date => `Compartido el ${date}`,
     cut: names => `Solo se muestran las carpetas más recientes de ${names}.`,
     unanswered: names => `Aún no hay respuesta de ${names}.`
   },

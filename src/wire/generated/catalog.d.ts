@@ -494,6 +494,8 @@ export declare namespace Tags {
 export interface Sound {
     duration: number;
     bitrate: number;
+    disc: number;
+    track: number;
 }
 export declare namespace Sound {
     const codec: () => Codec<Sound>;
@@ -505,7 +507,15 @@ export declare namespace Sound {
         field: '$.bitrate';
         value: number;
     }
+    interface SoundDiscFieldEvent {
+        field: '$.disc';
+        value: number;
+    }
+    interface SoundTrackFieldEvent {
+        field: '$.track';
+        value: number;
+    }
     function encode(obj: Partial<Sound>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Sound>): Sound;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Sound>): Generator<SoundDurationFieldEvent | SoundBitrateFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Sound>): Generator<SoundDurationFieldEvent | SoundBitrateFieldEvent | SoundDiscFieldEvent | SoundTrackFieldEvent>;
 }

@@ -1795,13 +1795,23 @@ export var Sound;
                     w.uint32(16);
                     w.uint32(obj.bitrate);
                 }
+                if ((obj.disc != null && obj.disc !== 0)) {
+                    w.uint32(24);
+                    w.uint32(obj.disc);
+                }
+                if ((obj.track != null && obj.track !== 0)) {
+                    w.uint32(32);
+                    w.uint32(obj.track);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
             }, (reader, length, opts = {}) => {
                 const obj = {
                     duration: 0,
-                    bitrate: 0
+                    bitrate: 0,
+                    disc: 0,
+                    track: 0
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -1813,6 +1823,14 @@ export var Sound;
                         }
                         case 2: {
                             obj.bitrate = reader.uint32();
+                            break;
+                        }
+                        case 3: {
+                            obj.disc = reader.uint32();
+                            break;
+                        }
+                        case 4: {
+                            obj.track = reader.uint32();
                             break;
                         }
                         default: {
@@ -1837,6 +1855,20 @@ export var Sound;
                         case 2: {
                             yield {
                                 field: `${prefix}.bitrate`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.disc`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 4: {
+                            yield {
+                                field: `${prefix}.track`,
                                 value: reader.uint32()
                             };
                             break;

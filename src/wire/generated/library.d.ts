@@ -7,6 +7,8 @@ export interface LibraryMessage {
     unsupported?: Unsupported;
     list?: List;
     listed?: Listed;
+    getThumbnail?: GetThumbnail;
+    thumbnail?: Thumbnail;
 }
 export declare namespace LibraryMessage {
     const codec: () => Codec<LibraryMessage>;
@@ -88,6 +90,16 @@ export declare namespace LibraryMessage {
         value: number;
         index: number;
     }
+    interface LibraryMessageFoundSoundsDiscFieldEvent {
+        field: '$.found.sounds[].disc';
+        value: number;
+        index: number;
+    }
+    interface LibraryMessageFoundSoundsTrackFieldEvent {
+        field: '$.found.sounds[].track';
+        value: number;
+        index: number;
+    }
     interface LibraryMessageFoundNearEntriesCidFieldEvent {
         field: '$.found.near.entries[].cid';
         value: Uint8Array<ArrayBuffer>;
@@ -135,6 +147,16 @@ export declare namespace LibraryMessage {
     }
     interface LibraryMessageFoundNearSoundsBitrateFieldEvent {
         field: '$.found.near.sounds[].bitrate';
+        value: number;
+        index: number;
+    }
+    interface LibraryMessageFoundNearSoundsDiscFieldEvent {
+        field: '$.found.near.sounds[].disc';
+        value: number;
+        index: number;
+    }
+    interface LibraryMessageFoundNearSoundsTrackFieldEvent {
+        field: '$.found.near.sounds[].track';
         value: number;
         index: number;
     }
@@ -281,6 +303,16 @@ export declare namespace LibraryMessage {
         value: number;
         index: number;
     }
+    interface LibraryMessageListedItemsDiscFieldEvent {
+        field: '$.listed.items[].disc';
+        value: number;
+        index: number;
+    }
+    interface LibraryMessageListedItemsTrackFieldEvent {
+        field: '$.listed.items[].track';
+        value: number;
+        index: number;
+    }
     interface LibraryMessageListedMoreFieldEvent {
         field: '$.listed.more';
         value: boolean;
@@ -297,9 +329,33 @@ export declare namespace LibraryMessage {
         field: '$.listed.isCut';
         value: boolean;
     }
+    interface LibraryMessageGetThumbnailCidFieldEvent {
+        field: '$.getThumbnail.cid';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface LibraryMessageGetThumbnailFolderFieldEvent {
+        field: '$.getThumbnail.folder';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface LibraryMessageGetThumbnailSizeFieldEvent {
+        field: '$.getThumbnail.size';
+        value: number;
+    }
+    interface LibraryMessageGetThumbnailPublicOnlyFieldEvent {
+        field: '$.getThumbnail.publicOnly';
+        value: boolean;
+    }
+    interface LibraryMessageThumbnailJpegFieldEvent {
+        field: '$.thumbnail.jpeg';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface LibraryMessageThumbnailKindFieldEvent {
+        field: '$.thumbnail.kind';
+        value: number;
+    }
     function encode(obj: Partial<LibraryMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<LibraryMessage>): LibraryMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<LibraryMessage>): Generator<LibraryMessageFindTextFieldEvent | LibraryMessageFindCursorFieldEvent | LibraryMessageFindLimitFieldEvent | LibraryMessageFindSuggestFieldEvent | LibraryMessageFoundEntriesCidFieldEvent | LibraryMessageFoundEntriesPathFieldEvent | LibraryMessageFoundEntriesSizeFieldEvent | LibraryMessageFoundEntriesMimeFieldEvent | LibraryMessageFoundEntriesModifiedFieldEvent | LibraryMessageFoundCursorFieldEvent | LibraryMessageFoundListingFieldEvent | LibraryMessageFoundFilesFieldEvent | LibraryMessageFoundTagsArtistFieldEvent | LibraryMessageFoundTagsAlbumFieldEvent | LibraryMessageFoundTagsTitleFieldEvent | LibraryMessageFoundSoundsDurationFieldEvent | LibraryMessageFoundSoundsBitrateFieldEvent | LibraryMessageFoundNearEntriesCidFieldEvent | LibraryMessageFoundNearEntriesPathFieldEvent | LibraryMessageFoundNearEntriesSizeFieldEvent | LibraryMessageFoundNearEntriesMimeFieldEvent | LibraryMessageFoundNearEntriesModifiedFieldEvent | LibraryMessageFoundNearTagsArtistFieldEvent | LibraryMessageFoundNearTagsAlbumFieldEvent | LibraryMessageFoundNearTagsTitleFieldEvent | LibraryMessageFoundNearSoundsDurationFieldEvent | LibraryMessageFoundNearSoundsBitrateFieldEvent | LibraryMessageBusyRetryMsFieldEvent | LibraryMessageListPathFieldEvent | LibraryMessageListDepthFieldEvent | LibraryMessageListAfterPathFieldEvent | LibraryMessageListAfterShareFieldEvent | LibraryMessageListPublicOnlyFieldEvent | LibraryMessageListAlsoFieldEvent | LibraryMessageListNewestFieldEvent | LibraryMessageListedItemsPathFieldEvent | LibraryMessageListedItemsShareFieldEvent | LibraryMessageListedItemsCidFieldEvent | LibraryMessageListedItemsSizeFieldEvent | LibraryMessageListedItemsMimeFieldEvent | LibraryMessageListedItemsModifiedFieldEvent | LibraryMessageListedItemsFilesFieldEvent | LibraryMessageListedItemsEntriesCidFieldEvent | LibraryMessageListedItemsEntriesPathFieldEvent | LibraryMessageListedItemsEntriesSizeFieldEvent | LibraryMessageListedItemsEntriesMimeFieldEvent | LibraryMessageListedItemsEntriesModifiedFieldEvent | LibraryMessageListedItemsRestrictedFieldEvent | LibraryMessageListedItemsHasNamesakeFieldEvent | LibraryMessageListedItemsIsCopyFieldEvent | LibraryMessageListedItemsDurationFieldEvent | LibraryMessageListedItemsBitrateFieldEvent | LibraryMessageListedItemsKeepsNameFieldEvent | LibraryMessageListedItemsTagsArtistFieldEvent | LibraryMessageListedItemsTagsAlbumFieldEvent | LibraryMessageListedItemsTagsTitleFieldEvent | LibraryMessageListedItemsSinceFieldEvent | LibraryMessageListedMoreFieldEvent | LibraryMessageListedListingFieldEvent | LibraryMessageListedNowFieldEvent | LibraryMessageListedIsCutFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<LibraryMessage>): Generator<LibraryMessageFindTextFieldEvent | LibraryMessageFindCursorFieldEvent | LibraryMessageFindLimitFieldEvent | LibraryMessageFindSuggestFieldEvent | LibraryMessageFoundEntriesCidFieldEvent | LibraryMessageFoundEntriesPathFieldEvent | LibraryMessageFoundEntriesSizeFieldEvent | LibraryMessageFoundEntriesMimeFieldEvent | LibraryMessageFoundEntriesModifiedFieldEvent | LibraryMessageFoundCursorFieldEvent | LibraryMessageFoundListingFieldEvent | LibraryMessageFoundFilesFieldEvent | LibraryMessageFoundTagsArtistFieldEvent | LibraryMessageFoundTagsAlbumFieldEvent | LibraryMessageFoundTagsTitleFieldEvent | LibraryMessageFoundSoundsDurationFieldEvent | LibraryMessageFoundSoundsBitrateFieldEvent | LibraryMessageFoundSoundsDiscFieldEvent | LibraryMessageFoundSoundsTrackFieldEvent | LibraryMessageFoundNearEntriesCidFieldEvent | LibraryMessageFoundNearEntriesPathFieldEvent | LibraryMessageFoundNearEntriesSizeFieldEvent | LibraryMessageFoundNearEntriesMimeFieldEvent | LibraryMessageFoundNearEntriesModifiedFieldEvent | LibraryMessageFoundNearTagsArtistFieldEvent | LibraryMessageFoundNearTagsAlbumFieldEvent | LibraryMessageFoundNearTagsTitleFieldEvent | LibraryMessageFoundNearSoundsDurationFieldEvent | LibraryMessageFoundNearSoundsBitrateFieldEvent | LibraryMessageFoundNearSoundsDiscFieldEvent | LibraryMessageFoundNearSoundsTrackFieldEvent | LibraryMessageBusyRetryMsFieldEvent | LibraryMessageListPathFieldEvent | LibraryMessageListDepthFieldEvent | LibraryMessageListAfterPathFieldEvent | LibraryMessageListAfterShareFieldEvent | LibraryMessageListPublicOnlyFieldEvent | LibraryMessageListAlsoFieldEvent | LibraryMessageListNewestFieldEvent | LibraryMessageListedItemsPathFieldEvent | LibraryMessageListedItemsShareFieldEvent | LibraryMessageListedItemsCidFieldEvent | LibraryMessageListedItemsSizeFieldEvent | LibraryMessageListedItemsMimeFieldEvent | LibraryMessageListedItemsModifiedFieldEvent | LibraryMessageListedItemsFilesFieldEvent | LibraryMessageListedItemsEntriesCidFieldEvent | LibraryMessageListedItemsEntriesPathFieldEvent | LibraryMessageListedItemsEntriesSizeFieldEvent | LibraryMessageListedItemsEntriesMimeFieldEvent | LibraryMessageListedItemsEntriesModifiedFieldEvent | LibraryMessageListedItemsRestrictedFieldEvent | LibraryMessageListedItemsHasNamesakeFieldEvent | LibraryMessageListedItemsIsCopyFieldEvent | LibraryMessageListedItemsDurationFieldEvent | LibraryMessageListedItemsBitrateFieldEvent | LibraryMessageListedItemsKeepsNameFieldEvent | LibraryMessageListedItemsTagsArtistFieldEvent | LibraryMessageListedItemsTagsAlbumFieldEvent | LibraryMessageListedItemsTagsTitleFieldEvent | LibraryMessageListedItemsSinceFieldEvent | LibraryMessageListedItemsDiscFieldEvent | LibraryMessageListedItemsTrackFieldEvent | LibraryMessageListedMoreFieldEvent | LibraryMessageListedListingFieldEvent | LibraryMessageListedNowFieldEvent | LibraryMessageListedIsCutFieldEvent | LibraryMessageGetThumbnailCidFieldEvent | LibraryMessageGetThumbnailFolderFieldEvent | LibraryMessageGetThumbnailSizeFieldEvent | LibraryMessageGetThumbnailPublicOnlyFieldEvent | LibraryMessageThumbnailJpegFieldEvent | LibraryMessageThumbnailKindFieldEvent>;
 }
 export interface Find {
     text: Uint8Array<ArrayBuffer>;
@@ -402,6 +458,16 @@ export declare namespace Found {
         value: number;
         index: number;
     }
+    interface FoundSoundsDiscFieldEvent {
+        field: '$.sounds[].disc';
+        value: number;
+        index: number;
+    }
+    interface FoundSoundsTrackFieldEvent {
+        field: '$.sounds[].track';
+        value: number;
+        index: number;
+    }
     interface FoundNearEntriesCidFieldEvent {
         field: '$.near.entries[].cid';
         value: Uint8Array<ArrayBuffer>;
@@ -452,9 +518,19 @@ export declare namespace Found {
         value: number;
         index: number;
     }
+    interface FoundNearSoundsDiscFieldEvent {
+        field: '$.near.sounds[].disc';
+        value: number;
+        index: number;
+    }
+    interface FoundNearSoundsTrackFieldEvent {
+        field: '$.near.sounds[].track';
+        value: number;
+        index: number;
+    }
     function encode(obj: Partial<Found>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Found>): Found;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Found>): Generator<FoundEntriesCidFieldEvent | FoundEntriesPathFieldEvent | FoundEntriesSizeFieldEvent | FoundEntriesMimeFieldEvent | FoundEntriesModifiedFieldEvent | FoundCursorFieldEvent | FoundListingFieldEvent | FoundFilesFieldEvent | FoundTagsArtistFieldEvent | FoundTagsAlbumFieldEvent | FoundTagsTitleFieldEvent | FoundSoundsDurationFieldEvent | FoundSoundsBitrateFieldEvent | FoundNearEntriesCidFieldEvent | FoundNearEntriesPathFieldEvent | FoundNearEntriesSizeFieldEvent | FoundNearEntriesMimeFieldEvent | FoundNearEntriesModifiedFieldEvent | FoundNearTagsArtistFieldEvent | FoundNearTagsAlbumFieldEvent | FoundNearTagsTitleFieldEvent | FoundNearSoundsDurationFieldEvent | FoundNearSoundsBitrateFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Found>): Generator<FoundEntriesCidFieldEvent | FoundEntriesPathFieldEvent | FoundEntriesSizeFieldEvent | FoundEntriesMimeFieldEvent | FoundEntriesModifiedFieldEvent | FoundCursorFieldEvent | FoundListingFieldEvent | FoundFilesFieldEvent | FoundTagsArtistFieldEvent | FoundTagsAlbumFieldEvent | FoundTagsTitleFieldEvent | FoundSoundsDurationFieldEvent | FoundSoundsBitrateFieldEvent | FoundSoundsDiscFieldEvent | FoundSoundsTrackFieldEvent | FoundNearEntriesCidFieldEvent | FoundNearEntriesPathFieldEvent | FoundNearEntriesSizeFieldEvent | FoundNearEntriesMimeFieldEvent | FoundNearEntriesModifiedFieldEvent | FoundNearTagsArtistFieldEvent | FoundNearTagsAlbumFieldEvent | FoundNearTagsTitleFieldEvent | FoundNearSoundsDurationFieldEvent | FoundNearSoundsBitrateFieldEvent | FoundNearSoundsDiscFieldEvent | FoundNearSoundsTrackFieldEvent>;
 }
 export interface Near {
     entries: Entry[];
@@ -513,9 +589,19 @@ export declare namespace Near {
         value: number;
         index: number;
     }
+    interface NearSoundsDiscFieldEvent {
+        field: '$.sounds[].disc';
+        value: number;
+        index: number;
+    }
+    interface NearSoundsTrackFieldEvent {
+        field: '$.sounds[].track';
+        value: number;
+        index: number;
+    }
     function encode(obj: Partial<Near>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Near>): Near;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Near>): Generator<NearEntriesCidFieldEvent | NearEntriesPathFieldEvent | NearEntriesSizeFieldEvent | NearEntriesMimeFieldEvent | NearEntriesModifiedFieldEvent | NearTagsArtistFieldEvent | NearTagsAlbumFieldEvent | NearTagsTitleFieldEvent | NearSoundsDurationFieldEvent | NearSoundsBitrateFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Near>): Generator<NearEntriesCidFieldEvent | NearEntriesPathFieldEvent | NearEntriesSizeFieldEvent | NearEntriesMimeFieldEvent | NearEntriesModifiedFieldEvent | NearTagsArtistFieldEvent | NearTagsAlbumFieldEvent | NearTagsTitleFieldEvent | NearSoundsDurationFieldEvent | NearSoundsBitrateFieldEvent | NearSoundsDiscFieldEvent | NearSoundsTrackFieldEvent>;
 }
 export interface Busy {
     retryMs: number;
@@ -718,6 +804,16 @@ export declare namespace Listed {
         value: number;
         index: number;
     }
+    interface ListedItemsDiscFieldEvent {
+        field: '$.items[].disc';
+        value: number;
+        index: number;
+    }
+    interface ListedItemsTrackFieldEvent {
+        field: '$.items[].track';
+        value: number;
+        index: number;
+    }
     interface ListedMoreFieldEvent {
         field: '$.more';
         value: boolean;
@@ -736,7 +832,7 @@ export declare namespace Listed {
     }
     function encode(obj: Partial<Listed>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Listed;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Generator<ListedItemsPathFieldEvent | ListedItemsShareFieldEvent | ListedItemsCidFieldEvent | ListedItemsSizeFieldEvent | ListedItemsMimeFieldEvent | ListedItemsModifiedFieldEvent | ListedItemsFilesFieldEvent | ListedItemsEntriesCidFieldEvent | ListedItemsEntriesPathFieldEvent | ListedItemsEntriesSizeFieldEvent | ListedItemsEntriesMimeFieldEvent | ListedItemsEntriesModifiedFieldEvent | ListedItemsRestrictedFieldEvent | ListedItemsHasNamesakeFieldEvent | ListedItemsIsCopyFieldEvent | ListedItemsDurationFieldEvent | ListedItemsBitrateFieldEvent | ListedItemsKeepsNameFieldEvent | ListedItemsTagsArtistFieldEvent | ListedItemsTagsAlbumFieldEvent | ListedItemsTagsTitleFieldEvent | ListedItemsSinceFieldEvent | ListedMoreFieldEvent | ListedListingFieldEvent | ListedNowFieldEvent | ListedIsCutFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Generator<ListedItemsPathFieldEvent | ListedItemsShareFieldEvent | ListedItemsCidFieldEvent | ListedItemsSizeFieldEvent | ListedItemsMimeFieldEvent | ListedItemsModifiedFieldEvent | ListedItemsFilesFieldEvent | ListedItemsEntriesCidFieldEvent | ListedItemsEntriesPathFieldEvent | ListedItemsEntriesSizeFieldEvent | ListedItemsEntriesMimeFieldEvent | ListedItemsEntriesModifiedFieldEvent | ListedItemsRestrictedFieldEvent | ListedItemsHasNamesakeFieldEvent | ListedItemsIsCopyFieldEvent | ListedItemsDurationFieldEvent | ListedItemsBitrateFieldEvent | ListedItemsKeepsNameFieldEvent | ListedItemsTagsArtistFieldEvent | ListedItemsTagsAlbumFieldEvent | ListedItemsTagsTitleFieldEvent | ListedItemsSinceFieldEvent | ListedItemsDiscFieldEvent | ListedItemsTrackFieldEvent | ListedMoreFieldEvent | ListedListingFieldEvent | ListedNowFieldEvent | ListedIsCutFieldEvent>;
 }
 export interface Item {
     path: Uint8Array<ArrayBuffer>;
@@ -755,6 +851,8 @@ export interface Item {
     keepsName: boolean;
     tags?: Tags;
     since: number;
+    disc: number;
+    track: number;
 }
 export declare namespace Item {
     const codec: () => Codec<Item>;
@@ -851,9 +949,63 @@ export declare namespace Item {
         field: '$.since';
         value: number;
     }
+    interface ItemDiscFieldEvent {
+        field: '$.disc';
+        value: number;
+    }
+    interface ItemTrackFieldEvent {
+        field: '$.track';
+        value: number;
+    }
     function encode(obj: Partial<Item>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Item>): Item;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Item>): Generator<ItemPathFieldEvent | ItemShareFieldEvent | ItemCidFieldEvent | ItemSizeFieldEvent | ItemMimeFieldEvent | ItemModifiedFieldEvent | ItemFilesFieldEvent | ItemEntriesCidFieldEvent | ItemEntriesPathFieldEvent | ItemEntriesSizeFieldEvent | ItemEntriesMimeFieldEvent | ItemEntriesModifiedFieldEvent | ItemRestrictedFieldEvent | ItemHasNamesakeFieldEvent | ItemIsCopyFieldEvent | ItemDurationFieldEvent | ItemBitrateFieldEvent | ItemKeepsNameFieldEvent | ItemTagsArtistFieldEvent | ItemTagsAlbumFieldEvent | ItemTagsTitleFieldEvent | ItemSinceFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Item>): Generator<ItemPathFieldEvent | ItemShareFieldEvent | ItemCidFieldEvent | ItemSizeFieldEvent | ItemMimeFieldEvent | ItemModifiedFieldEvent | ItemFilesFieldEvent | ItemEntriesCidFieldEvent | ItemEntriesPathFieldEvent | ItemEntriesSizeFieldEvent | ItemEntriesMimeFieldEvent | ItemEntriesModifiedFieldEvent | ItemRestrictedFieldEvent | ItemHasNamesakeFieldEvent | ItemIsCopyFieldEvent | ItemDurationFieldEvent | ItemBitrateFieldEvent | ItemKeepsNameFieldEvent | ItemTagsArtistFieldEvent | ItemTagsAlbumFieldEvent | ItemTagsTitleFieldEvent | ItemSinceFieldEvent | ItemDiscFieldEvent | ItemTrackFieldEvent>;
+}
+export interface GetThumbnail {
+    cid: Uint8Array<ArrayBuffer>;
+    folder: Uint8Array<ArrayBuffer>;
+    size: number;
+    publicOnly: boolean;
+}
+export declare namespace GetThumbnail {
+    const codec: () => Codec<GetThumbnail>;
+    interface GetThumbnailCidFieldEvent {
+        field: '$.cid';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface GetThumbnailFolderFieldEvent {
+        field: '$.folder';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface GetThumbnailSizeFieldEvent {
+        field: '$.size';
+        value: number;
+    }
+    interface GetThumbnailPublicOnlyFieldEvent {
+        field: '$.publicOnly';
+        value: boolean;
+    }
+    function encode(obj: Partial<GetThumbnail>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<GetThumbnail>): GetThumbnail;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<GetThumbnail>): Generator<GetThumbnailCidFieldEvent | GetThumbnailFolderFieldEvent | GetThumbnailSizeFieldEvent | GetThumbnailPublicOnlyFieldEvent>;
+}
+export interface Thumbnail {
+    jpeg: Uint8Array<ArrayBuffer>;
+    kind: number;
+}
+export declare namespace Thumbnail {
+    const codec: () => Codec<Thumbnail>;
+    interface ThumbnailJpegFieldEvent {
+        field: '$.jpeg';
+        value: Uint8Array<ArrayBuffer>;
+    }
+    interface ThumbnailKindFieldEvent {
+        field: '$.kind';
+        value: number;
+    }
+    function encode(obj: Partial<Thumbnail>): Uint8Array<ArrayBuffer>;
+    function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Thumbnail>): Thumbnail;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Thumbnail>): Generator<ThumbnailJpegFieldEvent | ThumbnailKindFieldEvent>;
 }
 export interface Entry {
     cid: Uint8Array<ArrayBuffer>;
@@ -932,6 +1084,8 @@ export declare namespace Tags {
 export interface Sound {
     duration: number;
     bitrate: number;
+    disc: number;
+    track: number;
 }
 export declare namespace Sound {
     const codec: () => Codec<Sound>;
@@ -943,7 +1097,15 @@ export declare namespace Sound {
         field: '$.bitrate';
         value: number;
     }
+    interface SoundDiscFieldEvent {
+        field: '$.disc';
+        value: number;
+    }
+    interface SoundTrackFieldEvent {
+        field: '$.track';
+        value: number;
+    }
     function encode(obj: Partial<Sound>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Sound>): Sound;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Sound>): Generator<SoundDurationFieldEvent | SoundBitrateFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Sound>): Generator<SoundDurationFieldEvent | SoundBitrateFieldEvent | SoundDiscFieldEvent | SoundTrackFieldEvent>;
 }

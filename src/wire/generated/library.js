@@ -11,7 +11,27 @@ export var LibraryMessage;
                     w.fork();
                 }
                 obj = { ...obj };
+                if (obj.thumbnail != null) {
+                    obj.getThumbnail = undefined;
+                    obj.listed = undefined;
+                    obj.list = undefined;
+                    obj.unsupported = undefined;
+                    obj.busy = undefined;
+                    obj.found = undefined;
+                    obj.find = undefined;
+                }
+                if (obj.getThumbnail != null) {
+                    obj.thumbnail = undefined;
+                    obj.listed = undefined;
+                    obj.list = undefined;
+                    obj.unsupported = undefined;
+                    obj.busy = undefined;
+                    obj.found = undefined;
+                    obj.find = undefined;
+                }
                 if (obj.listed != null) {
+                    obj.thumbnail = undefined;
+                    obj.getThumbnail = undefined;
                     obj.list = undefined;
                     obj.unsupported = undefined;
                     obj.busy = undefined;
@@ -19,6 +39,8 @@ export var LibraryMessage;
                     obj.find = undefined;
                 }
                 if (obj.list != null) {
+                    obj.thumbnail = undefined;
+                    obj.getThumbnail = undefined;
                     obj.listed = undefined;
                     obj.unsupported = undefined;
                     obj.busy = undefined;
@@ -26,6 +48,8 @@ export var LibraryMessage;
                     obj.find = undefined;
                 }
                 if (obj.unsupported != null) {
+                    obj.thumbnail = undefined;
+                    obj.getThumbnail = undefined;
                     obj.listed = undefined;
                     obj.list = undefined;
                     obj.busy = undefined;
@@ -33,6 +57,8 @@ export var LibraryMessage;
                     obj.find = undefined;
                 }
                 if (obj.busy != null) {
+                    obj.thumbnail = undefined;
+                    obj.getThumbnail = undefined;
                     obj.listed = undefined;
                     obj.list = undefined;
                     obj.unsupported = undefined;
@@ -40,6 +66,8 @@ export var LibraryMessage;
                     obj.find = undefined;
                 }
                 if (obj.found != null) {
+                    obj.thumbnail = undefined;
+                    obj.getThumbnail = undefined;
                     obj.listed = undefined;
                     obj.list = undefined;
                     obj.unsupported = undefined;
@@ -47,6 +75,8 @@ export var LibraryMessage;
                     obj.find = undefined;
                 }
                 if (obj.find != null) {
+                    obj.thumbnail = undefined;
+                    obj.getThumbnail = undefined;
                     obj.listed = undefined;
                     obj.list = undefined;
                     obj.unsupported = undefined;
@@ -76,6 +106,14 @@ export var LibraryMessage;
                 if (obj.listed != null) {
                     w.uint32(50);
                     Listed.codec().encode(obj.listed, w);
+                }
+                if (obj.getThumbnail != null) {
+                    w.uint32(58);
+                    GetThumbnail.codec().encode(obj.getThumbnail, w);
+                }
+                if (obj.thumbnail != null) {
+                    w.uint32(66);
+                    Thumbnail.codec().encode(obj.thumbnail, w);
                 }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
@@ -122,13 +160,45 @@ export var LibraryMessage;
                             });
                             break;
                         }
+                        case 7: {
+                            obj.getThumbnail = GetThumbnail.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.getThumbnail
+                            });
+                            break;
+                        }
+                        case 8: {
+                            obj.thumbnail = Thumbnail.codec().decode(reader, reader.uint32(), {
+                                limits: opts.limits?.thumbnail
+                            });
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
                         }
                     }
                 }
+                if (obj.thumbnail != null) {
+                    delete obj.getThumbnail;
+                    delete obj.listed;
+                    delete obj.list;
+                    delete obj.unsupported;
+                    delete obj.busy;
+                    delete obj.found;
+                    delete obj.find;
+                }
+                if (obj.getThumbnail != null) {
+                    delete obj.thumbnail;
+                    delete obj.listed;
+                    delete obj.list;
+                    delete obj.unsupported;
+                    delete obj.busy;
+                    delete obj.found;
+                    delete obj.find;
+                }
                 if (obj.listed != null) {
+                    delete obj.thumbnail;
+                    delete obj.getThumbnail;
                     delete obj.list;
                     delete obj.unsupported;
                     delete obj.busy;
@@ -136,6 +206,8 @@ export var LibraryMessage;
                     delete obj.find;
                 }
                 if (obj.list != null) {
+                    delete obj.thumbnail;
+                    delete obj.getThumbnail;
                     delete obj.listed;
                     delete obj.unsupported;
                     delete obj.busy;
@@ -143,6 +215,8 @@ export var LibraryMessage;
                     delete obj.find;
                 }
                 if (obj.unsupported != null) {
+                    delete obj.thumbnail;
+                    delete obj.getThumbnail;
                     delete obj.listed;
                     delete obj.list;
                     delete obj.busy;
@@ -150,6 +224,8 @@ export var LibraryMessage;
                     delete obj.find;
                 }
                 if (obj.busy != null) {
+                    delete obj.thumbnail;
+                    delete obj.getThumbnail;
                     delete obj.listed;
                     delete obj.list;
                     delete obj.unsupported;
@@ -157,6 +233,8 @@ export var LibraryMessage;
                     delete obj.find;
                 }
                 if (obj.found != null) {
+                    delete obj.thumbnail;
+                    delete obj.getThumbnail;
                     delete obj.listed;
                     delete obj.list;
                     delete obj.unsupported;
@@ -164,6 +242,8 @@ export var LibraryMessage;
                     delete obj.find;
                 }
                 if (obj.find != null) {
+                    delete obj.thumbnail;
+                    delete obj.getThumbnail;
                     delete obj.listed;
                     delete obj.list;
                     delete obj.unsupported;
@@ -209,6 +289,18 @@ export var LibraryMessage;
                         case 6: {
                             yield* Listed.codec().stream(reader, reader.uint32(), `${prefix}.listed`, {
                                 limits: opts.limits?.listed
+                            });
+                            break;
+                        }
+                        case 7: {
+                            yield* GetThumbnail.codec().stream(reader, reader.uint32(), `${prefix}.getThumbnail`, {
+                                limits: opts.limits?.getThumbnail
+                            });
+                            break;
+                        }
+                        case 8: {
+                            yield* Thumbnail.codec().stream(reader, reader.uint32(), `${prefix}.thumbnail`, {
+                                limits: opts.limits?.thumbnail
                             });
                             break;
                         }
@@ -1320,6 +1412,14 @@ export var Item;
                     w.uint32(128);
                     w.uint64Number(obj.since);
                 }
+                if ((obj.disc != null && obj.disc !== 0)) {
+                    w.uint32(136);
+                    w.uint32(obj.disc);
+                }
+                if ((obj.track != null && obj.track !== 0)) {
+                    w.uint32(144);
+                    w.uint32(obj.track);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
@@ -1339,7 +1439,9 @@ export var Item;
                     duration: 0,
                     bitrate: 0,
                     keepsName: false,
-                    since: 0
+                    since: 0,
+                    disc: 0,
+                    track: 0
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -1414,6 +1516,14 @@ export var Item;
                         }
                         case 16: {
                             obj.since = reader.uint64Number();
+                            break;
+                        }
+                        case 17: {
+                            obj.disc = reader.uint32();
+                            break;
+                        }
+                        case 18: {
+                            obj.track = reader.uint32();
                             break;
                         }
                         default: {
@@ -1550,6 +1660,20 @@ export var Item;
                             };
                             break;
                         }
+                        case 17: {
+                            yield {
+                                field: `${prefix}.disc`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 18: {
+                            yield {
+                                field: `${prefix}.track`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
                         default: {
                             reader.skipType(tag & 7);
                             break;
@@ -1573,6 +1697,210 @@ export var Item;
     }
     Item.stream = stream;
 })(Item || (Item = {}));
+export var GetThumbnail;
+(function (GetThumbnail) {
+    let _codec;
+    GetThumbnail.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.cid != null && obj.cid.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.cid);
+                }
+                if ((obj.folder != null && obj.folder.byteLength > 0)) {
+                    w.uint32(18);
+                    w.bytes(obj.folder);
+                }
+                if ((obj.size != null && obj.size !== 0)) {
+                    w.uint32(24);
+                    w.uint32(obj.size);
+                }
+                if ((obj.publicOnly != null && obj.publicOnly !== false)) {
+                    w.uint32(32);
+                    w.bool(obj.publicOnly);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    cid: uint8ArrayAlloc(0),
+                    folder: uint8ArrayAlloc(0),
+                    size: 0,
+                    publicOnly: false
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.cid = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.folder = reader.bytes();
+                            break;
+                        }
+                        case 3: {
+                            obj.size = reader.uint32();
+                            break;
+                        }
+                        case 4: {
+                            obj.publicOnly = reader.bool();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.cid`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.folder`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.size`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 4: {
+                            yield {
+                                field: `${prefix}.publicOnly`,
+                                value: reader.bool()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, GetThumbnail.codec());
+    }
+    GetThumbnail.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, GetThumbnail.codec(), opts);
+    }
+    GetThumbnail.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, GetThumbnail.codec(), opts);
+    }
+    GetThumbnail.stream = stream;
+})(GetThumbnail || (GetThumbnail = {}));
+export var Thumbnail;
+(function (Thumbnail) {
+    let _codec;
+    Thumbnail.codec = () => {
+        if (_codec == null) {
+            _codec = message((obj, w, opts = {}) => {
+                if (opts.lengthDelimited !== false) {
+                    w.fork();
+                }
+                if ((obj.jpeg != null && obj.jpeg.byteLength > 0)) {
+                    w.uint32(10);
+                    w.bytes(obj.jpeg);
+                }
+                if ((obj.kind != null && obj.kind !== 0)) {
+                    w.uint32(16);
+                    w.uint32(obj.kind);
+                }
+                if (opts.lengthDelimited !== false) {
+                    w.ldelim();
+                }
+            }, (reader, length, opts = {}) => {
+                const obj = {
+                    jpeg: uint8ArrayAlloc(0),
+                    kind: 0
+                };
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            obj.jpeg = reader.bytes();
+                            break;
+                        }
+                        case 2: {
+                            obj.kind = reader.uint32();
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+                return obj;
+            }, function* (reader, length, prefix, opts = {}) {
+                const end = length == null ? reader.len : reader.pos + length;
+                while (reader.pos < end) {
+                    const tag = reader.uint32();
+                    switch (tag >>> 3) {
+                        case 1: {
+                            yield {
+                                field: `${prefix}.jpeg`,
+                                value: reader.bytes()
+                            };
+                            break;
+                        }
+                        case 2: {
+                            yield {
+                                field: `${prefix}.kind`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        default: {
+                            reader.skipType(tag & 7);
+                            break;
+                        }
+                    }
+                }
+            });
+        }
+        return _codec;
+    };
+    function encode(obj) {
+        return encodeMessage(obj, Thumbnail.codec());
+    }
+    Thumbnail.encode = encode;
+    function decode(buf, opts) {
+        return decodeMessage(buf, Thumbnail.codec(), opts);
+    }
+    Thumbnail.decode = decode;
+    function stream(buf, opts) {
+        return streamMessage(buf, Thumbnail.codec(), opts);
+    }
+    Thumbnail.stream = stream;
+})(Thumbnail || (Thumbnail = {}));
 export var Entry;
 (function (Entry) {
     let _codec;
@@ -1912,13 +2240,23 @@ export var Sound;
                     w.uint32(16);
                     w.uint32(obj.bitrate);
                 }
+                if ((obj.disc != null && obj.disc !== 0)) {
+                    w.uint32(24);
+                    w.uint32(obj.disc);
+                }
+                if ((obj.track != null && obj.track !== 0)) {
+                    w.uint32(32);
+                    w.uint32(obj.track);
+                }
                 if (opts.lengthDelimited !== false) {
                     w.ldelim();
                 }
             }, (reader, length, opts = {}) => {
                 const obj = {
                     duration: 0,
-                    bitrate: 0
+                    bitrate: 0,
+                    disc: 0,
+                    track: 0
                 };
                 const end = length == null ? reader.len : reader.pos + length;
                 while (reader.pos < end) {
@@ -1930,6 +2268,14 @@ export var Sound;
                         }
                         case 2: {
                             obj.bitrate = reader.uint32();
+                            break;
+                        }
+                        case 3: {
+                            obj.disc = reader.uint32();
+                            break;
+                        }
+                        case 4: {
+                            obj.track = reader.uint32();
                             break;
                         }
                         default: {
@@ -1954,6 +2300,20 @@ export var Sound;
                         case 2: {
                             yield {
                                 field: `${prefix}.bitrate`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 3: {
+                            yield {
+                                field: `${prefix}.disc`,
+                                value: reader.uint32()
+                            };
+                            break;
+                        }
+                        case 4: {
+                            yield {
+                                field: `${prefix}.track`,
                                 value: reader.uint32()
                             };
                             break;

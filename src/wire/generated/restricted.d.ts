@@ -77,9 +77,19 @@ export declare namespace RestrictedMessage {
         value: number;
         index: number;
     }
+    interface RestrictedMessageListedSoundsDiscFieldEvent {
+        field: '$.listed.sounds[].disc';
+        value: number;
+        index: number;
+    }
+    interface RestrictedMessageListedSoundsTrackFieldEvent {
+        field: '$.listed.sounds[].track';
+        value: number;
+        index: number;
+    }
     function encode(obj: Partial<RestrictedMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<RestrictedMessage>): RestrictedMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<RestrictedMessage>): Generator<RestrictedMessageListTextFieldEvent | RestrictedMessageListLimitFieldEvent | RestrictedMessageListTagsFieldEvent | RestrictedMessageListedEntriesCidFieldEvent | RestrictedMessageListedEntriesPathFieldEvent | RestrictedMessageListedEntriesSizeFieldEvent | RestrictedMessageListedEntriesMimeFieldEvent | RestrictedMessageListedEntriesModifiedFieldEvent | RestrictedMessageListedLastFieldEvent | RestrictedMessageListedListingFieldEvent | RestrictedMessageListedTagsArtistFieldEvent | RestrictedMessageListedTagsAlbumFieldEvent | RestrictedMessageListedTagsTitleFieldEvent | RestrictedMessageListedSoundsDurationFieldEvent | RestrictedMessageListedSoundsBitrateFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<RestrictedMessage>): Generator<RestrictedMessageListTextFieldEvent | RestrictedMessageListLimitFieldEvent | RestrictedMessageListTagsFieldEvent | RestrictedMessageListedEntriesCidFieldEvent | RestrictedMessageListedEntriesPathFieldEvent | RestrictedMessageListedEntriesSizeFieldEvent | RestrictedMessageListedEntriesMimeFieldEvent | RestrictedMessageListedEntriesModifiedFieldEvent | RestrictedMessageListedLastFieldEvent | RestrictedMessageListedListingFieldEvent | RestrictedMessageListedTagsArtistFieldEvent | RestrictedMessageListedTagsAlbumFieldEvent | RestrictedMessageListedTagsTitleFieldEvent | RestrictedMessageListedSoundsDurationFieldEvent | RestrictedMessageListedSoundsBitrateFieldEvent | RestrictedMessageListedSoundsDiscFieldEvent | RestrictedMessageListedSoundsTrackFieldEvent>;
 }
 export interface Notice {
 }
@@ -179,9 +189,19 @@ export declare namespace Listed {
         value: number;
         index: number;
     }
+    interface ListedSoundsDiscFieldEvent {
+        field: '$.sounds[].disc';
+        value: number;
+        index: number;
+    }
+    interface ListedSoundsTrackFieldEvent {
+        field: '$.sounds[].track';
+        value: number;
+        index: number;
+    }
     function encode(obj: Partial<Listed>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Listed;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Generator<ListedEntriesCidFieldEvent | ListedEntriesPathFieldEvent | ListedEntriesSizeFieldEvent | ListedEntriesMimeFieldEvent | ListedEntriesModifiedFieldEvent | ListedLastFieldEvent | ListedListingFieldEvent | ListedTagsArtistFieldEvent | ListedTagsAlbumFieldEvent | ListedTagsTitleFieldEvent | ListedSoundsDurationFieldEvent | ListedSoundsBitrateFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Listed>): Generator<ListedEntriesCidFieldEvent | ListedEntriesPathFieldEvent | ListedEntriesSizeFieldEvent | ListedEntriesMimeFieldEvent | ListedEntriesModifiedFieldEvent | ListedLastFieldEvent | ListedListingFieldEvent | ListedTagsArtistFieldEvent | ListedTagsAlbumFieldEvent | ListedTagsTitleFieldEvent | ListedSoundsDurationFieldEvent | ListedSoundsBitrateFieldEvent | ListedSoundsDiscFieldEvent | ListedSoundsTrackFieldEvent>;
 }
 export interface Entry {
     cid: Uint8Array<ArrayBuffer>;
@@ -260,6 +280,8 @@ export declare namespace Tags {
 export interface Sound {
     duration: number;
     bitrate: number;
+    disc: number;
+    track: number;
 }
 export declare namespace Sound {
     const codec: () => Codec<Sound>;
@@ -271,7 +293,15 @@ export declare namespace Sound {
         field: '$.bitrate';
         value: number;
     }
+    interface SoundDiscFieldEvent {
+        field: '$.disc';
+        value: number;
+    }
+    interface SoundTrackFieldEvent {
+        field: '$.track';
+        value: number;
+    }
     function encode(obj: Partial<Sound>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Sound>): Sound;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Sound>): Generator<SoundDurationFieldEvent | SoundBitrateFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Sound>): Generator<SoundDurationFieldEvent | SoundBitrateFieldEvent | SoundDiscFieldEvent | SoundTrackFieldEvent>;
 }

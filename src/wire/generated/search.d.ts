@@ -159,6 +159,16 @@ export declare namespace SearchMessage {
         value: number;
         index: number;
     }
+    interface SearchMessageHitsHitsSoundDiscFieldEvent {
+        field: '$.hits.hits[].sound.disc';
+        value: number;
+        index: number;
+    }
+    interface SearchMessageHitsHitsSoundTrackFieldEvent {
+        field: '$.hits.hits[].sound.track';
+        value: number;
+        index: number;
+    }
     interface SearchMessageHitsReceiptProviderFieldEvent {
         field: '$.hits.receipt.provider';
         value: Uint8Array<ArrayBuffer>;
@@ -266,7 +276,7 @@ export declare namespace SearchMessage {
     }
     function encode(obj: Partial<SearchMessage>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SearchMessage>): SearchMessage;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SearchMessage>): Generator<SearchMessageHelloNicknameFieldEvent | SearchMessageHelloLibraryFieldEvent | SearchMessageWelcomeNicknameFieldEvent | SearchMessageWelcomeLibraryFieldEvent | SearchMessageRefusedReasonFieldEvent | SearchMessageRefusedAddressesFieldEvent | SearchMessageRefusedRetryAfterSFieldEvent | SearchMessageQueryNonceFieldEvent | SearchMessageQueryTextFieldEvent | SearchMessageQueryTtlFieldEvent | SearchMessageQueryHopsFieldEvent | SearchMessageQueryBudgetFieldEvent | SearchMessageQueryOwnOnlyFieldEvent | SearchMessageQueryReportFieldEvent | SearchMessageQueryTraceFieldEvent | SearchMessageQueryWaitMsFieldEvent | SearchMessageQueryReceiptsWholeTextFieldEvent | SearchMessageQueryReceiptsOnlyFieldEvent | SearchMessageQueryReceiptsCursorFieldEvent | SearchMessageHitsIdFieldEvent | SearchMessageHitsHitsEntryCidFieldEvent | SearchMessageHitsHitsEntryPathFieldEvent | SearchMessageHitsHitsEntrySizeFieldEvent | SearchMessageHitsHitsEntryMimeFieldEvent | SearchMessageHitsHitsEntryModifiedFieldEvent | SearchMessageHitsHitsProvidersPeerFieldEvent | SearchMessageHitsHitsProvidersNicknameFieldEvent | SearchMessageHitsHitsProvidersHowFieldEvent | SearchMessageHitsHitsTagsArtistFieldEvent | SearchMessageHitsHitsTagsAlbumFieldEvent | SearchMessageHitsHitsTagsTitleFieldEvent | SearchMessageHitsHitsSoundDurationFieldEvent | SearchMessageHitsHitsSoundBitrateFieldEvent | SearchMessageHitsReceiptProviderFieldEvent | SearchMessageHitsReceiptCountFieldEvent | SearchMessageHitsReceiptDigestFieldEvent | SearchMessageHitsReceiptBusyFieldEvent | SearchMessageHitsReceiptListingFieldEvent | SearchMessageHitsReceiptFilesFieldEvent | SearchMessageHitsReceiptCursorFieldEvent | SearchMessageHitsReceiptSignatureFieldEvent | SearchMessageReportIdFieldEvent | SearchMessageReportNodesFieldEvent | SearchMessageReportQueriesFieldEvent | SearchMessageReportAnswersFieldEvent | SearchMessageReportBytesFieldEvent | SearchMessageReportDuplicatesFieldEvent | SearchMessageReportTruncatedFieldEvent | SearchMessageReportVisitsPeerFieldEvent | SearchMessageReportVisitsFromFieldEvent | SearchMessageReportVisitsHopsFieldEvent | SearchMessageReportVisitsHitsFieldEvent | SearchMessageReportVisitsAgainFieldEvent | SearchMessageReportBusyFieldEvent | SearchMessageReportReleasedFieldEvent | SearchMessageCancelIdFieldEvent | SearchMessagePingNonceFieldEvent | SearchMessagePongNonceFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<SearchMessage>): Generator<SearchMessageHelloNicknameFieldEvent | SearchMessageHelloLibraryFieldEvent | SearchMessageWelcomeNicknameFieldEvent | SearchMessageWelcomeLibraryFieldEvent | SearchMessageRefusedReasonFieldEvent | SearchMessageRefusedAddressesFieldEvent | SearchMessageRefusedRetryAfterSFieldEvent | SearchMessageQueryNonceFieldEvent | SearchMessageQueryTextFieldEvent | SearchMessageQueryTtlFieldEvent | SearchMessageQueryHopsFieldEvent | SearchMessageQueryBudgetFieldEvent | SearchMessageQueryOwnOnlyFieldEvent | SearchMessageQueryReportFieldEvent | SearchMessageQueryTraceFieldEvent | SearchMessageQueryWaitMsFieldEvent | SearchMessageQueryReceiptsWholeTextFieldEvent | SearchMessageQueryReceiptsOnlyFieldEvent | SearchMessageQueryReceiptsCursorFieldEvent | SearchMessageHitsIdFieldEvent | SearchMessageHitsHitsEntryCidFieldEvent | SearchMessageHitsHitsEntryPathFieldEvent | SearchMessageHitsHitsEntrySizeFieldEvent | SearchMessageHitsHitsEntryMimeFieldEvent | SearchMessageHitsHitsEntryModifiedFieldEvent | SearchMessageHitsHitsProvidersPeerFieldEvent | SearchMessageHitsHitsProvidersNicknameFieldEvent | SearchMessageHitsHitsProvidersHowFieldEvent | SearchMessageHitsHitsTagsArtistFieldEvent | SearchMessageHitsHitsTagsAlbumFieldEvent | SearchMessageHitsHitsTagsTitleFieldEvent | SearchMessageHitsHitsSoundDurationFieldEvent | SearchMessageHitsHitsSoundBitrateFieldEvent | SearchMessageHitsHitsSoundDiscFieldEvent | SearchMessageHitsHitsSoundTrackFieldEvent | SearchMessageHitsReceiptProviderFieldEvent | SearchMessageHitsReceiptCountFieldEvent | SearchMessageHitsReceiptDigestFieldEvent | SearchMessageHitsReceiptBusyFieldEvent | SearchMessageHitsReceiptListingFieldEvent | SearchMessageHitsReceiptFilesFieldEvent | SearchMessageHitsReceiptCursorFieldEvent | SearchMessageHitsReceiptSignatureFieldEvent | SearchMessageReportIdFieldEvent | SearchMessageReportNodesFieldEvent | SearchMessageReportQueriesFieldEvent | SearchMessageReportAnswersFieldEvent | SearchMessageReportBytesFieldEvent | SearchMessageReportDuplicatesFieldEvent | SearchMessageReportTruncatedFieldEvent | SearchMessageReportVisitsPeerFieldEvent | SearchMessageReportVisitsFromFieldEvent | SearchMessageReportVisitsHopsFieldEvent | SearchMessageReportVisitsHitsFieldEvent | SearchMessageReportVisitsAgainFieldEvent | SearchMessageReportBusyFieldEvent | SearchMessageReportReleasedFieldEvent | SearchMessageCancelIdFieldEvent | SearchMessagePingNonceFieldEvent | SearchMessagePongNonceFieldEvent>;
 }
 export interface Hello {
     nickname: Uint8Array<ArrayBuffer>;
@@ -541,6 +551,16 @@ export declare namespace Hits {
         value: number;
         index: number;
     }
+    interface HitsHitsSoundDiscFieldEvent {
+        field: '$.hits[].sound.disc';
+        value: number;
+        index: number;
+    }
+    interface HitsHitsSoundTrackFieldEvent {
+        field: '$.hits[].sound.track';
+        value: number;
+        index: number;
+    }
     interface HitsReceiptProviderFieldEvent {
         field: '$.receipt.provider';
         value: Uint8Array<ArrayBuffer>;
@@ -575,7 +595,7 @@ export declare namespace Hits {
     }
     function encode(obj: Partial<Hits>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Hits>): Hits;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Hits>): Generator<HitsIdFieldEvent | HitsHitsEntryCidFieldEvent | HitsHitsEntryPathFieldEvent | HitsHitsEntrySizeFieldEvent | HitsHitsEntryMimeFieldEvent | HitsHitsEntryModifiedFieldEvent | HitsHitsProvidersPeerFieldEvent | HitsHitsProvidersNicknameFieldEvent | HitsHitsProvidersHowFieldEvent | HitsHitsTagsArtistFieldEvent | HitsHitsTagsAlbumFieldEvent | HitsHitsTagsTitleFieldEvent | HitsHitsSoundDurationFieldEvent | HitsHitsSoundBitrateFieldEvent | HitsReceiptProviderFieldEvent | HitsReceiptCountFieldEvent | HitsReceiptDigestFieldEvent | HitsReceiptBusyFieldEvent | HitsReceiptListingFieldEvent | HitsReceiptFilesFieldEvent | HitsReceiptCursorFieldEvent | HitsReceiptSignatureFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Hits>): Generator<HitsIdFieldEvent | HitsHitsEntryCidFieldEvent | HitsHitsEntryPathFieldEvent | HitsHitsEntrySizeFieldEvent | HitsHitsEntryMimeFieldEvent | HitsHitsEntryModifiedFieldEvent | HitsHitsProvidersPeerFieldEvent | HitsHitsProvidersNicknameFieldEvent | HitsHitsProvidersHowFieldEvent | HitsHitsTagsArtistFieldEvent | HitsHitsTagsAlbumFieldEvent | HitsHitsTagsTitleFieldEvent | HitsHitsSoundDurationFieldEvent | HitsHitsSoundBitrateFieldEvent | HitsHitsSoundDiscFieldEvent | HitsHitsSoundTrackFieldEvent | HitsReceiptProviderFieldEvent | HitsReceiptCountFieldEvent | HitsReceiptDigestFieldEvent | HitsReceiptBusyFieldEvent | HitsReceiptListingFieldEvent | HitsReceiptFilesFieldEvent | HitsReceiptCursorFieldEvent | HitsReceiptSignatureFieldEvent>;
 }
 export interface Hit {
     entry?: Entry;
@@ -640,9 +660,17 @@ export declare namespace Hit {
         field: '$.sound.bitrate';
         value: number;
     }
+    interface HitSoundDiscFieldEvent {
+        field: '$.sound.disc';
+        value: number;
+    }
+    interface HitSoundTrackFieldEvent {
+        field: '$.sound.track';
+        value: number;
+    }
     function encode(obj: Partial<Hit>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Hit>): Hit;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Hit>): Generator<HitEntryCidFieldEvent | HitEntryPathFieldEvent | HitEntrySizeFieldEvent | HitEntryMimeFieldEvent | HitEntryModifiedFieldEvent | HitProvidersPeerFieldEvent | HitProvidersNicknameFieldEvent | HitProvidersHowFieldEvent | HitTagsArtistFieldEvent | HitTagsAlbumFieldEvent | HitTagsTitleFieldEvent | HitSoundDurationFieldEvent | HitSoundBitrateFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Hit>): Generator<HitEntryCidFieldEvent | HitEntryPathFieldEvent | HitEntrySizeFieldEvent | HitEntryMimeFieldEvent | HitEntryModifiedFieldEvent | HitProvidersPeerFieldEvent | HitProvidersNicknameFieldEvent | HitProvidersHowFieldEvent | HitTagsArtistFieldEvent | HitTagsAlbumFieldEvent | HitTagsTitleFieldEvent | HitSoundDurationFieldEvent | HitSoundBitrateFieldEvent | HitSoundDiscFieldEvent | HitSoundTrackFieldEvent>;
 }
 export interface Provider {
     peer: Uint8Array<ArrayBuffer>;
@@ -895,6 +923,8 @@ export declare namespace Tags {
 export interface Sound {
     duration: number;
     bitrate: number;
+    disc: number;
+    track: number;
 }
 export declare namespace Sound {
     const codec: () => Codec<Sound>;
@@ -906,7 +936,15 @@ export declare namespace Sound {
         field: '$.bitrate';
         value: number;
     }
+    interface SoundDiscFieldEvent {
+        field: '$.disc';
+        value: number;
+    }
+    interface SoundTrackFieldEvent {
+        field: '$.track';
+        value: number;
+    }
     function encode(obj: Partial<Sound>): Uint8Array<ArrayBuffer>;
     function decode(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Sound>): Sound;
-    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Sound>): Generator<SoundDurationFieldEvent | SoundBitrateFieldEvent>;
+    function stream(buf: Uint8Array | Uint8ArrayList, opts?: DecodeOptions<Sound>): Generator<SoundDurationFieldEvent | SoundBitrateFieldEvent | SoundDiscFieldEvent | SoundTrackFieldEvent>;
 }

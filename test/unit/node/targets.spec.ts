@@ -27,7 +27,7 @@ async function savedName(cids: string[], delayMs: number, answer = LISTED) {
     ownPage: () => assert.fail(),
     wholeList: () => assert.fail(),
     reach: async () => undefined,
-    list: (_peer, _request, signal) => sleep(clock, delayMs, { signal }).then(() => answer),
+    request: (_peer, _request, signal) => sleep(clock, delayMs, { signal }).then(() => answer),
     restrictedCids: { add: async () => {} },
     isBlocked: () => false,
     nameOf: String,

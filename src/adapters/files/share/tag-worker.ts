@@ -9,6 +9,7 @@ import { MAX_TAG_BYTES } from '../../../wire/limits.ts'
 import { ARTIST_SEPARATOR, type Music, soundOf } from '../../../wire/tags.ts'
 import { answerRequests } from '../../os/answering-thread.ts'
 import { isUnchanged, openToRead, readFully } from './file-facts.ts'
+import { type Readable, soundFacts } from './sound-facts.ts'
 import type { TagAnswer } from './tag-thread.ts'
 
 /** Per file. Most formats keep the cover picture among the tags. */
@@ -38,18 +39,24 @@ async function readTags(music: MusicFile): Promise<TagAnswer> {
 /** @throws only errors of the disk */
 async function parse(fd: number, { file, mime }: MusicFile): Promise<TagAnswer> {
   let left = MAX_READ_BYTES
-  const slice = (start: number, end: number): Pick<Blob, 'arrayBuffer'> => {
-    left -= Math.max(end - start, MIN_READ_BYTES)
+  const read = (start: number, length: number): Buffer<ArrayBuffer> => {
+    const bytes = Math.max(0, Math.min(length, file.size - start))
+    left -= Math.max(bytes, MIN_READ_BYTES)
     if (left < 0) throw new Error('the tags are too large')
-    const bytes = new Uint8Array(end - start)
-    readFully(fd, bytes, start)
-    return { arrayBuffer: async () => bytes.buffer }
+    const buffer = Buffer.alloc(bytes)
+    readFully(fd, buffer, start)
+    return buffer
+  }
+  const slice = (start: number, end: number): Pick<Blob, 'arrayBuffer'> => {
+    const { buffer } = read(start, end - start)
+    return { arrayBuffer: async () => buffer }
   }
   let problem = ''
   // The content decides the format; the extension only if that fails.
   for (const type of ['', mime]) {
     try {
-      return { tags: tagsOf(await parseBlob({ size: file.size, type, slice } as Blob, { skipCovers: true })) }
+      const parsed = await parseBlob({ size: file.size, type, slice } as Blob, { skipCovers: true })
+      return { tags: tagsOf(parsed, { size: file.size, read }) }
     } catch (error) {
       if ((error as NodeJS.ErrnoException).syscall !== undefined) throw error
       problem = String(error)
@@ -58,7 +65,7 @@ async function parse(fd: number, { file, mime }: MusicFile): Promise<TagAnswer> 
   return { tags: {}, problem }
 }
 
-function tagsOf({ common, native, format }: IAudioMetadata): Music {
+function tagsOf({ common, native, format }: IAudioMetadata, file: Readable): Music {
   // The parser splits the names of these versions at slashes, even AC/DC.
   const frames = native['ID3v2.3'] ?? native['ID3v2.2'] ?? []
   const namesIn = (ids: string[], parsed: readonly string[] = []): readonly string[] => {
@@ -78,11 +85,17 @@ function tagsOf({ common, native, format }: IAudioMetadata): Music {
   const distinct = Map.groupBy(names.filter(Boolean), name => name.toLowerCase()).values()
   const artist = Array.from(distinct, ([name]) => name).join(ARTIST_SEPARATOR)
   const texts = Object.entries({ artist, album: common.album, title: common.title })
+  const { duration, bitrate } = soundFacts(format, file)
   return {
     ...Object.fromEntries(
       texts.map(([field, text]) => [field, oneLine(String(text ?? ''))]).filter(([, text]) => text !== '')
     ),
-    ...soundOf({ duration: asUint32(format.duration), bitrate: asUint32(format.bitrate) })
+    ...soundOf({
+      duration: asUint32(duration),
+      bitrate: asUint32(bitrate),
+      disc: asUint32(common.disk.no ?? 0),
+      track: asUint32(common.track.no ?? 0)
+    })
   }
 }
 

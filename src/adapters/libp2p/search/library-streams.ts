@@ -16,7 +16,7 @@ import {
   type LibraryMessage
 } from '../../../wire/library-message.ts'
 import { MAX_LIBRARY_FRAME_BYTES } from '../../../wire/limits.ts'
-import type { FolderRequest } from '../../../wire/list-message.ts'
+import type { ThumbnailRequest } from '../../../wire/thumbnail-message.ts'
 import { directConnection } from '../connected.ts'
 import { HostService } from '../host-service.ts'
 import { lineOf } from '../line/line.ts'
@@ -33,9 +33,16 @@ export const LIBRARY: RequestProtocol<LibraryMessage> = {
   timeoutMs: 10_000
 }
 
-/** Concurrent responses per requester. Further requests must be retried after RETRY_MS. */
+/** Concurrent responses per requester. Further requests must be retried. */
 const MAX_OPEN_ANSWERS = 4
-const RETRY_MS = 50
+const BUSY: LibraryMessage = { type: 'busy', retryMs: 50 }
+
+/** It has its own limits, so that it holds up no search. */
+type ThumbnailServer = (
+  peer: PeerKey,
+  request: ThumbnailRequest,
+  reply: { send(answer: LibraryMessage): Promise<void>; signal: AbortSignal }
+) => Promise<void>
 
 export interface LibraryStreamsInit {
   host: Libp2p
@@ -48,6 +55,7 @@ export class LibraryStreams extends HostService<LibraryStreamsInit> implements L
   readonly counts = new Counters<'requests-in' | 'requests-out' | 'bytes-in' | 'bytes-out' | 'dials'>()
   readonly #answering = new Set<{ peer: PeerKey }>()
   #server: LibraryServer | undefined
+  #thumbnailServer: ThumbnailServer | undefined
 
   async start(): Promise<void> {
     await this.accept(this.options.protocols, LIBRARY, (frames, inbound) => this.#onStream(frames, inbound))
@@ -55,6 +63,10 @@ export class LibraryStreams extends HostService<LibraryStreamsInit> implements L
 
   serve(server: LibraryServer | undefined): void {
     this.#server = server
+  }
+
+  serveThumbnails(server: ThumbnailServer | undefined): void {
+    this.#thumbnailServer = server
   }
 
   get canDial(): boolean {
@@ -101,12 +113,12 @@ export class LibraryStreams extends HostService<LibraryStreamsInit> implements L
   }
 
   /** Asks a connected peer. */
-  async list(peer: PeerKey, request: FolderRequest, signal: AbortSignal): Promise<LibraryMessage> {
+  async request(peer: PeerKey, request: LibraryMessage, signal: AbortSignal): Promise<LibraryMessage> {
     const connection = directConnection(this.options.host, peer)
     if (connection === undefined) throw new Error(`not connected to ${peer}`)
     this.counts.add('requests-out')
     try {
-      return await this.options.protocols.request(connection, LIBRARY, { type: 'list', ...request }, signal)
+      return await this.options.protocols.request(connection, LIBRARY, request, signal)
     } catch (error) {
       if ((error as Error).name === 'UnsupportedProtocolError') return { type: 'unsupported' }
       throw error
@@ -132,22 +144,27 @@ export class LibraryStreams extends HostService<LibraryStreamsInit> implements L
     if (received === undefined) return await frames.close(limit)
     this.counts.add('requests-in')
     const request = decodeLibraryMessage(received)
-    const hasRoom = [...this.#answering].filter(each => each.peer === peer).length < MAX_OPEN_ANSWERS
-    const answer = (hasRoom ? this.#server?.(peer, request) : undefined) ?? {
-      type: 'busy',
-      retryMs: RETRY_MS
+    if (request.type === 'get-thumbnail') {
+      const send = (answer: LibraryMessage): Promise<void> => this.#send(frames, answer, signal)
+      return await (this.#thumbnailServer?.(peer, request, { send, signal }) ?? send(BUSY))
     }
+    const hasRoom = [...this.#answering].filter(each => each.peer === peer).length < MAX_OPEN_ANSWERS
+    const answer = (hasRoom ? this.#server?.(peer, request) : undefined) ?? BUSY
     const open = { peer }
     if (answer.type !== 'busy') this.#answering.add(open)
     try {
-      const bytes = encodeLibraryMessage(answer)
-      this.counts.add('bytes-out', bytes.length)
-      await frames.write(bytes, limit)
-      using closing = timeLimit(systemClock, 6 * LIBRARY.timeoutMs, signal)
-      await frames.close({ signal: closing.signal })
+      await this.#send(frames, answer, signal)
     } finally {
       this.#answering.delete(open)
     }
+  }
+
+  async #send(frames: FrameStream, answer: LibraryMessage, signal: AbortSignal): Promise<void> {
+    const bytes = encodeLibraryMessage(answer)
+    this.counts.add('bytes-out', bytes.length)
+    await frames.write(bytes, { signal, timeoutMs: LIBRARY.timeoutMs })
+    using closing = timeLimit(systemClock, 6 * LIBRARY.timeoutMs, signal)
+    await frames.close({ signal: closing.signal })
   }
 }
 

@@ -98,6 +98,12 @@ const FOLDER_TIMES = `
   create index hashed_by_cid on hashed (cid) where inode is null;
 `
 
+/** A migration. Stored tags lack disc and track numbers, and may have an extrapolated duration. No file is hashed. */
+const REREAD_TAGS = `
+  update file set tags = '${UNREAD}' where tags is not null;
+  update hashed set tags = null where tags is not null;
+`
+
 /** A commit of random keys rewrites many index pages, so the log is checkpointed late. */
 const SETTINGS = `
   pragma wal_autocheckpoint = 8192;
@@ -110,7 +116,7 @@ export function indexDatabase(
 ): DatabaseFile {
   return new DatabaseFile(path, {
     ...options,
-    migrations: [SCHEMA, reindexWords, FOLDER_TIMES],
+    migrations: [SCHEMA, reindexWords, FOLDER_TIMES, REREAD_TAGS],
     synchronous: 'normal',
     isRebuildable: true,
     onOpen: connection => connection.exec(SETTINGS)
@@ -119,9 +125,7 @@ export function indexDatabase(
 
 /** A migration: derives the words of all rows again, and has their tags read again. No file is hashed. */
 function reindexWords(connection: DatabaseSync): void {
-  connection.exec(`insert into words (words) values ('delete-all');
-    update file set tags = '${UNREAD}' where tags is not null;
-    update hashed set tags = null where tags is not null`)
+  connection.exec(`insert into words (words) values ('delete-all'); ${REREAD_TAGS}`)
   const names = new Map(
     connection
       .prepare('select number, name from section')

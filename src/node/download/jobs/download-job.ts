@@ -10,6 +10,7 @@ import { abortable } from '../../../base/abort.ts'
 import { Bitset } from '../../../base/bitset.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { buildManifest, type Manifest } from '../../../content/index.ts'
+import type { Reader } from '../../../swarm/index.ts'
 import { type ServedFile, Swarm } from '../../../swarm/index.ts'
 import type { FileTraits } from '../../../wire/file-message.ts'
 import { NodeError, noSource } from '../../api/errors.ts'
@@ -71,7 +72,7 @@ export class DownloadJob implements Job {
   readonly #fetcher: BlockFetcher
   readonly pool: SourcePool
   readonly #options: JobOptions
-  readonly #readers = new Map<symbol, number>()
+  readonly #readers = new Map<Reader, number>()
   #phase: Phase = { step: 'finding' }
   #preparing: Promise<void> | undefined
   #log: PieceLog | undefined
@@ -190,13 +191,13 @@ export class DownloadJob implements Job {
   }
 
   /** Somebody reads from `block` on, until `endReading`: it is fetched before all else. */
-  readAt(reader: symbol, block: number): void {
+  readAt(reader: Reader, block: number): void {
     this.#readers.set(reader, block)
     this.#fetch?.swarm.readAt(reader, block)
     this.#fetcher.pump()
   }
 
-  endReading(reader: symbol): void {
+  endReading(reader: Reader): void {
     this.#readers.delete(reader)
     this.#fetch?.swarm.endReading(reader)
     this.#fetcher.pump()

@@ -5,6 +5,7 @@
 import { Bitset } from '../../../base/bitset.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { blockCount, type Manifest } from '../../../content/index.ts'
+import type { Reader } from '../../../swarm/index.ts'
 import type { FileResult } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import type { JobPorts } from '../job-ports.ts'
@@ -28,7 +29,7 @@ export class FileJobs {
   readonly #ports: JobPorts
   /** Of large files, for other downloaders. */
   readonly #logs = new Map<WantedFile, PieceLog>()
-  readonly #readers = new Map<string, Map<symbol, number>>()
+  readonly #readers = new Map<string, Map<Reader, number>>()
   readonly #given = new Map<PeerKey, SourceView>()
 
   constructor(record: DownloadRecord, pool: SourcePool, ports: JobPorts) {
@@ -97,13 +98,13 @@ export class FileJobs {
     }
   }
 
-  readAt(wanted: WantedFile, reader: symbol, block: number): void {
-    const readers = this.#readers.get(wanted.cid) ?? new Map<symbol, number>()
+  readAt(wanted: WantedFile, reader: Reader, block: number): void {
+    const readers = this.#readers.get(wanted.cid) ?? new Map<Reader, number>()
     this.#readers.set(wanted.cid, readers.set(reader, block))
     this.running.get(wanted)?.readAt(reader, block)
   }
 
-  endReading(wanted: WantedFile, reader: symbol): void {
+  endReading(wanted: WantedFile, reader: Reader): void {
     this.#readers.get(wanted.cid)?.delete(reader)
     this.running.get(wanted)?.endReading(reader)
   }

@@ -1,8 +1,9 @@
 /**
  * A file that is being fetched, for those who read it meanwhile: a download of its own, or one file of a folder.
  */
+
 import { blockLength, ContentError, type Manifest, verifyBlock } from '../../../content/index.ts'
-import type { ServedFile } from '../../../swarm/index.ts'
+import type { Reader, ServedFile } from '../../../swarm/index.ts'
 import type { FolderFile } from '../../share/share-ports.ts'
 import type { PartFiles } from '../download-ports.ts'
 
@@ -14,8 +15,8 @@ export interface FetchedFile {
   /** Where it is, once it is there. `manifest`: when it is at hand. */
   placed(): { path: string; manifest?: Manifest } | undefined
   /** Somebody reads from `block` on, until `endReading`: it is fetched before all else. */
-  readAt(reader: symbol, block: number): void
-  endReading(reader: symbol): void
+  readAt(reader: Reader, block: number): void
+  endReading(reader: Reader): void
 }
 
 /** Serves it from there; each block is verified once more, because anybody can have changed it. */

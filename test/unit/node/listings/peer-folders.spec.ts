@@ -17,8 +17,10 @@ function browse(...answers: LibraryMessage[]): Promise<string[]> {
     self: 'self',
     ownPage: () => assert.fail(),
     reach: async () => undefined,
-    list: async (_peer, { depth }) =>
-      depth === 'item' ? page(false) : (answers.shift() ?? assert.fail('disconnected')),
+    request: async (_peer, request) =>
+      'depth' in request && request.depth === 'item'
+        ? page(false)
+        : (answers.shift() ?? assert.fail('disconnected')),
     async *wholeList() {
       for (const path of ['Music/b', 'Other/c', 'Music/a']) yield { ...FILE, path }
     },

@@ -1,0 +1,75 @@
+/**
+ * A folder of thumbnails, named by cid and size. Nothing about it is kept in memory.
+ */
+import { mkdir, readdir, readFile, rm, stat, statfs } from 'node:fs/promises'
+import { join } from 'node:path'
+import { RESERVE_BYTES } from '../../../node/download/disk-full.ts'
+import type { ThumbnailCache } from '../../../node/thumbnails/ports.ts'
+import type { ThumbnailSize } from '../../../wire/thumbnail-message.ts'
+import { writeAtomically } from '../../os/atomic-write.ts'
+import { freeBytes } from '../../os/free-space.ts'
+
+const MAX_BYTES = 256 * 1024 * 1024
+/** A file is counted in whole disk blocks, and an empty one as one block. */
+const BLOCK_BYTES = 4_096
+
+export class DiskThumbnailCache implements ThumbnailCache {
+  readonly #folder: string
+  readonly #onError: (error: unknown) => void
+  readonly #maxBytes: number
+  /** What may be written before the folder is measured again. */
+  #roomBytes = 0
+
+  constructor(folder: string, onError: (error: unknown) => void, maxBytes = MAX_BYTES) {
+    this.#folder = folder
+    this.#onError = onError
+    this.#maxBytes = maxBytes
+  }
+
+  async get(cid: string, size: ThumbnailSize): Promise<Uint8Array | undefined> {
+    try {
+      return await readFile(this.#pathOf(cid, size))
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') this.#onError(error)
+      return undefined
+    }
+  }
+
+  async put(cid: string, size: ThumbnailSize, jpeg: Uint8Array): Promise<void> {
+    try {
+      const bytes = onDisk(jpeg.length)
+      await mkdir(this.#folder, { recursive: true, mode: 0o700 })
+      if (freeBytes(await statfs(this.#folder)) < RESERVE_BYTES + bytes) return
+      if (this.#roomBytes < bytes) await this.#makeRoom()
+      this.#roomBytes -= bytes
+      await writeAtomically(this.#pathOf(cid, size), jpeg, { durable: false })
+    } catch (error) {
+      this.#onError(error)
+    }
+  }
+
+  /** Deletes the oldest files until a tenth of the cache is free. */
+  async #makeRoom(): Promise<void> {
+    const files: Array<{ path: string; bytes: number; madeAt: number }> = []
+    for (const name of await readdir(this.#folder)) {
+      const path = join(this.#folder, name)
+      const { size, mtimeMs } = await stat(path)
+      files.push({ path, bytes: onDisk(size), madeAt: mtimeMs })
+    }
+    let room = files.reduce((left, { bytes }) => left - bytes, this.#maxBytes)
+    for (const { path, bytes } of files.sort((a, b) => a.madeAt - b.madeAt)) {
+      if (room >= this.#maxBytes / 10) break
+      await rm(path, { force: true })
+      room += bytes
+    }
+    this.#roomBytes = room
+  }
+
+  #pathOf(cid: string, size: ThumbnailSize): string {
+    return join(this.#folder, `${cid}-${size}.jpg`)
+  }
+}
+
+function onDisk(bytes: number): number {
+  return Math.max(1, Math.ceil(bytes / BLOCK_BYTES)) * BLOCK_BYTES
+}

@@ -1,0 +1,51 @@
+/**
+ * Wires the thumbnails.
+ */
+
+import { DiskThumbnailCache, mimeType, ThumbnailThread } from '../../adapters/files/index.ts'
+import { nodeStops } from '../../node/api/errors.ts'
+import { apiOf } from '../../node/api/methods.ts'
+import { ThumbnailMaker } from '../../node/thumbnails/thumbnail-maker.ts'
+import { ThumbnailQueue } from '../../node/thumbnails/thumbnail-queue.ts'
+import { type ThumbnailPorts, Thumbnails } from '../../node/thumbnails/thumbnails.ts'
+import type { Core } from '../core/core.ts'
+import type { Feature } from '../core/feature.ts'
+
+export function createThumbnails(
+  { context, network, catalog, search, transfer }: Core,
+  listed: Pick<ThumbnailPorts, 'listings' | 'downloaded' | 'peerFolders'>
+): Feature {
+  const { self, clock, log } = context
+  const { holdings, uploads } = transfer
+  const onError = (err: unknown): void => log.debug({ err }, 'a thumbnail could not be made')
+  const stopping = new AbortController()
+  const decoder = new ThumbnailThread(onError)
+  const maker = new ThumbnailMaker({
+    decoder,
+    cache: new DiskThumbnailCache(context.inData('thumbnails'), onError),
+    queue: new ThumbnailQueue(clock, stopping.signal),
+    isPublic: cid => holdings.isPublic(cid),
+    onError
+  })
+  const thumbnails = new Thumbnails({
+    ...listed,
+    self,
+    maker,
+    library: catalog.library,
+    holdings,
+    uploads,
+    isConnected: peer => search.library.isConnected(peer),
+    isBlocked: cid => network.access.isBlocked(cid),
+    mimeOf: mimeType,
+    clock
+  })
+  const service = {
+    start: () => search.library.serveThumbnails((...request) => thumbnails.answer(...request)),
+    stop: async () => {
+      search.library.serveThumbnails(undefined)
+      stopping.abort(nodeStops())
+      await decoder.stop()
+    }
+  }
+  return { api: apiOf(thumbnails), services: { work: [service] } }
+}

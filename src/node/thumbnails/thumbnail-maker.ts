@@ -1,0 +1,96 @@
+/**
+ * Makes thumbnails of this node's files. The caller's `View` decides which files exist, so the cache needs no access rules.
+ */
+import { type Child, coversOf, folderKind, hasThumbnail } from '../../base/covers.ts'
+import { isAudio } from '../../base/hit-folders.ts'
+import type { Thumbnail, ThumbnailSize } from '../../wire/thumbnail-message.ts'
+import type { Content } from '../api/api.ts'
+import type { ThumbnailCache, ThumbnailDecoder } from './ports.ts'
+import type { ThumbnailQueue } from './thumbnail-queue.ts'
+
+/** Files that are tried for one folder. */
+const MAX_COVERS = 4
+
+/** What one requester may see. */
+export interface View {
+  requester: string
+  /** `id` is what `open` takes. An absent folder has no children. */
+  childrenOf(path: string): Promise<Array<Child & { id: string | null | undefined }>>
+  /** Undefined if the requester may not read it, or it is not on this node. */
+  open(id: string): Promise<Content | undefined>
+}
+
+export interface MakerPorts {
+  decoder: ThumbnailDecoder
+  cache: ThumbnailCache
+  queue: ThumbnailQueue
+  isPublic(cid: string): boolean
+  onError(error: unknown): void
+}
+
+export class ThumbnailMaker {
+  readonly #ports: MakerPorts
+
+  constructor(ports: MakerPorts) {
+    this.#ports = ports
+  }
+
+  /** Undefined if this node has no decoder. */
+  async make(
+    view: View,
+    subject: { id: string } | { folder: string },
+    size: ThumbnailSize,
+    signal: AbortSignal
+  ): Promise<Thumbnail | undefined> {
+    const made =
+      'id' in subject
+        ? { jpeg: await this.#ofFile(view, subject.id, size, signal) }
+        : await this.#ofFolder(view, subject.folder, size, signal)
+    return made.jpeg !== undefined || this.#ports.decoder.isAvailable ? made : undefined
+  }
+
+  async #ofFolder(view: View, path: string, size: ThumbnailSize, signal: AbortSignal): Promise<Thumbnail> {
+    const childrenOf: View['childrenOf'] = folder =>
+      this.#ports.queue.run(view.requester, () => view.childrenOf(folder), signal)
+    const children = await childrenOf(path)
+    const kind = folderKind(path, children)
+    let tried = 0
+    for await (const { id } of coversOf(path, children, childrenOf)) {
+      const jpeg = id ? await this.#ofFile(view, id, size, signal) : undefined
+      if (jpeg !== undefined) return { jpeg, kind }
+      if (++tried === MAX_COVERS) break
+    }
+    return { kind }
+  }
+
+  async #ofFile(
+    view: View,
+    id: string,
+    size: ThumbnailSize,
+    signal: AbortSignal
+  ): Promise<Uint8Array | undefined> {
+    const { decoder, cache, queue, isPublic, onError } = this.#ports
+    const file = await view.open(id)
+    if (file === undefined || !(hasThumbnail(file) || isAudio(file))) return undefined
+    const { cid } = file
+    const cached = async (): Promise<Uint8Array | undefined> =>
+      isPublic(cid) ? await cache.get(cid, size) : undefined
+    const decode = async (limit: AbortSignal): Promise<Uint8Array> => {
+      const jpeg = await decoder.decode(file, size, limit)
+      if (isPublic(cid)) await cache.put(cid, size, jpeg)
+      return jpeg
+    }
+    try {
+      const jpeg =
+        (await cached()) ??
+        // An earlier step may have made the same thumbnail.
+        (await queue.run(view.requester, async limit => (await cached()) ?? (await decode(limit)), signal))
+      // The file may have been withdrawn during the wait.
+      return jpeg.length > 0 && (await view.open(id))?.cid === cid ? jpeg : undefined
+    } catch (error) {
+      signal.throwIfAborted()
+      onError(error)
+      return undefined
+    }
+  }
+}

@@ -1,0 +1,193 @@
+/**
+ * Thumbnails for this node's users and for peers: checks what each may see, and asks the provider for files that are not here.
+ */
+import { jpegSize } from '../../base/exif.ts'
+import { PeerBuckets } from '../../base/peer-buckets.ts'
+import type { Clock, PeerKey } from '../../base/ports.ts'
+import type { LibraryMessage } from '../../wire/library-message.ts'
+import type { FolderPage } from '../../wire/list-message.ts'
+import { THUMBNAIL_LIMITS, type ThumbnailRequest } from '../../wire/thumbnail-message.ts'
+import type { AskOptions } from '../api/api.ts'
+import { badContent, badInput, NodeError } from '../api/errors.ts'
+import type { ThumbnailQuery, ThumbnailResult } from '../api/listing-shapes.ts'
+import { openOwn } from '../download/content-reader.ts'
+import type { Holdings } from '../holdings/holdings.ts'
+import type { Library } from '../library/library.ts'
+import { type DownloadedFiles, parseDownloaded } from '../listings/downloaded-files.ts'
+import { cleanPath, type Listings } from '../listings/listings.ts'
+import type { PeerFolders } from '../listings/peer-folders.ts'
+import { checkedLink, checkedTarget } from '../targets.ts'
+import { sleep } from '../timing/timers.ts'
+import type { Uploads } from '../upload/uploads.ts'
+import type { ThumbnailMaker, View } from './thumbnail-maker.ts'
+
+/** Open requests of one peer, and of all peers. This node's users may have as many again. */
+const MAX_OPEN_OF_PEER = 4
+const MAX_OPEN = 64
+const REQUEST_RATE = { perSecond: 50, burst: 200 }
+const MAX_REQUESTERS = 512
+const RETRY_MS = 250
+/** Children of a downloaded folder among which its cover is chosen. */
+const MAX_CHILDREN = 200
+
+export interface ThumbnailPorts {
+  self: PeerKey
+  maker: ThumbnailMaker
+  library: Pick<Library, 'list'>
+  holdings: Pick<Holdings, 'find' | 'findPublic' | 'isShared'>
+  downloaded: Pick<DownloadedFiles, 'open'>
+  listings: Pick<Listings, 'list' | 'placeOf'>
+  peerFolders: Pick<PeerFolders, 'pages' | 'offlineOwner' | 'thumbnail'>
+  uploads: Pick<Uploads, 'sendWaitMs'>
+  isConnected(peer: PeerKey): boolean
+  isBlocked(cid: string): boolean
+  mimeOf(name: string): string
+  clock: Clock
+}
+
+export class Thumbnails {
+  readonly #ports: ThumbnailPorts
+  readonly #rates = new PeerBuckets(REQUEST_RATE, MAX_REQUESTERS)
+  readonly #answering = new Set<{ peer: PeerKey }>()
+  #openLocally = 0
+
+  constructor(ports: ThumbnailPorts) {
+    this.#ports = ports
+  }
+
+  /** @throws NodeError `bad-input`, `not-found`, `unreachable`, `bad-content` or `busy` */
+  async thumbnail(query: ThumbnailQuery, options: AskOptions): Promise<ThumbnailResult> {
+    if (this.#openLocally >= MAX_OPEN)
+      throw new NodeError({
+        code: 'busy',
+        message: `at most ${MAX_OPEN} thumbnails can be requested at once`
+      })
+    this.#openLocally++
+    try {
+      return (await this.#find(query, options)) ?? { isUnsupported: true }
+    } finally {
+      this.#openLocally--
+    }
+  }
+
+  /** A peer's request. It is checked like a request for the file, and counts towards the upload limits. */
+  async answer(
+    peer: PeerKey,
+    request: ThumbnailRequest,
+    { send, signal }: { send(answer: LibraryMessage): Promise<void>; signal: AbortSignal }
+  ): Promise<void> {
+    const { maker, library, uploads, clock } = this.#ports
+    const now = clock.steadyNow()
+    const isBusy =
+      this.#answering.size >= MAX_OPEN ||
+      [...this.#answering].filter(each => each.peer === peer).length >= MAX_OPEN_OF_PEER ||
+      !this.#rates.of(peer, now).take(1, now)
+    if (isBusy) return await send({ type: 'busy', retryMs: RETRY_MS })
+    const open = { peer }
+    this.#answering.add(open)
+    try {
+      const { cid, folder = '', size, publicOnly } = request
+      const view: View = {
+        requester: peer,
+        childrenOf: async path =>
+          childrenIn(path, library.list(publicOnly ? 'public' : { peer }, { path, depth: 'children' })),
+        open: id => this.#openHeld(id, publicOnly ? undefined : peer, signal)
+      }
+      const made = await maker.make(view, cid === undefined ? { folder } : { id: cid }, size, signal)
+      if (made === undefined) return await send({ type: 'unsupported' })
+      const waitMs = uploads.sendWaitMs(peer, made.jpeg?.length ?? 0)
+      if (waitMs > 0) await sleep(clock, waitMs, { signal })
+      await send({ type: 'thumbnail', ...made })
+    } finally {
+      this.#answering.delete(open)
+    }
+  }
+
+  async #find(query: ThumbnailQuery, options: AskOptions): Promise<ThumbnailResult | undefined> {
+    const { self, maker, listings, peerFolders, isConnected, isBlocked } = this.#ports
+    const { target, size = 'small' } = query
+    const { signal, publicOnly } = options
+    const place = listings.placeOf(query.place)
+    const isDownloaded = parseDownloaded(place) !== undefined
+    const peer = isDownloaded || place === 'shares' ? self : place
+    const view = this.#localView(isDownloaded ? place : peer, options)
+    let subject: Pick<ThumbnailRequest, 'cid' | 'folder'>
+    if (target === undefined) {
+      const folder = isDownloaded ? (query.path ?? '') : cleanPath(query.path ?? '')
+      const isKept = peerFolders.offlineOwner(peer, { signal, offline: true }) !== undefined
+      if (peer === self || isKept) return await maker.make(view, { folder }, size, signal)
+      // A list of search results must not make this node dial each provider.
+      if (folder === '' || !isConnected(peer)) return {}
+      subject = { folder }
+    } else {
+      const id = idOf(target)
+      if (peer === self || (await view.open(id)) !== undefined)
+        return await maker.make(view, { id }, size, signal)
+      if (isBlocked(id) || parseDownloaded(id) !== undefined) return {}
+      subject = { cid: id }
+    }
+    const received = await peerFolders.thumbnail(peer, { ...subject, size, publicOnly }, signal)
+    if (received?.jpeg !== undefined && !fits(received.jpeg, THUMBNAIL_LIMITS[size]))
+      throw badContent('the peer sent an invalid thumbnail')
+    return received
+  }
+
+  /** The folders of this node, of a download or of a kept list, with those of their files that are here. */
+  #localView(place: string, { signal, publicOnly }: AskOptions): View {
+    const { self, listings, peerFolders, downloaded, holdings } = this.#ports
+    return {
+      requester: self,
+      childrenOf: async path => {
+        if (parseDownloaded(place) !== undefined) {
+          const { items } = await listings.list({ place, path, limit: MAX_CHILDREN }, { signal, publicOnly })
+          return items.map(item => ({ ...item, id: item.target }))
+        }
+        for await (const page of peerFolders.pages(place, path, 'children', {
+          signal,
+          publicOnly,
+          offline: true
+        }))
+          return childrenIn(path, page)
+        return []
+      },
+      open: async id => {
+        const file = parseDownloaded(id)
+        if (file !== undefined) return await downloaded.open(file, publicOnly === true)
+        // An account may read every share of this node, but nothing that it sends or has received privately.
+        return publicOnly && !holdings.isShared(id) ? undefined : await this.#openHeld(id, self, signal)
+      }
+    }
+  }
+
+  /** @param asker - undefined for public content only */
+  async #openHeld(cid: string, asker: PeerKey | undefined, signal: AbortSignal): ReturnType<View['open']> {
+    const { self, holdings, isBlocked, mimeOf } = this.#ports
+    if (isBlocked(cid)) return undefined
+    const file = await (asker === undefined ? holdings.findPublic(cid) : holdings.find(cid, asker))
+    // A folder has no blocks.
+    if (!file?.blocks) return undefined
+    return await openOwn(cid, { own: { find: async () => file }, self, mimeOf }, signal)
+  }
+}
+
+/** A cid, or the target of a downloaded file. @throws NodeError `bad-input` */
+function idOf(target: string): string {
+  const { kind, text } = checkedTarget(target)
+  if (kind === 'download') return text
+  if (kind === 'link') return checkedLink(text).cid
+  throw badInput('target', 'target must be a cid, a p2p: link, or the target of a file in a listing')
+}
+
+/** The list of all shares is no folder. */
+function childrenIn(path: string, { items }: FolderPage): Awaited<ReturnType<View['childrenOf']>> {
+  const depth = path.split('/').length + 1
+  return items.flatMap(item =>
+    path !== '' && item.path.split('/').length === depth ? { ...item, id: item.cid } : []
+  )
+}
+
+/** A few bytes can describe a picture that takes gigabytes to draw. */
+function fits(jpeg: Uint8Array, { pixels, bytes }: { pixels: number; bytes: number }): boolean {
+  const size = jpegSize(jpeg)
+  return size !== undefined && Math.max(size.width, size.height) <= pixels && jpeg.length <= bytes
+}

@@ -1,0 +1,68 @@
+/**
+ * The picture of a folder, or else an icon for its kind.
+ */
+import { useRef } from 'preact/hooks'
+import type { FolderKind } from '../../base/covers.ts'
+import { isViewer } from '../api/client.ts'
+import { type Kind, kindOf } from '../ui/kinds.ts'
+import { isPeer, type Row } from './rows.ts'
+import { fetchThumbnail, inTurn, useThumbnail } from './thumbnails.ts'
+
+const ICONS: Readonly<Record<Kind, string>> = {
+  folder: 'M3 7a2 2 0 0 1 2-2h4l2.5 2.5H19a2 2 0 0 1 2 2V17a2 2 0 0 1-2 2H5a2 2 0 0 1-2-2z',
+  sound: 'M9 17V6l10-2v11M9 17a2.5 2.5 0 1 1-5 0 2.5 2.5 0 0 1 5 0m10-2a2.5 2.5 0 1 1-5 0 2.5 2.5 0 0 1 5 0',
+  picture: 'M4 5h16v14H4zm0 11 5-5 4 4 2-2 5 5M15.5 9h.01',
+  video: 'M3 6h18v12H3zm7 3v6l5-3z',
+  text: 'M6 3h8l4 4v14H6zm3 8h6m-6 4h6',
+  other: 'M6 3h8l4 4v14H6z'
+}
+const KINDS: Readonly<Record<FolderKind, Kind>> = {
+  audio: 'sound',
+  image: 'picture',
+  video: 'video',
+  document: 'text'
+}
+
+type Folder = Pick<Row, 'place' | 'path'> &
+  Partial<Pick<Row, 'size' | 'hasAudio' | 'isHeading' | 'ownFolder' | 'have'>>
+
+/** Its name stands beside it. The style of its place sets the size. */
+export function Cover({ folder }: { folder: Folder }) {
+  const element = useRef<HTMLSpanElement>(null)
+  const { url, kind } = useCover(folder, element)
+  const icon = kind ? KINDS[kind] : folder.hasAudio && !folder.isHeading ? 'sound' : 'folder'
+  return (
+    <span ref={element} class="cover" data-kind={icon}>
+      {url === undefined ? <KindIcon kind={icon} /> : <img src={url} alt="" />}
+    </span>
+  )
+}
+
+export function FileIcon({ mime }: { mime: string }) {
+  return (
+    <span class="cover of-file">
+      <KindIcon kind={mime === 'application/pdf' ? 'text' : kindOf(mime)} />
+    </span>
+  )
+}
+
+export function KindIcon({ kind }: { kind: Kind }) {
+  return (
+    <svg viewBox="0 0 24 24" aria-hidden="true">
+      <path d={ICONS[kind]} />
+    </svg>
+  )
+}
+
+/** This node's own copy saves asking a peer. */
+function useCover(
+  folder: Folder,
+  element: Parameters<typeof useThumbnail>[1]
+): ReturnType<typeof useThumbnail> {
+  const { ownFolder, have, size } = folder
+  const { place, path } =
+    have && ownFolder && isPeer(folder.place) ? { place: 'shares', path: ownFolder } : folder
+  return useThumbnail(isViewer.value ? undefined : `${size} ${place}/${path}`, element, signal =>
+    inTurn(place, signal, () => fetchThumbnail({ place, path }, signal))
+  )
+}

@@ -1,0 +1,200 @@
+/**
+ * Loads the current track into the audio element, fetches the next one ahead, and keeps the position through an outage.
+ */
+import { computed, effect, signal, untracked } from '@preact/signals'
+import { ApiError, ask, ticket } from '../api/client.ts'
+import { isOnline } from '../api/live.ts'
+import { isPeer } from '../files/rows.ts'
+import { index, skip, step, track, tracks } from './playback.ts'
+import type { Track } from './tracks.ts'
+
+/** How long a track waits for a source, and the pause before it is loaded again, ms. */
+const SOURCE_MS = 10_000
+const RETRY_MS = 2_000
+
+/** Whether the listener wants silence. The element is also paused while it has no track. */
+export const isPaused = signal(false)
+/** What the current track waits for: the connection to the node, or the peer that has it. */
+export const outage = signal<'node' | 'source' | undefined>(undefined)
+
+const nextTrack = computed(() => tracks.value[index.value + 1])
+const urls = new WeakMap<Track, string>()
+
+export class Deck {
+  readonly #element: HTMLAudioElement
+  /** Previous must be able to pass a broken track. */
+  #direction: 1 | -1 = 1
+
+  constructor(element: HTMLAudioElement) {
+    this.#element = element
+  }
+
+  /** Follows the playlist until the result is called. Effects run at once, so a track follows the last within its `ended` event. */
+  start(): () => void {
+    const whileCurrent = (work: (signal: AbortSignal) => void) => {
+      const ended = new AbortController()
+      untracked(() => work(ended.signal))
+      return () => ended.abort()
+    }
+    const stops = [
+      effect(() => {
+        const current = track.value
+        return current && whileCurrent(signal => this.#load(current, signal))
+      }),
+      effect(() => {
+        const ahead = [track.value, nextTrack.value]
+        return whileCurrent(signal => void fetchAhead(ahead, signal))
+      })
+    ]
+    return () => {
+      for (const stop of stops) stop()
+    }
+  }
+
+  move(by: 1 | -1): void {
+    this.#direction = by
+    step(by)
+  }
+
+  play(): void {
+    isPaused.value = false
+    if (this.#element.error && outage.value === undefined) this.#element.load()
+    this.#element.play().catch(error => {
+      if (error.name === 'NotAllowedError') isPaused.value = true
+      console.debug('playback did not start', error)
+    })
+  }
+
+  pause(): void {
+    isPaused.value = true
+    this.#element.pause()
+  }
+
+  seek(seconds: number): void {
+    this.#element.currentTime = seconds
+  }
+
+  #load(current: Track, signal: AbortSignal): void {
+    const element = this.#element
+    const on = (type: string, listener: () => void): void =>
+      element.addEventListener(type, listener, { signal })
+    let position = 0
+    /** Where it failed last, although nothing was offline. A second failure there is the track's fault. */
+    let failedAt: number | undefined
+    let isRecovering = false
+    const open = (url: string): void => {
+      element.src = url
+      element.currentTime = position
+      if (!isPaused.value) this.play()
+    }
+    const giveUp = (error?: unknown): void => {
+      outage.value = undefined
+      this.pause()
+      skip(current.name, error)
+      this.move(index.value === 0 ? 1 : this.#direction)
+    }
+    const reopen = async (hasFailed: boolean): Promise<void> => {
+      if (isRecovering) return
+      isRecovering = true
+      position = element.currentTime || position
+      try {
+        const url = await patientUrl(current, signal, () => (outage.value = 'node'))
+        if (hasFailed && isAway(current)) {
+          if (tracks.value.slice(index.value).some(each => !isAway(each))) return giveUp()
+          outage.value = 'source'
+          await sleep(RETRY_MS, signal)
+        } else if (hasFailed && outage.value === undefined) {
+          if (failedAt === position) return giveUp()
+          failedAt = position
+        } else outage.value = undefined
+        open(url)
+      } catch (error) {
+        if (!signal.aborted) giveUp(error)
+      } finally {
+        isRecovering = false
+      }
+    }
+    on('error', () => (element.error?.code === MediaError.MEDIA_ERR_DECODE ? giveUp() : void reopen(true)))
+    on('canplay', () => (outage.value = undefined))
+    on('playing', () => (this.#direction = 1))
+    on('play', () => (isPaused.value = false))
+    // The system pauses too, as when headphones are unplugged.
+    on('pause', () => (isPaused.value ||= element.paused && element.error === null && element.readyState > 0))
+    on('ended', () => this.move(1))
+    // A browser repeats a failed request several times before it reports an error.
+    let wasStalled = false
+    const timer = setInterval(() => {
+      const isStalled = !isPaused.value && element.readyState < element.HAVE_FUTURE_DATA && isAway(current)
+      if (isStalled && wasStalled) void reopen(true)
+      wasStalled = isStalled && !wasStalled
+    }, SOURCE_MS / 2)
+    signal.addEventListener('abort', () => {
+      clearInterval(timer)
+      outage.value = undefined
+      // This ends its request, and with it the download.
+      element.removeAttribute('src')
+      element.load()
+    })
+    isPaused.value = false
+    const known = urls.get(current)
+    if (known === undefined) void reopen(false)
+    else open(known)
+  }
+}
+
+function isRemote({ place, have }: Track): boolean {
+  return isPeer(place) && !have
+}
+
+function isAway(each: Track): boolean {
+  return isRemote(each) && !isOnline(each.place)
+}
+
+/** Waits while the node cannot be reached. @throws as `ticket`, and when `signal` aborts */
+async function patientUrl(each: Track, signal: AbortSignal, onOffline?: () => void): Promise<string> {
+  for (;;) {
+    try {
+      const url = `${await ticket(each.target ?? '')}&timeoutMs=${SOURCE_MS}`
+      signal.throwIfAborted()
+      urls.set(each, url)
+      return url
+    } catch (error) {
+      signal.throwIfAborted()
+      if (!hasCode(error, 'offline')) throw error
+      onOffline?.()
+      await sleep(RETRY_MS, signal)
+    }
+  }
+}
+
+/** Has the node fetch the rest of the current track, and then the next one. Never rejects. */
+async function fetchAhead([current, next]: Array<Track | undefined>, signal: AbortSignal): Promise<void> {
+  try {
+    if (next !== undefined) await patientUrl(next, signal)
+    for (const each of [current, next])
+      if (each?.target && isRemote(each)) await prefetch(each.target, signal)
+  } catch (error) {
+    if (!signal.aborted) console.debug('the next track could not be fetched ahead', error)
+  }
+}
+
+/** A proxy may end the request long before the track has arrived. */
+async function prefetch(cid: string, signal: AbortSignal): Promise<void> {
+  for (;;) {
+    try {
+      return void (await ask('POST /content/:cid/prefetch', { params: { cid }, query: {}, signal }))
+    } catch (error) {
+      if (!hasCode(error, 'offline') && !hasCode(error, 'no-source')) throw error
+      await sleep(RETRY_MS, signal)
+    }
+  }
+}
+
+function hasCode(error: unknown, code: string): boolean {
+  return error instanceof ApiError && error.code === code
+}
+
+async function sleep(ms: number, signal: AbortSignal): Promise<void> {
+  await new Promise(resume => setTimeout(resume, ms))
+  signal.throwIfAborted()
+}

@@ -1,0 +1,51 @@
+/**
+ * The `get_thumbnail` request of the library protocol, and its answer.
+ */
+
+import { FOLDER_KINDS, type FolderKind } from '../base/covers.ts'
+import * as form from './form.ts'
+import type * as pb from './generated/library.js'
+import { REQUESTED_PATH } from './list-message.ts'
+
+/** The longer side in pixels, and the size of the JPEG. */
+export const THUMBNAIL_LIMITS = {
+  small: { pixels: 320, bytes: 32_000 },
+  large: { pixels: 1_280, bytes: 250_000 }
+} as const
+export type ThumbnailSize = keyof typeof THUMBNAIL_LIMITS
+
+/** It has either `cid` or `folder`. */
+export interface ThumbnailRequest {
+  /** Of a picture, or of a track with an embedded cover. */
+  cid?: string | undefined
+  /** A path as in `list`. */
+  folder?: string | undefined
+  size: ThumbnailSize
+  publicOnly?: boolean | undefined
+}
+
+export interface Thumbnail {
+  /** Undefined if there is no picture that the requester may read, or if it cannot be decoded. */
+  jpeg?: Uint8Array | undefined
+  /** Of a folder. */
+  kind?: FolderKind | undefined
+}
+
+export const GET_THUMBNAIL = form.record<ThumbnailRequest, pb.GetThumbnail>(
+  {
+    cid: form.orEmpty(form.cid, form.NO_BYTES),
+    folder: form.orEmpty(REQUESTED_PATH, form.NO_BYTES),
+    size: form.word(['small', 'large']),
+    publicOnly: form.flag
+  },
+  ({ cid, folder }) => (cid === undefined) !== (folder === undefined)
+)
+
+export const THUMBNAIL = form.record<Thumbnail, pb.Thumbnail>({
+  jpeg: form.orEmpty(form.bytes(THUMBNAIL_LIMITS.large.bytes), form.NO_BYTES),
+  // Later versions may add kinds.
+  kind: {
+    toWire: kind => FOLDER_KINDS.indexOf(kind as FolderKind) + 1,
+    fromWire: code => FOLDER_KINDS[code - 1]
+  }
+})

@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict'
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { DatabaseSync } from 'node:sqlite'
+import { indexDatabase, UNREAD } from '../../../src/adapters/sqlite/files/schema.ts'
+import { unpackFixture } from '../../support/old-data.ts'
+
+describe('the tags that version 0.5.0 has stored', () => {
+  it('are marked to be read again, and their files keep their cids', async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'p2pnode-stored-tags-'))
+    const path = join(folder, 'ana/files.db')
+    const tracks = (index: DatabaseSync) =>
+      index.prepare("select cid, tags from file where name = 'a.mp3'").all()
+    try {
+      await unpackFixture('stored-tags', folder)
+      const released = new DatabaseSync(path)
+      const [{ cid, tags } = {}] = tracks(released)
+      released.close()
+      assert.match(String(tags), /Low Tide/)
+      using index = indexDatabase(path, {})
+      assert.partialDeepStrictEqual(tracks(index.connection), [{ cid, tags: UNREAD }])
+    } finally {
+      await rm(folder, { recursive: true })
+    }
+  })
+})
