@@ -395,11 +395,7 @@ export class Swarm {
     if (late !== undefined) return late
     if (this.#table.missing === 0) return this.#pickLate(source, now, () => true)
     if (!mayBegin) return undefined
-    const next =
-      this.#readers.size === 0
-        ? undefined
-        : (this.#pickForReaders(source, this.#urgentPositions()) ??
-          this.#pickForReaders(source, this.#readers.values()))
+    const next = this.#pickForReaders(source, false) ?? this.#pickForReaders(source, true)
     if (next !== undefined) return next
     const found = this.#sequential
       ? this.#table.pickFirst(source.have, source.cursor)
@@ -409,10 +405,11 @@ export class Swarm {
   }
 
   /** The missing block that some reader comes to soonest. */
-  #pickForReaders(source: Source, positions: Iterable<number>): number | undefined {
+  #pickForReaders(source: Source, isAhead: boolean): number | undefined {
     let best: number | undefined
     let bestAway = Number.POSITIVE_INFINITY
-    for (const position of positions) {
+    for (const [reader, position] of this.#readers) {
+      if ((typeof reader !== 'symbol') !== isAhead) continue
       const { block } = this.#table.pickFirst(source.have, position)
       if (block === undefined || block - position >= bestAway) continue
       best = block

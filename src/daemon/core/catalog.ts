@@ -8,6 +8,7 @@ import { GossipAnnounceTopic } from '../../adapters/libp2p/announce/announce-top
 import { CatalogExchange } from '../../adapters/libp2p/announce/catalog-exchange.ts'
 import { EnvelopeSeal } from '../../adapters/libp2p/announce/envelope.ts'
 import { ipOf } from '../../adapters/libp2p/host/addresses.ts'
+import { limitHeapGrowth } from '../../adapters/os/heap.ts'
 import { SqliteEntryStore, SqliteFileIndex } from '../../adapters/sqlite/index.ts'
 import { reasonOf, type Warning } from '../../base/reasons.ts'
 import { AllEntries } from '../../catalog/index.ts'
@@ -110,7 +111,8 @@ export async function openCatalog(
         members?.records.recordOf(peer) !== undefined &&
         !isBlocked(peer) &&
         !context.group.state.hidden?.includes(peer),
-      onChange: provider => context.notify(on => on.keptList?.(provider))
+      onChange: provider => context.notify(on => on.keptList?.(provider)),
+      limitHeapGrowth
     },
     lastSeq: temporary ? 0 : await seqFile.load(),
     onSeq: seq =>

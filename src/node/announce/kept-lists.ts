@@ -35,6 +35,8 @@ export interface KeptPorts extends Pick<KeptCatalogInit, 'isMember' | 'limits'> 
   heads: { load(): Promise<Uint8Array[]>; save(envelopes: Uint8Array[]): Promise<void> }
   /** The entries of a provider have changed. */
   onChange(provider: PeerKey): void
+  /** Held while pages arrive. A long list makes much garbage, and the heap would keep the size that it has grown to. */
+  limitHeapGrowth?(): Disposable
 }
 
 export interface KeptListsInit extends KeptPorts {
@@ -206,6 +208,7 @@ export class KeptLists {
   ): AsyncGenerator<CatalogMessage> {
     const { self, links, answers } = this.#init
     if (message.type !== 'get-pages' && message.type !== 'get-page-list') return
+    using _limit = this.#init.limitHeapGrowth?.()
     const isCache = peer === self
     let isFirst = true
     for await (const answer of isCache
