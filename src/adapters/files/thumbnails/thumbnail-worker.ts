@@ -12,6 +12,8 @@ const LOADERS = ['Jpeg', 'Png', 'Webp', 'Nsgif']
 const MAX_PIXELS = { streamed: 210e6, whole: 40e6 }
 /** Tried in turn until the JPEG is small enough. */
 const QUALITIES = [80, 65, 45, 25, 10]
+/** No warnings in the terminal, no temporary files, and few threads, because each takes long to start. */
+const ENVIRONMENT = { VIPS_WARNING: '0', VIPS_DISC_THRESHOLD: '2g', VIPS_MAX_THREADS: '3' }
 
 let loading: Promise<typeof Vips> | undefined
 
@@ -34,10 +36,9 @@ answerRequests(async (request: DecodeRequest): Promise<DecodeAnswer> => {
 
 async function loadDecoder(): Promise<typeof Vips> {
   const { default: load } = await import('wasm-vips')
-  // Its warnings about a damaged picture are also in the error, and must not reach the terminal.
   const vips = await load({
     dynamicLibraries: [],
-    preRun: ({ ENV }) => Object.assign(ENV, { VIPS_WARNING: '0' })
+    preRun: ({ ENV }) => Object.assign(ENV, ENVIRONMENT)
   })
   vips.concurrency(1)
   vips.Cache.max(0)
@@ -54,16 +55,21 @@ function reduce(
   using images = new DisposableStack()
   const held = (image: Vips.Image): Vips.Image => images.adopt(image, () => image.delete())
   const header = held(vips.Image.newFromBuffer(picture))
-  const isStreamed = header.getString('vips-loader').startsWith('jpeg') && !header.getInt('jpeg-multiscan')
-  if (header.width * header.height > MAX_PIXELS[isStreamed ? 'streamed' : 'whole'])
-    return { kind: 'none', problem: `a picture of ${header.width} × ${header.height} pixels is too large` }
-  const options = {
-    height: limits.pixels,
-    size: 'down',
-    output_profile: 'srgb',
-    option_string: 'fail_on=truncated'
-  }
-  const small = held(vips.Image.thumbnailBuffer(picture, limits.pixels, options))
+  const { width, height } = header
+  const isJpeg = header.getString('vips-loader').startsWith('jpeg')
+  if (width * height > MAX_PIXELS[isJpeg && !header.getInt('jpeg-multiscan') ? 'streamed' : 'whole'])
+    return { kind: 'none', problem: `a picture of ${width} × ${height} pixels is too large` }
+  const { pixels: side } = limits
+  const box = { height: side, size: 'down', output_profile: 'srgb' }
+  // `thumbnailBuffer` would read a JPEG at twice the size or more, which takes twice the time.
+  const shrink = [8, 4, 2].find(by => Math.max(width, height) / by >= side && Math.min(width, height) >= by)
+  const small = held(
+    isJpeg && shrink !== undefined
+      ? held(
+          vips.Image.jpegloadBuffer(picture, { shrink, access: 'sequential', fail_on: 'truncated' })
+        ).thumbnailImage(side, box)
+      : vips.Image.thumbnailBuffer(picture, side, { ...box, option_string: 'fail_on=truncated' })
+  )
   const opaque = small.hasAlpha() ? held(small.flatten({ background: 255 })) : small
   const pixels = held(opaque.copyMemory())
   for (const Q of QUALITIES) {
