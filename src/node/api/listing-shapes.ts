@@ -97,13 +97,16 @@ export const thumbnailQuerySchema = folderSchema.extend({
     .max(MAX_PARAM_LENGTH)
     .optional()
     .meta({
-      description: 'instead of `path`: the `target` or cid of a picture or track in that place',
+      description: 'instead of `path`: the `target` or cid of a picture or track in `place`',
       examples: ['download:3f9c2a7b1d04/cover.jpg']
     }),
   size: z
     .enum(['small', 'large'])
     .optional()
-    .meta({ description: 'at most 320 px (the default) or 1,280 px', examples: ['small'] })
+    .meta({
+      description: '`small` (the default) is up to 320 px per side, `large` up to 1,280 px',
+      examples: ['small']
+    })
 })
 export type ThumbnailQuery = z.infer<typeof thumbnailQuerySchema>
 

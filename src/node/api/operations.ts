@@ -284,7 +284,7 @@ export const OPERATIONS = {
     output: listingSchema
   },
   'GET /thumbnail': {
-    summary: 'get a small JPEG of a picture, or the cover of a track or folder',
+    summary: 'get a JPEG thumbnail of a picture, or the cover of a track or folder',
     handled: ['wait, reveals', 'thumbnail'],
     role: 'user',
     query: thumbnailQuerySchema
@@ -445,7 +445,7 @@ export const OPERATIONS = {
     query: requests.contentQuerySchema
   },
   'POST /content/:cid/prefetch': {
-    summary: 'fetch a preview in advance, without priority, and wait until it has arrived',
+    summary: 'prefetch a file for preview, without priority, and wait for completion',
     role: 'user',
     params: requests.ticketParamsSchema,
     query: requests.contentQuerySchema.pick({ timeoutMs: true }),

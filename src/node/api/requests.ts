@@ -278,7 +278,7 @@ export const contentQuerySchema = z.object({
     .stringbool()
     .optional()
     .meta({
-      description: 'if the file is a PDF, let a browser show it in its own viewer',
+      description: 'let the browser display a PDF in its built-in viewer',
       examples: ['true']
     }),
   rendezvous: z

@@ -40,7 +40,7 @@ const es: typeof en = {
   noHeic: 'Sin vista previa',
   noThumbnail:
     'No hay vista previa. Puede que la imagen esté dañada, sea demasiado grande o ya no se comparta.',
-  original: size => `Ver original (${size})`,
+  original: size => `Ver el original (${size})`,
   openPdf: 'Abrir el PDF en una pestaña nueva',
   delete: 'Eliminar',
   deleteOwn: n => `Eliminar los míos (${number(n)})`,
