@@ -16,10 +16,15 @@ export function workerScript(name: string, from: ImportMeta): URL {
  * Node reads NODE_OPTIONS again from the worker's environment.
  */
 export function startWorker(script: URL): Worker {
-  const env = Object.entries(process.env).filter(([name]) => name.toUpperCase() !== 'NODE_OPTIONS')
   return new Worker(script, {
     execArgv: ['--disable-warning=ExperimentalWarning'],
     resourceLimits: { maxYoungGenerationSizeMb: YOUNG_HEAP_MB },
-    env: Object.fromEntries(env)
+    env: workerEnvironment()
   })
+}
+
+export function workerEnvironment(): NodeJS.ProcessEnv {
+  return Object.fromEntries(
+    Object.entries(process.env).filter(([name]) => name.toUpperCase() !== 'NODE_OPTIONS')
+  )
 }

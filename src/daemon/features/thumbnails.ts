@@ -2,7 +2,7 @@
  * Wires the thumbnails.
  */
 
-import { DiskThumbnailCache, mimeType, ThumbnailThread } from '../../adapters/files/index.ts'
+import { DiskThumbnailCache, mimeType, ThumbnailProcess } from '../../adapters/files/index.ts'
 import { nodeStops } from '../../node/api/errors.ts'
 import { apiOf } from '../../node/api/methods.ts'
 import { ThumbnailMaker } from '../../node/thumbnails/thumbnail-maker.ts'
@@ -19,7 +19,7 @@ export function createThumbnails(
   const { holdings, uploads } = transfer
   const onError = (err: unknown): void => log.debug({ err }, 'a thumbnail could not be made')
   const stopping = new AbortController()
-  const decoder = new ThumbnailThread(onError)
+  const decoder = new ThumbnailProcess(onError)
   const maker = new ThumbnailMaker({
     decoder,
     cache: new DiskThumbnailCache(context.inData('thumbnails'), onError),
@@ -41,10 +41,10 @@ export function createThumbnails(
   })
   const service = {
     start: () => search.library.serveThumbnails((...request) => thumbnails.answer(...request)),
-    stop: async () => {
+    stop: () => {
       search.library.serveThumbnails(undefined)
       stopping.abort(nodeStops())
-      await decoder.stop()
+      decoder.stop()
     }
   }
   return { api: apiOf(thumbnails), services: { work: [service] } }

@@ -1,5 +1,11 @@
+import type { ServedFile } from '../../swarm/index.ts'
 import type { ThumbnailSize } from '../../wire/thumbnail-message.ts'
-import type { Content } from '../api/api.ts'
+
+/** A picture, or a track that may have a cover. */
+export interface PictureFile extends Pick<ServedFile, 'size' | 'read'> {
+  cid: string
+  mime: string
+}
 
 export interface ThumbnailDecoder {
   /** False once the decoder has failed to load. */
@@ -9,11 +15,7 @@ export interface ThumbnailDecoder {
    *
    * @throws if the file cannot be read, the decoder fails, or `signal` aborts
    */
-  decode(
-    file: Pick<Content, 'size' | 'mime' | 'read'>,
-    size: ThumbnailSize,
-    signal: AbortSignal
-  ): Promise<Uint8Array>
+  decode(file: PictureFile, size: ThumbnailSize, signal: AbortSignal): Promise<Uint8Array>
 }
 
 /** It also holds empty results. Neither method rejects. */

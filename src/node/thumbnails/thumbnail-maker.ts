@@ -4,8 +4,7 @@
 import { type Child, coversOf, folderKind, hasThumbnail } from '../../base/covers.ts'
 import { isAudio } from '../../base/hit-folders.ts'
 import type { Thumbnail, ThumbnailSize } from '../../wire/thumbnail-message.ts'
-import type { Content } from '../api/api.ts'
-import type { ThumbnailCache, ThumbnailDecoder } from './ports.ts'
+import type { PictureFile, ThumbnailCache, ThumbnailDecoder } from './ports.ts'
 import type { ThumbnailQueue } from './thumbnail-queue.ts'
 
 /** Files that are tried for one folder. */
@@ -17,7 +16,7 @@ export interface View {
   /** `id` is what `open` takes. An absent folder has no children. */
   childrenOf(path: string): Promise<Array<Child & { id: string | null | undefined }>>
   /** Undefined if the requester may not read it, or it is not on this node. */
-  open(id: string): Promise<Content | undefined>
+  open(id: string): Promise<PictureFile | undefined>
 }
 
 export interface MakerPorts {

@@ -5,12 +5,12 @@ import { jpegSize } from '../../base/exif.ts'
 import { PeerBuckets } from '../../base/peer-buckets.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { LibraryMessage } from '../../wire/library-message.ts'
+import { BLOCK_BYTES } from '../../wire/limits.ts'
 import type { FolderPage } from '../../wire/list-message.ts'
 import { THUMBNAIL_LIMITS, type ThumbnailRequest } from '../../wire/thumbnail-message.ts'
-import type { AskOptions } from '../api/api.ts'
+import type { AskOptions, Content } from '../api/api.ts'
 import { badContent, badInput, NodeError } from '../api/errors.ts'
 import type { ThumbnailQuery, ThumbnailResult } from '../api/listing-shapes.ts'
-import { openOwn } from '../download/content-reader.ts'
 import type { Holdings } from '../holdings/holdings.ts'
 import type { Library } from '../library/library.ts'
 import { type DownloadedFiles, parseDownloaded } from '../listings/downloaded-files.ts'
@@ -19,6 +19,7 @@ import type { PeerFolders } from '../listings/peer-folders.ts'
 import { checkedLink, checkedTarget } from '../targets.ts'
 import { sleep } from '../timing/timers.ts'
 import type { Uploads } from '../upload/uploads.ts'
+import type { PictureFile } from './ports.ts'
 import type { ThumbnailMaker, View } from './thumbnail-maker.ts'
 
 /** Open requests of one peer, and of all peers. This node's users may have as many again. */
@@ -91,7 +92,7 @@ export class Thumbnails {
         requester: peer,
         childrenOf: async path =>
           childrenIn(path, library.list(publicOnly ? 'public' : { peer }, { path, depth: 'children' })),
-        open: id => this.#openHeld(id, publicOnly ? undefined : peer, signal)
+        open: id => this.#openHeld(id, publicOnly ? undefined : peer)
       }
       const made = await maker.make(view, cid === undefined ? { folder } : { id: cid }, size, signal)
       if (made === undefined) return await send({ type: 'unsupported' })
@@ -152,22 +153,33 @@ export class Thumbnails {
       },
       open: async id => {
         const file = parseDownloaded(id)
-        if (file !== undefined) return await downloaded.open(file, publicOnly === true)
+        if (file !== undefined) {
+          const content = await downloaded.open(file, publicOnly === true)
+          return (await this.#openHeld(content.cid, undefined)) ?? inBlocks(content)
+        }
         // An account may read every share of this node, but nothing that it sends or has received privately.
-        return publicOnly && !holdings.isShared(id) ? undefined : await this.#openHeld(id, self, signal)
+        return publicOnly && !holdings.isShared(id) ? undefined : await this.#openHeld(id, self)
       }
     }
   }
 
   /** @param asker - undefined for public content only */
-  async #openHeld(cid: string, asker: PeerKey | undefined, signal: AbortSignal): ReturnType<View['open']> {
-    const { self, holdings, isBlocked, mimeOf } = this.#ports
+  async #openHeld(cid: string, asker: PeerKey | undefined): Promise<PictureFile | undefined> {
+    const { holdings, isBlocked, mimeOf } = this.#ports
     if (isBlocked(cid)) return undefined
     const file = await (asker === undefined ? holdings.findPublic(cid) : holdings.find(cid, asker))
     // A folder has no blocks.
     if (!file?.blocks) return undefined
-    return await openOwn(cid, { own: { find: async () => file }, self, mimeOf }, signal)
+    return { cid, size: file.size, mime: mimeOf(file.name), read: (block, into) => file.read(block, into) }
   }
+}
+
+function inBlocks(content: Content): PictureFile {
+  const read = async (block: number): Promise<Uint8Array> =>
+    Buffer.concat(
+      await Array.fromAsync(content.read({ start: block * BLOCK_BYTES, end: (block + 1) * BLOCK_BYTES }))
+    )
+  return { ...content, read }
 }
 
 /** A cid, or the target of a downloaded file. @throws NodeError `bad-input` */

@@ -1,38 +1,68 @@
 /**
- * Worker thread: makes thumbnails with libvips, compiled to WebAssembly.
+ * Child process: makes thumbnails with libvips, compiled to WebAssembly.
  */
 import type Vips from 'wasm-vips'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import { THUMBNAIL_LIMITS } from '../../../wire/thumbnail-message.ts'
-import { answerRequests } from '../../os/answering-thread.ts'
-import type { DecodeAnswer, DecodeRequest } from './thumbnail-thread.ts'
+import type { DecodeRequest, FromDecoder } from './thumbnail-process.ts'
 
+/** Of a picture, and of the parts of a track that hold its tags. */
+const MAX_BLOCKS = { picture: 40, track: 18 }
 const LOADERS = ['Jpeg', 'Png', 'Webp', 'Nsgif']
 /** A baseline JPEG is reduced while it is read. Any other picture may be held in memory whole. */
 const MAX_PIXELS = { streamed: 210e6, whole: 40e6 }
 /** Tried in turn until the JPEG is small enough. */
 const QUALITIES = [80, 65, 45, 25, 10]
-/** No warnings in the terminal, no temporary files, and few threads, because each takes long to start. */
-const ENVIRONMENT = { VIPS_WARNING: '0', VIPS_DISC_THRESHOLD: '2g', VIPS_MAX_THREADS: '3' }
+/** No temporary files, and few threads, because each takes long to start. */
+const ENVIRONMENT = { VIPS_DISC_THRESHOLD: '2g', VIPS_MAX_THREADS: '3' }
 
-let loading: Promise<typeof Vips> | undefined
+const input = process.stdin[Symbol.asyncIterator]()
+const loading = loadDecoder().catch(String)
 
-answerRequests(async (request: DecodeRequest): Promise<DecodeAnswer> => {
-  const picture = request.trackMime
-    ? await embeddedCover(request)
-    : Buffer.concat([...request.blocks.values()])
-  if (!(picture instanceof Uint8Array)) return picture
-  loading ??= loadDecoder()
-  const vips = await loading.catch(String)
+// The channel closes however the node ends.
+process.on('disconnect', () => process.kill(process.pid, 'SIGKILL'))
+process.on('message', async (request: DecodeRequest) => process.send?.(await answer(request)))
+
+async function answer(request: DecodeRequest): Promise<FromDecoder> {
+  const vips = await loading
   if (typeof vips === 'string') return { kind: 'unavailable', problem: vips }
+  const { fileBytes, trackMime, size } = request
+  const read = readerOf(fileBytes, MAX_BLOCKS[trackMime ? 'track' : 'picture'])
   try {
-    return reduce(vips, picture, THUMBNAIL_LIMITS[request.size])
+    const picture = await (trackMime ? embeddedCover(fileBytes, trackMime, read) : read(0, fileBytes))
+    return { kind: 'made', jpeg: reduce(vips, picture, THUMBNAIL_LIMITS[size]) }
   } catch (error) {
-    // The module cannot be used after a trap, so this ends the thread.
+    // The module cannot be used after a trap, so this ends the process.
     if ((error as Error).name === 'RuntimeError') throw error
     return { kind: 'none', problem: String((error as Error).message) }
   }
-})
+}
+
+type Read = (start: number, end: number) => Promise<Uint8Array<ArrayBuffer>>
+
+/** Asks the node for each block once. */
+function readerOf(fileBytes: number, maxBlocks: number): Read {
+  const blocks = new Map<number, Buffer>()
+  const fetch = async (block: number): Promise<Buffer> => {
+    const bytes = Buffer.alloc(Math.min(BLOCK_BYTES, fileBytes - block * BLOCK_BYTES))
+    process.send?.({ kind: 'needs', block } satisfies FromDecoder)
+    for (let at = 0; at < bytes.length; ) at += (await input.next()).value.copy(bytes, at)
+    return bytes
+  }
+  return async (start, givenEnd) => {
+    const end = Math.min(givenEnd, fileBytes)
+    if (end - start > maxBlocks * BLOCK_BYTES || blocks.size > maxBlocks)
+      throw new Error('the file is too large')
+    const result = new Uint8Array(Math.max(0, end - start))
+    for (let at = start; at < end; ) {
+      const block = Math.floor(at / BLOCK_BYTES)
+      const bytes = blocks.get(block) ?? (await fetch(block))
+      blocks.set(block, bytes)
+      at += bytes.copy(result, at - start, at % BLOCK_BYTES)
+    }
+    return result
+  }
+}
 
 async function loadDecoder(): Promise<typeof Vips> {
   const { default: load } = await import('wasm-vips')
@@ -51,14 +81,14 @@ function reduce(
   vips: typeof Vips,
   picture: Uint8Array,
   limits: { pixels: number; bytes: number }
-): DecodeAnswer {
+): Uint8Array {
   using images = new DisposableStack()
   const held = (image: Vips.Image): Vips.Image => images.adopt(image, () => image.delete())
   const header = held(vips.Image.newFromBuffer(picture))
   const { width, height } = header
   const isJpeg = header.getString('vips-loader').startsWith('jpeg')
   if (width * height > MAX_PIXELS[isJpeg && !header.getInt('jpeg-multiscan') ? 'streamed' : 'whole'])
-    return { kind: 'none', problem: `a picture of ${width} × ${height} pixels is too large` }
+    throw new Error(`a picture of ${width} × ${height} pixels is too large`)
   const { pixels: side } = limits
   const box = { height: side, size: 'down', output_profile: 'srgb' }
   // `thumbnailBuffer` would read a JPEG at twice the size or more, which takes twice the time.
@@ -74,45 +104,21 @@ function reduce(
   const pixels = held(opaque.copyMemory())
   for (const Q of QUALITIES) {
     const jpeg = pixels.jpegsaveBuffer({ Q, optimize_coding: true, keep: 'none' })
-    if (jpeg.length <= limits.bytes) return { kind: 'made', jpeg }
+    if (jpeg.length <= limits.bytes) return jpeg
   }
-  return { kind: 'none', problem: 'the thumbnail is too large' }
+  throw new Error('the thumbnail is too large')
 }
 
-/** The parser starts again when the missing blocks have been sent. */
-async function embeddedCover({
-  fileBytes,
-  trackMime,
-  blocks
-}: DecodeRequest): Promise<Uint8Array | DecodeAnswer> {
+/** @throws if there is none */
+async function embeddedCover(size: number, mime: string, read: Read): Promise<Uint8Array> {
   const { parseBlob } = await import('music-metadata')
-  let missing: number[] = []
-  const slice = (start: number, end: number): Pick<Blob, 'arrayBuffer'> => {
-    const first = Math.floor(start / BLOCK_BYTES)
-    const count = Math.ceil(Math.min(end, fileBytes) / BLOCK_BYTES) - first
-    const numbers = Array.from({ length: count }, (_, i) => first + i)
-    if (missing.length === 0) missing = numbers.filter(block => !blocks.has(block))
-    if (missing.length > 0) throw new Error('a block is missing')
-    const parts = numbers.map(block =>
-      (blocks.get(block) as Uint8Array).subarray(
-        Math.max(0, start - block * BLOCK_BYTES),
-        end - block * BLOCK_BYTES
-      )
-    )
-    return { arrayBuffer: async () => new Uint8Array(Buffer.concat(parts)).buffer }
-  }
-  let problem = 'the track has no cover'
+  const slice = (start: number, end: number): Pick<Blob, 'arrayBuffer'> => ({
+    arrayBuffer: async () => (await read(start, end)).buffer
+  })
+  const parse = (type: string): ReturnType<typeof parseBlob> => parseBlob({ size, type, slice } as Blob)
   // The content decides the format; the extension only if that fails.
-  for (const type of ['', trackMime]) {
-    const parsed = await parseBlob({ size: fileBytes, type, slice } as Blob).catch(String)
-    if (missing.length > 0) return { kind: 'needs', blocks: missing }
-    if (typeof parsed === 'string') problem = parsed
-    else {
-      const { picture: pictures = [] } = parsed.common
-      const cover = pictures.find(each => /front/i.test(each.type ?? '')) ?? pictures[0]
-      if (cover !== undefined) return cover.data
-      break
-    }
-  }
-  return { kind: 'none', problem }
+  const { picture: pictures = [] } = (await parse('').catch(() => parse(mime))).common
+  const cover = pictures.find(({ type = '' }) => /front/i.test(type)) ?? pictures[0]
+  if (cover === undefined) throw new Error('the track has no cover')
+  return cover.data
 }

@@ -1,0 +1,113 @@
+/**
+ * Decodes pictures in a child process, which ends when it is idle. A thread would leave tens of megabytes in this process's heap.
+ * The child opens no file: it asks for blocks, and gets them on its standard input.
+ */
+import { on } from 'node:events'
+import { fileURLToPath } from 'node:url'
+import { abortable } from '../../../base/abort.ts'
+import { isAudio } from '../../../base/hit-folders.ts'
+import type { PictureFile, ThumbnailDecoder } from '../../../node/thumbnails/ports.ts'
+import { BLOCK_BYTES } from '../../../wire/limits.ts'
+import type { ThumbnailSize } from '../../../wire/thumbnail-message.ts'
+import { type ChildProcess, spawn } from '../../os/programs.ts'
+import { workerEnvironment, workerScript } from '../../os/workers.ts'
+
+/** Starting the decoder takes about a second. */
+const IDLE_MS = 15_000
+
+export interface DecodeRequest {
+  fileBytes: number
+  /** Only for a track. */
+  trackMime: string | undefined
+  size: ThumbnailSize
+}
+
+export type FromDecoder =
+  | { kind: 'made'; jpeg: Uint8Array }
+  | { kind: 'needs'; block: number }
+  | { kind: 'none' | 'unavailable'; problem: string }
+
+interface Running {
+  child: ChildProcess
+  /** Every block passes through it, so that reading makes no garbage. */
+  buffer: Uint8Array
+}
+
+/** It decodes one picture at a time. */
+export class ThumbnailProcess implements ThumbnailDecoder {
+  isAvailable = true
+  readonly #onProblem: (problem: unknown) => void
+  #running: Running | undefined
+  #idleTimer: NodeJS.Timeout | undefined
+
+  constructor(onProblem: (problem: unknown) => void) {
+    this.#onProblem = onProblem
+  }
+
+  async decode(file: PictureFile, size: ThumbnailSize, signal: AbortSignal): Promise<Uint8Array> {
+    signal.throwIfAborted()
+    if (!this.isAvailable) throw new Error('the picture decoder is not available')
+    clearTimeout(this.#idleTimer)
+    const running = this.#running ?? this.#start()
+    try {
+      const jpeg = await abortable(this.#ask(running, file, size, signal), signal)
+      this.#idleTimer = setTimeout(() => this.stop(), IDLE_MS).unref()
+      return jpeg
+    } catch (error) {
+      // It may be busy, or waiting for a block. The next picture gets a new one.
+      this.stop()
+      throw error
+    }
+  }
+
+  stop(): void {
+    clearTimeout(this.#idleTimer)
+    this.#running?.child.kill('SIGKILL')
+    this.#running = undefined
+  }
+
+  async #ask(
+    { child, buffer }: Running,
+    file: PictureFile,
+    size: ThumbnailSize,
+    signal: AbortSignal
+  ): Promise<Uint8Array> {
+    const messages = on(child, 'message', { signal, close: ['exit'] }) as AsyncIterable<[FromDecoder]>
+    const request: DecodeRequest = {
+      fileBytes: file.size,
+      trackMime: isAudio(file) ? file.mime : undefined,
+      size
+    }
+    child.send(request)
+    for await (const [message] of messages) {
+      if (message.kind === 'made') return message.jpeg
+      if (message.kind === 'needs') {
+        const bytes = await file.read(message.block, buffer)
+        await new Promise(resolve => child.stdin?.write(bytes, resolve))
+      } else if (message.kind === 'none') {
+        this.#onProblem(message.problem)
+        return new Uint8Array()
+      } else {
+        this.isAvailable = false
+        throw new Error(`the picture decoder cannot be loaded: ${message.problem}`)
+      }
+    }
+    throw new Error('the picture decoder has exited')
+  }
+
+  #start(): Running {
+    const script = fileURLToPath(workerScript('thumbnail-worker', import.meta))
+    const child = spawn(process.execPath, [script], {
+      // The variable is for a host that embeds the node in Electron.
+      env: { ...workerEnvironment(), ELECTRON_RUN_AS_NODE: '1' },
+      stdio: ['pipe', 'ignore', 'ignore', 'ipc'],
+      serialization: 'advanced',
+      windowsHide: true
+    })
+    const running = { child, buffer: Buffer.allocUnsafeSlow(BLOCK_BYTES) }
+    for (const each of [child, child.stdin]) each?.on('error', this.#onProblem)
+    child.on('exit', () => this.#running === running && this.stop())
+    this.#running = running
+    return running
+  }
+}
