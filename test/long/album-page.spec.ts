@@ -71,7 +71,7 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
       return [[1, 1], [6, 1], [1, 6], [6, 6]].findIndex(([x, y]) => pen.getImageData(x, y, 1, 1).data[0] > 128)
     })()`)
 
-  it("opens a peer's photos as a grid, from their embedded thumbnails where those are usable", async () => {
+  it("opens a peer's photos as a grid, upright, also if the peer makes no thumbnails", async () => {
     const corner: Paint = (x, y) => [x < 0.5 && y < 0.5 ? 240 : 20, 128, 128]
     const small = jpeg(160, 120, corner)
     const huge = Buffer.from(small)
@@ -96,14 +96,23 @@ describe(`albums in the page${chromium === undefined ? ' [skipped: no chromium i
     const whole: string[] = []
     page.on('request', request => {
       const name = /(\w+)(\W|%\w\w|%25\w\w)*\d?\.(jpg|heic)/.exec(decodeURIComponent(request.url()))?.[0]
-      if (name !== undefined && !request.url().includes('sparse')) whole.push(name)
+      if (name !== undefined && /\/content\/(?!.*sparse)/.test(request.url())) whole.push(name)
     })
     await page.goto(`${ana.api}/#/browse?at=${ben.peerId}&path=Trip`)
-    await eventually(async () => (await page.locator('.tiles img').count()) === 19, within)
-    // The browser itself turns the small ones, which it decodes whole.
-    for (let i = 1; i <= 8; i++)
-      assert.equal(await brightQuarter(page, `large ${i}.jpg`), await brightQuarter(page, `small ${i}.jpg`))
-    assert.equal(await brightQuarter(page, 'large 6.jpg'), 1)
+    const isUpright = async (): Promise<void> => {
+      await eventually(async () => (await page.locator('.tiles button img').count()) === 19, within)
+      for (let i = 1; i <= 8; i++)
+        assert.equal(await brightQuarter(page, `large ${i}.jpg`), await brightQuarter(page, `small ${i}.jpg`))
+      assert.equal(await brightQuarter(page, 'large 6.jpg'), 1)
+    }
+    await isUpright()
+    assert.deepEqual(whole, [] as string[])
+    // The browser now turns the small ones, which it decodes whole, and uses the embedded thumbnails of the others.
+    await page.route(/v1\/thumbnail/, route =>
+      route.fulfill({ status: 204, headers: { 'p2pnode-thumbnail': 'unsupported' } })
+    )
+    await page.reload()
+    await isUpright()
     assert.deepEqual(whole.filter(name => !name.startsWith('small')).sort(), [
       'damaged.jpg',
       'huge.jpg',

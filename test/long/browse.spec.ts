@@ -86,7 +86,7 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
     await page.locator('.tiles img').waitFor()
     await page.locator('.tabs').getByText('List').click()
     await lists('.items .name', [`${HOSTILE}.png`])
-    assert.equal(await page.locator('main img').count(), 0)
+    assert.equal(await page.locator('main img:not(.cover > img)').count(), 0)
     await page.locator('.crumbs').getByRole('link', { name: 'Pictures' }).click()
     await page.getByRole('link', { name: 'Lisbon' }).click()
     await page.locator('.tiles img').nth(2).waitFor()

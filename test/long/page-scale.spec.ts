@@ -96,7 +96,7 @@ describe(`the page and a large peer${chromium === undefined ? ' [skipped: no chr
     await page.getByText('note 1.txt').waitFor()
   })
 
-  it('fetches only the visible ones of 2,000 photos, three at a time, and keeps small versions', async () => {
+  it('fetches only the visible ones of 2,000 photos, two at a time, and keeps them', async () => {
     await using page = await open()
     // Counted in the page: the events of the browser arrive in no strict order.
     await page.evaluate(`{
@@ -104,18 +104,21 @@ describe(`the page and a large peer${chromium === undefined ? ' [skipped: no chr
       let running = 0
       window.mostRunning = 0
       window.fetch = (url, options) => {
-        if (!url.includes('/content/')) return fetchIt(url, options)
+        if (!url.includes('/thumbnail')) return fetchIt(url, options)
         mostRunning = Math.max(mostRunning, ++running)
         return fetchIt(url, options).finally(() => running--)
       }
     }`)
     const fetched: Request[] = []
-    page.on('request', request => request.url().includes('/content/') && fetched.push(request))
+    page.on('request', request => request.url().includes('/thumbnail') && fetched.push(request))
     const isFilled = (name: string): Promise<unknown> =>
       eventually(
         async () =>
           (await page.getByRole('button', { name }).count()) === 1 &&
-          (await page.locator('.tiles img').count()) === (await page.locator('.tiles li').count()),
+          (await page.evaluate(`[...document.querySelectorAll('.tiles li')].every(tile => {
+            const { top, bottom } = tile.getBoundingClientRect()
+            return top >= innerHeight || bottom <= 0 || tile.querySelector('img')
+          })`)),
         { within: 120_000 }
       )
     await page.goto(`${own.api}/#/browse?at=${peer.peerId}&path=all/photos&view=pictures`)
@@ -125,10 +128,10 @@ describe(`the page and a large peer${chromium === undefined ? ' [skipped: no chr
     })
 
     // Requests that never get an answer must be aborted when their tiles leave the window.
-    await page.route('**/content/**', () => undefined, { times: 3 })
+    await page.route(/v1\/thumbnail/, () => undefined, { times: 2 })
     const before = fetched.length
     await scrollTo(page, 0.5)
-    await eventually(async () => fetched.length === before + 3, { within: 30_000 })
+    await eventually(async () => fetched.length === before + 2, { within: 30_000 })
     await scrollTo(page, 1)
     await isFilled(`IMG_${PHOTOS}.png`)
     const count = fetched.length
@@ -138,7 +141,7 @@ describe(`the page and a large peer${chromium === undefined ? ' [skipped: no chr
     console.log(`      at most ${rows} tiles; ${count} photos fetched, ${running} at a time`)
     assert.equal(fetched.length, count, 'the first photos come from the cache')
     assert.ok(rows <= MAX_ROWS && count < 100)
-    assert.equal(running, 3)
+    assert.equal(running, 2)
     assert.deepEqual(await own.shares(), [])
   })
 })

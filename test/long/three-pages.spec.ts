@@ -143,7 +143,9 @@ describe(`the pages of three nodes${chromium === undefined ? ' [skipped: no chro
       ['Downloads']
     )
 
-    await page.getByRole('button', { name: 'Get geyser.webm' }).click()
+    await page.getByRole('button', { name: 'Get this video' }).click()
+    await page.keyboard.press('Escape')
+    await page.getByRole('dialog').waitFor({ state: 'detached' })
     await page.getByRole('link', { name: 'Transfers' }).click()
     const cancel = page.getByRole('button', { name: 'Cancel: geyser.webm' })
     await cancel.click()

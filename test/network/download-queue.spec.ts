@@ -288,6 +288,22 @@ describe('The download queue', function () {
     assert.equal(basename((await queue(ben, 'ana/Music/Larks/Hits')).path), 'Hits')
   })
 
+  it('marks a finished folder as incomplete when one of its files is deleted, until it is fetched again', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana'), await net.start('ben')]
+    await share(net, ana, 'Music', ['Barn/1.txt', 'Barn/2.txt'])
+    const isIncomplete = (expected: true | undefined) =>
+      eventually(async () => {
+        await ben.api.list({ place: 'ana', path: 'Music' }, new AbortController())
+        assert.equal(ben.api.downloads()[0]?.incomplete, expected)
+      }, WITHIN)
+    await get(ben, 'ana/Music/Barn')
+    await rm(net.path('ben/downloads/Barn/2.txt'))
+    await isIncomplete(true)
+    await get(ben, 'ana/Music/Barn')
+    await isIncomplete(undefined)
+  })
+
   it('stops offering a deleted folder without a warning, and fetches it again', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben] = [await net.start('ana'), await net.start('ben')]

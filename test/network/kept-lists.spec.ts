@@ -125,6 +125,7 @@ describe('The kept lists of a group', () => {
     const expected = {
       state: 'finding',
       bytesDone: BLOCK_BYTES + 1,
+      size: 4 * (BLOCK_BYTES + 1),
       waitReason: 'no-source',
       waitingFor: [{ nickname: 'ana' }]
     }

@@ -303,6 +303,8 @@ export const downloadSchema = z
     changed: z.boolean().optional(),
     /** It is finished, but was no longer at `path` when a search last found it. */
     missing: z.boolean().optional(),
+    /** It is a finished folder, but some of its files had been removed or changed when a search last found it. */
+    incomplete: z.boolean().optional(),
     /** Of an unfinished file: 60 letters in its order, `2` for a piece that is here, `1` in part, `0` missing. */
     pieces: z.string().optional(),
     /** Once done: files and folders that were saved under another name. */

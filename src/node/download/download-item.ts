@@ -58,6 +58,9 @@ export interface Wait {
   problem?: Problem | undefined
 }
 
+/** A finished download is not at its path, or some of its files were removed or changed. */
+type Lack = 'missing' | 'incomplete' | undefined
+
 export type RunState =
   /** It does not run until it is requested again. */
   | { status: 'dormant' }
@@ -73,8 +76,8 @@ export type RunState =
   | { status: 'disk-fault'; pause: DiskPause; isAway: boolean }
   /** Without `error` if it failed before the node started. */
   | { status: 'failed'; error?: unknown }
-  /** `result`: of a replica, for its owner. `isMissing`: it was not at its path when that was last checked. */
-  | { status: 'done'; wasThere?: boolean; result?: DownloadResult | undefined; isMissing?: boolean }
+  /** `result`: of a replica, for its owner. `lack`: what the last check has found. */
+  | { status: 'done'; wasThere?: boolean; result?: DownloadResult | undefined; lack?: Lack }
 
 interface Circumstances {
   connectionOf: ConnectionOf
@@ -306,9 +309,9 @@ export class DownloadItem {
   /** A finished download answers a request. @returns whether its record has to be saved */
   onReused(): boolean {
     const isNews =
-      this.#record.isCleared === true || (this.#state.status === 'done' && this.#state.isMissing === true)
+      this.#record.isCleared === true || (this.#state.status === 'done' && this.#state.lack === 'missing')
     this.#record.isCleared = undefined
-    this.setMissing(false)
+    this.setLack(undefined)
     return isNews
   }
 
@@ -441,9 +444,9 @@ export class DownloadItem {
   }
 
   /** @returns whether that is news */
-  setMissing(isMissing: boolean): boolean {
-    if (this.#state.status !== 'done' || (this.#state.isMissing ?? false) === isMissing) return false
-    this.#enter({ ...this.#state, isMissing })
+  setLack(lack: Lack): boolean {
+    if (this.#state.status !== 'done' || this.#state.lack === lack) return false
+    this.#enter({ ...this.#state, lack })
     return true
   }
 

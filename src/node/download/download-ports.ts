@@ -432,10 +432,10 @@ export interface DownloadsOptions extends TransferPorts {
   /** Both ask the owner of the path. @throws NodeError `unreachable`, `not-found` */
   remotePaths?: {
     resolve(place: RemotePath, signal: AbortSignal): Promise<Target>
-    /** The folder of an offline member, from its kept list: its nodes, and the cids of its files. It asks nobody. */
+    /** The folder of an offline member, from its kept list: its nodes, and the cids and size of its files. It asks nobody. */
     keptFolder?(
       place: RemotePath
-    ): Promise<{ tree: Pick<FolderTree, 'cid' | 'find'>; files: string[] } | undefined>
+    ): Promise<{ tree: Pick<FolderTree, 'cid' | 'find'>; files: string[]; size: number } | undefined>
     /** The files below it, with their paths inside it. */
     filesAt(
       place: RemotePath,

@@ -165,10 +165,11 @@ export class DownloadRunner {
       run.halted
     )
     // With the nodes of an offline owner's folder, any peer that has its files is enough.
-    const { place, cid } = item.record
+    const { place, cid, size, names, only } = item.record
     const found = place?.isFolder ? await this.#options.remotePaths?.keptFolder?.(place) : undefined
     const kept = found?.tree.cid === cid ? found : undefined
     if (kept !== undefined) item.expectFiles(kept.files)
+    if (kept !== undefined && size === null && !names && !only) item.note({ isFolder: true, size: kept.size })
     return {
       ...this.#options,
       ...ports,

@@ -86,7 +86,7 @@ export class DownloadView {
       ...(record.trash && { trash: record.trash }),
       ...(record.names && { names: record.names }),
       ...(record.changed && { changed: true }),
-      ...(item.state.status === 'done' && item.state.isMissing && { missing: true }),
+      ...(item.state.status === 'done' && item.state.lack && { [item.state.lack]: true }),
       ...(pieces === undefined ? {} : { pieces }),
       ...(record.finish === 'decrypt' && { decrypted: true }),
       ...(record.renamed && { renamed: record.renamed }),

@@ -35,6 +35,9 @@ const PRUNE_TRASH_MS = 24 * 60 * 60_000
 /** How long a `get` waits for a source when it does not say, ms. */
 const DEFAULT_TIMEOUT_MS = 30_000
 
+/** Of a larger folder, a search checks only that it exists. */
+const MAX_RECHECKED_FILES = 1_000
+
 export class Downloads implements BlockSource, FollowedDownloads {
   readonly #options: DownloadsOptions
   readonly #list: DownloadList
@@ -255,9 +258,13 @@ export class Downloads implements BlockSource, FollowedDownloads {
   /** Checks in the background whether the finished downloads of these cids are still at their paths. */
   recheck(cids: ReadonlySet<string>): void {
     const check = async (item: DownloadItem): Promise<void> => {
-      const isMissing =
-        (await this.#options.files.lstat(item.record.path ?? item.record.target)) === undefined
-      if (item.setMissing(isMissing)) this.#list.report(item)
+      const { files, placed } = this.#options
+      const { id, copy = id, path, target, isFolder } = item.record
+      const isMissing = (await files.lstat(path ?? target)) === undefined
+      const isChecked = !isMissing && isFolder && placed.totals(copy).files <= MAX_RECHECKED_FILES
+      const isIncomplete = isChecked && !(await this.#requests.isIntact(item.record))
+      if (item.setLack(isMissing ? 'missing' : isIncomplete ? 'incomplete' : undefined))
+        this.#list.report(item)
     }
     for (const item of this.#list.items())
       if (item.record.state === 'done' && cids.has(item.record.cid)) this.#runner.track(check(item))

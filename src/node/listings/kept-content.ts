@@ -10,8 +10,8 @@ import { runInSlices } from '../timing/run-in-slices.ts'
 
 export interface KeptContent {
   cid: string
-  /** Only for a folder: its nodes, and the cids of its files. */
-  folder?: { tree: FolderTree; files: string[] }
+  /** Only for a folder: its nodes, and the cids and total size of its files. */
+  folder?: { tree: FolderTree; files: string[]; size: number }
 }
 
 /** Undefined if the list is not whole, lacks the path, or has different content under one path: only the owner knows then. */
@@ -26,7 +26,7 @@ export async function keptContentAt(
   const [item, rival] = library.list(peer, { path, depth: 'item' }).items
   if (item === undefined || rival !== undefined) return undefined
   if (!isFolder(item)) return { cid: item.cid as string }
-  const folder = { tree: new FolderTree(), files: [] as string[] }
+  const folder = { tree: new FolderTree(), files: [] as string[], size: item.size }
   for (let after: Item | undefined, more = true; more; await yieldTurn()) {
     const page = library.list(peer, { path, depth: 'all', after })
     if (page.listing !== 'whole') return undefined

@@ -14,9 +14,10 @@ import { folderRow, isPeer, isTrack, type Line, linesOf, outermost, type Row } f
 import { albumWords } from '../files/words.ts'
 import { FollowButton } from '../follow/follow-button.tsx'
 import { getAll, saveZip } from '../list/actions.tsx'
-import { FileList, type Order, SortMenu } from '../list/file-list.tsx'
+import { FileList } from '../list/file-list.tsx'
 import type { Selection } from '../list/selection.ts'
 import { SelectionBar } from '../list/selection-bar.tsx'
+import { type Order, SortMenu } from '../list/sort-menu.tsx'
 import { VirtualList } from '../list/virtual-list.tsx'
 import { play } from '../player/playback.ts'
 import { hits } from '../search/search.ts'
@@ -39,6 +40,8 @@ import { Viewer } from './viewer.tsx'
 const MAX_PATTERNS = 64
 /** The node reuses a listing for at least two seconds, ms. */
 const REFRESH_MS = 2_500
+/** No event reports a change of a peer's restricted folder, ms. */
+const RESTRICTED_REFRESH_MS = 15_000
 const DOWNLOAD = 'download:'
 /** Known only to the page, which lists the latest finished download of that follow. */
 const FOLLOW = 'follow:'
@@ -146,7 +149,13 @@ function Folder({ at, place, path }: Where & { at: string }) {
   const folder = latest.current
   return (
     <>
-      <Heading title={groupFolder?.name ?? titleOf(place)} at={at} place={place} path={path}>
+      <Heading
+        title={groupFolder?.name ?? titleOf(place)}
+        at={at}
+        place={place}
+        path={path}
+        size={folder?.size}
+      >
         {isGroupRoot && groupFolder !== undefined && <AddToFolder folder={groupFolder} />}
       </Heading>
       {folder !== undefined && (
@@ -266,6 +275,12 @@ function useRefresh(pager: Pager, place: string): void {
     catalogChanges.addEventListener(place, () => setOutdated(true), { signal: ended.signal })
     return () => ended.abort()
   }, [place])
+  const isRestricted = isPeer(place) && pager.listing.value?.items.some(({ restricted }) => restricted)
+  useEffect(() => {
+    if (!isRestricted) return undefined
+    const timer = setInterval(() => document.hidden || setOutdated(true), RESTRICTED_REFRESH_MS)
+    return () => clearInterval(timer)
+  }, [isRestricted])
   // Later changes do not postpone the listing.
   useEffect(() => {
     if (!isOutdated) return undefined
@@ -301,8 +316,9 @@ function Heading({
   at,
   place,
   path,
+  size,
   children
-}: Where & { title: string; at: string; children: ComponentChildren }) {
+}: Where & { title: string; at: string; size: number | undefined; children: ComponentChildren }) {
   const w = words.value
   const heading = useRef<HTMLHeadingElement>(null)
   // The link that led here is gone, and the focus with it.
@@ -317,7 +333,7 @@ function Heading({
   return (
     <header>
       {path !== '' || place.startsWith(DOWNLOAD) ? (
-        <Cover folder={{ place, path }} />
+        <Cover folder={{ place, path, ...(size === undefined ? { isUnlisted: true } : { size }) }} />
       ) : (
         isPeer(place) && <Island seed={place} size={44} />
       )}

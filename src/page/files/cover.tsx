@@ -6,8 +6,10 @@ import type { FolderKind } from '../../base/covers.ts'
 import { isViewer } from '../api/client.ts'
 import { type Kind, kindOf } from '../ui/kinds.ts'
 import { isPeer, type Row } from './rows.ts'
-import { fetchThumbnail, inTurn, useThumbnail } from './thumbnails.ts'
+import { fetchThumbnail, inTurn, type Thumbnail, useThumbnail } from './thumbnails.ts'
 
+/** A cover may be replaced without a change of its folder's size. */
+const FRESH_MS = 30_000
 const ICONS: Readonly<Record<Kind, string>> = {
   folder: 'M3 7a2 2 0 0 1 2-2h4l2.5 2.5H19a2 2 0 0 1 2 2V17a2 2 0 0 1-2 2H5a2 2 0 0 1-2-2z',
   sound: 'M9 17V6l10-2v11M9 17a2.5 2.5 0 1 1-5 0 2.5 2.5 0 0 1 5 0m10-2a2.5 2.5 0 1 1-5 0 2.5 2.5 0 0 1 5 0',
@@ -24,7 +26,10 @@ const KINDS: Readonly<Record<FolderKind, Kind>> = {
 }
 
 type Folder = Pick<Row, 'place' | 'path'> &
-  Partial<Pick<Row, 'size' | 'hasAudio' | 'isHeading' | 'ownFolder' | 'have'>>
+  Partial<Pick<Row, 'size' | 'hasAudio' | 'isHeading' | 'ownFolder' | 'have'>> & {
+    /** It is not known to exist, so it gets no picture. */
+    isUnlisted?: boolean
+  }
 
 /** Its name stands beside it. The style of its place sets the size. */
 export function Cover({ folder }: { folder: Folder }) {
@@ -62,7 +67,8 @@ function useCover(
   const { ownFolder, have, size } = folder
   const { place, path } =
     have && ownFolder && isPeer(folder.place) ? { place: 'shares', path: ownFolder } : folder
-  return useThumbnail(isViewer.value ? undefined : `${size} ${place}/${path}`, element, signal =>
+  const key = isViewer.value || folder.isUnlisted ? undefined : `${size} ${place}/${path}`
+  const load = (signal: AbortSignal): Promise<Thumbnail> =>
     inTurn(place, signal, () => fetchThumbnail({ place, path }, signal))
-  )
+  return useThumbnail(key, element, load, FRESH_MS)
 }

@@ -2,7 +2,7 @@
  * Shows the content of a file that may still be at another peer.
  */
 
-import { useEffect, useState } from 'preact/hooks'
+import { useCallback, useEffect, useState } from 'preact/hooks'
 import { hasThumbnail } from '../../base/covers.ts'
 import type { Hit } from '../../node/api/api.ts'
 import { read, ticket } from '../api/client.ts'
@@ -69,7 +69,7 @@ function ReducedPicture({ hit }: { hit: Shown }) {
     )
     return () => ended.abort()
   }, [hit.cid, hit.version])
-  if (wantsOriginal || thumbnail?.isUnsupported) return <Media hit={hit} isPicture />
+  if (wantsOriginal || thumbnail?.isUnsupported) return <Media hit={hit} isPicture reduced={url} />
   return (
     <div class="stage" aria-busy={thumbnail === undefined}>
       {url !== undefined ? (
@@ -122,8 +122,22 @@ function useTicket({ cid, version }: Shown): [url: string | undefined, trouble: 
   return [url, trouble]
 }
 
-function Media({ hit, isPicture }: { hit: Shown; isPicture: boolean }) {
+/** @param reduced - is shown until the picture has arrived */
+function Media({
+  hit,
+  isPicture,
+  reduced
+}: {
+  hit: Shown
+  isPicture: boolean
+  reduced?: string | undefined
+}) {
   const w = words.value
+  // A browser continues to load a picture that has left the page.
+  const abortLoading = useCallback(
+    (image: HTMLImageElement | null) => () => image?.removeAttribute('src'),
+    []
+  )
   const [path, trouble] = useTicket(hit)
   const [loaded, setState] = useState<'coming' | 'here' | 'sound-only' | 'failed'>('coming')
   const state = trouble === '' ? loaded : 'failed'
@@ -133,15 +147,16 @@ function Media({ hit, isPicture }: { hit: Shown; isPicture: boolean }) {
   const events = { onError: () => setState('failed') }
   return (
     <div class={`stage ${state === 'sound-only' ? state : ''}`} aria-busy={state === 'coming'}>
+      {state === 'coming' && reduced && <img class="reduced" src={reduced} alt="" />}
       {state === 'coming' && (
-        <p>
+        <p class={reduced && 'to-original'}>
           <Wave /> {w.loadingPreview}
         </p>
       )}
       {state === 'sound-only' && <p role="alert">{albumWords.value.noVideo}</p>}
       {state === 'failed' && <p>{trouble || w.previewFailed}</p>}
       {path !== undefined && state !== 'failed' && isPicture && (
-        <img src={path} alt={hit.name} onLoad={() => setState('here')} {...events} />
+        <img ref={abortLoading} src={path} alt={hit.name} onLoad={() => setState('here')} {...events} />
       )}
       {path !== undefined && state !== 'failed' && !isPicture && (
         <video

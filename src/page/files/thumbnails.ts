@@ -25,7 +25,7 @@ export interface Thumbnail {
 
 type Versioned = Pick<ListingItem, 'target' | 'size' | 'modified' | 'version'>
 
-const cache = new Map<string, Thumbnail>()
+const cache = new Map<string, Thumbnail & { loadedAt: number }>()
 const waiting = new Set<() => void>()
 const fetching: string[] = []
 const onVisible = new WeakMap<Element, () => void>()
@@ -85,11 +85,13 @@ export async function inTurn<T>(
  * Loads a thumbnail once its element is visible. The result is empty until then, and if that fails.
  *
  * @param key - changes with the content; undefined loads nothing
+ * @param freshMs - an older one is shown until it has been loaded again
  */
 export function useThumbnail(
   key: string | undefined,
   element: RefObject<Element | null>,
-  load: (signal: AbortSignal) => Promise<Thumbnail>
+  load: (signal: AbortSignal) => Promise<Thumbnail>,
+  freshMs = Infinity
 ): { url: string | undefined; kind: FolderKind | undefined } {
   const [loaded, setLoaded] = useState<Thumbnail & { key: string }>()
   const thumbnail = key === undefined ? undefined : loaded?.key === key ? loaded : cache.get(key)
@@ -97,13 +99,14 @@ export function useThumbnail(
     if (key === undefined) return undefined
     const ended = new AbortController()
     const { signal } = ended
-    const show = (made: Thumbnail): void => {
-      if (made.blob !== undefined || made.kind !== undefined) setMostRecent(cache, key, made, MAX_CACHED)
+    const show = (made: Thumbnail & { loadedAt?: number }): void => {
+      if (made.blob === undefined && made.kind === undefined) cache.delete(key)
+      else setMostRecent(cache, key, { loadedAt: Date.now(), ...made }, MAX_CACHED)
       if (!signal.aborted) setLoaded({ ...made, key })
     }
     const cached = cache.get(key)
     if (cached !== undefined) show(cached)
-    else
+    if (cached === undefined || Date.now() - cached.loadedAt > freshMs)
       untilVisible(element.current, signal)
         .then(() => load(signal))
         .then(show, error => signal.aborted || console.debug('a thumbnail could not be loaded', error))

@@ -5,10 +5,11 @@
 import { signal } from '@preact/signals'
 import { useLayoutEffect } from 'preact/hooks'
 import { isViewer } from '../api/client.ts'
-import { type Order, SortMenu } from '../list/file-list.tsx'
+import { type Order, SortMenu } from '../list/sort-menu.tsx'
 import { isNarrowed } from '../search/filter.ts'
 import * as search from '../search/search.ts'
 import { kindOf } from '../ui/kinds.ts'
+import { lazy } from '../ui/lazy.tsx'
 import { Wave } from '../ui/parts.tsx'
 import { parameters, pathTo } from '../ui/places.ts'
 import { inAddress, readTyped } from '../ui/typed.ts'
@@ -17,8 +18,9 @@ import { Coverage } from './coverage.tsx'
 import { Field } from './field.tsx'
 import { Filters } from './filters.tsx'
 import { FirstPage } from './first-page.tsx'
-import { Results } from './results.tsx'
 import { WantLine } from './want-line.tsx'
+
+const Results = lazy(async () => (await import('./results.tsx')).Results)
 
 const order = signal<Order>({ sort: undefined, order: 'asc' })
 // Another text starts with its best match.

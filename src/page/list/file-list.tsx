@@ -2,7 +2,6 @@
  * The list of files and folders: its column headings, its keys, and the preview of a row.
  */
 import { useCallback, useState } from 'preact/hooks'
-import type { Sort } from '../../base/item-order.ts'
 import type { Line, Row } from '../files/rows.ts'
 import { explain } from '../ui/attempt.ts'
 import { Wave } from '../ui/parts.tsx'
@@ -12,13 +11,8 @@ import { useBranches } from './branches.ts'
 import { Preview } from './preview.tsx'
 import { RowLine } from './row-line.tsx'
 import type { Selection } from './selection.ts'
+import type { Order } from './sort-menu.tsx'
 import { VirtualList } from './virtual-list.tsx'
-
-export interface Order {
-  /** Undefined: as the rows were found. */
-  sort: Sort | 'holders' | undefined
-  order: 'asc' | 'desc'
-}
 
 interface Props {
   label: string
@@ -154,36 +148,6 @@ function Headings({ order, onOrder, selection, lines }: Props & { lines: readonl
         )
       })}
     </div>
-  )
-}
-
-/** The orders of the column headings, which a phone and a grid do not show. */
-export function SortMenu({
-  kind,
-  order: { sort, order },
-  onOrder
-}: Pick<Props, 'kind' | 'order' | 'onOrder'>) {
-  const w = words.value
-  const absent = kind === 'folder' ? 'holders' : 'modified'
-  return (
-    <select
-      aria-label={w.browse.sort}
-      value={sort === undefined ? '' : `${sort} ${order}`}
-      onChange={({ currentTarget }) => {
-        const [by, direction = 'asc'] = currentTarget.value.split(' ')
-        onOrder({ sort: by || undefined, order: direction } as Order)
-      }}
-    >
-      {kind === 'results' && <option value="">{w.list.bestFirst}</option>}
-      {Object.entries(w.browse.orders).map(
-        ([value, label]) =>
-          !value.startsWith(absent) && (
-            <option key={value} value={value}>
-              {label}
-            </option>
-          )
-      )}
-    </select>
   )
 }
 

@@ -54,7 +54,8 @@ export function GetButton({ row, label }: { row: Row; label?: string }) {
 
 /** The node checks the finished downloads of the cids that it lists. Any other counts only if it has finished since then. */
 function hasIt({ have, cid = '', place, path, listedAt }: Row, download: Download | undefined): boolean {
-  if (have || (download?.state === 'done' && download.cid === cid && !download.missing)) return true
+  const isIntact = download?.state === 'done' && !download.missing && !download.incomplete
+  if (have || (isIntact && download.cid === cid)) return true
   const names = [cid, folderTarget(place, path), ...foldersAbove({ place, path })]
   return names.some(name => (finishedAt.get(name) ?? 0) > listedAt)
 }

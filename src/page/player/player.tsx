@@ -5,7 +5,7 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { folderOf } from '../../base/hit-folders.ts'
 import { soundLine } from '../../base/tag-line.ts'
-import { nameOf } from '../api/live.ts'
+import { isOnline, link, nameOf } from '../api/live.ts'
 import { KindIcon } from '../files/cover.tsx'
 import { useBlobUrl } from '../files/thumbnails.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
@@ -14,7 +14,8 @@ import { Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 import { Deck, isPaused, outage } from './deck.ts'
 import { hasNext, index, playlist, skipped, stop, track, tracks } from './playback.ts'
-import { coverOf, type Track } from './tracks.ts'
+import { coverOf } from './track-cover.ts'
+import type { Track } from './tracks.ts'
 
 export function Player() {
   const w = words.value
@@ -169,14 +170,25 @@ function clock(seconds: number): string {
 /** The last cover stays until that of the next track is known, so that it does not flicker within an album. */
 function useCover(current: Track | undefined): string | undefined {
   const [blob, setBlob] = useState<Blob>()
+  const folder = `${current?.place}/${folderOf(current?.path ?? '')}`
+  const shownFor = useRef<string>(undefined)
+  // A request that failed during an outage is repeated after it.
+  const isReachable = isOnline(current?.place ?? '')
   useEffect(() => {
     const ended = new AbortController()
     if (current !== undefined)
       void coverOf(current, ended.signal)
-        .catch(error => void console.debug('the cover could not be loaded', error))
-        .then(found => ended.signal.aborted || setBlob(found))
+        .catch(error => {
+          console.debug('the cover could not be loaded', error)
+          return shownFor.current === folder ? blob : undefined
+        })
+        .then(found => {
+          if (ended.signal.aborted) return
+          shownFor.current = folder
+          setBlob(found)
+        })
     return () => ended.abort()
-  }, [current])
+  }, [current, isReachable, link.value])
   return useBlobUrl(blob)
 }
 

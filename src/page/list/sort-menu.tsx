@@ -1,0 +1,42 @@
+import type { Sort } from '../../base/item-order.ts'
+import { words } from '../words/words.ts'
+
+export interface Order {
+  /** Undefined: as the rows were found. */
+  sort: Sort | 'holders' | undefined
+  order: 'asc' | 'desc'
+}
+
+/** The orders of the column headings, which a phone and a grid do not show. */
+export function SortMenu({
+  kind,
+  order: { sort, order },
+  onOrder
+}: {
+  kind: 'results' | 'folder'
+  order: Order
+  onOrder(next: Order): void
+}) {
+  const w = words.value
+  const absent = kind === 'folder' ? 'holders' : 'modified'
+  return (
+    <select
+      aria-label={w.browse.sort}
+      value={sort === undefined ? '' : `${sort} ${order}`}
+      onChange={({ currentTarget }) => {
+        const [by, direction = 'asc'] = currentTarget.value.split(' ')
+        onOrder({ sort: by || undefined, order: direction } as Order)
+      }}
+    >
+      {kind === 'results' && <option value="">{w.list.bestFirst}</option>}
+      {Object.entries(w.browse.orders).map(
+        ([value, label]) =>
+          !value.startsWith(absent) && (
+            <option key={value} value={value}>
+              {label}
+            </option>
+          )
+      )}
+    </select>
+  )
+}

@@ -1,0 +1,41 @@
+/**
+ * The cover of the track that is playing.
+ */
+import { coversOf } from '../../base/covers.ts'
+import { folderOf, isAudio } from '../../base/hit-folders.ts'
+import type { ListingItem } from '../../node/api/listing-shapes.ts'
+import { ask, read } from '../api/client.ts'
+import { fetchThumbnail } from '../files/thumbnails.ts'
+import type { Track } from './tracks.ts'
+
+const MAX_COVER_BYTES = 10e6
+
+/** The track's own cover, or else that of its folder. */
+export async function coverOf(
+  { place, path, target }: Track,
+  signal: AbortSignal
+): Promise<Blob | undefined> {
+  const own = await fetchThumbnail({ place, target: target ?? '' }, signal)
+  if (own.isUnsupported) return await coverFile(place, folderOf(path), signal)
+  return own.blob ?? (await fetchThumbnail({ place, path: folderOf(path) }, signal)).blob
+}
+
+/** The last whole picture, which the other tracks of its album use too. */
+let fetched: { target: string; blob: Blob } | undefined
+
+/** For a provider that makes no thumbnails. */
+async function coverFile(place: string, folder: string, signal: AbortSignal): Promise<Blob | undefined> {
+  const childrenOf = async (path: string): Promise<ListingItem[]> =>
+    path === '' && !place.includes(':')
+      ? []
+      : (await ask('GET /listing', { query: { place, path }, signal })).items
+  for await (const { target, mime, size } of coversOf(folder, await childrenOf(folder), childrenOf)) {
+    if (target === null || isAudio({ mime }) || size > MAX_COVER_BYTES) continue
+    if (fetched?.target !== target) {
+      const bytes = await read({ params: { cid: target }, query: { preview: true }, signal })
+      fetched = { target, blob: new Blob([bytes], { type: mime }) }
+    }
+    return fetched.blob
+  }
+  return undefined
+}
