@@ -127,7 +127,7 @@ describe(`browsing in the page${chromium === undefined ? ' [skipped: no chromium
     }
 
     await page.getByRole('link', { name: /^Transfers/ }).click()
-    await lists('.transfers .head b', ['notes.txt', 'IMG_2.png', 'Lisbon'])
+    await lists('.download .what > b', ['notes.txt', 'IMG_2.png', 'Lisbon'])
     const opening = page.context().waitForEvent('page')
     await page.getByRole('button', { name: 'Open: IMG_2.png' }).click()
     const opened = await opening
