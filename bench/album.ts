@@ -47,23 +47,21 @@ export async function main(): Promise<void> {
   await page.locator('.node').waitFor()
   const open = (path: string) =>
     page.evaluate(`location.hash = '#/browse?at=${ana.peerId}&path=Media/${path}'`)
-  const tiles = (count: number) =>
-    page
-      .locator('.tile img')
-      .nth(count - 1)
-      .waitFor({ timeout: WITHIN.within })
+  // The waits of the browser's driver look only twice a second.
+  const shows = (selector: string, count: number) =>
+    eventually(async () => (await page.locator(selector).count()) >= count, WITHIN)
 
   console.log(`${machine()}\n`)
   const print = printTable(['measurement', 'result'])
   const sentBefore = await counter(anaHost, 'tx')
-  const first = await timed(() => open('Photos').then(() => tiles(1)))
-  const rest = await timed(() => tiles(SCREEN_TILES))
+  const first = await timed(() => open('Photos').then(() => shows('.tile img', 1)))
+  const rest = await timed(() => shows('.tile img', SCREEN_TILES))
   const sent = (await counter(anaHost, 'tx')) - sentBefore
   print(`first tile of ${PHOTOS} photos of ${(photo.length / 1e6).toFixed(1)} MB`, `${first.toFixed(1)} s`)
   print(`${SCREEN_TILES} tiles`, `${(first + rest).toFixed(1)} s, ${Math.round(sent / 1_000)} KB`)
   const opened = await timed(async () => {
     await page.locator('.tile').nth(9).click()
-    await page.locator('.viewer img').waitFor()
+    await shows('.viewer img', 1)
   })
   print('a photo in the viewer', `${opened.toFixed(1)} s`)
 

@@ -18,6 +18,7 @@ import { median } from './transfer/peers.ts'
 
 /** Until the maintenance thread has ended and the heap has shrunk. */
 const SETTLE_MS = 150_000
+const POLL_MS = 5_000
 const WITHIN = { within: 30 * 60_000 }
 
 export async function main(args: string[]): Promise<void> {
@@ -32,6 +33,9 @@ export async function main(args: string[]): Promise<void> {
   const { data } = keeper()
   const client = () => openClient(data, AbortSignal.timeout(WITHIN.within))
   const kept = async (): Promise<number> => (await keeper().stats()).catalogue?.['kept-entries'] ?? 0
+  // Frequent requests would grow the heap that is being measured.
+  const untilKept = (entries: number): Promise<unknown> =>
+    eventually(() => sleep(POLL_MS).then(async () => (await kept()) === entries), WITHIN)
   const received = async (): Promise<number> => (await keeper().stats()).exchange?.['bytes-in'] ?? 0
   const settledMiB = async (): Promise<number> => {
     await sleep(SETTLE_MS)
@@ -48,11 +52,11 @@ export async function main(args: string[]): Promise<void> {
     await member.connect(keeper().address)
     await member.share(music)
     entries += Number(values.files) + i
-    await eventually(async () => (await kept()) === entries, WITHIN)
+    await untilKept(entries)
     const before = await received()
     writeFileSync(join(music, `new ${i}.txt`), `${i}`)
     entries++
-    await eventually(async () => (await kept()) === entries, WITHIN)
+    await untilKept(entries)
     changeBytes = Math.max(changeBytes, (await received()) - before)
     await member.stop()
   }
