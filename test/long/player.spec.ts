@@ -110,7 +110,7 @@ describe(`media on the page${chromium === undefined ? ' [skipped: no chromium in
     assert.equal(most, 1)
   })
 
-  it('opens a PDF in a tab without an origin, but no other file by that name', async () => {
+  it('serves a PDF to the viewer of the browser, but no other file by that name', async () => {
     const headers = async (name: string) => {
       await searchFor(page, name)
       await button(page, `${name}.pdf`).click()

@@ -27,7 +27,7 @@ const MAX_OPEN_OF_PEER = 4
 const MAX_OPEN = 64
 const REQUEST_RATE = { perSecond: 50, burst: 200 }
 const MAX_REQUESTERS = 512
-const RETRY_MS = 250
+const BUSY_DELAY_MS = 500
 /** Children of a downloaded folder among which its cover is chosen. */
 const MAX_CHILDREN = 200
 
@@ -83,7 +83,11 @@ export class Thumbnails {
       this.#answering.size >= MAX_OPEN ||
       [...this.#answering].filter(each => each.peer === peer).length >= MAX_OPEN_OF_PEER ||
       !this.#rates.of(peer, now).take(1, now)
-    if (isBusy) return await send({ type: 'busy', retryMs: RETRY_MS })
+    if (isBusy) {
+      // The wait is on this side, so that it also slows a peer that ignores `retryMs`.
+      await sleep(clock, BUSY_DELAY_MS, { signal })
+      return await send({ type: 'busy', retryMs: 0 })
+    }
     const open = { peer }
     this.#answering.add(open)
     try {
