@@ -70,6 +70,11 @@ describe('thumbnails', () => {
     assert.deepEqual(await ask(ben.api, { path: 'Music/Bare' }), { jpeg: undefined, kind: 'audio' })
     const { id } = await ben.get({ target: 'ana/Music/Discs' })
     assert.equal(await sizeOf(ben.api, { place: `download:${id}` }), '200x100')
+    await net.write('ben/downloads/Discs/Artwork/front.png', picture(5, 120, 60))
+    await eventually(
+      async () => assert.equal(await sizeOf(ben.api, { place: `download:${id}` }), '120x60'),
+      WITHIN
+    )
   })
 
   it('are not made of damaged, mislabelled or oversized pictures', async () => {
