@@ -528,6 +528,6 @@ export function checkedLink(text: string, advice = ''): Link {
 }
 
 /** A cid in a rare encoding looks like any other word. */
-function isCid(text: string): boolean {
+export function isCid(text: string): boolean {
   return unless(ContentError, () => parseCid(text)) !== undefined
 }

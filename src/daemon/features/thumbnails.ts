@@ -24,7 +24,6 @@ export function createThumbnails(
     decoder,
     cache: new DiskThumbnailCache(context.inData('thumbnails'), onError),
     queue: new ThumbnailQueue(clock, stopping.signal),
-    isPublic: cid => holdings.isPublic(cid),
     onError
   })
   const thumbnails = new Thumbnails({

@@ -5,6 +5,8 @@ import type { ThumbnailSize } from '../../wire/thumbnail-message.ts'
 export interface PictureFile extends Pick<ServedFile, 'size' | 'read'> {
   cid: string
   mime: string
+  /** Only then are its thumbnails cached. */
+  isPublic: boolean
 }
 
 export interface ThumbnailDecoder {

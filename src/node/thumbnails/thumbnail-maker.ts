@@ -23,7 +23,6 @@ export interface MakerPorts {
   decoder: ThumbnailDecoder
   cache: ThumbnailCache
   queue: ThumbnailQueue
-  isPublic(cid: string): boolean
   onError(error: unknown): void
 }
 
@@ -68,15 +67,15 @@ export class ThumbnailMaker {
     size: ThumbnailSize,
     signal: AbortSignal
   ): Promise<Uint8Array | undefined> {
-    const { decoder, cache, queue, isPublic, onError } = this.#ports
+    const { decoder, cache, queue, onError } = this.#ports
     const file = await view.open(id)
     if (file === undefined || !(hasThumbnail(file) || isAudio(file))) return undefined
-    const { cid } = file
+    const { cid, isPublic } = file
     const cached = async (): Promise<Uint8Array | undefined> =>
-      isPublic(cid) ? await cache.get(cid, size) : undefined
+      isPublic ? await cache.get(cid, size) : undefined
     const decode = async (limit: AbortSignal): Promise<Uint8Array> => {
       const jpeg = await decoder.decode(file, size, limit)
-      if (isPublic(cid)) await cache.put(cid, size, jpeg)
+      if (isPublic) await cache.put(cid, size, jpeg)
       return jpeg
     }
     try {

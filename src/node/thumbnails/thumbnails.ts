@@ -16,7 +16,7 @@ import type { Library } from '../library/library.ts'
 import { type DownloadedFiles, parseDownloaded } from '../listings/downloaded-files.ts'
 import { cleanPath, type Listings } from '../listings/listings.ts'
 import type { PeerFolders } from '../listings/peer-folders.ts'
-import { checkedLink, checkedTarget } from '../targets.ts'
+import { checkedLink, checkedTarget, isCid } from '../targets.ts'
 import { sleep } from '../timing/timers.ts'
 import type { Uploads } from '../upload/uploads.ts'
 import type { PictureFile } from './ports.ts'
@@ -159,7 +159,9 @@ export class Thumbnails {
         const file = parseDownloaded(id)
         if (file !== undefined) {
           const content = await downloaded.open(file, publicOnly === true)
-          return (await this.#openHeld(content.cid, undefined)) ?? inBlocks(content)
+          // An edited file has no cid.
+          const held = isCid(content.cid) ? await this.#openHeld(content.cid, undefined) : undefined
+          return held ?? inBlocks(content)
         }
         // An account may read every share of this node, but nothing that it sends or has received privately.
         return publicOnly && !holdings.isShared(id) ? undefined : await this.#openHeld(id, self)
@@ -174,7 +176,13 @@ export class Thumbnails {
     const file = await (asker === undefined ? holdings.findPublic(cid) : holdings.find(cid, asker))
     // A folder has no blocks.
     if (!file?.blocks) return undefined
-    return { cid, size: file.size, mime: mimeOf(file.name), read: (block, into) => file.read(block, into) }
+    return {
+      cid,
+      size: file.size,
+      mime: mimeOf(file.name),
+      isPublic: !file.restricted,
+      read: (block, into) => file.read(block, into)
+    }
   }
 }
 
@@ -183,7 +191,7 @@ function inBlocks(content: Content): PictureFile {
     Buffer.concat(
       await Array.fromAsync(content.read({ start: block * BLOCK_BYTES, end: (block + 1) * BLOCK_BYTES }))
     )
-  return { ...content, read }
+  return { ...content, isPublic: false, read }
 }
 
 /** A cid, or the target of a downloaded file. @throws NodeError `bad-input` */
