@@ -2,11 +2,13 @@
  * Folders for private data that must not outlive this process, however it ends.
  */
 
+import { existsSync, statSync } from 'node:fs'
 import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises'
 import { hostname, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { spawn } from '../os/programs.ts'
 
+const PID_NAMESPACE = '/proc/self/ns/pid'
 /** Both wait for the end of standard input, then delete their argument. */
 const SHELL_CLEANER = `trap '' HUP INT TERM; read _; command -p rm -rf -- "$0"`
 const NODE_CLEANER = `process.stdin.resume().on('close', () => fs.rmSync(process.argv[1], { recursive: true, force: true }))`
@@ -47,7 +49,9 @@ export async function removeAbandonedScratch(parent: string = tmpdir()): Promise
 
 /** Differs between users, and between containers that share a temporary folder but not their process ids. */
 function prefix(): string {
-  return `p2pnode-${hostname().replace(/\W/g, '_')}-${process.getuid?.() ?? 0}-`
+  // A container may have the name of its host.
+  const namespace = existsSync(PID_NAMESPACE) ? statSync(PID_NAMESPACE).ino : 0
+  return `p2pnode-${hostname().replace(/\W/g, '_')}-${process.getuid?.() ?? 0}-${namespace}-`
 }
 
 function isRunning(pid: number): boolean {
