@@ -29,6 +29,8 @@ while [ "$(pid)" = "$killed" ] || [ "$(pid)" = 0 ]; do sleep 0.2; done
 until p id | grep -q 'exit 0'; do sleep 0.5; done
 p service status
 p stop
+# The process exits just after its API has closed.
+while systemctl --user --quiet is-active p2pnode.service; do sleep 0.2; done
 p service status
 p service install $flags --listen /ip4/203.0.113.9/tcp/1
 systemctl --user show p2pnode.service --property=ActiveState --property=NRestarts
@@ -54,6 +56,8 @@ turn false
 entries
 turn true
 p stop
+# The process exits just after its API has closed.
+while systemctl --user --quiet is-active p2pnode.service; do sleep 0.2; done
 # The next login.
 systemctl --user start default.target
 systemctl --user is-active p2pnode.service
