@@ -152,6 +152,11 @@ describe(`media on the page${chromium === undefined ? ' [skipped: no chromium in
     assert.equal(await page.getByText('skipped').count(), 0)
   })
 
+  it('asks for a track again when the node does not answer', async () => {
+    await page.route(/v1\/tickets/, () => undefined, { times: 2 })
+    await playAll('Ahead', 'Ahead 1')
+  })
+
   it('waits for the only source of an album', async () => {
     await playAll('Away', 'Away 1')
     await ana.stop()

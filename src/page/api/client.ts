@@ -168,8 +168,8 @@ export function authorization(): string {
 }
 
 /** An address that a picture or a player can load. Loading it neither keeps nor shares the file. */
-export async function ticket(target: string): Promise<string> {
-  const { path } = await ask('POST /tickets', { body: { target } })
+export async function ticket(target: string, signal?: AbortSignal): Promise<string> {
+  const { path } = await ask('POST /tickets', { body: { target }, signal })
   return resolve(`${path}&preview=true`)
 }
 

@@ -153,14 +153,16 @@ function isAway(each: Track): boolean {
 /** Waits while the node cannot be reached. @throws as `ticket`, and when `signal` aborts */
 async function patientUrl(each: Track, signal: AbortSignal, onOffline?: () => void): Promise<string> {
   for (;;) {
+    // A request on a connection that has died may never end.
+    const late = AbortSignal.timeout(SOURCE_MS)
     try {
-      const url = `${await ticket(each.target ?? '')}&timeoutMs=${SOURCE_MS}`
+      const url = `${await ticket(each.target ?? '', AbortSignal.any([signal, late]))}&timeoutMs=${SOURCE_MS}`
       signal.throwIfAborted()
       urls.set(each, url)
       return url
     } catch (error) {
       signal.throwIfAborted()
-      if (!hasCode(error, 'offline')) throw error
+      if (!late.aborted && !hasCode(error, 'offline')) throw error
       onOffline?.()
       await sleep(RETRY_MS, signal)
     }
