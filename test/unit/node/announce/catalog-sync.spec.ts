@@ -226,6 +226,50 @@ describe('CatalogSync', () => {
       assert.deepEqual(await node.listings(), ['0 scanning', '0 whole'])
     })
 
+    it('builds its pages once for a scan in which every batch is slow', async () => {
+      await using node = await withShares('scanning')
+      await node.clock.advance(500)
+      const update = node.pages.update.bind(node.pages)
+      let builds = 0
+      node.pages.update = keep => {
+        builds++
+        return update(keep)
+      }
+      const all = entries(6_000)
+      for (let at = 0; at < all.length; at += 400) {
+        node.pages.change(all.slice(at, at + 400), [])
+        await node.clock.advance(3_000)
+      }
+      assert.equal(builds, 0)
+      await node.become('whole', 2_000)
+      assert.equal(builds, 1)
+      assert.deepEqual(await node.listings(), ['0 scanning', '6000 whole'])
+    })
+
+    it('announces the small changes of a scan every ten seconds, and its end at once', async () => {
+      await using node = await withShares('scanning')
+      await node.clock.advance(500)
+      for (const each of entries(12)) {
+        node.pages.change([each], [])
+        await node.clock.advance(1_000)
+      }
+      await node.become('whole', 500)
+      assert.deepEqual(await node.listings(), ['0 scanning', '10 scanning', '12 whole'])
+    })
+
+    it('announces a withdrawal during a scan at once', async () => {
+      await using node = await withShares('whole')
+      const first = entry('first')
+      node.pages.change([first], [])
+      await node.clock.advance(2_000)
+      await node.become('scanning', 1_000)
+      node.pages.change(entries(999), [])
+      node.pages.change([], [first])
+      node.sync.onChanged(1, true)
+      await node.clock.advance(600)
+      assert.equal((await node.listings()).at(-1), '999 scanning')
+    })
+
     it('announces that files were left out, although no entry changed', async () => {
       await using node = await withShares('whole')
       node.pages.change([entry('share', { mime: 'inode/directory' }), entry('share/a')], [])
