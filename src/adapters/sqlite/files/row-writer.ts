@@ -200,10 +200,11 @@ export class RowWriter {
     if (file.written || since === null) return since
     if (!file.isRenumbered) {
       if (withheld !== undefined || file.birthtimeNs <= 0n) return since
+      // With LIKE, SQLite would compile the statement again for each pattern.
       const same = this.#database
-        .sql(`select since from file where inode = ?1 and stamp like ?2 and withheld is null
-          union all select since from hashed where inode = ?1 and stamp like ?2 and was_shared limit 1`)
-        .get(inodeKey(file), `%-${file.birthtimeNs}`)
+        .sql(`select since from file where inode = ?1 and substr(stamp, -length(?2)) = ?2 and withheld is null
+          union all select since from hashed where inode = ?1 and substr(stamp, -length(?2)) = ?2 and was_shared limit 1`)
+        .get(inodeKey(file), `-${file.birthtimeNs}`)
       return same === undefined ? since : (same.since as number | null)
     }
     const { number, root } = this.#section
