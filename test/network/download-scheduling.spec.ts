@@ -148,6 +148,17 @@ describe('The download scheduler, with real nodes', function () {
     await becomes(meadow, DONE)
   })
 
+  it('adds a peer that comes online with some files of a running album', async () => {
+    await using net = await BackupNodes.create()
+    const [ana, ben] = [await net.start('ana', uploading(20_000)), await net.start('ben')]
+    await share(net, ana, 'Music', album('Meadow', 8, 500_000))
+    const meadow = await queue(ben, 'ana/Music/Meadow')
+    await becomes(meadow, { state: 'downloading' })
+    await cp(net.path('Music/Meadow'), net.path('Records/Meadow'), { recursive: true })
+    await share(net, await net.start('cleo'), 'Records', { 'Meadow/notes.txt': 9 })
+    await becomes(meadow, DONE)
+  })
+
   it('asks no other peer for the files of a restricted album', async () => {
     await using net = await BackupNodes.create()
     const [ana, ben, cleo] = [

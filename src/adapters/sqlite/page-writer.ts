@@ -2,6 +2,7 @@
  * Puts pages into the tables, and takes them out. An entry that only moves to another page keeps its row.
  */
 import type { PeerKey } from '../../base/ports.ts'
+import { setMostRecent } from '../../base/set-most-recent.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { cidToBytes } from '../../wire/ids.ts'
 import { pageKey } from '../../wire/page.ts'
@@ -12,6 +13,8 @@ import type { Statements } from './statements.ts'
 
 /** Providers that are remembered before it is looked which of them still have a page; besides twice those that had. */
 const MANY_PROVIDERS = 1_000
+/** Entries whose words are remembered. After a shared download, every downloader announces the same paths. */
+const MAX_RECENT_WORDS = 1_024
 
 export class PageWriter {
   readonly #sql: Statements
@@ -21,6 +24,7 @@ export class PageWriter {
   readonly ids = new EntryNumbers()
   /** Of providers. */
   numbers = new Map<PeerKey, number>()
+  readonly #recentWords = new Map<string, string>()
   #mostProviders = MANY_PROVIDERS
   #nextEntry: number
   #nextPage: number
@@ -86,7 +90,10 @@ export class PageWriter {
     const { cid, path, size, mime, modified } = entry
     const owner = mime === 'inode/directory' ? -provider : provider
     this.#sql.addEntry.run(id, page, cidToBytes(cid), path, size, mime, modified, owner)
-    this.#sql.addWords.run(id, `${rowWords(entry)} ${providerWord(provider)}`)
+    const key = `${mime}\0${path}`
+    const words = this.#recentWords.get(key) ?? rowWords(entry)
+    setMostRecent(this.#recentWords, key, words, MAX_RECENT_WORDS)
+    this.#sql.addWords.run(id, `${words} ${providerWord(provider)}`)
     this.ids.set(entry, id)
     return id
   }

@@ -54,7 +54,9 @@ export class DownloadRunner {
     this.every(POLL_MS, () => this.scheduling.poll())
     this.every(POLL_MS, () => this.scheduling.measureDisks())
     this.every(POLL_MS, () => this.#retryMounts())
-    this.every(POLL_MS, () => this.#resolver.poll(stopped).then(() => this.scheduling.soon()))
+    this.every(POLL_MS, async () => {
+      if (await this.#resolver.poll(stopped)) await this.scheduling.soon()
+    })
     this.every(DISK_CHECK_MS, () => this.#retryDisks())
     // For throttled progress, and for states that depend on the queue.
     this.every(POLL_MS, async () => {

@@ -15,9 +15,12 @@ import { type Permissions, RequestGate } from './scheduling/request-gate.ts'
 import { FRONT_LENGTH, type Schedule, schedule } from './scheduling/scheduler.ts'
 import type { DiskClaim, DownloadFacts } from './scheduling/situation.ts'
 import type { ConnectionOf } from './sources/candidates.ts'
+import { ENOUGH_SOURCES } from './sources/swarm-runner.ts'
 
 /** Cids that are looked up in the catalog at each poll. */
 const LOOKUPS_PER_POLL = 500
+/** A running folder needs another source less urgently, and each of its files takes a lookup, ms. */
+const RUNNING_LOOKUP_MS = 10_000
 
 type SchedulerPorts = Pick<JobPorts, 'onListed' | 'reserve' | 'requester' | 'hasTurn' | 'expected'>
 
@@ -35,6 +38,7 @@ export class DownloadScheduling {
   #next: Promise<void> | undefined
   /** The downloads that this round of lookups has not reached yet. */
   #toLookUp: DownloadItem[] = []
+  #runningLookedUpAt = 0
   #stopped = AbortSignal.abort()
 
   /** @param perform - performs a run that has begun */
@@ -210,11 +214,16 @@ export class DownloadScheduling {
   }
 
   async #lookUpSources(): Promise<void> {
-    if (this.#toLookUp.length === 0)
+    if (this.#toLookUp.length === 0) {
+      const now = this.#options.clock.steadyNow()
+      const withRunning = now - this.#runningLookedUpAt >= RUNNING_LOOKUP_MS
+      if (withRunning) this.#runningLookedUpAt = now
       this.#toLookUp = this.#list
         .inOrder()
         .filter(item => item.isScheduled && (item.wait !== undefined || item.candidates.files.size > 0))
+        .filter(item => item.state.status !== 'running' || (withRunning && lacksSources(item)))
         .reverse()
+    }
     for (let left = LOOKUPS_PER_POLL; left > 0 && this.#toLookUp.length > 0; ) {
       const item = this.#toLookUp.pop() as DownloadItem
       left -= 1 + item.candidates.files.size
@@ -230,6 +239,10 @@ export class DownloadScheduling {
       return known.get(peer)
     }
   }
+}
+
+function lacksSources({ run }: DownloadItem): boolean {
+  return new Set(run?.answering).size < ENOUGH_SOURCES
 }
 
 function directoryOf({ record: { isFolder, path, target } }: DownloadItem): string {

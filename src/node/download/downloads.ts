@@ -327,7 +327,8 @@ export class Downloads implements BlockSource, FollowedDownloads {
     for (const item of this.#offered()) {
       const offer = offerOf(item, root, files)
       if (offer === undefined) continue
-      const facts = offer.path === undefined ? undefined : await files.stat(offer.path).catch(onError)
+      if (offer.path === undefined || offer.served.modified !== undefined) return offer.served
+      const facts = await files.stat(offer.path).catch(onError)
       return { ...offer.served, ...facts?.traits }
     }
     return undefined

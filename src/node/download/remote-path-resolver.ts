@@ -56,8 +56,8 @@ export class RemotePathResolver {
     if (target !== undefined) await this.#adopt(item, target)
   }
 
-  /** Asks about the downloads that have no cid yet, or no source. Each owner gets one request at a time. */
-  async poll(signal: AbortSignal): Promise<void> {
+  /** Asks about the downloads that have no cid yet, or no source. Each owner gets one request at a time. @returns whether there are any */
+  async poll(signal: AbortSignal): Promise<boolean> {
     const now = this.#options.clock.steadyNow()
     const waiting = this.#list
       .items()
@@ -66,23 +66,22 @@ export class RemotePathResolver {
           ? item.state.status === 'waiting'
           : item.job?.state === 'finding' && now - item.job.fedAt >= FRESH_MS && this.#isDue(item)
       )
+    const byOwner = Map.groupBy(waiting, ({ record }) => (record.place as RemotePath).peer)
     await Promise.all(
-      Array.from(
-        Map.groupBy(waiting, ({ record }) => (record.place as RemotePath).peer),
-        async ([peer, items]) => {
-          const isOnline = this.#isConnected(peer)
-          const mayDial = items.every(item => this.#ageOf(item) >= REDIAL_MS)
-          if (this.#asking.has(peer) || !(isOnline || mayDial)) return
-          this.#asking.add(peer)
-          try {
-            for (const item of isOnline ? items.filter(each => this.#isDue(each)) : items.slice(0, 1))
-              await this.#check(item, signal)
-          } finally {
-            this.#asking.delete(peer)
-          }
+      Array.from(byOwner, async ([peer, items]) => {
+        const isOnline = this.#isConnected(peer)
+        const mayDial = items.every(item => this.#ageOf(item) >= REDIAL_MS)
+        if (this.#asking.has(peer) || !(isOnline || mayDial)) return
+        this.#asking.add(peer)
+        try {
+          for (const item of isOnline ? items.filter(each => this.#isDue(each)) : items.slice(0, 1))
+            await this.#check(item, signal)
+        } finally {
+          this.#asking.delete(peer)
         }
-      )
+      })
     )
+    return byOwner.size > 0
   }
 
   async #check(item: DownloadItem, signal: AbortSignal): Promise<void> {

@@ -6,7 +6,7 @@ import { isIPv4, Server, type Socket } from 'node:net'
 import type { Listener, Upgrader } from '@libp2p/interface'
 import { tcp } from '@libp2p/tcp'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
-import { interfaces, isLan, isLinkLocal, zoneOf } from './addresses.ts'
+import { type Interface, interfaces, isLan, isLinkLocal, zoneOf } from './addresses.ts'
 
 /** A system without IPv6 says one of these; there is nothing to be told. */
 const NO_IPV6 = ['EAFNOSUPPORT', 'EADDRNOTAVAIL']
@@ -142,10 +142,13 @@ function openToLinkLocal(listener: Listener, server: Server): void {
       Object.defineProperty(socket, 'remoteAddress', { value: ip })
   })
   const getAddrs = listener.getAddrs.bind(listener)
+  // The library asks the system for its interfaces at every call, and libp2p makes several calls for each peer.
+  let last: { interfaces: Interface[]; port: number; addresses: Multiaddr[] } | undefined
   listener.getAddrs = () => {
     const address = server.address()
     if (address === null || typeof address === 'string') return getAddrs()
     const { address: host, port } = address
+    if (last?.interfaces === interfaces() && last.port === port) return [...last.addresses]
     const family = host === '0.0.0.0' ? 'IPv4' : host === '::' ? 'IPv6' : undefined
     const linkLocal = interfaces()
       .filter(own => own.family === family && isLinkLocal(own.address) && isLan(own))
@@ -154,6 +157,11 @@ function openToLinkLocal(listener: Listener, server: Server): void {
           (family === 'IPv4' ? '' : `/ip6zone/${zoneOf(own)}`) +
           `/${family === 'IPv4' ? 'ip4' : 'ip6'}/${own.address}/tcp/${port}`
       )
-    return [...getAddrs(), ...linkLocal.map(text => multiaddr(text))]
+    last = {
+      interfaces: interfaces(),
+      port,
+      addresses: [...getAddrs(), ...linkLocal.map(text => multiaddr(text))]
+    }
+    return [...last.addresses]
   }
 }

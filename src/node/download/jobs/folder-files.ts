@@ -3,6 +3,7 @@
  */
 
 import { posix } from 'node:path'
+import type { FileTraits } from '../../../wire/file-message.ts'
 import { isDiskPause } from '../../api/errors.ts'
 import type { FolderFile } from '../../share/share-ports.ts'
 import type { FileResult } from '../download-ports.ts'
@@ -21,6 +22,8 @@ export class FolderFiles {
   readonly small: SmallFiles
   readonly byCid = new Map<string, WantedFile>()
   readonly placed = new Map<WantedFile, FolderFile>()
+  /** Of the small files, as their source sent them. Serving one then needs no `stat`. */
+  readonly traits = new Map<WantedFile, FileTraits>()
   readonly failed = new Map<WantedFile, unknown>()
   bytesPlaced: number
   readonly #begun = new Map<WantedFile, Promise<void>>()
@@ -61,11 +64,12 @@ export class FolderFiles {
     await Promise.allSettled(this.#begun.values())
   }
 
-  onFetched(wanted: WantedFile, result: FileResult): void {
+  onFetched(wanted: WantedFile, result: FileResult, traits?: FileTraits): void {
     const file = this.plan.placement.onPlaced(wanted.target, result)
     if (file === undefined) return void this.#skipped.add(wanted)
     this.bytesPlaced += file.manifest.size
     this.placed.set(wanted, file)
+    if (traits !== undefined) this.traits.set(wanted, traits)
     this.failed.delete(wanted)
     this.small.onServed(wanted.path)
     this.#ports.onPlaced(wanted, file)

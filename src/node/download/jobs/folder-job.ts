@@ -38,7 +38,7 @@ const RETRY_PAUSE_MS = 10_000
 /** A file that arrives within this time is not interrupted, ms. */
 const MIN_TURN_MS = 2_000
 /** How often its record is saved while it runs, ms. */
-const SAVE_EVERY_MS = 2_000
+const SAVE_EVERY_MS = 10_000
 
 export class FolderJob implements Job {
   readonly pool: SourcePool
@@ -190,7 +190,7 @@ export class FolderJob implements Job {
         const file = files.placed.get(wanted)
         if (file?.wasThere) return undefined
         return file
-          ? servedFrom(wanted.name, file, this.#ports.files)
+          ? { ...servedFrom(wanted.name, file, this.#ports.files), ...files.traits.get(wanted) }
           : this.#jobs.running.get(wanted)?.served()
       },
       placed: () => {

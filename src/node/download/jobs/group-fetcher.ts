@@ -6,7 +6,6 @@ import { NodeError } from '../../api/errors.ts'
 import { ChangeSignal } from '../../timing/change-signal.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import { TaskLanes } from '../../timing/task-lanes.ts'
-import { timeLimit } from '../../timing/time-limit.ts'
 import type { SmallFile } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import type { JobPorts } from '../job-ports.ts'
@@ -21,7 +20,6 @@ import { groupsOf, type Leaf, leafOf } from './small-files.ts'
 const CONCURRENT_GROUPS = 3
 /** A write keeps all its files open until they are synced. */
 const MAX_WRITTEN_TOGETHER = 256
-const TICK_MS = 250
 /** Small files that no source of the folder offers for this long are looked for one by one, ms. */
 const SWARM_PATIENCE_MS = 3_000
 /** The same while other downloaders are connected or a source has timed out: a search for each file would add to their load. */
@@ -87,6 +85,7 @@ export class GroupFetcher {
     const { pool, candidates, expected, onChange } = this.#ports
     if (this.runner === undefined) return
     this.runner.pump()
+    this.#changes.notify()
     if (this.runner.plan.swarm.isDone) return
     for (const peer of pool.remaining(expected())) if (candidates.holders.includes(peer)) pool.join(peer)
     onChange()
@@ -99,8 +98,7 @@ export class GroupFetcher {
     for (let fedAt = clock.steadyNow(); !swarm.isDone && !swarm.isRefused; ) {
       if (swarm.canProgress) fedAt = clock.steadyNow()
       else if (clock.steadyNow() - fedAt >= patienceMs()) return
-      using limit = timeLimit(clock, TICK_MS, signal)
-      await this.#changes.after(this.#changes.count, limit.signal)
+      await this.#changes.after(this.#changes.count, signal)
       signal.throwIfAborted()
     }
   }
@@ -147,10 +145,14 @@ export class GroupFetcher {
     const answers = batch.length === 0 ? [] : await this.#ports.files.place(batch)
     for (const [i, answer] of answers.entries()) {
       const { file } = batch[i] as (typeof batch)[number]
-      const { manifest } = leaves.get(file) as Leaf
+      const { manifest, traits } = leaves.get(file) as Leaf
       if (answer instanceof NodeError) this.#files.onFailure(file, answer)
       else
-        this.#files.onFetched(file, { ...answer, manifest, outcome: answer.placed ? 'written' : 'skipped' })
+        this.#files.onFetched(
+          file,
+          { ...answer, manifest, outcome: answer.placed ? 'written' : 'skipped' },
+          traits
+        )
     }
   }
 }

@@ -21,7 +21,7 @@ const SOURCES_PAUSES_MS = [1_000, 5_000, 30_000]
  * With this many sources no more are requested. Downloaders that find this one come on top, which doubles the number on average.
  * Each costs two streams and a report for every piece. A source that has no upload slot for this node does not count.
  */
-const ENOUGH_SOURCES = 6
+export const ENOUGH_SOURCES = 6
 
 /** `keep` verifies and writes it, and rejects when the disk fails. `partial`: the source lacks some files of a group. */
 export interface FetchedPiece {
