@@ -10,6 +10,7 @@ import { parseArgs } from 'node:util'
 import { whyNoDelay } from '../src/testnet/index.ts'
 import { changes } from './lines/changes.ts'
 import { crowd } from './lines/crowd.ts'
+import { UPLINK_KBIT } from './lines/lab.ts'
 import { queue } from './lines/queue.ts'
 import { outage, slow } from './lines/slow.ts'
 import { machine } from './machine.ts'
@@ -19,7 +20,7 @@ export async function main(args: string[]): Promise<void> {
     args,
     options: {
       scenario: { type: 'string', default: 'slow,outage,queue,crowd,changes' },
-      kbit: { type: 'string', default: '128,1000,50000' },
+      kbit: { type: 'string' },
       rtt: { type: 'string', default: '40,300' },
       seconds: { type: 'string', default: '90' },
       paths: { type: 'string', default: 'curl,tcp,punched,dht,webrtc,relay' },
@@ -35,17 +36,21 @@ export async function main(args: string[]): Promise<void> {
   const numbers = (text: string): number[] => text.split(',').map(Number)
   const paths = values.paths.split(',')
   const scenarios: Record<string, () => Promise<void>> = {
-    slow: () => slow(numbers(values.kbit), numbers(values.rtt), paths, Number(values.seconds)),
+    slow: () =>
+      slow(numbers(values.kbit ?? '128,1000,50000'), numbers(values.rtt), paths, Number(values.seconds)),
     outage: () => outage(paths),
     queue: () => queue(values.against),
-    crowd: () =>
-      crowd({
-        contents: values.content.split(','),
-        sizes: numbers(values.downloaders),
-        runs: Number(values.runs),
-        against: values.against,
-        only: values.only?.split(',')
-      }),
+    crowd: async () => {
+      for (const kbit of numbers(values.kbit ?? `${UPLINK_KBIT},4000`))
+        await crowd({
+          contents: values.content.split(','),
+          sizes: numbers(values.downloaders),
+          kbit,
+          runs: Number(values.runs),
+          against: values.against,
+          only: values.only?.split(',')
+        })
+    },
     changes
   }
   console.log(machine())

@@ -43,6 +43,11 @@ export async function costOf(pid: number): Promise<Cost> {
   return { cpuSeconds: await cpuSeconds(pid), peakMiB: await memoryMiB(pid, 'VmHWM') }
 }
 
+/** Resident memory without the program's files, which all processes of a program share. */
+export function privateMiB(pid: number): Promise<number> {
+  return memoryMiB(pid, 'RssAnon')
+}
+
 /** Why nothing can be measured, if so. */
 export function whyNoMeter(): string | undefined {
   return process.platform === 'linux' ? undefined : 'memory is measured by /proc of Linux'
@@ -55,7 +60,7 @@ async function cpuSeconds(pid: number): Promise<number> {
   return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_S
 }
 
-async function memoryMiB(pid: number, field: 'VmRSS' | 'VmHWM'): Promise<number> {
+async function memoryMiB(pid: number, field: 'VmRSS' | 'VmHWM' | 'RssAnon'): Promise<number> {
   const status = await readFile(`/proc/${pid}/status`, 'utf8')
   return Number(new RegExp(`${field}:\\s+(\\d+) kB`).exec(status)?.[1]) / 1024
 }

@@ -21,8 +21,8 @@ import { both, ms } from './search-figures.ts'
 import { startSyncthing } from './syncthing.ts'
 import { quietNode } from './transfer/nodes.ts'
 
-const POLL_MS = 100
-/** Between two searches, so that no rate limit applies. */
+const POLL_MS = 250
+/** Between two searches, so that no rate limit applies, and between two API calls. Syncthing's scan has no such load. */
 const PAUSE_MS = 1_000
 const FIRST_FETCH_MS = 600_000
 const STARTS = ['first start', 'restart']
@@ -103,7 +103,7 @@ async function measureNode(
     ): Promise<void> => {
       const [endedAt, api, searches] = await Promise.all([
         work.then(() => performance.now()),
-        timesDuring(work, POLL_MS, () => owner.status()),
+        timesDuring(work, PAUSE_MS, () => owner.status()),
         timesDuring(work, PAUSE_MS, () => asker.search({ text: RARE_WORD }))
       ])
       report(

@@ -1,5 +1,5 @@
 /**
- * One source and a crowd of downloaders that start at the same moment, every uplink at 2 MB/s.
+ * One source and a crowd of downloaders that start at the same moment, all with the same uplink.
  */
 import { once } from 'node:events'
 import { mkdir } from 'node:fs/promises'
@@ -8,7 +8,7 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { abortable } from '../../src/base/abort.ts'
 import { type Lan, type LanHost, type ProcessNode, ProgramRun } from '../../src/testnet/index.ts'
 import { writeNoise } from '../../test/support/noise-file.ts'
-import { type Cost, Meter } from '../meter.ts'
+import { type Cost, costOf, Meter, privateMiB } from '../meter.ts'
 import { programs } from '../programs.ts'
 import { interleaved, median } from '../transfer/peers.ts'
 import {
@@ -21,18 +21,21 @@ import {
   shapedLan,
   spawnOn,
   startNodes,
-  timed,
-  UPLINK_KBIT
+  timed
 } from './lab.ts'
 
 const BYTES = 48e6
-const IDEAL_S = BYTES / ((UPLINK_KBIT * 1_000 * PAYLOAD) / 8)
 /** Number of files. `send` is one file, handed out with `send --keep`. */
 const CONTENTS: Record<string, number> = { file: 1, photos: 200, 'large-photos': 12, send: 1 }
 const SCRIPT = join(import.meta.dirname, 'crowd.py')
 
 /** A crowd that has not finished by then counts as failed. */
 const GIVE_UP_MS = 400_000
+
+/** The downloads start once all downloaders together have used less than this for a while. */
+const IDLE_CORES = 0.75
+const IDLE_S = 3
+const MAX_SETTLE_S = 60
 
 interface Prepared {
   /** Of the downloaders. */
@@ -45,6 +48,7 @@ type Crowd = (lan: Lan, path: string, folder: string, stack: AsyncDisposableStac
 
 /** The cost is that of the median downloader. */
 interface Result extends Cost {
+  privateMiB: number
   ratio: number
   copies: number
   failed: number
@@ -54,13 +58,16 @@ export interface CrowdOptions {
   contents: string[]
   /** Numbers of downloaders. */
   sizes: number[]
+  /** The rate of every uplink. */
+  kbit: number
   runs: number
   against: string | undefined
   only: string[] | undefined
 }
 
-export async function crowd({ contents, sizes, runs, against, only }: CrowdOptions): Promise<void> {
+export async function crowd({ contents, sizes, kbit, runs, against, only }: CrowdOptions): Promise<void> {
   const row = printTable([
+    'uplink, kbit/s',
     'downloaders',
     'content',
     'program',
@@ -68,6 +75,7 @@ export async function crowd({ contents, sizes, runs, against, only }: CrowdOptio
     'all runs',
     'CPU of a downloader, s',
     'peak memory, MiB',
+    'private memory at the end, MiB',
     'copies from the source',
     'failed'
   ])
@@ -79,12 +87,13 @@ export async function crowd({ contents, sizes, runs, against, only }: CrowdOptio
       const names = [...crowds.keys()].filter(name => only?.includes(name) ?? true)
       // Every receiver of a send gets its own copy from the sender, so more runs would tell nothing new.
       const results = await interleaved(names, content === 'send' ? 1 : runs, name =>
-        measure(crowds.get(name) as Crowd, CONTENTS[content] ?? 1, size)
+        measure(crowds.get(name) as Crowd, CONTENTS[content] ?? 1, size, kbit)
       )
       for (const [name, all] of results) {
         const middle = (key: keyof Result, digits: number): string =>
           median(all.map(each => each[key])).toFixed(digits)
         row(
+          kbit,
           size,
           content,
           name,
@@ -92,6 +101,7 @@ export async function crowd({ contents, sizes, runs, against, only }: CrowdOptio
           all.map(({ ratio }) => ratio.toFixed(2)).join(', '),
           middle('cpuSeconds', 2),
           middle('peakMiB', 0),
+          middle('privateMiB', 0),
           middle('copies', 1),
           all.reduce((sum, each) => sum + each.failed, 0)
         )
@@ -99,10 +109,10 @@ export async function crowd({ contents, sizes, runs, against, only }: CrowdOptio
     }
 }
 
-async function measure(program: Crowd, files: number, downloaders: number): Promise<Result> {
+async function measure(program: Crowd, files: number, downloaders: number, kbit: number): Promise<Result> {
   await using stack = new AsyncDisposableStack()
   const folder = stack.use(await scratch()).path
-  const lan = stack.use(await shapedLan(1 + downloaders))
+  const lan = stack.use(await shapedLan(1 + downloaders, kbit))
   const source = lan.hosts[0] as LanHost
   const path = join(folder, 'content')
   if (files === 1) await writeNoise(path, BYTES)
@@ -111,7 +121,7 @@ async function measure(program: Crowd, files: number, downloaders: number): Prom
     for (let i = 0; i < files; i++) await writeNoise(join(path, `img${i}.jpg`), BYTES / files, i)
   }
   const { pids, start } = await program(lan, path, folder, stack)
-  await wait(3_000)
+  await untilIdle(pids)
   const before = await counter(source, 'tx')
   const meters = await Promise.all(pids.map(pid => Meter.start({ pid })))
   let outcomes: Array<PromiseSettledResult<string>> = []
@@ -120,16 +130,29 @@ async function measure(program: Crowd, files: number, downloaders: number): Prom
     outcomes = await Promise.allSettled(start().map(download => abortable(download, limit)))
   })
   const costs = await Promise.all(meters.map(meter => meter.read()))
+  const privateSizes = await Promise.all(pids.map(privateMiB))
   const copies = (((await counter(source, 'tx')) - before) * PAYLOAD) / BYTES
   for (const outcome of outcomes)
     if (outcome.status === 'fulfilled') await runOn(source, 'diff', '-r', '-x', '.*', path, outcome.value)
     else console.error(String(outcome.reason))
   return {
-    ratio: seconds / IDEAL_S,
+    ratio: seconds / (BYTES / ((kbit * 1_000 * PAYLOAD) / 8)),
     cpuSeconds: median(costs.map(({ cpuSeconds }) => cpuSeconds)),
     peakMiB: median(costs.map(({ peakMiB }) => peakMiB)),
+    privateMiB: median(privateSizes),
     copies,
     failed: outcomes.filter(({ status }) => status === 'rejected').length
+  }
+}
+
+/** Thirty nodes on two cores go on dialling and identifying each other long after each has a neighbour. */
+async function untilIdle(pids: number[]): Promise<void> {
+  const cpuSeconds = async (): Promise<number> =>
+    (await Promise.all(pids.map(costOf))).reduce((sum, cost) => sum + cost.cpuSeconds, 0)
+  for (let waitedS = 0; waitedS < MAX_SETTLE_S; waitedS += IDLE_S) {
+    const before = await cpuSeconds()
+    await wait(IDLE_S * 1_000)
+    if ((await cpuSeconds()) - before < IDLE_S * IDLE_CORES) return
   }
 }
 

@@ -49,11 +49,11 @@ export async function scratch(): Promise<{ path: string } & AsyncDisposable> {
   return { path, [Symbol.asyncDispose]: () => rm(path, { recursive: true, force: true, maxRetries: 5 }) }
 }
 
-/** Hosts on one switch, each with an uplink of 2 MB/s and CUBIC, as most machines have it. */
-export async function shapedLan(hosts: number): Promise<Lan> {
+/** Hosts on one switch, each with a limited uplink and CUBIC, the usual congestion control. */
+export async function shapedLan(hosts: number, kbit: number = UPLINK_KBIT): Promise<Lan> {
   const lan = await Lan.create({ hosts })
   for (const host of lan.hosts.keys()) {
-    await lan.limit(host, UPLINK_KBIT)
+    await lan.limit(host, kbit)
     await lan.ip(host, 'route', 'replace', '10.77.0.0/24', 'dev', 'eth0', 'congctl', 'cubic')
   }
   return lan
