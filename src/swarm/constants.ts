@@ -44,6 +44,12 @@ export const MAX_BUSY_RETRY_MS = 15_000
 export const TAKEN_RETRY_MS = 500
 /** A new source is treated as part of a crowd for this long, while other downloaders are still being found, ms. */
 export const CROWD_FORMING_MS = 2_000
+/** An uploader admits a crowd's blocks of one file for this much time of its uplink, ms. */
+export const CROWD_BACKLOG_MS = 1_000
+/** A block that takes longer to send no longer holds up others, ms. */
+export const SLOW_RECEIVER_MS = 5_000
+/** A refused peer is expected to retry within this time, ms. */
+export const CONTENTION_MS = 2_000
 /** Blocks whose first receiver an uploader remembers. */
 export const MAX_FIRST_COPIES = 16_384
 

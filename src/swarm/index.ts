@@ -1,5 +1,6 @@
 /** Transfers: what a download asks from whom, and whom an upload serves. */
 export type { Have } from './block-table.ts'
+export { CrowdBacklog } from './crowd-backlog.ts'
 export { SourceError } from './errors.ts'
 export { FirstCopies } from './first-copies.ts'
 export type { BlockSource, ServedFile } from './ports.ts'

@@ -133,11 +133,12 @@ export class Swarm {
     return [...this.#sources.values()].flatMap(source => (isAwaited(source) ? source.peer : []))
   }
 
-  /** Whether a complete source should be spared blocks that it has sent to other downloaders. */
+  /** Whether the source may refuse requests so that a crowd finishes sooner. */
   isInCrowd(peer: PeerKey, now: number): boolean {
     const source = this.#sources.get(peer)
-    if (source?.have !== 'all' || this.#sequential || this.#readers.size > 0 || this.#table.size === 1)
+    if (source === undefined || this.#sequential || this.#readers.size > 0 || this.#table.size === 1)
       return false
+    if (source.have !== 'all') return this.#groupBytes === undefined
     return (
       now - source.addedAt < CROWD_FORMING_MS || this.#sources.values().some(({ have }) => have !== 'all')
     )

@@ -6,7 +6,8 @@ import { PeerRates } from '../../base/peer-buckets.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import { TokenBucket } from '../../base/token-bucket.ts'
-import { FirstCopies, RateMeter, type SlotAnswer, UploadSlots } from '../../swarm/index.ts'
+import { CrowdBacklog, FirstCopies, RateMeter, type SlotAnswer, UploadSlots } from '../../swarm/index.ts'
+import { BLOCK_BYTES } from '../../wire/limits.ts'
 import type { Upload } from '../api/api.ts'
 
 /** An upload that stopped half way leaves the list after this time, ms. */
@@ -88,6 +89,7 @@ export class Uploads {
   readonly #waiting = new Map<PeerKey, UploadedFile>()
   readonly #streams = new Map<PeerKey, number>()
   readonly #firstCopies = new FirstCopies()
+  readonly #backlog: CrowdBacklog
   /** Cids whose other sources each peer has asked for. */
   readonly #fetching = new Map<PeerKey, Map<string, true>>()
   #sentAt = Number.NEGATIVE_INFINITY
@@ -96,6 +98,7 @@ export class Uploads {
     this.#options = options
     this.#clock = options.clock
     this.#slots = new UploadSlots(options.slots)
+    this.#backlog = new CrowdBacklog(options.clock.steadyNow())
     this.#all = byteBucket(options.bytesPerSecond, options.clock.steadyNow())
     this.#limits = peerLimits(options.peerBytesPerSecond)
   }
@@ -132,12 +135,23 @@ export class Uploads {
     return answer
   }
 
-  /** Admits a request that begins with `block`. @param isInCrowd - the peer accepts `taken` */
+  /** Admits a request that begins with `block`. @param isInCrowd - the peer has other sources */
   begin(peer: PeerKey, file: UploadedFile, block: number, isInCrowd: boolean): UploadTurn {
+    const now = this.#clock.steadyNow()
+    const takesTurns = isInCrowd && (file.size ?? 0) > BLOCK_BYTES
+    if (takesTurns && !this.#backlog.admits(peer, file.root, now)) return { kind: 'busy', position: 1 }
     const slot = this.ask(peer, file)
     if (slot.kind === 'busy') return slot
-    const end = this.#firstCopies.claim(peer, `${file.root} ${block}`, isInCrowd)
-    return end === undefined ? { kind: 'taken' } : { kind: 'go', end }
+    const endCopy = this.#firstCopies.claim(peer, `${file.root} ${block}`, isInCrowd)
+    if (endCopy === undefined) return { kind: 'taken' }
+    const endTurn = takesTurns ? this.#backlog.add(peer, file.root, now) : undefined
+    return {
+      kind: 'go',
+      end: isSent => {
+        endCopy(isSent)
+        endTurn?.()
+      }
+    }
   }
 
   /** A stream of the peer has got blocks to send, or has sent the last of them: a slot that rests is given away. */
@@ -182,6 +196,7 @@ export class Uploads {
   sent(peer: PeerKey, file: UploadedFile, bytes: number): void {
     const now = this.#clock.steadyNow()
     this.#slots.touch(peer, now)
+    this.#backlog.onSent(peer, file.root, bytes, now)
     const key = `${peer} ${file.root}`
     const known = this.#lines.get(key)
     const line = known ?? {

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { Bitset } from '../../../src/base/bitset.ts'
 import { seededRandom } from '../../../src/base/random.ts'
-import { FirstCopies, Swarm } from '../../../src/swarm/index.ts'
+import { CrowdBacklog, FirstCopies, Swarm } from '../../../src/swarm/index.ts'
+import { BLOCK_BYTES } from '../../../src/wire/limits.ts'
 
 describe('FirstCopies', () => {
   it('admits one repeated block at a time while a first copy is being sent', () => {
@@ -24,6 +25,41 @@ describe('FirstCopies', () => {
     assert.equal(copies.claim('eve', 'b', true), undefined)
     copies.leave('bob')
     assert.ok(copies.claim('eve', 'a', true) && copies.claim('eve', 'b', true))
+  })
+})
+
+describe('CrowdBacklog', () => {
+  it('admits the next peer on a slow uplink when half of the current block is sent', () => {
+    const backlog = new CrowdBacklog(0)
+    backlog.add('ann', 'film', 0)
+    assert.equal(backlog.admits('bob', 'film', 0), false)
+    assert.equal(backlog.admits('bob', 'other film', 0), true)
+    backlog.onSent('ann', 'film', 0.6 * BLOCK_BYTES, 2_000)
+    assert.equal(backlog.admits('bob', 'film', 2_000), true)
+  })
+
+  it('admits as many blocks as a fast uplink sends in a second', () => {
+    const backlog = new CrowdBacklog(0)
+    backlog.onSent('ann', 'film', 10 * BLOCK_BYTES, 1_000)
+    for (let i = 0; i < 8; i++) backlog.add(`peer ${i}`, 'film', 1_000)
+    assert.equal(backlog.admits('bob', 'film', 1_000), true)
+  })
+
+  it('lets a peer queue several blocks, except while others are refused', () => {
+    const backlog = new CrowdBacklog(0)
+    backlog.add('ann', 'film', 0)
+    assert.equal(backlog.admits('ann', 'film', 0), true)
+    assert.equal(backlog.admits('bob', 'film', 0), false)
+    assert.equal(backlog.admits('ann', 'film', 1_000), false)
+    assert.equal(backlog.admits('ann', 'film', 2_000), true)
+  })
+
+  it('is not held up by a slow receiver, or by an abandoned block', () => {
+    const backlog = new CrowdBacklog(0)
+    backlog.add('slow', 'film', 0)
+    assert.equal(backlog.admits('bob', 'film', 5_000), true)
+    backlog.add('ann', 'film', 5_000)()
+    assert.equal(backlog.admits('bob', 'film', 5_000), true)
   })
 })
 

@@ -1,0 +1,53 @@
+/**
+ * Makes a slow uplink send the blocks of a file to a crowd one after another. A downloader can pass a block on only when it has
+ * all of it, so eight blocks that share the uplink would leave their receivers' uplinks idle eight times as long (decision 29).
+ */
+import type { PeerKey } from '../base/ports.ts'
+import { BLOCK_BYTES } from '../wire/limits.ts'
+import { CONTENTION_MS, CROWD_BACKLOG_MS, SLOW_RECEIVER_MS } from './constants.ts'
+import { RateMeter } from './rate-meter.ts'
+
+interface Sending {
+  peer: PeerKey
+  root: string
+  admittedAt: number
+  bytesLeft: number
+}
+
+export class CrowdBacklog {
+  /** Oldest first. */
+  readonly #sending = new Set<Sending>()
+  readonly #uplink: RateMeter
+  #refusedAt = Number.NEGATIVE_INFINITY
+
+  constructor(now: number) {
+    this.#uplink = new RateMeter(now)
+  }
+
+  /** Whether `peer` may be sent a block of the file `root` now. Its own blocks count only while other peers are being refused. */
+  admits(peer: PeerKey, root: string, now: number): boolean {
+    const isContended = now - this.#refusedAt < CONTENTION_MS
+    const ahead = [...this.#sending].filter(
+      each => each.root === root && now - each.admittedAt < SLOW_RECEIVER_MS
+    )
+    const bytesOf = (blocks: Sending[]): number => blocks.reduce((sum, { bytesLeft }) => sum + bytesLeft, 0)
+    const limit = Math.max(BLOCK_BYTES / 2, (this.#uplink.rate(now) * CROWD_BACKLOG_MS) / 1_000)
+    const isOthersTurn = bytesOf(ahead.filter(each => each.peer !== peer)) >= limit
+    if (isOthersTurn) this.#refusedAt = now
+    return !isOthersTurn && !(isContended && bytesOf(ahead) >= limit)
+  }
+
+  /** @returns what to call when the block is sent or abandoned */
+  add(peer: PeerKey, root: string, now: number): () => void {
+    const sending = { peer, root, admittedAt: now, bytesLeft: BLOCK_BYTES }
+    this.#sending.add(sending)
+    return () => void this.#sending.delete(sending)
+  }
+
+  /** Call it for all uploads, because they share the uplink. */
+  onSent(peer: PeerKey, root: string, bytes: number, now: number): void {
+    this.#uplink.add(bytes, now)
+    const sending = this.#sending.values().find(each => each.peer === peer && each.root === root)
+    if (sending !== undefined) sending.bytesLeft = Math.max(0, sending.bytesLeft - bytes)
+  }
+}
