@@ -1,16 +1,14 @@
 /**
- * Compares the floods of real nodes in one process with the simulator's, on the topology that the real nodes have formed:
- * `npm run bench -- flood-parity [--nodes 200]`. Fails if reach or messages differ by more than 15 %.
+ * Compares the sweeps of real nodes in one process with the simulator's, on the topology that the real nodes have formed:
+ * `npm run bench -- flood-parity [--nodes 300]`. Fails if reach or query copies differ by more than 15 %. The real nodes share
+ * nothing, and so send no receipts: exchanging 300 catalogs in one process takes too long.
  */
 
 import assert from 'node:assert/strict'
-import { mkdir, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { sample, seededRandom } from '../src/base/random.ts'
 import { MAX_CHOSEN_NEIGHBOURS } from '../src/node/peers/supervisor.ts'
-import type { StageReport } from '../src/search/index.ts'
 import { QueryRun } from '../src/sim/query-run.ts'
 import { WIDE } from '../src/sim/strategies.ts'
 import { Graph } from '../src/sim/topology.ts'
@@ -20,23 +18,24 @@ import { Testnet } from '../src/testnet/index.ts'
 import { at } from './search-figures.ts'
 
 const QUERIES = 5
+/** Every network counts as large. */
+const SMALL_NETWORK = 0
 /** The rates of the links recover, ms. */
 const REST_MS = 10_000
 
+/** `messages`: queries, hits, receipts and reports. */
+type Figures = Record<'nodes' | 'copies' | 'messages', number>
+
 export async function main(args: string[]): Promise<void> {
   const nodes = Number(
-    parseArgs({ args, options: { nodes: { type: 'string', default: '200' } } }).values.nodes
+    parseArgs({ args, options: { nodes: { type: 'string', default: '300' } } }).values.nodes
   )
-  await using net = await Testnet.start({ nodes: 0, node: { smallNetwork: 16, cachedEntries: 0 } })
+  await using net = await Testnet.start({ nodes: 0, node: { smallNetwork: SMALL_NETWORK, cachedEntries: 0 } })
   const chance = seededRandom(1)
-  while (net.nodes.length < nodes) await net.add(sample([...net.nodes.keys()], MAX_CHOSEN_NEIGHBOURS, chance))
-  // The budget of a flood depends on the number of providers. The index holds no tags, so the default search widens.
-  const { library } = new World({ nodes })
-  for (const node of net.nodes.filter(({ index }) => library.sizeOf(index) > 0)) {
-    const folder = join(node.folder, 'shelf')
-    await mkdir(folder)
-    await writeFile(join(folder, 'song.mp3'), node.peerId)
-    await node.share(folder, { tags: true })
+  while (net.nodes.length < nodes) {
+    await net.add(sample([...net.nodes.keys()], MAX_CHOSEN_NEIGHBOURS, chance))
+    if (net.nodes.length % 50 === 0)
+      console.log(`${net.nodes.length} nodes after ${process.uptime().toFixed(0)} s`)
   }
   await sleep(3 * REST_MS)
   const graph = await graphOf(net)
@@ -45,30 +44,32 @@ export async function main(args: string[]): Promise<void> {
     `neighbours: ${[0, 0.1, 0.5, 0.9, 1].map(part => at(degrees, part)).join(', ')} (min, p10, median, p90, max)`
   )
   const world = new World({ nodes }, graph)
-  const messageRatios: number[] = []
+  const ratios: number[] = []
   for (const query of drawQueries(world, 'none', QUERIES)) {
-    await sleep(REST_MS)
-    const real = floodOf(
-      (await net.node(query.asker).search({ text: 'absent', timeoutMs: 30_000 })).done.stages
-    )
-    const simulated = floodOf(new QueryRun(world, query, WIDE).run().stages)
+    const real = await measure(net, query.asker)
+    const { costs, nodesReached } = new QueryRun(world, query, { ...WIDE, smallNetwork: SMALL_NETWORK }).run()
+    const { query: copies, hits, receipt, report } = costs.messages
+    const simulated: Figures = { nodes: nodesReached, copies, messages: copies + hits + receipt + report }
     console.log(`real ${JSON.stringify(real)}, simulated ${JSON.stringify(simulated)}`)
-    assertClose(real.nodes / simulated.nodes)
-    assertClose(real.copies / simulated.copies)
-    messageRatios.push(real.messages / simulated.messages)
+    ratios.push(real.nodes / simulated.nodes, real.copies / simulated.copies)
   }
-  // Test nodes do not dial. They flood again for each provider that was missed, which only `messages` includes.
-  console.log(`messages, median ratio: ${at(messageRatios, 0.5).toFixed(2)}`)
-  assertClose(at(messageRatios, 0.5))
+  for (const ratio of ratios) assert.ok(Math.abs(ratio - 1) <= 0.15, `the ratio is ${ratio}`)
 }
 
-function floodOf(stages: readonly StageReport[]): { nodes: number; copies: number; messages: number } {
-  const { nodes = 0, duplicates = 0, messages = 0 } = stages.find(({ stage }) => stage === 'flood') ?? {}
-  return { nodes, copies: nodes + duplicates, messages }
-}
-
-function assertClose(ratio: number): void {
-  assert.ok(Math.abs(ratio - 1) <= 0.15, `the ratio is ${ratio}`)
+/** A sweep has no report, so its messages are counted on the links. */
+async function measure(net: Testnet, asker: number): Promise<Figures> {
+  const since = performance.now()
+  await net.node(asker).search({ text: 'absent', wide: true, timeoutMs: 30_000 })
+  await sleep(REST_MS)
+  const messages = net
+    .trace({ since })
+    .filter(({ protocol, type }) => protocol.includes('/search/') && type !== 'ping' && type !== 'pong')
+  const copies = messages.filter(({ type }) => type === 'query')
+  return {
+    nodes: new Set([asker, ...copies.map(({ to }) => to)]).size,
+    copies: copies.length,
+    messages: messages.length
+  }
 }
 
 async function graphOf({ nodes }: Testnet): Promise<Graph> {

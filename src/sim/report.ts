@@ -1,6 +1,7 @@
 /**
  * What a simulation found out, for every strategy and class of queries.
  */
+import { DEFAULT_LIMIT } from '../search/index.ts'
 import type { QueryOutcome } from './query-run.ts'
 import type { Path } from './routes.ts'
 import { MESSAGE_KINDS, type MessageKind } from './virtual-network.ts'
@@ -81,6 +82,10 @@ export interface ClassReport {
   successInterval: [low: number, high: number] | null
   /** Part of the queries that showed the very file that was meant. Null without such queries. */
   targetFound: number | null
+  /** The expected `targetFound` of a perfect search. A page cannot hold all matches of some queries. */
+  targetFoundAtBest: number | null
+  /** The queries whose matches fit on one page, and the part of them that showed the very file. */
+  withinPage: { queries: number; targetFound: number | null }
   /** Part of the queries that showed every match, or a full page of them. */
   allFound: number | null
   /** Queries that reported no gap, and lacked a match. */
@@ -120,6 +125,8 @@ export interface QueryResult
     'costs' | 'firstHitMs' | 'targetMs' | 'elapsedMs' | 'nodesReached' | 'truncated'
   > {
   succeeded: boolean
+  /** Matching files in the whole network. */
+  matches: number
   hasAll: boolean
   isSilentMiss: boolean
   fetch?: FetchResult | undefined
@@ -136,14 +143,21 @@ export function classReport(queryClass: QueryClass, results: readonly QueryResul
   const succeeded = count(result => result.succeeded)
   const sum = (of: (result: QueryResult) => number): number =>
     results.reduce((total, one) => total + of(one), 0)
+  const withinPage = results.filter(({ matches }) => matches <= DEFAULT_LIMIT)
+  const shareOf = (some: readonly QueryResult[], of: (result: QueryResult) => number): number | null =>
+    some.length === 0 || queryClass === 'none'
+      ? null
+      : some.reduce((total, one) => total + of(one), 0) / some.length
+  const isFound = ({ targetMs }: QueryResult): number => Number(targetMs !== null)
   const fetches = results.flatMap(({ fetch }) => fetch ?? [])
   return {
     class: queryClass,
     queries,
     success: queries === 0 ? null : succeeded / queries,
     successInterval: queries === 0 ? null : wilson(succeeded, queries),
-    targetFound:
-      queries === 0 || queryClass === 'none' ? null : count(({ targetMs }) => targetMs !== null) / queries,
+    targetFound: shareOf(results, isFound),
+    targetFoundAtBest: shareOf(results, ({ matches }) => Math.min(1, DEFAULT_LIMIT / matches)),
+    withinPage: { queries: withinPage.length, targetFound: shareOf(withinPage, isFound) },
     allFound: queries === 0 ? null : count(({ hasAll }) => hasAll) / queries,
     silentMisses: count(({ isSilentMiss }) => isSilentMiss),
     messages: mean(({ costs }) => MESSAGE_KINDS.reduce((all, kind) => all + costs.messages[kind], 0)),

@@ -106,6 +106,7 @@ export function runTogether(world: World, queries: readonly SimQuery[], strategy
       ...outcome,
       costs: shareOf(outcome.costs, runs.length),
       succeeded,
+      matches: run.matchCount,
       hasAll: found === run.matchCount || (!strategy.isExhaustive && found === DEFAULT_LIMIT),
       isSilentMiss: outcome.gaps.length === 0 && found < run.matchCount,
       fetch: routes && fetchResult(world, routes, run, outcome, succeeded),

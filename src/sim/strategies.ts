@@ -10,6 +10,8 @@ export interface Strategy {
   session: Pick<SessionOptions, 'strategy' | 'ttl'> & { wide?: true }
   /** It continues until there are no more results. */
   isExhaustive?: true
+  /** The number of providers from which a network counts as large, if not the node's own. */
+  smallNetwork?: number
   /** Of the engines; without it the node's own. */
   limits?: FloodLimits
 }

@@ -207,6 +207,12 @@ function render({ strategies, libraries }: SimReport, screen: Screen): string {
       right: true,
       spare: true
     },
+    {
+      title: 'WITHIN A PAGE',
+      of: ({ withinPage: { targetFound } }) => percentText(targetFound === null ? null : [targetFound]),
+      right: true,
+      spare: true
+    },
     { title: 'MESSAGES', of: ({ messages }) => messages.toLocaleString('en'), right: true },
     { title: 'BYTES', of: ({ bytes }) => formatBytes(bytes), right: true },
     { title: 'NEW LINKS', of: ({ dials }) => String(dials), right: true, spare: true },

@@ -143,6 +143,11 @@ export class Coverage {
     return true
   }
 
+  /** Its matches were not shown, so the next page asks it again. */
+  reopen(source: Source): void {
+    Object.assign(source, { state: 'open', answers: 0, cursor: undefined, hasMatches: true })
+  }
+
   /** A provider's own answer has arrived whole. */
   onAnswer(source: Source, { cursor, listing, files }: Omit<FoundPage, 'entries'>): void {
     source.answers++

@@ -14,7 +14,16 @@
  * Pure. The caller sends the decoys.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import { CONFIRMED_ROWS, DECOY_DELAY_MS, DECOY_MS, MAX_DECOYS, MIN_PROBE_MS } from '../constants.ts'
+import {
+  CONFIRMED_ROWS,
+  DECOY_DELAY_MS,
+  DECOY_GRACE_MS,
+  DECOY_MS,
+  DEFAULT_LIMIT,
+  MAX_DECOYS,
+  MAX_DECOYS_AMONG_LIARS,
+  MIN_PROBE_MS
+} from '../constants.ts'
 import type { Reputation } from './reputation.ts'
 import type { Hit, Stage } from './results.ts'
 
@@ -71,7 +80,7 @@ export class HitTrust {
 
   /** A sender with held hits can still be sent a decoy. */
   get hasUntested(): boolean {
-    return this.#decoys < MAX_DECOYS && this.#inState('unknown').some(({ held }) => held.size > 0)
+    return this.#decoys < this.#maxDecoys && this.#inState('unknown').some(({ held }) => held.size > 0)
   }
 
   /** Files that are held back. The protocols limit what one sender can add. */
@@ -120,13 +129,12 @@ export class HitTrust {
     const asks: DecoyAsk[] = []
     if (this.held === 0) return asks
     const isWary = this.#isWary(now)
-    const expected = new Set([
-      ...this.#shown,
-      ...this.#inState('tested').flatMap(({ held }) => [...held.keys()])
-    ])
+    const tested = this.#inState('tested')
+    const expected = new Set([...this.#shown, ...tested.flatMap(({ held }) => [...held.keys()])])
+    const room = Math.min(this.#maxDecoys - this.#decoys, MAX_DECOYS - tested.length)
     for (const [peer, sender] of this.#senders) {
       const { state, way, stage, firstHitAt, held } = sender
-      if ((expected.size >= CONFIRMED_ROWS && !takeTurns) || this.#decoys >= MAX_DECOYS) break
+      if ((expected.size >= CONFIRMED_ROWS && !takeTurns) || asks.length >= room) break
       // Only a provider itself names its files, so no second sender is worth waiting for.
       const hasWaited = way === 'find' || isFinalRound || isWary || now >= firstHitAt + DECOY_DELAY_MS
       const news = [...held.keys()].filter(cid => !expected.has(cid))
@@ -169,7 +177,8 @@ export class HitTrust {
   expire(now: number): StageHit[] {
     const shown: StageHit[] = []
     for (const [peer, sender] of this.#senders) {
-      if (sender.state !== 'tested' || now < sender.endsAt) continue
+      const graceMs = this.#lies > 0 && sender.way === 'find' ? DECOY_GRACE_MS : 0
+      if (sender.state !== 'tested' || now < sender.endsAt + graceMs) continue
       if (sender.way === 'probe') shown.push(...this.#pass(peer, sender, now))
       else sender.state = 'silent'
     }
@@ -184,6 +193,10 @@ export class HitTrust {
   /** What is still held back, to be shown after everything else. */
   rest(): StageHit[] {
     return this.#release([...this.#sendersOf.keys()])
+  }
+
+  get #maxDecoys(): number {
+    return this.#lies > 0 && this.#shown.size < DEFAULT_LIMIT ? MAX_DECOYS_AMONG_LIARS : MAX_DECOYS
   }
 
   #inState(state: Sender['state']): Sender[] {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
-import { AnnounceBudget, MAX_BUDGETED_NEIGHBOURS } from '../../../src/catalog/announce-budget.ts'
+import { MAX_BUDGETED_NEIGHBOURS } from '../../../src/base/shared-budget.ts'
+import { AnnounceBudget } from '../../../src/catalog/announce-budget.ts'
 
 const KIB = 1_024
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { plot } from '../../../src/sim/plot.ts'
 import { QueryRun } from '../../../src/sim/query-run.ts'
-import { quantiles, type SimReport, wilson } from '../../../src/sim/report.ts'
-import { type SimulationOptions, simulate } from '../../../src/sim/simulation.ts'
+import { classReport, quantiles, type SimReport, wilson } from '../../../src/sim/report.ts'
+import { runTogether, type SimulationOptions, simulate } from '../../../src/sim/simulation.ts'
 import { AUTO, EXHAUSTIVE, floodStrategy, INDEX_ONLY, strategyOf } from '../../../src/sim/strategies.ts'
 import { drawQueries, type SimQuery } from '../../../src/sim/workload.ts'
 import { World } from '../../../src/sim/world.ts'
@@ -86,6 +86,16 @@ describe('virtual nodes with heavy-tailed libraries', () => {
     assert.equal(report.libraries.largest, 1_000_000)
     for (const { allFound, truncated } of report.strategies[0]!.classes)
       assert.deepEqual([allFound, truncated], [1, 0])
+  })
+
+  it('find single copies by a sweep among 900, and hardly a fake of 10 % spammers @slow', function () {
+    this.timeout(240_000)
+    const world = new World({ nodes: 900, filesPerNode: 'heavy', spammers: 0.1 })
+    const results = drawQueries(world, 'singleton', 5).flatMap(query => runTogether(world, [query], AUTO))
+    const { withinPage, messagesByKind } = classReport('singleton', results)
+    assert.deepEqual([withinPage.targetFound, messagesByKind.report], [1, 0])
+    assert.ok(messagesByKind.query > 3 * 900 && messagesByKind.query < 5 * 900, `${messagesByKind.query}`)
+    assert.ok(results.reduce((sum, { fakesShown }) => sum + fakesShown, 0) <= results.length)
   })
 
   it('have as many matches as their unstored files should give', () => {

@@ -1,6 +1,13 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { DECOY_DELAY_MS, DECOY_MS, LIAR_MS, MAX_DECOYS, PASSED_MS } from '../../../../src/search/constants.ts'
+import {
+  DECOY_DELAY_MS,
+  DECOY_MS,
+  LIAR_MS,
+  MAX_DECOYS,
+  MAX_DECOYS_AMONG_LIARS,
+  PASSED_MS
+} from '../../../../src/search/constants.ts'
 import { HitTrust, type StageHit } from '../../../../src/search/session/hit-trust.ts'
 import { Reputation } from '../../../../src/search/session/reputation.ts'
 import type { Stage } from '../../../../src/search/session/results.ts'
@@ -205,14 +212,17 @@ describe('HitTrust', () => {
 
   it('sends a bounded number of decoys', () => {
     const { trust, send, due, answer } = search()
-    for (let i = 0; i < 40; i++) for (let j = 0; j < 40; j++) send(`${i} ${j}`, `liar${i}`)
+    for (let i = 0; i < 300; i++) for (let j = 0; j < 2; j++) send(`${i} ${j}`, `liar${i}`, 100, 'flood')
+    const open = () => trust.due(1_000, false, true).map(({ peer }) => peer)
     let tried = 0
-    for (let asks = due(1_000); asks.length > 0; asks = due(1_000)) {
+    for (let asks = open(); asks.length > 0; asks = open()) {
       tried += asks.length
+      assert.ok(asks.length <= MAX_DECOYS)
+      assert.deepEqual(due(1_000), [])
       for (const peer of asks) answer(peer, 1)
     }
-    assert.equal(tried, MAX_DECOYS)
-    assert.equal(trust.rest().length, (40 - MAX_DECOYS) * 40)
+    assert.equal(tried, MAX_DECOYS_AMONG_LIARS)
+    assert.equal(trust.rest().length, (300 - MAX_DECOYS_AMONG_LIARS) * 2)
   })
 
   it('shows every cid of honest peers in the end, and none that only a liar named', () => {

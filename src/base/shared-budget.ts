@@ -1,0 +1,32 @@
+/**
+ * A rate that all neighbours share. One of them can use at most half, so that the others always have as much left.
+ */
+import { PeerRates } from './peer-buckets.ts'
+import type { PeerKey } from './ports.ts'
+import { type BucketRate, TokenBucket } from './token-bucket.ts'
+
+const NEIGHBOUR_SHARE = 0.5
+/** As many as a node can have. The least recently active one is forgotten. */
+export const MAX_BUDGETED_NEIGHBOURS = 256
+
+export type BudgetVerdict = 'forward' | 'over-budget' | 'over-neighbour-share'
+
+export class SharedBudget<Peer = PeerKey> {
+  readonly #all: TokenBucket
+  readonly #neighbours: PeerRates<TokenBucket, Peer>
+
+  constructor(rate: BucketRate, now: number) {
+    const share = { perSecond: rate.perSecond * NEIGHBOUR_SHARE, burst: rate.burst * NEIGHBOUR_SHARE }
+    this.#all = new TokenBucket(rate, now)
+    this.#neighbours = new PeerRates(at => new TokenBucket(share, at), MAX_BUDGETED_NEIGHBOURS)
+  }
+
+  /** Whether a neighbour's message may be forwarded. Only then is its cost charged. */
+  take(from: Peer, cost: number, now: number): BudgetVerdict {
+    const own = this.#neighbours.of(from, now)
+    if (own.waitMs(cost, now) > 0) return 'over-neighbour-share'
+    if (!this.#all.take(cost, now)) return 'over-budget'
+    own.take(cost, now)
+    return 'forward'
+  }
+}

@@ -1,0 +1,88 @@
+import assert from 'node:assert/strict'
+import { seededRandom } from '../../../../src/base/random.ts'
+import { canSweep } from '../../../../src/search/flood/sweep.ts'
+import { isFeeder, type SearchAction, SearchEngine } from '../../../../src/search/index.ts'
+import type { Receipt } from '../../../../src/wire/receipt.ts'
+import { type QueryMessage, query, strikes } from './engine-fixture.ts'
+import { peerId, sizeOf } from './virtual-network.ts'
+
+/** Neighbours 1 and 2 have chosen this node as a feeder, 3 and 4 have not, and 5 has version 0.5.0. */
+const WANTS: Record<number, boolean | undefined> = { 1: true, 2: true, 3: false, 4: false, 5: undefined }
+
+function node(): SearchEngine<number> {
+  const linkOf = (peer: number) => ({ rttMs: 10, hasLibrary: true, wantsSweeps: WANTS[peer] })
+  const engine = new SearchEngine<number>({ answer: () => [], linkOf, sizeOf, random: seededRandom(1) }, 0)
+  for (const peer of Object.keys(WANTS)) engine.addNeighbour(Number(peer), 0)
+  return engine
+}
+
+const TERMS = { budget: 0, report: false, ownOnly: true, receipts: { sweep: 1 } }
+const sweep = (hops: number): QueryMessage => query({ ...TERMS, ttl: 7 - hops, hops })
+const receivers = (actions: SearchAction<number>[]) =>
+  actions.flatMap(action => (action.kind === 'send' && action.message.type === 'query' ? action.to : []))
+
+describe('A sweep', () => {
+  it('goes to all neighbours for two hops, and then to those that want it or cannot say', () => {
+    assert.deepEqual(receivers(node().ask({ ...TERMS, text: 'file', ttl: 7 }, 0).actions), [1, 2, 3, 4, 5])
+    assert.deepEqual(receivers(node().onMessage(3, sweep(0), 0)), [1, 2, 4, 5])
+    assert.deepEqual(receivers(node().onMessage(3, sweep(1), 0)), [1, 2, 5])
+    assert.deepEqual(receivers(node().onMessage(3, sweep(6), 0)), [])
+  })
+
+  it('is forwarded once, even if a later copy has more hops left', () => {
+    const [engine, first] = [node(), sweep(4)]
+    engine.onMessage(3, first, 0)
+    assert.deepEqual(engine.onMessage(4, { ...first, ttl: 6, hops: 1 }, 0), [])
+    assert.equal(engine.hasDeadlines, false)
+  })
+
+  it('can be started five times at once, and then again after a pause', () => {
+    const engine = node()
+    const copies = (now: number) => engine.ask({ ...TERMS, text: 'file', ttl: 7 }, now).queries
+    assert.deepEqual([0, 0, 0, 0, 0, 0, 1_000].map(copies), [5, 5, 5, 5, 5, 0, 5])
+  })
+
+  for (const hops of [0, 1, 3])
+    it(`of another neighbour is forwarded while one sends as many as it can and claims ${hops} hops`, () => {
+      const engine = node()
+      const forwarded = { greedy: 0, honest: 0 }
+      for (let now = 0; now < 60_000; now += 50) {
+        if (receivers(engine.onMessage(3, sweep(hops), now)).includes(1)) forwarded.greedy++
+        if (now % 200 === 0 && receivers(engine.onMessage(4, sweep(3), now)).includes(1)) forwarded.honest++
+      }
+      assert.equal(forwarded.honest, 300)
+      assert.ok(forwarded.greedy <= 32 + 6 * 60, `${forwarded.greedy}`)
+    })
+
+  it('is accepted from another feeder when the first has used its share', () => {
+    const engine = node()
+    for (let i = 0; i < 32; i++) engine.onMessage(3, sweep(3), 0)
+    const late = sweep(3)
+    assert.deepEqual(engine.onMessage(3, late, 0), [])
+    assert.deepEqual(receivers(engine.onMessage(4, late, 0)), [1, 2, 5])
+  })
+
+  it('returns a bounded number of receipts from one link, without a strike for the rest', () => {
+    const [engine, asked] = [node(), sweep(3)]
+    engine.onMessage(3, asked, 0)
+    const said = { count: 0, digest: '00'.repeat(16), busy: false, listing: 'whole', files: 1 } as const
+    const receipt: Receipt = { ...said, provider: peerId(9), signature: new Uint8Array(64) }
+    const actions = Array.from({ length: 25_000 }, () =>
+      engine.onMessage(1, { type: 'hits', id: asked.id, hits: [], receipt }, 0)
+    ).flat()
+    assert.deepEqual([actions.length, strikes(actions)], [513, 0])
+  })
+})
+
+describe('Feeders', () => {
+  it('are the four neighbours with the lowest lots among those that forward sweeps', () => {
+    const links = [5, 1, 7, 3, 6, 4, 2].map(lot => ({ lot, wantsSweeps: lot === 2 ? undefined : false }))
+    const feeders = links.filter(link => link.wantsSweeps !== undefined && isFeeder(link, links))
+    assert.deepEqual(feeders.map(({ lot }) => lot).sort(), [1, 3, 4, 5])
+  })
+
+  it('must be available among more than a third of the neighbours', () => {
+    assert.equal(canSweep([{ wantsSweeps: false }, {}, {}]), false)
+    assert.equal(canSweep([{ wantsSweeps: false }, {}]), true)
+  })
+})

@@ -1,0 +1,79 @@
+import assert from 'node:assert/strict'
+import { SearchProgress, type SessionOptions } from '../../../../src/search/index.ts'
+import { SearchSession } from '../../../../src/search/session/session.ts'
+import type { OpenQuery, Surroundings } from '../../../../src/search/session/session-steps.ts'
+import { done, optionsOf, type Step, SURROUNDINGS, some } from './session-fixture.ts'
+
+const AROUND: Surroundings = {
+  ...SURROUNDINGS,
+  neighbours: () => [{ peer: 'n0', rttMs: 10, hasLibrary: true, wantsSweeps: true }]
+}
+
+const floodOf = ({ commands }: Step) =>
+  commands.flatMap(each => (each.kind === 'ask' && each.query.stage === 'flood' ? each.query : []))[0]
+
+function page(
+  given: Partial<SessionOptions> = {},
+  around: Partial<Surroundings> = {},
+  progress = new SearchProgress()
+) {
+  const session = new SearchSession(
+    optionsOf({ wide: true, ...given }),
+    { ...AROUND, ...around },
+    progress,
+    0
+  )
+  const start = session.start(0)
+  const flood = floodOf(progress.pages === 1 ? session.onRead({ hits: [], cursor: undefined }, 0) : start)
+  return { session, progress, flood: flood as OpenQuery }
+}
+
+describe('SearchSession: sweeps', () => {
+  it('replace the flood only in a large network, with seven hops and without a trace', () => {
+    const { ttl, budget, report, receipts } = page().flood.ask
+    assert.deepEqual([ttl, budget, report, receipts?.sweep !== undefined], [7, 0, false, true])
+    const released = () => [{ peer: 'n0', rttMs: 10, hasLibrary: true }]
+    for (const { flood } of [
+      page({ trace: true }),
+      page({ ttl: 4 }),
+      page({}, { isLarge: false }),
+      page({}, { mayFlood: () => false }),
+      page({}, { neighbours: released })
+    ])
+      assert.deepEqual([flood.ask.report, flood.ask.receipts?.sweep], [true, undefined])
+  })
+
+  it('end a second after the last hit, and not before every hop has had its time', () => {
+    const { session, flood } = page()
+    session.onAsked(flood, { queries: 1, bytes: 50 })
+    session.onHits(flood, { hits: some(1, 'ann'), bytes: 90, receipts: [] }, 100)
+    assert.equal(done(session.tick(2_200)), undefined)
+    session.onHits(flood, { hits: some(1, 'bob'), bytes: 90, receipts: [] }, 2_200)
+    assert.equal(done(session.tick(3_199)), undefined)
+    assert.equal(done(session.tick(3_200))?.hits, 2)
+  })
+
+  it('are the gap busy when no link has the rate, and are retried by the next page', () => {
+    const { session, flood, progress } = page()
+    session.onAsked(flood, { queries: 0, bytes: 0 })
+    assert.deepEqual(
+      done(session.tick(200))?.gaps.map(({ reason }) => reason),
+      ['busy']
+    )
+    assert.equal(session.hasMore, true)
+    assert.notEqual(page({}, {}, progress).flood.ask.receipts?.sweep, undefined)
+  })
+
+  it('leave the hits of an untested provider for the next page once a liar is found', () => {
+    const { session, flood } = page({}, { canDial: true })
+    session.onAsked(flood, { queries: 1, bytes: 50 })
+    session.onHits(flood, { hits: some(5, 'liar'), bytes: 90, receipts: [] }, 100)
+    session.onDecoyAnswered({ peer: 'liar', way: 'find', stage: 'flood' }, 5, 200)
+    session.onHits(flood, { hits: some(5, 'late'), bytes: 90, receipts: [] }, 9_990)
+    const end = done(session.tick(10_000))
+    assert.equal(end?.hits, 0)
+    assert.deepEqual(end?.gaps.find(({ reason }) => reason === 'more')?.peers, [
+      { peerId: 'late', nickname: 'late' }
+    ])
+  })
+})
