@@ -138,7 +138,9 @@ export class HitTrust {
       // Only a provider itself names its files, so no second sender is worth waiting for.
       const hasWaited = way === 'find' || isFinalRound || isWary || now >= firstHitAt + DECOY_DELAY_MS
       const news = [...held.keys()].filter(cid => !expected.has(cid))
-      if (state !== 'unknown' || news.length === 0 || !hasWaited) continue
+      // The members of a gang name the same files. Testing them one after another would take until the timeout.
+      const isWorthTesting = news.length > 0 || (takeTurns && this.#lies > 0 && held.size > 0)
+      if (state !== 'unknown' || !isWorthTesting || !hasWaited) continue
       this.#decoys++
       sender.state = 'tested'
       sender.endsAt = now + patienceMs(sender)

@@ -225,6 +225,16 @@ describe('HitTrust', () => {
     assert.equal(trust.rest().length, (300 - MAX_DECOYS_AMONG_LIARS) * 2)
   })
 
+  it('tests the members of a gang together once one of them has lied', () => {
+    const { trust, reputation, send, answer } = search()
+    reputation.note('met before', 'liar', 0)
+    for (const from of ['a', 'b', 'c', 'd']) send('fake', from, 100, 'flood')
+    const open = () => trust.due(1_000, false, true).map(({ peer }) => peer)
+    assert.deepEqual(open(), ['a'])
+    answer('a', 1)
+    assert.deepEqual(open(), ['b', 'c', 'd'])
+  })
+
   it('shows every cid of honest peers in the end, and none that only a liar named', () => {
     const step = fc.record({ cid: fc.nat(8), from: fc.nat(4) })
     fc.assert(
