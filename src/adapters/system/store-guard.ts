@@ -9,6 +9,7 @@ import { randomUUID } from 'node:crypto'
 import {
   accessSync,
   constants,
+  existsSync,
   mkdirSync,
   readdirSync,
   readFileSync,
@@ -103,6 +104,8 @@ function ownerIn(file: string): number | undefined {
  */
 function hasOpen(pid: number, path: string): boolean {
   if (process.platform !== 'linux') return false
+  // The id of a process that has ended may now be that of one of our threads, which share our descriptors.
+  if (existsSync(`/proc/self/task/${pid}`)) return false
   const descriptors = orUndefined(() => readdirSync(`/proc/${pid}/fd`)) ?? []
   return descriptors.some(fd => orUndefined(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) === path)
 }
