@@ -23,7 +23,7 @@ const SMALL_NETWORK = 0
 /** The rates of the links recover, ms. */
 const REST_MS = 10_000
 
-/** `messages`: queries, hits, receipts and reports. */
+/** `messages`: all on the search links, except pings and pongs. */
 type Figures = Record<'nodes' | 'copies' | 'messages', number>
 
 export async function main(args: string[]): Promise<void> {
