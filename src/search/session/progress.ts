@@ -25,7 +25,7 @@ export class SearchProgress {
   /** In a large network, it has gone on as `wide` does. */
   isWidened = false
   /** A flood to everybody has ended, with this outcome. */
-  flood: { truncated: boolean; busy: boolean; released: boolean } | undefined
+  flood: { truncated: boolean; busy: boolean; released: boolean; isSweep: boolean } | undefined
   pages = 0
   /** Pages in a row that brought no answer and no row. */
   idlePages = 0

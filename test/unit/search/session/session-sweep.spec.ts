@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { SearchProgress, type SessionOptions } from '../../../../src/search/index.ts'
+import { Absences, SearchProgress, type SessionOptions } from '../../../../src/search/index.ts'
 import { SearchSession } from '../../../../src/search/session/session.ts'
 import type { OpenQuery, Surroundings } from '../../../../src/search/session/session-steps.ts'
 import { done, optionsOf, type Step, SURROUNDINGS, some } from './session-fixture.ts'
@@ -62,6 +62,19 @@ describe('SearchSession: sweeps', () => {
     )
     assert.equal(session.hasMore, true)
     assert.notEqual(page({}, {}, progress).flood.ask.receipts?.sweep, undefined)
+  })
+
+  it('name a provider that sent no receipt, but do not remember it as absent', () => {
+    const far = { peer: 'far', nickname: 'far', seq: 1, files: 9_000, listing: 'whole', hops: 3 } as const
+    const providers = [{ ...far, isReleased: false, via: 'n0', cacheStamp: undefined }]
+    const absences = new Absences()
+    const { session, flood } = page({ absences }, { census: () => ({ ...AROUND.census(), providers }) })
+    session.onAsked(flood, { queries: 1, bytes: 50 })
+    assert.deepEqual(
+      done(session.tick(2_300))?.gaps.map(({ reason, count }) => [reason, count]),
+      [['unreachable', 1]]
+    )
+    assert.equal(absences.of('far', 1), undefined)
   })
 
   it('leave the hits of an untested provider for the next page once a liar is found', () => {
