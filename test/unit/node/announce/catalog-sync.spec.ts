@@ -246,15 +246,15 @@ describe('CatalogSync', () => {
       assert.deepEqual(await node.listings(), ['0 scanning', '6000 whole'])
     })
 
-    it('announces the small changes of a scan every ten seconds, and its end at once', async () => {
+    it('announces the small changes of a scan as they come, and then its end', async () => {
       await using node = await withShares('scanning')
       await node.clock.advance(500)
-      for (const each of entries(12)) {
+      for (const each of entries(2)) {
         node.pages.change([each], [])
         await node.clock.advance(1_000)
       }
       await node.become('whole', 500)
-      assert.deepEqual(await node.listings(), ['0 scanning', '10 scanning', '12 whole'])
+      assert.deepEqual(await node.listings(), ['0 scanning', '1 scanning', '2 scanning', '2 whole'])
     })
 
     it('announces a withdrawal during a scan at once', async () => {
