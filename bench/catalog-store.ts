@@ -7,9 +7,9 @@ import { join } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { SqliteFileIndex } from '../src/adapters/sqlite/index.ts'
 import { parseQuery } from '../src/catalog/index.ts'
-import { Announced } from '../src/node/library/announced.ts'
 import { Library } from '../src/node/library/library.ts'
 import type { NewRow } from '../src/node/library/ports.ts'
+import { PublicLibrary } from '../src/node/library/public-library.ts'
 import { StoreSearch } from '../src/search/index.ts'
 import { Names, wordNumber } from './names.ts'
 import { Times } from './times.ts'
@@ -63,7 +63,7 @@ const reopening = performance.now()
 const index = open()
 const reopenMs = performance.now() - reopening
 const library = new Library({ self, index, isBlocked: () => false, onError })
-const store = new Announced({ self, library, index, blockedCids: () => [], onChanged: () => {} })
+const store = new PublicLibrary({ self, library, index, blockedCids: () => [], onChanged: () => {} })
 library.add({ id: section.id, terms: { audience: 'all' }, isShown: true, listing: 'whole', listed: () => [] })
 
 const queries = {

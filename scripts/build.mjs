@@ -44,10 +44,13 @@ const inputs = new Set(bundles.flatMap(({ metafile }) => Object.keys(metafile.in
 writeFileSync('dist/program/LICENSES.txt', licences([...inputs]))
 
 const { buildProgram } = await import('../dist/cli/program.js')
-const { wordsOf } = await import('../dist/cli/reference/words.js')
+const { commandTreeOf } = await import('../dist/cli/reference/command-tree.js')
 const { manualPage } = await import('../dist/cli/reference/manual.js')
 const { version } = JSON.parse(readFileSync('package.json', 'utf8'))
 const program = buildProgram({ stdout: {} }, () => () => undefined)
-writeFileSync('dist/p2pnode.1', manualPage(wordsOf(program), version, new Date().toISOString().slice(0, 10)))
+writeFileSync(
+  'dist/p2pnode.1',
+  manualPage(commandTreeOf(program), version, new Date().toISOString().slice(0, 10))
+)
 
 await import('./page.mjs')

@@ -4,11 +4,11 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { buildProgram } from '../src/cli/program.ts'
+import { commandTreeOf } from '../src/cli/reference/command-tree.ts'
 import { referencePages } from '../src/cli/reference/pages.ts'
-import { wordsOf } from '../src/cli/reference/words.ts'
 
 const program = buildProgram({ stdout: {} }, () => () => undefined)
-for (const [path, text] of Object.entries(referencePages(wordsOf(program)))) {
+for (const [path, text] of Object.entries(referencePages(commandTreeOf(program)))) {
   mkdirSync(dirname(path), { recursive: true })
   writeFileSync(path, text)
 }

@@ -22,12 +22,12 @@ import { removeAbandonedScratch } from './adapters/system/scratch-folder.ts'
 import { packageFolder, packageVersion } from './adapters/system/version.ts'
 import { reasonOf } from './base/reasons.ts'
 import { createCore } from './daemon/core/core.ts'
-import { type Feature, type Notify, offline } from './daemon/core/feature.ts'
+import { type Feature, loadOnly, type Notify } from './daemon/core/feature.ts'
 import { Gate, nodeOf } from './daemon/core/gate.ts'
 import { joinAtStart } from './daemon/core/joining.ts'
 import { type NodeOptions, parseOptions } from './daemon/core/library-options.ts'
 import { checkAddresses } from './daemon/core/listening.ts'
-import type { Lasting, NodeContext, Run } from './daemon/core/node-context.ts'
+import type { LongLivedContext, NodeContext, RunContext } from './daemon/core/node-context.ts'
 import { NodeRuns } from './daemon/core/node-runs.ts'
 import type { DaemonOptions, ParsedOptions, RunningDaemon, RunningNode } from './daemon/core/options.ts'
 import { SavedSettings } from './daemon/core/saved-settings.ts'
@@ -36,7 +36,7 @@ import { TEMPORARY_NOTICE } from './daemon/core/temporary-node.ts'
 import { createArrivals } from './daemon/features/arrivals.ts'
 import { ConfiguredShares } from './daemon/features/configured-shares.ts'
 import { createGuests, createServed, createSettings, createSummary } from './daemon/features/control.ts'
-import { type Base, createDownloads } from './daemon/features/downloads.ts'
+import { createDownloads, type FeatureBase } from './daemon/features/downloads.ts'
 import { createFollows } from './daemon/features/follow.ts'
 import { createGroup } from './daemon/features/group.ts'
 import { createGroupFolders } from './daemon/features/group-folders.ts'
@@ -68,7 +68,11 @@ export interface Features {
 }
 
 /** Builds the core (discover, announce, search, transfer), then shares and downloads, then the other features. */
-async function assemble(lasting: Lasting, run: Omit<Run, 'notify'>, featuresOf: typeof allFeatures) {
+async function assemble(
+  lasting: LongLivedContext,
+  run: Omit<RunContext, 'notify'>,
+  featuresOf: typeof allFeatures
+) {
   const features: Feature[] = []
   const notify: Notify = react => {
     for (const { on } of features) if (on !== undefined) react(on)
@@ -83,7 +87,7 @@ async function assemble(lasting: Lasting, run: Omit<Run, 'notify'>, featuresOf: 
 }
 
 /** In the order in which they start. */
-function allFeatures(base: Base, shares: Feature, downloads: Feature): Features {
+function allFeatures(base: FeatureBase, shares: Feature, downloads: Feature): Features {
   const { context } = base
   const group = createGroup(base)
   const follows = createFollows(base)
@@ -104,8 +108,8 @@ function allFeatures(base: Base, shares: Feature, downloads: Feature): Features 
   if (context.options.temporary)
     return {
       list: [
-        offline(group, 'group.current', 'group.members', 'group.preview', 'group.backup'),
-        offline(
+        loadOnly(group, 'group.current', 'group.members', 'group.preview', 'group.backup'),
+        loadOnly(
           shares,
           'shares',
           'previewShare',
@@ -116,9 +120,9 @@ function allFeatures(base: Base, shares: Feature, downloads: Feature): Features 
           'resumeHashing'
         ),
         downloads,
-        offline(drops, 'drops.sharedBy'),
-        offline(follows, 'follows.list', 'follows.remove'),
-        offline(groupFolders, 'groupFolders.list'),
+        loadOnly(drops, 'drops.sharedBy'),
+        loadOnly(follows, 'follows.list', 'follows.remove'),
+        loadOnly(groupFolders, 'groupFolders.list'),
         ...common,
         { ...createServed(base, send.open), warnings: () => [TEMPORARY_NOTICE] }
       ]
@@ -237,7 +241,7 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
   const clock = nodeClock(given.clock)
   const events = new EventLog(clock)
   const stopSoon = (): void => void stop().catch(err => given.log?.error({ err }, 'stopping'))
-  const restart: Lasting['restart'] = async between => {
+  const restart: LongLivedContext['restart'] = async between => {
     // Another restart may be in progress, and its host has no addresses yet.
     if (runs.restarting() === undefined) listenedOn = listenAddresses(runs.parts.network.host).map(String)
     try {
@@ -265,7 +269,7 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
     closed
   })
   const runs: NodeRuns<Parts> = new NodeRuns<Parts>(async (closing, signal) => {
-    const lasting: Lasting = {
+    const lasting: LongLivedContext = {
       clock,
       folder,
       events,

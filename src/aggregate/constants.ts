@@ -9,8 +9,8 @@ export const QUESTION_RATE: Readonly<BucketRate> = { perSecond: 1, burst: 50 }
 /** What we send a neighbour: as many at once, but refilled more slowly, so that jitter on the way breaks no limit. */
 export const SEND_RATE: Readonly<BucketRate> = { perSecond: 0.8, burst: 50 }
 /** Messages of a neighbour that are over the rate or that nobody asked for, in one window, for which it gets a strike. */
-export const MAX_UNWELCOME = 200
-export const UNWELCOME_WINDOW_MS = 10_000
+export const MAX_REJECTED_MESSAGES = 200
+export const REJECTED_WINDOW_MS = 10_000
 
 /** A child has less time than we have, by the round trip of the link and this, ms: queues, ticks, the checking of signatures. */
 export const LINK_SLACK_MS = 50
@@ -24,5 +24,5 @@ export const SEEN_QUESTION_MS = MAX_QUESTION_MS
 export const MAX_OPEN_QUESTIONS = 256
 
 /** Neighbours that left whose rates are remembered: reconnecting must not refill a bucket. */
-export const REMEMBERED_LEAVERS = 256
-export const REMEMBER_LEAVER_MS = 60_000
+export const MAX_DEPARTED_PEERS = 256
+export const DEPARTED_PEER_MS = 60_000

@@ -10,28 +10,35 @@ import { Counters } from '../base/counters.ts'
 import { SeenTable } from '../base/seen-table.ts'
 import {
   type AggregateMessage,
-  type Answer,
   bytesToSign,
-  type Figure,
   type LinkFailure,
   type Question,
-  questionId
+  questionId,
+  type SubtreeAnswer,
+  type ValueSummary
 } from '../wire/aggregate-message.ts'
 import { MAX_QUESTION_HOPS, QUERY_ID_BYTES } from '../wire/limits.ts'
-import type { AggregateDrop, Ask, EchoAction, EchoFacts, Outcome, StrikeReason } from './actions.ts'
+import type {
+  AggregateDrop,
+  AggregateOutcome,
+  AggregateQuery,
+  AggregateStrike,
+  EchoAction,
+  EchoContext
+} from './actions.ts'
 import {
+  DEPARTED_PEER_MS,
   LINK_SLACK_MS,
+  MAX_DEPARTED_PEERS,
   MAX_OPEN_QUESTIONS,
-  REMEMBER_LEAVER_MS,
-  REMEMBERED_LEAVERS,
   SEEN_QUESTION_MS,
   SEEN_QUESTIONS,
   UNMEASURED_RTT_MS
 } from './constants.ts'
 import { FailedLinks } from './failed-links.ts'
-import { addEach } from './figure.ts'
-import { type LinkRates, linkRates } from './link-rates.ts'
-import { type Reading, Tally } from './tally.ts'
+import { type AggregateLinkRates, linkRates } from './link-rates.ts'
+import { type ParsedAnswer, Tally } from './tally.ts'
+import { addSummaryLists } from './value-summary.ts'
 
 type DeclinedReason = Extract<AggregateMessage, { type: 'declined' }>['reason']
 
@@ -49,11 +56,11 @@ interface OpenQuestion<Peer> {
   /** When our answer leaves at last, ms. */
   readonly endsAt: number
   /** What this node holds. */
-  readonly own: Figure[]
+  readonly own: ValueSummary[]
   /** Who was asked and has not answered. */
   readonly waiting: Set<Peer>
   /** Answers whose signatures are being checked. */
-  readonly checking: Map<Peer, { answer: Answer; reading: Reading }>
+  readonly checking: Map<Peer, { answer: SubtreeAnswer; reading: ParsedAnswer }>
   readonly tally: Tally
   readonly failed: FailedLinks
 }
@@ -71,18 +78,18 @@ interface SeenQuestion<Peer> {
 export class EchoEngine<Peer extends string | number> {
   /** What was not carried on, by reason. */
   readonly drops = new Counters<AggregateDrop>()
-  readonly #facts: EchoFacts<Peer>
-  readonly #neighbours = new Map<Peer, LinkRates>()
-  readonly #leavers: SeenTable<Peer, LinkRates>
+  readonly #facts: EchoContext<Peer>
+  readonly #neighbours = new Map<Peer, AggregateLinkRates>()
+  readonly #leavers: SeenTable<Peer, AggregateLinkRates>
   readonly #open = new Map<string, OpenQuestion<Peer>>()
   /** Every question that came or was asked here. */
   readonly #seen: SeenTable<string, SeenQuestion<Peer>>
   /** What the call in progress will return. */
   #actions: EchoAction<Peer>[] = []
 
-  constructor(facts: EchoFacts<Peer>, now: number) {
+  constructor(facts: EchoContext<Peer>, now: number) {
     this.#facts = facts
-    this.#leavers = new SeenTable({ lifetimeMs: REMEMBER_LEAVER_MS, capacity: REMEMBERED_LEAVERS }, now)
+    this.#leavers = new SeenTable({ lifetimeMs: DEPARTED_PEER_MS, capacity: MAX_DEPARTED_PEERS }, now)
     this.#seen = new SeenTable({ lifetimeMs: SEEN_QUESTION_MS, capacity: SEEN_QUESTIONS }, now)
   }
 
@@ -132,7 +139,7 @@ export class EchoEngine<Peer extends string | number> {
   }
 
   /** Asks everybody. `answered` comes when all have answered, at last when the time is over. */
-  ask({ names, timeMs }: Ask, now: number): { id: string; actions: EchoAction<Peer>[] } {
+  ask({ names, timeMs }: AggregateQuery, now: number): { id: string; actions: EchoAction<Peer>[] } {
     const nonce = this.#facts.random.bytes(QUERY_ID_BYTES)
     const id = questionId(nonce, names)
     const begun = { id, names, nonce, parent: undefined, hops: 0, endsAt: now + timeMs }
@@ -248,7 +255,7 @@ export class EchoEngine<Peer extends string | number> {
   }
 
   /** Whether the neighbour was asked; else the link is noted as failed. */
-  #askNeighbour(question: OpenQuestion<Peer>, peer: Peer, rates: LinkRates, now: number): boolean {
+  #askNeighbour(question: OpenQuestion<Peer>, peer: Peer, rates: AggregateLinkRates, now: number): boolean {
     const { id, names, nonce, hops, endsAt } = question
     const rttMs = this.#facts.rttMs(peer) ?? UNMEASURED_RTT_MS
     const timeLeftMs = Math.floor(endsAt - now - rttMs - LINK_SLACK_MS)
@@ -263,7 +270,7 @@ export class EchoEngine<Peer extends string | number> {
     return false
   }
 
-  #onAnswer(from: Peer, answer: Answer, now: number): void {
+  #onAnswer(from: Peer, answer: SubtreeAnswer, now: number): void {
     const question = this.#awaited(from, answer.id, now)
     if (question === undefined) return
     const reading = question.tally.read(this.#facts.keyOf(from), answer)
@@ -300,7 +307,7 @@ export class EchoEngine<Peer extends string | number> {
     return undefined
   }
 
-  #count({ tally, failed }: OpenQuestion<Peer>, answer: Answer, reading: Reading): void {
+  #count({ tally, failed }: OpenQuestion<Peer>, answer: SubtreeAnswer, reading: ParsedAnswer): void {
     const twice = tally.take(reading)
     if (twice > 0) this.drops.add('counted-twice', twice)
     for (const link of answer.failed) failed.add(link)
@@ -337,7 +344,7 @@ export class EchoEngine<Peer extends string | number> {
     this.#send(parent, { type: 'answer', id, ...counted, failed: links, moreFailed: failed.more })
   }
 
-  #outcome({ tally, failed, own }: OpenQuestion<Peer>): Outcome {
+  #outcome({ tally, failed, own }: OpenQuestion<Peer>): AggregateOutcome {
     const contributions = [
       { peer: this.#facts.self, figures: own },
       ...tally.signed.map(({ peer, figures }) => ({ peer, figures }))
@@ -345,7 +352,7 @@ export class EchoEngine<Peer extends string | number> {
     const parts = contributions.map(({ figures }) => figures)
     if (tally.subtotal !== null) parts.push(tally.subtotal.figures)
     return {
-      figures: parts.reduce(addEach),
+      figures: parts.reduce(addSummaryLists),
       nodes: 1 + tally.nodes,
       trusted: tally.subtotal?.nodes ?? 0,
       contributions,
@@ -363,7 +370,7 @@ export class EchoEngine<Peer extends string | number> {
     if (this.#neighbours.get(from)?.unwelcome.note(1, now)) this.#strike(from, 'flooding')
   }
 
-  #strike(peer: Peer, reason: StrikeReason): void {
+  #strike(peer: Peer, reason: AggregateStrike): void {
     this.#actions.push({ kind: 'strike', peer, reason })
   }
 

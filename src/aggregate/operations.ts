@@ -2,13 +2,16 @@
  * What can be asked about the values of a network, and how the answer follows from their figure.
  */
 import { type Decimal, divideDecimal } from '../base/decimal.ts'
-import type { Figure } from '../wire/aggregate-message.ts'
+import type { ValueSummary } from '../wire/aggregate-message.ts'
 
-export const OPERATIONS = ['sum', 'count', 'mean', 'min', 'max'] as const
-export type Operation = (typeof OPERATIONS)[number]
+export const AGGREGATE_FUNCTIONS = ['sum', 'count', 'mean', 'min', 'max'] as const
+export type AggregateFunction = (typeof AGGREGATE_FUNCTIONS)[number]
 
 /** `value` is null where there is none: the mean or an extreme of nothing. Not `exact`: rounded, as `divideDecimal` says. */
-export function resultOf(operation: Operation, figure: Figure): { value: Decimal | null; exact: boolean } {
+export function resultOf(
+  operation: AggregateFunction,
+  figure: ValueSummary
+): { value: Decimal | null; exact: boolean } {
   const { values, sum, min, max } = figure
   switch (operation) {
     case 'sum':

@@ -3,30 +3,30 @@
  */
 
 import type { PeerKey } from '../base/ports.ts'
-import { unless } from '../base/unless.ts'
+import { tryOrUndefined } from '../base/try-or-undefined.ts'
 import {
-  type Answer,
   answerBytes,
   type Contribution,
   contributionBytes,
   decodeStatement,
   encodeStatement,
   type FailedLink,
-  type Figure,
-  type Subtotal
+  type Subtotal,
+  type SubtreeAnswer,
+  type ValueSummary
 } from '../wire/aggregate-message.ts'
 import { WireError } from '../wire/errors.ts'
 import { MAX_CONTROL_FRAME_BYTES, MAX_COUNTED_NODES, MAX_SIGNED_NODES } from '../wire/limits.ts'
-import type { NodeFigures } from './actions.ts'
-import { addEach } from './figure.ts'
+import type { NodeSummaries } from './actions.ts'
+import { addSummaryLists } from './value-summary.ts'
 
 /** What a child answered, understood. */
-export interface Reading {
+export interface ParsedAnswer {
   signed: Signed[]
   subtotal: Subtotal | null
 }
 
-interface Signed extends NodeFigures {
+interface Signed extends NodeSummaries {
   contribution: Contribution
 }
 
@@ -60,12 +60,12 @@ export class Tally {
     return this.#subtotal
   }
 
-  get signed(): readonly NodeFigures[] {
+  get signed(): readonly NodeSummaries[] {
     return this.#signed
   }
 
   /** An answer of `child`. `bad`: no honest node says so. `too-many`: with all others it is more than can be. */
-  read(child: PeerKey, { contributions, subtotal }: Answer): Reading | 'bad' | 'too-many' {
+  read(child: PeerKey, { contributions, subtotal }: SubtreeAnswer): ParsedAnswer | 'bad' | 'too-many' {
     // Who answers has counted itself.
     if (subtotal === null && !contributions.some(({ peer }) => peer === child)) return 'bad'
     if (subtotal !== null && subtotal.figures.length !== this.#names) return 'bad'
@@ -85,7 +85,7 @@ export class Tally {
    * Whether the signatures of an answer are worth checking: true reserves room for its contributions. False: they are so
    * many that all are only added up.
    */
-  reserve({ signed }: Reading): boolean {
+  reserve({ signed }: ParsedAnswer): boolean {
     const bytes = signed.reduce((sum, { contribution }) => sum + contributionBytes(contribution), 0)
     const fits =
       this.#kept + signed.length <= MAX_OTHERS && this.#keptBytes + bytes <= MAX_CONTROL_FRAME_BYTES
@@ -99,7 +99,7 @@ export class Tally {
   }
 
   /** Counts what a child answered. Nobody counts twice by name: gives how many would have. */
-  take({ signed, subtotal }: Reading): number {
+  take({ signed, subtotal }: ParsedAnswer): number {
     const fresh = signed.filter(({ peer }) => !this.counted.has(peer))
     for (const one of fresh) {
       this.counted.add(one.peer)
@@ -112,9 +112,9 @@ export class Tally {
 
   /** What the parent gets: `own` with a signature while all of them have one and fit into a frame, else added up. */
   answer(
-    own: { peer: PeerKey; figures: Figure[]; sign: (statement: Uint8Array) => Uint8Array },
+    own: { peer: PeerKey; figures: ValueSummary[]; sign: (statement: Uint8Array) => Uint8Array },
     failed: FailedLink[]
-  ): Pick<Answer, 'contributions' | 'subtotal'> {
+  ): Pick<SubtreeAnswer, 'contributions' | 'subtotal'> {
     if (!this.#isLumped) {
       const statement = encodeStatement(own.figures)
       const room = MAX_CONTROL_FRAME_BYTES - answerBytes({ subtotal: this.#subtotal, failed })
@@ -140,11 +140,11 @@ export class Tally {
     const { nodes, figures } = this.#subtotal ?? { nodes: 0, figures: undefined }
     this.#subtotal = {
       nodes: nodes + part.nodes,
-      figures: figures === undefined ? part.figures : addEach(figures, part.figures)
+      figures: figures === undefined ? part.figures : addSummaryLists(figures, part.figures)
     }
   }
 }
 
-function statementOf({ statement }: Contribution): Figure[] | undefined {
-  return unless(WireError, () => decodeStatement(statement))
+function statementOf({ statement }: Contribution): ValueSummary[] | undefined {
+  return tryOrUndefined(WireError, () => decodeStatement(statement))
 }

@@ -25,7 +25,7 @@ const TAG = {
   height: 0xa003
 } as const
 
-export interface Size {
+export interface ImageSize {
   width: number
   height: number
 }
@@ -36,9 +36,9 @@ export interface Exif {
   /** From 1 to 8. It applies to the thumbnail too. */
   orientation: number
   /** Of the photo, before it is turned. */
-  size: Size | undefined
+  size: ImageSize | undefined
   /** A complete JPEG. */
-  thumbnail: (Size & { bytes: Uint8Array }) | undefined
+  thumbnail: (ImageSize & { bytes: Uint8Array }) | undefined
 }
 
 interface Options {
@@ -147,7 +147,7 @@ function thumbnailOf(bytes: Uint8Array): Exif['thumbnail'] {
 }
 
 /** Undefined unless the bytes begin like a baseline or progressive JPEG. */
-export function jpegSize(bytes: Uint8Array): Size | undefined {
+export function jpegSize(bytes: Uint8Array): ImageSize | undefined {
   const frame = segmentsOf(bytes).find(({ marker }) => marker >= 0xc0 && marker <= 0xc2)
   return frame && { width: bigEndian(frame.data, 3), height: bigEndian(frame.data, 1) }
 }

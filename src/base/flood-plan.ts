@@ -3,7 +3,7 @@
  */
 
 /** A copy of the query that came to `peer`. */
-export interface Copy {
+export interface QueryDelivery {
   peer: string
   from: string
   /** Links from the asker, from 1. */
@@ -18,7 +18,7 @@ const RING = 90
 /** Between two dots of one ring, at least. */
 const BETWEEN = 26
 
-export interface Place {
+export interface NodePosition {
   x: number
   y: number
   angle: number
@@ -31,22 +31,22 @@ export interface Place {
 export interface FloodPlan {
   asker: string
   /** By PeerId, the asker first. */
-  places: ReadonlyMap<string, Place>
+  places: ReadonlyMap<string, NodePosition>
   rings: number
   /** From one ring to the next. */
   ring: number
 }
 
-type Children = ReadonlyMap<string, readonly Copy[]>
+type Children = ReadonlyMap<string, readonly QueryDelivery[]>
 
 /** Every node has a sector of its parent's, as wide as it and what is behind it need. */
-export function floodPlan(asker: string, visits: readonly Copy[]): FloodPlan {
+export function floodPlan(asker: string, visits: readonly QueryDelivery[]): FloodPlan {
   const children = childrenOf(asker, visits)
   const room = roomOf(asker, 0, children, new Set())
   const ring = Math.max(RING, (BETWEEN * room) / (2 * Math.PI))
-  const places = new Map<string, Place>()
+  const places = new Map<string, NodePosition>()
   const put = (
-    { peer, hops, hits }: Pick<Copy, 'peer' | 'hops' | 'hits'>,
+    { peer, hops, hits }: Pick<QueryDelivery, 'peer' | 'hops' | 'hits'>,
     from: string | undefined,
     start: number,
     end: number
@@ -70,10 +70,10 @@ export function floodPlan(asker: string, visits: readonly Copy[]): FloodPlan {
   return { asker, places, rings, ring }
 }
 
-function childrenOf(asker: string, visits: readonly Copy[]): Children {
+function childrenOf(asker: string, visits: readonly QueryDelivery[]): Children {
   const first = visits.filter(({ again }) => !again)
   const known = new Set([asker, ...first.map(({ peer }) => peer)])
-  const children = new Map<string, Copy[]>()
+  const children = new Map<string, QueryDelivery[]>()
   for (const visit of first) {
     // A report that got lost leaves nodes without a parent in the picture: they hang on the asker.
     const from = known.has(visit.from) ? visit.from : asker

@@ -18,7 +18,7 @@ export const compareNames: (a: string, b: string) => number = new Intl.Collator(
   .compare
 
 /** Whose folder a hit is shown in. A connected peer's comes before this node's, which may be a partial download of it. */
-export function placeOf<Hit extends Placed>(
+export function displayLocationOf<Hit extends Placed>(
   hit: Hit
 ): { provider: Hit['providers'][number] | undefined; path: string } {
   const peer = hit.providers.find(({ path, confirmed }) => confirmed && path?.includes('/'))
@@ -27,7 +27,7 @@ export function placeOf<Hit extends Placed>(
 }
 
 /** Where each provider has the file, if that is known. */
-export function placesOf<Hit extends Placed>(
+export function locationsOf<Hit extends Placed>(
   hit: Hit
 ): Array<{ provider: Hit['providers'][number]; path: string }> {
   return hit.providers.flatMap(provider => {

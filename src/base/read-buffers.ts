@@ -10,7 +10,7 @@ const filled = new WeakSet<ArrayBufferLike>()
 let filling: ArrayBufferLike | undefined
 
 /** Call it for each record that a TLS socket emits. Memory from elsewhere is never freed: its sender may still use it. */
-export function noteRecord({ buffer }: Uint8Array): void {
+export function trackTlsRecord({ buffer }: Uint8Array): void {
   if (filling !== undefined && filling !== buffer) filled.add(filling)
   filling = buffer
 }

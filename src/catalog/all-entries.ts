@@ -2,7 +2,7 @@
  * Own entries and those of others together. They lie apart: the own ones survive a restart, and neither hide the other.
  */
 import type { PeerKey } from '../base/ports.ts'
-import type { EntryStore, FoundOffers, Offer, SearchRange } from './ports.ts'
+import type { EntryStore, FoundEntries, ProviderEntry, SearchRange } from './ports.ts'
 import { type ParsedQuery, requiredTags } from './query-text.ts'
 
 /** In a cursor: this store has no more matches. */
@@ -24,7 +24,7 @@ export class AllEntries implements Entries {
   readonly #own: Entries
   /** Those of others. */
   readonly #others: Entries[]
-  readonly #isShown: (offer: Offer) => boolean
+  readonly #isShown: (offer: ProviderEntry) => boolean
 
   constructor({ self, own, others, kept, isBlocked }: AllEntriesInit) {
     this.#isShown = ({ entry }) => !isBlocked?.(entry.cid)
@@ -34,9 +34,9 @@ export class AllEntries implements Entries {
   }
 
   /** Without a provider, `limit` applies to each store separately. */
-  search(query: ParsedQuery, { limit, provider, cursor, usesTags }: SearchRange): FoundOffers {
+  search(query: ParsedQuery, { limit, provider, cursor, usesTags }: SearchRange): FoundEntries {
     // The entries of others have no tags.
-    const search = (store: Entries, range: SearchRange): FoundOffers =>
+    const search = (store: Entries, range: SearchRange): FoundEntries =>
       store === this.#own || requiredTags(query).size === 0
         ? store.search(query, { ...range, usesTags })
         : { offers: [] }
@@ -45,7 +45,7 @@ export class AllEntries implements Entries {
       return this.#shown(search(this.#storeOf(provider), { limit, provider, cursor }))
     const cursors = cursor?.split(' ') ?? []
     const steps = [this.#own, ...this.#others].map(
-      (store, i): FoundOffers =>
+      (store, i): FoundEntries =>
         cursors[i] === END ? { offers: [] } : this.#shown(search(store, { limit, cursor: cursors[i] }))
     )
     return {
@@ -62,11 +62,11 @@ export class AllEntries implements Entries {
     return this.#others.findLast(store => store.count(provider) > 0) ?? (this.#others[0] as Entries)
   }
 
-  #shown(found: FoundOffers): FoundOffers {
+  #shown(found: FoundEntries): FoundEntries {
     return { ...found, offers: found.offers.filter(this.#isShown) }
   }
 
-  byCid(cid: string): Offer[] {
+  byCid(cid: string): ProviderEntry[] {
     return [this.#own, ...this.#others].flatMap(store => store.byCid(cid)).filter(this.#isShown)
   }
 

@@ -21,7 +21,7 @@ export type DeltaPages =
   | { kind: 'too-wide' | 'misfit' | 'over-rate' }
 
 /** Pays for work, in entries that are looked at: about 15 us each. False when there is not enough left for it. */
-export type PayWork = (entries: number) => boolean
+export type ChargeWork = (entries: number) => boolean
 
 /**
  * @param hashes - the pages that the delta starts from, in page order
@@ -32,7 +32,7 @@ export function changePages(
   { provider, pagesRoot }: Head,
   hashes: readonly string[],
   { added, removed }: Delta,
-  pay: PayWork
+  pay: ChargeWork
 ): DeltaPages {
   if (!pay(hashes.length + added.length + removed.length)) return { kind: 'over-rate' }
   const tree = treeOf(store, provider, hashes)

@@ -12,9 +12,9 @@ import type { Entry } from '../wire/entry.ts'
 import { WireError } from '../wire/errors.ts'
 import type { Head } from '../wire/head.ts'
 import { decodePage, encodePage, pageHash, pagesRoot } from '../wire/page.ts'
-import { CacheRoom, NOTHING, type Size } from './cache-room.ts'
+import { CacheAllocator, type CacheUsage, NO_USAGE } from './cache-allocator.ts'
 import { bytesOf, type CacheLimits, PAGE_BYTES } from './cache-size.ts'
-import { changePages, type Delta, type PayWork } from './foreign-delta.ts'
+import { type ChargeWork, changePages, type Delta } from './foreign-delta.ts'
 import type { EntryStore } from './ports.ts'
 
 export type DeltaVerdict = 'applied' | 'no-base' | 'too-wide' | 'misfit' | 'over-rate' | 'no-room'
@@ -46,9 +46,9 @@ interface Content {
   list: string[] | undefined
   missing: Set<string>
   /** The pages that are in the store. */
-  pages: Map<string, Size>
+  pages: Map<string, CacheUsage>
   /** Room of earlier heads. It stays reserved while their pages may be in the store. */
-  earlier: Size
+  earlier: CacheUsage
   /** The mean size of its entries, once a page was seen. It outlives the pages, so that they are not pulled in vain again. */
   entryBytes: number
   /** Its pages contradict `head`. */
@@ -68,7 +68,7 @@ export interface ForeignPagesInit {
 export class ForeignPages {
   readonly #init: ForeignPagesInit
   readonly #store: EntryStore
-  readonly #room: CacheRoom
+  readonly #room: CacheAllocator
   readonly #contents = new Map<PeerKey, Content>()
   readonly #incomplete = new Set<PeerKey>()
   #stamps = 0
@@ -76,7 +76,7 @@ export class ForeignPages {
   constructor(init: ForeignPagesInit) {
     this.#init = init
     this.#store = init.store
-    this.#room = new CacheRoom(init.limits, init.distanceOf)
+    this.#room = new CacheAllocator(init.limits, init.distanceOf)
   }
 
   /** Providers whose newest head is not complete here. */
@@ -102,7 +102,7 @@ export class ForeignPages {
   onHead(head: Head): { changed: boolean } {
     const content = this.#contents.get(head.provider) ?? this.#begin(head)
     const before = content.pages.size
-    const earlier = before > 0 ? sizeOf(content) : NOTHING
+    const earlier = before > 0 ? sizeOf(content) : NO_USAGE
     Object.assign(content, { head, list: undefined, earlier, isMalformed: false })
     content.missing.clear()
     this.#incomplete.add(head.provider)
@@ -133,7 +133,7 @@ export class ForeignPages {
   }
 
   /** Brings the last complete set of pages up to the newest head, when that is what the delta does. */
-  onDelta(provider: PeerKey, delta: Delta, pay: PayWork): DeltaVerdict {
+  onDelta(provider: PeerKey, delta: Delta, pay: ChargeWork): DeltaVerdict {
     const content = this.#contents.get(provider)
     if (content?.base == null || delta.baseSeq === 0 || content.base.seq !== delta.baseSeq) return 'no-base'
     const changed = changePages(this.#store, content.head, content.base.hashes, delta, pay)
@@ -224,7 +224,7 @@ export class ForeignPages {
       list: undefined,
       missing: new Set(),
       pages: new Map(),
-      earlier: NOTHING,
+      earlier: NO_USAGE,
       entryBytes: 0,
       isMalformed: false
     }
@@ -278,7 +278,7 @@ export class ForeignPages {
     content.base = { seq, root, hashes, stamp }
     content.list = undefined
     content.missing.clear()
-    content.earlier = NOTHING
+    content.earlier = NO_USAGE
     // No more than was reserved before.
     if (hashes.length > 0) this.#reserve(content)
     this.#incomplete.delete(provider)
@@ -300,7 +300,7 @@ export class ForeignPages {
     content.missing.clear()
     content.list = undefined
     content.base = undefined
-    content.earlier = NOTHING
+    content.earlier = NO_USAGE
   }
 
   #dropAllBut(content: Content, hashes: readonly string[]): void {
@@ -316,12 +316,12 @@ export class ForeignPages {
   }
 }
 
-function sizeOf({ head, entryBytes, earlier }: Content): Size {
+function sizeOf({ head, entryBytes, earlier }: Content): CacheUsage {
   const bytes = Math.round(head.files * entryBytes) + head.pageCount * PAGE_BYTES
   return { entries: Math.max(head.files, earlier.entries), bytes: Math.max(bytes, earlier.bytes) }
 }
 
-function pageSize(entries: readonly Entry[]): Size {
+function pageSize(entries: readonly Entry[]): CacheUsage {
   return { entries: entries.length, bytes: bytesOf(entries) }
 }
 

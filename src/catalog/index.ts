@@ -2,37 +2,35 @@ export { AllEntries } from './all-entries.ts'
 export { AnnounceBudget } from './announce-budget.ts'
 export { bytesOf, CACHE_LIMITS, type CacheLimits, PAGE_BYTES } from './cache-size.ts'
 export { QueryError } from './errors.ts'
-export { KEPT_LIMITS, KeptCatalog, type KeptCatalogInit, type KeptState } from './kept-catalog.ts'
+export { KEPT_LIMITS, KeptCatalog, type KeptCatalogInit, type KeptListState } from './kept-catalog.ts'
 export {
   type HeadVerdict,
   KnownCatalog,
   type KnownProvider,
-  type Wanted,
+  type PendingPull,
   withTaggedUncached
 } from './known-catalog.ts'
-export { bestOffers, entryId, leadingEntries, matchingOffers } from './matching-offers.ts'
-export { folderNameMarks, marksOf } from './name-marks.ts'
+export { bestMatches, entryId, leadingEntries, matchingEntries } from './matching-entries.ts'
 export { loosePathWords, looseWordsOf, piecesOf } from './name-pieces.ts'
-export { fitsPage, OwnCatalog, type PageList, type Published } from './own-catalog.ts'
+export { folderNameTerms, nameTermsOf } from './name-terms.ts'
+export { fitsPage, OwnCatalog, type PageList, type PublishedHead } from './own-catalog.ts'
 export type {
   AnnounceTopic,
   CachedFolder,
   CatalogLinks,
   CatalogServer,
   EntryStore,
-  FoundOffers,
+  FoundEntries,
   HeadSeal,
   KeptStore,
-  Offer,
   OwnPages,
   PageFacts,
   PageSet,
+  ProviderEntry,
   SearchRange,
   TopicVerdict
 } from './ports.ts'
 export {
-  beginningOf,
-  certainWord,
   dependsOnTags,
   EVERYTHING,
   entryWords,
@@ -44,7 +42,9 @@ export {
   matchingFolderOf,
   type ParsedQuery,
   parseQuery,
+  prefixOf,
   requiredTags,
+  requiredWord,
   wordCount
 } from './query-text.ts'
 export { rank, withEqualFolderFirst } from './ranking.ts'

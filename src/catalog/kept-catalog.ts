@@ -3,14 +3,14 @@
  * Signatures are checked by the caller. Rules: ../wire/SPEC.md, "Kept lists".
  */
 import type { PeerKey } from '../base/ports.ts'
-import { unless } from '../base/unless.ts'
+import { tryOrUndefined } from '../base/try-or-undefined.ts'
 import type { HeadNotice } from '../wire/catalog-message.ts'
 import { WireError } from '../wire/errors.ts'
 import type { Head, SignedHead } from '../wire/head.ts'
 import { MAX_CLOCK_AHEAD_MS } from '../wire/limits.ts'
 import { comparePageKeys, decodePage, encodePage, pageHash, pagesRoot } from '../wire/page.ts'
 import type { PageListVerdict, PageVerdict } from './foreign-pages.ts'
-import type { Wanted } from './known-catalog.ts'
+import type { PendingPull } from './known-catalog.ts'
 import type { PageList } from './own-catalog.ts'
 import type { EntryStore } from './ports.ts'
 
@@ -21,7 +21,7 @@ export const KEPT_MS = 90 * 24 * 3_600_000
 const MAX_PROVIDERS = 8_000
 
 /** `partial`: pages are missing, or its provider could not list all its files. `no-room`: the list is not kept. */
-export type KeptState = 'whole' | 'partial' | 'no-room'
+export type KeptListState = 'whole' | 'partial' | 'no-room'
 
 export interface KeptCatalogInit {
   self: PeerKey
@@ -104,7 +104,7 @@ export class KeptCatalog {
   /** The lists that lack pages, and for which there is room. */
   *wanted(
     skip: (provider: PeerKey, tellers: readonly PeerKey[]) => boolean = () => false
-  ): Generator<Wanted> {
+  ): Generator<PendingPull> {
     for (const [provider, member] of [...this.#members]) {
       const tellers = [...member.tellers].reverse()
       if (member.kept === undefined || member.isMalformed || this.hasAllOf(provider)) continue
@@ -138,7 +138,7 @@ export class KeptCatalog {
     const hash = pageHash(bytes)
     if (!member?.kept || !member.hashes?.includes(hash) || this.#store.hasPage(provider, hash))
       return { kind: 'reject', reason: 'unasked' }
-    const entries = unless(WireError, () => decodePage(bytes))
+    const entries = tryOrUndefined(WireError, () => decodePage(bytes))
     const before = this.#store.count(provider)
     if (entries === undefined || before + entries.length > member.kept.head.files)
       return this.#onMalformed(member)
@@ -164,7 +164,7 @@ export class KeptCatalog {
   }
 
   /** Undefined if the provider has no list that it wants kept. */
-  stateOf(provider: PeerKey, now: number): KeptState | undefined {
+  stateOf(provider: PeerKey, now: number): KeptListState | undefined {
     const member = this.#member(provider)
     const head = member?.kept?.head
     if (head === undefined) return this.#isKeeping(provider, now) && member ? 'partial' : undefined

@@ -2,8 +2,8 @@
  * What this node knows of others, their newest heads and their pages: what is wanted of them, and what neighbours are told.
  */
 import { Counters } from '../base/counters.ts'
-import { inTurns } from '../base/in-turns.ts'
 import type { PeerKey } from '../base/ports.ts'
+import { roundRobin } from '../base/round-robin.ts'
 import type { Announcement } from '../wire/announcement.ts'
 import type { HeadNotice } from '../wire/catalog-message.ts'
 import type { Entry } from '../wire/entry.ts'
@@ -11,10 +11,10 @@ import type { Head, SignedHead } from '../wire/head.ts'
 import { MAX_HEAD_HOPS } from '../wire/limits.ts'
 import type { ListingState } from '../wire/listing.ts'
 import { CACHE_LIMITS, type CacheLimits } from './cache-size.ts'
-import { ClockWitnesses } from './clock-witnesses.ts'
-import type { PayWork } from './foreign-delta.ts'
+import { ClockSkewEstimate } from './clock-skew-estimate.ts'
+import type { ChargeWork } from './foreign-delta.ts'
 import { ForeignPages, type PageListVerdict, type PageVerdict } from './foreign-pages.ts'
-import { type HeadRefusal, type KnownHead, KnownHeads, MAX_HEADS, type ToldHead } from './known-heads.ts'
+import { type HeadRefusal, type KnownHead, KnownHeads, MAX_HEADS, type ReceivedHead } from './known-heads.ts'
 import type { PageList } from './own-catalog.ts'
 import type { EntryStore } from './ports.ts'
 
@@ -49,7 +49,7 @@ export type HeadVerdict =
   | { kind: 'refused'; reason: HeadRefusal }
 
 /** Something to pull: the list of a provider's pages while `pages` is undefined, then these pages. */
-export interface Wanted {
+export interface PendingPull {
   provider: PeerKey
   seq: number
   pages: string[] | undefined
@@ -82,7 +82,7 @@ export interface KnownCatalogInit {
 
 export class KnownCatalog {
   /** What neighbours say about the clock of this machine. */
-  readonly clocks = new ClockWitnesses()
+  readonly clocks = new ClockSkewEstimate()
   readonly #heads: KnownHeads
   readonly #pages: ForeignPages
   readonly #store: EntryStore
@@ -172,7 +172,7 @@ export class KnownCatalog {
     announcement: Announcement,
     from: PeerKey,
     now: number,
-    pay: PayWork = () => true
+    pay: ChargeWork = () => true
   ): HeadVerdict {
     const { provider } = signed.head
     const isAuthor = from === provider
@@ -218,7 +218,9 @@ export class KnownCatalog {
    *
    * @param skip - asked about each one when its turn comes, so it can go by what was done with those before
    */
-  wanted(skip: (provider: PeerKey, tellers: readonly PeerKey[]) => boolean = () => false): Generator<Wanted> {
+  wanted(
+    skip: (provider: PeerKey, tellers: readonly PeerKey[]) => boolean = () => false
+  ): Generator<PendingPull> {
     const byHops = Map.groupBy(this.#pages.wanted(), provider => this.#heads.get(provider)?.hops)
     const distances = Array.from({ length: MAX_HEAD_HOPS }, (_, i) => byHops.get(i + 1) ?? [])
     return this.#wantedOf(distances, skip)
@@ -342,7 +344,7 @@ export class KnownCatalog {
     }
   }
 
-  #learn(told: ToldHead, now: number): HeadVerdict {
+  #learn(told: ReceivedHead, now: number): HeadVerdict {
     const { head } = told.signed
     const heard = this.#heads.hear(told, now)
     const { provider } = head
@@ -360,7 +362,7 @@ export class KnownCatalog {
   *#wantedOf(
     distances: PeerKey[][],
     skip: (provider: PeerKey, tellers: readonly PeerKey[]) => boolean
-  ): Generator<Wanted> {
+  ): Generator<PendingPull> {
     for (const provider of distances.flat()) {
       const known = this.#heads.get(provider)
       if (known == null) continue
@@ -382,7 +384,7 @@ export class KnownCatalog {
     const largestFirst = [...this.#heads]
       .filter(([provider, known]) => !this.#canServe(provider, known))
       .sort(([, a], [, b]) => b.signed.head.files - a.signed.head.files)
-    const ranked = Array.from(inTurns(largestFirst, ([, { introducedBy }]) => introducedBy))
+    const ranked = Array.from(roundRobin(largestFirst, ([, { introducedBy }]) => introducedBy))
       // Receivers do not count empty heads, so they could not tell that one has displaced a provider.
       .sort(([, a], [, b]) => Number(isEmpty(a.signed.head)) - Number(isEmpty(b.signed.head)))
       .map(([provider]) => provider)

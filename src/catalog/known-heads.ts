@@ -30,7 +30,7 @@ export type HeadRefusal =
   | 'teller-share'
 
 /** A peer that has told a head. */
-export interface Teller {
+export interface HeadSender {
   peer: PeerKey
   /** Links between it and the provider, as it says; MAX_HEAD_HOPS when it told by the topic, which does not say. */
   hops: number
@@ -46,7 +46,7 @@ export interface KnownHead {
   /** Until when it is told to others, ms. */
   tellUntil: number
   /** Those with pages first, and among them the latest. */
-  tellers: Teller[]
+  tellers: HeadSender[]
   introducedBy: PeerKey
   /** Grows over all heads with each change that neighbours should hear of. */
   version: number
@@ -59,17 +59,17 @@ export interface KnownHead {
 }
 
 /** A head as it came. */
-export interface ToldHead {
+export interface ReceivedHead {
   signed: SignedHead
   /** Links to the provider by this way. */
   distance: number
   from: PeerKey
-  teller: Teller
+  teller: HeadSender
   /** As the teller says. */
   ageS?: number
 }
 
-export type Hearing =
+export type HeadOutcome =
   /** `evicted`: a provider that made room for this one. */
   | { kind: 'learned'; isNew: boolean; evicted: PeerKey | undefined }
   /** We had this very head. */
@@ -118,7 +118,7 @@ export class KnownHeads {
     known.owed = false
   }
 
-  hear(told: ToldHead, now: number): Hearing {
+  hear(told: ReceivedHead, now: number): HeadOutcome {
     const { signed, distance, from } = told
     const known = this.#heads.get(signed.head.provider)
     const refusal = this.#whyNot(told, known, now)
@@ -182,7 +182,7 @@ export class KnownHeads {
   }
 
   #whyNot(
-    { signed: { head }, distance }: ToldHead,
+    { signed: { head }, distance }: ReceivedHead,
     known: KnownHead | undefined,
     now: number
   ): HeadRefusal | undefined {
@@ -205,7 +205,7 @@ export class KnownHeads {
   }
 
   #put(
-    { signed, distance, from, teller, ageS = 0 }: ToldHead,
+    { signed, distance, from, teller, ageS = 0 }: ReceivedHead,
     before: KnownHead | undefined,
     now: number
   ): void {
@@ -230,7 +230,7 @@ export class KnownHeads {
   }
 
   /** Says whether somebody new can be asked for the pages. */
-  #hearAgain(known: KnownHead, { distance, teller }: ToldHead): boolean {
+  #hearAgain(known: KnownHead, { distance, teller }: ReceivedHead): boolean {
     const before = known.tellers.find(({ peer }) => peer === teller.peer)
     const newTeller = teller.hasPages === true && before?.hasPages !== true
     known.tellers = [teller, ...known.tellers.filter(each => each !== before)]

@@ -46,7 +46,7 @@ export interface OwnCatalogInit {
   isKept?: boolean | undefined
 }
 
-export interface Published {
+export interface PublishedHead {
   signed: SignedHead
   /** Encoded announcement, at most MAX_ANNOUNCEMENT_BYTES. */
   announcement: Uint8Array
@@ -150,7 +150,7 @@ export class OwnCatalog {
   }
 
   /** Signs the pages of the last `settle`. `now`: ms since the epoch. */
-  publish(now: number, listing: ListingState = 'whole', hasTags = false): Promise<Published> {
+  publish(now: number, listing: ListingState = 'whole', hasTags = false): Promise<PublishedHead> {
     return this.#next(async () => {
       if (this.#pages === undefined || this.#withdrawal.isWaiting) await this.#settle()
       const content = {
@@ -178,7 +178,7 @@ export class OwnCatalog {
   }
 
   /** Makes a head without entries. It does not wait for pages that are being built. @param keepsSeq - see `Head` */
-  async goodbye(now: number, keepsSeq?: number): Promise<Published> {
+  async goodbye(now: number, keepsSeq?: number): Promise<PublishedHead> {
     this.#hasBase = false
     const published = await this.#announce([], keepsSeq === undefined ? {} : { keepsSeq }, now)
     this.#hasBase = false
@@ -225,7 +225,7 @@ export class OwnCatalog {
     this.#waiting -= waiting
   }
 
-  async #announce(pages: PageSet, content: Content, now: number): Promise<Published> {
+  async #announce(pages: PageSet, content: Content, now: number): Promise<PublishedHead> {
     const { self, nickname, seal, ttlS } = this.#init
     const hashes = pages.map(({ hash }) => hash)
     const delta = this.#hasBase ? this.#deltaTo(hashes) : undefined

@@ -7,7 +7,7 @@ import type { Entry } from '../wire/entry.ts'
 import type { ParsedQuery } from './query-text.ts'
 
 /** An entry and one provider of it. */
-export interface Offer {
+export interface ProviderEntry {
   provider: PeerKey
   entry: Entry
 }
@@ -25,8 +25,8 @@ export interface SearchRange {
   usesTags?: boolean | undefined
 }
 
-export interface FoundOffers {
-  offers: Offer[]
+export interface FoundEntries {
+  offers: ProviderEntry[]
   /** Where to continue; undefined: there are no more matches. It may come without offers. */
   cursor?: string | undefined
   /** The store could not be read. */
@@ -68,9 +68,9 @@ export interface EntryStore {
   /** Entries of one page in the order they were put, or undefined. */
   page(provider: PeerKey, hash: string): readonly Entry[] | undefined
   /** The matches among a bounded number of candidates, those stored last first; at the end, those stored since the search began. An entry keeps its position while it is stored. */
-  search(query: ParsedQuery, range: SearchRange): FoundOffers
+  search(query: ParsedQuery, range: SearchRange): FoundEntries
   /** Offers of one cid. If there are thousands, some may be left out, but no provider. */
-  byCid(cid: string): Offer[]
+  byCid(cid: string): ProviderEntry[]
   /** Number of entries kept of `provider`, or of all. */
   count(provider?: PeerKey): number
   /** What `run` puts and drops is written together, which is quicker, and survives a crash together or not at all. */

@@ -21,7 +21,7 @@ export interface ParsedQuery {
   alike: Map<string, string[]>
   /** What names are compared with for ranking: the pieces of the words in their order, or else those of the tag filters. */
   pieces: string[]
-  /** A hint for a store with an index: only entries that have one mark of each list are wanted. See name-marks.ts. */
+  /** A hint for a store with an index: only entries that have one mark of each list are wanted. See name-terms.ts. */
   marks?: string[][]
   /** Words that must follow one another in the path. */
   phrases: string[][]
@@ -237,17 +237,17 @@ function hasWord({ alike }: ParsedQuery, words: readonly string[], word: string)
 }
 
 /** A word that is among the words or the loose words of every match; undefined when there is none. */
-export function certainWord({ words, alike }: ParsedQuery): string | undefined {
-  return words.find(word => !alike.has(word) && beginningOf(word) === undefined && piecesOf(word)[0] === word)
+export function requiredWord({ words, alike }: ParsedQuery): string | undefined {
+  return words.find(word => !alike.has(word) && prefixOf(word) === undefined && piecesOf(word)[0] === word)
 }
 
 /** `holid` for the `holid*` among the words of a query; undefined for a whole word. */
-export function beginningOf(word: string): string | undefined {
+export function prefixOf(word: string): string | undefined {
   return word.endsWith('*') ? word.slice(0, -1) : undefined
 }
 
 function hasBeginning(words: readonly string[], word: string): boolean {
-  const beginning = beginningOf(word)
+  const beginning = prefixOf(word)
   return beginning !== undefined && words.some(other => other.startsWith(beginning))
 }
 

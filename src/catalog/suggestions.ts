@@ -2,14 +2,14 @@
  * Queries that have matches, for one that has none. A store finds entries that nearly match, and the searcher derives the
  * suggestions from them, so that no peer writes one. Pure.
  */
-import { unless } from '../base/unless.ts'
+import { tryOrUndefined } from '../base/try-or-undefined.ts'
 import { MAX_NEAR_ENTRIES } from '../wire/limits.ts'
 import type { TaggedEntry } from '../wire/tags.ts'
 import { QueryError } from './errors.ts'
-import { bestOffers } from './matching-offers.ts'
-import { equalNameMarks } from './name-marks.ts'
+import { bestMatches } from './matching-entries.ts'
+import { equalNameTerms } from './name-terms.ts'
 import type { EntryStore, SearchRange } from './ports.ts'
-import { beginningOf, entryWords, hasWords, matches, type ParsedQuery, parseQuery } from './query-text.ts'
+import { entryWords, hasWords, matches, type ParsedQuery, parseQuery, prefixOf } from './query-text.ts'
 import { Scorer } from './ranking.ts'
 import { editDistance, isCorrectable, variantsOf } from './spelling.ts'
 import { queryWordsOf } from './words.ts'
@@ -36,7 +36,7 @@ interface Suggestion {
 }
 
 export function canSuggest({ words, cids }: ParsedQuery): boolean {
-  return words.length > 0 && words.length <= MAX_WORDS && cids.length === 0 && !words.some(beginningOf)
+  return words.length > 0 && words.length <= MAX_WORDS && cids.length === 0 && !words.some(prefixOf)
 }
 
 /** The best match of each query that may have been meant. */
@@ -56,7 +56,7 @@ export function nearEntries(
     isCut ||= cursor !== undefined
     return { entries: offers.map(({ entry }) => entry), isWhole: cursor === undefined }
   }
-  const found = read({ words: [], marks: equalNameMarks(query) }).entries
+  const found = read({ words: [], marks: equalNameTerms(query) }).entries
   for (const word of query.words) {
     const words = query.words.filter(other => other !== word)
     const rest = words.length > 0 ? read({ words }) : undefined
@@ -73,7 +73,7 @@ export function nearEntries(
   if (!isCut || best.length === 1) return best.map(({ entry }) => entry)
   return best.map(({ query: meant, entry }) => {
     const scorer = new Scorer(meant)
-    return bestOffers(store, meant, { ...range, limit: 1 })
+    return bestMatches(store, meant, { ...range, limit: 1 })
       .offers.map(offer => ({ entry: offer.entry, score: scorer.score(offer.entry) }))
       .reduce((best, each) => (each.score > best.score ? each : best), { entry, score: 0 }).entry
   })
@@ -89,7 +89,7 @@ export function suggestionsFrom(query: ParsedQuery, entries: readonly TaggedEntr
 function ranked(query: ParsedQuery, entries: readonly TaggedEntry[], now: number): Suggestion[] {
   const parsed = new Map<string, { query: ParsedQuery; scorer: Scorer } | undefined>()
   const parse = (text: string): ReturnType<typeof parsed.get> => {
-    const meant = parsed.has(text) ? undefined : unless(QueryError, () => parseQuery(text, now))
+    const meant = parsed.has(text) ? undefined : tryOrUndefined(QueryError, () => parseQuery(text, now))
     if (!parsed.has(text)) parsed.set(text, meant && { query: meant, scorer: new Scorer(meant) })
     return parsed.get(text)
   }

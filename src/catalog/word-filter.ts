@@ -4,7 +4,7 @@
 
 import type { EntryKey } from '../wire/entry.ts'
 import { loosePathWords, piecesOf } from './name-pieces.ts'
-import { beginningOf, type ParsedQuery, requiredTags } from './query-text.ts'
+import { type ParsedQuery, prefixOf, requiredTags } from './query-text.ts'
 import { queryWordsOf, wordsOf } from './words.ts'
 
 export const BLOCK_ENTRIES = 64
@@ -26,7 +26,7 @@ export function filterTest(query: ParsedQuery): (filter: WordFilter) => boolean 
 /** A match has one key of each list. */
 function choicesOf({ words, alike, cids, exts }: ParsedQuery): string[][] {
   const ofWords = words.flatMap(word => {
-    const prefix = beginningOf(word)
+    const prefix = prefixOf(word)
     if (prefix !== undefined) return [prefixKeys(prefix).slice(0, 1)]
     return piecesOf(word).map(piece => [word, piece, ...(alike.get(word) ?? [])])
   })

@@ -4,7 +4,7 @@
 
 import { appendFileSync, statSync } from 'node:fs'
 import { renameFileSync } from '../adapters/os/rename.ts'
-import type { Screen } from './world.ts'
+import type { Screen } from './process-context.ts'
 
 /** Of each of the two files. Weeks of a quiet node, and an hour of one that logs all it does. */
 export const MAX_LOG_BYTES = 5 * 1024 * 1024

@@ -10,7 +10,7 @@ import { readConfig } from './config/config-file.ts'
 import type { Context } from './context.ts'
 import { typedPath } from './input/paths.ts'
 import { daemonOptions, type StartFlags, variableOf } from './input/start-options.ts'
-import { remarkOnSecrets } from './secret-remark.ts'
+import { warnOfSecrets } from './secret-warning.ts'
 
 const LOOK_MS = 1_000
 const NEED_RESTART = ['data', ...SETTING_ROWS.filter(({ isLive }) => !isLive).map(({ name }) => name)]
@@ -63,7 +63,7 @@ async function apply(
 ): Promise<void> {
   const { out, signal } = context
   adjust(options)
-  await remarkOnSecrets(
+  await warnOfSecrets(
     context,
     options.shares.filter(path => !before.shares.includes(path))
   )

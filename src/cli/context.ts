@@ -9,10 +9,10 @@ import { defaultDataFolder, typedPath } from './input/paths.ts'
 import { settingOf } from './input/start-options.ts'
 import { commandFor, quoted } from './invocation.ts'
 import { Output } from './output.ts'
-import type { World } from './world.ts'
+import type { ProcessContext } from './process-context.ts'
 
 export interface Context {
-  world: World
+  world: ProcessContext
   out: Output
   dataFolder: string
   /** As it was typed. */
@@ -32,19 +32,19 @@ export interface CommonFlags {
 }
 
 /** A command: its arguments, then its flags. The number is the exit code; none means done. */
-export type Action<Args extends unknown[]> = (
+export type CommandAction<Args extends unknown[]> = (
   context: Context,
   ...args: Args
 ) => Promise<number | undefined> | Promise<void>
 
 /** Makes a command of an action, for commander. `stream`: it prints a stream, which ends in `done` or `error`. */
 export type Runner = <Args extends unknown[]>(
-  action: Action<Args>,
+  action: CommandAction<Args>,
   options?: { stream?: boolean }
 ) => (...given: unknown[]) => Promise<void>
 
 /** @throws CliError when an environment variable has no sense */
-export function contextOf(world: World, flags: CommonFlags): Context {
+export function contextOf(world: ProcessContext, flags: CommonFlags): Context {
   const { env, signal } = world
   const said = (flag: boolean | undefined, name: string) => flag ?? parseYesNo(name, env[name]) ?? false
   const data =
@@ -66,11 +66,11 @@ export function contextOf(world: World, flags: CommonFlags): Context {
 
 /** @param ended - hears the exit code; `opened` gets the output as soon as the flags are known */
 export function runnerFor(
-  world: World,
+  world: ProcessContext,
   opened: (out: Output) => void,
   ended: (code: number) => void
 ): Runner {
-  return <Args extends unknown[]>(action: Action<Args>, options: { stream?: boolean } = {}) =>
+  return <Args extends unknown[]>(action: CommandAction<Args>, options: { stream?: boolean } = {}) =>
     async (...given) => {
       // commander gives the arguments, the flags of the command, the command itself.
       const command = given.pop() as Command

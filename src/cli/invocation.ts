@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url'
 import { COMMAND_NAME } from '../base/command-names.ts'
 import { isInside } from '../node/share/share-refusals.ts'
 import { defaultDataFolder } from './input/paths.ts'
-import type { World } from './world.ts'
+import type { ProcessContext } from './process-context.ts'
 
 /** bin/p2pnode, two folders up from src/cli and from dist/program alike. */
 export const PROGRAM = fileURLToPath(new URL('../../bin/p2pnode', import.meta.url))
@@ -19,7 +19,7 @@ const INTRODUCTION = /(?:: |[`(]|^ +|\b(?:run|ejecuta) |(?:: |[`(]|run )p2pnode 
 const FOR_OTHERS =
   /\b(?:they (?:\w+ )*run|ask (?:the|them|its|an?) |other (?:computer|machine|device)|pide|ejecut[ae]n|otro equipo)[^;]*$/i
 
-type Place = Pick<World, 'env' | 'cwd' | 'platform' | 'home'>
+type Place = Pick<ProcessContext, 'env' | 'cwd' | 'platform' | 'home'>
 
 /** In a portable archive, the script that runs this program with the Node beside it. */
 export function archiveCommand(program = PROGRAM): string | undefined {
@@ -99,7 +99,7 @@ function dataFlag(world: Place, dataFolder: string): string {
 }
 
 /** The PATH of the user's shell: npm adds folders of its own to that of what it runs. */
-export function shellFolders(env: World['env']): string[] {
+export function shellFolders(env: ProcessContext['env']): string[] {
   return (env.PATH ?? '')
     .split(delimiter)
     .filter(folder => isAbsolute(folder) && !/[\\/]node_modules[\\/]\.bin[\\/]?$/.test(folder))
@@ -124,6 +124,6 @@ export function quoted(path: string, { platform, env }: Place): string {
 }
 
 /** PowerShell adds this folder to its module path. */
-function isPowerShell(env: World['env']): boolean {
+function isPowerShell(env: ProcessContext['env']): boolean {
   return /\\Documents\\(Windows)?PowerShell\\Modules/i.test(env.PSModulePath ?? '')
 }

@@ -10,8 +10,8 @@ import { EXIT, exitCodeOf } from '../client/exit-codes.ts'
 import { runnerFor } from './context.ts'
 import { asksForJson, normaliseArgv, restoreTrailingBackslashes } from './input/argv.ts'
 import { Output } from './output.ts'
+import { currentProcessContext, type ProcessContext } from './process-context.ts'
 import { buildProgram } from './program.ts'
-import { processWorld, type World } from './world.ts'
 
 /** A second signal ends at once, but only so much later, ms: the first may come from the terminal and from a parent. */
 const SECOND_SIGNAL_AFTER_MS = 1_000
@@ -32,7 +32,7 @@ export async function main(argv: readonly string[]): Promise<number> {
   process.on('SIGHUP', () => {
     if (process.stdout.isTTY || process.stderr.isTTY) onSignal()
   })
-  const world = processWorld(interrupt.signal)
+  const world = currentProcessContext(interrupt.signal)
   const outputLost = Promise.withResolvers<number>()
   process.stdout.on('error', error => {
     if (world.outlivesOutput) return
@@ -49,7 +49,7 @@ export async function main(argv: readonly string[]): Promise<number> {
 }
 
 /** The program in a given world, which it leaves as it was. */
-export async function run(argv: readonly string[], world: World): Promise<number> {
+export async function run(argv: readonly string[], world: ProcessContext): Promise<number> {
   let out = new Output(world, {
     json: asksForJson(argv),
     quiet: false,
@@ -72,7 +72,7 @@ export async function run(argv: readonly string[], world: World): Promise<number
  */
 export async function perform(
   argv: readonly string[],
-  world: World,
+  world: ProcessContext,
   opened: (out: Output) => void = () => undefined
 ): Promise<number> {
   let code: number = EXIT.done
@@ -88,7 +88,7 @@ export async function perform(
   }
 }
 
-function fail(error: unknown, out: Output, world: World): number {
+function fail(error: unknown, out: Output, world: ProcessContext): number {
   const isExplained = error instanceof CliError && error.code === 'interrupted'
   const cause = world.signal.aborted && !isExplained ? new CliError('interrupted', 'interrupted') : error
   const report = errorReport(cause)

@@ -78,10 +78,10 @@ export function isStopped(error: unknown): boolean {
 
 export async function stopNode(node: ApiClient, signal: AbortSignal): Promise<void> {
   await node.ask('POST /leave', { body: { keep: true } })
-  await untilGone(node, signal)
+  await waitForExit(node, signal)
 }
 
-export async function untilGone(node: ApiClient, signal: AbortSignal): Promise<void> {
+export async function waitForExit(node: ApiClient, signal: AbortSignal): Promise<void> {
   for (const end = Date.now() + STOP_WITHIN_MS; Date.now() < end; ) {
     try {
       await node.ask('GET /status')

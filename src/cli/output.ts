@@ -6,10 +6,10 @@ import type { ErrorReport } from '../client/errors.ts'
 import { withoutInvitations } from '../typed/invitation-text.ts'
 import { withInvocation } from './invocation.ts'
 import { t } from './language/language.ts'
+import type { ProcessContext } from './process-context.ts'
 import { logLine } from './render/log-line.ts'
 import { jsonLine, safe } from './render/safe-text.ts'
 import { type Column, table } from './render/table.ts'
-import type { World } from './world.ts'
 
 export interface OutputOptions {
   json: boolean
@@ -23,12 +23,12 @@ export class Output {
   readonly json: boolean
   readonly quiet: boolean
   readonly verbose: boolean
-  readonly #world: World
+  readonly #world: ProcessContext
   readonly #dataFolder: string | undefined
   /** The command prints a stream, which ends in `done` or `error`. */
   streaming = false
 
-  constructor(world: World, { json, quiet, verbose, dataFolder }: OutputOptions) {
+  constructor(world: ProcessContext, { json, quiet, verbose, dataFolder }: OutputOptions) {
     this.#world = world
     this.#dataFolder = dataFolder
     this.json = json

@@ -9,15 +9,15 @@ import { readApiFile } from '../adapters/http/api-file.ts'
 import { scratchFolder } from '../adapters/system/scratch-folder.ts'
 import { type ApiClient, openClient } from '../client/client.ts'
 import { CliError, errorReport } from '../client/errors.ts'
-import { besideListen, type DaemonOptions, TEMPORARY } from '../daemon/core/options.ts'
+import { type DaemonOptions, secondNodeListen, TEMPORARY } from '../daemon/core/options.ts'
 import { inData } from '../node/stored-state.ts'
-import { interruptible, stopInTime, survivingBugs } from './commands/start.ts'
+import { interruptible, logUncaughtErrors, stopWithTimeout } from './commands/start.ts'
 import type { Context } from './context.ts'
+import { enclosingShare } from './enclosing-share.ts'
 import { daemonOptions, type StartFlags } from './input/start-options.ts'
 import { collect } from './input/values.ts'
 import { t } from './language/language.ts'
 import { isStopped, runningNode } from './node-process.ts'
-import { shareAround } from './share-around.ts'
 
 /** How long another process may hold the data folder without answering, while its node starts or stops, ms. */
 const HANDOVER_MS = 10_000
@@ -165,7 +165,7 @@ async function outsidePlace(
 
 /** The user's node learns that these files are private only when they are complete. */
 async function refuseShared(main: ApiClient, output: string): Promise<void> {
-  const share = await shareAround(main, output)
+  const share = await enclosingShare(main, output)
   if (share === undefined) return
   const message = t`${output} is inside the share ${share.path}, where members would see the received files; choose another folder with --output`
   throw new CliError('bad-input', message, { field: 'output' })
@@ -174,7 +174,7 @@ async function refuseShared(main: ApiClient, output: string): Promise<void> {
 /** @param taken - addresses of the node that is running already */
 function besideOptions(listen: string[] | undefined, taken: readonly string[]): Partial<DaemonOptions> {
   return {
-    listen: besideListen(listen, taken),
+    listen: secondNodeListen(listen, taken),
     announce: [],
     api: { host: '127.0.0.1', port: 0, explicit: true }
   }
@@ -238,8 +238,8 @@ async function start(
   const logLevel = out.verbose ? options.logLevel : 'error'
   const daemon = await interruptible(runDaemon({ ...options, logLevel, logTo }), signal)
   if (daemon === undefined) throw new CliError('interrupted', 'interrupted')
-  starting.use(survivingBugs(out))
-  starting.defer(async () => void (await stopInTime(daemon)))
+  starting.use(logUncaughtErrors(out))
+  starting.defer(async () => void (await stopWithTimeout(daemon)))
   const client = await openClient(options.data, signal)
   const started = starting.move()
   return { client, owner: 'this-command', [Symbol.asyncDispose]: () => started.disposeAsync() }

@@ -36,9 +36,9 @@ import { addWantCommands } from './commands/wants.ts'
 import { addConsoleCommand } from './console/command.ts'
 import type { Runner } from './context.ts'
 import { addHelpCommand, TOPICS } from './help.ts'
-import type { World } from './world.ts'
+import type { ProcessContext } from './process-context.ts'
 
-export function buildProgram(world: World, run: Runner): Command {
+export function buildProgram(world: ProcessContext, run: Runner): Command {
   const program = new Command('p2pnode')
     .description('Share, find and fetch files with nobody in the middle.')
     .version(packageVersion())

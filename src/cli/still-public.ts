@@ -1,7 +1,7 @@
 /**
  * Notes on content that stays available when the user may believe that it does not.
  */
-import { realOrGiven } from '../adapters/system/home-folder.ts'
+import { realPathOrOriginal } from '../adapters/system/home-folder.ts'
 import { type ApiClient, openClient } from '../client/client.ts'
 import { errorReport } from '../client/errors.ts'
 import type { Share } from '../node/api/api.ts'
@@ -58,7 +58,7 @@ export async function warnStillShared({ out, dataFolder }: Context, paths: reado
   try {
     const node = await openClient(dataFolder, AbortSignal.timeout(LAST_REQUEST_MS))
     const { shares } = await node.ask('GET /shares')
-    const real = await Promise.all(paths.map(realOrGiven))
+    const real = await Promise.all(paths.map(realPathOrOriginal))
     for (const { id, path, to } of shares) {
       if (!real.some(each => isInside(path, each))) continue
       out.warn(

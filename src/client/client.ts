@@ -11,11 +11,18 @@ import { TERMINAL_HEADER } from '../adapters/http/terminal.ts'
 import { isOlder } from '../adapters/system/version.ts'
 import { EventParser } from '../base/event-parser.ts'
 import { operationUrl, splitOperation } from '../base/operation-url.ts'
-import { quotable } from '../base/quotable.ts'
 import { asReason } from '../base/reasons.ts'
-import type { Arguments, EventOf, Input, OperationName, Output, With } from '../node/api/operations.ts'
+import { shellSafeName } from '../base/shell-safe-name.ts'
+import type {
+  Arguments,
+  EventOf,
+  OperationInput,
+  OperationName,
+  OperationOutput,
+  OperationsWith
+} from '../node/api/operations.ts'
 import { CliError, type ErrorReport } from './errors.ts'
-import { type Call, type Description, routeOf, supportedCall } from './older-node.ts'
+import { type ApiDescription, type HttpCall, routeOf, supportedCall } from './older-node.ts'
 
 /** An `import` would ask the module for all that it exports, and so load `fetch`, which takes a command longer than all it does. */
 const { request } = process.getBuiltinModule('node:http')
@@ -39,7 +46,7 @@ export class ApiClient {
   readonly #advice: string
   readonly #signal: AbortSignal
   readonly #terminal: string
-  #description: Description | undefined
+  #description: ApiDescription | undefined
 
   /**
    * @param advice - what is said when the node does not answer
@@ -72,26 +79,26 @@ export class ApiClient {
   }
 
   /** The OpenAPI document of a node that may be too old for the operation. */
-  async #olderApi(name: string): Promise<Description | undefined> {
+  async #olderApi(name: string): Promise<ApiDescription | undefined> {
     const { version } = this.#access
     if (UNIVERSAL.has(name) || (version !== undefined && !isOlder(version))) return undefined
-    this.#description ??= (await this.ask('GET /openapi.json')) as Description
+    this.#description ??= (await this.ask('GET /openapi.json')) as ApiDescription
     return this.#description
   }
 
   /** @throws CliError as the node says, `conflict` if it is too old for the request, or `not-running` */
-  async ask<Name extends With<'output'>>(
+  async ask<Name extends OperationsWith<'output'>>(
     name: Name,
-    ...[call]: Arguments<Input<Name>>
-  ): Promise<Output<Name>> {
+    ...[call]: Arguments<OperationInput<Name>>
+  ): Promise<OperationOutput<Name>> {
     const response = await this.#send(name, 'application/json', call)
     return JSON.parse(await this.#text(response))
   }
 
   /** @throws CliError as the node says, now or in the middle, or `not-running` when the stream breaks off */
-  async *events<Name extends With<'events'>>(
+  async *events<Name extends OperationsWith<'events'>>(
     name: Name,
-    ...[call]: Arguments<Input<Name>>
+    ...[call]: Arguments<OperationInput<Name>>
   ): AsyncGenerator<EventOf<Name>> {
     const response = await this.#send(name, 'text/event-stream', call)
     try {
@@ -117,7 +124,7 @@ export class ApiClient {
    * @throws CliError as the node says, before the first byte; `cut` when the answer breaks off
    */
   async *bytes(
-    call: Input<'GET /content/:cid'>,
+    call: OperationInput<'GET /content/:cid'>,
     start: number,
     onTag: (etag: string | undefined) => void
   ): AsyncGenerator<Uint8Array> {
@@ -146,7 +153,7 @@ export class ApiClient {
   async #send(
     name: string,
     accept: string,
-    call: Call = {},
+    call: HttpCall = {},
     more: Readonly<Record<string, string>> = {}
   ): Promise<IncomingMessage> {
     const older = await this.#olderApi(name)
@@ -210,7 +217,7 @@ export async function openClient(
   dataFolder: string,
   signal: AbortSignal,
   terminal?: string,
-  start = `p2pnode start --data "${quotable(dataFolder, 'PATH')}"`
+  start = `p2pnode start --data "${shellSafeName(dataFolder, 'PATH')}"`
 ): Promise<ApiClient> {
   const advice = `no node is running with the data folder ${dataFolder}\nstart one with: ${start}`
   const access = await readApiFile(dataFolder).catch(cause => {

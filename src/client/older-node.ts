@@ -5,7 +5,7 @@ import { splitOperation, type UrlParts } from '../base/operation-url.ts'
 import type { OperationName } from '../node/api/operations.ts'
 import { CliError } from './errors.ts'
 
-export type Call = UrlParts & { body?: unknown }
+export type HttpCall = UrlParts & { body?: unknown }
 
 interface Schema {
   type?: string
@@ -20,7 +20,7 @@ interface Route {
   requestBody?: { content: Record<string, { schema?: Schema }> }
 }
 
-export interface Description {
+export interface ApiDescription {
   paths: Record<string, Record<string, Route>>
 }
 
@@ -31,7 +31,7 @@ const DISPENSABLE: Partial<Record<OperationName, readonly string[]>> = {
   'POST /shares': ['yes']
 }
 
-export function routeOf({ paths }: Description, name: string): Route | undefined {
+export function routeOf({ paths }: ApiDescription, name: string): Route | undefined {
   const [method, path] = splitOperation(name)
   return paths[`/api/v1${path.replace(/:(\w+)/g, '{$1}')}`]?.[method.toLowerCase()]
 }
@@ -40,7 +40,7 @@ export function routeOf({ paths }: Description, name: string): Route | undefined
  * @returns the call without the dispensable fields that the node lacks
  * @throws CliError `conflict` if the node lacks the route, a field or a value
  */
-export function supportedCall(description: Description, name: string, call: Call): Call {
+export function supportedCall(description: ApiDescription, name: string, call: HttpCall): HttpCall {
   const route = routeOf(description, name)
   if (route === undefined) throw tooOld('this command')
   const parameters = (route.parameters ?? []).filter(each => each.in === 'query')

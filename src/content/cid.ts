@@ -25,7 +25,7 @@ export type Codec = 'raw' | 'dag-pb'
 const CODES: Readonly<Record<Codec, number>> = { raw: raw.code, 'dag-pb': dagPb.code }
 
 /** What a cid says. `text` is its one form that is used everywhere: CIDv1, base32. */
-export interface CidFacts {
+export interface CidParts {
   text: string
   /** `raw`: a file of one block. `dag-pb`: an inner node, of a longer file or of a folder. */
   codec: Codec
@@ -64,7 +64,7 @@ export function cidText(codec: Codec, digest: Uint8Array): string {
  *
  * @throws ContentError `bad-cid` for anything but sha2-256 of a raw leaf or dag-pb node
  */
-export function parseCid(text: string): CidFacts {
+export function parseCid(text: string): CidParts {
   const bad = (reason: string): ContentError =>
     new ContentError({ code: 'bad-cid', text: text.slice(0, MAX_CID_CHARS), reason })
   const usual = parseUsual(text)
@@ -83,7 +83,7 @@ export function parseCid(text: string): CidFacts {
 }
 
 /** The one form that is used everywhere, read as it is written. */
-function parseUsual(text: string): CidFacts | undefined {
+function parseUsual(text: string): CidParts | undefined {
   if (text.length !== USUAL_CHARS) return undefined
   const bytes = base32Decode(text)
   if (bytes?.[0] !== 1 || bytes[2] !== SHA2_256 || bytes[3] !== HASH_BYTES) return undefined
@@ -92,7 +92,7 @@ function parseUsual(text: string): CidFacts | undefined {
 }
 
 /** Facts of a cid, or undefined when it is of a kind that this node does not know. */
-export function readCid(cid: CID): CidFacts | undefined {
+export function readCid(cid: CID): CidParts | undefined {
   const codec = cid.code === raw.code ? 'raw' : cid.code === dagPb.code ? 'dag-pb' : undefined
   if (codec == null || cid.multihash.code !== SHA2_256 || cid.multihash.digest.length !== HASH_BYTES)
     return undefined

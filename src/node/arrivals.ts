@@ -8,7 +8,7 @@ import { DelayedTask } from './timing/delayed-task.ts'
 
 export const MAX_ARRIVALS = 50
 /** Files that reach one folder with shorter pauses are one arrival. */
-export const TOGETHER_MS = 10 * 60_000
+export const ARRIVAL_GAP_MS = 10 * 60_000
 const SAVE_MS = 1_000
 
 export interface ArrivalsPorts {
@@ -89,7 +89,7 @@ export class Arrivals {
         each.kind === added.kind &&
         each.path === added.path &&
         each.id === added.id &&
-        Math.abs(at - each.at) < TOGETHER_MS
+        Math.abs(at - each.at) < ARRIVAL_GAP_MS
     )
     const before = earlier === undefined ? 0 : earlier.files
     const files = before === null || added.files === null ? null : before + added.files

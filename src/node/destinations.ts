@@ -2,7 +2,7 @@
  * Tracks the owner of each local path: a share, a follow, a group folder or a running download. Each records its own paths here, so
  * that none has to ask another.
  */
-import { quotable } from '../base/quotable.ts'
+import { shellSafeName } from '../base/shell-safe-name.ts'
 import { futureRealPath } from './share/share-lookup.ts'
 import type { ShareScanner } from './share/share-ports.ts'
 import { overlapsReal } from './share/share-refusals.ts'
@@ -47,7 +47,7 @@ export class Destinations {
     return [
       ...this.groupFolders.map(({ path, name }) => ({
         path,
-        advice: `p2pnode group folder join "${quotable(name, 'NAME')}" -o DIRECTORY`
+        advice: `p2pnode group folder join "${shellSafeName(name, 'NAME')}" -o DIRECTORY`
       })),
       ...this.shares
         .values()

@@ -8,7 +8,7 @@ import { setImmediate as yieldTurn } from 'node:timers/promises'
 import { folderOf, folderTarget } from '../base/hit-folders.ts'
 import type { Clock, PeerKey } from '../base/ports.ts'
 import { withReason } from '../base/reasons.ts'
-import { unless } from '../base/unless.ts'
+import { tryOrUndefined } from '../base/try-or-undefined.ts'
 import { ContentError, readPasted } from '../content/index.ts'
 import { parseTarget } from '../typed/parse-target.ts'
 import { plainName } from '../wire/list-message.ts'
@@ -159,7 +159,7 @@ function mayCombine({ target, parents, listedBy, listedAt = '', ...options }: Ba
 
 function cidOf(target: string): string | undefined {
   const { kind, text } = parseTarget(target)
-  return kind === 'link' ? unless(ContentError, () => readPasted(text).cid) : undefined
+  return kind === 'link' ? tryOrUndefined(ContentError, () => readPasted(text).cid) : undefined
 }
 
 function reportOf(error: unknown): Batch['results'][number]['error'] {

@@ -6,30 +6,30 @@ import type { ListedEntry } from '../wire/entry.ts'
 import type { BrowseOptions, Hit, SearchEvent, SearchOptions, SearchQuery } from './api/api.ts'
 import { MAX_LISTED_ROWS } from './api/limits.ts'
 import type { ProviderFinder } from './download/sources/provider-finder.ts'
-import type { FolderPlaces, PlacesOptions } from './listings/folder-places.ts'
+import type { FolderInspector, InspectOptions } from './listings/folder-inspector.ts'
 import { cleanPath } from './listings/listings.ts'
 import type { PeerFolders } from './listings/peer-folders.ts'
 import type { SavedRow } from './node-ports.ts'
-import { folderResults, namedFolders } from './search/folder-results.ts'
+import { folderResults, hitFolders } from './search/folder-results.ts'
 import { hitFolderRows } from './search/folder-rows.ts'
 import { type ListedRows, UNLISTED } from './search/listed-rows.ts'
 import { type Numbering, type RowContext, resultRows, rowFolders } from './search/result-rows.ts'
-import { acceptsWithout } from './search/search-request.ts'
-import type { RunOptions, Searches } from './search/searches.ts'
+import { withExclusions } from './search/search-request.ts'
+import type { InternalSearchOptions, Searches } from './search/searches.ts'
 import type { Targets } from './targets.ts'
-import { withPauses } from './timing/with-pauses.ts'
+import { withFlushMarks } from './timing/with-flush-marks.ts'
 
 /** How long new hits wait for the end of their page before they are shown in provisional rows, ms. */
 const PROVISIONAL_MS = 400
 const MAX_NUMBERINGS = 64
 
-export interface LookupsPorts extends Pick<RunOptions, 'findCopies'> {
+export interface LookupsPorts extends Pick<InternalSearchOptions, 'findCopies'> {
   searches: Searches
   finder: ProviderFinder
   targets: Targets
   rows: ListedRows
   peerFolders: Pick<PeerFolders, 'entries'>
-  places: Pick<FolderPlaces, 'of'>
+  places: Pick<FolderInspector, 'of'>
   /** Where this node shares a cid. */
   ownPath(cid: string, options: SearchOptions): string | undefined
   isConnected(peer: PeerKey): boolean
@@ -58,7 +58,7 @@ export class Lookups {
     const { searches, findCopies, ownPath, offlineMembers, clock } = this.#ports
     const after = request.after === 'last' ? listed.nextOf(options.terminal) : request.after
     const from = request.from === undefined ? undefined : this.#ports.targets.peer(request.from)
-    const accepts = acceptsWithout(request, options.accepts, cid => ownPath(cid, options) !== undefined)
+    const accepts = withExclusions(request, options.accepts, cid => ownPath(cid, options) !== undefined)
     const suggests = options.terminal !== UNLISTED
     const events = searches.search({ ...request, after, from }, { ...options, accepts, findCopies, suggests })
     const isDescribed = request.group === true || request.folders === true || request.rows === true
@@ -70,7 +70,7 @@ export class Lookups {
     let latest: Hit | undefined
     this.#ports.onUserWaits?.()
     try {
-      for await (const event of view ? withPauses(events, clock, PROVISIONAL_MS) : events) {
+      for await (const event of view ? withFlushMarks(events, clock, PROVISIONAL_MS) : events) {
         this.#ports.onUserWaits?.()
         if (event === undefined) {
           if (view === undefined || latest === undefined) continue
@@ -144,7 +144,7 @@ export class Lookups {
     hits: Hit[],
     view: RowContext,
     { next }: SearchDone,
-    options: PlacesOptions
+    options: InspectOptions
   ): Promise<ResultRow[]> {
     const isOwn = (cid: string): boolean => view.ownPath(cid) !== undefined
     const places = await this.#ports.places.of(rowFolders(hits, view.query), { ...options, isOwn })
@@ -159,12 +159,12 @@ export class Lookups {
     hits: readonly Hit[],
     query: ParsedQuery,
     numbered: Array<SavedRow & { row: number }>,
-    options: PlacesOptions
+    options: InspectOptions
   ): Promise<FolderResult[]> {
     const last = hits.at(-1)?.row ?? 0
     if (last >= MAX_LISTED_ROWS) return []
     const byTarget = new Map(numbered.map(({ cid, row }) => [cid, row]))
-    const results = folderResults(await this.#ports.places.of(namedFolders(hits, query), options))
+    const results = folderResults(await this.#ports.places.of(hitFolders(hits, query), options))
     return results.flatMap(result => {
       const { target, name, size = 0 } = result
       const known = result.row ?? byTarget.get(target)

@@ -4,10 +4,10 @@
 
 import type { PeerKey, StoredList } from '../base/ports.ts'
 import type { DoctorCheck } from './api/api.ts'
-import type { Contact } from './peers/ports.ts'
+import type { ConnectedPeer } from './peers/ports.ts'
 
 /** An open connection, as it is shown. */
-export interface ContactView extends Contact {
+export interface ContactView extends ConnectedPeer {
   /** Multiaddr with PeerId. */
   address: string
   rttMs: number | null

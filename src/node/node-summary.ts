@@ -4,7 +4,7 @@ import type { CatalogSync } from './announce/catalog-sync.ts'
 import type { DoctorCheck, Share, Stats, Status } from './api/api.ts'
 import type { HostView, MachineCheck, NeighbourLinks } from './node-ports.ts'
 import { networkChecks } from './reach/network-checks.ts'
-import { type ReachFacts, reachView } from './reach/reach-view.ts'
+import { type ReachStatus, reachView } from './reach/reach-view.ts'
 import { sumsOf } from './share/share-summary.ts'
 import { brieflyCached } from './timing/briefly-cached.ts'
 
@@ -22,7 +22,7 @@ export interface SummaryPorts extends Pick<Status, 'nickname' | 'version' | 'dat
   downloadsFolder: string
   clock: Clock
   host: HostView
-  reach: { facts(): ReachFacts }
+  reach: { facts(): ReachStatus }
   links: NeighbourLinks
   catalog: Pick<CatalogSync, 'status'>
   machine: MachineCheck

@@ -5,7 +5,7 @@ import { sep } from 'node:path'
 import { isAudio } from '../base/hit-folders.ts'
 import type { Clock } from '../base/ports.ts'
 import type { BlockReader, ReadOptions } from './download/content-reader.ts'
-import type { Target } from './download/download-record.ts'
+import type { DownloadTarget } from './download/download-record.ts'
 import type { Downloads } from './download/downloads.ts'
 import { readSparsely, type SparsePorts } from './listings/sparse-reads.ts'
 
@@ -50,7 +50,7 @@ export class Previews {
   }
 
   /** Reads from the user's own download of the file, if there is one. @throws as `Downloads.read` */
-  async read(target: Target, options: ReadOptions): Promise<BlockReader> {
+  async read(target: DownloadTarget, options: ReadOptions): Promise<BlockReader> {
     const { downloads, folder } = this.#ports
     using opening = new DisposableStack()
     opening.use(this.#use(target.cid))
@@ -70,7 +70,7 @@ export class Previews {
   }
 
   /** Fetches only the blocks that are read, unless the file is being fetched anyway. @throws as `read` */
-  async readSparsely(target: Target, options: ReadOptions): Promise<BlockReader> {
+  async readSparsely(target: DownloadTarget, options: ReadOptions): Promise<BlockReader> {
     const download = (): Promise<BlockReader> => this.read(target, options)
     if (this.#uses.has(target.cid) || (await this.#readableDownload(target.cid)) !== undefined)
       return await download()

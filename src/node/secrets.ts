@@ -3,7 +3,7 @@
  */
 import { codeParts, codesIn, nearestWord } from '../typed/code-text.ts'
 import { withoutInvitations } from '../typed/invitation-text.ts'
-import { isDoubtful, parseText, type Target } from '../typed/parse-target.ts'
+import { parseText, resemblesSecret, type Target } from '../typed/parse-target.ts'
 import { badInput } from './api/errors.ts'
 
 /** These also match inside URLs, and never match a quote or backslash, so JSON stays valid. */
@@ -40,7 +40,7 @@ export function refuseInvitation(field: string, text: string): void {
 
 /** @returns whether the query resembles part of a secret, and so should stay on this node. @throws as `refuseSecrets` for a whole one */
 export function checkQueryText(field: string, text: string): boolean {
-  if (isDoubtful(text)) return true
+  if (resemblesSecret(text)) return true
   refuseSecrets(field, text)
   return false
 }

@@ -6,7 +6,7 @@ import { isAbsolute } from 'node:path'
 import { linkAddresses } from '../base/join-addresses.ts'
 import type { PeerKey } from '../base/ports.ts'
 import { reasonOf } from '../base/reasons.ts'
-import { unless } from '../base/unless.ts'
+import { tryOrUndefined } from '../base/try-or-undefined.ts'
 import type { EntryStore } from '../catalog/index.ts'
 import {
   ContentError,
@@ -20,10 +20,18 @@ import type { BlockSource } from '../swarm/index.ts'
 import { parseTarget, type Target as Typed } from '../typed/parse-target.ts'
 import { distinctNames, peerName, peersNamed } from '../typed/peer-name.ts'
 import type { Entry } from '../wire/entry.ts'
-import type { FolderId, NamedFolder } from '../wire/follow-message.ts'
+import type { FolderByName, FolderId } from '../wire/follow-message.ts'
 import type { AskOptions, Download, Gap, GuestApi, Hit, LinkView } from './api/api.ts'
-import { badInput, conflict, hasFault, listed, NodeError, notFound, unreachable } from './api/errors.ts'
-import type { RemotePath, Target } from './download/download-record.ts'
+import {
+  badInput,
+  conflict,
+  formatPathList,
+  hasFault,
+  NodeError,
+  notFound,
+  unreachable
+} from './api/errors.ts'
+import type { DownloadTarget, RemotePath } from './download/download-record.ts'
 import type { ProviderFinder } from './download/sources/provider-finder.ts'
 import { FOLDER_MIME } from './library/folder-pages.ts'
 import type { KeptContent } from './listings/kept-content.ts'
@@ -35,7 +43,7 @@ import type { Contacts } from './peers/ports.ts'
 import type { ListedRows } from './search/listed-rows.ts'
 import type { Searches } from './search/searches.ts'
 import { refuseSecrets } from './secrets.ts'
-import type { Located } from './share/share-lookup.ts'
+import type { LocatedEntry } from './share/share-lookup.ts'
 import { isInside } from './share/share-refusals.ts'
 import type { Shares } from './share/shares.ts'
 
@@ -90,10 +98,10 @@ export interface ResolveOptions extends Partial<AskOptions> {
   /** Refuses a hidden row. */
   ifShown?: boolean | undefined
   /** Finds `Target.folder` where the text does not give it. */
-  identify?: (author: PeerKey, folder: NamedFolder) => Promise<FolderId | undefined>
+  identify?: (author: PeerKey, folder: FolderByName) => Promise<FolderId | undefined>
 }
 
-export interface Resolved extends Target {
+export interface Resolved extends DownloadTarget {
   /** It was found by its name, in an incomplete search. */
   gaps?: Gap[] | undefined
 }
@@ -114,7 +122,7 @@ function unresolved(
   typed: string,
   { mayWait }: ResolveOptions,
   error: unknown
-): Target & { listed: string } {
+): DownloadTarget & { listed: string } {
   if (!mayWait || !hasFault(error, 'unreachable')) throw error
   const path = cleanPath(typed)
   return {
@@ -140,7 +148,9 @@ export class Targets {
     const found = isPath ? await this.#ports.shares.locate(target) : await this.#named(target, options)
     const isOwn = isPath || this.#ports.shares.content.has(found.cid)
     const { cid, name, size } = found
-    const { folder, unavailable } = isPath ? (found as Located) : this.#ports.shares.folders.locateFolder(cid)
+    const { folder, unavailable } = isPath
+      ? (found as LocatedEntry)
+      : this.#ports.shares.folders.locateFolder(cid)
     if (folder !== undefined) this.#ports.shares.folders.onLinked(cid, folder)
     const addresses = isOwn ? linkAddresses(this.#ports.host.addresses()) : []
     const link = {
@@ -203,7 +213,7 @@ export class Targets {
   async atRemotePath(
     { peer, path, pinned = path, publicOnly }: RemotePath,
     signal: AbortSignal
-  ): Promise<Target> {
+  ): Promise<DownloadTarget> {
     return await this.#atPeer(peer, pinned, { signal, publicOnly, isQueued: true }).catch(error => {
       if (reasonOf(error) !== 'path-missing') throw error
       const message = `${this.nickname(peer) ?? peer} does not share ${path}; it may have been renamed or removed`
@@ -211,14 +221,14 @@ export class Targets {
     })
   }
 
-  #placesOf({ cid, name }: Target): NonNullable<Target['places']> {
+  #placesOf({ cid, name }: DownloadTarget): NonNullable<DownloadTarget['places']> {
     return this.#ports.store
       .byCid(cid)
       .flatMap(({ provider, entry }) => (entry.name === name ? { peer: provider, path: entry.path } : []))
       .slice(0, MAX_PLACES)
   }
 
-  async #resolve(text: string, options: ResolveOptions): Promise<Resolved & Pick<NamedFolder, 'listed'>> {
+  async #resolve(text: string, options: ResolveOptions): Promise<Resolved & Pick<FolderByName, 'listed'>> {
     const typed = checkedTarget(text)
     switch (typed.kind) {
       case 'row': {
@@ -316,7 +326,7 @@ export class Targets {
     return row
   }
 
-  async #linked(text: string): Promise<Target> {
+  async #linked(text: string): Promise<DownloadTarget> {
     const link = checkedLink(text, '; you can also use a link or a search result number')
     await this.#remember(link)
     const [from] = link.addresses.flatMap(address => this.#peerAt(address) ?? [])
@@ -331,7 +341,7 @@ export class Targets {
     peer: PeerKey,
     path: string,
     { signal, identify, publicOnly, isQueued, mayWait, unanswered }: ResolveOptions & { isQueued?: boolean }
-  ): Promise<Target & Pick<NamedFolder, 'listed'>> {
+  ): Promise<DownloadTarget & Pick<FolderByName, 'listed'>> {
     if (path === '')
       throw badInput(
         'target',
@@ -354,7 +364,10 @@ export class Targets {
   }
 
   /** The owner is asked again when it returns. */
-  async #fromKeptList(peer: PeerKey, path: string): Promise<(Target & { listed: string }) | undefined> {
+  async #fromKeptList(
+    peer: PeerKey,
+    path: string
+  ): Promise<(DownloadTarget & { listed: string }) | undefined> {
     const { cid, folder } = (await this.#ports.kept?.({ peer, path })) ?? {}
     if (cid === undefined) return undefined
     this.#ports.finder.name(cid, [peer])
@@ -402,7 +415,7 @@ export class Targets {
     const sources = others(file)
     if (isFolderOfPeer && sources.length > 1) {
       const choices = sources.map(source => `${peerName(source)}/${source.path ?? file.path}`)
-      const message = `${sources.length} peers have ${text}; choose the folder's author: ${listed(choices)}`
+      const message = `${sources.length} peers have ${text}; choose the folder's author: ${formatPathList(choices)}`
       throw badInput('target', message, 'ambiguous-name')
     }
     finder.name(
@@ -418,7 +431,7 @@ export class Targets {
     }
   }
 
-  async #targetOf({ cid, name, restricted }: Link): Promise<Target> {
+  async #targetOf({ cid, name, restricted }: Link): Promise<DownloadTarget> {
     const { finder, store } = this.#ports
     const known = finder.restricted?.cids.get(cid)
     if (restricted || known) return { cid, name: name ?? known?.name, restricted: true }
@@ -482,7 +495,7 @@ export class Targets {
     const names = distinctNames(
       [first, ...others].map(peerId => ({ peerId, nickname: this.nickname(peerId) }))
     )
-    const message = `${names.length} peers are called ${text}; choose one: ${listed(names)}`
+    const message = `${names.length} peers are called ${text}; choose one: ${formatPathList(names)}`
     throw conflict(message, 'ambiguous-name')
   }
 
@@ -529,5 +542,5 @@ export function checkedLink(text: string, advice = ''): Link {
 
 /** A cid in a rare encoding looks like any other word. */
 export function isCid(text: string): boolean {
-  return unless(ContentError, () => parseCid(text)) !== undefined
+  return tryOrUndefined(ContentError, () => parseCid(text)) !== undefined
 }

@@ -5,7 +5,7 @@
 import { useSignal } from '@preact/signals'
 import { useEffect, useState } from 'preact/hooks'
 import type { Role, User } from '../node/api/account-shapes.ts'
-import { ask } from './api/client.ts'
+import { callApi } from './api/client.ts'
 import { newestSetter } from './api/newest.ts'
 import { useAttempt } from './ui/attempt.ts'
 import { words } from './words/words.ts'
@@ -19,7 +19,7 @@ export function Accounts() {
   const [trouble, attempt] = useAttempt()
   const refresh = async (): Promise<void> => {
     const set = newestSetter()
-    set(listed, (await ask('GET /users')).users)
+    set(listed, (await callApi('GET /users')).users)
   }
   useEffect(() => attempt(refresh()), [])
   const isKnown = users.some(user => user.name === name)
@@ -28,8 +28,8 @@ export function Accounts() {
     setNotice('')
     const form = event.target as HTMLFormElement
     const { password, role } = Object.fromEntries(new FormData(form)) as { password: string; role: Role }
-    if (isKnown) await ask('PUT /users/:name/password', { params: { name }, body: { password } })
-    else await ask('POST /users', { body: { name, password, role } })
+    if (isKnown) await callApi('PUT /users/:name/password', { params: { name }, body: { password } })
+    else await callApi('POST /users', { body: { name, password, role } })
     if (isKnown) setNotice(w.accounts.passwordChanged(name))
     form.reset()
     setName('')
@@ -37,7 +37,7 @@ export function Accounts() {
   }
   const remove = (user: string): void => {
     if (confirm(w.sure(w.accounts.remove(user))))
-      attempt(ask('DELETE /users/:name', { params: { name: user } }).then(refresh))
+      attempt(callApi('DELETE /users/:name', { params: { name: user } }).then(refresh))
   }
   return (
     <details class="accounts">

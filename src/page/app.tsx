@@ -7,12 +7,20 @@ import type { Problem } from '../base/reasons.ts'
 import type { Group } from '../node/api/group-shapes.ts'
 import { isAdmin, isViewer, session } from './api/client.ts'
 import { arrivals, decisions, groupSubfolders } from './api/folders.ts'
-import { found, link, moving, peers, shares, shownName, status, wasStopped } from './api/live.ts'
-import { Closed } from './closed.tsx'
+import {
+  activeTransferCount,
+  connectionState,
+  peers,
+  shares,
+  shownName,
+  status,
+  wantMatches,
+  wasStopped
+} from './api/live.ts'
 import { Field, SearchLink } from './find/field.tsx'
 import { Find } from './find/find.tsx'
 import { Consent } from './group/consent.tsx'
-import { OfferQuestions } from './group/offers.tsx'
+import { IncomingOfferPrompts } from './group/offers.tsx'
 import { GetQuestion } from './list/actions.tsx'
 import { playlist } from './player/playback.ts'
 import { clear as clearSearch, isShown as showsResults } from './search/search.ts'
@@ -20,12 +28,13 @@ import { Settings } from './settings.tsx'
 import { DropProgress, DropZone } from './shares/drop-zone.tsx'
 import { FolderPicker } from './shares/folder-picker.tsx'
 import { picking } from './shares/picking.ts'
+import { SignedOut } from './signed-out.tsx'
 import { Transfers } from './transfers/transfers.tsx'
 import { explainMessage } from './ui/attempt.ts'
 import { lazy } from './ui/lazy.tsx'
-import { Island } from './ui/parts.tsx'
-import { PLACES, pathTo, place } from './ui/places.ts'
-import { Message, say } from './ui/toast.tsx'
+import { PeerAvatar } from './ui/parts.tsx'
+import { currentRoute, NAVIGATION_ROUTES, pathTo } from './ui/routes.ts'
+import { Message, showToast } from './ui/toast.tsx'
 import { words } from './words/words.ts'
 
 const Player = lazy(async () => (await import('./player/player.tsx')).Player)
@@ -42,9 +51,10 @@ const VIEWS = {
 
 export function App() {
   const w = words.value
-  if (session.value === 'closed') return <Closed />
-  const isRefused = place.value === 'settings' ? !isAdmin.value : place.value === 'browse' && isViewer.value
-  const View = isRefused ? Refused : VIEWS[place.value]
+  if (session.value === 'closed') return <SignedOut />
+  const isRefused =
+    currentRoute.value === 'settings' ? !isAdmin.value : currentRoute.value === 'browse' && isViewer.value
+  const View = isRefused ? Refused : VIEWS[currentRoute.value]
   return (
     <>
       <button type="button" class="skip" onClick={() => document.getElementById('content')?.focus()}>
@@ -87,8 +97,8 @@ function ArrivalNotice() {
     const [latest] = all
     const isNew = latest !== undefined && seenAt.current !== undefined && latest.at > seenAt.current
     seenAt.current = Math.max(seenAt.current ?? 0, latest?.at ?? 0)
-    if (isNew && latest.author !== undefined && place.peek() !== 'find')
-      say(`${words.value.home.from(latest.files, shownName(latest.author))}.`)
+    if (isNew && latest.author !== undefined && currentRoute.peek() !== 'find')
+      showToast(`${words.value.home.from(latest.files, shownName(latest.author))}.`)
   }, [all])
   return null
 }
@@ -109,12 +119,12 @@ function Header() {
         p2pnode
       </a>
       <nav aria-label={w.places}>
-        {PLACES.map(name => (
+        {NAVIGATION_ROUTES.map(name => (
           <a
             key={name}
             href={pathTo(name)}
             aria-current={
-              place.value === name && !(name === 'find' && showsResults.value) ? 'page' : undefined
+              currentRoute.value === name && !(name === 'find' && showsResults.value) ? 'page' : undefined
             }
             onClick={name === 'find' ? leaveResults : undefined}
           >
@@ -124,15 +134,17 @@ function Header() {
                 {decisions.value}
               </span>
             )}
-            {name === 'transfers' && moving.value > 0 && <span class="count">{moving.value}</span>}
+            {name === 'transfers' && activeTransferCount.value > 0 && (
+              <span class="count">{activeTransferCount.value}</span>
+            )}
           </a>
         ))}
       </nav>
-      {!isViewer.value && (place.value !== 'find' || showsResults.value) && <Field />}
+      {!isViewer.value && (currentRoute.value !== 'find' || showsResults.value) && <Field />}
       {status.value !== undefined && <NetworkLink group={status.value.group ?? undefined} />}
       {status.value !== undefined && (
         <button type="button" class="node" onClick={() => setOpen(true)} aria-haspopup="dialog">
-          <Island seed={status.value.peerId} size={30} />
+          <PeerAvatar seed={status.value.peerId} size={30} />
           <span>
             <b>
               <bdi>{status.value.nickname}</bdi>
@@ -157,7 +169,7 @@ function NetworkLink({ group }: { group: Group | undefined }) {
       href={pathTo('group')}
       title={name}
       aria-label={group?.isRemoved === false ? w.named(name) : name}
-      aria-current={place.value === 'group' ? 'page' : undefined}
+      aria-current={currentRoute.value === 'group' ? 'page' : undefined}
     >
       <svg width="14" height="14" viewBox="0 0 14 14" aria-hidden="true">
         <path
@@ -197,16 +209,16 @@ function Notices() {
   const warnings =
     status.value?.warningDetails.filter(each => isNeeded(each) && !read.includes(each.message)) ?? []
   return (
-    <div class={link.value === 'gone' ? 'notices gone' : 'notices'} role="alert">
-      {link.value === 'gone' && (
+    <div class={connectionState.value === 'gone' ? 'notices gone' : 'notices'} role="alert">
+      {connectionState.value === 'gone' && (
         <p>
           <b>{wasStopped.value ? w.stopped : w.gone}</b> {w.goneHelp}
         </p>
       )}
-      {internet?.state === 'asking' && isAdmin.value && place.value !== 'group' && (
+      {internet?.state === 'asking' && isAdmin.value && currentRoute.value !== 'group' && (
         <Consent nodes={internet.rendezvous} />
       )}
-      {isAdmin.value && <OfferQuestions />}
+      {isAdmin.value && <IncomingOfferPrompts />}
       {warnings.map(warning => (
         <p key={warning.message} class={warning.message.startsWith('/') ? 'from-path' : ''}>
           {explainMessage(warning)}{' '}
@@ -218,7 +230,7 @@ function Notices() {
           </button>
         </p>
       ))}
-      {[...new Map(found.value.map(each => [each.id, each])).values()].map(({ id, text, match }) => (
+      {[...new Map(wantMatches.value.map(each => [each.id, each])).values()].map(({ id, text, match }) => (
         <p key={id}>
           <b>
             <bdi>{w.appeared(match.name)}</bdi>
@@ -229,7 +241,7 @@ function Notices() {
           <button
             type="button"
             class="link"
-            onClick={() => (found.value = found.value.filter(each => each.id !== id))}
+            onClick={() => (wantMatches.value = wantMatches.value.filter(each => each.id !== id))}
           >
             {w.close}
           </button>

@@ -8,8 +8,8 @@ import { nameOf, status } from './api/live.ts'
 import { useAttempt } from './ui/attempt.ts'
 import { type Colours, colours } from './ui/colours.ts'
 import { Dialog } from './ui/parts.tsx'
-import { go } from './ui/places.ts'
-import { LANGUAGES, language, speak, words } from './words/words.ts'
+import { navigate } from './ui/routes.ts'
+import { LANGUAGES, language, setLanguage, words } from './words/words.ts'
 
 export function Settings({ onClose }: { onClose(): void }) {
   const w = words.value
@@ -34,7 +34,7 @@ export function Settings({ onClose }: { onClose(): void }) {
           type="button"
           onClick={() => {
             onClose()
-            go('settings')
+            navigate('settings')
           }}
         >
           {w.manage.open}
@@ -42,7 +42,7 @@ export function Settings({ onClose }: { onClose(): void }) {
       )}
       <label>
         {w.languageLabel}
-        <select value={language.value} onChange={({ currentTarget }) => speak(currentTarget.value)}>
+        <select value={language.value} onChange={({ currentTarget }) => setLanguage(currentTarget.value)}>
           {Object.entries(LANGUAGES).map(([name, its]) => (
             <option key={name} value={name} lang={name}>
               {its.language}

@@ -4,7 +4,7 @@
  */
 
 /** @param holders - oldest first. @returns the holders to evict, none or one; undefined when the newcomer is refused */
-export function fairRoom<Holder>(
+export function fairEvictions<Holder>(
   holders: readonly Holder[],
   max: number,
   networkOf: (holder: Holder) => string,

@@ -2,7 +2,7 @@
  * When a pair of peers that is still relayed tries again for a direct path. Pure.
  */
 import { backoffMs } from '../base/backoff.ts'
-import { SAME_IP_MS } from './call-limits.ts'
+import { SAME_IP_MS } from './dial-back-limits.ts'
 
 const MAX_PAUSE_MS = 10 * 60_000
 

@@ -5,7 +5,7 @@
 
 import { backoffMs } from '../base/backoff.ts'
 import type { PeerKey } from '../base/ports.ts'
-import { SAME_IP_MS } from './call-limits.ts'
+import { SAME_IP_MS } from './dial-back-limits.ts'
 
 /** How long an inbound connection counts as proof, ms. */
 const PROOF_MS = 30 * 60_000

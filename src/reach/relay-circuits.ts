@@ -2,7 +2,7 @@
  * Limits the connections that a relay carries at a time. Nobody closes a circuit after use, so idle ones make room for new ones.
  */
 import type { PeerKey } from '../base/ports.ts'
-import { fairRoom } from './fair-share.ts'
+import { fairEvictions } from './fair-share.ts'
 
 export const MAX_CIRCUITS = 512
 /** A class downloads from one peer. */
@@ -23,7 +23,7 @@ export interface Circuit {
 }
 
 /** @param open - oldest first. @returns the circuits to close so that one more fits; undefined when it is refused */
-export function roomFor<Open extends Circuit>(
+export function circuitsToEvict<Open extends Circuit>(
   { ends: [from, to], network }: Omit<Circuit, 'usedAt'>,
   open: Iterable<Open>,
   now: number
@@ -38,7 +38,8 @@ export function roomFor<Open extends Circuit>(
   for (const [max, isRival] of limits) {
     const rivals = all.filter(circuit => isRival(circuit) && !closed.includes(circuit))
     if (rivals.length < max) continue
-    const evicted = idlest(rivals, network, now) ?? fairRoom(rivals, max, each => each.network, network)?.[0]
+    const evicted =
+      idlest(rivals, network, now) ?? fairEvictions(rivals, max, each => each.network, network)?.[0]
     if (evicted === undefined) return undefined
     closed.push(evicted)
   }

@@ -28,7 +28,7 @@ export interface QuotaUse {
 }
 
 /** How long a circuit may last; `ms` absent: as long as its bytes. */
-export interface Grant {
+export interface CircuitAllowance {
   bytes: number
   ms?: number
 }
@@ -49,7 +49,7 @@ export class RelayQuota {
   }
 
   /** For a circuit between two networks. */
-  grant(networks: readonly string[], now: number): Grant {
+  grant(networks: readonly string[], now: number): CircuitAllowance {
     const bytes = Math.floor(Math.min(...this.#buckets(networks, now).map(each => each.available(now))))
     return bytes > LEAST_BYTES ? { bytes } : { bytes: LEAST_BYTES, ms: LEAST_MS }
   }

@@ -3,7 +3,7 @@
  * damage, and the auditor verifies random blocks against the cid, which finds a holder that only claims to have it.
  */
 import { BLOCK_BYTES } from '../wire/limits.ts'
-import type { Holder, KeptFile } from './kept-file.ts'
+import type { Holder, ReplicatedFile } from './replicated-file.ts'
 
 /** What the audits of one holder may cost per `checkMs`. Guesses, small for a home server's disk and line. */
 const BUDGET = { rehashedBytes: 4 * 1024 ** 3, sentBytes: 32 * BLOCK_BYTES, copies: 1_000 }
@@ -27,34 +27,34 @@ export interface BlockRef {
 }
 
 /** A proof ends when it has verified this many bytes or made this many requests. */
-export interface Sample {
+export interface AuditSample {
   bytes: number
   requests: number
 }
 
-export const SAMPLES = {
+export const AUDIT_SAMPLES = {
   /** One block that is not empty. */
   spot: { bytes: 1, requests: 256 },
   /** For holders that do not rehash. */
   wide: { bytes: 16 * BLOCK_BYTES, requests: 1_024 },
   all: { bytes: Infinity, requests: Infinity }
-} as const satisfies Record<string, Sample>
+} as const satisfies Record<string, AuditSample>
 
 /** One copy at another node. */
-export interface Holding {
-  file: KeptFile
+export interface RemoteReplica {
+  file: ReplicatedFile
   holder: Holder
 }
 
 /** The interval between two audits of each copy at one holder: `checkMs`, stretched to keep within the budget. */
-export function auditIntervalMs(held: readonly Holding[], checkMs: number): number {
+export function auditIntervalMs(held: readonly RemoteReplica[], checkMs: number): number {
   let rehashed = 0
   let sent = 0
   for (const { file, holder } of held) {
     const { size, copies } = file.order
     // The author and all other holders audit it.
     rehashed += size * copies
-    sent += Math.min(size, holder.isSampledOnly === true ? SAMPLES.wide.bytes : BLOCK_BYTES)
+    sent += Math.min(size, holder.isSampledOnly === true ? AUDIT_SAMPLES.wide.bytes : BLOCK_BYTES)
   }
   return (
     checkMs *
@@ -72,7 +72,7 @@ export function isAuditDue(
 }
 
 /** The copies that a holder rehashes on its own, because their authors are away or never ask. */
-export function unaudited<File extends KeptFile>(
+export function unaudited<File extends ReplicatedFile>(
   copies: readonly File[],
   now: number,
   checkMs: number

@@ -1,31 +1,37 @@
 export {
+  AUDIT_SAMPLES,
   type Audit,
+  type AuditSample,
   auditIntervalMs,
   type BlockRef,
-  type Holding,
   isAuditDue,
-  SAMPLES,
-  type Sample,
+  type RemoteReplica,
   unaudited
 } from './audit.ts'
+export { REPLICA_DEFAULTS, type ReplicaOptions } from './options.ts'
+export { chooseHolders, type HolderCandidate, inPlacementOrder } from './placement.ts'
 export {
   addHolder,
-  copiesElsewhere,
-  dutiesOf,
-  endOf,
+  expiryReasonOf,
   type Holder,
+  isInProgress,
   isSource,
   isSurplus,
-  isUnderWay,
   isVerified,
-  type KeptFile,
   keyOf,
-  type OwnCopy,
-  onAnswer,
-  onSilence
-} from './kept-file.ts'
-export { REPLICA_DEFAULTS, type ReplicaOptions } from './options.ts'
-export { type Candidate, inOrder, placesFor } from './placement.ts'
-export { type Claim, judgeOffer, MAX_COPIES_HELD, type Pledge, sizeOf } from './pledge.ts'
+  type OwnReplica,
+  onResponse,
+  onSilence,
+  type ReplicatedFile,
+  remoteReplicaCount,
+  repairPlanOf
+} from './replicated-file.ts'
 export { StallWatch } from './stall-watch.ts'
-export { type Version, versionsOf, withOrigin } from './versions.ts'
+export {
+  checkCapacity,
+  MAX_REPLICAS_HELD,
+  type StorageClaim,
+  type StorageQuota,
+  sizeOf
+} from './storage-quota.ts'
+export { type PutVersion, versionsOf, withOrigin } from './versions.ts'

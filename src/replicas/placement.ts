@@ -6,18 +6,18 @@
  */
 import { hash } from 'node:crypto'
 import type { PeerKey } from '../base/ports.ts'
-import type { Order } from '../wire/replica-message.ts'
+import type { ReplicaOrder } from '../wire/replica-message.ts'
 
-export interface Candidate {
+export interface HolderCandidate {
   peer: PeerKey
   /** The /24 or /48 of a stranger; undefined for peers of the LAN, and for those that the owner named. */
   group: string | undefined
 }
 
 /** Peers in the order in which they are to hold a file. */
-export function inOrder<Peer extends { peer: PeerKey }>(
+export function inPlacementOrder<Peer extends { peer: PeerKey }>(
   peers: readonly Peer[],
-  { cid, salt }: Pick<Order, 'cid' | 'salt'>
+  { cid, salt }: Pick<ReplicaOrder, 'cid' | 'salt'>
 ): Peer[] {
   const salted = `${cid} ${Buffer.from(salt).toString('hex')}`
   return peers
@@ -31,13 +31,13 @@ export function inOrder<Peer extends { peer: PeerKey }>(
  *
  * @param taken - groups of those who hold it already
  */
-export function placesFor<Known extends Candidate>(
-  order: Pick<Order, 'cid' | 'salt'>,
+export function chooseHolders<Known extends HolderCandidate>(
+  order: Pick<ReplicaOrder, 'cid' | 'salt'>,
   candidates: readonly Known[],
   taken: ReadonlySet<string> = new Set()
 ): Known[] {
   const groups = new Set(taken)
-  return inOrder(candidates, order).filter(({ group }) => {
+  return inPlacementOrder(candidates, order).filter(({ group }) => {
     if (group === undefined) return true
     const isFree = !groups.has(group)
     groups.add(group)

@@ -3,8 +3,8 @@
  */
 import type { PeerKey } from '../base/ports.ts'
 import { BLOCK_BYTES } from '../wire/limits.ts'
-import type { KeptFile } from './kept-file.ts'
 import type { ReplicaOptions } from './options.ts'
+import type { ReplicatedFile } from './replicated-file.ts'
 
 export class StallWatch {
   /** For each holder with copies on their way: the most that it has reported, and when. */
@@ -15,7 +15,7 @@ export class StallWatch {
    * count together, because a holder fetches a few at a time.
    */
   stalled(
-    files: readonly KeptFile[],
+    files: readonly ReplicatedFile[],
     now: number,
     { reserveMs }: Pick<ReplicaOptions, 'reserveMs'>
   ): PeerKey[] {

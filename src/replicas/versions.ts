@@ -2,13 +2,13 @@
  * Versions of a path. They are derived from the signed orders alone, so holders and an author with a recovered list agree.
  */
 import { MAX_ORIGINS, MAX_ORIGINS_BYTES } from '../wire/limits.ts'
-import type { Origin } from '../wire/replica-order.ts'
-import type { KeptFile } from './kept-file.ts'
+import type { PutOrigin } from '../wire/replica-order.ts'
+import type { ReplicatedFile } from './replicated-file.ts'
 
 /** Encoded size of an origin without its name, at most. */
 const ORIGIN_BYTES = 25
 
-export interface Version {
+export interface PutVersion {
   name: string
   /** ms since the epoch. */
   putAt: number
@@ -22,9 +22,9 @@ export interface Version {
  * @param newest - the latest `putAt` of a path among the orders of the same author
  */
 export function versionsOf(
-  { order, copy, authorHeardAt }: KeptFile,
+  { order, copy, authorHeardAt }: ReplicatedFile,
   newest: (pathId: string) => number
-): Version[] {
+): PutVersion[] {
   // At the author, `authorHeardAt` stays at the time of the first put.
   if (order.origins === undefined)
     return [{ name: order.name, putAt: copy?.since ?? authorHeardAt, isOld: false }]
@@ -32,7 +32,7 @@ export function versionsOf(
 }
 
 /** Adds or renews an origin. Undefined when the order has no room for it. */
-export function withOrigin(origins: readonly Origin[], origin: Origin): Origin[] | undefined {
+export function withOrigin(origins: readonly PutOrigin[], origin: PutOrigin): PutOrigin[] | undefined {
   const all = [...origins.filter(({ pathId }) => pathId !== origin.pathId), origin]
   const bytes = all.reduce((sum, { name }) => sum + ORIGIN_BYTES + Buffer.byteLength(name), 0)
   return all.length <= MAX_ORIGINS && bytes <= MAX_ORIGINS_BYTES ? all : undefined

@@ -3,7 +3,13 @@
  */
 import { StrikeWindow } from '../base/strike-window.ts'
 import { type BucketRate, TokenBucket } from '../base/token-bucket.ts'
-import { COPY_SHARE, OWN_RESERVE, SENDER_SHARE, STRIKE_FACTOR, STRIKE_WINDOW_MS } from './constants.ts'
+import {
+  FORWARD_SHARE,
+  OWN_QUERY_RESERVE,
+  SENDER_SHARE,
+  STRIKE_FACTOR,
+  STRIKE_WINDOW_MS
+} from './constants.ts'
 
 /** The rates of one link, as the engine asks for them. */
 export type LinkRates = Pick<
@@ -54,9 +60,9 @@ export class NeighbourRates {
 
   /** Most that one copy may cost now; 0: it cannot be sent. Forwarded copies leave a reserve for our own. */
   sendable(own: boolean, now: number): number {
-    const reserve = own ? 0 : OWN_RESERVE * SENDER_SHARE * this.#rate.burst
+    const reserve = own ? 0 : OWN_QUERY_RESERVE * SENDER_SHARE * this.#rate.burst
     const available = this.#sent.available(now) - reserve
-    return available < 1 ? 0 : Math.max(1, Math.floor(available * COPY_SHARE))
+    return available < 1 ? 0 : Math.max(1, Math.floor(available * FORWARD_SHARE))
   }
 
   spend(cost: number, now: number): void {

@@ -19,12 +19,12 @@ export const MAX_WRONG_TAGS = 5
 const ASK_RATE: Readonly<BucketRate> = { perSecond: 2, burst: 20 }
 
 /** Peers that can get what one code is for, when it is kept for several. */
-export const MAX_TAKERS = 1_000
+export const MAX_RECEIVERS = 1_000
 
 /** `wrong`: the secret; `busy`: all tries are taken now; `used`: by somebody else; `over`: it is no code any more. */
 export type Refusal = 'wrong' | 'busy' | 'used' | 'over'
 
-export interface Ask {
+export interface ExchangeRequest {
   sid: Uint8Array
   share: Uint8Array
 }
@@ -35,8 +35,8 @@ export interface Parties {
 }
 
 /** The asker's side of one run. */
-export class Asking {
-  readonly ask: Ask
+export class ExchangeInitiator {
+  readonly ask: ExchangeRequest
   readonly #scalar: Uint8Array
   readonly #parties: Parties
   #expected: Uint8Array | undefined
@@ -104,13 +104,13 @@ export class CodeGuard {
   }
 
   /** Gives our share, and takes a try. @throws CpaceError for a share that is none */
-  onAsk(asker: PeerKey, { sid, share }: Ask, now: number): Uint8Array | Refusal {
+  onAsk(asker: PeerKey, { sid, share }: ExchangeRequest, now: number): Uint8Array | Refusal {
     const { secret, self, keep, endsAt, random } = this.#options
     if (this.isGuessed || now >= endsAt) return 'over'
     if (!keep && this.#takers.size > 0 && !this.#takers.has(asker)) return 'used'
     const isFull =
       this.#wrong + this.#runs.size >= MAX_WRONG_TAGS ||
-      (this.#takers.size >= MAX_TAKERS && !this.#takers.has(asker))
+      (this.#takers.size >= MAX_RECEIVERS && !this.#takers.has(asker))
     if (isFull || this.#runs.has(asker) || !this.#rate.take(1, now)) return 'busy'
     const scalar = sampleScalar(random)
     const ours = shareOf(scalar, inputs(secret, sid))

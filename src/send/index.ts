@@ -13,5 +13,5 @@ export {
   topicOf
 } from './code.ts'
 export { CpaceError } from './cpace.ts'
-export { Asking, CodeGuard, MAX_WRONG_TAGS } from './exchange.ts'
-export { judgeReceipt, type Verdict } from './receipt.ts'
+export { CodeGuard, ExchangeInitiator, MAX_WRONG_TAGS } from './exchange.ts'
+export { classifyReceipt, type DeliveryVerdict } from './receipt.ts'

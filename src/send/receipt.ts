@@ -1,14 +1,20 @@
 /**
  * What a receiver's report proves.
  */
-import type { Receipt } from '../wire/send-message.ts'
+import type { DeliveryReceipt } from '../wire/send-message.ts'
 
 /**
  * - `partial`: it finished, but chose not to save some files
  * - `no-empty-folders`: it saved every file, but its version drops empty folders
  * - `unverified`: its version reports a file that it skipped as received
  */
-export type Verdict = 'receiving' | 'arrived' | 'failed' | 'partial' | 'no-empty-folders' | 'unverified'
+export type DeliveryVerdict =
+  | 'receiving'
+  | 'arrived'
+  | 'failed'
+  | 'partial'
+  | 'no-empty-folders'
+  | 'unverified'
 
 export interface ReceiptContext {
   /** Bytes that were offered. */
@@ -18,7 +24,10 @@ export interface ReceiptContext {
   hasStarted: boolean
 }
 
-export function judgeReceipt({ bytes, all, outcome }: Receipt, context: ReceiptContext): Verdict {
+export function classifyReceipt(
+  { bytes, all, outcome }: DeliveryReceipt,
+  context: ReceiptContext
+): DeliveryVerdict {
   if (outcome === 'failed' || outcome === 'corrupt') return 'failed'
   if (outcome === 'partial') return 'partial'
   if (!all) return 'receiving'

@@ -5,7 +5,7 @@
  * contacts that a node remembers are dead.
  */
 import { refreshMs } from '../search/word-index/index.ts'
-import { unit } from './chance.ts'
+import { uniform } from './hashed-random.ts'
 
 /** Time between two signs of life that a node has of a contact. */
 export const CONTACT_CHECK_MS = 15 * 60_000
@@ -39,19 +39,19 @@ export class Churn {
   /** How long a node has been there. */
   ageMs(node: number): number {
     const { seed, sessionMs } = this.#options
-    return -sessionMs * Math.log(unit(seed, node, 1))
+    return -sessionMs * Math.log(uniform(seed, node, 1))
   }
 
   /** Whether `node` still remembers a contact: a dead one until it is checked. */
   remembers(node: number, contact: number): boolean {
     if (this.isAlive(contact)) return true
-    const leftAgo = unit(this.#options.seed, contact, 2)
-    return unit(this.#options.seed ^ 3, node, contact) > leftAgo
+    const leftAgo = uniform(this.#options.seed, contact, 2)
+    return uniform(this.#options.seed ^ 3, node, contact) > leftAgo
   }
 
   /** Time since a provider said the words of a key again. */
   publishedAgoMs(provider: number, key: number): number {
-    return Math.min(this.ageMs(provider), unit(this.#options.seed ^ 4, provider, key) * this.refreshMs)
+    return Math.min(this.ageMs(provider), uniform(this.#options.seed ^ 4, provider, key) * this.refreshMs)
   }
 
   /** Whether somebody who was there so long ago has left since. */

@@ -4,22 +4,22 @@
 import type { ParsedQuery } from '../catalog/index.ts'
 import type { LookupHandlers } from '../search/index.ts'
 import {
-  askTimeoutMs,
   lookupKeys,
   lookupWords,
   MAX_COUNTED_FREQUENCY,
   MAX_WALK_CANDIDATES,
-  RemoteLookup
+  RemoteLookup,
+  requestTimeoutMs
 } from '../search/word-index/index.ts'
-import type { Matches } from './matches.ts'
-import { wordNumber } from './names.ts'
+import type { QueryMatches } from './query-matches.ts'
 import type { Requests } from './requests.ts'
-import { askServer, type ServerAnswer } from './server-answer.ts'
+import { queryServer, type ServerResponse } from './server-query.ts'
+import { wordNumber } from './virtual-names.ts'
 
 export interface IndexStageOptions {
   requests: Requests
   query: ParsedQuery
-  matches: Matches
+  matches: QueryMatches
   handlers: LookupHandlers
   signal: AbortSignal
 }
@@ -46,7 +46,7 @@ export class IndexStage {
       return key
     })
     const known = [...new Set(keys.flatMap(key => contacts.nearest(asker, key, KNOWN_SERVERS)))]
-    const timeoutMs = (peer: number): number => askTimeoutMs(requests.link(peer))
+    const timeoutMs = (peer: number): number => requestTimeoutMs(requests.link(peer))
     this.#lookup = new RemoteLookup({
       keys,
       space: places,
@@ -63,7 +63,7 @@ export class IndexStage {
     if (this.#hasEnded || signal.aborted) return
     for (const { peer, key } of this.#lookup.next(requests.now)) {
       const keyWords = this.#wordsOfKey.get(key) ?? []
-      askServer(
+      queryServer(
         requests,
         peer,
         { query, matches, keyWords },
@@ -78,7 +78,7 @@ export class IndexStage {
     handlers.onDone(this.#lookup.holders)
   }
 
-  #onAnswered(peer: number, key: number, { hits, full, closer }: ServerAnswer, bytes: number): void {
+  #onAnswered(peer: number, key: number, { hits, full, closer }: ServerResponse, bytes: number): void {
     const { requests, handlers } = this.#options
     const found = handlers.onHits(requests.world.names.peerOf(peer), hits, bytes)
     this.#lookup.onAnswer(peer, key, { found, full, closer })

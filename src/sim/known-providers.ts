@@ -6,7 +6,7 @@
  */
 import { CACHE_LIMITS, type CacheLimits } from '../catalog/index.ts'
 import { MAX_HEAD_HOPS } from '../wire/limits.ts'
-import { mixed } from './chance.ts'
+import { hash32 } from './hashed-random.ts'
 import type { Graph } from './topology.ts'
 
 export interface KnownProvidersOptions {
@@ -19,7 +19,7 @@ export interface KnownProvidersOptions {
   limits?: CacheLimits
 }
 
-export interface KnownHead {
+export interface SimulatedHead {
   provider: number
   isCached: boolean
   hops: number
@@ -73,7 +73,7 @@ export class KnownProviders {
   }
 
   /** The providers that `node` knows of: its neighbours, those that it caches, and the largest of the others. */
-  headsAt(node: number): KnownHead[] {
+  headsAt(node: number): SimulatedHead[] {
     const { graph } = this.#options
     // In a large network the walk ends with the cache, and the other providers count as far away.
     const minRoom = this.#providers().length > this.limits.maxUncachedHeads ? 1 : 0
@@ -85,7 +85,7 @@ export class KnownProviders {
       .values()
       .filter(provider => !taken.has(provider))
       .take(this.limits.maxUncachedHeads)
-    const farOf = (provider: number): KnownHead => ({
+    const farOf = (provider: number): SimulatedHead => ({
       provider,
       isCached: false,
       hops: MAX_HEAD_HOPS,
@@ -118,16 +118,16 @@ export class KnownProviders {
    * Providers by distance, as far as pages travel, or until less than `minRoom` entries fit. The heads of equally far ones
    * come in another order at each node.
    */
-  #nearby(node: number, minRoom = 0): KnownHead[] {
+  #nearby(node: number, minRoom = 0): SimulatedHead[] {
     const { graph, seed, entriesOf } = this.#options
     const walk = ++this.#walk
-    const heads: KnownHead[] = []
+    const heads: SimulatedHead[] = []
     let room = this.#capacity
     let ring = Array.from(graph.neighboursOf(node), via => ({ provider: via, via }))
     for (const provider of [node, ...graph.neighboursOf(node)]) this.#met[provider] = walk
     for (let hops = 1; hops <= MAX_HEAD_HOPS && ring.length > 0; hops++) {
       for (let i = 0; i < ring.length; i++) {
-        const j = i + (mixed(seed, node, i) % (ring.length - i))
+        const j = i + (hash32(seed, node, i) % (ring.length - i))
         const drawn = ring[j]!
         ring[j] = ring[i]!
         ring[i] = drawn

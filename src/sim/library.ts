@@ -11,11 +11,11 @@
 import { firstIndex } from '../base/first-index.ts'
 import type { Random } from '../base/ports.ts'
 import { seededRandom } from '../base/random.ts'
-import { mixed, normalOf } from './chance.ts'
-import { Lists } from './lists.ts'
+import { hash32, normalOf } from './hashed-random.ts'
 import type { WorldOptions } from './options.ts'
+import { PackedLists } from './packed-lists.ts'
 
-export interface LibraryOptions extends Pick<WorldOptions, 'nodes' | 'filesPerNode'> {
+export interface SimLibraryOptions extends Pick<WorldOptions, 'nodes' | 'filesPerNode'> {
   random: Random
 }
 
@@ -34,7 +34,7 @@ const HEAVY = { median: 3_000, spread: 2, most: 1_000_000 }
 /** Of these, the copies that are stored for each node, on average. */
 const SAMPLE_PER_NODE = 30
 
-export class Library {
+export class SimLibrary {
   readonly nodes: number
   /** Those that are stored. */
   readonly files: number
@@ -43,9 +43,9 @@ export class Library {
   /** Most copies that a file may have. */
   readonly mostCopies: number
   readonly #words: Uint32Array
-  readonly #holders: Lists
-  readonly #filesOfNode: Lists
-  readonly #filesOfWord: Lists
+  readonly #holders: PackedLists
+  readonly #filesOfNode: PackedLists
+  readonly #filesOfWord: PackedLists
   readonly #wordUpTo = sums(WORDS, i => 1 / (i + WORD_OFFSET))
   readonly #shareUpTo: Float64Array
   readonly #isHeavy: boolean
@@ -54,7 +54,7 @@ export class Library {
   readonly #generated: Array<{ words: Uint32Array; holders: Uint32Array }> = []
   readonly #generatedFor = new Map<string, number[]>()
 
-  constructor(options: LibraryOptions) {
+  constructor(options: SimLibraryOptions) {
     const { nodes, filesPerNode, random } = options
     this.nodes = nodes
     this.mostCopies = Math.max(2, Math.floor(nodes * MOST_COPIES))
@@ -70,11 +70,11 @@ export class Library {
     )
     this.scale = this.#isHeavy ? Math.max(1, total / stored) : 1
     this.files = copies.files
-    this.#holders = new Lists(copies.file, copies.node, copies.files)
-    this.#filesOfNode = new Lists(copies.node, copies.file, options.nodes)
+    this.#holders = new PackedLists(copies.file, copies.node, copies.files)
+    this.#filesOfNode = new PackedLists(copies.node, copies.file, options.nodes)
     this.#words = drawWords(copies.files, this.#wordUpTo, random)
     const fileOfWord = Uint32Array.from(this.#words, (_, i) => Math.floor(i / WORDS_PER_FILE))
-    this.#filesOfWord = new Lists(this.#words, fileOfWord, WORDS)
+    this.#filesOfWord = new PackedLists(this.#words, fileOfWord, WORDS)
     this.#seed = this.#words[0] ?? 0
   }
 
@@ -128,7 +128,7 @@ export class Library {
     const key = String(words)
     const known = this.#generatedFor.get(key)
     if (known !== undefined) return known
-    const random = seededRandom(words.reduce((seed, word) => mixed(seed, word, 0), this.#seed))
+    const random = seededRandom(words.reduce((seed, word) => hash32(seed, word, 0), this.#seed))
     const unstored = (this.#shareUpTo.at(-1) as number) * (1 - 1 / this.scale)
     // Each further word has one place less in the name.
     const expected = words.reduce(

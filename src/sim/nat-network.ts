@@ -3,8 +3,8 @@
  */
 import type { Random } from '../base/ports.ts'
 import { sample } from '../base/random.ts'
-import { fairRoom } from '../reach/fair-share.ts'
-import { MAX_PUBLIC_NEIGHBOURS, MAX_RESERVATIONS, RESERVATIONS_PER_GUEST } from '../reach/limits.ts'
+import { fairEvictions } from '../reach/fair-share.ts'
+import { MAX_PUBLIC_NEIGHBOURS, MAX_RESERVATIONS, RESERVATIONS_PER_CLIENT } from '../reach/limits.ts'
 import { MAX_REFERRALS } from '../wire/limits.ts'
 import type { Routers } from './routers.ts'
 import { Graph, MIN_DEGREE } from './topology.ts'
@@ -79,7 +79,7 @@ export class NatNetwork {
     const relays = this.#reservations[guest] as number[]
     const untried = this.#dialled[guest] as number[]
     const evicted: number[] = []
-    while (relays.length < RESERVATIONS_PER_GUEST && untried.length > 0) {
+    while (relays.length < RESERVATIONS_PER_CLIENT && untried.length > 0) {
       evicted.push(
         ...(this.#admit(this.#reservations, MAX_RESERVATIONS, untried.shift() as number, guest) ?? [])
       )
@@ -91,7 +91,7 @@ export class NatNetwork {
   #admit(slots: number[][], max: number, host: number, newcomer: number): number[] | undefined {
     const networkOf = (node: number): string => this.#networks[node] as string
     const held = slots[host] as number[]
-    const evicted = fairRoom(held, max, networkOf, networkOf(newcomer))
+    const evicted = fairEvictions(held, max, networkOf, networkOf(newcomer))
     if (evicted === undefined) return undefined
     for (const loser of evicted) {
       held.splice(held.indexOf(loser), 1)

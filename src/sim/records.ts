@@ -13,11 +13,11 @@ import {
   MAX_FOUND,
   RECORD_LIFE_REFRESHES
 } from '../search/word-index/index.ts'
-import { unit } from './chance.ts'
 import type { Churn } from './churn.ts'
-import type { Matches } from './matches.ts'
-import type { Places } from './places.ts'
-import { Published } from './published.ts'
+import { uniform } from './hashed-random.ts'
+import type { KeySpace } from './key-space.ts'
+import { PublishedRecords } from './published-records.ts'
+import type { QueryMatches } from './query-matches.ts'
 import { NO_LOAD, recordLoads, type ServerLoad } from './record-load.ts'
 import type { World } from './world.ts'
 
@@ -36,9 +36,9 @@ interface KeyFacts {
 
 export class Records {
   readonly #world: World
-  readonly #places: Places
+  readonly #places: KeySpace
   readonly #churn: Churn
-  readonly #published: Published
+  readonly #published: PublishedRecords
   readonly #facts = new Map<number, KeyFacts>()
   /** By key and provider. */
   readonly #holders = new Map<string, ReadonlyMap<number, number>>()
@@ -47,11 +47,11 @@ export class Records {
   #publishedFiles: number | undefined
   #loads: ReadonlyMap<number, ServerLoad> | undefined
 
-  constructor(options: { world: World; places: Places; churn: Churn }) {
+  constructor(options: { world: World; places: KeySpace; churn: Churn }) {
     this.#world = options.world
     this.#places = options.places
     this.#churn = options.churn
-    this.#published = new Published(options.world.library)
+    this.#published = new PublishedRecords(options.world.library)
   }
 
   /** Forgets what was worked out for the keys of a query. */
@@ -81,7 +81,7 @@ export class Records {
   /** What a server tells of the matches of a query, as an `IndexHolder` would. */
   find(
     node: number,
-    matches: Matches,
+    matches: QueryMatches,
     keyWords: readonly number[]
   ): { hits: FoundItem<number, number>[]; full: boolean } {
     const key = this.#places.keyOf(keyWords)
@@ -103,11 +103,11 @@ export class Records {
     const holders = this.#world.library.holdersOf(file)
     const { accepted } = this.loadOf(node)
     // With many providers it is not always the same ones that came first.
-    const first = Math.floor(unit(this.#seed, key, file) * holders.length)
+    const first = Math.floor(uniform(this.#seed, key, file) * holders.length)
     for (let i = 0; i < holders.length && providers.length < HOLDER_LIMITS.providersPerCid; i++) {
       const provider = holders[(first + i) % holders.length] as number
       // Whether a server has room depends on when the record arrives, which is the same time at all holders.
-      if (accepted < 1 && unit(this.#seed ^ ~file, key, provider) >= accepted) continue
+      if (accepted < 1 && uniform(this.#seed ^ ~file, key, provider) >= accepted) continue
       if (this.#isOffered(provider, key, facts, file) && this.#holdersOf(key, facts, provider).has(node)) {
         providers.push(provider)
       }
@@ -127,7 +127,7 @@ export class Records {
   }
 
   #isTaken(provider: number, key: number, offered: number, file: number): boolean {
-    return unit(this.#seed ^ file, key, provider) * offered < HOLDER_LIMITS.perKey
+    return uniform(this.#seed ^ file, key, provider) * offered < HOLDER_LIMITS.perKey
   }
 
   /** Whether some file of a provider had no place under a word: then it says all that have it under pairs. */
@@ -176,7 +176,7 @@ export class Records {
     const wereThere = near.filter(server => server !== provider && this.#churn.ageMs(server) >= agoMs)
     let next = 0
     for (let place = 0; place < HOLDERS_PER_KEY; place++) {
-      const chance = unit(this.#seed ^ (times * HOLDERS_PER_KEY + place + 1), key, provider)
+      const chance = uniform(this.#seed ^ (times * HOLDERS_PER_KEY + place + 1), key, provider)
       if (this.#churn.hasLeftSince(agoMs, chance)) continue
       const holder = wereThere[next++]
       if (holder !== undefined) yield holder

@@ -1,9 +1,9 @@
 /**
  * Which virtual nodes are behind NAT, and behind what kind of router. The mix is an assumption, not a measurement.
  */
-import { mixed, unit } from './chance.ts'
+import { hash32, uniform } from './hashed-random.ts'
 
-export type Router = 'none' | 'mapping' | 'punchable' | 'symmetric'
+export type RouterType = 'none' | 'mapping' | 'punchable' | 'symmetric'
 
 /** Shares of the guests. */
 export const ROUTER_MIX = { mapping: 0.2, punchable: 0.65, symmetric: 0.15 } as const
@@ -27,9 +27,9 @@ export class Routers {
     return Math.floor((node + 1) * this.#nat) === Math.floor(node * this.#nat)
   }
 
-  routerOf(node: number): Router {
+  routerOf(node: number): RouterType {
     if (this.isPublic(node)) return 'none'
-    const draw = unit(this.#seed, node, 0)
+    const draw = uniform(this.#seed, node, 0)
     if (draw < ROUTER_MIX.mapping) return 'mapping'
     return draw < ROUTER_MIX.mapping + ROUTER_MIX.punchable ? 'punchable' : 'symmetric'
   }
@@ -43,9 +43,10 @@ export class Routers {
   networkOf(node: number): string {
     const { share, guests } = SHARED_ADDRESSES
     const router = this.routerOf(node)
-    if (router === 'none' || router === 'mapping' || unit(this.#seed, node, 1) >= share) return String(node)
+    if (router === 'none' || router === 'mapping' || uniform(this.#seed, node, 1) >= share)
+      return String(node)
     const groups = Math.ceil((this.#nodes * this.#nat * ROUTER_MIX[router] * share) / guests)
-    return `${router} ${mixed(this.#seed, node, 2) % groups}`
+    return `${router} ${hash32(this.#seed, node, 2) % groups}`
   }
 
   /** Whether two connected nodes get a direct path: by a dial, a dial-back or hole punching. */

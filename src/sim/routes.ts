@@ -6,7 +6,7 @@
  */
 import { DEFAULT_RELAY_BYTES } from '../reach/limits.ts'
 import { RelayQuota } from '../reach/relay-quota.ts'
-import { unit } from './chance.ts'
+import { uniform } from './hashed-random.ts'
 import type { NatNetwork } from './nat-network.ts'
 import type { World } from './world.ts'
 
@@ -44,7 +44,7 @@ export class Routes {
       this.#addressAgeMs.get(provider) ??
       Math.min(
         churn.ageMs(provider),
-        unit(this.#world.saltedSeed('routers'), provider, 3) * DHT_SELF_QUERY_MS
+        uniform(this.#world.saltedSeed('routers'), provider, 3) * DHT_SELF_QUERY_MS
       )
     // A relay that joined after the addresses were recorded replaces one that has left.
     return this.#nat.reservationsOf(provider).find(relay => churn.ageMs(relay) >= ageMs)

@@ -1,13 +1,13 @@
 /**
  * The ways of searching that are compared.
  */
-import type { FloodLimits, SessionOptions } from '../search/index.ts'
+import type { FloodLimits, SearchSessionOptions } from '../search/index.ts'
 import { MAX_QUERY_REACH } from '../wire/limits.ts'
 
 /** How a virtual node searches. */
 export interface Strategy {
   name: string
-  session: Pick<SessionOptions, 'strategy' | 'ttl'> & { wide?: true }
+  session: Pick<SearchSessionOptions, 'strategy' | 'ttl'> & { wide?: true }
   /** It continues until there are no more results. */
   isExhaustive?: true
   /** The number of providers from which a network counts as large, if not the node's own. */

@@ -2,18 +2,18 @@
  * Who is linked with whom among very many nodes.
  */
 import type { Random } from '../base/ports.ts'
-import { Lists } from './lists.ts'
 import type { TopologyName } from './options.ts'
+import { PackedLists } from './packed-lists.ts'
 
 export class Graph {
   readonly nodes: number
-  readonly #neighbours: Lists
+  readonly #neighbours: PackedLists
 
   /** @param edges - both ends one after the other; none twice */
   constructor(nodes: number, edges: readonly number[]) {
     this.nodes = nodes
     const others = Uint32Array.from(edges, (_, i) => edges[i ^ 1] as number)
-    this.#neighbours = new Lists(Uint32Array.from(edges), others, nodes)
+    this.#neighbours = new PackedLists(Uint32Array.from(edges), others, nodes)
   }
 
   neighboursOf(node: number): Uint32Array {

@@ -21,7 +21,7 @@ export interface InFlight {
 }
 
 /** Which blocks a source has. */
-export type Have = 'all' | Bitset
+export type BlockAvailability = 'all' | Bitset
 
 export class BlockTable {
   readonly size: number
@@ -73,7 +73,7 @@ export class BlockTable {
     return this.#copies?.some((copies, block) => copies > 0 && this.#status[block] === MISSING) === true
   }
 
-  offersMissing(have: Have): boolean {
+  offersMissing(have: BlockAvailability): boolean {
     for (let at = this.#status.indexOf(MISSING); at >= 0; at = this.#status.indexOf(MISSING, at + 1))
       if (have === 'all' || have.has(at)) return true
     return false
@@ -150,7 +150,7 @@ export class BlockTable {
   }
 
   /** Counts a partial source in (`by` 1) or out (-1). Complete sources need not be counted. */
-  countCopies(have: Have, by: 1 | -1): void {
+  countCopies(have: BlockAvailability, by: 1 | -1): void {
     if (have === 'all') return
     for (let i = 0; i < this.size; i++) if (have.has(i)) this.countCopy(i, by)
   }
@@ -162,7 +162,7 @@ export class BlockTable {
    * order. Looks at no more than PICK_STEPS blocks; `next` says where the following search should start.
    * Rarest first: Cohen, "Incentives Build Robustness in BitTorrent" (2003), on piece selection.
    */
-  pickRarest(have: Have, start: number): { block: number | undefined; next: number } {
+  pickRarest(have: BlockAvailability, start: number): { block: number | undefined; next: number } {
     const least = have === 'all' ? 0 : 1
     let best: number | undefined
     let bestCopies = Number.POSITIVE_INFINITY
@@ -194,7 +194,7 @@ export class BlockTable {
    *
    * Looks at no more than PICK_STEPS blocks that it may lack; `next` says where the following search should start.
    */
-  pickFirst(have: Have, from: number): { block: number | undefined; next: number } {
+  pickFirst(have: BlockAvailability, from: number): { block: number | undefined; next: number } {
     const start = Math.max(from, this.#firstMissing)
     const found = this.#status.indexOf(MISSING, start)
     const first = found < 0 ? this.size : found

@@ -30,13 +30,13 @@ export const SILENCE_BYTES = 256 * 1024
 /** Time between two ticks, ms, from which on the silence was ours (sleep, a busy disk) and nobody is blamed. */
 export const OWN_SILENCE_MS = 2_000
 /** How long a block is left to a source that is silent, or whose rate is unknown, before the end game takes it, ms. */
-export const END_GAME_PATIENCE_MS = 1_000
+export const END_GAME_TIMEOUT_MS = 1_000
 /** Sources that are asked for the same block at the end. */
-export const MAX_ASKERS = 2
+export const MAX_END_GAME_SOURCES = 2
 /** Refusals of blocks that a source said it has, after which it is dropped. */
 export const MAX_REFUSALS = 2
 /** When a busy source is asked again, ms: for a place in its queue, and when it named none. */
-export const BUSY_RETRY_PER_PLACE_MS = 500
+export const BUSY_RETRY_PER_POSITION_MS = 500
 export const BUSY_RETRY_MS = 5_000
 export const MAX_BUSY_RETRY_MS = 15_000
 
@@ -74,6 +74,6 @@ export const QUEUE_IDLE_MS = 45_000
  * While others wait, a slot goes to the next when its peer has had all that it asked for and asks for nothing more for
  * this time, ms: longer than a round trip, or who fetches small files one by one would lose it after each.
  */
-export const SLOT_REST_MS = 250
+export const SLOT_GRACE_MS = 250
 /** While others wait, a peer gives its slot back after this time, ms. About 30 blocks at 1 MiB/s. */
-export const SLOT_TURN_MS = 30_000
+export const SLOT_TIME_SLICE_MS = 30_000

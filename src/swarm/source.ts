@@ -3,10 +3,10 @@
  */
 import type { PeerKey } from '../base/ports.ts'
 import { BLOCK_BYTES } from '../wire/limits.ts'
-import type { Have } from './block-table.ts'
+import type { BlockAvailability } from './block-table.ts'
 import {
   DEFAULT_ROUND_TRIP_MS,
-  END_GAME_PATIENCE_MS,
+  END_GAME_TIMEOUT_MS,
   MAX_SILENCE_MS,
   MAX_SMALL_WINDOW,
   MAX_SOURCE_WINDOW,
@@ -17,9 +17,9 @@ import {
 } from './constants.ts'
 import { RateMeter } from './rate-meter.ts'
 
-export interface Source {
+export interface SwarmSource {
   peer: PeerKey
-  have: Have
+  have: BlockAvailability
   /** Typical size of what it is asked for. */
   blockBytes: number
   addedAt: number
@@ -39,12 +39,12 @@ export interface Source {
   cursor: number
 }
 
-export function newSource(
+export function newSwarmSource(
   peer: PeerKey,
-  have: Have,
-  { cursor, blockBytes }: Pick<Source, 'cursor' | 'blockBytes'>,
+  have: BlockAvailability,
+  { cursor, blockBytes }: Pick<SwarmSource, 'cursor' | 'blockBytes'>,
   now: number
-): Source {
+): SwarmSource {
   return {
     peer,
     have,
@@ -62,19 +62,19 @@ export function newSource(
   }
 }
 
-export function hasBlock({ have }: Source, block: number): boolean {
+export function hasBlock({ have }: SwarmSource, block: number): boolean {
   return have === 'all' || have.has(block)
 }
 
 /** Silence after which it is given up, ms. It doubles with each earlier timeout. */
-export function patienceMs({ meter, roundTripMs }: Source, timeouts: number, now: number): number {
+export function silenceTimeoutMs({ meter, roundTripMs }: SwarmSource, timeouts: number, now: number): number {
   const rate = meter.rate(now)
   const expectedMs = rate === 0 ? 0 : (SILENCE_BYTES / rate) * 1000
   return Math.min(MAX_SILENCE_MS, Math.max(MIN_SILENCE_MS * 2 ** timeouts + roundTripMs, expectedMs))
 }
 
 /** Blocks that it should be asked for at once: for one round trip and QUEUE_MS at its rate, and one more to arrive meanwhile. */
-export function windowOf({ meter, roundTripMs, blockBytes }: Source, now: number): number {
+export function windowOf({ meter, roundTripMs, blockBytes }: SwarmSource, now: number): number {
   const rate = meter.rate(now)
   if (rate === 0) return START_WINDOW
   const blocks = (rate * (roundTripMs + QUEUE_MS)) / 1000 / blockBytes
@@ -83,18 +83,23 @@ export function windowOf({ meter, roundTripMs, blockBytes }: Source, now: number
 }
 
 /** Time until it has sent `blocks` more, ms; for an unknown one, what a middling line takes. */
-export function etaMs({ meter, roundTripMs, blockBytes }: Source, blocks: number, now: number): number {
+export function etaMs({ meter, roundTripMs, blockBytes }: SwarmSource, blocks: number, now: number): number {
   const rate = meter.rate(now)
-  return rate === 0 ? END_GAME_PATIENCE_MS / 4 : roundTripMs + ((blocks * blockBytes) / rate) * 1000
+  return rate === 0 ? END_GAME_TIMEOUT_MS / 4 : roundTripMs + ((blocks * blockBytes) / rate) * 1000
 }
 
 /** Time until a block comes that it was asked for at `askedAt`, ms. */
-export function askedEtaMs(source: Source, block: number, askedAt: number, now: number): number {
+export function requestedBlockEtaMs(
+  source: SwarmSource,
+  block: number,
+  askedAt: number,
+  now: number
+): number {
   if (source.meter.rate(now) === 0) {
-    return now - askedAt > END_GAME_PATIENCE_MS ? Number.POSITIVE_INFINITY : 0
+    return now - askedAt > END_GAME_TIMEOUT_MS ? Number.POSITIVE_INFINITY : 0
   }
   // The rate of a fast source that fell silent still looks good for many seconds.
-  if (now - source.heardAt > END_GAME_PATIENCE_MS + etaMs(source, 1, now)) return Number.POSITIVE_INFINITY
+  if (now - source.heardAt > END_GAME_TIMEOUT_MS + etaMs(source, 1, now)) return Number.POSITIVE_INFINITY
   const place = [...source.asked].indexOf(block) + 1
   return Math.max(0, etaMs(source, place, now) - (place === 1 ? now - askedAt : 0))
 }

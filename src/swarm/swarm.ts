@@ -9,13 +9,13 @@ import type { PeerKey, Random } from '../base/ports.ts'
 import { setMostRecent } from '../base/set-most-recent.ts'
 import type { FileRefusal, PieceRun } from '../wire/file-message.ts'
 import { BLOCK_BYTES } from '../wire/limits.ts'
-import { BlockTable, type Have } from './block-table.ts'
+import { type BlockAvailability, BlockTable } from './block-table.ts'
 import {
   BUSY_RETRY_MS,
-  BUSY_RETRY_PER_PLACE_MS,
+  BUSY_RETRY_PER_POSITION_MS,
   CROWD_FORMING_MS,
-  MAX_ASKERS,
   MAX_BUSY_RETRY_MS,
+  MAX_END_GAME_SOURCES,
   MAX_IN_FLIGHT_BLOCKS,
   MAX_REFUSALS,
   MAX_SOURCES,
@@ -26,7 +26,15 @@ import {
   TAKEN_RETRY_MS,
   URGENT_BLOCKS
 } from './constants.ts'
-import { askedEtaMs, etaMs, hasBlock, newSource, patienceMs, type Source, windowOf } from './source.ts'
+import {
+  etaMs,
+  hasBlock,
+  newSwarmSource,
+  requestedBlockEtaMs,
+  type SwarmSource,
+  silenceTimeoutMs,
+  windowOf
+} from './source.ts'
 
 export type SwarmAction =
   | { kind: 'request'; peer: PeerKey; blocks: number[] }
@@ -59,16 +67,16 @@ export interface SwarmOptions {
 }
 
 /** Identifies a reader. One that reads ahead, such as for the next track, sets the order of blocks, but has no priority. */
-export type Reader = symbol | { isAhead: true }
+export type ReaderId = symbol | { isAhead: true }
 
 export class Swarm {
   readonly #table: BlockTable
   readonly #sequential: boolean
   readonly #groupBytes: number | undefined
   readonly #random: Random
-  readonly #sources = new Map<PeerKey, Source>()
+  readonly #sources = new Map<PeerKey, SwarmSource>()
   /** Where somebody reads the file while it comes. */
-  readonly #readers = new Map<Reader, number>()
+  readonly #readers = new Map<ReaderId, number>()
   /** The block that each former source was sending. It can resume there. */
   readonly #interrupted = new Map<PeerKey, number>()
   /** How often each peer has timed out. An overloaded source would only have its work cancelled again and again. */
@@ -128,7 +136,7 @@ export class Swarm {
     const next = this.#urgentPositions()
       .flatMap(position => Array.from({ length: URGENT_BLOCKS }, (_, i) => position + i))
       .filter(block => block < this.#table.size)
-    const isAwaited = (source: Source): boolean =>
+    const isAwaited = (source: SwarmSource): boolean =>
       next.some(block => (this.#table.isMissing(block) ? hasBlock(source, block) : source.asked.has(block)))
     return [...this.#sources.values()].flatMap(source => (isAwaited(source) ? source.peer : []))
   }
@@ -145,7 +153,7 @@ export class Swarm {
   }
 
   /** False: it is one already, or there are enough. */
-  addSource(peer: PeerKey, have: Have, now: number): boolean {
+  addSource(peer: PeerKey, have: BlockAvailability, now: number): boolean {
     if (this.#sources.has(peer) || this.#sources.size >= MAX_SOURCES) return false
     this.#table.countCopies(have, 1)
     const cursor = this.#sequential
@@ -153,7 +161,7 @@ export class Swarm {
       : (this.#interrupted.get(peer) ?? Math.floor(this.#random.next() * this.#table.size))
     this.#sources.set(
       peer,
-      newSource(peer, have, { cursor, blockBytes: this.#groupBytes ?? BLOCK_BYTES }, now)
+      newSwarmSource(peer, have, { cursor, blockBytes: this.#groupBytes ?? BLOCK_BYTES }, now)
     )
     return true
   }
@@ -170,7 +178,7 @@ export class Swarm {
   }
 
   /** A partial source told what it has now. */
-  onHave(peer: PeerKey, have: Have): void {
+  onHave(peer: PeerKey, have: BlockAvailability): void {
     const source = this.#sources.get(peer)
     if (source === undefined) return
     this.#table.countCopies(source.have, -1)
@@ -191,12 +199,12 @@ export class Swarm {
   }
 
   /** Somebody reads from `block` on, until `endReading`: what lies there is fetched before all else. */
-  readAt(reader: Reader, block: number): void {
+  readAt(reader: ReaderId, block: number): void {
     this.#readers.set(reader, block)
     if (typeof reader === 'symbol' && this.#table.isMissing(block)) this.#makeWay()
   }
 
-  endReading(reader: Reader): void {
+  endReading(reader: ReaderId): void {
     this.#readers.delete(reader)
   }
 
@@ -268,7 +276,7 @@ export class Swarm {
       if (source.asked.delete(block)) this.#table.release(block, peer)
     }
     if (reason === 'busy') {
-      const waitMs = position === undefined ? BUSY_RETRY_MS : BUSY_RETRY_PER_PLACE_MS * (1 + position)
+      const waitMs = position === undefined ? BUSY_RETRY_MS : BUSY_RETRY_PER_POSITION_MS * (1 + position)
       source.busyUntil = now + Math.min(waitMs, MAX_BUSY_RETRY_MS)
       source.position = position
       return
@@ -299,7 +307,7 @@ export class Swarm {
     this.#forgiveOwnSilence(now)
     for (const source of [...this.#sources.values()]) {
       const timeouts = this.#timeouts.get(source.peer) ?? 0
-      if (source.asked.size === 0 || now - source.heardAt <= patienceMs(source, timeouts, now)) continue
+      if (source.asked.size === 0 || now - source.heardAt <= silenceTimeoutMs(source, timeouts, now)) continue
       setMostRecent(this.#timeouts, source.peer, timeouts + 1, MAX_SOURCES)
       this.#drop(source.peer, 'timeout')
     }
@@ -318,7 +326,7 @@ export class Swarm {
     }))
   }
 
-  #onTaken(source: Source, blocks: number[], now: number): void {
+  #onTaken(source: SwarmSource, blocks: number[], now: number): void {
     for (const block of blocks) {
       if (this.#table.copiesOf(block) > 0) source.takenUntil = now + TAKEN_RETRY_MS
       this.#table.markTaken(block)
@@ -375,7 +383,7 @@ export class Swarm {
     }
   }
 
-  #ask(source: Source, block: number, now: number): void {
+  #ask(source: SwarmSource, block: number, now: number): void {
     if (source.asked.size === 0) {
       source.heardAt = now
       source.meter.skip(now)
@@ -384,13 +392,13 @@ export class Swarm {
     this.#table.ask(block, source.peer, now)
   }
 
-  #pick(source: Source, mayBegin: boolean, now: number): number | undefined {
+  #pick(source: SwarmSource, mayBegin: boolean, now: number): number | undefined {
     const block = this.#pickBest(source, mayBegin, now)
     const isSpared = block !== undefined && source.takenUntil > now && this.#table.copiesOf(block) > 0
     return isSpared ? undefined : block
   }
 
-  #pickBest(source: Source, mayBegin: boolean, now: number): number | undefined {
+  #pickBest(source: SwarmSource, mayBegin: boolean, now: number): number | undefined {
     const isUrgent = (block: number): boolean => this.#isRead(block, URGENT_BLOCKS)
     const late = this.#readers.size === 0 ? undefined : this.#pickLate(source, now, isUrgent)
     if (late !== undefined) return late
@@ -406,7 +414,7 @@ export class Swarm {
   }
 
   /** The missing block that some reader comes to soonest. */
-  #pickForReaders(source: Source, isAhead: boolean): number | undefined {
+  #pickForReaders(source: SwarmSource, isAhead: boolean): number | undefined {
     let best: number | undefined
     let bestAway = Number.POSITIVE_INFINITY
     for (const [reader, position] of this.#readers) {
@@ -442,7 +450,7 @@ export class Swarm {
     }
   }
 
-  #cancel(source: Source, blocks: number[]): void {
+  #cancel(source: SwarmSource, blocks: number[]): void {
     if (blocks.length === 0) return
     for (const block of blocks) {
       source.asked.delete(block)
@@ -452,16 +460,16 @@ export class Swarm {
   }
 
   /** Of the blocks that others were asked for, the one that would come last, if this source brings it in half of that time. */
-  #pickLate(source: Source, now: number, isMeant: (block: number) => boolean): number | undefined {
+  #pickLate(source: SwarmSource, now: number, isMeant: (block: number) => boolean): number | undefined {
     let worst: number | undefined
     let worstMs = 2 * etaMs(source, source.asked.size + 1, now)
     for (const [block, { askers, held }] of this.#table.inFlight) {
-      if (held || askers.size >= MAX_ASKERS || askers.has(source.peer)) continue
+      if (held || askers.size >= MAX_END_GAME_SOURCES || askers.has(source.peer)) continue
       if (!hasBlock(source, block) || !isMeant(block)) continue
       for (const [peer, askedAt] of askers) {
         const asker = this.#sources.get(peer)
         if (asker === undefined) continue
-        const comesInMs = askedEtaMs(asker, block, askedAt, now)
+        const comesInMs = requestedBlockEtaMs(asker, block, askedAt, now)
         if (comesInMs <= worstMs) continue
         worst = block
         worstMs = comesInMs
@@ -471,7 +479,7 @@ export class Swarm {
   }
 
   /** It does not have these, whatever it said. */
-  #forget(source: Source, blocks: number[]): void {
+  #forget(source: SwarmSource, blocks: number[]): void {
     if (source.have === 'all') {
       source.have = Bitset.full(this.#table.size)
       this.#table.countCopies(source.have, 1)

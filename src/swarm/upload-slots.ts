@@ -9,13 +9,13 @@ import type { PeerKey } from '../base/ports.ts'
 import {
   MAX_UPLOAD_QUEUE,
   QUEUE_IDLE_MS,
+  SLOT_GRACE_MS,
   SLOT_IDLE_MS,
-  SLOT_REST_MS,
-  SLOT_TURN_MS,
+  SLOT_TIME_SLICE_MS,
   UPLOAD_SLOTS
 } from './constants.ts'
 
-export type SlotAnswer =
+export type SlotDecision =
   | { kind: 'go' }
   /** `position`: from 1; undefined when even the queue is full. */
   | { kind: 'busy'; position: number | undefined }
@@ -43,11 +43,11 @@ export class UploadSlots {
   }
 
   /** May `peer` be sent blocks? Asking keeps its slot or its place in the queue. */
-  ask(peer: PeerKey, now: number): SlotAnswer {
+  ask(peer: PeerKey, now: number): SlotDecision {
     this.#expire(now)
     const slot = this.#active.get(peer)
     if (slot !== undefined) {
-      const turnIsOver = this.#queue.size > 0 && now - slot.since > SLOT_TURN_MS
+      const turnIsOver = this.#queue.size > 0 && now - slot.since > SLOT_TIME_SLICE_MS
       if (!turnIsOver) {
         slot.askedAt = now
         return { kind: 'go' }
@@ -87,7 +87,7 @@ export class UploadSlots {
   /** Is there a slot for the one in this place? One that rests is taken from its peer, the longest resting first. */
   #makeRoom(position: number, now: number): boolean {
     const resting = [...this.#active]
-      .filter(([peer, { askedAt }]) => !this.#working.has(peer) && now - askedAt > SLOT_REST_MS)
+      .filter(([peer, { askedAt }]) => !this.#working.has(peer) && now - askedAt > SLOT_GRACE_MS)
       .sort(([, a], [, b]) => a.askedAt - b.askedAt)
     const free = this.#slots - this.#active.size
     if (position > free + resting.length) return false

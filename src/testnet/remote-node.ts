@@ -4,7 +4,7 @@
 import type { ApiClient } from '../client/client.ts'
 import type { NodeApi } from '../node/api/api.ts'
 import { buildApi } from '../node/api/methods.ts'
-import { type Call, OPERATIONS, type Operation } from '../node/api/operations.ts'
+import { type MethodCall, OPERATIONS, type Operation } from '../node/api/operations.ts'
 
 /** @param clientFor - a client for streams, which end with their signal */
 export function remoteNode(
@@ -13,7 +13,7 @@ export function remoteNode(
 ): NodeApi {
   return buildApi(({ route }) => {
     if (route === undefined) return undefined
-    const { handled, call = handled as Call, events, list }: Operation = OPERATIONS[route]
+    const { handled, call = handled as MethodCall, events, list }: Operation = OPERATIONS[route]
     // The types of a row are checked where it is declared.
     const request = (args: unknown[]): ['GET /search', never] => [
       route as 'GET /search',
@@ -30,7 +30,7 @@ export function remoteNode(
   })
 }
 
-function inputOf([, , ...sources]: Call, args: readonly unknown[]): object {
+function inputOf([, , ...sources]: MethodCall, args: readonly unknown[]): object {
   const input: Record<string, object> = {}
   for (const [i, source] of sources.entries()) {
     const [part = '', field] = source.split('.')

@@ -71,7 +71,7 @@ export function codesIn(text: string): string[] {
 }
 
 /** Whether a code, as `codesIn` returns it, has its number and all its words. */
-export function isWholeCode(code: string): boolean {
+export function isCompleteCode(code: string): boolean {
   const parts = codeParts(code)
   return hasNumber(parts) && parts.length >= 4 && parts.slice(1).filter(part => KNOWN.has(part)).length >= 3
 }

@@ -1,7 +1,7 @@
 /**
  * The one place that decides what a typed or pasted text is, for commands, routes and the page.
  */
-import { codesIn, isWholeCode, resemblesCode } from './code-text.ts'
+import { codesIn, isCompleteCode, resemblesCode } from './code-text.ts'
 import { invitationIn } from './invitation-text.ts'
 import { linksIn } from './link-text.ts'
 
@@ -59,9 +59,9 @@ export function parseText(typed: string): Target {
 }
 
 /** Whether a text only resembles part of a code or key, as some ordinary names do. */
-export function isDoubtful(typed: string): boolean {
+export function resemblesSecret(typed: string): boolean {
   const { kind, text } = parseText(typed)
-  if (kind === 'code') return !isWholeCode(text) && !LINK_PART.test(typed)
+  if (kind === 'code') return !isCompleteCode(text) && !LINK_PART.test(typed)
   if (kind !== 'fragment' || LINK_PART.test(text)) return false
   return keyMaterialIn(text).every(({ length }) => length !== KEY_CHARS && length < LONGEST_NAME)
 }

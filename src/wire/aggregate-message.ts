@@ -11,7 +11,7 @@ import {
 } from '../base/decimal.ts'
 import type { PeerKey } from '../base/ports.ts'
 import { WireError } from './errors.ts'
-import { type Bytes, bytesToHex, checkCount, textFromBytes, textToBytes, whole } from './fields.ts'
+import { type Bytes, bytesToHex, checkCount, integer, textFromBytes, textToBytes } from './fields.ts'
 import * as form from './form.ts'
 import { codecOf, type FrameRules, parseFrame, writeFrame } from './frame.ts'
 import * as pb from './generated/aggregate.js'
@@ -33,7 +33,7 @@ import {
 } from './limits.ts'
 
 /** What is known of the values under one name: of one node, or of many. */
-export interface Figure {
+export interface ValueSummary {
   /** How many. */
   values: number
   sum: Decimal
@@ -67,7 +67,7 @@ export interface Contribution {
 export interface Subtotal {
   nodes: number
   /** One for each name. */
-  figures: Figure[]
+  figures: ValueSummary[]
 }
 
 /**
@@ -83,7 +83,7 @@ export interface FailedLink {
   reason: LinkFailure
 }
 
-export interface Answer {
+export interface SubtreeAnswer {
   id: string
   contributions: Contribution[]
   subtotal: Subtotal | null
@@ -94,7 +94,7 @@ export interface Answer {
 
 export type AggregateMessage =
   | ({ type: 'question' } & Question)
-  | ({ type: 'answer' } & Answer)
+  | ({ type: 'answer' } & SubtreeAnswer)
   /** Nothing comes from there. `counted`: it is in the count already, by another way. */
   | { type: 'declined'; id: string; reason: 'counted' | 'over-rate' | 'busy' }
 
@@ -114,15 +114,15 @@ const SIGNED_PREFIX = new TextEncoder().encode('/p2pnode/aggregate/1.0.0\n')
 const { queryId: id, peer } = form
 const NAME = form.checked(form.text(MAX_VALUE_NAME_BYTES), name => name !== '')
 const QUESTION = form.record<Omit<Question, 'id'>, pb.Question>({
-  nonce: form.exactly(QUERY_ID_BYTES),
+  nonce: form.fixedBytes(QUERY_ID_BYTES),
   names: form.checked(form.list(NAME, MAX_QUESTION_NAMES, 1), all => new Set(all).size === all.length),
-  hops: form.whole(0, MAX_QUESTION_HOPS - 1),
-  timeLeftMs: form.whole(1, MAX_QUESTION_MS)
+  hops: form.integer(0, MAX_QUESTION_HOPS - 1),
+  timeLeftMs: form.integer(1, MAX_QUESTION_MS)
 })
 const CONTRIBUTION = form.record<Contribution, pb.Contribution>({
   peer,
   statement: form.bytes(MAX_STATEMENT_BYTES),
-  signature: form.exactly(SIGNATURE_BYTES)
+  signature: form.fixedBytes(SIGNATURE_BYTES)
 })
 const FAILED = form.record<FailedLink, pb.FailedLink>({ from: peer, to: peer, reason: form.word(FAILURES) })
 
@@ -177,14 +177,14 @@ export function bytesToSign(id: string, statement: Uint8Array): Uint8Array {
   return bytes
 }
 
-export function encodeStatement(figures: readonly Figure[]): Uint8Array {
+export function encodeStatement(figures: readonly ValueSummary[]): Uint8Array {
   checkCount(figures, 'figures', MAX_QUESTION_NAMES)
   const wire = { figures: figures.map(figure => figureToWire(figure, MAX_NODE_VALUES)) }
   return writeFrame(pb.Statement, wire, STATEMENT_RULES)
 }
 
 /** Whether there is a figure for each name is for the caller to check. */
-export function decodeStatement(bytes: Uint8Array): Figure[] {
+export function decodeStatement(bytes: Uint8Array): ValueSummary[] {
   const { figures } = parseFrame(pb.Statement, bytes, STATEMENT_RULES)
   return figures.map(figure => figureFromWire(figure, MAX_NODE_VALUES))
 }
@@ -195,18 +195,18 @@ export function contributionBytes({ peer, statement }: Contribution): number {
 }
 
 /** Bytes that the rest of an answer takes, at most. */
-export function answerBytes({ subtotal, failed }: Pick<Answer, 'subtotal' | 'failed'>): number {
+export function answerBytes({ subtotal, failed }: Pick<SubtreeAnswer, 'subtotal' | 'failed'>): number {
   const links = failed.reduce((sum, { from, to }) => sum + from.length + to.length + 12, 0)
   const figures = subtotal?.figures.reduce((sum, figure) => sum + figureBytes(figure), 0) ?? 0
   return 64 + links + figures
 }
 
-function figureBytes({ sum, min, max }: Figure): number {
+function figureBytes({ sum, min, max }: ValueSummary): number {
   const digits = (decimal: Decimal | null): number => (decimal === null ? 0 : formatDecimal(decimal).length)
   return 32 + digits(sum) + digits(min) + digits(max)
 }
 
-function checkAnswer({ contributions, subtotal }: Answer): void {
+function checkAnswer({ contributions, subtotal }: SubtreeAnswer): void {
   // Who answers counts itself.
   if (contributions.length === 0 && subtotal === null) {
     throw new WireError({ code: 'out-of-range', field: 'contributions', limit: 1 })
@@ -227,11 +227,11 @@ function subtotalFromWire(wire: pb.Subtotal): Subtotal {
 }
 
 function checkSubtotal({ nodes, figures }: { nodes: number; figures: readonly unknown[] }): void {
-  whole(nodes, 'nodes', 1, MAX_COUNTED_NODES)
+  integer(nodes, 'nodes', 1, MAX_COUNTED_NODES)
   checkCount(figures, 'figures', MAX_QUESTION_NAMES)
 }
 
-function figureToWire(figure: Figure, maxValues: number): pb.Figure {
+function figureToWire(figure: ValueSummary, maxValues: number): pb.Figure {
   checkFigure(figure, maxValues)
   const { values, sum, min, max } = figure
   const text = (decimal: Decimal | null): Bytes =>
@@ -239,7 +239,7 @@ function figureToWire(figure: Figure, maxValues: number): pb.Figure {
   return { values, sum: text(sum), min: text(min), max: text(max) }
 }
 
-function figureFromWire(wire: pb.Figure, maxValues: number): Figure {
+function figureFromWire(wire: pb.Figure, maxValues: number): ValueSummary {
   const { values } = wire
   if (values === 0) {
     if (wire.sum.length + wire.min.length + wire.max.length > 0) throw badFigure()
@@ -256,8 +256,8 @@ function figureFromWire(wire: pb.Figure, maxValues: number): Figure {
 }
 
 /** Whether there can be values with such a sum, minimum and maximum. */
-function checkFigure({ values, sum, min, max }: Figure, maxValues: number): void {
-  whole(values, 'values', 0, Math.min(maxValues, MAX_COUNTED_VALUES))
+function checkFigure({ values, sum, min, max }: ValueSummary, maxValues: number): void {
+  integer(values, 'values', 0, Math.min(maxValues, MAX_COUNTED_VALUES))
   if (values === 0) {
     if (sum.unscaled !== 0n || min !== null || max !== null) throw badFigure()
     return

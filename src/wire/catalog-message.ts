@@ -1,5 +1,5 @@
 import type { PeerKey } from '../base/ports.ts'
-import { hashesFromBytes, hashesToBytes, some } from './fields.ts'
+import { hashesFromBytes, hashesToBytes, nonEmptyBytes } from './fields.ts'
 import * as form from './form.ts'
 import { codecOf } from './frame.ts'
 import * as pb from './generated/catalog.js'
@@ -42,7 +42,7 @@ const envelope = form.bytes(MAX_ENVELOPE_BYTES)
 const hashes = { toWire: hashesToBytes, fromWire: hashesFromBytes }
 const NOTICE = form.record<HeadNotice, pb.HeadNotice>({
   envelope,
-  hops: form.whole(0, MAX_HEAD_HOPS),
+  hops: form.integer(0, MAX_HEAD_HOPS),
   noPages: form.flag,
   ageS: form.orEmpty(form.uint32, 0)
 })
@@ -63,8 +63,8 @@ const MESSAGE = form.oneOf<CatalogMessage, pb.CatalogMessage>({
     kept: form.optionalFlag
   }),
   page: {
-    toWire: ({ bytes }) => ({ encoded: some(bytes, 'page', MAX_PAGE_BYTES) }),
-    fromWire: ({ encoded }) => ({ bytes: some(encoded, 'page', MAX_PAGE_BYTES) })
+    toWire: ({ bytes }) => ({ encoded: nonEmptyBytes(bytes, 'page', MAX_PAGE_BYTES) }),
+    fromWire: ({ encoded }) => ({ bytes: nonEmptyBytes(encoded, 'page', MAX_PAGE_BYTES) })
   },
   end: form.record({}),
   unknown: form.record({})

@@ -14,7 +14,7 @@ const PASSWORD = /^[A-Za-z0-9+/]{22,}$/
 export type DirectRefusal = (typeof REASONS)[number]
 
 /** One end of a path, as ICE (RFC 8445) and DTLS want to know it. */
-export interface PathEnd {
+export interface IceParameters {
   ufrag: string
   password: string
   /** sha2-256 of its certificate, in hex. */
@@ -24,11 +24,11 @@ export interface PathEnd {
 }
 
 export type DirectMessage =
-  | { type: 'offer' | 'answer'; end: PathEnd }
+  | { type: 'offer' | 'answer'; end: IceParameters }
   | { type: 'declined'; reason: DirectRefusal }
 
 /** One end of a TCP path. */
-export interface PunchEnd {
+export interface PunchEndpoint {
   /** The address at which the relay observed the port that this end dials from. */
   address: string
   /** Its router gives each connection another port, so it does not dial. */
@@ -36,22 +36,22 @@ export interface PunchEnd {
 }
 
 export type PunchMessage =
-  | { type: 'offer' | 'answer'; end: PunchEnd }
+  | { type: 'offer' | 'answer'; end: PunchEndpoint }
   | { type: 'declined'; reason: DirectRefusal }
 
 const ICE_TEXT = form.text(MAX_ICE_CHARS)
-const END = form.record<PathEnd, pb.End>({
+const END = form.record<IceParameters, pb.End>({
   ufrag: { ...ICE_TEXT, fromWire: (bytes, field) => iceText(bytes, field, UFRAG) },
   password: { ...ICE_TEXT, fromWire: (bytes, field) => iceText(bytes, field, PASSWORD) },
   fingerprint: form.hex(HASH_BYTES),
   addresses: form.list(form.address, MAX_END_ADDRESSES)
 })
-const PATH: form.Form<{ end: PathEnd }, pb.End> = {
+const PATH: form.Form<{ end: IceParameters }, pb.End> = {
   ...END,
   toWire: ({ end }, field) => END.toWire(end, field),
   fromWire: (wire, field) => ({ end: END.fromWire(wire, field) })
 }
-const PORT: form.Form<{ end: PunchEnd }, pb.PunchEnd> = {
+const PORT: form.Form<{ end: PunchEndpoint }, pb.PunchEnd> = {
   toWire: ({ end }) => ({
     address: form.address.toWire(end.address, 'addresses'),
     randomPorts: end.hasRandomPorts

@@ -16,14 +16,14 @@ const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 export const MAX_UINT32 = 0xffff_ffff
 
 /** `value` when it is a whole number from `min` to `max`; throws `out-of-range` otherwise. */
-export function whole(value: number, field: string, min: number, max: number): number {
+export function integer(value: number, field: string, min: number, max: number): number {
   if (Number.isSafeInteger(value) && value >= min && value <= max) return value
   throw new WireError({ code: 'out-of-range', field, limit: value < min ? min : max })
 }
 
 /** A whole number from 0 up to what a JavaScript number holds exactly. */
 export function count(value: number, field: string): number {
-  return whole(value, field, 0, Number.MAX_SAFE_INTEGER)
+  return integer(value, field, 0, Number.MAX_SAFE_INTEGER)
 }
 
 export function textToBytes(text: string, field: string, maxBytes: number): Bytes {
@@ -77,7 +77,7 @@ export function hexToBytes(hex: string, field: string, length: number): Bytes {
 
 /** The number of a word: its place in the table, from 1. Numbers are on the wire, so a table only ever grows. */
 export function wordToNumber<Word extends string>(words: readonly Word[], word: Word, field: string): number {
-  return whole(words.indexOf(word) + 1, field, 1, words.length)
+  return integer(words.indexOf(word) + 1, field, 1, words.length)
 }
 
 export function wordFromNumber<Word extends string>(
@@ -85,17 +85,17 @@ export function wordFromNumber<Word extends string>(
   number: number,
   field: string
 ): Word {
-  return words[whole(number, field, 1, words.length) - 1] as Word
+  return words[integer(number, field, 1, words.length) - 1] as Word
 }
 
 /** A copy of `bytes`, which must have this very length. A view would keep the whole frame in memory. */
-export function exactly(bytes: Uint8Array, field: string, length: number): Bytes {
+export function fixedBytes(bytes: Uint8Array, field: string, length: number): Bytes {
   if (bytes.length !== length) throw new WireError({ code: 'malformed', field })
   return new Uint8Array(bytes)
 }
 
 /** A copy of `bytes`, of which there are from 1 to `max`. */
-export function some(bytes: Uint8Array, field: string, max: number): Bytes {
+export function nonEmptyBytes(bytes: Uint8Array, field: string, max: number): Bytes {
   if (bytes.length === 0) throw new WireError({ code: 'malformed', field })
   checkLength(bytes, field, max)
   return new Uint8Array(bytes)

@@ -1,4 +1,4 @@
-import { type Bytes, checkLength, MAX_UINT32, whole } from './fields.ts'
+import { type Bytes, checkLength, integer, MAX_UINT32 } from './fields.ts'
 import * as form from './form.ts'
 import { codecOf } from './frame.ts'
 import * as pb from './generated/file.js'
@@ -34,7 +34,7 @@ export interface KnownSource {
 }
 
 /** What a client accepts besides plain blocks. */
-export interface BlockTerms {
+export interface BlockCapabilities {
   /** `packed` answers, for the rest of the stream. */
   zstd?: boolean | undefined
   /** The refusal `taken`, because it also downloads from other downloaders. */
@@ -68,9 +68,9 @@ export type FileRequest =
       root: string
       blocks: number[]
       skip?: number | undefined
-    } & BlockTerms)
+    } & BlockCapabilities)
   /** Files of one block. Answer: `block` or `refused` for each, in the order asked, with its place in `roots` for `block`. */
-  | ({ type: 'get-leaves'; id: number; roots: string[] } & BlockTerms)
+  | ({ type: 'get-leaves'; id: number; roots: string[] } & BlockCapabilities)
   /** On a stream of its own. Answer: `pieces` whenever the server has more, or `end` when it has everything. */
   | { type: 'watch'; id: number; root: string }
   /** Peers that hold or fetch `root`. Answer: `sources`. */
@@ -78,7 +78,7 @@ export type FileRequest =
   /** What has not begun of request `id` need not come. No answer of its own. */
   | { type: 'cancel'; id: number; rejected?: RejectedBlock | undefined }
 
-export type FileAnswer =
+export type FileResponse =
   /** `length` raw bytes of an inner node follow the frame. `restricted`: the server offers it to some peers only. */
   | {
       type: 'node'
@@ -107,7 +107,7 @@ export type FileAnswer =
   /** `block` set: only that block; unset: the whole request. `position`: place in the queue, from 1, with `busy`. */
   | { type: 'refused'; id: number; reason: FileRefusal; block?: number; position?: number }
 
-export type FileMessage = FileRequest | FileAnswer
+export type FileMessage = FileRequest | FileResponse
 
 /** Numbers on the wire: place in the list, from 1. */
 const REFUSALS: readonly FileRefusal[] = [
@@ -126,17 +126,17 @@ export const MAX_SLOT_PATH = 16
 const MAX_FILE_BYTES = MAX_FILE_BLOCKS * BLOCK_BYTES
 
 const { uint32: id, cid: root, optionalFlag: flag } = form
-const block = form.whole(0, MAX_FILE_BLOCKS - 1)
+const block = form.integer(0, MAX_FILE_BLOCKS - 1)
 const blocks = form.checked(
   form.list(block, MAX_BLOCKS_PER_REQUEST, 1),
   all => new Set(all).size === all.length
 )
 /** First block of a window of `have`. */
 const first = form.checked(block, index => index % HAVE_WINDOW_BLOCKS === 0)
-const skip = form.same<number | undefined>(bytes =>
-  bytes ? whole(bytes, 'skip', 0, BLOCK_BYTES) : undefined
+const skip = form.symmetric<number | undefined>(bytes =>
+  bytes ? integer(bytes, 'skip', 0, BLOCK_BYTES) : undefined
 )
-const bits = form.same((window: Uint8Array) => {
+const bits = form.symmetric((window: Uint8Array) => {
   checkLength(window, 'bits', HAVE_WINDOW_BLOCKS / 8)
   return new Uint8Array(window)
 })
@@ -147,7 +147,7 @@ const MESSAGE = form.oneOf<FileMessage, pb.FileMessage>({
   'get-manifest': form.record({
     id,
     root,
-    slots: form.optional<readonly number[], Bytes>(form.byteList(form.whole(0, 0xff), MAX_SLOT_PATH))
+    slots: form.optional<readonly number[], Bytes>(form.byteList(form.integer(0, 0xff), MAX_SLOT_PATH))
   }),
   'get-have': form.record({ id, root, first }),
   'get-blocks': form.record({ id, root, blocks, zstd: flag, crowd: flag, skip }),
@@ -161,40 +161,45 @@ const MESSAGE = form.oneOf<FileMessage, pb.FileMessage>({
   'get-sources': form.record({ id, root }),
   cancel: form.record({ id, rejected: form.optional(REJECTED) }),
   packed: form.record(
-    { id, length: form.uint32, unpacked: form.whole(1, MAX_UNPACKED_BYTES) },
-    ({ length, unpacked }) => whole(length, 'length', 1, unpacked)
+    { id, length: form.uint32, unpacked: form.integer(1, MAX_UNPACKED_BYTES) },
+    ({ length, unpacked }) => integer(length, 'length', 1, unpacked)
   ),
   pieces: form.record(
-    { id, total: form.whole(0, MAX_FILE_BLOCKS), runs: form.list(RUN, MAX_PIECE_RUNS) },
+    { id, total: form.integer(0, MAX_FILE_BLOCKS), runs: form.list(RUN, MAX_PIECE_RUNS) },
     ({ total, runs }) => {
       for (const run of runs) {
-        whole(run.first, 'first', 0, total - 1)
-        whole(run.count, 'count', 1, total - run.first)
+        integer(run.first, 'first', 0, total - 1)
+        integer(run.count, 'count', 1, total - run.first)
       }
     }
   ),
-  node: form.record({ id, length: form.whole(1, MAX_DIRECTORY_NODE_BYTES), restricted: flag, private: flag }),
+  node: form.record({
+    id,
+    length: form.integer(1, MAX_DIRECTORY_NODE_BYTES),
+    restricted: flag,
+    private: flag
+  }),
   block: form.record(
     {
       id,
       block,
-      length: form.whole(0, BLOCK_BYTES),
+      length: form.integer(0, BLOCK_BYTES),
       skip,
       restricted: flag,
       modified: form.optional(form.count),
       executable: flag,
       private: flag
     },
-    ({ skip, length }) => skip && whole(skip, 'skip', 0, length)
+    ({ skip, length }) => skip && integer(skip, 'skip', 0, length)
   ),
-  have: form.record({ id, first, bits, total: form.whole(0, MAX_FILE_BYTES) }),
+  have: form.record({ id, first, bits, total: form.integer(0, MAX_FILE_BYTES) }),
   sources: form.record({ id, sources: form.list(form.contact(MAX_SOURCE_ADDRESSES), MAX_SOURCES) }),
   end: form.record({ id }),
   refused: form.record({
     id,
     reason: form.word(REFUSALS),
     block: form.optional(block),
-    position: form.optional(form.whole(1, MAX_UINT32))
+    position: form.optional(form.integer(1, MAX_UINT32))
   })
 })
 

@@ -3,7 +3,7 @@ import { WireError } from './errors.ts'
 import {
   checkCount,
   count,
-  some,
+  nonEmptyBytes,
   textFromBytes,
   textToBytes,
   wordFromNumber,
@@ -27,7 +27,7 @@ import {
 
 /** Numbers on the wire: position in the list, from 1. */
 const REASONS = ['current', 'unknown', 'unavailable', 'ambiguous'] as const
-export type NoNewerReason = (typeof REASONS)[number]
+export type NoNewerVersionReason = (typeof REASONS)[number]
 
 /** A folder of one author. `path` is inside the share, and empty for all of it. */
 export interface FolderId {
@@ -46,7 +46,7 @@ export interface Upstream {
 }
 
 /** A folder whose share id is not known. */
-export interface NamedFolder {
+export interface FolderByName {
   cid: string
   name: string
   /** Its path in the author's catalog, beginning with the name of the share. */
@@ -59,12 +59,12 @@ export const STORED_HASH_BYTES = 8
 export const MAX_KEPT_CIDS = 1_000
 
 /** A run of the author's node, and the number of its last change to a share. */
-export interface RunMark {
+export interface HistoryPoint {
   run: string
   seq: number
 }
 
-export interface Version extends FolderId {
+export interface FolderVersion extends FolderId {
   seq: number
   root: string
   /** ms since the epoch, by the author's clock. */
@@ -73,13 +73,13 @@ export interface Version extends FolderId {
   /** Hex hashes of the paths that are unavailable at the author, each with all below it. They are missing from `root`, but not deleted. */
   unreadable: string[]
   /** The runs that have changed the share, newest first. Versions up to 0.3.0 send none. */
-  history?: RunMark[] | undefined
+  history?: HistoryPoint[] | undefined
 }
 
 export interface VersionRequest {
   author: PeerKey
   /** Until a first version is known, the folder is named as its link names it. */
-  folder: FolderId | NamedFolder
+  folder: FolderId | FolderByName
   /** The sequence number that the sender has; 0 for none. */
   after: number
   /** The receiver may hold the request until there is a newer version. */
@@ -105,10 +105,15 @@ export interface KeptPage {
   hasMore: boolean
 }
 
-export type VersionAnswer =
+export type VersionResponse =
   | { type: 'newer'; envelope: Uint8Array }
-  | { type: 'no-newer'; reason: NoNewerReason; root?: string | undefined; upstream?: Upstream | undefined }
-export type FollowMessage = ({ type: 'ask' } & VersionRequest) | VersionAnswer | KeptPage
+  | {
+      type: 'no-newer'
+      reason: NoNewerVersionReason
+      root?: string | undefined
+      upstream?: Upstream | undefined
+    }
+export type FollowMessage = ({ type: 'ask' } & VersionRequest) | VersionResponse | KeptPage
 
 const RULES: FrameRules<pb.FollowMessage> = {
   field: 'frame',
@@ -116,8 +121,8 @@ const RULES: FrameRules<pb.FollowMessage> = {
   lists: { noNewer: { upstream: MAX_UPSTREAM_FOLDERS }, kept: { cids: MAX_KEPT_CIDS } }
 }
 
-const RUN_MARK = form.record<RunMark, pb.RunMark>({ run: form.hex(RUN_BYTES), seq: form.count })
-const VERSION = form.record<Version, pb.Version>({
+const RUN_MARK = form.record<HistoryPoint, pb.RunMark>({ run: form.hex(RUN_BYTES), seq: form.count })
+const VERSION = form.record<FolderVersion, pb.Version>({
   share: form.checked(form.text(MAX_SHARE_ID_BYTES), id => id !== ''),
   path: form.text(MAX_FOLLOWED_PATH_BYTES),
   seq: form.count,
@@ -138,7 +143,8 @@ export function decodeFollowMessage(bytes: Uint8Array): FollowMessage {
   const { ask, newer, noNewer, kept } = parseFrame(pb.FollowMessage, bytes, RULES)
   if (kept != null)
     return { type: 'kept', cids: kept.cids.map(cid => cidFromBytes(cid)), hasMore: kept.hasMore }
-  if (newer != null) return { type: 'newer', envelope: some(newer.envelope, 'envelope', MAX_VERSION_BYTES) }
+  if (newer != null)
+    return { type: 'newer', envelope: nonEmptyBytes(newer.envelope, 'envelope', MAX_VERSION_BYTES) }
   if (noNewer != null)
     return {
       type: 'no-newer',
@@ -158,7 +164,7 @@ export function decodeFollowMessage(bytes: Uint8Array): FollowMessage {
           ...(ask.listed.length > 0 && { listed: textFromBytes(ask.listed, 'listed', MAX_PATH_BYTES) })
         }
   const author = peerFromBytes(ask.author, 'author')
-  const held = ask.held.length > 0 && { held: some(ask.held, 'held', MAX_VERSION_BYTES) }
+  const held = ask.held.length > 0 && { held: nonEmptyBytes(ask.held, 'held', MAX_VERSION_BYTES) }
   const limit = ask.maxUnreadable > 0 && { maxUnreadable: ask.maxUnreadable }
   return {
     type: 'ask',
@@ -177,7 +183,7 @@ export function decodeFollowMessage(bytes: Uint8Array): FollowMessage {
 
 function toWire(message: FollowMessage): Partial<pb.FollowMessage> {
   if (message.type === 'newer')
-    return { newer: { envelope: some(message.envelope, 'envelope', MAX_VERSION_BYTES) } }
+    return { newer: { envelope: nonEmptyBytes(message.envelope, 'envelope', MAX_VERSION_BYTES) } }
   if (message.type === 'kept')
     return { kept: { cids: message.cids.map(cid => cidToBytes(cid)), hasMore: message.hasMore } }
   const none = new Uint8Array()
@@ -199,7 +205,7 @@ function toWire(message: FollowMessage): Partial<pb.FollowMessage> {
     }
   }
   const { author, folder, after, wait, maxUnreadable = 0, trace = false, kept = 0, keptPage = 0 } = message
-  const held = message.held === undefined ? none : some(message.held, 'held', MAX_VERSION_BYTES)
+  const held = message.held === undefined ? none : nonEmptyBytes(message.held, 'held', MAX_VERSION_BYTES)
   const named =
     'share' in folder
       ? { ...folderToWire(folder), cid: none, name: none, listed: none }

@@ -89,7 +89,7 @@ function limitsOf(named: Array<[string, AnyForm]>): object {
 export function list<Value, Wire>(item: Form<Value, Wire>, max: number, min = 0): Form<Value[], Wire[]> {
   const counted = <Item>(items: Item[], field: string): Item[] => {
     fields.checkCount(items, field, max)
-    fields.whole(items.length, field, min, max)
+    fields.integer(items.length, field, min, max)
     return items
   }
   return {
@@ -152,23 +152,23 @@ export function checked<Value, Wire>(
 }
 
 /** A value that passes through the same function in both directions. */
-export function same<Value, Wire extends Value = Value>(
+export function symmetric<Value, Wire extends Value = Value>(
   pass: (value: Value, field: string) => Wire
 ): Form<Value, Wire> {
   return { toWire: pass, fromWire: pass }
 }
 
-export function whole(min: number, max: number): Form<number, number> {
-  return same((value, field) => fields.whole(value, field, min, max))
+export function integer(min: number, max: number): Form<number, number> {
+  return symmetric((value, field) => fields.integer(value, field, min, max))
 }
 
 /** From 1 to `max` bytes. */
 export function bytes(max: number): Form<Uint8Array, Bytes> {
-  return same((value, field) => fields.some(value, field, max))
+  return symmetric((value, field) => fields.nonEmptyBytes(value, field, max))
 }
 
-export function exactly(length: number): Form<Uint8Array, Bytes> {
-  return same((value, field) => fields.exactly(value, field, length))
+export function fixedBytes(length: number): Form<Uint8Array, Bytes> {
+  return symmetric((value, field) => fields.fixedBytes(value, field, length))
 }
 
 export function text(maxBytes: number): Form<string, Bytes> {
@@ -181,7 +181,7 @@ export function text(maxBytes: number): Form<string, Bytes> {
 export function hex(length: number): Form<string, Bytes> {
   return {
     toWire: (value, field) => fields.hexToBytes(value, field, length),
-    fromWire: (wire, field) => fields.bytesToHex(fields.exactly(wire, field, length))
+    fromWire: (wire, field) => fields.bytesToHex(fields.fixedBytes(wire, field, length))
   }
 }
 
@@ -200,7 +200,7 @@ export function contact(
 }
 
 export const NO_BYTES = new Uint8Array()
-export const bool = same<boolean>(value => value)
+export const bool = symmetric<boolean>(value => value)
 /** True or absent, in a plain `bool`. */
 export const flag = {
   toWire: (value?: boolean) => value === true,
@@ -208,8 +208,8 @@ export const flag = {
 }
 /** The same in an `optional bool`, where false would take room. */
 export const optionalFlag = { toWire: trueOrAbsent, fromWire: trueOrAbsent }
-export const count = same(fields.count)
-export const uint32 = whole(0, fields.MAX_UINT32)
+export const count = symmetric(fields.count)
+export const uint32 = integer(0, fields.MAX_UINT32)
 export const cid: Form<string, Bytes> = { toWire: cidToBytes, fromWire: cidFromBytes }
 export const peer: Form<string, Bytes> = { toWire: peerToBytes, fromWire: peerFromBytes }
 export const nickname = text(MAX_NICKNAME_BYTES)

@@ -6,7 +6,15 @@ import { createHash } from 'node:crypto'
 import { isRendezvousNode, MAX_RENDEZVOUS_NODES } from '../base/rendezvous-nodes.ts'
 import { invitationIn } from '../typed/invitation-text.ts'
 import { WireError } from './errors.ts'
-import { bytesToHex, checkCount, exactly, hexToBytes, some, textFromBytes, textToBytes } from './fields.ts'
+import {
+  bytesToHex,
+  checkCount,
+  fixedBytes,
+  hexToBytes,
+  nonEmptyBytes,
+  textFromBytes,
+  textToBytes
+} from './fields.ts'
 import * as form from './form.ts'
 import { type FrameRules, parseFrame, writeFrame } from './frame.ts'
 import * as pb from './generated/group.js'
@@ -44,7 +52,7 @@ export interface GroupMessage {
 }
 
 /** Where the members of a group meet. */
-export interface RendezvousPlace {
+export interface RendezvousPoint {
   /** The DHT topic derives from it. */
   secret: Uint8Array
   /** Bootstrap nodes; empty for the public DHT. */
@@ -59,7 +67,7 @@ export interface InvitationLink {
   name: string
   addresses: string[]
   /** Present if the group's Internet option was on. */
-  rendezvous?: RendezvousPlace | undefined
+  rendezvous?: RendezvousPoint | undefined
 }
 
 const MESSAGE: FrameRules<pb.GroupMessage> = {
@@ -84,7 +92,7 @@ export function encodeGroupMessage({
   const message = {
     ...(ticket && checkedTicket(ticket)),
     ...(digest && { digest: hexToBytes(digest, 'digest', HASH_BYTES) }),
-    removals: removals.map(list => some(list, 'removals', MAX_REMOVAL_LIST_BYTES)),
+    removals: removals.map(list => nonEmptyBytes(list, 'removals', MAX_REMOVAL_LIST_BYTES)),
     refused: isRefused
   }
   return writeFrame(pb.GroupMessage, message, MESSAGE)
@@ -94,34 +102,34 @@ export function decodeGroupMessage(bytes: Uint8Array): GroupMessage {
   const { digest, removals, refused, ...ticket } = parseFrame(pb.GroupMessage, bytes, MESSAGE)
   return {
     ticket: ticket.invitation.length === 0 ? undefined : checkedTicket(ticket),
-    digest: digest.length === 0 ? undefined : bytesToHex(exactly(digest, 'digest', HASH_BYTES)),
-    removals: removals.map(list => some(list, 'removals', MAX_REMOVAL_LIST_BYTES)),
+    digest: digest.length === 0 ? undefined : bytesToHex(fixedBytes(digest, 'digest', HASH_BYTES)),
+    removals: removals.map(list => nonEmptyBytes(list, 'removals', MAX_REMOVAL_LIST_BYTES)),
     isRefused: refused
   }
 }
 
 export function checkedTicket({ invitation, membership }: Ticket): Pick<pb.GroupMessage, keyof Ticket> {
   return {
-    invitation: some(invitation, 'invitation', MAX_STATEMENT_BYTES),
-    membership: some(membership, 'membership', MAX_STATEMENT_BYTES)
+    invitation: nonEmptyBytes(invitation, 'invitation', MAX_STATEMENT_BYTES),
+    membership: nonEmptyBytes(membership, 'membership', MAX_STATEMENT_BYTES)
   }
 }
 
 export function rendezvousToWire({
   secret,
   nodes
-}: RendezvousPlace): Pick<pb.InternetOption, 'secret' | 'nodes'> {
+}: RendezvousPoint): Pick<pb.InternetOption, 'secret' | 'nodes'> {
   checkCount(nodes, 'nodes', MAX_RENDEZVOUS_NODES)
   return {
-    secret: exactly(secret, 'secret', SECRET_BYTES),
+    secret: fixedBytes(secret, 'secret', SECRET_BYTES),
     nodes: nodes.map(node => textToBytes(node, 'nodes', MAX_NODE_BYTES))
   }
 }
 
-export function rendezvousFromWire(secret: Uint8Array, list: readonly Uint8Array[]): RendezvousPlace {
+export function rendezvousFromWire(secret: Uint8Array, list: readonly Uint8Array[]): RendezvousPoint {
   const nodes = list.map(node => textFromBytes(node, 'nodes', MAX_NODE_BYTES))
   if (!nodes.every(isRendezvousNode)) throw new WireError({ code: 'malformed', field: 'nodes' })
-  return { secret: exactly(secret, 'secret', SECRET_BYTES), nodes }
+  return { secret: fixedBytes(secret, 'secret', SECRET_BYTES), nodes }
 }
 
 export function formatInvitation({
@@ -133,8 +141,8 @@ export function formatInvitation({
 }: InvitationLink): string {
   const place = rendezvous && rendezvousToWire(rendezvous)
   const fields = {
-    invitation: some(invitation, 'invitation', MAX_STATEMENT_BYTES),
-    secret: exactly(secret, 'secret', SECRET_BYTES),
+    invitation: nonEmptyBytes(invitation, 'invitation', MAX_STATEMENT_BYTES),
+    secret: fixedBytes(secret, 'secret', SECRET_BYTES),
     name: textToBytes(name, 'name', MAX_GROUP_NAME_BYTES),
     addresses: ADDRESSES.toWire(addresses, 'addresses'),
     ...(place && { rendezvousSecret: place.secret, rendezvousNodes: place.nodes })
@@ -162,8 +170,8 @@ export function parseInvitation(text: string): InvitationLink {
   const link = parseFrame(pb.InvitationLink, invitationBody(text), LINK)
   const { invitation, secret, name, addresses, rendezvousSecret, rendezvousNodes } = link
   return {
-    invitation: some(invitation, 'invitation', MAX_STATEMENT_BYTES),
-    secret: exactly(secret, 'secret', SECRET_BYTES),
+    invitation: nonEmptyBytes(invitation, 'invitation', MAX_STATEMENT_BYTES),
+    secret: fixedBytes(secret, 'secret', SECRET_BYTES),
     name: textFromBytes(name, 'name', MAX_GROUP_NAME_BYTES),
     addresses: ADDRESSES.fromWire(addresses, 'addresses'),
     ...(rendezvousSecret.length > 0 && { rendezvous: rendezvousFromWire(rendezvousSecret, rendezvousNodes) })

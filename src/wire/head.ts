@@ -20,7 +20,7 @@ export interface Head {
   pageCount: number
   /** sha2-256 over the page hashes, in order. */
   pagesRoot: Uint8Array
-  /** Undefined: `whole`. */
+  /** Undefined: `integer`. */
   listing?: ListingState | undefined
   /** How many of `files` are folders. Undefined: the provider is a released node, without the library protocol. */
   folders?: number | undefined
@@ -39,15 +39,15 @@ export interface SignedHead {
 }
 
 const HEAD = form.record<Head, pb.Head>({
-  seq: form.whole(1, Number.MAX_SAFE_INTEGER),
-  ttlS: form.whole(0, MAX_HEAD_TTL_S),
+  seq: form.integer(1, Number.MAX_SAFE_INTEGER),
+  ttlS: form.integer(0, MAX_HEAD_TTL_S),
   files: form.count,
   bytes: form.count,
   pledgeFree: form.count,
-  pageCount: form.whole(0, MAX_PAGES),
+  pageCount: form.integer(0, MAX_PAGES),
   provider: form.peer,
   nickname: form.nickname,
-  pagesRoot: form.exactly(HASH_BYTES),
+  pagesRoot: form.fixedBytes(HASH_BYTES),
   listing: form.orEmpty(LISTING, 0),
   folders: form.optional(form.count),
   hasTags: form.optionalFlag,

@@ -18,7 +18,7 @@ import {
 } from './limits.ts'
 
 /** A peer, and where it can be reached. */
-export interface Contact {
+export interface AddressedPeer {
   peer: PeerKey
   /** Multiaddrs with or without PeerId. */
   addresses: string[]
@@ -41,11 +41,11 @@ export type IndexMessage =
   /** `key`: hex. `text` of a query; empty: only nearer servers are asked for. */
   | { type: 'find'; key: string; text: string }
   /** `full`: there is, or was, more under this key. `closer`: servers nearer to it. `providers`: contacts of those in `hits`. */
-  | { type: 'found'; hits: IndexHit[]; full: boolean; closer: Contact[]; providers: Contact[] }
+  | { type: 'found'; hits: IndexHit[]; full: boolean; closer: AddressedPeer[]; providers: AddressedPeer[] }
   /** Entries of the sender, under one of their words or a pair of them. */
   | { type: 'store'; words: string[]; entries: Entry[]; lifeS: number; nickname: string; addresses: string[] }
   /** A verdict for each entry, in their order. */
-  | { type: 'stored'; verdicts: StoreVerdict[]; closer: Contact[] }
+  | { type: 'stored'; verdicts: StoreVerdict[]; closer: AddressedPeer[] }
   /** The sender has these no more; without entries: any under these words; without words: any at all. */
   | { type: 'withdraw'; words: string[]; entries: EntryKey[] }
   /** Records of others, which nodes of version 0.1.0 offer. */
@@ -65,7 +65,8 @@ const MAX_TAKEN = 1_000_000
 /** Bytes that parts take in a message, with their tags and lengths. */
 export const partBytes = {
   hit: (hit: IndexHit): number => sizeIn(pb.IndexHit.encode(HIT.toWire(hit, 'hits'))),
-  contact: (contact: Contact): number => sizeIn(pb.Contact.encode(CONTACT.toWire(contact, 'providers'))),
+  contact: (contact: AddressedPeer): number =>
+    sizeIn(pb.Contact.encode(CONTACT.toWire(contact, 'providers'))),
   entry: (entry: Entry): number => sizeIn(pb.Entry.encode(entryToWire(entry)))
 }
 
@@ -89,7 +90,7 @@ const MESSAGE = form.oneOf<IndexMessage, pb.IndexMessage>({
   store: form.record({
     words: form.checked(form.list(WORD, MAX_KEY_WORDS, 1), checkWords),
     entries: form.list(ENTRY, MAX_STORE_ENTRIES),
-    lifeS: form.whole(1, MAX_RECORD_LIFE_S),
+    lifeS: form.integer(1, MAX_RECORD_LIFE_S),
     nickname: form.nickname,
     addresses: form.list(form.address, MAX_CONTACT_ADDRESSES)
   }),
@@ -99,7 +100,7 @@ const MESSAGE = form.oneOf<IndexMessage, pb.IndexMessage>({
     entries: form.list(ENTRY_KEY, MAX_STORE_ENTRIES)
   }),
   'hand-over': form.record({}),
-  taken: form.record({ records: form.whole(0, MAX_TAKEN) }),
+  taken: form.record({ records: form.integer(0, MAX_TAKEN) }),
   declined: form.record({ reason: form.word(REASONS) })
 })
 

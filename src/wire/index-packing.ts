@@ -3,7 +3,7 @@
  */
 import type { PeerKey } from '../base/ports.ts'
 import {
-  type Contact,
+  type AddressedPeer,
   encodeIndexMessage,
   type IndexHit,
   type IndexMessage,
@@ -13,14 +13,14 @@ import {
 import { MAX_CONTROL_FRAME_BYTES, MAX_INDEX_HITS } from './limits.ts'
 
 type Found = Extract<IndexMessage, { type: 'found' }>
-type ContactOf = (peer: PeerKey) => Contact | undefined
+type ContactOf = (peer: PeerKey) => AddressedPeer | undefined
 
 /** Tags and lengths around the parts of a message. */
 const SPARE_BYTES = 32
 
 /** As many of the hits as fit into one answer, in their order; `full` when some do not. */
 export function packFound(
-  { hits, full, closer }: { hits: readonly IndexHit[]; full: boolean; closer: Contact[] },
+  { hits, full, closer }: { hits: readonly IndexHit[]; full: boolean; closer: AddressedPeer[] },
   contactOf: ContactOf
 ): Found {
   const message: Found = { type: 'found', hits: [], full, closer, providers: [] }
@@ -42,13 +42,13 @@ function untold(
   providers: readonly IndexProvider[],
   told: ReadonlySet<PeerKey>,
   contactOf: ContactOf
-): Contact[] {
+): AddressedPeer[] {
   return providers.flatMap(({ peer }) => {
     const contact = told.has(peer) ? undefined : contactOf(peer)
     return contact === undefined || contact.addresses.length === 0 ? [] : [contact]
   })
 }
 
-function sizeOf(contacts: readonly Contact[]): number {
+function sizeOf(contacts: readonly AddressedPeer[]): number {
   return contacts.reduce((sum, contact) => sum + partBytes.contact(contact), 0)
 }

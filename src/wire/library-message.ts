@@ -14,7 +14,7 @@ import {
 } from './limits.ts'
 import { type FolderPage, type FolderRequest, LIST, LISTED } from './list-message.ts'
 import { CURSOR, LISTING, type ListingState } from './listing.ts'
-import { besideEntries, type TaggedEntry } from './tags.ts'
+import { type TaggedEntry, withTagFieldLists } from './tags.ts'
 import { GET_THUMBNAIL, THUMBNAIL, type Thumbnail, type ThumbnailRequest } from './thumbnail-message.ts'
 
 export interface FindRequest {
@@ -48,7 +48,7 @@ export type LibraryMessage =
   | { type: 'busy'; retryMs: number }
   | { type: 'unsupported' }
 
-const NEAR = besideEntries(
+const NEAR = withTagFieldLists(
   MAX_NEAR_ENTRIES,
   form.record<{ entries: TaggedEntry[] }, pb.Near>({ entries: form.list(ENTRY, MAX_NEAR_ENTRIES) })
 )
@@ -58,10 +58,10 @@ const MESSAGE = form.oneOf<LibraryMessage, pb.LibraryMessage>(
     find: form.record({
       text: form.text(MAX_TYPED_QUERY_BYTES),
       cursor: CURSOR,
-      limit: form.whole(1, MAX_FOUND_ENTRIES),
+      limit: form.integer(1, MAX_FOUND_ENTRIES),
       suggest: form.orEmpty(form.word(['public', 'visible']), 0)
     }),
-    found: besideEntries(
+    found: withTagFieldLists(
       MAX_FOUND_ENTRIES,
       form.record<FoundPage, pb.Found>({
         entries: form.list(ENTRY, MAX_FOUND_ENTRIES),

@@ -172,8 +172,8 @@ export const TAG_BYTES = 64
 
 // Calls
 /** Of one peer that asks to be called. */
-export const MAX_CALL_ADDRESSES = 3
-export const MAX_CALL_FRAME_BYTES = 2_048
+export const MAX_DIAL_BACK_ADDRESSES = 3
+export const MAX_DIAL_BACK_FRAME_BYTES = 2_048
 
 // Replicas
 /** Copies that an author can ask for, and holders of one file that are told. */

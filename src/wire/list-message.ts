@@ -7,7 +7,7 @@ import * as form from './form.ts'
 import type * as pb from './generated/library.js'
 import { MAX_ALSO_PATHS, MAX_FOUND_ENTRIES, MAX_PATH_BYTES, MAX_SHARE_ID_BYTES } from './limits.ts'
 import { LISTING, type ListingState } from './listing.ts'
-import { SOUND_FIELDS, type Sound, TAGS, type Tags } from './tags.ts'
+import { AUDIO_FIELDS, type AudioProperties, TAGS, type Tags } from './tags.ts'
 
 export const MAX_FOLDER_ENTRIES = 16
 /** The limits of an answer to `newest`. */
@@ -37,7 +37,7 @@ export interface FolderRequest {
 }
 
 /** A file, or a folder with the totals of the files below it. */
-export interface Item extends Position, Sound, Pick<Entry, 'size' | 'mime' | 'modified'> {
+export interface Item extends Position, AudioProperties, Pick<Entry, 'size' | 'mime' | 'modified'> {
   /** Undefined for a folder that is not built. */
   cid?: string | undefined
   files: number
@@ -96,7 +96,7 @@ const ITEM = form.record<Item, pb.Item>(
     isCopy: form.flag,
     tags: form.optional(TAGS),
     since: form.orEmpty(form.count, 0),
-    ...SOUND_FIELDS
+    ...AUDIO_FIELDS
   },
   item => (isFolder(item) ? item.entries.every(({ path }) => path === item.path) : item.cid !== undefined)
 )

@@ -1,12 +1,20 @@
 import type { PeerKey } from '../base/ports.ts'
 import { MAX_RENDEZVOUS_NODES } from '../base/rendezvous-nodes.ts'
-import { bytesToHex, count, exactly, hexToBytes, some, textFromBytes, textToBytes } from './fields.ts'
+import {
+  bytesToHex,
+  count,
+  fixedBytes,
+  hexToBytes,
+  nonEmptyBytes,
+  textFromBytes,
+  textToBytes
+} from './fields.ts'
 import * as form from './form.ts'
 import { codecOf, type FrameRules, parseFrame, writeFrame } from './frame.ts'
 import * as pb from './generated/group.js'
 import {
   checkedTicket,
-  type RendezvousPlace,
+  type RendezvousPoint,
   rendezvousFromWire,
   rendezvousToWire,
   type Ticket
@@ -29,7 +37,7 @@ const MAX_ANNOUNCEMENT_BYTES = 512
 const MAX_FOLDER_NAME_BYTES = 192
 const DHT_KEY_BYTES = 32
 
-export interface InternetOption extends RendezvousPlace {
+export interface InternetOption extends RendezvousPoint {
   seq: number
   isOn: boolean
 }
@@ -126,7 +134,7 @@ export function decodeInternetOption(bytes: Uint8Array): InternetOption {
 
 export function encodeFolderAnnouncement({ nonce, name, isInbox }: FolderAnnouncement): Uint8Array {
   const announcement = {
-    nonce: exactly(nonce, 'nonce', NONCE_BYTES),
+    nonce: fixedBytes(nonce, 'nonce', NONCE_BYTES),
     name: textToBytes(name, 'name', MAX_FOLDER_NAME_BYTES),
     inbox: isInbox
   }
@@ -136,8 +144,8 @@ export function encodeFolderAnnouncement({ nonce, name, isInbox }: FolderAnnounc
 export function decodeFolderAnnouncement(bytes: Uint8Array): FolderAnnouncement {
   const { nonce, name, inbox } = parseFrame(pb.FolderAnnouncement, bytes, ANNOUNCEMENT)
   return {
-    nonce: exactly(nonce, 'nonce', NONCE_BYTES),
-    name: textFromBytes(some(name, 'name', MAX_FOLDER_NAME_BYTES), 'name', MAX_FOLDER_NAME_BYTES),
+    nonce: fixedBytes(nonce, 'nonce', NONCE_BYTES),
+    name: textFromBytes(nonEmptyBytes(name, 'name', MAX_FOLDER_NAME_BYTES), 'name', MAX_FOLDER_NAME_BYTES),
     isInbox: inbox
   }
 }
@@ -168,7 +176,7 @@ export function decodeDeviceRecord(bytes: Uint8Array): DeviceRecord {
     nickname: form.nickname.fromWire(nickname, 'nickname'),
     ticket: checkedTicket(ticket),
     addresses: ADDRESSES.fromWire(addresses, 'addresses'),
-    dhtKey: dhtKey.length === 0 ? undefined : bytesToHex(exactly(dhtKey, 'dhtKey', DHT_KEY_BYTES)),
+    dhtKey: dhtKey.length === 0 ? undefined : bytesToHex(fixedBytes(dhtKey, 'dhtKey', DHT_KEY_BYTES)),
     ...(folders.length > 0 && {
       folders: folders.map(each => POINTER.fromWire(each, 'folders'))
     })

@@ -1,5 +1,5 @@
 import type { PeerKey } from '../base/ports.ts'
-import { whole } from './fields.ts'
+import { integer } from './fields.ts'
 import * as form from './form.ts'
 import { codecOf } from './frame.ts'
 import * as pb from './generated/replicas.js'
@@ -14,7 +14,7 @@ import {
 } from './limits.ts'
 import type { OrderKey } from './replica-order.ts'
 
-export { decodeOrder, encodeOrder, type Order, type OrderKey } from './replica-order.ts'
+export { decodeOrder, encodeOrder, type OrderKey, type ReplicaOrder } from './replica-order.ts'
 
 export interface HolderContact {
   peer: PeerKey
@@ -32,7 +32,7 @@ export interface KeepItem extends OrderKey {
 }
 
 export interface KeptItem {
-  state: KeptState
+  state: ReplicaState
   /** That have arrived. */
   bytes: number
   /** The latest rehash since the holder started. Absent if the holder does not rehash for this asker. */
@@ -53,7 +53,7 @@ export interface ListedItem {
   revoked: boolean
 }
 
-export type KeptState = (typeof STATES)[number]
+export type ReplicaState = (typeof STATES)[number]
 export type RehashState = (typeof REHASH_STATES)[number]
 export type ReplicaRefusal = (typeof REFUSALS)[number]
 
@@ -102,7 +102,9 @@ const MESSAGE = form.oneOf<ReplicaMessage, pb.ReplicaMessage>({
   drop: form.record({ items: form.list(DROP, MAX_KEEP_ITEMS) }),
   list: form.record({ after: form.optional(cid) }),
   listed: form.record({ items: form.list(LISTED, MAX_KEEP_ITEMS) }),
-  accepted: form.record({ leaseS: form.same((seconds: number) => whole(seconds, 'lease', 1, MAX_LEASE_S)) }),
+  accepted: form.record({
+    leaseS: form.symmetric((seconds: number) => integer(seconds, 'lease', 1, MAX_LEASE_S))
+  }),
   refused: form.record({ reason: form.word(REFUSALS) }),
   kept: form.record({ items: form.list(KEPT, MAX_KEEP_ITEMS) })
 })

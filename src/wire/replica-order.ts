@@ -19,7 +19,7 @@ export interface OrderKey {
   author: PeerKey
 }
 
-export interface Order extends OrderKey {
+export interface ReplicaOrder extends OrderKey {
   name: string
   /** Bytes that a copy takes at most. */
   size: number
@@ -29,11 +29,11 @@ export interface Order extends OrderKey {
   salt: Uint8Array
   /** ms since the epoch. It increases with each order for one key; absent counts as 0. */
   issuedAt?: number | undefined
-  origins?: Origin[] | undefined
+  origins?: PutOrigin[] | undefined
 }
 
 /** A path from which the content was put. Orders with a common `pathId` are versions of that path. */
-export interface Origin {
+export interface PutOrigin {
   /** Keyed hash of the path, in hex. */
   pathId: string
   name: string
@@ -47,16 +47,16 @@ export interface Revocation extends OrderKey {
 }
 
 const { cid, peer: author } = form
-const TIME = form.whole(0, MAX_TIME_MS)
-const ORIGIN = form.record<Origin, pb.Origin>({ pathId: form.hex(PATH_ID_BYTES), name: NAME, putAt: TIME })
-const ORDER = form.record<Order, pb.Order>({
+const TIME = form.integer(0, MAX_TIME_MS)
+const ORIGIN = form.record<PutOrigin, pb.Origin>({ pathId: form.hex(PATH_ID_BYTES), name: NAME, putAt: TIME })
+const ORDER = form.record<ReplicaOrder, pb.Order>({
   size: form.count,
-  copies: form.whole(1, MAX_COPIES),
+  copies: form.integer(1, MAX_COPIES),
   issuedAt: form.optional(TIME),
   cid,
   author,
   name: NAME,
-  salt: form.exactly(SALT_BYTES),
+  salt: form.fixedBytes(SALT_BYTES),
   origins: form.orEmpty(form.list(ORIGIN, MAX_ORIGINS), [])
 })
 const REVOCATION = form.record<Revocation, pb.Revocation>({ cid, author, issuedAt: TIME })

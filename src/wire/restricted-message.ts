@@ -14,7 +14,7 @@ import {
   MAX_TYPED_QUERY_BYTES
 } from './limits.ts'
 import { LISTING, type ListingState } from './listing.ts'
-import { besideEntries, type TaggedEntry } from './tags.ts'
+import { type TaggedEntry, withTagFieldLists } from './tags.ts'
 
 export interface ListRequest {
   /** A query; empty for all entries. */
@@ -29,7 +29,7 @@ export type RestrictedMessage =
   | ({ type: 'list' } & ListRequest)
   | { type: 'listed'; entries: TaggedEntry[]; last: boolean; listing?: ListingState }
 
-const PAGE = besideEntries(
+const PAGE = withTagFieldLists(
   MAX_RESTRICTED_PAGE_ENTRIES,
   form.record<form.Body<RestrictedMessage, 'listed'>, pb.Listed>({
     entries: form.list(ENTRY, MAX_RESTRICTED_PAGE_ENTRIES),
@@ -42,7 +42,7 @@ const MESSAGE = form.oneOf<RestrictedMessage, pb.RestrictedMessage>({
   notice: form.record({}),
   list: form.record({
     text: form.text(MAX_TYPED_QUERY_BYTES),
-    limit: form.whole(1, MAX_RESTRICTED_ENTRIES),
+    limit: form.integer(1, MAX_RESTRICTED_ENTRIES),
     tags: form.optionalFlag
   }),
   listed: {

@@ -16,7 +16,7 @@ export interface SentItem {
 export type SendRefusal = (typeof REFUSALS)[number]
 
 /** A receiver's report. */
-export interface Receipt {
+export interface DeliveryReceipt {
   bytes: number
   /** Everything is saved. */
   all: boolean
@@ -33,7 +33,7 @@ export type SendMessage =
   | ({ type: 'offer'; acknowledges?: true } & SentItem)
   /** `changed`: the files whose change ended the send, as far as they fit in a frame. */
   | { type: 'refused'; reason: SendRefusal; changed?: { paths: string[]; total: number } }
-  | ({ type: 'received' } & Receipt)
+  | ({ type: 'received' } & DeliveryReceipt)
 
 /** Numbers on the wire: place in the list, from 1. `unknown`: nothing is sent here under that address. */
 const REFUSALS = ['unknown', 'wrong', 'busy', 'used', 'over'] as const
@@ -43,7 +43,7 @@ const OUTCOMES = ['saved', 'partial', 'failed', 'corrupt'] as const
 const MAX_CHANGED_BYTES = MAX_SEND_FRAME_BYTES - 32
 const PATH_OVERHEAD_BYTES = 3
 
-const share = form.exactly(SHARE_BYTES)
+const share = form.fixedBytes(SHARE_BYTES)
 const OFFER = form.record<Omit<SentItem, 'name'> & { acknowledges?: true }, pb.Offer>({
   cid: form.cid,
   size: form.count,
@@ -51,9 +51,9 @@ const OFFER = form.record<Omit<SentItem, 'name'> & { acknowledges?: true }, pb.O
 })
 
 const MESSAGE = form.oneOf<SendMessage, pb.SendMessage>({
-  ask: form.record({ address: form.cid, sid: form.exactly(SID_BYTES), share }),
+  ask: form.record({ address: form.cid, sid: form.fixedBytes(SID_BYTES), share }),
   share: form.record({ share }),
-  tag: form.record({ tag: form.exactly(TAG_BYTES) }),
+  tag: form.record({ tag: form.fixedBytes(TAG_BYTES) }),
   offer: {
     toWire: (offer, field) => ({ ...OFFER.toWire(offer, field), path: NAME.toWire(offer.name, 'name') }),
     fromWire: (wire, field) => ({ ...OFFER.fromWire(wire, field), name: NAME.fromWire(wire.path, 'name') })
@@ -76,7 +76,7 @@ const MESSAGE = form.oneOf<SendMessage, pb.SendMessage>({
 export const [encodeSendMessage, decodeSendMessage] = codecOf(pb.SendMessage, MESSAGE, MAX_SEND_FRAME_BYTES)
 
 /** The message that ends a send. @param changed - paths of the files that caused it, if any */
-export function stoppedBy(changed: readonly string[]): SendMessage {
+export function stopMessage(changed: readonly string[]): SendMessage {
   const [first] = changed
   if (first === undefined) return { type: 'refused', reason: 'over' }
   let room = MAX_CHANGED_BYTES

@@ -12,7 +12,7 @@ export type TagField = (typeof TAG_FIELDS)[number]
 export type Tags = { [Field in TagField]?: string | undefined }
 
 /** What the header of a music file says about its audio, and about its place in an album. */
-export interface Sound {
+export interface AudioProperties {
   /** Seconds. */
   duration?: number | undefined
   /** Bits per second. */
@@ -22,9 +22,9 @@ export interface Sound {
 }
 
 /** Everything that is read from a music file. */
-export type Music = Tags & Sound
+export type MusicMetadata = Tags & AudioProperties
 
-export interface TaggedEntry extends Entry, Sound {
+export interface TaggedEntry extends Entry, AudioProperties {
   tags?: Tags | undefined
 }
 
@@ -37,8 +37,8 @@ const TEXT = form.orEmpty(
 )
 export const TAGS = form.record<Tags, pb.Tags>({ artist: TEXT, album: TEXT, title: TEXT })
 const NUMBER = form.orEmpty(form.uint32, 0)
-export const SOUND_FIELDS = { duration: NUMBER, bitrate: NUMBER, disc: NUMBER, track: NUMBER }
-const SOUND = form.record<Sound, pb.Sound>(SOUND_FIELDS)
+export const AUDIO_FIELDS = { duration: NUMBER, bitrate: NUMBER, disc: NUMBER, track: NUMBER }
+const SOUND = form.record<AudioProperties, pb.Sound>(AUDIO_FIELDS)
 
 /** The texts that are present. */
 export function tagTexts(tags: Tags | undefined): string[] {
@@ -50,7 +50,7 @@ export function artistsOf(tags: Tags | undefined): string[] {
 }
 
 /** Only the fields that are known. */
-export function soundOf({ duration, bitrate, disc, track }: Sound = {}): Sound {
+export function audioPropertiesOf({ duration, bitrate, disc, track }: AudioProperties = {}): AudioProperties {
   return {
     ...(duration && { duration }),
     ...(bitrate && { bitrate }),
@@ -62,28 +62,28 @@ export function soundOf({ duration, bitrate, disc, track }: Sound = {}): Sound {
 /** Adds the tags and the sound, unless the entry has its own. */
 export function withTags<Base extends object>(
   entry: Base,
-  music: Music | undefined
+  music: MusicMetadata | undefined
 ): Base & Omit<TaggedEntry, keyof Entry> {
   if (music === undefined) return entry
   const { duration, bitrate, disc, track, ...tags } = music
   return {
     ...(tagTexts(tags).length > 0 && { tags }),
-    ...soundOf({ duration, bitrate, disc, track }),
+    ...audioPropertiesOf({ duration, bitrate, disc, track }),
     ...entry
   }
 }
 
 /** The inverse of `withTags`. */
-export function musicOf(entry: Omit<TaggedEntry, keyof Entry>): Music | undefined {
-  return entry.tags || hasSound(entry) ? { ...entry.tags, ...soundOf(entry) } : undefined
+export function musicOf(entry: Omit<TaggedEntry, keyof Entry>): MusicMetadata | undefined {
+  return entry.tags || hasSound(entry) ? { ...entry.tags, ...audioPropertiesOf(entry) } : undefined
 }
 
-function hasSound({ duration, bitrate, disc, track }: Sound): boolean {
+function hasSound({ duration, bitrate, disc, track }: AudioProperties): boolean {
   return Boolean(duration || bitrate || disc || track)
 }
 
 /** Adds `tags` and `sound` to a message with one entry. */
-export function besideEntry<
+export function withTagFields<
   Value extends { entry: TaggedEntry },
   Wire extends { tags?: pb.Tags; sound?: pb.Sound }
 >(message: form.Form<Value, Wire>): form.Form<Value, Wire> {
@@ -110,7 +110,7 @@ export function besideEntry<
 }
 
 /** Adds `tags` and `sounds` to a message with up to `max` entries. Each list is empty, or has one item for each entry. */
-export function besideEntries<
+export function withTagFieldLists<
   Value extends { entries: TaggedEntry[] },
   Wire extends { tags: pb.Tags[]; sounds: pb.Sound[] }
 >(max: number, message: form.Form<Value, Wire>): form.Form<Value, Wire> {

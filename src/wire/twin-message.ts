@@ -1,7 +1,7 @@
 /**
  * Messages of `/p2pnode/twin/1.0.0`, by which a node learns that another process has its key.
  */
-import { exactly, some, wordFromNumber, wordToNumber } from './fields.ts'
+import { fixedBytes, nonEmptyBytes, wordFromNumber, wordToNumber } from './fields.ts'
 import { type FrameRules, parseFrame, writeFrame } from './frame.ts'
 import * as pb from './generated/twin.js'
 
@@ -19,8 +19,9 @@ export type TwinMessage =
 
 export function encodeTwinMessage(message: TwinMessage): Uint8Array {
   const wire: Partial<pb.TwinMessage> = { type: wordToNumber(TYPES, message.type, 'type') }
-  if ('nonce' in message) wire.nonce = exactly(message.nonce, 'nonce', TWIN_NONCE_BYTES)
-  if ('proof' in message && message.proof) wire.proof = some(message.proof, 'proof', MAX_TWIN_FRAME_BYTES)
+  if ('nonce' in message) wire.nonce = fixedBytes(message.nonce, 'nonce', TWIN_NONCE_BYTES)
+  if ('proof' in message && message.proof)
+    wire.proof = nonEmptyBytes(message.proof, 'proof', MAX_TWIN_FRAME_BYTES)
   return writeFrame(pb.TwinMessage, wire, RULES)
 }
 
@@ -29,5 +30,5 @@ export function decodeTwinMessage(bytes: Uint8Array): TwinMessage {
   const type = wordFromNumber(TYPES, wire.type, 'type')
   if (type === 'notice') return { type }
   if (type === 'answer') return { type, ...(wire.proof.length > 0 && { proof: wire.proof }) }
-  return { type, nonce: exactly(wire.nonce, 'nonce', TWIN_NONCE_BYTES) }
+  return { type, nonce: fixedBytes(wire.nonce, 'nonce', TWIN_NONCE_BYTES) }
 }

@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import fc from 'fast-check'
 import { SqliteEntryStore } from '../../src/adapters/sqlite/index.ts'
 import { AllEntries } from '../../src/catalog/all-entries.ts'
-import type { EntryStore, Offer, SearchRange } from '../../src/catalog/ports.ts'
+import type { EntryStore, ProviderEntry, SearchRange } from '../../src/catalog/ports.ts'
 import { matches, parseQuery } from '../../src/catalog/query-text.ts'
 import type { Entry } from '../../src/wire/entry.ts'
 import { pageKey } from '../../src/wire/page.ts'
@@ -356,7 +356,7 @@ export function entryStoreContract(
             model.set(`${provider} ${hash}`, { provider, entries })
           }
           const query = parseQuery(text, NOW)
-          const all: Offer[] = [...model.values()].flatMap(({ provider, entries }) =>
+          const all: ProviderEntry[] = [...model.values()].flatMap(({ provider, entries }) =>
             entries.map(entry => ({ provider, entry }))
           )
           const expected = all.filter(({ entry }) => matches(query, entry))

@@ -1,8 +1,8 @@
 /**
  * Many entries, and searches among them that follow the store's cursor.
  */
-import { matchingOffers } from '../../src/catalog/matching-offers.ts'
-import type { EntryStore, Offer, SearchRange } from '../../src/catalog/ports.ts'
+import { matchingEntries } from '../../src/catalog/matching-entries.ts'
+import type { EntryStore, ProviderEntry, SearchRange } from '../../src/catalog/ports.ts'
 import { parseQuery } from '../../src/catalog/query-text.ts'
 import type { Entry } from '../../src/wire/entry.ts'
 import { entry } from '../unit/catalog/fixtures.ts'
@@ -17,8 +17,8 @@ export function manyOf(word: string, page: number, facts: Partial<Entry> = {}): 
 }
 
 /** Every match of a query. */
-export function offersOf(store: Searchable, text: string): Offer[] {
-  return matchingOffers(store, parseQuery(text, NOW), { limit: Infinity }).offers
+export function offersOf(store: Searchable, text: string): ProviderEntry[] {
+  return matchingEntries(store, parseQuery(text, NOW), { limit: Infinity }).offers
 }
 
 /** The paths that each step of a search returns. The next step is taken when it is asked for. */

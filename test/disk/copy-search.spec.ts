@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import { BLOCK_ENTRIES, parseQuery } from '../../src/catalog/index.ts'
-import { CopySearch, DISK_PATIENCE_MS } from '../../src/node/listings/copy-search.ts'
 import type { DownloadedPorts } from '../../src/node/listings/downloaded-files.ts'
-import { type Copy, newRow, type Row } from '../../src/node/placed/placed-index.ts'
+import { DISK_TIMEOUT_MS, LocalCopySearch } from '../../src/node/listings/local-copy-search.ts'
+import { type LocalCopy, newRow, type PlacedRow } from '../../src/node/placed/placed-index.ts'
 import { ManualClock } from '../support/manual-clock.ts'
 import { cidOf, ShareFixture } from './share-fixture.ts'
 
-function rowOf(path: string): Row {
+function rowOf(path: string): PlacedRow {
   return { ...newRow(path, path), written: { cid: cidOf(path), size: 1, stamp: null, digests: null } }
 }
 
@@ -15,9 +15,15 @@ function follow(
   { placed, folder, files, reshares }: ShareFixture,
   ports: Partial<DownloadedPorts> = {}
 ): (text: string) => Promise<string[][]> {
-  placed.create({ id: 'copy', target: folder.path, root: folder.path, isFolder: true, follow: {} } as Copy)
+  placed.create({
+    id: 'copy',
+    target: folder.path,
+    root: folder.path,
+    isFolder: true,
+    follow: {}
+  } as LocalCopy)
   placed.write('copy', { rows: Array.from({ length: 3 * BLOCK_ENTRIES }, (_, i) => rowOf(`scan n${i}`)) })
-  const search = new CopySearch({
+  const search = new LocalCopySearch({
     placed,
     files,
     reshares,
@@ -46,7 +52,7 @@ describe('A search of followed folders', () => {
     await using net = await ShareFixture.start()
     const clock = new ManualClock()
     const found = follow(net, { clock, files: { ...net.files, lstat: () => new Promise(() => {}) } })('scan')
-    await clock.advance(DISK_PATIENCE_MS)
+    await clock.advance(DISK_TIMEOUT_MS)
     assert.equal((await found).flat().length, 3 * BLOCK_ENTRIES)
   })
 })

@@ -8,7 +8,7 @@ import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { Key } from 'interface-datastore'
-import { explained, openDataFolder } from '../../src/adapters/system/data-folder.ts'
+import { describeOpenError, openDataFolder } from '../../src/adapters/system/data-folder.ts'
 import { IS_WINDOWS } from '../support/platform.ts'
 import { type TemporaryFolder, temporaryFolder } from './files/temporary.ts'
 
@@ -92,7 +92,7 @@ describe('A data folder', () => {
   it('on a network disk that locks no files is refused with that reason, not as if another node had it', async () => {
     // As LevelDB says it: no disk of a test machine does.
     const message = 'IO error: lock /home/ann/data/datastore/LOCK: No locks available'
-    const { fault } = await explained(
+    const { fault } = await describeOpenError(
       '/home/ann/data',
       Object.assign(new Error(message), { code: 'LEVEL_LOCKED' })
     )

@@ -9,14 +9,14 @@ import {
   ManifestVerifier,
   sha256
 } from '../../src/content/index.ts'
-import { Holdings, type HoldTerms } from '../../src/node/holdings/holdings.ts'
-import type { FileFacts } from '../../src/node/share/share-ports.ts'
+import { Holdings, type HoldOptions } from '../../src/node/holdings/holdings.ts'
+import type { FileMetadata } from '../../src/node/share/share-ports.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { perTest } from '../support/per-test.ts'
 import { requires } from '../support/platform.ts'
 import { factsNow, temporaryFolder } from './files/temporary.ts'
 
-function hold(files: Holdings, cid: string, file: FileFacts, audience: HoldTerms['audience'] = 'all') {
+function hold(files: Holdings, cid: string, file: FileMetadata, audience: HoldOptions['audience'] = 'all') {
   return files.hold({ files: [{ cid, file }] }, { audience })
 }
 
@@ -111,7 +111,7 @@ describe('Holdings', () => {
     assert.equal(await files.find(root, 'bob'), undefined)
   })
 
-  const changes: Array<{ name: string; change: (file: FileFacts) => Promise<void> }> = [
+  const changes: Array<{ name: string; change: (file: FileMetadata) => Promise<void> }> = [
     { name: 'longer', change: file => appendFile(file.absolute, 'x') },
     {
       name: 'written again with the same length',

@@ -5,11 +5,11 @@ import { join } from 'node:path'
 import { SqlitePlacedIndex } from '../../src/adapters/sqlite/index.ts'
 import type { DownloadRecord } from '../../src/node/download/download-record.ts'
 import { changesOf, MAX_FOLLOWED_FILES } from '../../src/node/download/jobs/folder-changes.ts'
-import type { Listing } from '../../src/node/download/jobs/folder-listing.ts'
-import { type Copy, newRow, type Row } from '../../src/node/placed/placed-index.ts'
+import type { FetchListing } from '../../src/node/download/jobs/folder-listing.ts'
+import { type LocalCopy, newRow, type PlacedRow } from '../../src/node/placed/placed-index.ts'
 import { SLICE_ROWS, writeInSlices } from '../../src/node/placed/write-in-slices.ts'
 
-const rowsOf = (count: number, prefix = ''): Row[] =>
+const rowsOf = (count: number, prefix = ''): PlacedRow[] =>
   Array.from({ length: count }, (_, i) => ({
     ...newRow(`${prefix}${i}`, `${prefix}${i}`),
     wanted: { cid: `cid ${i}`, size: 10 }
@@ -73,8 +73,8 @@ describe('The index of placed files', () => {
     const adding = (count: number, follow: boolean) => () => {
       const files = rowsOf(count).map(row => ({ ...row, ...row.wanted }))
       const empty = { allFolders: [], folders: [], removed: [], unmatched: [], stored: [] }
-      const listing = { ...empty, files, hasBase: true, isDifference: true } as unknown as Listing
-      const copy = { ...placed.copy('a'), follow: follow ? {} : undefined } as Copy
+      const listing = { ...empty, files, hasBase: true, isDifference: true } as unknown as FetchListing
+      const copy = { ...placed.copy('a'), follow: follow ? {} : undefined } as LocalCopy
       changesOf({ name: 'Photos' } as DownloadRecord, copy, listing, placed)
     }
     assert.doesNotThrow(adding(1, true))

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { mkdir, readdir, rmdir } from 'node:fs/promises'
-import { releasedCidList } from '../../src/adapters/files/download/restricted-cid-store.ts'
+import { legacyCidList } from '../../src/adapters/files/download/restricted-cid-store.ts'
 import { SqliteRestrictedCidStore } from '../../src/adapters/sqlite/restricted-cid-store.ts'
 import { RestrictedCids } from '../../src/node/restricted/restricted-cids.ts'
 import { systemClock } from '../../src/node/timing/system-clock.ts'
@@ -14,7 +14,7 @@ async function open(
 ): Promise<RestrictedCids & AsyncDisposable> {
   const cids = new RestrictedCids({
     store: new SqliteRestrictedCidStore(folder.join('ben/restricted.db'), path => errors.push(path)),
-    released: releasedCidList(folder.join('ben/restricted.json')),
+    released: legacyCidList(folder.join('ben/restricted.json')),
     clock: systemClock,
     catalog: { byCid: () => [] },
     onError: error => errors.push(error)

@@ -24,11 +24,11 @@ import { cidText, sha256 } from '../../src/content/index.ts'
 import { ledgerStoreIn } from '../../src/daemon/features/ledger-store.ts'
 import type { NodeEvent, Share } from '../../src/node/api/api.ts'
 import { Destinations } from '../../src/node/destinations.ts'
-import { writtenOf } from '../../src/node/download/placing/on-disk.ts'
+import { writtenContentOf } from '../../src/node/download/placing/on-disk.ts'
 import { Holdings } from '../../src/node/holdings/holdings.ts'
 import type { Viewer } from '../../src/node/holdings/ports.ts'
-import { Announced } from '../../src/node/library/announced.ts'
 import { Library } from '../../src/node/library/library.ts'
+import { PublicLibrary } from '../../src/node/library/public-library.ts'
 import { allows } from '../../src/node/peers/access.ts'
 import { newRow } from '../../src/node/placed/placed-index.ts'
 import { CopyMonitors } from '../../src/node/reshare/copy-monitor.ts'
@@ -79,7 +79,7 @@ export class ShareFixture implements AsyncDisposable {
   /** By how much somebody set the clock, ms. */
   clockAheadMs = 0
   readonly placed: SqlitePlacedIndex
-  readonly #public: Announced
+  readonly #public: PublicLibrary
   #wake: Array<() => void> = []
 
   constructor(folder: TemporaryFolder, options: FixtureOptions = {}) {
@@ -91,7 +91,7 @@ export class ShareFixture implements AsyncDisposable {
     this.library = new Library({ self: 'me', index, isBlocked: cid => this.blocked.has(cid), onError })
     this.served = new Holdings('me', this.#reader, this.library)
     const onChanged = (): void => this.#onChanged()
-    this.#public = new Announced({
+    this.#public = new PublicLibrary({
       self: 'me',
       library: this.library,
       index,
@@ -163,7 +163,7 @@ export class ShareFixture implements AsyncDisposable {
     if (earlier === undefined) this.placed.create(copy)
     for (const { placed, manifest, wasThere } of files) {
       const inside = pathInside(copy.root, placed)
-      const written = writtenOf(manifest, await this.files.lstat(placed), Date.now())
+      const written = writtenContentOf(manifest, await this.files.lstat(placed), Date.now())
       this.placed.write(id, {
         rows: [{ ...newRow(inside, inside), wanted: written, written, origin: wasThere ? 'local' : 'public' }]
       })

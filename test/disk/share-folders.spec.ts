@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdir, rename, rm, symlink, utimes } from 'node:fs/promises'
 import { Watcher } from '../../src/adapters/files/index.ts'
 import { DirectoryVerifier } from '../../src/content/index.ts'
-import type { FileFacts, FileHasher, HashOptions, ShareWatcher } from '../../src/node/share/share-ports.ts'
+import type { FileHasher, FileMetadata, HashOptions, ShareWatcher } from '../../src/node/share/share-ports.ts'
 import { completeClock, systemClock } from '../../src/node/timing/system-clock.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { requires } from '../support/platform.ts'
@@ -28,7 +28,7 @@ class HeldHasher implements FileHasher {
     this.#inner = inner
   }
 
-  async hash(file: FileFacts, options: HashOptions): Promise<Uint8Array> {
+  async hash(file: FileMetadata, options: HashOptions): Promise<Uint8Array> {
     this.asked.push(file.absolute)
     options.onProgress?.(1)
     await this.#go.promise

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { appendFile, rename, unlink } from 'node:fs/promises'
 import { HashPool, Scanner } from '../../src/adapters/files/index.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
-import type { FileFacts, FileHasher } from '../../src/node/share/share-ports.ts'
+import type { FileHasher, FileMetadata } from '../../src/node/share/share-ports.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { zeroManifest } from '../unit/content/files.ts'
 import { cidOf, only, ShareFixture } from './share-fixture.ts'
@@ -29,7 +29,7 @@ describe('Shares, while files are hashed', () => {
     let writes = 4
     class Writing extends Scanner {
       /** Whenever somebody looks, a little more was written. */
-      override async facts(absolute: string): Promise<FileFacts | undefined> {
+      override async facts(absolute: string): Promise<FileMetadata | undefined> {
         if (writes-- > 0) await appendFile(absolute, 'x')
         return await super.facts(absolute)
       }

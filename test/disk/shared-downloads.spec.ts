@@ -6,7 +6,7 @@ import type { GroupFolder } from '../../src/node/api/group-folder-shapes.ts'
 import { GroupFolderFiles } from '../../src/node/listings/group-folder-files.ts'
 import { cacheHashes, type PlacedFile } from '../../src/node/share/hashing/cache-hashes.ts'
 import type { SavedShare } from '../../src/node/share/share-ports.ts'
-import { troublesOf } from '../../src/node/share/share-summary.ts'
+import { problemsOf } from '../../src/node/share/share-summary.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { requires } from '../support/platform.ts'
 import { zeroManifest } from '../unit/content/files.ts'
@@ -165,7 +165,7 @@ describe('Shares with a finished download', () => {
         await net.scan()
         assert.deepEqual([withheld(net), net.paths, net.pool.bytesHashed], [[], ['f/b'], 0])
         const errors = net.shares.list().flatMap(share => share.errors.map(({ path }) => path))
-        assert.deepEqual([errors.sort(), troublesOf(net.shares.list())], [['a', 'file'], []])
+        assert.deepEqual([errors.sort(), problemsOf(net.shares.list())], [['a', 'file'], []])
         // What the owner offers by himself, he offers as it is.
         await net.shares.share(file.placed)
         await net.scan()

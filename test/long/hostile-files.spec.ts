@@ -11,7 +11,7 @@ import { HAVE_PROTOCOL } from '../../src/adapters/libp2p/transfer/have-streams.t
 import type { Download } from '../../src/node/api/api.ts'
 import type { NodeError } from '../../src/node/api/errors.ts'
 import { eventually } from '../../src/testnet/index.ts'
-import { decodeFileMessage, type FileAnswer, type FileMessage } from '../../src/wire/file-message.ts'
+import { decodeFileMessage, type FileMessage, type FileResponse } from '../../src/wire/file-message.ts'
 import { cidToBytes } from '../../src/wire/ids.ts'
 import {
   answerHonestly,
@@ -137,7 +137,7 @@ describe('a node that serves files to hostile clients', () => {
       stream.send(blocks(1, root, 0, 1))
     }
     const late = await (await siege.attacker()).open(FILE)
-    const busy = async (id: number): Promise<FileAnswer> => {
+    const busy = async (id: number): Promise<FileResponse> => {
       late.send(blocks(id, root, 1))
       return await answer(late)
     }
@@ -324,10 +324,10 @@ function heldMiB(): number {
 }
 
 /** The next answer of a server, with the bytes behind it read. */
-async function answer(stream: RawStream): Promise<FileAnswer> {
+async function answer(stream: RawStream): Promise<FileResponse> {
   const frame = await stream.frame()
   assert.ok(frame !== undefined, 'the stream has ended')
-  const message = decodeFileMessage(frame) as FileAnswer
+  const message = decodeFileMessage(frame) as FileResponse
   if (message.type === 'block' || message.type === 'node') await stream.bytes(message.length)
   return message
 }

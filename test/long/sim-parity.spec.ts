@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { queryText } from '../../src/sim/matches.ts'
+import { queryText } from '../../src/sim/query-matches.ts'
 import { QueryRun } from '../../src/sim/query-run.ts'
 import { AUTO, type Strategy } from '../../src/sim/strategies.ts'
 import { drawQueries, QUERY_CLASSES } from '../../src/sim/workload.ts'

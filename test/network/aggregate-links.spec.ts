@@ -4,7 +4,7 @@
 
 import assert from 'node:assert/strict'
 import { IDLE_MS, MAX_QUEUED_MESSAGES } from '../../src/adapters/libp2p/values/aggregate-link.ts'
-import { AGGREGATE_PROTOCOL, AggregateLinks } from '../../src/adapters/libp2p/values/aggregate-links.ts'
+import { AGGREGATE_PROTOCOL, Libp2pAggregateLinks } from '../../src/adapters/libp2p/values/aggregate-links.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { type AggregateMessage, questionId } from '../../src/wire/aggregate-message.ts'
 import { ManualClock } from '../support/manual-clock.ts'
@@ -26,7 +26,7 @@ const DECLINED: AggregateMessage = { type: 'declined', id: QUESTION.id, reason: 
 class Pair implements AsyncDisposable {
   readonly clock = new ManualClock()
   readonly #nodes: SearchNode[]
-  readonly links: AggregateLinks[]
+  readonly links: Libp2pAggregateLinks[]
   /** What each has heard. */
   readonly heard: AggregateMessage[][] = [[], []]
   broken = 0
@@ -35,7 +35,7 @@ class Pair implements AsyncDisposable {
     this.#nodes = nodes
     this.links = nodes.map(
       ({ host, links }) =>
-        new AggregateLinks({
+        new Libp2pAggregateLinks({
           host,
           protocols: openProtocols(host),
           neighbours: links,

@@ -11,7 +11,7 @@ import { DialPolicy } from '../../src/adapters/libp2p/host/dial-policy.ts'
 import { createHost, type Host } from '../../src/adapters/libp2p/host/host.ts'
 import { loadIdentity } from '../../src/adapters/libp2p/host/identity.ts'
 import { Traffic } from '../../src/adapters/libp2p/host/traffic.ts'
-import { CALL_PROTOCOL, Calls } from '../../src/adapters/libp2p/reach/calls.ts'
+import { DIAL_BACK_PROTOCOL, DialBacks } from '../../src/adapters/libp2p/reach/dial-backs.ts'
 import { openDataFolder } from '../../src/adapters/system/data-folder.ts'
 import { openProtocols } from '../support/open-protocols.ts'
 
@@ -57,12 +57,12 @@ it('refuses to dial back private addresses', async () => {
       return Promise.reject(new Error('not here'))
     }
   }
-  await new Calls({
+  await new DialBacks({
     host: watched,
     protocols: openProtocols(bob, peer => strikes.push(peer)),
     ...rest
   }).start()
-  const calls = new Calls({ host: ann, protocols: openProtocols(ann), ...rest })
+  const calls = new DialBacks({ host: ann, protocols: openProtocols(ann), ...rest })
   const connection = await ann.dial(bob.getMultiaddrs())
   const { signal } = new AbortController()
   for (const [who, addresses] of Object.entries(REFUSED)) {
@@ -76,7 +76,7 @@ it('refuses to dial back private addresses', async () => {
   assert.deepEqual(dialled.map(String), [`/ip4/5.6.7.8/tcp/4801/p2p/${ann.peerId}`])
   assert.equal(await calls.ask(connection, places, signal), 'over-rate')
 
-  const stream = await connection.newStream(CALL_PROTOCOL)
+  const stream = await connection.newStream(DIAL_BACK_PROTOCOL)
   stream.send(Uint8Array.of(2, 255, 255))
   await new Promise(resolve => stream.addEventListener('close', resolve))
   assert.deepEqual(strikes, [ann.peerId.toString()])

@@ -4,8 +4,8 @@
 import assert from 'node:assert/strict'
 import { seededRandom } from '../../src/base/random.ts'
 import type { StageReport } from '../../src/search/index.ts'
-import { mixed } from '../../src/sim/chance.ts'
-import { queryText } from '../../src/sim/matches.ts'
+import { hash32 } from '../../src/sim/hashed-random.ts'
+import { queryText } from '../../src/sim/query-matches.ts'
 import { QueryRun } from '../../src/sim/query-run.ts'
 import type { Strategy } from '../../src/sim/strategies.ts'
 import { Graph } from '../../src/sim/topology.ts'
@@ -43,7 +43,7 @@ export async function startNetOf(world: World): Promise<TimedNet> {
     nodes,
     edges: edgesOf(world.graph),
     latencyMs: (a, b) => world.latencyMs(a, b),
-    randomOf: (node, asker) => seededRandom(mixed(world.saltedSeed('engines'), node, asker)),
+    randomOf: (node, asker) => seededRandom(hash32(world.saltedSeed('engines'), node, asker)),
     censusOf: node => ({
       own: { files: library.sizeOf(node), listing: 'whole' },
       providers: world.known.headsAt(node).map(({ provider, isCached, hops, via }) => ({

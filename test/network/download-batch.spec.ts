@@ -4,7 +4,7 @@ import { mkdir } from 'node:fs/promises'
 import { request } from 'node:http'
 import { createServer } from 'node:net'
 import { dirname } from 'node:path'
-import { DownloadStore } from '../../src/adapters/files/index.ts'
+import { DiskDownloadStore } from '../../src/adapters/files/index.ts'
 import { readApiFile } from '../../src/adapters/http/api-file.ts'
 import { MAX_BATCH_ITEMS } from '../../src/base/batch-limit.ts'
 import type { Audience, Batch, BatchItem, Download } from '../../src/node/api/api.ts'
@@ -203,7 +203,7 @@ describe('a batch of downloads', () => {
     await cleo.request('POST', '/downloads', item(3))
     await cleo.request('POST', '/downloads/batch', { items: [item(4)] })
     await cleo.stop()
-    const records = await new DownloadStore(`${cleo.data}/downloads`, assert.ifError).load()
+    const records = await new DiskDownloadStore(`${cleo.data}/downloads`, assert.ifError).load()
     assert.deepEqual(records.map(({ record }) => `${record.name} ${record.account?.slice(0, 3)}`).sort(), [
       '1.txt kim',
       '2.txt kim',

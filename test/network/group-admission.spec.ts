@@ -10,7 +10,7 @@ import { yamux } from '@libp2p/yamux'
 import { multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p } from 'libp2p'
 import { GroupFile } from '../../src/adapters/files/common/group-file.ts'
-import { ADMISSION_PREFIX, Admission } from '../../src/adapters/libp2p/group/admission.ts'
+import { ADMISSION_PREFIX, GroupAdmission } from '../../src/adapters/libp2p/group/admission.ts'
 import { GROUP_SEALS } from '../../src/adapters/libp2p/group/group-seals.ts'
 import { DialPolicy } from '../../src/adapters/libp2p/host/dial-policy.ts'
 import { Access } from '../../src/node/peers/access.ts'
@@ -51,7 +51,7 @@ describe('admission to a group', () => {
   ] as [string, Encrypter][])
     it(`gives streams over ${name} only to the owner of a ticket`, async () => {
       const key = await generateKeyPair('Ed25519')
-      const withTicket = new Admission(await membershipOf(key, link)).wrap(encrypter)
+      const withTicket = new GroupAdmission(await membershipOf(key, link)).wrap(encrypter)
       const withoutTicket = (components: unknown): ConnectionEncrypter => {
         const inner = encrypter(components)
         return Object.assign(inner, { protocol: ADMISSION_PREFIX + inner.protocol })

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path'
 import pino from 'pino'
 import { PutKeyFiles } from '../../src/adapters/files/index.ts'
 import { loadIdentity } from '../../src/adapters/libp2p/host/identity.ts'
-import { GroupFolder } from '../../src/daemon/core/group-folder.ts'
+import { GroupStorage } from '../../src/daemon/core/group-storage.ts'
 import { backUpFolder, restoreFolder } from '../../src/daemon/features/group.ts'
 import type { RunningNode } from '../../src/daemon.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -106,7 +106,7 @@ describe('a founder on a new machine', function () {
     const { id } = (await node.group.members()).find(({ label }) => label === null)!
     await node.group.remove(`~${id.slice(-6)}`)
     await eventually(async () => cy.node.group.current()?.isRemoved === true)
-    const saved = await new GroupFolder(dataOf('new')).file.load()
+    const saved = await new GroupStorage(dataOf('new')).file.load()
     assert.equal(saved?.removals.length, 1)
     assert.ok(Buffer.from(saved.removals[0]!).includes(Buffer.from(peerToBytes(dee))))
   })
@@ -189,7 +189,7 @@ describe('a founder on a new machine', function () {
         start('ben2'),
         /identity key that is missing from the data folder.*group leave --force/
       )
-      await new GroupFolder(dataOf('ben2')).switchTo(undefined)
+      await new GroupStorage(dataOf('ben2')).switchTo(undefined)
       ben = await start('ben2')
       assert.equal((await ben.node.group.join((await node.group.invite('again')).link)).isReached, true)
     })

@@ -18,12 +18,12 @@ import { createHost, type Host } from '../../src/adapters/libp2p/host/host.ts'
 import { Libp2pHostView } from '../../src/adapters/libp2p/host/host-view.ts'
 import { loadIdentity } from '../../src/adapters/libp2p/host/identity.ts'
 import {
+  forgetIfNeverConnected,
   forgetOldest,
-  forgetStranger,
-  lastMet,
-  noteMeeting
-} from '../../src/adapters/libp2p/host/met-peers.ts'
-import { reachesFor } from '../../src/adapters/libp2p/host/told-addresses.ts'
+  recentPeers,
+  recordConnection
+} from '../../src/adapters/libp2p/host/recent-peers.ts'
+import { scopesFor } from '../../src/adapters/libp2p/host/reported-addresses.ts'
 import { Traffic } from '../../src/adapters/libp2p/host/traffic.ts'
 import { locateInDht } from '../../src/adapters/libp2p/word-index/dht-records.ts'
 import { IndexExchange } from '../../src/adapters/libp2p/word-index/index-exchange.ts'
@@ -151,7 +151,7 @@ describe('the libp2p host', () => {
     const [address] = bob.getMultiaddrs().map(String) as [string]
     const connection = await ann.dial(multiaddr(address.replace('/ip4/127.0.0.1', '/dns4/localhost')))
     assert.equal(String(connection.remoteAddr), address)
-    assert.ok(reachesFor(ann, String(bob.peerId)).includes('loopback'))
+    assert.ok(scopesFor(ann, String(bob.peerId)).includes('loopback'))
   })
 
   it('remembers first whom it met last, and of whom it only heard after those', async () => {
@@ -164,16 +164,16 @@ describe('the libp2p host', () => {
     const multiaddrs = [multiaddr('/ip4/127.0.0.1/tcp/4801')]
     for (const peer of [heard, late, early]) await host.peerStore.merge(peer, { multiaddrs })
     await host.peerStore.merge(mute, { protocols: ['/test'] })
-    await noteMeeting(host, early)
+    await recordConnection(host, early)
     const earlier = Date.now()
     await eventually(() => Date.now() > earlier)
-    await noteMeeting(host, late)
+    await recordConnection(host, late)
     const remembered = async (count: number): Promise<string[]> =>
-      (await lastMet(host, count)).map(({ id }) => String(id))
+      (await recentPeers(host, count)).map(({ id }) => String(id))
     assert.deepEqual(await remembered(3), [late, early, heard].map(String))
     assert.deepEqual(await remembered(1), [String(late)])
-    await forgetStranger(host, early)
-    await forgetStranger(host, heard)
+    await forgetIfNeverConnected(host, early)
+    await forgetIfNeverConnected(host, heard)
     assert.deepEqual(await remembered(3), [late, early].map(String))
     await forgetOldest(host, 1)
     assert.deepEqual(await remembered(3), [String(late)])

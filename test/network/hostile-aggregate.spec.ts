@@ -8,15 +8,15 @@ import type { AggregateAnswer } from '../../src/node/api/api.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import {
   type AggregateMessage,
-  type Answer,
   bytesToSign,
   type Contribution,
   decodeAggregateMessage,
   encodeAggregateMessage,
   encodeStatement,
-  type Figure,
   type Question,
-  questionId
+  questionId,
+  type SubtreeAnswer,
+  type ValueSummary
 } from '../../src/wire/aggregate-message.ts'
 import * as pb from '../../src/wire/generated/aggregate.js'
 import { frameOf, garbage, type HostileHost, type RawStream } from '../support/hostile-host.ts'
@@ -25,7 +25,7 @@ import { Siege } from './siege.ts'
 /** Longer than a test may take, so that an answer proves that the question did not wait for its timeout, ms. */
 const AMPLE_MS = 120_000
 
-const figure = (text: string): Figure => {
+const figure = (text: string): ValueSummary => {
   const value = parseDecimal(text)
   return { values: 1, sum: value, min: value, max: value }
 }
@@ -41,7 +41,7 @@ async function contribution(
   return { peer, statement, signature }
 }
 
-function anAnswer(id: string, given: Partial<Answer>): Uint8Array {
+function anAnswer(id: string, given: Partial<SubtreeAnswer>): Uint8Array {
   const none = { contributions: [], subtotal: null, failed: [], moreFailed: 0 }
   return encodeAggregateMessage({ type: 'answer', id, ...none, ...given })
 }

@@ -7,7 +7,7 @@ import { readFile } from 'node:fs/promises'
 import type { Random } from '../../src/base/ports.ts'
 import { parseCid } from '../../src/content/index.ts'
 import type { RunningNode } from '../../src/daemon.ts'
-import { Asking, addressCid, CodeGuard, MAX_WRONG_TAGS, readCode } from '../../src/send/index.ts'
+import { addressCid, CodeGuard, ExchangeInitiator, MAX_WRONG_TAGS, readCode } from '../../src/send/index.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { decodeSearchMessage, encodeSearchMessage } from '../../src/wire/search-message.ts'
 import { decodeSendMessage, encodeSendMessage } from '../../src/wire/send-message.ts'
@@ -98,7 +98,7 @@ describe('a code among hostile peers', function () {
     )
     for (const { host, connection } of askers) {
       const stream = await host.open(SEND, connection)
-      const { ask } = new Asking('fox-fox', { asker: host.peerId, sender: ann.peerId }, random)
+      const { ask } = new ExchangeInitiator('fox-fox', { asker: host.peerId, sender: ann.peerId }, random)
       stream.sendFrame(encodeSendMessage({ type: 'ask', address: addressCid(readCode(code)), ...ask }))
       await stream.frame()
     }

@@ -5,7 +5,7 @@ import { readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { generateKeyPair } from '@libp2p/crypto/keys'
 import { noise } from '@libp2p/noise'
-import { Admission } from '../../src/adapters/libp2p/group/admission.ts'
+import { GroupAdmission } from '../../src/adapters/libp2p/group/admission.ts'
 import { createBareHost } from '../../src/adapters/libp2p/host/host.ts'
 import { Rendezvous } from '../../src/adapters/libp2p/rendezvous/rendezvous.ts'
 import type { RunningNode } from '../../src/daemon.ts'
@@ -83,7 +83,7 @@ describe(`a group with the Internet option${ifDht}`, () => {
     const topic = groupTopic(parseInvitation(revoked).rendezvous!)
     const ping = async (link: string | undefined): Promise<void> => {
       const privateKey = await generateKeyPair('Ed25519')
-      const admission = link && new Admission(await membershipOf(privateKey, link))
+      const admission = link && new GroupAdmission(await membershipOf(privateKey, link))
       const host = await createBareHost({
         privateKey,
         encrypter: admission ? admission.wrap(noise()) : noise()

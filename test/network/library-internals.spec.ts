@@ -158,7 +158,7 @@ describe('private members of the libp2p packages', () => {
     assert.ok(events.some(([event]) => member<string>(event, 'type') === 'message'))
   })
 
-  it('fewer-writes, met-peers: what libp2p merges into the peer store', async () => {
+  it('fewer-writes, recent-peers: what libp2p merges into the peer store', async () => {
     const host = await startStockHost(resources)
     const merges = spy(host.peerStore, 'merge')
     const merged = (): string[] =>
@@ -180,7 +180,7 @@ describe('private members of the libp2p packages', () => {
     )
   })
 
-  it('heedful-dht, record-quota, dht-records: the traced request, the request handler and the keys of records', async () => {
+  it('address-filtering-dht, record-quota, dht-records: the traced request, the request handler and the keys of records', async () => {
     assert.ok(traced.includes('libp2p.kadDHT.sendRequest'))
     assert.equal(typeof member(ann.services.dht, 'addEventListener'), 'function')
     const requests = spy(member(bob.services.dht, 'rpc'), 'handleMessage')

@@ -4,7 +4,7 @@ import type { PeerId } from '@libp2p/interface'
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import { multiaddr } from '@multiformats/multiaddr'
 import type { Host } from '../../src/adapters/libp2p/host/host.ts'
-import { overriding } from '../../src/base/overriding.ts'
+import { withOverrides } from '../../src/base/with-overrides.ts'
 import { openDatastore, startNodeHost } from '../support/stock-hosts.ts'
 
 describe('the cache of peer records', () => {
@@ -17,7 +17,7 @@ describe('the cache of peer records', () => {
     resources = new AsyncDisposableStack()
     reads = []
     const datastore = await openDatastore(resources)
-    const counting = overriding(datastore, {
+    const counting = withOverrides(datastore, {
       get(key, options) {
         reads.push(String(key))
         return datastore.get(key, options)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { stat } from 'node:fs/promises'
 import { DiskReader } from '../../src/adapters/files/share/disk-reader.ts'
-import { factsOf } from '../../src/adapters/files/share/file-facts.ts'
+import { fileMetadataOf } from '../../src/adapters/files/share/file-metadata.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { BLOCK_BYTES } from '../../src/wire/limits.ts'
 import { SendNodes } from './send-nodes.ts'
@@ -31,7 +31,7 @@ async function hold(
   for (const [name, { bytes, manifest }] of Object.entries(files)) {
     const at = damaged[name]
     const path = await nodes.write(name, at === undefined ? bytes : bytes.with(at, ~bytes[at]!))
-    const file = factsOf(path, await stat(path, { bigint: true }))
+    const file = fileMetadataOf(path, await stat(path, { bigint: true }))
     const onStale = (_path: string, cause?: string) => stale.push(`${name} ${cause}`)
     held.push((await reader.open({ cid: manifest.root, file, digests: manifest.digests }, onStale))!)
   }

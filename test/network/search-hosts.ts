@@ -11,7 +11,7 @@ import { yamux } from '@libp2p/yamux'
 import { createLibp2p } from 'libp2p'
 import { receiptSeal } from '../../src/adapters/libp2p/announce/statement-seal.ts'
 import { LibraryStreams } from '../../src/adapters/libp2p/search/library-streams.ts'
-import { SearchLinks, type SearchLinksOptions } from '../../src/adapters/libp2p/search/search-links.ts'
+import { Libp2pSearchLinks, type SearchLinksOptions } from '../../src/adapters/libp2p/search/search-links.ts'
 import { seededRandom } from '../../src/base/random.ts'
 import type { SearchEvent, SearchRequest } from '../../src/node/api/api.ts'
 import { Searches } from '../../src/node/search/searches.ts'
@@ -24,7 +24,7 @@ import { type Edge, hitOf } from '../unit/search/flood/virtual-network.ts'
 export interface SearchNode extends AsyncDisposable {
   host: Libp2p
   id: string
-  links: SearchLinks
+  links: Libp2pSearchLinks
   searches: Searches
   store: MemoryEntryStore
   /** What the engine sent over the links. */
@@ -55,7 +55,7 @@ export async function startSearchNode(
   const privateKey = await generateKeyPair('Ed25519')
   const host = await startBareHost(privateKey)
   const id = host.peerId.toString()
-  const links = new SearchLinks({ nickname, ...options })
+  const links = new Libp2pSearchLinks({ nickname, ...options })
   const store = new MemoryEntryStore()
   const sent: SearchMessage[] = []
   const protocols = openProtocols(host, (peer, reason) => links.strike(peer, reason))

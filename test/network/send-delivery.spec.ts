@@ -9,7 +9,7 @@ import { chmod, mkdir, readdir, readFile, rm, stat, symlink, utimes, writeFile }
 import { dirname, join, sep } from 'node:path'
 import type { RunningNode } from '../../src/daemon.ts'
 import type { Download, GetRequest } from '../../src/node/api/api.ts'
-import { IDLE_MS } from '../../src/node/send/sending.ts'
+import { IDLE_MS } from '../../src/node/send/send-session.ts'
 import { collectGet } from '../../src/testnet/test-node.ts'
 import { requires } from '../support/platform.ts'
 import { getSent, receiverOf, SendNodes, type Sent, send } from './send-nodes.ts'

@@ -12,7 +12,7 @@ import { noise } from '@libp2p/noise'
 import { yamux } from '@libp2p/yamux'
 import { createLibp2p } from 'libp2p'
 import { receiptSeal } from '../../src/adapters/libp2p/announce/statement-seal.ts'
-import { SearchLinks } from '../../src/adapters/libp2p/search/search-links.ts'
+import { Libp2pSearchLinks } from '../../src/adapters/libp2p/search/search-links.ts'
 import { frame } from '../../src/adapters/libp2p/streams.ts'
 import type { Random } from '../../src/base/ports.ts'
 import { seededRandom } from '../../src/base/random.ts'
@@ -20,7 +20,7 @@ import type { SearchEvent, SearchRequest } from '../../src/node/api/api.ts'
 import type { LibraryServer } from '../../src/node/search/ports.ts'
 import { Searches } from '../../src/node/search/searches.ts'
 import { systemClock } from '../../src/node/timing/system-clock.ts'
-import type { Census, FindAnswer } from '../../src/search/index.ts'
+import type { Census, FindResponse } from '../../src/search/index.ts'
 import { EventHeap } from '../../src/sim/event-heap.ts'
 import { nicknameOf } from '../../src/sim/world.ts'
 import { encodeLibraryMessage, type FindRequest } from '../../src/wire/library-message.ts'
@@ -37,7 +37,7 @@ const LINK_MS = 60_000
 export interface TimedNode {
   host: Libp2p
   id: string
-  links: SearchLinks
+  links: Libp2pSearchLinks
   searches: Searches
   store: MemoryEntryStore
   /** Called when a message has come and was dealt with. */
@@ -157,7 +157,7 @@ export class TimedNet implements AsyncDisposable {
     const host = await startMemoryHost(index, privateKey)
     const id = host.peerId.toString()
     const nickname = nicknameOf(index)
-    const links = new SearchLinks({ nickname })
+    const links = new Libp2pSearchLinks({ nickname })
     const store = new MemoryEntryStore()
     const { latencyMs, has, censusOf } = this.#options
     const factsOf = (peer: string) => ({
@@ -258,7 +258,7 @@ export class TimedNet implements AsyncDisposable {
     peer: string,
     request: FindRequest,
     onSent: (bytes: number) => void
-  ): Promise<FindAnswer> {
+  ): Promise<FindResponse> {
     const message = { type: 'find' as const, ...request }
     this.#finds++
     onSent(frame(encodeLibraryMessage(message)).length)

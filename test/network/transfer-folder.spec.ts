@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { readdir, readFile, rm, utimes, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { DownloadStore, diskPartFiles } from '../../src/adapters/files/index.ts'
+import { DiskDownloadStore, diskPartFiles } from '../../src/adapters/files/index.ts'
 import { readPasted } from '../../src/content/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
 import type { DownloadRecord } from '../../src/node/download/download-record.ts'
@@ -272,7 +272,7 @@ describe('a folder that is fetched', () => {
     await using getter = await startGetter([seed])
     const getting = fetched(getter, folder.cid)
     await begun(getter)
-    const store = new DownloadStore(join(getter.folder, 'downloads'))
+    const store = new DiskDownloadStore(join(getter.folder, 'downloads'))
     const record = (await store.load())[0]?.record as DownloadRecord
     assert.deepEqual(
       [record.isFolder, record.path, record.size],

@@ -10,7 +10,7 @@ import { tcp } from '@libp2p/tcp'
 import { tls } from '@libp2p/tls'
 import { yamux } from '@libp2p/yamux'
 import { createLibp2p } from 'libp2p'
-import { DownloadStore, diskPartFiles, Scanner } from '../../src/adapters/files/index.ts'
+import { DiskDownloadStore, diskPartFiles, Scanner } from '../../src/adapters/files/index.ts'
 import { FrameStream } from '../../src/adapters/libp2p/streams.ts'
 import { FileClient } from '../../src/adapters/libp2p/transfer/file-client.ts'
 import {
@@ -204,7 +204,7 @@ export async function startGetter(
     placed,
     client,
     files: diskPartFiles(),
-    store: new DownloadStore(join(data, 'downloads')),
+    store: new DiskDownloadStore(join(data, 'downloads')),
     finder,
     holdings: { find: async () => undefined, findPublic: async () => undefined },
     destinations: new Destinations(new Scanner()),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
-import { DownloadStore } from '../../src/adapters/files/index.ts'
+import { DiskDownloadStore } from '../../src/adapters/files/index.ts'
 import { readPasted } from '../../src/content/index.ts'
 import type { DownloadRecord } from '../../src/node/download/download-record.ts'
 import { eventually } from '../../src/testnet/index.ts'
@@ -12,7 +12,7 @@ const TARGET = content(5).manifest.root
 
 /** What a node would find that starts now, as after a kill -9. */
 async function kept({ folder }: Getter): Promise<DownloadRecord[]> {
-  const stored = await new DownloadStore(join(folder, 'downloads')).load()
+  const stored = await new DiskDownloadStore(join(folder, 'downloads')).load()
   return stored.map(({ record }) => record)
 }
 
@@ -65,7 +65,7 @@ describe('a download whose node is killed at once after the answer', () => {
     const store = {
       load: async () => [],
       save: () => Promise.reject(full)
-    } as unknown as DownloadStore
+    } as unknown as DiskDownloadStore
     await using getter = await startGetter([], { store })
     await assert.rejects(asked(getter), full)
     assert.deepEqual(getter.downloads.list(), [])

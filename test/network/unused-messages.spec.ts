@@ -13,7 +13,7 @@ import * as raw from 'multiformats/codecs/raw'
 import { identity } from 'multiformats/hashes/identity'
 import { sha256 } from 'multiformats/hashes/sha2'
 import { ANNOUNCE_TOPIC, GossipAnnounceTopic } from '../../src/adapters/libp2p/announce/announce-topic.ts'
-import { heedfulDht } from '../../src/adapters/libp2p/host/heedful-dht.ts'
+import { addressFilteringDht } from '../../src/adapters/libp2p/host/address-filtering-dht.ts'
 import { DHT_PROTOCOL } from '../../src/adapters/libp2p/host/host.ts'
 import { PROVIDER_RECORDS, withRecordQuota } from '../../src/adapters/libp2p/host/record-quota.ts'
 import { Traffic } from '../../src/adapters/libp2p/host/traffic.ts'
@@ -95,7 +95,7 @@ describe('the DHT server', () => {
     const server = await startStockHost(resources, {
       datastore,
       metrics: () => new Traffic(),
-      services: { ping: ping(), dht: heedfulDht({ ...DHT, clientMode: false }, 2) }
+      services: { ping: ping(), dht: addressFilteringDht({ ...DHT, clientMode: false }, 2) }
     })
     await Array.fromAsync(server.services.dht.provide(await cidOf('own')))
     const { host, dht, request } = await startDhtClient(resources, server)

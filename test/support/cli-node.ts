@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { type ApiServer, newToken, startApi, writeApiFile } from '../../src/adapters/http/index.ts'
 import { packageVersion } from '../../src/adapters/system/version.ts'
 import { run } from '../../src/cli/main.ts'
-import type { Screen, World } from '../../src/cli/world.ts'
+import type { ProcessContext, Screen } from '../../src/cli/process-context.ts'
 import { aWorld } from './cli-world.ts'
 import { FakeNode } from './fake-node.ts'
 
@@ -26,7 +26,11 @@ export interface CliNode extends AsyncDisposable {
   server: ApiServer
   /** Its data folder. */
   data: string
-  command(line: string | string[], given?: Partial<World>, screen?: Partial<Screen>): Promise<Answered>
+  command(
+    line: string | string[],
+    given?: Partial<ProcessContext>,
+    screen?: Partial<Screen>
+  ): Promise<Answered>
 }
 
 export async function startCliNode(node = new FakeNode()): Promise<CliNode> {

@@ -3,9 +3,9 @@
  */
 import { resolve } from 'node:path'
 import { Readable } from 'node:stream'
-import type { World } from '../../src/cli/world.ts'
+import type { ProcessContext } from '../../src/cli/process-context.ts'
 
-export interface KeptWorld extends World {
+export interface KeptWorld extends ProcessContext {
   /** What was printed so far. */
   printed: { out: string; err: string }
 }
@@ -16,7 +16,7 @@ export function plainHints(text: string): string {
 }
 
 /** @param keepsHints - leaves out `plainHints` */
-export function aWorld(given: Partial<World> = {}, keepsHints = false): KeptWorld {
+export function aWorld(given: Partial<ProcessContext> = {}, keepsHints = false): KeptWorld {
   const printed = { out: '', err: '' }
   const screen = (of: 'out' | 'err') => ({
     write: (text: string | Uint8Array, done?: () => void) => {

@@ -13,11 +13,11 @@ import { tls } from '@libp2p/tls'
 import { yamux } from '@libp2p/yamux'
 import { multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p } from 'libp2p'
-import { ADMISSION_PREFIX, Admission } from '../../src/adapters/libp2p/group/admission.ts'
+import { ADMISSION_PREFIX, GroupAdmission } from '../../src/adapters/libp2p/group/admission.ts'
 import type { ReachComponents } from '../../src/adapters/libp2p/host/host.ts'
 import { Protocols } from '../../src/adapters/libp2p/protocols.ts'
 import { DirectPaths } from '../../src/adapters/libp2p/reach/direct/direct-paths.ts'
-import { NearEnd } from '../../src/adapters/libp2p/reach/direct/near-end.ts'
+import { LocalIceAgent } from '../../src/adapters/libp2p/reach/direct/local-ice-agent.ts'
 import { StunServer } from '../../src/adapters/libp2p/reach/direct/stun.ts'
 import { eventually, Testnet } from '../../src/testnet/index.ts'
 import { type Encrypter, GROUP_PROTOCOLS, membershipOf } from './group-tickets.ts'
@@ -36,8 +36,8 @@ const net = await Testnet.start({
 const [member, outsider] = [net.node(0), net.node(1)]
 await member.group.create('family')
 
-async function ticketOf(key: PrivateKey, label: string): Promise<Admission> {
-  return new Admission(await membershipOf(key, (await member.group.invite(label)).link))
+async function ticketOf(key: PrivateKey, label: string): Promise<GroupAdmission> {
+  return new GroupAdmission(await membershipOf(key, (await member.group.invite(label)).link))
 }
 
 // A member whose relay, unlike p2pnode's, also forwards strangers: they reach it over plain Noise.
@@ -84,7 +84,7 @@ async function streamsOn(connecting: Promise<Connection>): Promise<number> {
 }
 
 /** `isReached`: the Noise handshake inside the circuit has proved the member's PeerId. */
-async function overRelay(key: PrivateKey, ticket?: Admission): Promise<object> {
+async function overRelay(key: PrivateKey, ticket?: GroupAdmission): Promise<object> {
   let isReached = false
   const watched: Encrypter = components => {
     const inner = noise()(components) as ConnectionEncrypter
@@ -122,8 +122,8 @@ async function overWebRtc(isRemoved: boolean): Promise<object> {
   }
   let isReached = false
   // An open data channel proves that ICE, DTLS and SCTP are complete. The member may close it before the guest sees it open.
-  const { opened } = NearEnd.prototype
-  NearEnd.prototype.opened = async function (signal) {
+  const { opened } = LocalIceAgent.prototype
+  LocalIceAgent.prototype.opened = async function (signal) {
     const channel = await opened.call(this, signal)
     isReached = true
     return channel

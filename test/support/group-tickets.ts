@@ -7,7 +7,7 @@ import type { EncrypterFactory } from '../../src/adapters/libp2p/group/admission
 import { GROUP_SEALS } from '../../src/adapters/libp2p/group/group-seals.ts'
 import type { GroupState } from '../../src/node/group/group-ports.ts'
 import { Membership } from '../../src/node/group/membership.ts'
-import { Statements } from '../../src/node/group/statements.ts'
+import { GroupStatements } from '../../src/node/group/statements.ts'
 
 export const GROUP_PROTOCOLS = [
   '/ipfs/id/1.0.0',
@@ -20,7 +20,7 @@ export const GROUP_PROTOCOLS = [
   '/p2pnode/punch/1.0.0',
   '/p2pnode/direct/1.0.0'
 ]
-export const statements = new Statements(GROUP_SEALS)
+export const statements = new GroupStatements(GROUP_SEALS)
 // biome-ignore lint/suspicious/noExplicitAny: each encrypter takes its own components
 export type Encrypter = EncrypterFactory<any>
 

@@ -7,10 +7,16 @@
 
 import { randomBytes } from 'node:crypto'
 import type { PeerKey } from '../../src/base/ports.ts'
-import { marksOf } from '../../src/catalog/name-marks.ts'
 import { loosePathWords, piecesOf } from '../../src/catalog/name-pieces.ts'
-import type { EntryStore, FoundOffers, Offer, PageFacts, SearchRange } from '../../src/catalog/ports.ts'
-import { beginningOf, matches, type ParsedQuery } from '../../src/catalog/query-text.ts'
+import { nameTermsOf } from '../../src/catalog/name-terms.ts'
+import type {
+  EntryStore,
+  FoundEntries,
+  PageFacts,
+  ProviderEntry,
+  SearchRange
+} from '../../src/catalog/ports.ts'
+import { matches, type ParsedQuery, prefixOf } from '../../src/catalog/query-text.ts'
 import { stepSearch } from '../../src/catalog/search-cursor.ts'
 import { queryWordsOf, wordsOf } from '../../src/catalog/words.ts'
 import type { Entry } from '../../src/wire/entry.ts'
@@ -32,7 +38,7 @@ interface Posting {
 
 export class MemoryEntryStore implements EntryStore {
   readonly #shelves = new Map<PeerKey, Shelf>()
-  readonly #offers = new Map<number, Offer>()
+  readonly #offers = new Map<number, ProviderEntry>()
   readonly #words = new Map<string, Posting>()
   readonly #cids = new Map<string, Posting>()
   readonly #all: Posting = { ids: [], dead: 0 }
@@ -97,9 +103,9 @@ export class MemoryEntryStore implements EntryStore {
     return run()
   }
 
-  search(query: ParsedQuery, { limit, provider, cursor }: SearchRange): FoundOffers {
+  search(query: ParsedQuery, { limit, provider, cursor }: SearchRange): FoundEntries {
     if (provider != null && !this.#shelves.has(provider)) return { offers: [] }
-    const offers: Offer[] = []
+    const offers: ProviderEntry[] = []
     const next = stepSearch({ run: this.#run, nextId: this.#nextId }, cursor, ({ floor, below }) => {
       let examined = 0
       for (const id of this.#candidates(query, below)) {
@@ -116,7 +122,7 @@ export class MemoryEntryStore implements EntryStore {
     return next === undefined ? { offers } : { offers, cursor: next }
   }
 
-  byCid(cid: string): Offer[] {
+  byCid(cid: string): ProviderEntry[] {
     const ids = this.#cids.get(cid)?.ids ?? []
     return ids.map(id => this.#offers.get(id)).filter(offer => offer != null)
   }
@@ -144,7 +150,7 @@ export class MemoryEntryStore implements EntryStore {
 
   /** Of all words that a word of a query stands for. */
   #posting(word: string, alike: string[]): Posting | undefined {
-    const beginning = beginningOf(word)
+    const beginning = prefixOf(word)
     return this.#anyOf(
       beginning === undefined
         ? [word, ...piecesOf(word).slice(0, 1), ...alike]
@@ -169,7 +175,7 @@ export class MemoryEntryStore implements EntryStore {
     }
   }
 
-  #add(offer: Offer): number {
+  #add(offer: ProviderEntry): number {
     const id = this.#nextId++
     this.#offers.set(id, offer)
     this.#all.ids.push(id)
@@ -201,7 +207,7 @@ export class MemoryEntryStore implements EntryStore {
 }
 
 function termsOf({ path }: Entry): Set<string> {
-  return new Set([...wordsOf(path), ...loosePathWords(path), ...marksOf(path).split(' ')])
+  return new Set([...wordsOf(path), ...loosePathWords(path), ...nameTermsOf(path).split(' ')])
 }
 
 function append(index: Map<string, Posting>, key: string, id: number): void {

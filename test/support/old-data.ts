@@ -7,7 +7,7 @@ import { basename, dirname, join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
-import { markOriginal } from '../../src/adapters/files/common/copy-witness.ts'
+import { markOriginal } from '../../src/adapters/files/common/copy-detection.ts'
 
 /** Times after which sessions and copies expire. */
 const EXPIRING = /(?<="(?:endsAt|authorHeardAt|leaseUntil)": ?)\d+/g

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { setImmediate as turn } from 'node:timers/promises'
 import { privateKeyFromProtobuf } from '@libp2p/crypto/keys'
 import { openDataFolder } from '../../src/adapters/system/data-folder.ts'
-import { GroupFolder } from '../../src/daemon/core/group-folder.ts'
+import { GroupStorage } from '../../src/daemon/core/group-storage.ts'
 import { createNode } from '../../src/index.ts'
 import { eventually, type TestNode, Testnet } from '../../src/testnet/index.ts'
 import { formatInvitation, parseInvitation } from '../../src/wire/group-message.ts'
@@ -325,7 +325,7 @@ describe('groups', () => {
     }
     await rm(file)
     await assert.rejects(net.restart(0), /group file .* is missing/)
-    await new GroupFolder(data).switchTo(undefined)
+    await new GroupStorage(data).switchTo(undefined)
     const node = await net.restart(0)
     assert.deepEqual([(await node.status()).group, await node.shares()], [null, []])
     assert.ok(!existsSync(join(data, 'group-leaving.json')))

@@ -8,7 +8,7 @@ import { once } from 'node:events'
 import { createServer, type RequestListener } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { promisify } from 'node:util'
-import type { Home } from '../../src/adapters/libp2p/reach/router/home.ts'
+import type { Gateway } from '../../src/adapters/libp2p/reach/router/gateway.ts'
 import { MappingKeeper } from '../../src/adapters/libp2p/reach/router/mapping-keeper.ts'
 import { findNatPmp } from '../../src/adapters/libp2p/reach/router/nat-pmp.ts'
 import { findUpnp } from '../../src/adapters/libp2p/reach/router/upnp.ts'
@@ -18,7 +18,7 @@ const run = promisify(execFile)
 const whyNot = await whyNoMapping()
 const ROUTER = '127.0.7.1'
 const OTHER = '127.0.7.2'
-const HOME: Home = { gateway: ROUTER, own: '127.0.0.1', port: 4801 }
+const HOME: Gateway = { gateway: ROUTER, own: '127.0.0.1', port: 4801 }
 
 const ignore = (): void => {}
 const source = (name: string): string =>

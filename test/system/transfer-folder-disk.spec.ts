@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { diskPartFiles, partPath } from '../../src/adapters/files/index.ts'
 import type { Download } from '../../src/node/api/api.ts'
 import { NodeError } from '../../src/node/api/errors.ts'
-import type { Placed, SmallFile } from '../../src/node/download/download-ports.ts'
+import type { PlaceResult, SmallFile } from '../../src/node/download/download-ports.ts'
 import { eventually } from '../../src/testnet/index.ts'
 import { MAX_BLOCKS_PER_REQUEST } from '../../src/wire/limits.ts'
 import { assertSame, begun, fetched, folderOf, numbered, servedFolder } from '../network/transfer-folders.ts'
@@ -47,10 +47,10 @@ describe('a folder that is fetched, on the disk', () => {
     ])
     const disk = diskPartFiles()
     let [tries, isFull] = [0, true]
-    const placeOne = async (file: SmallFile): Promise<Placed | NodeError> => {
+    const placeOne = async (file: SmallFile): Promise<PlaceResult | NodeError> => {
       const isRefused = isFull && /[/\\]40\.bin$/.test(file.target)
       if (isRefused) return new NodeError({ code: 'disk', message: 'full' })
-      return (await disk.place([file]))[0] as Placed
+      return (await disk.place([file]))[0] as PlaceResult
     }
     const place: typeof disk.place = files => Promise.all(files.map(placeOne))
     const openFolder: typeof disk.openFolder = async path => {

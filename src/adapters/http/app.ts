@@ -21,10 +21,9 @@ import { type Account, Accounts } from './accounts/accounts.ts'
 import { guestView } from './accounts/guest-view.ts'
 import { checkRole, leastRole } from './accounts/rights.ts'
 import { accountKey, userHandlers } from './accounts/user-routes.ts'
-import { Answers } from './answers.ts'
 import { limitBodies } from './body-timeout.ts'
 import { HEARTBEAT_MS } from './constants.ts'
-import { answerError, answerNoRequest } from './error-answers.ts'
+import { rejectUnparsableRequest, sendError } from './error-responses.ts'
 import { HttpError } from './errors.ts'
 import { checkSite, contentTicket, pageAddress, type Site, sessionOf, ticketKey } from './guard.ts'
 import { limitNesting } from './json-nesting.ts'
@@ -37,6 +36,7 @@ import { OpenRequests } from './page/open-requests.ts'
 import { addPage, PAGE_PATHS } from './page/page-files.ts'
 import { type Callers, sessionHandlers } from './page/session-routes.ts'
 import { type SavedSession, Sessions } from './page/sessions.ts'
+import { Responses } from './responses.ts'
 import { withOptionalBodies } from './route-docs.ts'
 import { RouteMethods } from './route-methods.ts'
 import { nodeHandlers } from './routes.ts'
@@ -96,14 +96,14 @@ export function buildApi(options: ApiOptions): Api {
     exposeHeadRoutes: false,
     routerOptions: { maxParamLength: MAX_PARAM_LENGTH },
     // Its own answers to what no route ever sees have another shape than ours.
-    frameworkErrors: (error, request, reply) => answerError(error, request, reply),
-    clientErrorHandler: answerNoRequest,
+    frameworkErrors: (error, request, reply) => sendError(error, request, reply),
+    clientErrorHandler: rejectUnparsableRequest,
     return503OnClosing: false,
     // A trusted proxy reports the client's address and protocol.
     trustProxy: ip => isIP(ip) !== 0 && isProxy(ip),
     ...(tls === undefined ? {} : { https: { cert: tls.cert, key: tls.key } })
   }).withTypeProvider<ZodTypeProvider>()
-  const answers = new Answers(closing.signal, heartbeatMs)
+  const answers = new Responses(closing.signal, heartbeatMs)
   const running = new OpenRequests(sessions, answers)
   /** Undefined for the token of the node. A ticket has the rights of whoever requested it. */
   const callerOf = (request: FastifyRequest): SavedSession | undefined => {
@@ -173,7 +173,7 @@ export function buildApi(options: ApiOptions): Api {
     reply.header('allow', allowed.join(', '))
     throw new HttpError('method-not-allowed', `${message}; use ${allowed.join(' or ')}`)
   })
-  app.setErrorHandler((error, request, reply) => answerError(error, request, reply, onError))
+  app.setErrorHandler((error, request, reply) => sendError(error, request, reply, onError))
 
   app.addHook('onReady', async () => {
     await sessions.endStale(accounts).catch(error => onError?.(error))

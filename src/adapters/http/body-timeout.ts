@@ -3,7 +3,7 @@
  */
 import type { FastifyRequest } from 'fastify'
 import { REQUEST_TIMEOUT_MS } from './constants.ts'
-import { answerNoRequest } from './error-answers.ts'
+import { rejectUnparsableRequest } from './error-responses.ts'
 import type { Api } from './operations.ts'
 
 /** @param isFree - routes that may take as long as they like */
@@ -16,7 +16,7 @@ export function limitBodies(app: Api, isFree: (request: FastifyRequest) => boole
     const late = Object.assign(new Error('late'), { code: 'ERR_HTTP_REQUEST_TIMEOUT' })
     timers.set(
       request,
-      setTimeout(() => answerNoRequest(late, request.raw.socket), REQUEST_TIMEOUT_MS).unref()
+      setTimeout(() => rejectUnparsableRequest(late, request.raw.socket), REQUEST_TIMEOUT_MS).unref()
     )
     reply.raw.once('close', () => end(request))
     done()

@@ -14,17 +14,17 @@ import { splitOperation } from '../../base/operation-url.ts'
 import type { NodeApi } from '../../node/api/api.ts'
 import { type Implementation, methodOf } from '../../node/api/methods.ts'
 import {
-  type Call,
+  type ArgumentSource,
+  type MethodCall,
   OPERATIONS,
   type Operation,
   type OperationName,
-  type Output,
-  type Parsed,
-  type Source,
-  type With
+  type OperationOutput,
+  type OperationsWith,
+  type Parsed
 } from '../../node/api/operations.ts'
-import type { Answers } from './answers.ts'
 import { refuseAudience } from './publishing.ts'
+import type { Responses } from './responses.ts'
 import { routeSchema } from './route-docs.ts'
 import { terminalOf } from './terminal.ts'
 
@@ -37,13 +37,13 @@ export type Api = FastifyInstance<
 >
 
 /** A handler that streams sends the reply itself. */
-type Result<Name extends OperationName> = Output<Name> | FastifyReply
+type Result<Name extends OperationName> = OperationOutput<Name> | FastifyReply
 
-type Handled = Exclude<OperationName, With<'call'>>
+type Handled = Exclude<OperationName, OperationsWith<'call'>>
 type Handler = (request: FastifyRequest, reply: FastifyReply, node: NodeApi) => unknown
 
 interface Serving {
-  answers: Answers
+  answers: Responses
   nodeFor(request: FastifyRequest): NodeApi
 }
 
@@ -94,9 +94,13 @@ function addOperation(app: Api, name: OperationName, { answers, nodeFor }: Servi
   })
 }
 
-function plainHandler([, name, ...sources]: Call, { events, list }: Operation, answers: Answers): Handler {
+function plainHandler(
+  [, name, ...sources]: MethodCall,
+  { events, list }: Operation,
+  answers: Responses
+): Handler {
   return async (request, reply, node) => {
-    const argument = (source: Source, signal?: AbortSignal): unknown => {
+    const argument = (source: ArgumentSource, signal?: AbortSignal): unknown => {
       if (source === 'options')
         return { signal: signal ?? answers.signal(reply), terminal: terminalOf(request) }
       const [part = '', field] = source.split('.')

@@ -5,26 +5,26 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Download, DownloadState, NodeApi } from '../../node/api/api.ts'
 import { badInput } from '../../node/api/errors.ts'
 import { filesNamed } from '../../node/named-files.ts'
-import { isSentContent } from '../../node/send/receiving.ts'
+import { isSentContent } from '../../node/send/code-receiver.ts'
 import { parseTarget } from '../../typed/parse-target.ts'
 import { checkDownload } from './accounts/rights.ts'
-import {
-  type Answers,
-  asEntryEvents,
-  asNumbered,
-  collectSearch,
-  each,
-  startDownload,
-  wantsEvents
-} from './answers.ts'
 import { sendContent, sendThumbnail } from './content.ts'
 import { handlers } from './operations.ts'
 import type { Callers } from './page/session-routes.ts'
 import { checkHome } from './publishing.ts'
+import {
+  asAsyncIterable,
+  asEntryEvents,
+  asNumbered,
+  collectSearch,
+  type Responses,
+  startDownload,
+  wantsEvents
+} from './responses.ts'
 import { terminalOf } from './terminal.ts'
 import { Archives } from './web-send/archives.ts'
 
-export function nodeHandlers(answers: Answers, { contentPath, roleOf }: Callers) {
+export function nodeHandlers(answers: Responses, { contentPath, roleOf }: Callers) {
   const archives = new Archives()
   const changeAll = async (
     node: NodeApi,
@@ -57,7 +57,7 @@ export function nodeHandlers(answers: Answers, { contentPath, roleOf }: Callers)
     'POST /shares/preview': ({ body: { path, ...options } }, reply, node) =>
       answers.stream(reply, signal => node.previewShare(path, { ...options, signal })),
     'GET /entries': (request, reply, node) => {
-      const entries = each(node.entries())
+      const entries = asAsyncIterable(node.entries())
       if (wantsEvents(request)) return answers.events(reply, answers.signal(reply), asEntryEvents(entries))
       return answers.list(reply, 'entries', entries)
     },

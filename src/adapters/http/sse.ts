@@ -76,7 +76,7 @@ export function listStream<T>(name: string, items: AsyncIterator<T>, summary: ob
  * Asks for the first item, and waits a moment for it, so that what is wrong from the start is thrown here: before a
  * status is sent.
  */
-export async function begun<T>(items: AsyncIterable<T>): Promise<AsyncIterator<T>> {
+export async function prefetchFirst<T>(items: AsyncIterable<T>): Promise<AsyncIterator<T>> {
   const iterator = items[Symbol.asyncIterator]()
   const first = iterator.next()
   await orSilence(first, FIRST_EVENT_MS)

@@ -42,18 +42,18 @@ export function isMalformed(err: unknown): boolean {
   return err instanceof WireError || (err instanceof StreamError && err.fault.code === 'frame-too-long')
 }
 
-export interface WaitOptions {
+export interface StreamWaitOptions {
   signal?: AbortSignal | undefined
   /** Silence, in ms, after which the wait fails with `timeout`. */
   timeoutMs?: number | undefined
 }
 
-export interface WriteOptions extends WaitOptions {
+export interface WriteOptions extends StreamWaitOptions {
   /** Told while the line takes what is queued. */
   onMoved?: ((bytes: number) => void) | undefined
 }
 
-export interface RawReadOptions extends WaitOptions {
+export interface RawReadOptions extends StreamWaitOptions {
   /** Told how many bytes came since it was told last. */
   onBytes?: ((bytes: number) => void) | undefined
   /** Where to put the bytes: as long as what is read. */
@@ -88,7 +88,7 @@ export class FrameStream {
   }
 
   /** Next frame, or undefined when the peer ended its side between two frames. */
-  async read(options: WaitOptions = {}): Promise<Uint8Array | undefined> {
+  async read(options: StreamWaitOptions = {}): Promise<Uint8Array | undefined> {
     const length = await this.#readLength(options)
     if (length === undefined) return undefined
     if (length > this.#maxFrameBytes) {
@@ -240,7 +240,7 @@ export class FrameStream {
     return part
   }
 
-  async #readLength(options: WaitOptions): Promise<number | undefined> {
+  async #readLength(options: StreamWaitOptions): Promise<number | undefined> {
     let length = 0
     for (let i = 0; i < MAX_VARINT_BYTES; i++) {
       if (this.#chunks.length === 0) {
@@ -256,7 +256,7 @@ export class FrameStream {
   }
 
   /** Waits until a chunk is there. True: the peer ended its side and `where` is undefined, so that this is fine. */
-  async #waitForBytes(options: WaitOptions, where: string | undefined): Promise<boolean> {
+  async #waitForBytes(options: StreamWaitOptions, where: string | undefined): Promise<boolean> {
     const start = performance.now()
     while (this.#chunks.length === 0) {
       options.signal?.throwIfAborted()
@@ -313,7 +313,7 @@ export class FrameStream {
 
   /** Sleeps until woken, aborted or `RECHECK_MS` passed; throws when `timeoutMs` since `start` is over. */
   async #sleep(
-    options: WaitOptions,
+    options: StreamWaitOptions,
     start: number,
     register: (wake: () => void) => () => void
   ): Promise<void> {

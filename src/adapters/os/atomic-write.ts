@@ -6,8 +6,8 @@ import { closeSync, existsSync, fsync, fsyncSync, open, openSync, writeFile, wri
 import { unlink } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { promisify } from 'node:util'
-import { HeldFolder } from './held-folder.ts'
-import { perTurn } from './per-turn.ts'
+import { batchPerTick } from './batch-per-tick.ts'
+import { DataFolderGuard } from './data-folder-guard.ts'
 import { renameFile, renameFileSync } from './rename.ts'
 
 /** End of the name of a file that is being written. What is found at start with it can go. */
@@ -30,7 +30,7 @@ export async function writeAtomically(
   content: string | Uint8Array,
   options: { durable: boolean }
 ): Promise<void> {
-  HeldFolder.checkWritable(path)
+  DataFolderGuard.checkWritable(path)
   const temporary = path + TEMPORARY_SUFFIX
   const fd = await createPrivate(temporary)
   try {
@@ -63,7 +63,7 @@ async function createPrivate(path: string): Promise<number> {
 }
 
 /** Makes the names in a folder as durable as the files behind them. Simultaneous calls share one sync. */
-export const syncFolder = perTurn(async (paths: string[]) => {
+export const syncFolder = batchPerTick(async (paths: string[]) => {
   const syncs = new Map(Array.from(new Set(paths), path => [path, syncNames(path)]))
   return (path: string) => syncs.get(path)
 })

@@ -169,7 +169,7 @@ export function onDiskReturned(listener: (mount: string) => void, signal: AbortS
 }
 
 /** Gives up on silent disks sooner, until the result is disposed: a stopping node has only seconds to save its state. */
-export function hurryDisks(): Disposable {
+export function shortenDiskTimeouts(): Disposable {
   stoppingNodes++
   return { [Symbol.dispose]: () => void stoppingNodes-- }
 }

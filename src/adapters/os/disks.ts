@@ -28,21 +28,24 @@ let mounts: Array<{ prefix: string; gate: DiskGate }> | undefined
 /** Of all disks, the longest first. */
 let mountPoints: string[] = []
 /** By device number. */
-let devices = new Map<number, Lasting>()
+let devices = new Map<number, StableAttributes>()
 let table: string | undefined
 let tableReadAt = -Infinity
 let isTableFresh = false
 
 /** Which attributes of a file are the same after its disk is mounted again. */
-export interface Lasting {
+export interface StableAttributes {
   readonly inode: boolean
   readonly ctime: boolean
 }
 
-const ALL_LAST: Lasting = { inode: true, ctime: true }
+const ALL_LAST: StableAttributes = { inode: true, ctime: true }
 
 /** Without a birth time, an inode number identifies nothing: a new file can get that of a deleted one. */
-export function lastingOf({ dev, birthtimeMs }: Pick<Stats | BigIntStats, 'dev' | 'birthtimeMs'>): Lasting {
+export function stableAttributesOf({
+  dev,
+  birthtimeMs
+}: Pick<Stats | BigIntStats, 'dev' | 'birthtimeMs'>): StableAttributes {
   const device = Number(dev)
   // It may have been mounted since the table was read.
   if (!devices.has(device)) tableReadAt = -Infinity
@@ -128,7 +131,7 @@ function networkMounts(): typeof mounts {
   if (performance.now() - tableReadAt < TABLE_MS) return mounts
   tableReadAt = performance.now()
   const topmost = new Map<string, string | undefined>()
-  const listed = new Map<number, Lasting>()
+  const listed = new Map<number, StableAttributes>()
   try {
     const text = readFileSync(MOUNT_TABLE, 'utf8')
     if (text === table) return mounts
@@ -140,7 +143,7 @@ function networkMounts(): typeof mounts {
       )
       const [type = '', , options = ''] = rest.slice(rest.indexOf('-') + 1)
       topmost.set(path, NETWORK_TYPES.test(type) ? device : undefined)
-      listed.set(deviceNumber(device), lastingOn(type, options))
+      listed.set(deviceNumber(device), stableAttributesOn(type, options))
     }
   } catch {
     // There is no table, or no free descriptor just now.
@@ -162,7 +165,7 @@ function networkMounts(): typeof mounts {
 }
 
 /** @param options - of the superblock */
-export function lastingOn(type: string, options: string): Lasting {
+export function stableAttributesOn(type: string, options: string): StableAttributes {
   const renumbers = SMB_TYPES.test(type)
     ? !options.split(',').includes('serverino')
     : RENUMBERING_TYPES.test(type)

@@ -17,7 +17,7 @@ import { TEMPORARY_SUFFIX } from './atomic-write.ts'
 import { renameFileSync } from './rename.ts'
 
 /** A file with this text replaces each old store. Versions up to 0.2.0 ignore `format.json`, but fail on such a file. */
-export const BARRIER = `This data folder needs p2pnode 0.5.0 or newer.
+export const DOWNGRADE_BARRIER = `This data folder needs p2pnode 0.5.0 or newer.
 Do not delete this file: it keeps older versions from publishing private files.
 `
 
@@ -45,7 +45,7 @@ export function writeInSpareBlock(
   } catch (error) {
     debug('cannot write %s in a spare block: %s', path, error)
     renameFileSync(temporary, barrier)
-    overwrite(barrier, BARRIER)
+    overwrite(barrier, DOWNGRADE_BARRIER)
     throw failure
   }
 }
@@ -55,7 +55,7 @@ export function removeToSpareBlock(path: string, barrier: string | undefined): v
   try {
     if (barrier !== undefined && sizeOf(barrier) === 0 && sizeOf(path)) {
       renameFileSync(path, barrier)
-      overwrite(barrier, BARRIER)
+      overwrite(barrier, DOWNGRADE_BARRIER)
     }
   } catch (error) {
     debug('cannot return the block of %s: %s', path, error)

@@ -6,12 +6,12 @@ import type { IdRange, ParsedQuery } from '../../catalog/index.ts'
 import { cidToBytes } from '../../wire/ids.ts'
 import { cheapPrefixes } from './prefixes.ts'
 import { matchText } from './row-words.ts'
-import type { EntryRow, Statements } from './statements.ts'
+import type { EntryRow, PreparedStatements } from './statements.ts'
 
 /** Examined in one step: about 10 ms if each must be split into words. */
 const MAX_CANDIDATES = 2_000
 
-export interface Candidates {
+export interface CandidateRows {
   /** Those that pass the filters for size and time. */
   rows: EntryRow[]
   /** The lowest row id that was examined; undefined: there are no candidates below it. */
@@ -20,12 +20,12 @@ export interface Candidates {
 
 /** @param wanted - if nearly every candidate matches: no more are needed */
 export function candidates(
-  sql: Statements,
+  sql: PreparedStatements,
   query: ParsedQuery,
   providers: readonly number[] | undefined,
   { floor, below }: IdRange,
   wanted = MAX_CANDIDATES
-): Candidates {
+): CandidateRows {
   const most = Math.min(MAX_CANDIDATES, wanted)
   const ids = candidateIds(sql, query, providers, [below, most + 1]).filter(id => id >= floor)
   const examined = ids.slice(0, most)
@@ -37,7 +37,7 @@ export function candidates(
 }
 
 function candidateIds(
-  sql: Statements,
+  sql: PreparedStatements,
   query: ParsedQuery,
   providers: readonly number[] | undefined,
   range: [below: number, limit: number]
@@ -56,7 +56,7 @@ function candidateIds(
  *
  * @param providers - how many the store may have
  */
-export function rowsOf(sql: Statements, cid: string, providers: number): EntryRow[] {
+export function rowsOf(sql: PreparedStatements, cid: string, providers: number): EntryRow[] {
   const bytes = cidToBytes(cid)
   const rows = sql.byCid.all(bytes, MAX_CANDIDATES) as unknown as EntryRow[]
   // The second query reads every row of the cid, and the own store may have a million.

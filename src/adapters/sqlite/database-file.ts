@@ -9,7 +9,7 @@ import { dirname, relative } from 'node:path'
 import type { DatabaseSync, StatementSync } from 'node:sqlite'
 import { debuglog } from 'node:util'
 import { syncFolderSync } from '../os/atomic-write.ts'
-import { HeldFolder } from '../os/held-folder.ts'
+import { DataFolderGuard } from '../os/data-folder-guard.ts'
 import { renameFileSync } from '../os/rename.ts'
 import { connect } from './connection.ts'
 import {
@@ -18,9 +18,9 @@ import {
   isBusy,
   isDamage,
   isDiskFull,
-  isDiskTrouble,
   isMemoryAddress,
   isSharedMemoryError,
+  isTransientDiskError,
   isUnusable,
   makeFile,
   setDatabaseAside
@@ -194,7 +194,8 @@ export class DatabaseFile implements Disposable {
     const { isRebuildable, onTrouble } = this.#options
     // Opening writes only to a file without tables. After another failure, the copy would lack the file's records.
     const isCopyWhole = this.isOpen || isDiskFull(error) || !this.exists
-    if (!isDiskTrouble(error) || this.#trouble !== undefined || !(isCopyWhole || isRebuildable)) throw error
+    if (!isTransientDiskError(error) || this.#trouble !== undefined || !(isCopyWhole || isRebuildable))
+      throw error
     try {
       this.#moveToMemory()
     } catch (cause) {
@@ -265,7 +266,7 @@ export class DatabaseFile implements Disposable {
       this.#isUnsure = false
       if (change === undefined) return true
       // A node whose whole folder is gone stops, and recreates nothing.
-      HeldFolder.checkWritable(this.path)
+      DataFolderGuard.checkWritable(this.path)
     } catch (error) {
       this.#isUnsure = true
       debug('cannot examine %s: %s', this.path, error)
@@ -368,7 +369,7 @@ export class DatabaseFile implements Disposable {
       debug('cannot open %s: %s', path, error)
       if (isSharedMemoryError(error) && !lacksSharedMemory)
         return this.#open(path, { ...options, lacksSharedMemory: true })
-      if (!isShared || !isDiskTrouble(error) || isBusy(error)) throw error
+      if (!isShared || !isTransientDiskError(error) || isBusy(error)) throw error
       return this.#open(path, { ...options, isShared: false, lacksSharedMemory: false })
     }
   }

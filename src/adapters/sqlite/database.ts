@@ -6,7 +6,7 @@ import { closeSync, existsSync, mkdirSync, openSync, rmSync } from 'node:fs'
 import { dirname } from 'node:path'
 import type { DatabaseSync } from 'node:sqlite'
 import { setAside } from '../os/atomic-write.ts'
-import { HeldFolder } from '../os/held-folder.ts'
+import { DataFolderGuard } from '../os/data-folder-guard.ts'
 
 /** Of the database, its log and its shared memory. */
 export const SUFFIXES = ['', '-wal', '-shm']
@@ -18,7 +18,7 @@ export function isMemoryAddress(path: string): boolean {
 /** It names the user's files: nobody else may read it. SQLite gives the files beside it the same rights. */
 export function makeFile(path: string): void {
   if (isMemoryAddress(path)) return
-  HeldFolder.checkWritable(path)
+  DataFolderGuard.checkWritable(path)
   mkdirSync(dirname(path), { recursive: true })
   if (existsSync(path)) return
   try {
@@ -63,7 +63,7 @@ export function isDamage(error: unknown): boolean {
 }
 
 /** The disk is full or read-only, or failed, or somebody holds the file: what may be over later. */
-export function isDiskTrouble(error: unknown): boolean {
+export function isTransientDiskError(error: unknown): boolean {
   // SQLITE_BUSY, _LOCKED, _READONLY, _IOERR, _FULL, _CANTOPEN
   return [5, 6, 8, 10, 13, 14].includes(codeOf(error))
 }

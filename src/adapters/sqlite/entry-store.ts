@@ -11,18 +11,18 @@ import { dirname } from 'node:path'
 import type { DatabaseSync } from 'node:sqlite'
 import type { PeerKey } from '../../base/ports.ts'
 import {
-  beginningOf,
   type CachedFolder,
   EVERYTHING,
-  type FoundOffers,
-  folderNameMarks,
+  type FoundEntries,
+  folderNameTerms,
   hasWords,
   type KeptStore,
   matchesFilters,
-  type Offer,
   type PageFacts,
   type ParsedQuery,
+  type ProviderEntry,
   piecesOf,
+  prefixOf,
   type SearchRange,
   stepSearch
 } from '../../catalog/index.ts'
@@ -30,7 +30,7 @@ import { RESERVE_BYTES } from '../../node/download/disk-full.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { cidFromBytes } from '../../wire/ids.ts'
 import { candidates, rowsOf } from './candidates.ts'
-import { deleteDatabase, isBusy, isDiskTrouble } from './database.ts'
+import { deleteDatabase, isBusy, isTransientDiskError } from './database.ts'
 import type { DatabaseFile } from './database-file.ts'
 import { entryDatabase } from './entry-database.ts'
 import { idsOf, Maintenance } from './maintenance.ts'
@@ -38,7 +38,7 @@ import { MaintenanceSchedule } from './maintenance-thread.ts'
 import { PageIndex, readPages } from './page-index.ts'
 import { PageWriter } from './page-writer.ts'
 import { matchText } from './row-words.ts'
-import { type EntryRow, entryOf, prepareStatements, type Statements } from './statements.ts'
+import { type EntryRow, entryOf, type PreparedStatements, prepareStatements } from './statements.ts'
 
 /** Some candidates belong to dropped pages, or only seem to have an extension. */
 const SPARE_CANDIDATES = 100
@@ -69,7 +69,7 @@ export class SqliteEntryStore implements KeptStore {
   /** Of a copy in memory, which no other thread can open. */
   #maintenance: Maintenance | undefined
   #database!: DatabaseSync
-  #sql!: Statements
+  #sql!: PreparedStatements
   #pages = new PageIndex()
   #writer!: PageWriter
   /** Entries of dropped pages that may still be in the index, by page. */
@@ -168,18 +168,18 @@ export class SqliteEntryStore implements KeptStore {
     })
   }
 
-  search(query: ParsedQuery, { limit, provider, among, cursor }: SearchRange): FoundOffers {
+  search(query: ParsedQuery, { limit, provider, among, cursor }: SearchRange): FoundEntries {
     const only = (provider === undefined ? among : [provider])?.filter(each => this.count(each) > 0)
     if (only?.length === 0) return { offers: [] }
     const numbers = only?.map(each => this.#writer.numbers.get(each) as number)
     const isInexact =
-      query.phrases.length + query.excluded.length + query.cids.length > 0 || query.words.some(beginningOf)
+      query.phrases.length + query.excluded.length + query.cids.length > 0 || query.words.some(prefixOf)
     // Single words were looked up as they are; only what the index cannot say needs the path in words.
     const needsWords = isInexact || query.words.some(word => piecesOf(word)[0] !== word)
     const isSelective =
       isInexact || query.minSize > 0 || Number.isFinite(query.maxSize) || Number.isFinite(query.newerThan)
     const wanted = isSelective ? undefined : limit + SPARE_CANDIDATES
-    const offers: Offer[] = []
+    const offers: ProviderEntry[] = []
     let isFailed = false
     const next = stepSearch({ run: this.#run, nextId: this.#writer.nextEntry }, cursor, range => {
       const examined = this.#read(sql => candidates(sql, query, numbers, range, wanted))
@@ -202,7 +202,7 @@ export class SqliteEntryStore implements KeptStore {
   folder(provider: PeerKey, path: string): CachedFolder | undefined {
     const number = this.#writer.numbers.get(provider)
     if (number === undefined) return undefined
-    const marks = folderNameMarks(path.slice(path.lastIndexOf('/') + 1))
+    const marks = folderNameTerms(path.slice(path.lastIndexOf('/') + 1))
     const values = [matchText({ ...EVERYTHING, marks }, [number]) as string, `${path}/`, `${path}0`]
     const { files, size } = this.#read(sql => sql.totalsBelow.get(...values)) ?? {}
     const cids = (limit: number): string[] =>
@@ -233,7 +233,7 @@ export class SqliteEntryStore implements KeptStore {
     return this.#writer.numbers.get(provider) ?? 0
   }
 
-  byCid(cid: string): Offer[] {
+  byCid(cid: string): ProviderEntry[] {
     return (this.#read(sql => rowsOf(sql, cid, this.#writer.numbers.size)) ?? []).flatMap(row => {
       const provider = this.#pages.byId(row[1])?.provider
       return provider === undefined ? [] : { provider, entry: entryOf(row) }
@@ -291,7 +291,7 @@ export class SqliteEntryStore implements KeptStore {
 
   #recover(error: unknown): void {
     if (this.#isKept && isBusy(error)) throw error
-    if (this.#isKept && isDiskTrouble(error)) {
+    if (this.#isKept && isTransientDiskError(error)) {
       this.#file.close()
       deleteDatabase(this.#file.path)
     }
@@ -327,7 +327,7 @@ export class SqliteEntryStore implements KeptStore {
   }
 
   /** Undefined when the database turns out to be damaged, or its disk fails. */
-  #read<Result>(run: (sql: Statements) => Result): Result | undefined {
+  #read<Result>(run: (sql: PreparedStatements) => Result): Result | undefined {
     if (!this.#file.verify()) return undefined
     try {
       return run(this.#sql)

@@ -10,9 +10,9 @@ import { dirname } from 'node:path'
 import type { SQLInputValue } from 'node:sqlite'
 import { debuglog } from 'node:util'
 import { NodeError } from '../../node/api/errors.ts'
-import type { Doubt } from '../../node/share/privacy/ports.ts'
+import type { LedgerGap } from '../../node/share/privacy/ports.ts'
 import { inData } from '../../node/stored-state.ts'
-import { HeldFolder } from '../os/held-folder.ts'
+import { DataFolderGuard } from '../os/data-folder-guard.ts'
 import { renameFileSync } from '../os/rename.ts'
 import { deleteDatabase, isDiskFull } from './database.ts'
 import { DatabaseFile } from './database-file.ts'
@@ -46,7 +46,7 @@ export interface LedgerState {
   revision: string
   hasRecords: boolean
   hasPaths: boolean
-  doubt?: Doubt | undefined
+  doubt?: LedgerGap | undefined
   /** What was adopted last from the outside node. */
   outside?: [jsonStamp: string, revision: string] | undefined
 }
@@ -152,7 +152,7 @@ export class LedgerDatabase {
         })
         this.#pending = []
       }
-      HeldFolder.checkWritable(this.path)
+      DataFolderGuard.checkWritable(this.path)
       this.#file.returnToDisk()
       this.#isChanged = false
     })

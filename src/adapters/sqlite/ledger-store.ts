@@ -6,16 +6,16 @@ import { sep } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { debuglog } from 'node:util'
 import type {
-  DataCopy,
-  Doubt,
+  DataFolderCopy,
+  FileLocation,
   LedgerEvidence,
+  LedgerGap,
   LedgerRecords,
   LedgerStore,
-  Place,
+  LegacyLedger,
+  PrivateArrival,
   PrivateFile,
-  PrivatePath,
-  Receipt,
-  ReleasedLedger
+  PrivatePath
 } from '../../node/share/privacy/ports.ts'
 import { containsReal } from '../../node/share/share-refusals.ts'
 import { inData } from '../../node/stored-state.ts'
@@ -59,7 +59,7 @@ export class SqliteLedgerStore implements LedgerStore {
   readonly #evidence: LedgerEvidence
   readonly #onCorrupt: (path: string, error: unknown) => void
   /** Imported, but not yet durably. */
-  #imported: ReleasedLedger | undefined
+  #imported: LegacyLedger | undefined
   #disks: string[] | undefined
   /** Collects the changes of one turn of the event loop. */
   #next: Promise<void> | undefined
@@ -76,7 +76,7 @@ export class SqliteLedgerStore implements LedgerStore {
     return this.#database.state.revision
   }
 
-  get doubt(): Doubt | undefined {
+  get doubt(): LedgerGap | undefined {
     return this.#database.state.doubt
   }
 
@@ -127,12 +127,12 @@ export class SqliteLedgerStore implements LedgerStore {
     await this.flush().finally(() => this.#database.close())
   }
 
-  async detectCopy(): Promise<DataCopy | undefined> {
+  async detectCopy(): Promise<DataFolderCopy | undefined> {
     return this.#evidence.detectCopy()
   }
 
   /** A restore does not hide damage. */
-  setDoubt(doubt: Doubt): void {
+  setDoubt(doubt: LedgerGap): void {
     if (this.doubt !== 'damaged') this.#database.change({ doubt })
   }
 
@@ -227,7 +227,7 @@ export class SqliteLedgerStore implements LedgerStore {
     return this.#database.read<FileRow>(`${FILES} where inode = ? order by rowid`, inode).map(fileOf)
   }
 
-  receiptsOf(cid: string): Receipt[] {
+  receiptsOf(cid: string): PrivateArrival[] {
     const sql = `select min(at), allowed from files where cid = ? and cid <> '' group by allowed`
     return this.#database.read<[number, string | null]>(sql, cid).map(row => receiptOf(...row))
   }
@@ -332,27 +332,27 @@ export class SqliteLedgerStore implements LedgerStore {
     return this.#database.read(sql, disk).length > 0
   }
 
-  placeAt(path: string): Place | undefined {
+  placeAt(path: string): FileLocation | undefined {
     return this.#database.read<PlaceRow>(`${PLACES} where path = ?`, path).map(placeOf)[0]
   }
 
-  findPlaces(path: string, number: string, name: string): Place[] {
+  findPlaces(path: string, number: string, name: string): FileLocation[] {
     return this.#database
       .read<PlaceRow>(`${PLACES} where path = ? or number = ? or name = ?`, path, number, name)
       .map(placeOf)
   }
 
-  placesOn(disk: string, limit = -1): Place[] {
+  placesOn(disk: string, limit = -1): FileLocation[] {
     const sql = `${PLACES} where disk = ? order by is_lost, cast(number as integer) desc limit ?`
     return this.#database.read<PlaceRow>(sql, disk, limit).map(placeOf)
   }
 
-  putPlace(place: Place): void {
+  putPlace(place: FileLocation): void {
     this.#writePlace(place, true)
   }
 
   /** A lost place stays with its disk, which may be unmounted. */
-  #writePlace({ path, id, number, modified, at, isLost, name }: Place, replaces: boolean): void {
+  #writePlace({ path, id, number, modified, at, isLost, name }: FileLocation, replaces: boolean): void {
     const update = `update set disk = iif(?7, disk, ?2), id = ?3, number = ?4, modified = ?5, at = ?6, is_lost = ?7, name = ?8
       where (disk, id, number, modified, is_lost, name) is not (iif(?7, disk, ?2), ?3, ?4, ?5, ?7, ?8)`
     const sql = `insert into places values (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8) on conflict do ${replaces ? update : 'nothing'}`
@@ -373,7 +373,7 @@ function recordsIn(read: Read): LedgerRecords {
   }
 }
 
-function receiptOf(at: number, allowed: string | null): Receipt {
+function receiptOf(at: number, allowed: string | null): PrivateArrival {
   return allowed === null ? { at } : { at, allowedIn: JSON.parse(allowed) }
 }
 
@@ -404,7 +404,7 @@ function pathOf([key, json]: PathRow): PrivatePath {
   return { path: key, ...JSON.parse(json) }
 }
 
-function placeOf([path, id, number, modified, at, isLost, name]: PlaceRow): Place {
+function placeOf([path, id, number, modified, at, isLost, name]: PlaceRow): FileLocation {
   return {
     path,
     id,

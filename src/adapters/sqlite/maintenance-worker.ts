@@ -3,7 +3,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parentPort } from 'node:worker_threads'
-import { isBusy, isDiskTrouble } from './database.ts'
+import { isBusy, isTransientDiskError } from './database.ts'
 import { entryDatabase, type OpenOptions } from './entry-database.ts'
 import { Maintenance } from './maintenance.ts'
 
@@ -89,7 +89,7 @@ async function work(): Promise<void> {
       if (slice(database)) waiting.add(database)
       await sleep(PAUSE_MS)
     } catch (error) {
-      if (!isDiskTrouble(error)) letGo(database.path)
+      if (!isTransientDiskError(error)) letGo(database.path)
       else {
         await sleep(isBusy(error) ? PAUSE_MS : RETRY_MS, undefined, { ref: false })
         if (open.has(database.path)) waiting.add(database)

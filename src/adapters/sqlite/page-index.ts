@@ -3,7 +3,7 @@
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { PageFacts } from '../../catalog/index.ts'
-import type { Statements } from './statements.ts'
+import type { PreparedStatements } from './statements.ts'
 
 export interface PageRecord extends PageFacts {
   id: number
@@ -72,7 +72,7 @@ export class PageIndex {
 }
 
 /** The pages in a database. */
-export function readPages(sql: Statements): PageIndex {
+export function readPages(sql: PreparedStatements): PageIndex {
   const index = new PageIndex()
   const rows = sql.pages.all()
   const lives = livesOf(
@@ -96,7 +96,7 @@ export function readPages(sql: Statements): PageIndex {
 }
 
 /** Entries that pages still have; undefined when each has all that it was put with. */
-function livesOf(sql: Statements, listed: number): Map<number, number> | undefined {
+function livesOf(sql: PreparedStatements, listed: number): Map<number, number> | undefined {
   const kept = (sql.allEntries.get()?.n as number) - (sql.goneEntries.get()?.n as number)
   if (listed <= kept) return undefined
   return new Map(sql.entriesByPage.all() as unknown as Array<[number, number]>)

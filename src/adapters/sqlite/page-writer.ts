@@ -9,7 +9,7 @@ import { pageKey } from '../../wire/page.ts'
 import { EntryNumbers } from './entry-numbers.ts'
 import type { PageIndex, PageRecord } from './page-index.ts'
 import { providerWord, rowWords } from './row-words.ts'
-import type { Statements } from './statements.ts'
+import type { PreparedStatements } from './statements.ts'
 
 /** Providers that are remembered before it is looked which of them still have a page; besides twice those that had. */
 const MANY_PROVIDERS = 1_000
@@ -17,7 +17,7 @@ const MANY_PROVIDERS = 1_000
 const MAX_RECENT_WORDS = 1_024
 
 export class PageWriter {
-  readonly #sql: Statements
+  readonly #sql: PreparedStatements
   readonly #pages: PageIndex
   readonly #onDropped: (page: number, entries: number) => void
   /** Of entries that came in or went out as objects. */
@@ -30,7 +30,7 @@ export class PageWriter {
   #nextPage: number
 
   /** @param onDropped - a page was dropped; so many of its entries are still in the index */
-  constructor(sql: Statements, pages: PageIndex, onDropped: (page: number, entries: number) => void) {
+  constructor(sql: PreparedStatements, pages: PageIndex, onDropped: (page: number, entries: number) => void) {
     this.#sql = sql
     this.#pages = pages
     this.#onDropped = onDropped

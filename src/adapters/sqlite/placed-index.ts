@@ -4,21 +4,21 @@
 
 import type { DatabaseSync, SQLInputValue, SQLOutputValue } from 'node:sqlite'
 import { cidText, sha256 } from '../../content/index.ts'
-import { conflict, NodeError, nodeStops } from '../../node/api/errors.ts'
+import { conflict, NodeError, stoppingError } from '../../node/api/errors.ts'
 import type { FolderNodes } from '../../node/holdings/ports.ts'
 import {
-  type Copy,
+  type FileOrigin,
   type IndexChange,
   isFolderRow,
-  type Origin,
+  type LocalCopy,
   type PlacedIndex,
+  type PlacedRow,
   pathKey,
-  placeOf,
-  type Row,
   type RowBlock,
-  type RowState
+  type RowState,
+  savedPathOf
 } from '../../node/placed/placed-index.ts'
-import { perTurn } from '../os/per-turn.ts'
+import { batchPerTick } from '../os/batch-per-tick.ts'
 import { inTransaction, isDamage, isDiskFull } from './database.ts'
 import { DatabaseFile } from './database-file.ts'
 import { RowBlocks } from './row-blocks.ts'
@@ -81,10 +81,10 @@ const PUT = `insert into files (copy, source, ${COLUMNS}) values (${'?, '.repeat
 type Stored = Record<string, SQLOutputValue>
 
 interface Open {
-  copies: Map<string, { number: number; copy: Copy }>
+  copies: Map<string, { number: number; copy: LocalCopy }>
   blocks?: RowBlocks
   /** Ids by target and by share; built on demand. */
-  groups?: Map<string, Copy[]> | undefined
+  groups?: Map<string, LocalCopy[]> | undefined
 }
 
 export class SqlitePlacedIndex implements PlacedIndex {
@@ -114,11 +114,11 @@ export class SqlitePlacedIndex implements PlacedIndex {
     this.#open = undefined
   }
 
-  copy(id: string): Copy | undefined {
+  copy(id: string): LocalCopy | undefined {
     return this.#existing()?.copies.get(id)?.copy
   }
 
-  copies(of?: { target: string } | { share: string }): Copy[] {
+  copies(of?: { target: string } | { share: string }): LocalCopy[] {
     const open = this.#existing()
     if (open === undefined) return []
     if (of === undefined) return [...open.copies.values()].map(({ copy }) => copy)
@@ -129,7 +129,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
     return [...(open.groups.get('target' in of ? `at ${of.target}` : `in ${of.share}`) ?? [])]
   }
 
-  create(copy: Copy): void {
+  create(copy: LocalCopy): void {
     using _writing = this.#file.writing()
     const open = this.#opened()
     const { lastInsertRowid } = this.#guarded(() =>
@@ -174,7 +174,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
       addToGroup(open.groups, `in ${next.share.id}`, entry.copy)
   }
 
-  readonly sync = perTurn<void, void>(async () => {
+  readonly sync = batchPerTick<void, void>(async () => {
     using _writing = this.#file.writing()
     this.#opened()
     this.#guarded(() => {
@@ -212,15 +212,15 @@ export class SqlitePlacedIndex implements PlacedIndex {
     return { files: 0, bytes: 0, written: 0, ...found }
   }
 
-  row(id: string, source: string): Row | undefined {
+  row(id: string, source: string): PlacedRow | undefined {
     return this.#where(id, 'source = ?', source)[0]
   }
 
-  at(id: string, path: string): Row[] {
+  at(id: string, path: string): PlacedRow[] {
     return this.#where(id, 'key = ?', pathKey(path))
   }
 
-  *below(id: string, path: string): Iterable<Row> {
+  *below(id: string, path: string): Iterable<PlacedRow> {
     const prefix = path === '' ? '' : `${pathKey(path)}/`
     const sql = `select rowid, * from files indexed by files_by_key where copy = ? and (key, rowid) > (?, ?) and key < ?
       order by key, rowid limit ${PAGE_ROWS}`
@@ -233,7 +233,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
     }
   }
 
-  *rows(id: string, prefix = ''): Iterable<Row> {
+  *rows(id: string, prefix = ''): Iterable<PlacedRow> {
     for (let [from, operator] = [prefix, '>=']; ; ) {
       const rest = `source ${operator} ? and source < ? order by source limit ${PAGE_ROWS}`
       const page = this.#where(id, rest, from, prefix + LAST)
@@ -254,26 +254,26 @@ export class SqlitePlacedIndex implements PlacedIndex {
     })
   }
 
-  rowsIn(id: string, { first, last }: RowBlock): Row[] {
+  rowsIn(id: string, { first, last }: RowBlock): PlacedRow[] {
     const sql = 'select * from files not indexed where copy = ? and rowid between ? and ?'
     return this.#select(id, sql, first, last).map(rowOf)
   }
 
-  withCid(id: string, cid: string): Row[] {
+  withCid(id: string, cid: string): PlacedRow[] {
     // A few are enough, however many copies of one file there are.
     return this.#where(id, 'substr(cid, 9, 12) = substr(?, 9, 12) and cid = ? limit 8', cid, cid)
   }
 
-  withState(id: string, states: readonly RowState[], limit = -1): Row[] {
+  withState(id: string, states: readonly RowState[], limit = -1): PlacedRow[] {
     return states.flatMap(state => this.#where(id, 'state = ? limit ?', state, limit))
   }
 
-  renamed(id: string, limit = -1): Row[] {
+  renamed(id: string, limit = -1): PlacedRow[] {
     const sql = 'select * from files indexed by files_renamed where copy = ? and is_renamed limit ?'
     return this.#select(id, sql, limit).map(rowOf)
   }
 
-  folders(id: string): Row[] {
+  folders(id: string): PlacedRow[] {
     const sql =
       "select files.* from nodes cross join files using (copy) where copy = ? and slots = '' and source = folder"
     return this.#select(id, sql).map(rowOf)
@@ -295,7 +295,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
     return new Map(all.map(nodes => [cidText('dag-pb', sha256(nodes[0] as Uint8Array)), nodes]))
   }
 
-  #where(id: string, condition: string, ...values: SQLInputValue[]): Row[] {
+  #where(id: string, condition: string, ...values: SQLInputValue[]): PlacedRow[] {
     return this.#select(id, `select * from files where copy = ? and ${condition}`, ...values).map(rowOf)
   }
 
@@ -312,7 +312,7 @@ export class SqlitePlacedIndex implements PlacedIndex {
   }
 
   #opened(): Open {
-    if (this.#isClosed) throw nodeStops()
+    if (this.#isClosed) throw stoppingError()
     if (this.#open === undefined) this.#guarded(() => this.#file.use(() => this.#file.connection))
     return this.#open as Open
   }
@@ -339,27 +339,27 @@ function readCopies(connection: DatabaseSync): Open['copies'] {
   for (const { number, json } of connection
     .prepare('select number, json(json) as json from copies order by number')
     .all()) {
-    const copy: Copy = JSON.parse(json as string)
+    const copy: LocalCopy = JSON.parse(json as string)
     copies.set(copy.id, { number: number as number, copy })
   }
   return copies
 }
 
-function addToGroups(groups: Map<string, Copy[]>, copy: Copy): void {
+function addToGroups(groups: Map<string, LocalCopy[]>, copy: LocalCopy): void {
   addToGroup(groups, `at ${copy.target}`, copy)
   if (copy.share !== undefined) addToGroup(groups, `in ${copy.share.id}`, copy)
 }
 
-function addToGroup(groups: Map<string, Copy[]>, key: string, copy: Copy): void {
+function addToGroup(groups: Map<string, LocalCopy[]>, key: string, copy: LocalCopy): void {
   if (groups.get(key)?.push(copy) === undefined) groups.set(key, [copy])
 }
 
-function valuesOf(row: Row): SQLInputValue[] {
+function valuesOf(row: PlacedRow): SQLInputValue[] {
   const { source, path, wanted, written } = row
   return [
     source,
     path === source ? null : path,
-    pathKey(placeOf(row)),
+    pathKey(savedPathOf(row)),
     Number(isFolderRow(row)),
     Number(row.isRenamed),
     row.savedAs,
@@ -377,7 +377,7 @@ function valuesOf(row: Row): SQLInputValue[] {
   ]
 }
 
-function rowOf(stored: Stored): Row {
+function rowOf(stored: Stored): PlacedRow {
   const { source, path, wanted, cid } = stored
   return {
     source: source as string,
@@ -395,7 +395,7 @@ function rowOf(stored: Stored): Row {
             digests: stored.digests as Uint8Array | null
           },
     placing: stored.placing as string | null,
-    origin: stored.origin as Origin,
+    origin: stored.origin as FileOrigin,
     isUsers: stored.is_users === 1,
     state: stored.state as RowState | null,
     note: stored.note as string | null

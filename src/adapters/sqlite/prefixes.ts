@@ -2,8 +2,8 @@
  * Bounds the cost of prefix queries. FTS5 reads every occurrence of a prefix before it returns the first row, but reads whole
  * words lazily.
  */
-import { beginningOf } from '../../catalog/index.ts'
-import type { Statements } from './statements.ts'
+import { prefixOf } from '../../catalog/index.ts'
+import type { PreparedStatements } from './statements.ts'
 
 /** FTS5 merges this many in a few ms. */
 export const MAX_OCCURRENCES = 10_000
@@ -14,13 +14,13 @@ const LAST_CHARACTER = '\u{10ffff}'
 
 /** For each prefix among `words` that the index can look up cheaply: the words to look up in its place. */
 export function cheapPrefixes(
-  sql: Pick<Statements, 'occurrence'>,
+  sql: Pick<PreparedStatements, 'occurrence'>,
   words: readonly string[]
 ): Map<string, string[]> {
-  const prefixes = words.filter(word => beginningOf(word) !== undefined).sort((a, b) => b.length - a.length)
+  const prefixes = words.filter(word => prefixOf(word) !== undefined).sort((a, b) => b.length - a.length)
   const cheap = new Map<string, string[]>()
   for (const word of prefixes.slice(0, MAX_PREFIXES)) {
-    const prefix = beginningOf(word) as string
+    const prefix = prefixOf(word) as string
     const isRare = sql.occurrence.get(prefix, prefix + LAST_CHARACTER, MAX_OCCURRENCES) === undefined
     const choice = isRare ? [word] : completionsOf(sql, prefix)
     if (choice.length <= MAX_COMPLETIONS) cheap.set(word, choice)
@@ -29,7 +29,7 @@ export function cheapPrefixes(
 }
 
 /** At most one more than the limit. */
-function completionsOf(sql: Pick<Statements, 'occurrence'>, prefix: string): string[] {
+function completionsOf(sql: Pick<PreparedStatements, 'occurrence'>, prefix: string): string[] {
   const words: string[] = []
   for (let from = prefix; words.length <= MAX_COMPLETIONS; from = `${words.at(-1)}\x01`) {
     const row = sql.occurrence.get(from, prefix + LAST_CHARACTER, 0)

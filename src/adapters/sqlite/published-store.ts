@@ -3,7 +3,7 @@
  */
 import type { PublishedStore } from '../../node/share/share-ports.ts'
 import type { FolderId } from '../../wire/follow-message.ts'
-import { isDiskTrouble } from './database.ts'
+import { isTransientDiskError } from './database.ts'
 import { DatabaseFile } from './database-file.ts'
 
 /** The oldest is forgotten. */
@@ -84,7 +84,7 @@ export class SqlitePublishedStore implements PublishedStore {
         this.#database.sql(CID_INDEX).run()
       } catch (error) {
         // The query works without it.
-        if (!isDiskTrouble(error)) throw error
+        if (!isTransientDiskError(error)) throw error
         this.#onError?.(error)
       }
       return this.#database.sql(query).get(share, cid) !== undefined

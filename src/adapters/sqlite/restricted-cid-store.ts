@@ -1,7 +1,7 @@
 /**
  * `restricted.db`: the cids that other nodes share with this one in private. It is created by the first write.
  */
-import { nodeStops } from '../../node/api/errors.ts'
+import { stoppingError } from '../../node/api/errors.ts'
 import type { RestrictedCid, RestrictedCidStore } from '../../node/restricted/ports.ts'
 import { DatabaseFile } from './database-file.ts'
 
@@ -29,7 +29,7 @@ export class SqliteRestrictedCidStore implements RestrictedCidStore {
   get(cid: string): RestrictedCid | undefined {
     const file = this.#file
     if (!file.exists) return undefined
-    if (this.#isClosed) throw nodeStops()
+    if (this.#isClosed) throw stoppingError()
     const row = file.use(() => file.sql('select name, peers from restricted where cid = +?').get(cid)) as
       | { name: string | null; peers: string }
       | undefined
@@ -37,7 +37,7 @@ export class SqliteRestrictedCidStore implements RestrictedCidStore {
   }
 
   put(cids: readonly RestrictedCid[]): void {
-    if (this.#isClosed) throw nodeStops()
+    if (this.#isClosed) throw stoppingError()
     this.#file.write(() => {
       const put = this.#file.sql('insert or replace into restricted values (?, ?, ?)')
       for (const { cid, name, peers } of cids) put.run(cid, name ?? null, peers.join(' '))

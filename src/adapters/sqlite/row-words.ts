@@ -3,11 +3,11 @@
  */
 
 import {
-  beginningOf,
   loosePathWords,
-  marksOf,
+  nameTermsOf,
   type ParsedQuery,
   piecesOf,
+  prefixOf,
   queryWordsOf,
   wordsOf
 } from '../../catalog/index.ts'
@@ -21,7 +21,9 @@ const LOOSE = '_'
 
 /** What the index keeps of an entry. The words of its tags are left to the caller. */
 export function rowWords({ path, mime }: Pick<Entry, 'path' | 'mime'>, tags?: Tags): string {
-  return [...termsOf(wordsOf(path), loosePathWords(path)), ...mimeWords(mime), marksOf(path, tags)].join(' ')
+  return [...termsOf(wordsOf(path), loosePathWords(path)), ...mimeWords(mime), nameTermsOf(path, tags)].join(
+    ' '
+  )
 }
 
 export function termsOf(words: readonly string[], looseWords: readonly string[]): Set<string> {
@@ -57,7 +59,7 @@ export function matchText(
   const excluded = query.excluded
     .filter(words => words.length === 1)
     .flat()
-    .filter(word => beginningOf(word) === undefined)
+    .filter(word => prefixOf(word) === undefined)
     .map(quoted)
   const text = terms.join(' AND ')
   return excluded.length === 0 ? text : `(${text}) NOT (${excluded.join(' OR ')})`
@@ -74,7 +76,7 @@ export function wordMatch(
   scope: string,
   prefixes?: ReadonlyMap<string, string[]>
 ): string | undefined {
-  if (beginningOf(word) !== undefined) {
+  if (prefixOf(word) !== undefined) {
     const completions = prefixes === undefined ? [scope + word] : (prefixes.get(scope + word) ?? [])
     return completions.length === 0 ? undefined : anyOf(completions.map(quoted))
   }
@@ -106,6 +108,6 @@ export function providerWord(provider: number): string {
 
 /** No word contains a quote. */
 function quoted(word: string): string {
-  const beginning = beginningOf(word)
+  const beginning = prefixOf(word)
   return beginning === undefined ? `"${word}"` : `"${beginning}" *`
 }

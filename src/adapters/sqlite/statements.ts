@@ -18,7 +18,7 @@ const BELOW = `from entry_words w cross join entry e on e.id = w.rowid cross joi
 const BETWEEN = `from entry e where e.owner = ? and e.path >= ? and e.path < ?
   and e.page not in (select id from page where gone = 1)`
 
-export type Statements = ReturnType<typeof prepareStatements>
+export type PreparedStatements = ReturnType<typeof prepareStatements>
 
 export function prepareStatements(database: DatabaseSync) {
   const prepare = (sql: string): StatementSync => database.prepare(sql)

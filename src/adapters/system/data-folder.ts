@@ -12,9 +12,9 @@ import type { LevelDatastore } from 'datastore-level'
 import { conflict, NodeError } from '../../node/api/errors.ts'
 import { inData } from '../../node/stored-state.ts'
 import { setAside, syncFolder, TEMPORARY_SUFFIX } from '../os/atomic-write.ts'
-import { HeldFolder } from '../os/held-folder.ts'
+import { DataFolderGuard } from '../os/data-folder-guard.ts'
 import { renameFile } from '../os/rename.ts'
-import { BARRIER } from '../os/spare-block.ts'
+import { DOWNGRADE_BARRIER } from '../os/spare-block.ts'
 import { checkFormat, storeFormat } from './data-format.ts'
 import { PeerStore } from './peer-store.ts'
 import { guardStore, StoreInUse } from './store-guard.ts'
@@ -58,11 +58,11 @@ export async function openDataFolder(path: string, onError?: (error: unknown) =>
     throw new NodeError({ code: 'disk', message }, { cause })
   }
   const damage = await retireOldStores(path).catch(async error => {
-    throw error instanceof NodeError ? error : await explained(path, error)
+    throw error instanceof NodeError ? error : await describeOpenError(path, error)
   })
   const store = await openOrRecreate(path, inData(path, 'peers'))
   if (!hasFormat) await storeFormat(path).catch(error => onError?.(error))
-  const held = new HeldFolder(path, [inData(path, 'format.json'), inData(path, 'key')], folderLost(path))
+  const held = new DataFolderGuard(path, [inData(path, 'format.json'), inData(path, 'key')], folderLost(path))
   return {
     path,
     ...(damage && { damage }),
@@ -116,7 +116,9 @@ async function retireOldStores(path: string): Promise<DataFolder['damage']> {
 
 function placeBarrier(path: string): void {
   try {
-    writeFileSync(path, BARRIER, { flag: statSync(path, { throwIfNoEntry: false })?.size === 0 ? 'w' : 'wx' })
+    writeFileSync(path, DOWNGRADE_BARRIER, {
+      flag: statSync(path, { throwIfNoEntry: false })?.size === 0 ? 'w' : 'wx'
+    })
   } catch (error) {
     // Another node has just created its store there.
     if (isFolder(path)) throw new StoreInUse(undefined)
@@ -135,13 +137,14 @@ async function openOrRecreate(path: string, store: string): Promise<Store> {
     return await openStore(store)
   } catch (error) {
     if (error instanceof NodeError) throw error
-    if (!isDamage(error) && !isWindowsDamage(error, store)) throw await explained(path, error as Error)
+    if (!isDamage(error) && !isWindowsDamage(error, store))
+      throw await describeOpenError(path, error as Error)
     try {
       const damage = { path: setAside(store), error }
       const { contents, close } = await openStore(store)
       return { contents: { ...contents, damage }, close }
     } catch (cause) {
-      throw await explained(path, cause as Error)
+      throw await describeOpenError(path, cause as Error)
     }
   }
 }
@@ -196,7 +199,7 @@ function reasonOf(error: Error): NodeJS.ErrnoException {
 }
 
 /** What LevelDB said when it was opened, for people. */
-export async function explained(path: string, error: Error): Promise<NodeError> {
+export async function describeOpenError(path: string, error: Error): Promise<NodeError> {
   const reason = reasonOf(error)
   const isLocked = reason.code === 'LEVEL_LOCKED' && !NO_LOCKS.test(reason.message)
   if (!isLocked && !(error instanceof StoreInUse)) {

@@ -8,17 +8,17 @@ export async function holdsHome(path: string, home: string): Promise<boolean> {
 
 export async function firstHoldingHome(paths: readonly string[], home: string): Promise<string | undefined> {
   if (home === '') return undefined
-  const realHome = await realOrGiven(home)
-  const real = await Promise.all(paths.map(realOrGiven))
+  const realHome = await realPathOrOriginal(home)
+  const real = await Promise.all(paths.map(realPathOrOriginal))
   return paths[real.findIndex(path => isInside(path, realHome))]
 }
 
 /** Resolves symbolic links. A path that does not exist is returned as it is. */
-export function realOrGiven(path: string): Promise<string> {
+export function realPathOrOriginal(path: string): Promise<string> {
   return realpath(path).catch(() => path)
 }
 
 /** The warning for such a path in the settings of a node. */
-export function homeNotShared(path: string): string {
+export function homeFolderWarning(path: string): string {
   return `${path} contains your entire home folder and was not shared; to share all of it, start the node with --yes`
 }

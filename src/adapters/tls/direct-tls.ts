@@ -23,7 +23,7 @@ import {
 import { PROTOCOL, type TLSComponents } from '@libp2p/tls'
 import { toMessageStream, toNodeDuplex } from '@libp2p/tls/utils'
 import { abortable } from '../../base/abort.ts'
-import { noteRecord } from '../../base/read-buffers.ts'
+import { trackTlsRecord } from '../../base/read-buffers.ts'
 import { peerOfCertificate } from './certificate.ts'
 import { joinWrites } from './joined-writes.ts'
 import { ownCertificate } from './own-certificate.ts'
@@ -88,7 +88,7 @@ class DirectTls implements ConnectionEncrypter {
       await handshake(secured, options.signal)
       const remotePeer = await peerOfCertificate(secured.getPeerX509Certificate(), options.remotePeer)
       const streamMuxer = isServer ? chosen.muxer : this.#muxerOf(secured, muxers)
-      if (socket !== undefined) secured.prependListener('data', noteRecord)
+      if (socket !== undefined) secured.prependListener('data', trackTlsRecord)
       joinWrites(secured, connection)
       return {
         remotePeer,

@@ -3,7 +3,7 @@
  */
 import { once } from 'node:events'
 import { spawn } from '../../adapters/os/programs.ts'
-import type { World } from '../world.ts'
+import type { ProcessContext } from '../process-context.ts'
 
 /** What opens a file as its user would, with its arguments. */
 const OPENERS: Partial<Record<NodeJS.Platform, [command: string, ...args: string[]]>> = {
@@ -12,7 +12,7 @@ const OPENERS: Partial<Record<NodeJS.Platform, [command: string, ...args: string
 }
 
 /** False where there is no screen, or nothing that opens a file on it. Other users can see `target`. */
-export async function showInBrowser(target: string, { env, platform }: World): Promise<boolean> {
+export async function showInBrowser(target: string, { env, platform }: ProcessContext): Promise<boolean> {
   const [command, ...args] = OPENERS[platform] ?? ['xdg-open']
   if (command === 'xdg-open' && !env.DISPLAY && !env.WAYLAND_DISPLAY) return false
   const opener = spawn(command, [...args, target], { env: { ...env }, stdio: 'ignore', detached: true })

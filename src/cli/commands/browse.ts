@@ -12,9 +12,9 @@ import type { ListedEntry } from '../../wire/entry.ts'
 import type { Context } from '../context.ts'
 import { offlineMemberText, usesKeptLists } from '../kept-lists.ts'
 import { t } from '../language/language.ts'
+import type { Screen } from '../process-context.ts'
 import { jsonLine, safe, shortenMiddle } from '../render/safe-text.ts'
 import { pad } from '../render/table.ts'
-import type { Screen } from '../world.ts'
 
 /** A terminal shows more files than this one folder at a time. */
 const MAX_SHOWN_FILES = 1_000

@@ -11,7 +11,7 @@ import type { Context } from '../context.ts'
 import { parseDurationMs } from '../input/values.ts'
 import { t } from '../language/language.ts'
 import { type OwnNodeFlags, rendezvousOf, withNode } from '../own-node.ts'
-import type { Screen } from '../world.ts'
+import type { Screen } from '../process-context.ts'
 
 /** Silence of a sender after which the user is told, ms. */
 export const SENDER_SILENCE_MS = 8_000

@@ -4,8 +4,8 @@
 import type { Command } from 'commander'
 import { parseChoice } from '../../node/api/typed-values.ts'
 import type { Context, Runner } from '../context.ts'
+import { commandTreeOf } from '../reference/command-tree.ts'
 import { completionScript, SHELLS } from '../reference/completion.ts'
-import { wordsOf } from '../reference/words.ts'
 
 export function addCompletionCommand(program: Command, run: Runner): void {
   program
@@ -17,7 +17,7 @@ export function addCompletionCommand(program: Command, run: Runner): void {
     )
     .action(
       run(async ({ world }: Context, shell: string) => {
-        world.stdout.write(completionScript(parseChoice('shell', shell, SHELLS), wordsOf(program)))
+        world.stdout.write(completionScript(parseChoice('shell', shell, SHELLS), commandTreeOf(program)))
       })
     )
 }

@@ -3,7 +3,7 @@
  */
 import type { Command } from 'commander'
 import type { Context, Runner } from '../context.ts'
-import { parseWhole } from '../input/values.ts'
+import { parseInteger } from '../input/values.ts'
 
 const DEFAULT_NODES = 5
 /** A node takes about 130 MB. */
@@ -17,7 +17,7 @@ export function addDemoCommand(program: Command, run: Runner): void {
 }
 
 async function demo({ out, world, signal }: Context, given: string | undefined) {
-  const nodes = given === undefined ? DEFAULT_NODES : parseWhole('nodes', given, { min: 2, max: MAX_NODES })
+  const nodes = given === undefined ? DEFAULT_NODES : parseInteger('nodes', given, { min: 2, max: MAX_NODES })
   const { runDemo } = await import('../../testnet/demo.ts')
   await runDemo({
     nodes,

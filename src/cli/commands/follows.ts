@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs'
 import { type Command, Option } from 'commander'
 import { formatBytes } from '../../base/format-bytes.ts'
-import { quotable } from '../../base/quotable.ts'
+import { shellSafeName } from '../../base/shell-safe-name.ts'
 import type { Follow } from '../../node/api/api.ts'
 import { badInput } from '../../node/api/errors.ts'
 import { MAX_LISTED_DIFFERENCES } from '../../node/api/limits.ts'
@@ -177,7 +177,7 @@ export function followDetails(follow: Follow): string[] {
     ),
     ...(kept.length > 0
       ? [
-          `to discard the ${count(kept.length + (follow.moreKept ?? 0), 'kept file')}: p2pnode follows --resolve "${quotable(follow.path, 'PATH')}" --keep theirs`
+          `to discard the ${count(kept.length + (follow.moreKept ?? 0), 'kept file')}: p2pnode follows --resolve "${shellSafeName(follow.path, 'PATH')}" --keep theirs`
         ]
       : []),
     ...some(extra.map(path => `not in the author's folder: ${path}`)),

@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs'
 import { basename, join as joinPath } from 'node:path'
 import type { Command } from 'commander'
-import type { GroupFolder, GroupFolderPlace, HandIn } from '../../node/api/group-folder-shapes.ts'
+import type { GroupFolder, GroupFolderLocation, HandIn } from '../../node/api/group-folder-shapes.ts'
 import { shortFolderId } from '../../node/group-folders/folder-rules.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import { MAX_STORED_FILES } from '../../wire/limits.ts'
@@ -15,7 +15,7 @@ import { quoted } from '../invocation.ts'
 import { safe } from '../render/safe-text.ts'
 import { count } from '../render/units.ts'
 import { followDetails } from './follows.ts'
-import { keptText } from './shares.ts'
+import { keptByFollowersText } from './shares.ts'
 
 const MAX_SHOWN_STRAYS = 10
 const MAX_SHOWN_HAND_INS = 50
@@ -52,14 +52,14 @@ export function addGroupFolderCommands(group: Command, run: Runner): void {
     .action(run(move))
 }
 
-function placeOf({ world }: Context, { output, yes }: GroupFolderPlace): GroupFolderPlace {
+function placeOf({ world }: Context, { output, yes }: GroupFolderLocation): GroupFolderLocation {
   return { output: output === undefined ? undefined : typedOutput('--output', output, world), yes }
 }
 
 async function create(
   context: Context,
   name: string,
-  flags: GroupFolderPlace & { inbox?: boolean }
+  flags: GroupFolderLocation & { inbox?: boolean }
 ): Promise<void> {
   const body = { name, inbox: flags.inbox, ...placeOf(context, flags) }
   const folder = await (await context.client()).ask('POST /group/folders', { body })
@@ -69,7 +69,7 @@ async function create(
   )
 }
 
-async function join(context: Context, id: string, flags: GroupFolderPlace): Promise<void> {
+async function join(context: Context, id: string, flags: GroupFolderLocation): Promise<void> {
   const request = { params: { id }, body: placeOf(context, flags) }
   printJoined(context, 'joined', await (await context.client()).ask('POST /group/folders/:id/join', request))
 }
@@ -152,7 +152,7 @@ function folderText(folder: GroupFolder, world: Context['world']): string {
           `in ${path}`,
           problem?.message ?? purposeText(folder),
           ...(folder.own?.share && folder.own.kept && !problem
-            ? [keptText(folder.own.share, folder.own.kept)]
+            ? [keptByFollowersText(folder.own.share, folder.own.kept)]
             : []),
           ...handInLines(folder, world),
           ...members.flatMap(memberLines),

@@ -450,9 +450,9 @@ function warnStillListed({ out }: Context): void {
 /** The way out for a node that cannot start because its group file is damaged. */
 async function leaveStopped(context: Context): Promise<void> {
   const { dataFolder, out } = context
-  const { GroupFolder } = await import('../../daemon/core/group-folder.ts')
+  const { GroupStorage } = await import('../../daemon/core/group-storage.ts')
   const { openDataFolder } = await import('../../adapters/system/data-folder.ts')
-  const folder = new GroupFolder(dataFolder)
+  const folder = new GroupStorage(dataFolder)
   if (!(await folder.isInGroup())) throw new CliError('conflict', t`this data folder is not in a group`)
   const lock = await openDataFolder(dataFolder)
   await folder.switchTo(undefined).finally(() => lock.close())

@@ -7,10 +7,10 @@ import { formatBytes } from '../../base/format-bytes.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
 import type { HandOverEvent, HandOverRequest } from '../../node/api/api.ts'
-import { listed } from '../../node/api/errors.ts'
+import { formatPathList } from '../../node/api/errors.ts'
 import type { Context, Runner } from '../context.ts'
 import { parseDurationMs } from '../input/values.ts'
-import { untilGone } from '../node-process.ts'
+import { waitForExit } from '../node-process.ts'
 import { leftOutLines } from '../render/left-out.ts'
 import { commandProgress, type Described } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
@@ -49,7 +49,7 @@ async function leave(context: Context, flags: LeaveFlags) {
     flags.within === undefined ? undefined : parseDurationMs('--within', flags.within, MAX_WITHIN_MS)
   const { missing, leftOut = [] }: Outcome =
     flags.now === true ? NOTHING : await handOver(context, { allShares: flags.allShares === true, withinMs })
-  const names = listed(missing.slice(0, MAX_NAMED), missing.length)
+  const names = formatPathList(missing.slice(0, MAX_NAMED), missing.length)
   const named = { ...(missing.length > 0 && { missing }), ...(leftOut.length > 0 && { leftOut }) }
   if (!out.json) world.stderr.write(out.pasteable(leftOutLines('not handed over:', leftOut)))
   if (missing.length > 0 && withinMs === undefined) {
@@ -59,7 +59,7 @@ async function leave(context: Context, flags: LeaveFlags) {
   }
   const node = await client()
   await node.ask('POST /leave')
-  await untilGone(node, signal)
+  await waitForExit(node, signal)
   if (missing.length > 0) out.note(`no other node has confirmed a copy of ${safe(names)}`)
   out.result({ left: true, ...named }, () => 'the node has left the network and stopped\n')
   return missing.length > 0 ? EXIT.partlyDone : EXIT.done

@@ -8,11 +8,11 @@ import { CliError } from '../../client/errors.ts'
 import type { LinkView } from '../../node/api/api.ts'
 import type { Context, Runner } from '../context.ts'
 import { t } from '../language/language.ts'
+import type { ProcessContext } from '../process-context.ts'
 import { noteOnlyLan } from '../reach-notes.ts'
 import { qrCode } from '../render/qr-code.ts'
 import { safe } from '../render/safe-text.ts'
 import { ifAvailable } from '../still-public.ts'
-import type { World } from '../world.ts'
 import { pathOf } from './shares.ts'
 
 /** Files of one name that are listed to choose from. */
@@ -51,7 +51,7 @@ async function link({ client, out, world }: Context, typed: string) {
 }
 
 /** Refuses a code, a key or an invitation without repeating it, unless something shared has that name. */
-async function refuseUnsharedSecret(node: ApiClient, target: string, world: World): Promise<void> {
+async function refuseUnsharedSecret(node: ApiClient, target: string, world: ProcessContext): Promise<void> {
   const { parseText } = await import('../../typed/parse-target.ts')
   if (!['code', 'encrypted', 'invitation', 'fragment'].includes(parseText(target).kind)) return
   const place = await pathOf(node, target, world)
@@ -63,7 +63,7 @@ async function refuseUnsharedSecret(node: ApiClient, target: string, world: Worl
   refuseSecrets('target', target)
 }
 
-async function pasted(world: World): Promise<string> {
+async function pasted(world: ProcessContext): Promise<string> {
   const { readPaste } = await import('../input/pasted.ts')
   if (world.stdin.isTTY === true) world.stderr.write('name or link: ')
   const text = (await readPaste(world)).trim()

@@ -19,11 +19,11 @@ import { daemonOptions } from '../input/start-options.ts'
 import { commandFor } from '../invocation.ts'
 import { escapeMarkup } from '../markup.ts'
 import { runningNode, spawnNode } from '../node-process.ts'
+import type { ProcessContext } from '../process-context.ts'
 import { safe } from '../render/safe-text.ts'
 import { startSessionAgent } from '../service/launchd.ts'
 import { LoginService } from '../service/login-service.ts'
 import { olderNode, upgradeNode, warnOfOlderNode } from '../upgrade.ts'
-import type { World } from '../world.ts'
 
 const FILE = 'open.html'
 /** The lifetime of a login code, ms. */
@@ -115,7 +115,7 @@ async function offerUpgrade(context: Context): Promise<void> {
 }
 
 /** A browser that is a snap can read neither hidden folders nor /tmp. snapd keeps the data of each snap in `~/snap`. */
-function usesSnaps({ platform, home, env }: World): boolean {
+function usesSnaps({ platform, home, env }: ProcessContext): boolean {
   const hasSnaps = existsSync(join(home, 'snap')) || /\/snap\/bin(:|$)/.test(env.PATH ?? '')
   return platform === 'linux' && hasSnaps && existsSync(SOCKET_TABLE)
 }

@@ -13,14 +13,14 @@ import { MAX_COPIES } from '../../wire/limits.ts'
 import type { Context, Runner } from '../context.ts'
 import { confirmHome } from '../home-question.ts'
 import { typedPath } from '../input/paths.ts'
-import { parseWhole } from '../input/values.ts'
+import { parseInteger } from '../input/values.ts'
 import { quoted } from '../invocation.ts'
 import { leftOutLines } from '../render/left-out.ts'
 import { commandProgress, type Described } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
 import { explainSlowStart } from '../render/slow-start.ts'
 import { count } from '../render/units.ts'
-import { secretAt } from '../secret-remark.ts'
+import { secretAt } from '../secret-warning.ts'
 import { warnStillShared } from '../still-public.ts'
 import { explainLan } from './lan.ts'
 
@@ -52,7 +52,7 @@ async function put(
   const { client, out, world } = context
   const startedAt = Date.now()
   const path = typedPath('path', typed, world)
-  const replicas = parseWhole('--replicas', flags.replicas, { min: 1, max: MAX_COPIES })
+  const replicas = parseInteger('--replicas', flags.replicas, { min: 1, max: MAX_COPIES })
   const node = await client()
   const yes = flags.yes ?? (await confirmHome(context, 'put', [path]))
   const body = { path, replicas, ...(flags.encrypt && { encrypt: true }), ...(yes && { yes }) }

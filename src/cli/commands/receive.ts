@@ -6,7 +6,7 @@ import { isLoopback } from '../../adapters/http/loopback.ts'
 import { formatBytes } from '../../base/format-bytes.ts'
 import { CliError } from '../../client/errors.ts'
 import type { ReceiveEvent, Share } from '../../node/api/api.ts'
-import { listed } from '../../node/api/errors.ts'
+import { formatPathList } from '../../node/api/errors.ts'
 import { isInside } from '../../node/share/share-refusals.ts'
 import type { Context, Runner } from '../context.ts'
 import { typedPath } from '../input/paths.ts'
@@ -102,7 +102,7 @@ async function follow(
   } catch (error) {
     if (!signal.aborted) throw error
     if (unfinished.size === 0) return
-    const message = `interrupted during the upload of ${listed([...unfinished])}; incomplete files are deleted`
+    const message = `interrupted during the upload of ${formatPathList([...unfinished])}; incomplete files are deleted`
     throw new CliError('interrupted', message)
   }
   throw new CliError('not-running', 'the node stopped, so the upload page is closed')

@@ -10,10 +10,10 @@ import { EXIT } from '../../client/exit-codes.ts'
 import type { Replica, Replicas } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import type { Context, Runner } from '../context.ts'
+import type { Screen } from '../process-context.ts'
 import { safe } from '../render/safe-text.ts'
 import { table } from '../render/table.ts'
 import { count, formatDuration } from '../render/units.ts'
-import type { Screen } from '../world.ts'
 import { restore } from './restore.ts'
 
 export function addReplicasCommand(program: Command, run: Runner): void {

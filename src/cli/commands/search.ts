@@ -16,9 +16,10 @@ import { MAX_QUERY_REACH, MAX_TYPED_QUERY_BYTES } from '../../wire/limits.ts'
 import type { Context, Runner } from '../context.ts'
 import { queryText } from '../input/argv.ts'
 import { typedPath } from '../input/paths.ts'
-import { parseDurationMs, parseWhole } from '../input/values.ts'
+import { parseDurationMs, parseInteger } from '../input/values.ts'
 import { usesKeptLists } from '../kept-lists.ts'
 import { t } from '../language/language.ts'
+import type { Screen } from '../process-context.ts'
 import { coverageLine } from '../render/coverage.ts'
 import { floodSvg } from '../render/flood-svg.ts'
 import { safe } from '../render/safe-text.ts'
@@ -26,7 +27,6 @@ import { pipeLines, terminalLines } from '../render/search-results.ts'
 import { stageNotes, stageTable } from '../render/stages.ts'
 import { count, formatDuration } from '../render/units.ts'
 import { WaitingLine } from '../render/waiting-line.ts'
-import type { Screen } from '../world.ts'
 
 export interface SearchFlags {
   more?: boolean
@@ -100,12 +100,12 @@ export function searchRequest(text: string, flags: SearchFlags): SearchQuery {
   if (flags.network === true) request.network = true
   if (flags.offline === true) request.offline = true
   if (from !== undefined) request.from = from
-  if (ttl !== undefined) request.ttl = parseWhole('--ttl', ttl, { min: 1, max: MAX_QUERY_REACH })
+  if (ttl !== undefined) request.ttl = parseInteger('--ttl', ttl, { min: 1, max: MAX_QUERY_REACH })
   if (strategy !== undefined)
     request.strategy = parseChoice('--strategy', strategy, ['auto', 'flood', 'index'])
   if (wide === true) request.wide = true
   if (flags.trace === true || flags.svg !== undefined) request.trace = true
-  if (limit !== undefined) request.limit = parseWhole('--limit', limit, { min: 1, max: MAX_SEARCH_LIMIT })
+  if (limit !== undefined) request.limit = parseInteger('--limit', limit, { min: 1, max: MAX_SEARCH_LIMIT })
   if (timeout !== undefined) request.timeoutMs = parseDurationMs('--timeout', timeout, MAX_SEARCH_MS)
   return request
 }

@@ -13,7 +13,7 @@ import { runningNode } from '../node-process.ts'
 import { readyText } from '../render/ready-text.ts'
 import { safe } from '../render/safe-text.ts'
 import { pairs } from '../render/table.ts'
-import { remarkOnSecrets } from '../secret-remark.ts'
+import { warnOfSecrets } from '../secret-warning.ts'
 import { LoginService } from '../service/login-service.ts'
 import { dataFolderOf } from '../service/manager.ts'
 import { readyNode, startWarnings } from './background.ts'
@@ -73,7 +73,7 @@ async function install(context: Context, flags: StartFlags): Promise<void> {
       ? 'the service is installed; the running node is unchanged, and the service starts at your next login\n'
       : readyText({ ...node, log: manager.logOf(dataFolder) }, options, world)
   )
-  await remarkOnSecrets(context, options.shares)
+  await warnOfSecrets(context, options.shares)
   for (const warning of await startWarnings(context)) out.warn(safe(warning))
   if (!isLeftRunning) await explainLan(context, startedAt)
   if (world.platform === 'linux')

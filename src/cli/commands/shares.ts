@@ -8,8 +8,8 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Command } from 'commander'
 import { readApiFile } from '../../adapters/http/api-file.ts'
 import { formatBytes } from '../../base/format-bytes.ts'
-import { quotable } from '../../base/quotable.ts'
 import { reasonOf } from '../../base/reasons.ts'
+import { shellSafeName } from '../../base/shell-safe-name.ts'
 import { type ApiClient, nicknames } from '../../client/client.ts'
 import { CliError, errorReport } from '../../client/errors.ts'
 import { EXIT, exitCodeOf } from '../../client/exit-codes.ts'
@@ -28,13 +28,13 @@ import { collect } from '../input/values.ts'
 import { expandWildcards } from '../input/wildcards.ts'
 import { number, t } from '../language/language.ts'
 import { noteLeftOut } from '../left-out-count.ts'
+import type { ProcessContext, Screen } from '../process-context.ts'
 import { hashProgressText } from '../render/progress.ts'
 import { safe } from '../render/safe-text.ts'
 import { table } from '../render/table.ts'
 import { count } from '../render/units.ts'
-import { remarkOnSecret } from '../secret-remark.ts'
+import { warnIfSecret } from '../secret-warning.ts'
 import { ifAvailable, warnIfStillListed, warnOfCopies, warnStillShared } from '../still-public.ts'
-import type { Screen, World } from '../world.ts'
 import { explainLan } from './lan.ts'
 
 /** Pause between two looks at a running scan, ms. */
@@ -155,7 +155,7 @@ function peerNames(peers: readonly string[], known: Nicknames): string[] {
 }
 
 /** `share photos ben` must not publish the photos. @throws CliError when a missing path looks like an audience */
-function refuseForgottenTo(paths: readonly string[], known: Nicknames, world: World): void {
+function refuseForgottenTo(paths: readonly string[], known: Nicknames, world: ProcessContext): void {
   const isAudience = (word: string): boolean =>
     /^(lan|to|all)$/i.test(word) || PEER_ID.test(word) || peersCalled(word, known).length > 0
   const word = paths.find(
@@ -206,7 +206,7 @@ async function share(context: Context, paths: string[], flags: ShareFlags) {
       })
       shared.push(flags.wait === true ? await hashed(context, node, share) : share)
       warnIfStillListed(context, share)
-      if (flags.withSecrets !== true) await remarkOnSecret(context, path)
+      if (flags.withSecrets !== true) await warnIfSecret(context, path)
     })
     if (shared.length > 0) out.result({ shares: shared }, () => shareTable(shared, world.stdout, known))
     if (shared.some(({ state }) => state === 'scanning'))
@@ -383,7 +383,7 @@ async function unshare(context: Context, targets: string[]) {
 }
 
 /** Where the share with this id or name lies; anything else is a path, and so is what lies in a share. */
-export async function pathOf(node: ApiClient, target: string, world: World): Promise<string> {
+export async function pathOf(node: ApiClient, target: string, world: ProcessContext): Promise<string> {
   const { shares } = await node.ask('GET /shares')
   const byId = shares.find(({ id }) => id === target)
   if (byId !== undefined) return byId.path
@@ -434,7 +434,7 @@ async function shares(context: Context, flags: SharesFlags) {
 type Confirmed = NonNullable<Share['confirmed']>
 
 /** @returns absolute paths */
-async function confirm(node: ApiClient, scope: true | string, world: World): Promise<Confirmed> {
+async function confirm(node: ApiClient, scope: true | string, world: ProcessContext): Promise<Confirmed> {
   const body = scope === true ? undefined : { share: await pathOf(node, scope, world) }
   const { shares } = await node.ask('POST /shares/confirm', { body })
   // Until its next scan, a share still lists those files as withheld.
@@ -548,7 +548,7 @@ function waitingText(root: string, { path, why, wasPublished }: WaitingFile, sho
     ? t`waiting: ${safe(shown)}: ${cause}; followers keep their copy`
     : t`waiting: ${safe(shown)}: ${cause}`
   if (why !== 'disk-missing') return line
-  return `${line}\n  ${t`if the disk is gone for good: p2pnode shares --forget-disk "${quotable(safe(join(root, path)), 'PATH')}"`}`
+  return `${line}\n  ${t`if the disk is gone for good: p2pnode shares --forget-disk "${shellSafeName(safe(join(root, path)), 'PATH')}"`}`
 }
 
 function shareTable(shares: readonly Share[], screen: Screen, known: Nicknames): string {
@@ -603,18 +603,21 @@ function shareTable(shares: readonly Share[], screen: Screen, known: Nicknames):
       told.push(`${t`note: ${safe(path)}: ${t('its music is searchable by artist, album and title')}`}\n`)
     if (suggestsTags)
       told.push(
-        `${t`note: this share is mostly music; to let peers find it by artist, album and title: p2pnode share --tags "${quotable(safe(path), 'PATH')}"`}\n`
+        `${t`note: this share is mostly music; to let peers find it by artist, album and title: p2pnode share --tags "${shellSafeName(safe(path), 'PATH')}"`}\n`
       )
   }
   for (const { id, path, kept } of shares)
-    if (kept) told.push(`${t`note: ${safe(path)}: ${keptText(id, kept)}`}\n`)
+    if (kept) told.push(`${t`note: ${safe(path)}: ${keptByFollowersText(id, kept)}`}\n`)
   // A node that runs since before an update may not know of any.
   for (const { path, remarks = [] } of shares)
     for (const remark of remarks) told.push(`${t`note: ${safe(path)}: ${safe(remark)}`}\n`)
   return lines + told.join('')
 }
 
-export function keptText(share: string, { files, isFetching }: NonNullable<Share['kept']>): string {
+export function keptByFollowersText(
+  share: string,
+  { files, isFetching }: NonNullable<Share['kept']>
+): string {
   if (isFetching)
     return t`recovering files; a follower must be online. For progress and errors, see: p2pnode downloads`
   return files === null

@@ -4,8 +4,8 @@
 import { badInput, badValue } from '../../node/api/errors.ts'
 import type { NatReport, SimReport } from '../../sim/index.ts'
 import { parsePercent } from '../input/values.ts'
+import type { Screen } from '../process-context.ts'
 import { table } from '../render/table.ts'
-import type { Screen } from '../world.ts'
 
 /** @returns the share of the nodes that are behind NAT; undefined without the flag */
 export function natOf(flags: { nat?: string; topology?: string; replicas?: string }): number | undefined {

@@ -5,7 +5,7 @@ import { setImmediate as rest } from 'node:timers/promises'
 import type { MonthReport } from '../../sim/replicas/month.ts'
 import { MAX_COPIES } from '../../wire/limits.ts'
 import type { Context } from '../context.ts'
-import { parseWhole } from '../input/values.ts'
+import { parseInteger } from '../input/values.ts'
 import { table } from '../render/table.ts'
 
 interface Flags {
@@ -21,11 +21,11 @@ export async function simulateReplicas({ out, world, signal }: Context, flags: F
   const { nodes = String(MONTH_DEFAULTS.nodes), seed = String(MONTH_DEFAULTS.seed) } = flags
   const given = {
     ...MONTH_DEFAULTS,
-    nodes: parseWhole('--nodes', nodes, { min: 2, max: MAX_NODES }),
-    seed: parseWhole('--seed', seed, { min: 0, max: 2 ** 31 - 1 })
+    nodes: parseInteger('--nodes', nodes, { min: 2, max: MAX_NODES }),
+    seed: parseInteger('--seed', seed, { min: 0, max: 2 ** 31 - 1 })
   }
   const numbers = flags.replicas.split(',')
-  const wanted = numbers.map(text => parseWhole('--replicas', text.trim(), { min: 1, max: MAX_COPIES }))
+  const wanted = numbers.map(text => parseInteger('--replicas', text.trim(), { min: 1, max: MAX_COPIES }))
   const rows: MonthReport[] = []
   for (const copies of wanted) {
     out.note(`${copies} copies of each file`)

@@ -14,9 +14,9 @@ import { TOPOLOGIES, WORLD_DEFAULTS } from '../../sim/options.ts'
 import { ALL_STRATEGIES, type Strategy, strategyOf } from '../../sim/strategies.ts'
 import type { Context, Runner } from '../context.ts'
 import { typedPath } from '../input/paths.ts'
-import { parseDurationMs, parsePercent, parseWhole } from '../input/values.ts'
+import { parseDurationMs, parseInteger, parsePercent } from '../input/values.ts'
+import type { Screen } from '../process-context.ts'
 import { type Column, table } from '../render/table.ts'
-import type { Screen } from '../world.ts'
 import { natOf, renderNat } from './simulate-nat.ts'
 
 interface SimulateFlags {
@@ -113,7 +113,7 @@ function optionsOf(flags: SimulateFlags): SimulationOptions {
     usual: number,
     min: number,
     max: number
-  ): number => (value === undefined ? usual : parseWhole(field, value, { min, max }))
+  ): number => (value === undefined ? usual : parseInteger(field, value, { min, max }))
   const percent = (field: string, value: string | undefined): number =>
     value === undefined ? 0 : parsePercent(field, value)
   const droppers = percent('--droppers', flags.droppers)

@@ -19,7 +19,7 @@ import { commandFor } from '../invocation.ts'
 import { eventLine } from '../render/event-line.ts'
 import { laterJoinLine, readyText } from '../render/ready-text.ts'
 import { safe } from '../render/safe-text.ts'
-import { remarkOnSecrets } from '../secret-remark.ts'
+import { warnOfSecrets } from '../secret-warning.ts'
 import { LoginService } from '../service/login-service.ts'
 import { warnOfOlderNode } from '../upgrade.ts'
 import { startInBackground } from './background.ts'
@@ -64,7 +64,7 @@ async function start(context: Context, flags: RunFlags) {
     .flatMap(text => String(text).split(','))
     .filter(Boolean)
   for (const text of typed) await hostAddress('--bootstrap', text, context.signal)
-  await remarkOnSecrets(context, options.shares)
+  await warnOfSecrets(context, options.shares)
   try {
     if (flags.background === true) return await startInBackground(context, options)
     // Loaded only here: the commands that ask a running node need none of it.
@@ -126,14 +126,14 @@ export async function runNode(
     out.note(
       'warning: the API sends its token unencrypted: anyone who intercepts it can control this node; to enable HTTPS, use --api-cert'
     )
-  using _bugs = survivingBugs(out)
+  using _bugs = logUncaughtErrors(out)
   using _address = out.json || out.quiet ? undefined : printPublicAddress(context, daemon)
   const over = new AbortController()
   const told = tellEvents(context, daemon, over.signal)
   const { tuneHeap } = await import('../heap-growth.ts')
   tuneHeap(daemon.node, over.signal).catch(error => out.log(`heap limit: ${error}\n`))
   await Promise.race([daemon.closed, aborted(signal)])
-  await stopInTime(daemon)
+  await stopWithTimeout(daemon)
   over.abort()
   await told
   const failure = daemon.failure()
@@ -155,7 +155,7 @@ function printPublicAddress({ world }: Context, { node, ready }: RunningDaemon):
 }
 
 /** What nobody caught is a bug of ours or of a library. It is told, and does not cost all others their node. */
-export function survivingBugs(out: Context['out']): Disposable {
+export function logUncaughtErrors(out: Context['out']): Disposable {
   const onBug = (error: unknown): void =>
     out.note(`internal error, please report it: ${error instanceof Error ? error.stack : error}`)
   process.on('unhandledRejection', onBug).on('uncaughtException', onBug)
@@ -171,12 +171,12 @@ export async function interruptible(
 ): Promise<RunningDaemon | undefined> {
   const running = await Promise.race([starting, aborted(signal)])
   if (running !== undefined && !signal.aborted) return running
-  const late = starting.then(stopInTime, () => undefined)
+  const late = starting.then(stopWithTimeout, () => undefined)
   await Promise.race([late, delay(STOP_WITHIN_MS, undefined, { ref: false })])
   return undefined
 }
 
-export async function stopInTime(daemon: RunningDaemon): Promise<void> {
+export async function stopWithTimeout(daemon: RunningDaemon): Promise<void> {
   await Promise.race([daemon.stop(), delay(STOP_WITHIN_MS, undefined, { ref: false })])
 }
 

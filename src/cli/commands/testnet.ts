@@ -10,7 +10,7 @@ import { MAX_CHOSEN_NEIGHBOURS } from '../../node/peers/supervisor.ts'
 import type { ProcessNode } from '../../testnet/process-node.ts'
 import { complete, line, ring, star } from '../../testnet/topology.ts'
 import type { Context, Runner } from '../context.ts'
-import { parseWhole } from '../input/values.ts'
+import { parseInteger } from '../input/values.ts'
 import { commandFor } from '../invocation.ts'
 import { table } from '../render/table.ts'
 
@@ -39,7 +39,7 @@ export function addTestnetCommand(program: Command, run: Runner): void {
 
 async function testnet(context: Context, given: string, flags: { topology?: string }): Promise<void> {
   const { out, world, signal } = context
-  const count = parseWhole('nodes', given, { min: 1, max: MAX_NODES })
+  const count = parseInteger('nodes', given, { min: 1, max: MAX_NODES })
   const shape = parseChoice('--topology', flags.topology ?? 'complete', SHAPES)
   if (shape === 'complete' && count > MAX_COMPLETE) {
     const message = `the "complete" topology supports at most ${MAX_COMPLETE} nodes; for ${count} nodes, add --topology ring, line or star`

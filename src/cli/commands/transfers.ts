@@ -14,7 +14,8 @@ import { MAX_GET_MS } from '../../node/api/limits.ts'
 import { parseChoice } from '../../node/api/typed-values.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import type { Context, Runner } from '../context.ts'
-import { type Typist, typedOutput } from '../input/paths.ts'
+import { enclosingShare } from '../enclosing-share.ts'
+import { type PathContext, typedOutput } from '../input/paths.ts'
 import { rowsOf, type SelectedRow } from '../input/row-ranges.ts'
 import { collect, parseDurationMs } from '../input/values.ts'
 import { t } from '../language/language.ts'
@@ -33,7 +34,6 @@ import { commandProgress, pipedStateText, progressText } from '../render/progres
 import { safe } from '../render/safe-text.ts'
 import { savedNotes } from '../render/saved-notes.ts'
 import { count, formatDuration, formatRate, ratesText } from '../render/units.ts'
-import { shareAround } from '../share-around.ts'
 import { cat, SENDER_SILENCE_MS } from './cat.ts'
 
 /** Uploads that are over, of which people see the last ones. */
@@ -114,7 +114,7 @@ export function addTransferCommands(program: Command, run: Runner): void {
 }
 
 /** @throws CliError naming the flag that is wrong */
-export function getRequest(target: string, flags: GetFlags, typist: Typist): GetRequest {
+export function getRequest(target: string, flags: GetFlags, typist: PathContext): GetRequest {
   const { output, onExists, only, sequential, timeout } = flags
   const request: GetRequest = { target }
   if (output === '-')
@@ -263,7 +263,7 @@ async function download(
   code: 'lan' | 'internet' | false,
   events: Events = node.events('POST /downloads', { body })
 ): Promise<number> {
-  const share = body.output === undefined ? undefined : await shareAround(node, body.output)
+  const share = body.output === undefined ? undefined : await enclosingShare(node, body.output)
   if (share?.includeReceived)
     out.warn(t`downloaded files will be shared with everyone who can read ${safe(share.path)}`)
   const unanswered = code

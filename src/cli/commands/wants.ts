@@ -9,10 +9,10 @@ import type { Want, WantOptions } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import type { Context, Runner } from '../context.ts'
 import { queryText } from '../input/argv.ts'
+import type { Screen } from '../process-context.ts'
 import { wantGapLine } from '../render/coverage.ts'
 import { safe } from '../render/safe-text.ts'
 import { table } from '../render/table.ts'
-import type { Screen } from '../world.ts'
 
 /** Matches shown for each want. */
 const SHOWN = 3

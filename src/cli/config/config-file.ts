@@ -10,10 +10,10 @@ import { badValue } from '../../node/api/errors.ts'
 import { parseYesNo } from '../../node/api/typed-values.ts'
 import { defaultDataFolder, defaultDownloadsFolder, typedPath } from '../input/paths.ts'
 import { variableOf } from '../input/start-options.ts'
-import type { Setting, World } from '../world.ts'
-import { pathsOf, type Reader, textsOf } from './config-values.ts'
+import type { ProcessContext, Setting } from '../process-context.ts'
+import { pathsOf, textsOf, type ValueContext } from './config-values.ts'
 import { canonicalName, isForThisNode, joinedAddress, SPLIT_ADDRESSES } from './course-names.ts'
-import { type Entry, type Place, wrong } from './entries.ts'
+import { type ConfigEntry, configError, type LineLabeler } from './entries.ts'
 import { iniEntries } from './ini-entries.ts'
 import { yamlEntries } from './yaml-entries.ts'
 
@@ -31,7 +31,7 @@ const KINDS = new Map<string, Kind>([
 const SWITCHES = new Set(SETTING_ROWS.filter(row => row.default === true).map(({ name }) => name))
 
 /** @returns the settings by their variable. @throws CliError with the file and the line that is wrong */
-export async function readConfig(file: string, world: World): Promise<Map<string, Setting>> {
+export async function readConfig(file: string, world: ProcessContext): Promise<Map<string, Setting>> {
   const path = typedPath('--config', file, world)
   const text = await readText(path, MAX_BYTES).catch(cause => {
     throw new CliError('usage', `${path} cannot be read: ${(cause as Error).message}`, {
@@ -39,7 +39,7 @@ export async function readConfig(file: string, world: World): Promise<Map<string
       cause
     })
   })
-  const place: Place = line => `${basename(path)}, line ${line}`
+  const place: LineLabeler = line => `${basename(path)}, line ${line}`
   const typist = { cwd: dirname(path), home: world.home, platform: world.platform }
   const settings = new Map<string, Setting>()
   const isNested = isYaml(path, text)
@@ -50,7 +50,7 @@ export async function readConfig(file: string, world: World): Promise<Map<string
       KINDS.has(canonicalName(section, name)) &&
       !isForThisNode(section, canonicalName(section, name))
     )
-      throw wrong(
+      throw configError(
         `${place(line)}: ${name} is ambiguous under "${section}"; remove it, or move it to the top level or under "peer"`
       )
   // Several lines for shares are a list, whose items may contain commas.
@@ -70,14 +70,18 @@ function isYaml(path: string, text: string): boolean {
   return /\.(ya?ml|json)$/i.test(path) || /^\s*\{/.test(text) || /^(?:---|[\w-]+:[ \t]*\n[ \t-])/m.test(text)
 }
 
-function interpreted(entry: Entry, reader: Reader, place: Place): [name: string, values: string[]] {
+function interpreted(
+  entry: ConfigEntry,
+  reader: ValueContext,
+  place: LineLabeler
+): [name: string, values: string[]] {
   const { field } = reader
   const name = canonicalName(entry.section, entry.name)
   if (name.startsWith('no-') && SWITCHES.has(name.slice(3)))
     return [name.slice(3), textsOf(entry, reader).map(text => (parseYesNo(field, text) ? 'off' : 'on'))]
   const kind = KINDS.get(name)
   if (kind === undefined)
-    throw wrong(
+    throw configError(
       `${place(entry.line)}: unknown setting ${JSON.stringify(entry.name.slice(0, 80))}; valid settings: ${NAMES.join(', ')}, ip, port, api_port, directory, seed, superpeer`
     )
   if (kind.isPath) return [name, pathsOf(entry, reader, kind.isList === true)]
@@ -100,13 +104,13 @@ function add(settings: Map<string, Setting>, name: string, field: string, values
     else settings.set(name, { field, value: [...values] })
     return
   }
-  if (values.length > 1) throw wrong(`${field} takes one value, not a list`)
+  if (values.length > 1) throw configError(`${field} takes one value, not a list`)
   if (before !== undefined && before.value !== first)
-    throw wrong(`${field} is set twice, with different values; it was first set at ${before.field}`)
+    throw configError(`${field} is set twice, with different values; it was first set at ${before.field}`)
   settings.set(name, { field, value: first })
 }
 
-function joinAddresses(settings: Map<string, Setting>, world: World): void {
+function joinAddresses(settings: Map<string, Setting>, world: ProcessContext): void {
   for (const { name, anyHost, ...halves } of SPLIT_ADDRESSES) {
     const [host, port] = [settings.get(halves.host), settings.get(halves.port)]
     settings.delete(halves.host)
@@ -114,7 +118,7 @@ function joinAddresses(settings: Map<string, Setting>, world: World): void {
     if (port !== undefined && !(/^\d+$/.test(String(port.value)) && Number(port.value) <= 65_535))
       throw badValue(port.field, String(port.value), 'a port number', '5001')
     if (name === 'api' && host !== undefined && port === undefined)
-      throw wrong(`${host.field} requires api-port`)
+      throw configError(`${host.field} requires api-port`)
     const field = (host ?? port)?.field
     if (field === undefined) continue
     add(settings, name, field, [joinedAddress(String(host?.value ?? anyHost), port?.value.toString())])
@@ -127,7 +131,7 @@ function addCourseDefaults(
   settings: Map<string, Setting>,
   host: Setting | undefined,
   port: Setting | undefined,
-  world: World
+  world: ProcessContext
 ): void {
   const byDefault = (name: string, { field }: Setting, value: string): void => {
     if (!settings.has(name)) settings.set(name, { field, value })

@@ -3,23 +3,23 @@
  */
 import { existsSync } from 'node:fs'
 import { splitPaths } from '../input/path-list.ts'
-import { type Typist, typedPath } from '../input/paths.ts'
-import type { World } from '../world.ts'
-import { type Entry, type Value, wrong } from './entries.ts'
+import { type PathContext, typedPath } from '../input/paths.ts'
+import type { ProcessContext } from '../process-context.ts'
+import { type ConfigEntry, type ConfigValue, configError } from './entries.ts'
 
 /** `${NAME}`, `${NAME:-default}`, `$NAME`, `$env:NAME` and `%NAME%`. Without braces, only upper case names count. */
 const VARIABLE = /\$\{(\w+)(?::-([^{}]*))?\}|\$env:(\w+)|\$([A-Z_][A-Z0-9_]*)\b|%([A-Z_][A-Z0-9_]*)%/g
 const NONE = /^(?:null|nil|none)$/i
 
-export interface Reader {
+export interface ValueContext {
   /** The file, the line and the name, for errors. */
   field: string
-  env: World['env']
+  env: ProcessContext['env']
   /** Relative paths start at the folder of the file, because a service may be started anywhere. */
-  typist: Typist
+  typist: PathContext
 }
 
-export function textsOf({ values }: Entry, reader: Reader): string[] {
+export function textsOf({ values }: ConfigEntry, reader: ValueContext): string[] {
   return values.flatMap(value => {
     const text = isUnset(value) ? '' : expanded(value, reader)
     return text === '' ? [] : text
@@ -27,7 +27,7 @@ export function textsOf({ values }: Entry, reader: Reader): string[] {
 }
 
 /** Absolute paths. A file that has exactly the written name wins over every other reading. */
-export function pathsOf({ values, isList }: Entry, reader: Reader, maySplit: boolean): string[] {
+export function pathsOf({ values, isList }: ConfigEntry, reader: ValueContext, maySplit: boolean): string[] {
   const { field, typist } = reader
   const exists = (path: string): boolean => path.trim() !== '' && existsSync(typedPath(field, path, typist))
   return values.flatMap(value => {
@@ -39,7 +39,7 @@ export function pathsOf({ values, isList }: Entry, reader: Reader, maySplit: boo
     if (literal === undefined && (value.text === '' || isUnset(value))) return []
     const text = literal ?? expanded(value, reader)
     if (literal === undefined && /\p{Cc}/u.test(text))
-      throw wrong(
+      throw configError(
         `${field}: ${JSON.stringify(text)} contains a control character; put Windows paths in single quotes`
       )
     const parts = maySplit && !isList && value.quote === undefined ? splitPaths(field, text, typist) : [text]
@@ -47,16 +47,16 @@ export function pathsOf({ values, isList }: Entry, reader: Reader, maySplit: boo
   })
 }
 
-function isUnset({ text, quote }: Value): boolean {
+function isUnset({ text, quote }: ConfigValue): boolean {
   return quote === undefined && NONE.test(text)
 }
 
-function expanded({ text, quote }: Value, { field, env }: Reader): string {
+function expanded({ text, quote }: ConfigValue, { field, env }: ValueContext): string {
   if (quote === "'") return text
   return text.replace(VARIABLE, (all, braced, fallback, powerShell, bare, windows) => {
     const value = env[braced ?? powerShell ?? bare ?? windows] || fallback
     if (value !== undefined) return value
-    throw wrong(
+    throw configError(
       `${field}: the variable ${all} is not set; write the value in single quotes if it is not a variable`
     )
   })

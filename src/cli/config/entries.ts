@@ -3,7 +3,7 @@
  */
 import { CliError } from '../../client/errors.ts'
 
-export interface Value {
+export interface ConfigValue {
   /** Without quotes, and without the comment. */
   text: string
   quote?: '"' | "'" | undefined
@@ -11,20 +11,20 @@ export interface Value {
   withComment?: string | undefined
 }
 
-export interface Entry {
+export interface ConfigEntry {
   /** The INI section or YAML map that contains it; empty at the top level. */
   section: string
   name: string
-  values: Value[]
+  values: ConfigValue[]
   /** Written as a list, so a comma in a value separates nothing. */
   isList: boolean
   line: number
 }
 
 /** Names a line of the file, for errors. */
-export type Place = (line: number) => string
+export type LineLabeler = (line: number) => string
 
-export function wrong(message: string): CliError {
+export function configError(message: string): CliError {
   return new CliError('usage', message, { field: 'config' })
 }
 

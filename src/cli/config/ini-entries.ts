@@ -1,11 +1,11 @@
 /**
  * Reads `NAME = VALUE` lines below optional sections: INI, `.env`, Java properties and simple TOML.
  */
-import { type Entry, normalName, type Place, type Value, wrong } from './entries.ts'
+import { type ConfigEntry, type ConfigValue, configError, type LineLabeler, normalName } from './entries.ts'
 
 const QUOTED = /\s*(?:"([^"]*)"|'([^']*)')\s*(?:,|$|(?=[#;\]]))/y
 
-export function iniEntries(text: string, place: Place): Entry[] {
+export function iniEntries(text: string, place: LineLabeler): ConfigEntry[] {
   let section = ''
   return text.split('\n').flatMap((raw, i) => {
     const line = raw.trim()
@@ -17,22 +17,22 @@ export function iniEntries(text: string, place: Place): Entry[] {
     }
     const [, name, value] = /^(?:export\s+)?([\w.-]+)\s*[=:](.*)$/s.exec(line) ?? []
     if (name === undefined || value === undefined)
-      throw wrong(
+      throw configError(
         `${place(i + 1)}: expected NAME = VALUE or [SECTION], got ${JSON.stringify(line.slice(0, 80))}`
       )
     return { section, name: normalName(name), line: i + 1, ...valuesOf(value, place(i + 1)) }
   })
 }
 
-function valuesOf(raw: string, place: string): Pick<Entry, 'values' | 'isList'> {
+function valuesOf(raw: string, place: string): Pick<ConfigEntry, 'values' | 'isList'> {
   const text = raw.trim()
   const isBracketed = /^\[\s*(["']|\]|$)/.test(text)
   if (isBracketed || /^["']/.test(text)) {
     const { values, rest } = quotedValues(isBracketed ? text.slice(1) : text)
     const isComplete = isBracketed ? /^\]\s*([#;]|$)/.test(rest) : /^([#;]|$)/.test(rest)
     if (isComplete) return { values, isList: isBracketed || values.length > 1 }
-    if (isBracketed) throw wrong(`${place}: expected a list on one line, such as ["a", "b"]`)
-    if (!text.includes(text[0] as string, 1)) throw wrong(`${place}: the closing quote is missing`)
+    if (isBracketed) throw configError(`${place}: expected a list on one line, such as ["a", "b"]`)
+    if (!text.includes(text[0] as string, 1)) throw configError(`${place}: the closing quote is missing`)
   }
   // `team #1` and `C#` are no comments, and neither is the `#` of `name=#ana`.
   const comment = raw.search(/\s(#(?!\d)|;|\/\/(\s|$))|;$/)
@@ -40,8 +40,8 @@ function valuesOf(raw: string, place: string): Pick<Entry, 'values' | 'isList'> 
   return { values: [value], isList: false }
 }
 
-function quotedValues(text: string): { values: Value[]; rest: string } {
-  const values: Value[] = []
+function quotedValues(text: string): { values: ConfigValue[]; rest: string } {
+  const values: ConfigValue[] = []
   let at = 0
   for (;;) {
     QUOTED.lastIndex = at

@@ -12,54 +12,57 @@ import {
   type Scalar,
   type YAMLMap
 } from 'yaml'
-import { type Entry, normalName, type Place, type Value, wrong } from './entries.ts'
+import { type ConfigEntry, type ConfigValue, configError, type LineLabeler, normalName } from './entries.ts'
 
 /** A list may contain aliases of lists, and no more. */
 const MAX_LIST_DEPTH = 2
 const MAX_ALIASES = 100
 /** Of brackets; the parser is recursive. */
 const MAX_NESTING = 64
-const QUOTES: Partial<Record<Scalar.Type, Value['quote']>> = { QUOTE_DOUBLE: '"', QUOTE_SINGLE: "'" }
+const QUOTES: Partial<Record<Scalar.Type, ConfigValue['quote']>> = { QUOTE_DOUBLE: '"', QUOTE_SINGLE: "'" }
 /** YAML 1.2, section 10.3.2. So `~` without quotes is not the home folder. */
 const NULL = /^(?:~|null|Null|NULL|)$/
 
-export function yamlEntries(text: string, place: Place): Entry[] {
+export function yamlEntries(text: string, place: LineLabeler): ConfigEntry[] {
   checkNesting(text, place)
   const counter = new LineCounter()
   const lineOf = (node: Node | null): number => counter.linePos(node?.range?.[0] ?? 0).line
   const options = { schema: 'failsafe', lineCounter: counter, prettyErrors: false, uniqueKeys: false }
   const document = parseDocument(text, options)
   const [error] = document.errors
-  if (error !== undefined) throw wrong(`${place(counter.linePos(error.pos[0]).line)}: ${explained(error)}`)
+  if (error !== undefined)
+    throw configError(`${place(counter.linePos(error.pos[0]).line)}: ${explained(error)}`)
   const { contents } = document
   if (contents === null || (isScalar(contents) && contents.value === '')) return []
-  if (!isMap<Node, Node | null>(contents)) throw wrong(`${place(1)}: expected lines such as "name: ana"`)
+  if (!isMap<Node, Node | null>(contents))
+    throw configError(`${place(1)}: expected lines such as "name: ana"`)
 
   let aliases = 0
   const resolved = (node: Node | null): Node | null => {
     if (!isAlias(node)) return node
     if (++aliases > MAX_ALIASES)
-      throw wrong(`${place(lineOf(node))}: the file has more than ${MAX_ALIASES} aliases`)
+      throw configError(`${place(lineOf(node))}: the file has more than ${MAX_ALIASES} aliases`)
     const found = node.resolve(document)
     if (found === undefined)
-      throw wrong(
+      throw configError(
         `${place(lineOf(node))}: the YAML alias *${node.source} is not defined; if you meant literal text, put it in quotes`
       )
     return found
   }
-  const valuesOf = (node: Node | null, depth: number): Value[] => {
+  const valuesOf = (node: Node | null, depth: number): ConfigValue[] => {
     if (node === null) return []
     if (isScalar(node)) return scalarValues(node)
-    if (!isSeq<Node>(node)) throw wrong(`${place(lineOf(node))}: expected a string or a list of strings`)
+    if (!isSeq<Node>(node))
+      throw configError(`${place(lineOf(node))}: expected a string or a list of strings`)
     if (depth >= MAX_LIST_DEPTH)
-      throw wrong(`${place(lineOf(node))}: lists are nested too deeply, or contain themselves`)
+      throw configError(`${place(lineOf(node))}: lists are nested too deeply, or contain themselves`)
     return node.items.flatMap(item => valuesOf(resolved(item), depth + 1))
   }
-  const entriesOf = (map: YAMLMap<Node, Node | null>, section: string): Entry[] =>
+  const entriesOf = (map: YAMLMap<Node, Node | null>, section: string): ConfigEntry[] =>
     map.items.flatMap(({ key, value }) => {
-      if (!isScalar(key)) throw wrong(`${place(lineOf(key))}: expected the name of a setting`)
+      if (!isScalar(key)) throw configError(`${place(lineOf(key))}: expected the name of a setting`)
       if (String(key.value).startsWith('//'))
-        throw wrong(`${place(lineOf(key))}: JSON does not allow // comments`)
+        throw configError(`${place(lineOf(key))}: JSON does not allow // comments`)
       const name = normalName(String(key.value))
       const node = resolved(value)
       if (section === '' && name !== '' && isMap<Node, Node | null>(node)) return entriesOf(node, name)
@@ -68,7 +71,7 @@ export function yamlEntries(text: string, place: Place): Entry[] {
   return entriesOf(contents, '')
 }
 
-function scalarValues({ value, type, comment }: Scalar): Value[] {
+function scalarValues({ value, type, comment }: Scalar): ConfigValue[] {
   const text = String(value ?? '')
   if (type !== 'PLAIN')
     return [{ text: type?.startsWith('BLOCK') ? text.trim() : text, quote: (type && QUOTES[type]) ?? '"' }]
@@ -83,11 +86,11 @@ function explained({ code, message }: { code: string; message: string }): string
   return message
 }
 
-function checkNesting(text: string, place: Place): void {
+function checkNesting(text: string, place: LineLabeler): void {
   let depth = 0
   for (const { 0: bracket, index } of text.matchAll(/[[\]{}]/g)) {
     depth = '[{'.includes(bracket) ? depth + 1 : Math.max(0, depth - 1)
     if (depth > MAX_NESTING)
-      throw wrong(`${place(text.slice(0, index).split('\n').length)}: the file is nested too deeply`)
+      throw configError(`${place(text.slice(0, index).split('\n').length)}: the file is nested too deeply`)
   }
 }

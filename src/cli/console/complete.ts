@@ -2,19 +2,19 @@
  * What Tab offers: words of the menu, paths, rows of the last search, names of numbers.
  */
 import { readdir } from 'node:fs/promises'
-import { type Typist, typedPath } from '../input/paths.ts'
+import { type PathContext, typedPath } from '../input/paths.ts'
 import type { Language } from '../language/language.ts'
 import { safe } from '../render/safe-text.ts'
-import { begunBy, type Needed, parseLine, takes } from './menu.ts'
+import { type ArgumentKind, argumentKindOf, commandsStartingWith, parseLine } from './menu.ts'
 
 /** More do not fit a screen. */
 const MAX_OFFERS = 100
 
 /** What may stand there, and the end of the line that each of them would replace. */
-export type Offers = [offers: string[], replaced: string]
+export type Completions = [offers: string[], replaced: string]
 
-export interface Known {
-  typist: Typist
+export interface CompletionSources {
+  typist: PathContext
   /** Of the last search. */
   rows: readonly number[]
   /** Of numbers. Asked for only when they are wanted. */
@@ -22,26 +22,30 @@ export interface Known {
 }
 
 /** @param needed - the line is the answer to a question for this; else it is a command */
-export async function offersFor(
+export async function completionsFor(
   line: string,
-  needed: Needed | undefined,
+  needed: ArgumentKind | undefined,
   language: Language,
-  known: Known
-): Promise<Offers> {
+  known: CompletionSources
+): Promise<Completions> {
   if (needed !== undefined) return await offersOf(needed, line.trimStart(), known)
   const [, word = '', gap = '', rest = ''] = /^\s*(\S*)(\s*)([\s\S]*)$/.exec(line) ?? []
   if (gap === '' || word === '') return [wordOffers(word, language), word]
   const choice = parseLine(word, language)
-  return choice.kind === 'command' ? await offersOf(takes(choice.command), rest, known) : [[], rest]
+  return choice.kind === 'command' ? await offersOf(argumentKindOf(choice.command), rest, known) : [[], rest]
 }
 
 function wordOffers(start: string, language: Language): string[] {
-  return begunBy(start, language).map(({ command, word }) =>
-    takes(command) === undefined ? word : `${word} `
+  return commandsStartingWith(start, language).map(({ command, word }) =>
+    argumentKindOf(command) === undefined ? word : `${word} `
   )
 }
 
-async function offersOf(taken: Needed | 'names' | undefined, rest: string, known: Known): Promise<Offers> {
+async function offersOf(
+  taken: ArgumentKind | 'names' | undefined,
+  rest: string,
+  known: CompletionSources
+): Promise<Completions> {
   const last = /\S*$/.exec(rest)?.[0] ?? ''
   switch (taken) {
     case 'path':
@@ -55,7 +59,7 @@ async function offersOf(taken: Needed | 'names' | undefined, rest: string, known
   }
 }
 
-async function pathOffers(text: string, { typist }: Known): Promise<Offers> {
+async function pathOffers(text: string, { typist }: CompletionSources): Promise<Completions> {
   const [, folder = '', start = ''] = /^["']?(.*\/)?([^/]*)$/s.exec(text) ?? []
   try {
     const entries = await readdir(typedPath('path', folder || '.', typist), { withFileTypes: true })

@@ -6,19 +6,19 @@ import { aborted } from '../../base/abort.ts'
 import { errorReport } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
 import type { Status } from '../../node/api/api.ts'
-import { FACT_NAMES } from '../../node/values/values.ts'
+import { BUILT_IN_NAMES } from '../../node/values/values.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import type { Context } from '../context.ts'
 import type { StartFlags } from '../input/start-options.ts'
 import { inLanguage, type Language, languageOf, t } from '../language/language.ts'
 import { perform } from '../main.ts'
 import { fullNode } from '../own-node.ts'
+import type { ProcessContext } from '../process-context.ts'
 import { safe, shorten } from '../render/safe-text.ts'
 import { count } from '../render/units.ts'
-import type { World } from '../world.ts'
-import { offersFor } from './complete.ts'
+import { completionsFor } from './complete.ts'
 import { LineInput } from './line-input.ts'
-import { type Choice, menuText, type Needed, parseLine, shellArgs, takes } from './menu.ts'
+import { type ArgumentKind, argumentKindOf, type Choice, menuText, parseLine, shellArgs } from './menu.ts'
 
 /** Columns of a word of the user's in an answer. */
 const WORD_COLUMNS = 40
@@ -99,7 +99,7 @@ async function answer(talk: Talk, choice: Choice): Promise<void> {
     case 'command': {
       const { command, rest } = choice
       if (command === 'help' && rest === '') return out.note(menuText(talk.language))
-      const needed = takes(command)
+      const needed = argumentKindOf(command)
       if (rest !== '' || needed === undefined || needed === 'names')
         return await enter(talk, shellArgs(command, rest))
       const given = (await hear(talk, needed))?.trim() ?? ''
@@ -130,7 +130,7 @@ async function enter(talk: Talk, args: readonly string[]): Promise<void> {
 }
 
 /** Of one command: it prints below what somebody types, and cannot read that. */
-function worldOf(talk: Talk, signal: AbortSignal): World {
+function worldOf(talk: Talk, signal: AbortSignal): ProcessContext {
   const { env, platform, home, terminal, stdout, stderr } = talk.context.world
   const { isTTY = false, columns = 0, rows = 0 } = stdout
   return {
@@ -152,11 +152,11 @@ function worldOf(talk: Talk, signal: AbortSignal): World {
 }
 
 /** The next line for a command, or for what one needs. Where Tab is typed, a line that ends in it asks what can follow. */
-async function hear(talk: Talk, needed: Needed | undefined): Promise<string | undefined> {
+async function hear(talk: Talk, needed: ArgumentKind | undefined): Promise<string | undefined> {
   const { context, input, language } = talk
   const prompts = { numbers: t`numbers> `, path: t`path> `, words: t`words> `, row: t`row> ` }
   const prompt = needed === undefined ? 'p2pnode> ' : prompts[needed]
-  const complete = (line: string) => offersFor(line, needed, language, knownOf(talk))
+  const complete = (line: string) => completionsFor(line, needed, language, knownOf(talk))
   for (;;) {
     const line = await input.next(prompt, complete)
     if (line === undefined || !input.tabIsTyped || !line.endsWith('\t')) return line
@@ -171,7 +171,7 @@ function knownOf({ context, rows }: Talk) {
     rows,
     names: async () => {
       const { values } = await (await context.client()).ask('GET /values')
-      return [...FACT_NAMES, ...values.map(({ name }) => name)]
+      return [...BUILT_IN_NAMES, ...values.map(({ name }) => name)]
     }
   }
 }

@@ -3,19 +3,19 @@
  * they come from a dumb one or from a pipe.
  */
 import { createInterface, type Interface } from 'node:readline'
+import type { ProcessContext } from '../process-context.ts'
 import { safe } from '../render/safe-text.ts'
-import type { World } from '../world.ts'
-import type { Offers } from './complete.ts'
+import type { Completions } from './complete.ts'
 
 /** Lines that Up brings back. */
 const HISTORY_LINES = 200
 /** What takes longer can be left, ms. Before that an empty line is rather one that was typed ahead. */
 const LEAVE_AFTER_MS = 1_000
 
-export type Completer = (line: string) => Promise<Offers>
+export type Completer = (line: string) => Promise<Completions>
 
 export class LineInput implements Disposable {
-  readonly #world: World
+  readonly #world: ProcessContext
   /** Somebody sits at a keyboard. */
   readonly isTyped: boolean
   readonly #isScreen: boolean
@@ -27,7 +27,7 @@ export class LineInput implements Disposable {
   #onEmpty: (() => void) | undefined
   #isOver = false
 
-  constructor(world: World) {
+  constructor(world: ProcessContext) {
     const { stdin, stdout, platform } = world
     this.#world = world
     this.isTyped = stdin.isTTY === true
@@ -116,7 +116,7 @@ export class LineInput implements Disposable {
     this.#waiting(undefined)
   }
 
-  readonly #completer = (line: string, done: (error: Error | null, offers: Offers) => void): void => {
+  readonly #completer = (line: string, done: (error: Error | null, offers: Completions) => void): void => {
     this.#complete(line).then(
       offers => done(null, offers),
       // Tab is a help, not a question: without an answer there is nothing to complete.

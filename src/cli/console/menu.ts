@@ -7,7 +7,7 @@ import type { Language } from '../language/language.ts'
 import { pad } from '../render/table.ts'
 
 /** What stands behind a command: asked for when it is left out. */
-export type Needed = 'numbers' | 'path' | 'words' | 'row'
+export type ArgumentKind = 'numbers' | 'path' | 'words' | 'row'
 
 /** A command in one language. */
 interface Words {
@@ -20,7 +20,7 @@ interface Words {
 
 interface Item extends Readonly<Record<Language, Words>> {
   /** `names` may be left out; a command without any stands alone. */
-  takes?: Needed | 'names'
+  takes?: ArgumentKind | 'names'
   /** What the shell calls it; its name here, where that is the same. */
   shell?: readonly string[]
 }
@@ -132,7 +132,7 @@ export function parseLine(line: string, language: Language, shell: readonly stri
   const whole = byNumber(word) ?? byWord(word)
   if (whole !== undefined) return { kind: 'command', command: whole, rest }
   if (shell.includes(word)) return { kind: 'shell', args: partsOf(typed) }
-  const begun = begunBy(word, language)
+  const begun = commandsStartingWith(word, language)
   if (begun.length === 0) return pasted(line) ?? { kind: 'unknown', word }
   const [{ command }] = begun as [Begun]
   if (begun.length === 1) return { kind: 'command', command, rest }
@@ -164,7 +164,7 @@ export function shellArgs(command: CommandId, rest: string): string[] {
   return [...shell, '--', takes === 'row' && another === undefined ? (only ?? rest) : rest]
 }
 
-export function takes(command: CommandId): Item['takes'] {
+export function argumentKindOf(command: CommandId): Item['takes'] {
   return ITEMS[command].takes
 }
 
@@ -187,7 +187,7 @@ interface Begun {
 }
 
 /** Commands of which a word begins with `start`, with that word. */
-export function begunBy(start: string, language: Language): Begun[] {
+export function commandsStartingWith(start: string, language: Language): Begun[] {
   const folded = fold(start)
   return COMMANDS.flatMap(command => {
     const word = ITEMS[command][language].words.find(word => fold(word).startsWith(folded))

@@ -3,10 +3,10 @@
  */
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
-import type { World } from '../world.ts'
+import type { ProcessContext } from '../process-context.ts'
 
 /** What is typed next; empty when there will be nothing. */
-export async function nextLine({ stdin, signal }: Pick<World, 'stdin' | 'signal'>): Promise<string> {
+export async function nextLine({ stdin, signal }: Pick<ProcessContext, 'stdin' | 'signal'>): Promise<string> {
   // The terminal edits the line by itself, and Ctrl-C stays a signal.
   using reader = createInterface({ input: stdin, terminal: false })
   const [line] = await Promise.race([once(reader, 'line', { signal }), once(reader, 'close', { signal })])

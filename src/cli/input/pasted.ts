@@ -5,7 +5,7 @@ import { abortable } from '../../base/abort.ts'
 import { CliError } from '../../client/errors.ts'
 import { isInternetCode } from '../../typed/code-text.ts'
 import { bootstrapIn, parseTarget, rendezvousIn, type Target } from '../../typed/parse-target.ts'
-import type { World } from '../world.ts'
+import type { ProcessContext } from '../process-context.ts'
 
 const MAX_INPUT_CHARS = 64 * 1024
 /** The lines of one paste arrive closer together than this, ms. */
@@ -26,7 +26,7 @@ export interface TypedTarget {
  */
 export async function typedTarget(
   words: readonly string[],
-  world: World,
+  world: ProcessContext,
   prompt: string
 ): Promise<TypedTarget> {
   const isAsked = words.join(' ') === '-'
@@ -48,7 +48,10 @@ export async function typedTarget(
 }
 
 /** All lines of a paste, or of a pipe. A pipe that stays open counts as finished when it pauses after a line. */
-export async function readPaste({ stdin, signal }: Pick<World, 'stdin' | 'signal'>): Promise<string> {
+export async function readPaste({
+  stdin,
+  signal
+}: Pick<ProcessContext, 'stdin' | 'signal'>): Promise<string> {
   const { promise, resolve, reject } = Promise.withResolvers<string>()
   let text = ''
   let pause: NodeJS.Timeout | undefined

@@ -4,10 +4,10 @@
 import { existsSync } from 'node:fs'
 import { isAbsolute } from 'node:path'
 import { badInput } from '../../node/api/errors.ts'
-import { type Typist, typedPath } from './paths.ts'
+import { type PathContext, typedPath } from './paths.ts'
 
 /** @throws NodeError `bad-input` when only some of the parts exist, so that both readings are possible */
-export function splitPaths(field: string, text: string, typist: Typist): string[] {
+export function splitPaths(field: string, text: string, typist: PathContext): string[] {
   const exists = (path: string): boolean => existsSync(typedPath(field, path, typist))
   const parts = text
     .split(',')

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url'
 import { CliError } from '../../client/errors.ts'
 import { badValue } from '../../node/api/errors.ts'
 
-export interface Home {
+export interface UserEnvironment {
   env: Readonly<Record<string, string | undefined>>
   platform: NodeJS.Platform
   /** The user's home folder; empty when there is none. */
@@ -16,7 +16,7 @@ export interface Home {
 }
 
 /** Key, database, downloads in progress, `api.json`. */
-export function defaultDataFolder({ env, platform, home }: Home): string {
+export function defaultDataFolder({ env, platform, home }: UserEnvironment): string {
   // An empty or relative XDG_DATA_HOME is to be ignored (XDG Base Directory Specification 0.8).
   if (env.XDG_DATA_HOME?.startsWith('/')) return join(env.XDG_DATA_HOME, 'p2pnode')
   if (platform === 'darwin') return inHome(home, 'Library', 'Application Support', 'p2pnode')
@@ -25,7 +25,7 @@ export function defaultDataFolder({ env, platform, home }: Home): string {
 }
 
 /** In the user's folder for downloads, which has a name in their language on many Linux desktops. */
-export function defaultDownloadsFolder({ env, platform, home }: Home): string {
+export function defaultDownloadsFolder({ env, platform, home }: UserEnvironment): string {
   const usual = inHome(home, 'Downloads', 'p2pnode')
   if (platform !== 'linux') return usual
   const config = env.XDG_CONFIG_HOME?.startsWith('/') ? env.XDG_CONFIG_HOME : join(home, '.config')
@@ -44,7 +44,7 @@ export function defaultDownloadsFolder({ env, platform, home }: Home): string {
 }
 
 /** Who types a path, and where. */
-export interface Typist extends Pick<Home, 'platform' | 'home'> {
+export interface PathContext extends Pick<UserEnvironment, 'platform' | 'home'> {
   cwd: string
 }
 
@@ -56,7 +56,7 @@ export interface Typist extends Pick<Home, 'platform' | 'home'> {
  * @param field - the flag or variable, for the refusal
  * @throws CliError for an empty path, as of a variable that a script forgot to set, and for a `file:` address of another machine
  */
-export function typedPath(field: string, text: string, typist: Typist): string {
+export function typedPath(field: string, text: string, typist: PathContext): string {
   const { cwd, home, platform } = typist
   const readings: ((path: string) => string)[] = [
     path => path.replace(/[\r\n]+$/, ''),
@@ -78,7 +78,7 @@ export function typedPath(field: string, text: string, typist: Typist): string {
 }
 
 /** As `typedPath`, and still with its trailing slash: `get -o music/` puts the result into the folder. */
-export function typedOutput(field: string, text: string, typist: Typist): string {
+export function typedOutput(field: string, text: string, typist: PathContext): string {
   const absolute = typedPath(field, text, typist)
   return /[/\\]["']?\s*$/.test(text) && !absolute.endsWith(sep) ? absolute + sep : absolute
 }

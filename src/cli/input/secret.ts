@@ -5,10 +5,10 @@ import { createInterface } from 'node:readline'
 import { Writable } from 'node:stream'
 import { aborted } from '../../base/abort.ts'
 import { CliError } from '../../client/errors.ts'
-import type { World } from '../world.ts'
+import type { ProcessContext } from '../process-context.ts'
 
 /** @throws CliError when nothing comes, when both tries differ, or `interrupted` */
-export async function readNewPassword(world: World): Promise<string> {
+export async function readNewPassword(world: ProcessContext): Promise<string> {
   const { stdin, stderr } = world
   const isTyped = stdin.isTTY === true
   // What readline would show of the line goes nowhere.

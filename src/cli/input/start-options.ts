@@ -6,7 +6,7 @@ import { type Command, Option } from 'commander'
 import { type DaemonOptions, optionsOf } from '../../daemon/core/options.ts'
 import { type NamedSetting, SETTING_ROWS, type SettingKey, settingsFrom } from '../../daemon/core/settings.ts'
 import { parseYesNo } from '../../node/api/typed-values.ts'
-import type { Setting, World } from '../world.ts'
+import type { ProcessContext, Setting } from '../process-context.ts'
 import { splitPaths } from './path-list.ts'
 import { defaultDownloadsFolder, typedPath } from './paths.ts'
 import { collect } from './values.ts'
@@ -37,7 +37,7 @@ export function addStartOptions(command: Command): Command {
 }
 
 /** @throws NodeError `bad-input` that names the flag, the variable or the line */
-export function daemonOptions(flags: StartFlags, dataFolder: string, world: World): DaemonOptions {
+export function daemonOptions(flags: StartFlags, dataFolder: string, world: ProcessContext): DaemonOptions {
   const fixedBy: DaemonOptions['fixedBy'] = {}
   const settings = settingsFrom(row => {
     const given = givenSetting(row, flags, world)
@@ -56,7 +56,11 @@ export function daemonOptions(flags: StartFlags, dataFolder: string, world: Worl
 }
 
 /** The text of a setting, and where it comes from; undefined when it has its default. */
-export function givenSetting(row: NamedSetting, flags: StartFlags, world: World): Setting | undefined {
+export function givenSetting(
+  row: NamedSetting,
+  flags: StartFlags,
+  world: ProcessContext
+): Setting | undefined {
   const { key, name, argument } = row
   const flag = flags[key]
   if (flag === false) return { field: `--no-${name}`, value: 'off' }
@@ -80,12 +84,16 @@ export function variableOf(name: string): string {
 /** The value of a variable, or else of the config file. An empty variable counts as unset. */
 export function settingOf(
   variable: string,
-  { env, config }: Pick<World, 'env' | 'config'>
+  { env, config }: Pick<ProcessContext, 'env' | 'config'>
 ): Setting | undefined {
   return env[variable] ? { field: variable, value: env[variable] } : config?.get(variable)
 }
 
-function parsed({ parse, isList, isPath }: NamedSetting, { field, value }: Setting, world: World): unknown {
+function parsed(
+  { parse, isList, isPath }: NamedSetting,
+  { field, value }: Setting,
+  world: ProcessContext
+): unknown {
   const one = (text: string): unknown => parse(field, isPath ? typedPath(field, text, world) : text)
   if (!isList) return one(String(value))
   if (Array.isArray(value)) return value.map(one)

@@ -24,7 +24,11 @@ export function parseDurationMs(field: string, text: string, maxMs: number): num
   return ms
 }
 
-export function parseWhole(field: string, text: string, { min, max }: { min: number; max: number }): number {
+export function parseInteger(
+  field: string,
+  text: string,
+  { min, max }: { min: number; max: number }
+): number {
   const value = /^-?\d+$/.test(text) ? Number(text) : Number.NaN
   if (!(value >= min && value <= max)) {
     throw badValue(field, text, `a whole number from ${min} to ${max}`, String(Math.min(min + 3, max)))

@@ -7,10 +7,10 @@ import { basename, dirname, join, parse } from 'node:path'
 import { diskError, isMissing } from '../../adapters/files/common/disk-error.ts'
 import { HiddenFiles, listHidden } from '../../adapters/files/share/hidden-files.ts'
 import { isHiddenName } from '../../base/hidden-name.ts'
-import type { World } from '../world.ts'
+import type { ProcessContext } from '../process-context.ts'
 import { typedPath } from './paths.ts'
 
-type Place = Pick<World, 'cwd' | 'home' | 'platform' | 'signal'>
+type Place = Pick<ProcessContext, 'cwd' | 'home' | 'platform' | 'signal'>
 
 /** On Windows, replaces each path that contains `*` or `?` with its matches. A pattern without a match is kept. */
 export async function expandWildcards(paths: readonly string[], place: Place): Promise<string[]> {

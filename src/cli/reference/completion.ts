@@ -2,17 +2,17 @@
  * Scripts that let a shell complete commands and flags by itself: they hold all words, so no process has to answer. Where no
  * command is due, the shell offers files as always.
  */
-import { type Flag, placesOf, type Word } from './words.ts'
+import { type CommandInfo, commandPathsOf, type Flag } from './command-tree.ts'
 
 export const SHELLS = ['bash', 'zsh', 'fish', 'powershell'] as const
 export type Shell = (typeof SHELLS)[number]
 
-export function completionScript(shell: Shell, program: Word): string {
+export function completionScript(shell: Shell, program: CommandInfo): string {
   return { bash, zsh, fish, powershell }[shell](withCommonWords(program, program))
 }
 
 /** The program's flags are valid after every command, and its commands after `help`. */
-function withCommonWords(word: Word, program: Word): Word {
+function withCommonWords(word: CommandInfo, program: CommandInfo): CommandInfo {
   const flags = new Map([...program.flags, ...word.flags].map(flag => [flag.names[0], flag]))
   const words =
     program.words.includes(word) && word.names[0] === 'help'
@@ -22,12 +22,12 @@ function withCommonWords(word: Word, program: Word): Word {
 }
 
 /** A pattern of `case` for the program's flags that take a path. */
-function pathFlags({ flags }: Word): string {
+function pathFlags({ flags }: CommandInfo): string {
   return flags.flatMap(({ names, value }) => (value === undefined ? [] : names)).join('|')
 }
 
-function bash(program: Word): string {
-  const places = placesOf(program)
+function bash(program: CommandInfo): string {
+  const places = commandPathsOf(program)
   const cases = places.map(([place, { words, flags }]) => {
     const commands = words.flatMap(({ names }) => names).join(' ')
     return `    '${place}') commands='${commands}'; flags='${flags.flatMap(({ names }) => names).join(' ')}' ;;`
@@ -49,8 +49,8 @@ complete -o default -F _p2pnode p2pnode
 `
 }
 
-function zsh(program: Word): string {
-  const places = placesOf(program)
+function zsh(program: CommandInfo): string {
+  const places = commandPathsOf(program)
   const offer = (name: string, description: string): string =>
     quoted(`${name.replaceAll(':', '\\:')}:${description}`)
   const cases = places.map(([place, { words, flags }]) => {
@@ -78,7 +78,7 @@ compdef _p2pnode p2pnode
 `
 }
 
-function fish(program: Word): string {
+function fish(program: CommandInfo): string {
   const rule = (place: string, rest: string): string => {
     const words = place.trim().split(' ').filter(Boolean)
     const seen = words.map(word => `__fish_seen_subcommand_from ${word}`).join('; and ')
@@ -88,7 +88,7 @@ function fish(program: Word): string {
     const marks = names.map(name => (name.startsWith('--') ? `-l ${name.slice(2)}` : `-s ${name.slice(1)}`))
     return [...marks, ...(value === undefined ? [] : ['-r']), `-d ${quoted(description)}`].join(' ')
   }
-  const lines = placesOf(program).flatMap(([place, { words, flags }]) => [
+  const lines = commandPathsOf(program).flatMap(([place, { words, flags }]) => [
     ...words.flatMap(({ names, description }) =>
       names.map(name => rule(place, `-f -a ${name} -d ${quoted(description)}`))
     ),
@@ -98,8 +98,8 @@ function fish(program: Word): string {
   return `# fish: p2pnode completion fish > ~/.config/fish/completions/p2pnode.fish\n${lines.join('\n')}\n`
 }
 
-function powershell(program: Word): string {
-  const places = placesOf(program).map(([place, { words, flags }]) => {
+function powershell(program: CommandInfo): string {
+  const places = commandPathsOf(program).map(([place, { words, flags }]) => {
     const all = [...words, ...flags].flatMap(({ names }) => names.map(name => `'${name}'`))
     return `    '${place}' = @(${all.join(', ')})`
   })
@@ -119,7 +119,7 @@ ${places.join('\n')}
 }
 
 /** A pattern of `case` for every command that can follow others. */
-function anyOf(places: ReturnType<typeof placesOf>): string {
+function anyOf(places: ReturnType<typeof commandPathsOf>): string {
   return places
     .slice(1)
     .map(([place]) => `'${place}'`)

@@ -2,7 +2,7 @@
  * The manual page, p2pnode(1), in roff.
  */
 import { EXIT } from '../../client/exit-codes.ts'
-import { commandsOf, type Flag, sentenceOf, type Word } from './words.ts'
+import { type CommandInfo, commandsOf, type Flag, sentenceOf } from './command-tree.ts'
 
 const MEANINGS: Readonly<Record<keyof typeof EXIT, string>> = {
   done: 'success',
@@ -23,7 +23,7 @@ export const EXIT_MEANINGS: ReadonlyArray<[code: number, meaning: string]> = Obj
 )
 
 /** @param date - of this version: 2026-01-31 */
-export function manualPage(program: Word, version: string, date: string): string {
+export function manualPage(program: CommandInfo, version: string, date: string): string {
   const commands = commandsOf(program).flatMap(([place, word]) => [
     `.SS ${bold(`p2pnode${place}`)} ${text(word.usage)}`,
     aliases(word),
@@ -46,7 +46,7 @@ export function manualPage(program: Word, version: string, date: string): string
   ].join('\n')
 }
 
-function aliases({ names }: Word): string {
+function aliases({ names }: CommandInfo): string {
   return names.length < 2 ? '' : `Also: ${names.slice(1).map(bold).join(', ')}.\n.PP`
 }
 

@@ -6,8 +6,8 @@ import { basename } from 'node:path'
 import { formatBytes } from '../../base/format-bytes.ts'
 import type { Download } from '../../node/api/api.ts'
 import { t } from '../language/language.ts'
-import type { Screen } from '../world.ts'
-import { queuePlace, sourceCount, stateText } from './progress.ts'
+import type { Screen } from '../process-context.ts'
+import { queuePosition, sourceCount, stateText } from './progress.ts'
 import { safe, width } from './safe-text.ts'
 import { type Column, table } from './table.ts'
 import { count, formatRate, percent } from './units.ts'
@@ -84,7 +84,7 @@ function shortIds(downloads: readonly Download[]): (download: Download) => strin
 
 function activityText(download: Download): string {
   if (download.state !== 'downloading' || download.waitReason) return marked(stateText(download), download)
-  const place = queuePlace(download)
+  const place = queuePosition(download)
   const detail = place === undefined ? `, ${formatRate(download.rate)}` : t`, place ${place}`
   return marked(stateText(download) + detail, download)
 }
@@ -95,6 +95,6 @@ function marked(state: string, { restricted }: Download): string {
 
 /** How many sources, and our best place where all that remain are busy. */
 function sourcesText(download: Download): string {
-  const place = queuePlace(download)
+  const place = queuePosition(download)
   return `${sourceCount(download)}${place === undefined ? '' : t`, place ${place}`}`
 }

@@ -1,7 +1,7 @@
 /**
  * A flood as a picture: rings are hops, lines are copies of the query, a dashed one found somebody who had it already.
  */
-import { type FloodPlan, floodPlan, type Place } from '../../base/flood-plan.ts'
+import { type FloodPlan, floodPlan, type NodePosition } from '../../base/flood-plan.ts'
 import type { Visit } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import { safe, shorten, width } from './safe-text.ts'
@@ -82,7 +82,8 @@ const LEGEND = [
   .join('\n')
 
 function linesOf(plan: FloodPlan, visits: readonly Visit[]): string[] {
-  const placeOf = (peer: string): Place => plan.places.get(peer) ?? (plan.places.get(plan.asker) as Place)
+  const placeOf = (peer: string): NodePosition =>
+    plan.places.get(peer) ?? (plan.places.get(plan.asker) as NodePosition)
   return visits.map(({ peer, from, again }) => {
     // Two nodes often send to each other at once: the dashes of both lines then lie on one another.
     const [start, end] = again && peer < from ? [peer, from] : [from, peer]
@@ -92,7 +93,7 @@ function linesOf(plan: FloodPlan, visits: readonly Visit[]): string[] {
 }
 
 /** Around the middle, never through it: a straight line between two sides would seem to pass through the asker. */
-function wayBetween(a: Place, b: Place, ring: number): string {
+function wayBetween(a: NodePosition, b: NodePosition, ring: number): string {
   // The asker has no direction of its own.
   const start = a.hops === 0 ? b.angle : a.angle
   const end = b.hops === 0 ? start : b.angle

@@ -7,7 +7,7 @@ import type { Download, HashProgress } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import type { Context } from '../context.ts'
 import { t } from '../language/language.ts'
-import type { Screen } from '../world.ts'
+import type { Screen } from '../process-context.ts'
 import { safe, shorten, width } from './safe-text.ts'
 import { count, formatDuration, formatRate, percent } from './units.ts'
 
@@ -60,7 +60,7 @@ export async function openProgress<Item extends Moving>(
 }
 
 /** Our best place in the queues of its sources, while none of them serves us. */
-export function queuePlace({ sources }: Pick<Download, 'sources'>): number | undefined {
+export function queuePosition({ sources }: Pick<Download, 'sources'>): number | undefined {
   const places = sources.flatMap(({ position }) => position ?? [])
   return places.length === 0 || sources.some(({ state }) => state === 'active')
     ? undefined
@@ -77,7 +77,7 @@ export function sourceCount({ state, sources }: Pick<Download, 'state' | 'source
 export function progressText(download: Download, state = stateText(download)): string {
   const { size, rate, etaS, bytesPending = 0 } = download
   const bytesDone = Math.min(download.bytesDone + bytesPending, size ?? Number.POSITIVE_INFINITY)
-  const place = queuePlace(download)
+  const place = queuePosition(download)
   const from =
     count(sourceCount(download), 'source') + (place === undefined ? '' : t`, position ${place} in the queue`)
   const reason = download.waitReason === 'no-source' ? whyFinding(download) : ''

@@ -1,7 +1,7 @@
 /**
  * QR codes on a terminal.
  */
-import type { Screen } from '../world.ts'
+import type { Screen } from '../process-context.ts'
 import { width } from './safe-text.ts'
 
 /** The first of the texts whose code fits the screen at once. */

@@ -9,7 +9,7 @@ import type { DaemonOptions, RunningDaemon } from '../../daemon.ts'
 import type { Group, Share } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import { commandFor, invocation } from '../invocation.ts'
-import type { World } from '../world.ts'
+import type { ProcessContext } from '../process-context.ts'
 import { networkName } from './network-name.ts'
 import { width } from './safe-text.ts'
 import { pairs } from './table.ts'
@@ -32,7 +32,7 @@ export interface ReadyNode {
 export function readyText(
   { ready, shares, group, log }: ReadyNode,
   options: DaemonOptions,
-  world: World
+  world: ProcessContext
 ): string {
   const { peerId, nickname, addresses, api, data } = ready
   const command = (words: string): string => commandFor(world, data, words)
@@ -122,7 +122,7 @@ function lanAddresses(addresses: readonly string[]): string[] {
 export function laterJoinLine(
   known: readonly string[],
   current: readonly string[],
-  world: World
+  world: ProcessContext
 ): string | undefined {
   const { elsewhere } = joinAddresses(
     current.filter(address => !known.includes(address) && isDirect(address))
@@ -143,7 +143,7 @@ function overIPv6(addresses: readonly string[], shown: string): string[] {
 }
 
 /** What to type on another machine, and from where it works. */
-function joinLines(addresses: readonly string[], world: World): string[] {
+function joinLines(addresses: readonly string[], world: ProcessContext): string[] {
   const { elsewhere, lan, loopback } = joinAddresses(addresses)
   // A server's private addresses are usually bridges, and are listed after its public one.
   const isServer = joinAddresses(addresses.slice(0, 1)).elsewhere !== undefined

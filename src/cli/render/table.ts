@@ -2,7 +2,7 @@
  * Aligned columns. Every cell is made safe here, so no command can forget it.
  */
 import { t } from '../language/language.ts'
-import type { Screen } from '../world.ts'
+import type { Screen } from '../process-context.ts'
 import { safe, shorten, shortenMiddle, width } from './safe-text.ts'
 
 export interface Column<Row> {

@@ -1,7 +1,7 @@
 /**
  * One line of status on a terminal, which appears only if the wait is noticeable and is erased afterwards.
  */
-import type { Screen } from '../world.ts'
+import type { Screen } from '../process-context.ts'
 import { shorten } from './safe-text.ts'
 
 const UPDATE_MS = 500

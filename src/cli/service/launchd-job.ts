@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { run } from '../../adapters/os/programs.ts'
 import { CliError } from '../../client/errors.ts'
 import { commandFor } from '../invocation.ts'
-import type { Place, ServiceState } from './manager.ts'
+import type { ServiceContext, ServiceState } from './manager.ts'
 
 /** launchctl's exit codes when there is no such job (113), or no desktop session (112, 125). */
 const NOT_LOADED: readonly unknown[] = [112, 113, 125]
@@ -13,11 +13,11 @@ export const POLL_MS = 200
 
 export class LaunchdJob {
   readonly #domain = `gui/${process.getuid?.()}`
-  readonly #place: Place
+  readonly #place: ServiceContext
   readonly #label: string
   readonly #target: string
 
-  constructor(place: Place, label: string) {
+  constructor(place: ServiceContext, label: string) {
     this.#place = place
     this.#label = label
     this.#target = `${this.#domain}/${label}`

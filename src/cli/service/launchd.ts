@@ -10,21 +10,21 @@ import { HEAP_FLAG } from '../../adapters/os/programs.ts'
 import { PROGRAM } from '../invocation.ts'
 import { logPath } from '../node-process.ts'
 import { BUNDLE_IDS } from './app-bundle.ts'
-import { lastingNode } from './lasting-paths.ts'
 import { LaunchdJob, POLL_MS } from './launchd-job.ts'
-import { ifMissing, type Manager, type Place } from './manager.ts'
+import { ignoreMissingFile, type ServiceContext, type ServiceManager } from './manager.ts'
 import { networkVariables, type Variables } from './network-variables.ts'
 import { plistDictionary, plistStrings, plistText } from './plist.ts'
+import { stableNodePath } from './stable-paths.ts'
 
 /** bin/p2pnode recognises the service by this label. */
 const LABEL = 'p2pnode'
 const START_WITHIN_MS = 30_000
 
-export function launchd(place: Place): Manager {
+export function launchd(place: ServiceContext): ServiceManager {
   const location = join(place.world.home, 'Library', 'LaunchAgents', `${LABEL}.plist`)
   const job = new LaunchdJob(place, LABEL)
-  const read: Manager['read'] = async () => {
-    const text = await readFile(location, 'utf8').catch(ifMissing)
+  const read: ServiceManager['read'] = async () => {
+    const text = await readFile(location, 'utf8').catch(ignoreMissingFile)
     if (text === undefined) return undefined
     const [node, _heap, program, _start, _log, ...args] = plistStrings(text, 'ProgramArguments')
     return { node, program, args }
@@ -39,7 +39,10 @@ export function launchd(place: Place): Manager {
       return { installed, enabled: installed && !(await job.isDisabled()), ...(await job.state()) }
     },
     variables: async () =>
-      plistDictionary((await readFile(location, 'utf8').catch(ifMissing)) ?? '', 'EnvironmentVariables'),
+      plistDictionary(
+        (await readFile(location, 'utf8').catch(ignoreMissingFile)) ?? '',
+        'EnvironmentVariables'
+      ),
     write: (args, variables) => writeAgent(location, LABEL, place, args, variables),
     enable: () => job.enable(),
     start: () => job.load(location),
@@ -53,7 +56,7 @@ export function launchd(place: Place): Manager {
  * LAN access when the application exits, and an application that kept running could not be opened a second time.
  */
 export async function startSessionAgent(
-  place: Place,
+  place: ServiceContext,
   args: readonly string[],
   isReady: () => Promise<unknown>
 ): Promise<void> {
@@ -73,14 +76,14 @@ export async function startSessionAgent(
 async function writeAgent(
   path: string,
   label: string,
-  { dataFolder }: Place,
+  { dataFolder }: ServiceContext,
   args: readonly string[],
   variables: Variables
 ): Promise<void> {
   const agent = {
     Label: label,
     ProgramArguments: [
-      lastingNode(),
+      stableNodePath(),
       HEAP_FLAG,
       PROGRAM,
       'start',

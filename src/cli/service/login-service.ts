@@ -11,18 +11,18 @@ import type { Context } from '../context.ts'
 import { PROGRAM } from '../invocation.ts'
 import { runningNode } from '../node-process.ts'
 import { safe } from '../render/safe-text.ts'
-import { checkLastingProgram } from './lasting-paths.ts'
 import { launchd } from './launchd.ts'
-import { dataFolderOf, type LoginEntry, type Manager } from './manager.ts'
+import { dataFolderOf, type LoginEntry, type ServiceManager } from './manager.ts'
 import { removeMenuEntry, writeMenuEntry } from './menu-entry.ts'
 import { networkVariables, type Variables } from './network-variables.ts'
 import { runKey } from './run-key.ts'
+import { checkStableProgramPath } from './stable-paths.ts'
 import { systemd } from './systemd.ts'
 
 const POLL_MS = 200
 
 export class LoginService {
-  readonly manager: Manager
+  readonly manager: ServiceManager
   readonly #context: Context
 
   constructor(context: Context) {
@@ -50,7 +50,7 @@ export class LoginService {
    * @param variables - by default the stored ones, because a repair or an upgrade may run in another environment
    */
   async install(args: readonly string[], variables?: Variables): Promise<void> {
-    checkLastingProgram()
+    checkStableProgramPath()
     await this.manager.write(args, variables ?? (await this.manager.variables()))
     await writeMenuEntry(this.#context).catch((error: Error) =>
       this.#context.out.warn(`could not add p2pnode to the applications menu: ${safe(error.message)}`)

@@ -2,11 +2,11 @@
  * What each system's way of starting a program at login has to provide.
  */
 
-import type { World } from '../world.ts'
+import type { ProcessContext } from '../process-context.ts'
 import type { Variables } from './network-variables.ts'
 
-export interface Place {
-  world: World
+export interface ServiceContext {
+  world: ProcessContext
   dataFolder: string
   signal: AbortSignal
 }
@@ -31,7 +31,7 @@ export interface ServiceState {
   hasExited?: boolean
 }
 
-export interface Manager {
+export interface ServiceManager {
   /** Where the entry is stored. */
   readonly location: string
   /** Where the node of this data folder logs: a path or a command. */
@@ -60,6 +60,6 @@ export function dataFolderOf({ args }: Pick<LoginEntry, 'args'>): string | undef
 }
 
 /** For `.catch` after reading a file that need not exist. */
-export function ifMissing(error: NodeJS.ErrnoException): undefined {
+export function ignoreMissingFile(error: NodeJS.ErrnoException): undefined {
   if (error.code !== 'ENOENT' && error.code !== 'ENOTDIR') throw error
 }

@@ -5,12 +5,12 @@ import { mkdir, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { run } from '../../adapters/os/programs.ts'
 import { PROGRAM, quoted } from '../invocation.ts'
-import type { World } from '../world.ts'
+import type { ProcessContext } from '../process-context.ts'
 import { BUNDLE_IDS, writeAppBundle } from './app-bundle.ts'
 import { ICON, windowsIcon } from './icons.ts'
-import { lastingNode } from './lasting-paths.ts'
-import type { Place } from './manager.ts'
+import type { ServiceContext } from './manager.ts'
 import { serviceFolder } from './run-key.ts'
+import { stableNodePath } from './stable-paths.ts'
 
 /** Its values come from variables, so that no path has to be quoted. Window style 7 is minimised. */
 const SHORTCUT_SCRIPT = `var shell = new ActiveXObject('WScript.Shell')
@@ -23,7 +23,7 @@ link.WindowStyle = 7
 link.Save()
 `
 
-export function menuPath({ platform, env, home }: Pick<World, 'platform' | 'env' | 'home'>): string {
+export function menuPath({ platform, env, home }: Pick<ProcessContext, 'platform' | 'env' | 'home'>): string {
   // Not p2pnode.app: the user may keep the program itself under that name.
   if (platform === 'darwin') return join(home, 'Applications', 'Open p2pnode.app')
   if (platform === 'win32')
@@ -35,10 +35,10 @@ export function menuPath({ platform, env, home }: Pick<World, 'platform' | 'env'
   return join(base, 'applications', 'p2pnode.desktop')
 }
 
-export async function writeMenuEntry({ world, dataFolder, signal }: Place): Promise<void> {
+export async function writeMenuEntry({ world, dataFolder, signal }: ServiceContext): Promise<void> {
   const path = menuPath(world)
   const args = [PROGRAM, 'open', '--desktop', '--data', dataFolder]
-  const command = [lastingNode(), ...args]
+  const command = [stableNodePath(), ...args]
   await mkdir(dirname(path), { recursive: true })
   if (world.platform === 'darwin') {
     const script = `#!/bin/sh\nexec ${command.map(word => quoted(word, world)).join(' ')}\n`
@@ -61,7 +61,7 @@ export async function writeMenuEntry({ world, dataFolder, signal }: Place): Prom
   await cscript('//E:JScript').catch(() => cscript())
 }
 
-export function removeMenuEntry(world: World): Promise<void> {
+export function removeMenuEntry(world: ProcessContext): Promise<void> {
   return rm(menuPath(world), { recursive: true, force: true })
 }
 

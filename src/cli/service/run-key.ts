@@ -10,8 +10,14 @@ import { openClient } from '../../client/client.ts'
 import { CliError } from '../../client/errors.ts'
 import { PROGRAM } from '../invocation.ts'
 import { logPath, runningNode, spawnNode, stopNode } from '../node-process.ts'
-import type { World } from '../world.ts'
-import { dataFolderOf, ifMissing, type LoginEntry, type Manager, type Place } from './manager.ts'
+import type { ProcessContext } from '../process-context.ts'
+import {
+  dataFolderOf,
+  ignoreMissingFile,
+  type LoginEntry,
+  type ServiceContext,
+  type ServiceManager
+} from './manager.ts'
 import type { Variables } from './network-variables.ts'
 
 const KEY = 'HKCU\\Software\\Microsoft\\Windows\\CurrentVersion\\Run'
@@ -26,7 +32,7 @@ interface StoredEntry extends LoginEntry {
 }
 
 /** For the entry and the menu's icon. Uninstalling removes it. */
-export function serviceFolder({ env, home }: Pick<World, 'env' | 'home'>): string {
+export function serviceFolder({ env, home }: Pick<ProcessContext, 'env' | 'home'>): string {
   return join(env.LOCALAPPDATA ?? join(home, 'AppData', 'Local'), 'p2pnode-service')
 }
 
@@ -43,7 +49,7 @@ export function isDisabled(approval = ''): boolean {
   return /REG_BINARY\s+[\da-f][13579bdf]/i.test(approval)
 }
 
-export function runKey({ world, dataFolder, signal }: Place): Manager {
+export function runKey({ world, dataFolder, signal }: ServiceContext): ServiceManager {
   const folder = serviceFolder(world)
   const file = join(folder, 'service.json')
   const reg = (verb: string, key: string, ...args: string[]) =>
@@ -57,7 +63,7 @@ export function runKey({ world, dataFolder, signal }: Place): Manager {
     if ((await query(key)) !== undefined) await reg('delete', key, '/f')
   }
   const read = async (): Promise<StoredEntry | undefined> => {
-    const text = await readFile(file, 'utf8').catch(ifMissing)
+    const text = await readFile(file, 'utf8').catch(ignoreMissingFile)
     try {
       return text === undefined ? undefined : (JSON.parse(text) as StoredEntry)
     } catch (cause) {

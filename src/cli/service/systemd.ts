@@ -8,14 +8,14 @@ import { ALLOCATOR, HEAP_FLAG, run } from '../../adapters/os/programs.ts'
 import { CliError } from '../../client/errors.ts'
 import { EXIT } from '../../client/exit-codes.ts'
 import { archiveCommand, commandFor, invocation, PROGRAM, shellFolders } from '../invocation.ts'
-import type { World } from '../world.ts'
-import { ifMissing, type LoginEntry, type Manager, type Place } from './manager.ts'
+import type { ProcessContext } from '../process-context.ts'
+import { ignoreMissingFile, type LoginEntry, type ServiceContext, type ServiceManager } from './manager.ts'
 import type { Variables } from './network-variables.ts'
 
 const UNIT = 'p2pnode.service'
 const LOG = `journalctl --user -u ${UNIT}`
 
-export function systemd(place: Place): Manager {
+export function systemd(place: ServiceContext): ServiceManager {
   const location = unitPath(place.world)
   const variablesFile = variablesPath(place.world)
   const properties = async (): Promise<Record<string, string>> => {
@@ -27,7 +27,7 @@ export function systemd(place: Place): Manager {
     logOf: () => LOG,
     whereToLook: () => `for details, run: ${LOG} -n 20`,
     async read() {
-      const text = await readFile(location, 'utf8').catch(ifMissing)
+      const text = await readFile(location, 'utf8').catch(ignoreMissingFile)
       return text === undefined ? undefined : unitEntry(text)
     },
     async state() {
@@ -39,7 +39,8 @@ export function systemd(place: Place): Manager {
         hasFailed: Result !== 'success'
       }
     },
-    variables: async () => parseVariables((await readFile(variablesFile, 'utf8').catch(ifMissing)) ?? ''),
+    variables: async () =>
+      parseVariables((await readFile(variablesFile, 'utf8').catch(ignoreMissingFile)) ?? ''),
     async write(args, variables) {
       await mkdir(dirname(location), { recursive: true })
       if (Object.keys(variables).length === 0) await rm(variablesFile, { force: true })
@@ -61,7 +62,7 @@ export function systemd(place: Place): Manager {
 }
 
 /** @throws CliError `no-systemd` when no systemd runs services for this user, with what to do instead */
-async function systemctl({ world, dataFolder, signal }: Place, ...args: string[]): Promise<string> {
+async function systemctl({ world, dataFolder, signal }: ServiceContext, ...args: string[]): Promise<string> {
   try {
     const env = { ...world.env, LC_ALL: 'C' }
     return (await run('systemctl', ['--user', ...args], { env, signal })).stdout
@@ -79,13 +80,13 @@ async function systemctl({ world, dataFolder, signal }: Place, ...args: string[]
 }
 
 /** Where the systemd of a user looks for units: systemd.unit(5). */
-export function unitPath({ env, home }: Pick<World, 'env' | 'home'>): string {
+export function unitPath({ env, home }: Pick<ProcessContext, 'env' | 'home'>): string {
   const config = env.XDG_CONFIG_HOME?.startsWith('/') ? env.XDG_CONFIG_HOME : join(home, '.config')
   return join(config, 'systemd', 'user', UNIT)
 }
 
 /** A separate file, because systemd treats the content of a unit as public. */
-function variablesPath(world: World): string {
+function variablesPath(world: ProcessContext): string {
   return join(dirname(unitPath(world)), 'p2pnode.env')
 }
 
@@ -105,7 +106,7 @@ function parseVariables(text: string): Variables {
  * The command is found at every start, in the PATH of whoever installed it: an upgrade may move p2pnode, and Node. The
  * Node of today comes first, and when it has gone any other will do, because bin/p2pnode finds a newer one.
  */
-export function unitText(world: World, args: readonly string[], node = process.execPath): string {
+export function unitText(world: ProcessContext, args: readonly string[], node = process.execPath): string {
   const program = archiveCommand() === undefined && invocation(world) === 'p2pnode' ? 'p2pnode' : PROGRAM
   const path = [dirname(node), ...shellFolders(world.env)].join(':')
   // In a command $ begins a variable.

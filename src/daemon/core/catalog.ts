@@ -13,9 +13,9 @@ import { SqliteEntryStore, SqliteFileIndex } from '../../adapters/sqlite/index.t
 import { reasonOf, type Warning } from '../../base/reasons.ts'
 import { AllEntries } from '../../catalog/index.ts'
 import { CatalogSync, type CatalogSyncInit } from '../../node/announce/catalog-sync.ts'
-import { Announced } from '../../node/library/announced.ts'
 import { KeptLibrary } from '../../node/library/kept-library.ts'
 import { Library } from '../../node/library/library.ts'
+import { PublicLibrary } from '../../node/library/public-library.ts'
 import { AccessRequests } from '../../node/peers/access-requests.ts'
 import { authorOf } from '../../node/replicas/replica-name.ts'
 import type { Feature } from './feature.ts'
@@ -57,7 +57,7 @@ export async function openCatalog(
   closing.defer(async () => await index.close())
   await index.importFrom(context.dataFolder)
   const library = new Library({ self, index, isBlocked, now: () => Math.round(context.clock.now()), onError })
-  const own: Announced = new Announced({
+  const own: PublicLibrary = new PublicLibrary({
     self,
     library,
     index,

@@ -8,16 +8,16 @@ import type { Random } from '../../base/ports.ts'
 import type { Reason } from '../../base/reasons.ts'
 import { inData, type StateName } from '../../node/stored-state.ts'
 import { type CatalogParts, openCatalog } from './catalog.ts'
+import { ContentSources } from './content-sources.ts'
 import type { Feature } from './feature.ts'
 import { openIdentity } from './identity.ts'
 import { createMembers } from './members.ts'
 import { createNetwork, type Network } from './network.ts'
-import type { Lasting, NodeContext, Run } from './node-context.ts'
-import { Offers } from './offers.ts'
+import type { LongLivedContext, NodeContext, RunContext } from './node-context.ts'
 import { type Log, nicknameOf } from './options.ts'
-import { createRestricted, type Restricted } from './restricted.ts'
-import { createSearch, type Search } from './search.ts'
-import { createTransfer, type Transfer } from './transfer.ts'
+import { createRestricted, type RestrictedFeature } from './restricted.ts'
+import { createSearch, type SearchFeature } from './search.ts'
+import { createTransfer, type TransferFeature } from './transfer.ts'
 
 const systemRandom: Random = {
   next: () => Math.random(),
@@ -26,25 +26,25 @@ const systemRandom: Random = {
 
 export interface Core {
   context: NodeContext
-  offers: Offers
+  offers: ContentSources
   network: Network
   catalog: CatalogParts
-  restricted: Restricted
-  search: Search
-  transfer: Transfer
+  restricted: RestrictedFeature
+  search: SearchFeature
+  transfer: TransferFeature
   /** In the order in which they start. */
   jobs: Feature[]
 }
 
-export async function createCore(lasting: Lasting, run: Run): Promise<Core> {
-  const offers = new Offers()
+export async function createCore(lasting: LongLivedContext, run: RunContext): Promise<Core> {
+  const offers = new ContentSources()
   // Discover
   const { context, network } = await openNetwork(lasting, run)
   // Announce
   const catalog = await openCatalog(context, network, (peer, signal) =>
     restricted.listings.browse(peer, signal)
   )
-  const restricted: Restricted = createRestricted(context, network, catalog)
+  const restricted: RestrictedFeature = createRestricted(context, network, catalog)
   // Search
   const search = createSearch(context, network, catalog, restricted, offers)
   // Transfer
@@ -53,7 +53,10 @@ export async function createCore(lasting: Lasting, run: Run): Promise<Core> {
   return { context, offers, network, catalog, restricted, search, transfer, jobs }
 }
 
-async function openNetwork(lasting: Lasting, run: Run): Promise<Pick<Core, 'context' | 'network'>> {
+async function openNetwork(
+  lasting: LongLivedContext,
+  run: RunContext
+): Promise<Pick<Core, 'context' | 'network'>> {
   const { folder, events, settings, clock } = lasting
   const options = settings.options()
   const { random = systemRandom } = options

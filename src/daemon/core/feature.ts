@@ -54,7 +54,7 @@ export interface Feature extends Reporter {
 }
 
 /** A feature that only loads its lists, and has only some of its methods. */
-export function offline({ api, services: { load }, ...rest }: Feature, ...methods: MethodName[]): Feature {
+export function loadOnly({ api, services: { load }, ...rest }: Feature, ...methods: MethodName[]): Feature {
   return {
     api: buildApi(({ name }) => (methods.includes(name as MethodName) ? methodOf(api, name) : undefined)),
     services: { load },

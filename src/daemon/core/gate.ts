@@ -4,9 +4,9 @@
  */
 import { abortable } from '../../base/abort.ts'
 import type { GuestApi, NodeApi } from '../../node/api/api.ts'
-import { hasFault, NodeError, nodeStops } from '../../node/api/errors.ts'
+import { hasFault, NodeError, stoppingError } from '../../node/api/errors.ts'
 import { buildApi, type Implementation, type Method, methodOf } from '../../node/api/methods.ts'
-import type { Rule } from '../../node/api/operations.ts'
+import type { GateRule } from '../../node/api/operations.ts'
 import { GuestNode } from '../../node/guests/guest-node.ts'
 import { temporaryNode } from './temporary-node.ts'
 
@@ -53,7 +53,7 @@ export class Gate {
     return (...args) => this.#invoke(rule, () => call(args), signalIn(args))
   }
 
-  #invoke(rule: Rule, call: () => unknown, signal: AbortSignal | undefined): unknown {
+  #invoke(rule: GateRule, call: () => unknown, signal: AbortSignal | undefined): unknown {
     if (rule === 'read') return call()
     if (rule.startsWith('stream')) return this.#stream(rule, call, signal)
     if (rule.startsWith('wait')) return this.#whenRunning(rule, call, signal)
@@ -63,7 +63,11 @@ export class Gate {
   }
 
   /** A stream starts its work when it is first read, so that is when it passes the gate. */
-  async *#stream(rule: Rule, call: () => unknown, signal: AbortSignal | undefined): AsyncGenerator<unknown> {
+  async *#stream(
+    rule: GateRule,
+    call: () => unknown,
+    signal: AbortSignal | undefined
+  ): AsyncGenerator<unknown> {
     const first = await this.#whenRunning(
       rule,
       async () => {
@@ -83,7 +87,7 @@ export class Gate {
     }
   }
 
-  async #whenRunning<T>(rule: Rule, call: () => T, signal: AbortSignal | undefined): Promise<Awaited<T>> {
+  async #whenRunning<T>(rule: GateRule, call: () => T, signal: AbortSignal | undefined): Promise<Awaited<T>> {
     for (;;) {
       // Also after the wait: a change of network may have waited for the same restart.
       this.#refuse(rule)
@@ -98,7 +102,7 @@ export class Gate {
     }
   }
 
-  #refuse(rule: Rule): void {
+  #refuse(rule: GateRule): void {
     if (this.#state.isStopped()) throw this.#interruption()
     if (!rule.endsWith('reveals') || !this.#state.isChangingNetwork()) return
     const message = 'the node is switching networks; try again in a few seconds'
@@ -112,7 +116,7 @@ export class Gate {
     return failure !== undefined && [error, error.cause].includes(failure) ? error : this.#interruption(error)
   }
 
-  #interruption(stop: NodeError = nodeStops()): NodeError {
+  #interruption(stop: NodeError = stoppingError()): NodeError {
     const { failure, isStopped, isChangingNetwork, restarting } = this.#state
     const cause = failure()
     const code = 'stopping'

@@ -4,13 +4,13 @@ import { GROUP_SEALS } from '../../adapters/libp2p/group/group-seals.ts'
 import { loadIdentity } from '../../adapters/libp2p/host/identity.ts'
 import type { DataFolder } from '../../adapters/system/data-folder.ts'
 import { Membership } from '../../node/group/membership.ts'
-import { Statements } from '../../node/group/statements.ts'
+import { GroupStatements } from '../../node/group/statements.ts'
 import { inData } from '../../node/stored-state.ts'
-import { GroupFolder } from './group-folder.ts'
+import { GroupStorage } from './group-storage.ts'
 import { peerOf } from './network.ts'
 import type { Log } from './options.ts'
 
-export const statements = new Statements(GROUP_SEALS)
+export const statements = new GroupStatements(GROUP_SEALS)
 
 /** The identity of a data folder, and its group if it has one. @throws NodeError `disk` */
 export async function openIdentity(
@@ -18,7 +18,7 @@ export async function openIdentity(
   configuredShares: readonly string[],
   log: Log
 ): Promise<{ privateKey: PrivateKey; group: Membership | undefined }> {
-  const folder = new GroupFolder(data.path)
+  const folder = new GroupStorage(data.path)
   const saved = await folder.settle(data, configuredShares, log)
   const privateKey = await loadIdentity(inData(data.path, 'key'))
   if (saved === undefined) return { privateKey, group: undefined }

@@ -9,22 +9,22 @@ import { JsonReplicaStore } from '../../adapters/files/index.ts'
 import { GROUP_SEALS } from '../../adapters/libp2p/group/group-seals.ts'
 import type { DataFolder } from '../../adapters/system/data-folder.ts'
 import { conflict } from '../../node/api/errors.ts'
-import { invitedTo } from '../../node/group/internet-option.ts'
-import { Statements } from '../../node/group/statements.ts'
+import { stateAfterInvitation } from '../../node/group/internet-option.ts'
+import { GroupStatements } from '../../node/group/statements.ts'
 import { inData } from '../../node/stored-state.ts'
-import { GroupFolder } from './group-folder.ts'
+import { GroupStorage } from './group-storage.ts'
 import { isMemberAddress, openIdentity } from './identity.ts'
 import type { Log, ParsedOptions } from './options.ts'
 
 /** More than a mail with the longest link. */
 const MAX_FILE_BYTES = 64 * 1024
 
-const statements = new Statements(GROUP_SEALS)
+const statements = new GroupStatements(GROUP_SEALS)
 
 /** Does nothing for a member, unless its invitation is revoked. @throws NodeError */
 export async function joinAtStart(data: DataFolder, options: ParsedOptions, log: Log): Promise<void> {
   const { join, joinFile, mainData } = options
-  const folder = new GroupFolder(data.path)
+  const folder = new GroupStorage(data.path)
   // The invitation is a secret, so a member may well have deleted it.
   const isUsedUp = joinFile !== undefined && !existsSync(joinFile) && (await folder.isInGroup())
   if (mainData !== undefined || isUsedUp) return
@@ -48,7 +48,7 @@ export async function joinAtStart(data: DataFolder, options: ParsedOptions, log:
     name,
     ticket: await statements.ticket(id, link, self),
     addresses: link.addresses.filter(each => isMemberAddress(each) && !each.endsWith(self)),
-    internet: invitedTo(link.rendezvous, earlier?.internet, group !== undefined)
+    internet: stateAfterInvitation(link.rendezvous, earlier?.internet, group !== undefined)
   })
 }
 

@@ -6,7 +6,7 @@ import { RosterFile } from '../../adapters/files/common/roster-file.ts'
 import { EnvelopeSeal } from '../../adapters/libp2p/announce/envelope.ts'
 import { directConnection } from '../../adapters/libp2p/connected.ts'
 import { GROUP_SEALS, purposeOf } from '../../adapters/libp2p/group/group-seals.ts'
-import { isPublicPlace } from '../../adapters/libp2p/host/addresses.ts'
+import { isPublicDirectAddress } from '../../adapters/libp2p/host/addresses.ts'
 import type { RequestProtocol } from '../../adapters/libp2p/protocols.ts'
 import { GroupRendezvous } from '../../adapters/libp2p/rendezvous/group-rendezvous.ts'
 import { abortable } from '../../base/abort.ts'
@@ -15,12 +15,12 @@ import type { PeerKey } from '../../base/ports.ts'
 import { type Problem, problemOf } from '../../base/reasons.ts'
 import { dhtName } from '../../base/rendezvous-nodes.ts'
 import type { NodeEvent } from '../../node/api/api.ts'
-import { listed, RANDOM_PORTS } from '../../node/api/errors.ts'
-import { derived, groupTopic } from '../../node/group/internet-option.ts'
+import { formatPathList, RANDOM_PORTS } from '../../node/api/errors.ts'
+import { deriveKey, groupTopic } from '../../node/group/internet-option.ts'
 import type { Membership, MembershipChange } from '../../node/group/membership.ts'
 import { Roster } from '../../node/group/roster.ts'
 import { RosterSync } from '../../node/group/roster-sync.ts'
-import type { InternetFacts } from '../../node/reach/reach-view.ts'
+import type { InternetStatus } from '../../node/reach/reach-view.ts'
 import { TaskLanes } from '../../node/timing/task-lanes.ts'
 import { timeLimit } from '../../node/timing/time-limit.ts'
 import {
@@ -47,10 +47,10 @@ const MEMBERS: RequestProtocol<MembersMessage> = {
 /** Time to tell the neighbours that the option is off, before their connections through the DHT end, ms. */
 const FLUSH_MS = 3_000
 
-export interface Members extends Feature {
+export interface MembersFeature extends Feature {
   /** While a group's Internet option is in use. */
   rendezvous(): GroupRendezvous | undefined
-  internet(): InternetFacts | undefined
+  internet(): InternetStatus | undefined
   /** The other devices of the group. */
   devices(): Array<{ peer: PeerKey; isOnline: boolean }>
   /** Neither this node nor a neighbour is connected to it. */
@@ -74,7 +74,11 @@ export function dhtNodes(ofGroup: readonly string[], { rendezvous = [] }: Parsed
   return [...new Set([...ofGroup, ...rendezvous])]
 }
 
-export function createMembers(context: NodeContext, network: Network, membership: Membership): Members {
+export function createMembers(
+  context: NodeContext,
+  network: Network,
+  membership: Membership
+): MembersFeature {
   const { self, nickname, privateKey, options, events, clock, log } = context
   const { host, protocols, links, access } = network
   const onDebug = (err: unknown, what: string): void => log.debug({ err }, what)
@@ -93,7 +97,10 @@ export function createMembers(context: NodeContext, network: Network, membership
     seal: payload => seal.seal(payload),
     own: () => ({
       nickname,
-      addresses: firstAddresses(host.getMultiaddrs().filter(isPublicPlace).map(String), MAX_DEVICE_ADDRESSES),
+      addresses: firstAddresses(
+        host.getMultiaddrs().filter(isPublicDirectAddress).map(String),
+        MAX_DEVICE_ADDRESSES
+      ),
       dhtKey: inUse?.rendezvous?.key,
       folders
     }),
@@ -122,7 +129,7 @@ export function createMembers(context: NodeContext, network: Network, membership
         host,
         upgrading: host.services.upgrading,
         nodes,
-        seed: derived(privateKey.raw, `device ${membership.view().id}`),
+        seed: deriveKey(privateKey.raw, `device ${membership.view().id}`),
         topic: groupTopic(membership.internet as NonNullable<Membership['internet']>),
         roster,
         mayDial: peer =>
@@ -164,13 +171,13 @@ export function createMembers(context: NodeContext, network: Network, membership
     else if (event.type === 'peer:disconnected') sync.onDisconnected(event.peerId)
     else if (event.type === 'peer:connected' || event.type === 'neighbour:left') sync.wake()
   }
-  const devices: Members['devices'] = () =>
+  const devices: MembersFeature['devices'] = () =>
     [...membership.devices].flatMap(peer =>
       peer === self || !membership.isMember(peer) || access.isBlocked(peer)
         ? []
         : { peer, isOnline: roster.isOnline(peer) }
     )
-  const internet: Members['internet'] = () => {
+  const internet: MembersFeature['internet'] = () => {
     if (membership.view().isRemoved) return { state: 'removed' }
     if (inUse === undefined) return { state: membership.view().internet ? 'unanswered' : 'off' }
     return (inUse.failure ?? inUse.rendezvous?.problem)
@@ -201,7 +208,10 @@ export function createMembers(context: NodeContext, network: Network, membership
     )
     if (names.length === 0) return []
     return [
-      { reason: 'random-ports', message: `${listed([...new Set(names)])} cannot be reached: ${RANDOM_PORTS}` }
+      {
+        reason: 'random-ports',
+        message: `${formatPathList([...new Set(names)])} cannot be reached: ${RANDOM_PORTS}`
+      }
     ]
   }
 

@@ -6,24 +6,24 @@ import { peerIdFromString } from '@libp2p/peer-id'
 import type { Datastore } from 'interface-datastore'
 import { CATALOG_PROTOCOL } from '../../adapters/libp2p/announce/catalog-exchange.ts'
 import { FOLLOW } from '../../adapters/libp2p/follow/follow-streams.ts'
-import { Admission } from '../../adapters/libp2p/group/admission.ts'
+import { GroupAdmission } from '../../adapters/libp2p/group/admission.ts'
 import { RemovalExchange } from '../../adapters/libp2p/group/removal-exchange.ts'
 import { parseAddress } from '../../adapters/libp2p/host/addresses.ts'
 import { ConnectionGuard } from '../../adapters/libp2p/host/connection-guard.ts'
+import { ConnectionMonitor } from '../../adapters/libp2p/host/connection-monitor.ts'
 import { HostContacts } from '../../adapters/libp2p/host/contacts.ts'
 import { DialPolicy, peerAtEnd } from '../../adapters/libp2p/host/dial-policy.ts'
 import { createHost, type Host, listenAddresses } from '../../adapters/libp2p/host/host.ts'
 import { Libp2pHostView } from '../../adapters/libp2p/host/host-view.ts'
 import { LanDiscovery, lanService } from '../../adapters/libp2p/host/lan-discovery.ts'
-import { LineMonitor } from '../../adapters/libp2p/host/line-monitor.ts'
 import { MovedPeers } from '../../adapters/libp2p/host/moved-peers.ts'
 import { OwnAddresses } from '../../adapters/libp2p/host/own-addresses.ts'
 import { Traffic } from '../../adapters/libp2p/host/traffic.ts'
 import { Protocols } from '../../adapters/libp2p/protocols.ts'
 import { HOP_PROTOCOL, networkOf } from '../../adapters/libp2p/reach/circuits.ts'
+import { NatTraversal } from '../../adapters/libp2p/reach/nat-traversal.ts'
 import type { PeerDialer } from '../../adapters/libp2p/reach/peer-dialer.ts'
-import { Reach } from '../../adapters/libp2p/reach/reach.ts'
-import { SEARCH_PROTOCOL, SearchLinks } from '../../adapters/libp2p/search/search-links.ts'
+import { Libp2pSearchLinks, SEARCH_PROTOCOL } from '../../adapters/libp2p/search/search-links.ts'
 import { SEND_PROTOCOL } from '../../adapters/libp2p/send/send-streams.ts'
 import { FILE_PROTOCOL } from '../../adapters/libp2p/transfer/file-server.ts'
 import { DhtView } from '../../adapters/libp2p/word-index/dht-view.ts'
@@ -33,21 +33,21 @@ import type { PeerKey } from '../../base/ports.ts'
 import type { Access } from '../../node/peers/access.ts'
 import { MAX_NEIGHBOURS } from '../../node/peers/link-rules.ts'
 import { Supervisor } from '../../node/peers/supervisor.ts'
-import type { ReachFacts } from '../../node/reach/reach-view.ts'
+import type { ReachStatus } from '../../node/reach/reach-view.ts'
 import { DEFAULT_RELAY_BYTES, MAX_PUBLIC_NEIGHBOURS } from '../../reach/limits.ts'
-import type { StrikeReason } from '../../search/index.ts'
+import type { SearchStrike } from '../../search/index.ts'
 import { createAccess } from './access.ts'
 import type { Feature } from './feature.ts'
 import { defaultListen, listenWarnings, startHost } from './listening.ts'
-import type { Members } from './members.ts'
+import type { MembersFeature } from './members.ts'
 import type { HostContext } from './node-context.ts'
 
 export interface Network extends Feature {
   /** Undefined in the open network. */
-  members?: Members | undefined
+  members?: MembersFeature | undefined
   /** The sender of an Internet code is reached only through a host of its own. */
   routes: Map<Pick<Host, 'dialProtocol'>, PeerKey>
-  reach: { facts(): ReachFacts }
+  reach: { facts(): ReachStatus }
   host: Host
   /** Connects by the best way there is. */
   dialer: PeerDialer
@@ -56,13 +56,13 @@ export interface Network extends Feature {
   protocols: Protocols
   /** What the host and its services keep. */
   datastore: Datastore
-  links: SearchLinks
+  links: Libp2pSearchLinks
   contacts: HostContacts
   guard: ConnectionGuard
   view: Libp2pHostView
   supervisor: Supervisor
   /** A peer broke the protocol; three times cost it ten minutes. */
-  strike(peer: PeerKey, reason: StrikeReason): void
+  strike(peer: PeerKey, reason: SearchStrike): void
   /** Ends every exchange with peers, and refuses new ones. Connections stay open for the goodbye. */
   withdraw(): Promise<unknown>
   /** After `withdraw`, those that the node had until then. */
@@ -85,8 +85,8 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
   })
   const access: Access = accessParts.access
   const policy = new DialPolicy({ dial, access })
-  const admission = group && new Admission(group)
-  const reach = new Reach({
+  const admission = group && new GroupAdmission(group)
+  const reach = new NatTraversal({
     clock,
     dial,
     bulk: FILE_PROTOCOL,
@@ -129,7 +129,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
     onFailure: ({ protocol, peer, err }) => log.debug({ err }, `${protocol} with ${peer}`)
   })
   const dialer = reach.attach(host, policy, protocols)
-  const links = new SearchLinks({
+  const links = new Libp2pSearchLinks({
     nickname,
     referrals: asker => contacts.referrals(3, asker),
     maxNeighbours: () => maxNeighbours ?? (reach.isPublic() ? MAX_PUBLIC_NEIGHBOURS : MAX_NEIGHBOURS),
@@ -258,7 +258,7 @@ export async function createNetwork(context: HostContext, datastore: Datastore):
         contacts,
         guard,
         movedPeers,
-        new LineMonitor({ host, onDebug: (err, what) => log.debug({ err }, what) }),
+        new ConnectionMonitor({ host, onDebug: (err, what) => log.debug({ err }, what) }),
         reach,
         { start: () => links.start(host, protocols), stop: () => links.stop() }
       ],

@@ -30,7 +30,7 @@ export interface HostContext {
 }
 
 /** What outlives a restart. */
-export interface Lasting {
+export interface LongLivedContext {
   clock: Clock
   folder: DataFolder
   settings: SavedSettings
@@ -46,7 +46,7 @@ export interface Lasting {
   startNode(options: ParsedOptions): Promise<RunningNode>
 }
 
-export interface Run {
+export interface RunContext {
   /** Takes what must be closed after the features have stopped. */
   closing: AsyncDisposableStack
   signal: AbortSignal
@@ -54,7 +54,7 @@ export interface Run {
   listenedOn: readonly string[] | undefined
 }
 
-export interface NodeContext extends HostContext, Lasting, Omit<Run, 'listenedOn'> {
+export interface NodeContext extends HostContext, LongLivedContext, Omit<RunContext, 'listenedOn'> {
   self: PeerKey
   dataFolder: string
   /** Path of a file in the data folder. */

@@ -2,23 +2,23 @@
  * Starts, restarts and stops the parts of a node, one operation at a time.
  */
 
-import { hurryDisks } from '../../adapters/os/disk-gate.ts'
+import { shortenDiskTimeouts } from '../../adapters/os/disk-gate.ts'
 import { firstFailure, isDiskFailure, problemOf, reasonOf, withReason } from '../../base/reasons.ts'
-import { NodeError, nodeStops } from '../../node/api/errors.ts'
+import { NodeError, stoppingError } from '../../node/api/errors.ts'
 import { TaskLanes } from '../../node/timing/task-lanes.ts'
 import { type Feature, startFeatures } from './feature.ts'
 
 /** @param closing - takes what must be closed after the features have stopped */
-export type Build<Parts> = (closing: AsyncDisposableStack, signal: AbortSignal) => Promise<Parts>
+export type BuildParts<Parts> = (closing: AsyncDisposableStack, signal: AbortSignal) => Promise<Parts>
 
 export class NodeRuns<Parts extends { features: readonly Feature[] }> {
-  readonly #build: Build<Parts>
+  readonly #build: BuildParts<Parts>
   readonly #turns = new TaskLanes<'all'>(1)
   #parts: Parts | undefined
   #started: AsyncDisposableStack | undefined
   #failure: NodeError | undefined
 
-  constructor(build: Build<Parts>) {
+  constructor(build: BuildParts<Parts>) {
     this.#build = build
   }
 
@@ -42,7 +42,7 @@ export class NodeRuns<Parts extends { features: readonly Feature[] }> {
     await using starting = new AsyncDisposableStack()
     const parts = await this.#build(starting, stopping.signal)
     await startFeatures(parts.features, starting, stopping.signal)
-    starting.defer(() => stopping.abort(nodeStops()))
+    starting.defer(() => stopping.abort(stoppingError()))
     this.#parts = parts
     this.#started = starting.move()
   }
@@ -53,7 +53,7 @@ export class NodeRuns<Parts extends { features: readonly Feature[] }> {
    */
   async restart(between: (() => Promise<void>) | undefined): Promise<void> {
     await this.#turns.run('all', async () => {
-      if (this.#started === undefined) throw this.#failure ?? nodeStops()
+      if (this.#started === undefined) throw this.#failure ?? stoppingError()
       const errors: unknown[] = []
       try {
         await this.#stop()
@@ -83,7 +83,7 @@ export class NodeRuns<Parts extends { features: readonly Feature[] }> {
   async #stop(): Promise<void> {
     const started = this.#started
     this.#started = undefined
-    using _hurry = hurryDisks()
+    using _hurry = shortenDiskTimeouts()
     await started?.disposeAsync()
   }
 }

@@ -11,7 +11,7 @@ import type { NodeApi, TransferRates } from '../../node/api/api.ts'
 import type { NodeError } from '../../node/api/errors.ts'
 import { badInput } from '../../node/api/errors.ts'
 import type { LoginApi } from '../../node/api/setting-shapes.ts'
-import type { Pledge } from '../../replicas/index.ts'
+import type { StorageQuota } from '../../replicas/index.ts'
 import { MAX_NICKNAME_BYTES } from '../../wire/limits.ts'
 import type { SettingKey, Settings } from './settings.ts'
 
@@ -29,7 +29,7 @@ export interface GroupedOptions {
   /** Limits in bytes/s; null is unlimited. */
   rates: Partial<TransferRates>
   /** Space for replicas of peers on the LAN, of `peers`, and with `forAll` of everyone. */
-  pledge?: (Pledge & { peers: string[] }) | undefined
+  pledge?: (StorageQuota & { peers: string[] }) | undefined
 }
 
 /** Options that are no settings: only a program sets them. */
@@ -115,7 +115,10 @@ export const TEMPORARY = {
 } satisfies Partial<DaemonOptions>
 
 /** Where a second node listens. @param taken - addresses of the node that is running already */
-export function besideListen(listen: string[] | undefined, taken: readonly string[]): string[] | undefined {
+export function secondNodeListen(
+  listen: string[] | undefined,
+  taken: readonly string[]
+): string[] | undefined {
   const freePort = (port: string): string =>
     taken.some(address => address.includes(`${port}/`)) ? '/tcp/0' : port
   return listen?.map(address =>

@@ -2,7 +2,7 @@
  * Wires the listings of other nodes' restricted shares.
  */
 
-import { releasedCidList } from '../../adapters/files/download/restricted-cid-store.ts'
+import { legacyCidList } from '../../adapters/files/download/restricted-cid-store.ts'
 import { RestrictedStreams } from '../../adapters/libp2p/restricted/restricted-streams.ts'
 import { SqliteRestrictedCidStore } from '../../adapters/sqlite/restricted-cid-store.ts'
 import { RestrictedCids } from '../../node/restricted/restricted-cids.ts'
@@ -12,7 +12,7 @@ import type { Feature } from './feature.ts'
 import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
 
-export interface Restricted extends Feature {
+export interface RestrictedFeature extends Feature {
   streams: RestrictedStreams
   listings: RestrictedListings
 }
@@ -22,7 +22,7 @@ export function createRestricted(
   context: NodeContext,
   { host, protocols, access }: Network,
   catalog: CatalogParts
-): Restricted {
+): RestrictedFeature {
   const { inData, log } = context
   const streams = new RestrictedStreams({
     host,
@@ -31,7 +31,7 @@ export function createRestricted(
   })
   const cids = new RestrictedCids({
     store: new SqliteRestrictedCidStore(inData('restricted.db'), context.onCorrupt),
-    released: releasedCidList(inData('restricted.json'), context),
+    released: legacyCidList(inData('restricted.json'), context),
     catalog: catalog.store,
     clock: context.clock,
     onError: err => log.warn({ err }, 'the list of restricted cids was not saved')

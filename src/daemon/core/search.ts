@@ -10,22 +10,22 @@ import { DhtRecords, locateInDht } from '../../adapters/libp2p/word-index/dht-re
 import { IndexExchange } from '../../adapters/libp2p/word-index/index-exchange.ts'
 import { ProviderFinder } from '../../node/download/sources/provider-finder.ts'
 import { ProviderProbe } from '../../node/download/sources/provider-probe.ts'
-import { AnswerCpuBudget } from '../../node/peers/answer-cpu-budget.ts'
+import { ResponseCpuBudget } from '../../node/peers/response-cpu-budget.ts'
 import { ListedRows } from '../../node/search/listed-rows.ts'
 import { Searches } from '../../node/search/searches.ts'
 import { ProviderRecords } from '../../node/word-index/provider-records.ts'
 import { WordIndex } from '../../node/word-index/word-index.ts'
 import type { CatalogParts } from './catalog.ts'
+import type { ContentSources } from './content-sources.ts'
 import type { Feature } from './feature.ts'
 import type { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
-import type { Offers } from './offers.ts'
-import type { Restricted } from './restricted.ts'
+import type { RestrictedFeature } from './restricted.ts'
 
-export interface Search extends Feature {
+export interface SearchFeature extends Feature {
   searches: Searches
   rows: ListedRows
-  answerBudget: AnswerCpuBudget
+  answerBudget: ResponseCpuBudget
   library: LibraryStreams
   /** Asks peers for blocks. */
   client: FileClient
@@ -40,9 +40,9 @@ export function createSearch(
   context: NodeContext,
   network: Network,
   { store, sync: catalog, library: own, kept }: CatalogParts,
-  { listings: restricted }: Restricted,
-  offers: Offers
-): Search {
+  { listings: restricted }: RestrictedFeature,
+  offers: ContentSources
+): SearchFeature {
   const { self, nickname, options, events, clock, random, log } = context
   const { host, dialer, policy, links, guard, strike } = network
   const { dial = true } = options
@@ -60,7 +60,7 @@ export function createSearch(
     protocols: network.protocols
   })
   // Strangers ask the index, neighbours ask for searches: together they take no more of a core than either may alone.
-  const answerBudget = new AnswerCpuBudget(clock.now())
+  const answerBudget = new ResponseCpuBudget(clock.now())
   const index = new WordIndex({
     self,
     nickname,

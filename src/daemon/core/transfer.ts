@@ -9,13 +9,13 @@ import { BlockDigests } from '../../node/holdings/block-digests.ts'
 import { Holdings } from '../../node/holdings/holdings.ts'
 import { knownSources } from '../../node/upload/known-sources.ts'
 import { Uploads } from '../../node/upload/uploads.ts'
+import type { ContentSource } from './content-sources.ts'
 import type { Core } from './core.ts'
 import type { Feature } from './feature.ts'
-import type { Offer } from './offers.ts'
 
 const NO_LIMITS: TransferRates = { upload: null, peerUpload: null, download: null }
 
-export interface Transfer extends Feature {
+export interface TransferFeature extends Feature {
   holdings: Holdings
   reader: DiskReader
   hashPool: HashPool
@@ -31,7 +31,7 @@ export function createTransfer({
   catalog,
   search,
   offers
-}: Omit<Core, 'restricted' | 'transfer' | 'jobs'>): Transfer {
+}: Omit<Core, 'restricted' | 'transfer' | 'jobs'>): TransferFeature {
   const { self, options, events, clock, log } = context
   const { contacts, protocols, access } = network
   const { index, library } = catalog
@@ -62,8 +62,8 @@ export function createTransfer({
     },
     onBegan: upload => events.emit({ type: 'upload:began', ...upload })
   })
-  const partial = (): Offer['partial'] => offers.all(offer => offer.partial)[0]
-  const downloads: NonNullable<Offer['partial']> = {
+  const partial = (): ContentSource['partial'] => offers.all(offer => offer.partial)[0]
+  const downloads: NonNullable<ContentSource['partial']> = {
     find: async (root, asker) => await partial()?.find(root, asker),
     follow: (root, follower) => partial()?.follow(root, follower),
     sourcesOf: root => partial()?.sourcesOf(root) ?? []

@@ -8,12 +8,12 @@ import {
   type ConfiguredShare,
   JsonConfiguredShareStore
 } from '../../adapters/files/share/configured-share-store.ts'
-import { holdsHome, homeNotShared, realOrGiven } from '../../adapters/system/home-folder.ts'
-import { quotable } from '../../base/quotable.ts'
+import { holdsHome, homeFolderWarning, realPathOrOriginal } from '../../adapters/system/home-folder.ts'
 import { problemOf, reasonOf, type Warning } from '../../base/reasons.ts'
+import { shellSafeName } from '../../base/shell-safe-name.ts'
 import { isInside } from '../../node/share/share-refusals.ts'
 import type { Shares } from '../../node/share/shares.ts'
-import { withheldShares } from '../core/group-folder.ts'
+import { withheldShares } from '../core/group-storage.ts'
 import type { NodeContext } from '../core/node-context.ts'
 
 const FILE = 'configured-shares.json'
@@ -46,7 +46,7 @@ export class ConfiguredShares {
     // After an upgrade or damage, any share may have come from the config file.
     const isUnknown = fromFile && !existsSync(this.#context.inData(FILE))
     const byRealPath = new Map<string, string>()
-    for (const path of paths) byRealPath.set(await realOrGiven(path), path)
+    for (const path of paths) byRealPath.set(await realPathOrOriginal(path), path)
     this.#shares.configured = new Set(fromFile ? byRealPath.keys() : [])
 
     // Removals come first: a new path may be inside a removed one.
@@ -89,7 +89,7 @@ export class ConfiguredShares {
     const { protectedHome = '' } = this.#context.options
     const isShared = (): boolean => this.#shares.list().some(share => share.path === real)
     if (await holdsHome(path, protectedHome)) {
-      if (!isShared()) this.#warn(homeNotShared(path), isShared)
+      if (!isShared()) this.#warn(homeFolderWarning(path), isShared)
       return
     }
     const around = await this.#shares.around(path)
@@ -103,7 +103,7 @@ export class ConfiguredShares {
       return
     if (await this.#isWithheld(path, real))
       return this.#warn(
-        `${path} is not shared, because this node has left a group since the path was last shared. To share it in this network: p2pnode share "${quotable(path, 'PATH')}"`,
+        `${path} is not shared, because this node has left a group since the path was last shared. To share it in this network: p2pnode share "${shellSafeName(path, 'PATH')}"`,
         isShared
       )
     await this.#shares.share(path).catch((error: Error) => {

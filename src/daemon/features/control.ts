@@ -9,11 +9,11 @@ import { NodeSummary } from '../../node/node-summary.ts'
 import type { OpenSends } from '../../node/open-sends.ts'
 import { batchPorts } from '../core/batch-ports.ts'
 import type { Feature } from '../core/feature.ts'
-import type { Base } from './downloads.ts'
+import type { FeatureBase } from './downloads.ts'
 
 /** @param features - all others, whose statistics and warnings it reports */
 export function createSummary(
-  { context, network, catalog, search, transfer, targets, disks }: Base,
+  { context, network, catalog, search, transfer, targets, disks }: FeatureBase,
   features: readonly Feature[]
 ): Feature {
   const { dataFolder: data, options, events, node } = context
@@ -43,7 +43,7 @@ export function createSummary(
   return { api: { ...apiOf(summary), events: options => events.follow(options), leave }, services: {} }
 }
 
-export function createSettings({ context, transfer }: Base): Feature {
+export function createSettings({ context, transfer }: FeatureBase): Feature {
   const { settings: saved, options, log, node, signal } = context
   const settings: SettingsApi = {
     list: () => saved.list(options),
@@ -62,7 +62,7 @@ export function createSettings({ context, transfer }: Base): Feature {
   return { api: { settings }, services: {}, warnings: () => saved.warnings() }
 }
 
-export function createGuests(base: Base, more: Pick<GuestPorts, 'wants' | 'guestItems'>): Feature {
+export function createGuests(base: FeatureBase, more: Pick<GuestPorts, 'wants' | 'guestItems'>): Feature {
   const { self, node, options } = base.context
   const ports = {
     ...base,
@@ -82,7 +82,7 @@ export function createGuests(base: Base, more: Pick<GuestPorts, 'wants' | 'guest
 }
 
 /** What the node serves besides its shares. */
-export function createServed({ downloads }: Base, sends: OpenSends, replicas?: ReplicasApi): Feature {
+export function createServed({ downloads }: FeatureBase, sends: OpenSends, replicas?: ReplicasApi): Feature {
   const served: NodeApi['served'] = async () => ({
     sends: sends.list(),
     copies: ((await replicas?.list())?.replicas ?? []).flatMap(({ isOwn, cid, name, size, author }) =>

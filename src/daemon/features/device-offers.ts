@@ -7,14 +7,14 @@ import type { RequestProtocol } from '../../adapters/libp2p/protocols.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import { badInput, hasFault } from '../../node/api/errors.ts'
 import { AcceptedSenders } from '../../node/send/accepted-senders.ts'
+import type { CodeReceiver } from '../../node/send/code-receiver.ts'
 import { IncomingOffers } from '../../node/send/incoming-offers.ts'
-import type { Receiving } from '../../node/send/receiving.ts'
-import type { Device } from '../../node/send/recipient.ts'
+import type { RecipientDevice } from '../../node/send/recipient.ts'
 import type { SendsPorts } from '../../node/send/sends.ts'
 import { MAX_OFFER_FRAME_BYTES } from '../../wire/limits.ts'
 import { decodeOfferMessage, encodeOfferMessage, type OfferMessage } from '../../wire/offer-message.ts'
 import type { Service } from '../core/feature.ts'
-import type { Base } from './downloads.ts'
+import type { FeatureBase } from './downloads.ts'
 
 const OFFER: RequestProtocol<OfferMessage> = {
   id: '/p2pnode/offer/1.0.0',
@@ -25,7 +25,7 @@ const OFFER: RequestProtocol<OfferMessage> = {
   decode: decodeOfferMessage
 }
 
-export function outgoingOfferPorts(base: Base): Pick<SendsPorts, 'devices' | 'obstacle' | 'request'> {
+export function outgoingOfferPorts(base: FeatureBase): Pick<SendsPorts, 'devices' | 'obstacle' | 'request'> {
   const { group, self } = base.context
   const { dialer, protocols } = base.network
   return {
@@ -66,8 +66,8 @@ export function outgoingOfferPorts(base: Base): Pick<SendsPorts, 'devices' | 'ob
 }
 
 export function createIncomingOffers(
-  base: Base,
-  receiving: Receiving
+  base: FeatureBase,
+  receiving: CodeReceiver
 ): { incoming: IncomingOffers; protocol: Service } {
   const { context, network, downloads } = base
   const { inData, clock, random, events, log } = context
@@ -111,11 +111,11 @@ export function createIncomingOffers(
   return { incoming, protocol }
 }
 
-function deviceOf({ network: { links, members } }: Base, peerId: PeerKey): Device {
+function deviceOf({ network: { links, members } }: FeatureBase, peerId: PeerKey): RecipientDevice {
   return { peerId, nickname: links.nickname(peerId) ?? members?.nicknameOf(peerId) ?? null }
 }
 
-function obstacleOf({ context: { group }, network }: Base, peer: PeerKey): string | undefined {
+function obstacleOf({ context: { group }, network }: FeatureBase, peer: PeerKey): string | undefined {
   if (group?.view().isRemoved) return 'this node was removed from the group'
   if (!group?.isMember(peer)) return 'that device was removed from the group'
   return network.access.isBlocked(peer) ? 'that device is blocked; see: p2pnode blocks' : undefined

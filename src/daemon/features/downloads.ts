@@ -3,14 +3,14 @@
  */
 
 import { join } from 'node:path'
-import { addedFolders, DownloadStore, mimeType } from '../../adapters/files/index.ts'
+import { addedFolders, DiskDownloadStore, mimeType } from '../../adapters/files/index.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import { apiOf } from '../../node/api/methods.ts'
 import type { OfflineMember } from '../../node/api/search-shapes.ts'
 import { Downloads } from '../../node/download/downloads.ts'
 import { DownloadBatch } from '../../node/download-batch.ts'
-import { Fetching } from '../../node/fetching.ts'
-import { FolderPlaces } from '../../node/listings/folder-places.ts'
+import { FetchRequests } from '../../node/fetch-requests.ts'
+import { FolderInspector } from '../../node/listings/folder-inspector.ts'
 import { keptContentAt } from '../../node/listings/kept-content.ts'
 import { Lookups } from '../../node/lookups.ts'
 import { PeerRequests } from '../../node/peer-requests.ts'
@@ -22,19 +22,19 @@ import type { Core } from '../core/core.ts'
 import type { Feature } from '../core/feature.ts'
 import { peerOf } from '../core/network.ts'
 import { createListings } from './listings.ts'
-import type { Sharing } from './shares.ts'
+import type { ShareFeature } from './shares.ts'
 import { createThumbnails } from './thumbnails.ts'
 
-export interface Downloading extends Feature {
+export interface DownloadFeature extends Feature {
   downloads: Downloads
-  fetching: Fetching
+  fetching: FetchRequests
   targets: Targets
 }
 
 /** What every further feature may build on. */
-export type Base = Core & Omit<Sharing & Downloading, keyof Feature>
+export type FeatureBase = Core & Omit<ShareFeature & DownloadFeature, keyof Feature>
 
-export function createDownloads(core: Core, sharing: Sharing): Downloading {
+export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeature {
   const { context, network, catalog, search, transfer, offers } = core
   const { self, options, inData, events, clock, random, log, onCorrupt } = context
   const { shares, ledger, placed, reshares, destinations, disks, files } = sharing
@@ -44,7 +44,7 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
   const { reshare = true, temporary } = options
   const isBlocked = (cid: string): boolean => access.isBlocked(cid)
   const onError = (err: unknown): void => log.debug({ err }, 'downloads')
-  const downloadStore = new DownloadStore(inData('downloads'), onCorrupt)
+  const downloadStore = new DiskDownloadStore(inData('downloads'), onCorrupt)
   const downloads: Downloads = new Downloads({
     client,
     files,
@@ -135,7 +135,7 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
   const thumbnails = createThumbnails(core, { listings, downloaded, peerFolders })
   const asking = { targets, peerFolders, onUserWaits: () => transfer.hashPool.giveWay() }
   const folders = { data: context.dataFolder, downloadsFolder: options.downloads }
-  const fetching = new Fetching({
+  const fetching = new FetchRequests({
     ...asking,
     ...folders,
     self,
@@ -146,7 +146,7 @@ export function createDownloads(core: Core, sharing: Sharing): Downloading {
     files,
     mimeOf: mimeType
   })
-  const places = new FolderPlaces({
+  const places = new FolderInspector({
     cache: catalog.others,
     census: () => catalog.sync.census(),
     restrictedProviders: () => core.restricted.listings.providers(),

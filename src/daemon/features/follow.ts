@@ -14,10 +14,10 @@ import { OwnVersions } from '../../node/follow/own-versions.ts'
 import { Recoveries } from '../../node/follow/recoveries.ts'
 import { ChangeSignal } from '../../node/timing/change-signal.ts'
 import type { Feature } from '../core/feature.ts'
-import type { Base } from './downloads.ts'
+import type { FeatureBase } from './downloads.ts'
 
 export function createFollows(
-  base: Base
+  base: FeatureBase
 ): Feature & { follows: Follows; recoveries: Recoveries; links: FollowStreams } {
   const { context, network, shares, downloads, targets } = base
   const { finder } = base.search

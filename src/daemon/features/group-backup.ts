@@ -36,21 +36,21 @@ import { isGroupIdentity, loadIdentity } from '../../adapters/libp2p/host/identi
 import { writeAtomically } from '../../adapters/os/atomic-write.ts'
 import { type SqliteLedgerStore, SqlitePublishedStore } from '../../adapters/sqlite/index.ts'
 import type { PeerKey } from '../../base/ports.ts'
-import { badInput, conflict, listed, NodeError } from '../../node/api/errors.ts'
+import { badInput, conflict, formatPathList, NodeError } from '../../node/api/errors.ts'
 import type { GroupBackup, RestoredGroup, RestoreOptions } from '../../node/api/group-shapes.ts'
 import type { SavedFollow } from '../../node/follow/ports.ts'
 import type { GroupState } from '../../node/group/group-ports.ts'
 import { supersedes } from '../../node/group/internet-option.ts'
 import { Membership } from '../../node/group/membership.ts'
-import { Statements } from '../../node/group/statements.ts'
+import { GroupStatements } from '../../node/group/statements.ts'
 import { subfolderOf } from '../../node/group-folders/folder-directory.ts'
 import type { SavedGroupFolder } from '../../node/group-folders/folder-ports.ts'
-import { listingPaths, pathsListedIn } from '../../node/share/privacy/released-records.ts'
+import { listingPaths, pathsListedIn } from '../../node/share/privacy/legacy-records.ts'
 import { futureRealPath } from '../../node/share/share-lookup.ts'
 import type { PublishedStore, SavedShare } from '../../node/share/share-ports.ts'
 import { isInside, overlapsReal } from '../../node/share/share-refusals.ts'
 import { inData, type StateName } from '../../node/stored-state.ts'
-import { GroupFolder } from '../core/group-folder.ts'
+import { GroupStorage } from '../core/group-storage.ts'
 import type { Log } from '../core/options.ts'
 import { savedNameIn } from '../core/saved-settings.ts'
 import { ledgerStoreIn } from './ledger-store.ts'
@@ -59,7 +59,7 @@ import { ledgerStoreIn } from './ledger-store.ts'
 const MAX_DIALED_MEMBERS = 16
 const MAX_ADDRESSES_PER_MEMBER = 8
 
-const statements = new Statements(GROUP_SEALS)
+const statements = new GroupStatements(GROUP_SEALS)
 
 type Moves = NonNullable<RestoreOptions['moved']>
 
@@ -71,7 +71,7 @@ export interface RestorePlan {
 export class GroupBackups {
   readonly #data: string
   readonly #log: Log
-  readonly #folder: GroupFolder
+  readonly #folder: GroupStorage
   readonly #scanner = new Scanner()
   readonly #files = {
     onCorrupt: (path: string, err: unknown): void =>
@@ -81,7 +81,7 @@ export class GroupBackups {
   constructor(data: string, log: Log) {
     this.#data = data
     this.#log = log
-    this.#folder = new GroupFolder(data)
+    this.#folder = new GroupStorage(data)
   }
 
   /** @param live - of the running node, which may have locked its databases @throws NodeError */
@@ -310,7 +310,7 @@ export class GroupBackups {
       throw new NodeError({
         code: 'conflict',
         field: 'force',
-        message: `restoring changes this node's identity or network, so the node would lose access to its copies of ${listed(names)} (recover your files with: p2pnode replicas --restore DIR, or use another data folder); to proceed anyway, use --force`
+        message: `restoring changes this node's identity or network, so the node would lose access to its copies of ${formatPathList(names)} (recover your files with: p2pnode replicas --restore DIR, or use another data folder); to proceed anyway, use --force`
       })
   }
 
@@ -522,7 +522,7 @@ function checkMoves({ shares, groupFolders = [], follows = [] }: Backup, moved: 
     if (!paths.some(path => below(from, path)))
       throw badInput(
         'moved',
-        `the backup has no share under ${from} (the old path must be absolute); its shares and folders are: ${listed(paths)}`
+        `the backup has no share under ${from} (the old path must be absolute); its shares and folders are: ${formatPathList(paths)}`
       )
 }
 

@@ -12,11 +12,11 @@ import { Roster } from '../../node/group/roster.ts'
 import { GroupFolders } from '../../node/group-folders/group-folders.ts'
 import { InboxReceipts } from '../../node/group-folders/hand-ins.ts'
 import type { Feature } from '../core/feature.ts'
-import type { Base } from './downloads.ts'
+import type { FeatureBase } from './downloads.ts'
 import type { createFollows } from './follow.ts'
 
 export function createGroupFolders(
-  base: Base,
+  base: FeatureBase,
   { follows, links, recoveries }: ReturnType<typeof createFollows>
 ): Feature {
   const { context } = base

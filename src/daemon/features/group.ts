@@ -10,18 +10,18 @@ import {
   hasZone,
   ipOf,
   isCircuit,
-  isPath,
-  isPublicPlace,
+  isPublicDirectAddress,
+  isPunchedPath,
   isWebSocket,
   parseAddress,
-  reachOf
+  scopeOf
 } from '../../adapters/libp2p/host/addresses.ts'
-import { withoutPeer } from '../../adapters/libp2p/host/told-addresses.ts'
+import { withoutPeer } from '../../adapters/libp2p/host/reported-addresses.ts'
 import { probeGroup } from '../../adapters/libp2p/join/probe.ts'
 import { DhtNode } from '../../adapters/libp2p/rendezvous/dht-node.ts'
 import { openDataFolder } from '../../adapters/system/data-folder.ts'
 import type { Problem } from '../../base/reasons.ts'
-import { conflict, nodeStops } from '../../node/api/errors.ts'
+import { conflict, stoppingError } from '../../node/api/errors.ts'
 import type { GroupBackup, RestoredGroup, RestoreOptions } from '../../node/api/group-shapes.ts'
 import { GroupRequests } from '../../node/group/group-requests.ts'
 import { groupTopic } from '../../node/group/internet-option.ts'
@@ -29,12 +29,12 @@ import type { Membership, MembershipChange } from '../../node/group/membership.t
 import { Roster } from '../../node/group/roster.ts'
 import { GroupTrash } from '../../node/group-folders/group-trash.ts'
 import type { Feature } from '../core/feature.ts'
-import { GroupFolder } from '../core/group-folder.ts'
+import { GroupStorage } from '../core/group-storage.ts'
 import { isMemberAddress, openIdentity, statements } from '../core/identity.ts'
 import { dhtNodes } from '../core/members.ts'
 import { type Network, peerOf } from '../core/network.ts'
 import type { Log } from '../core/options.ts'
-import type { Base } from './downloads.ts'
+import type { FeatureBase } from './downloads.ts'
 import { GroupBackups } from './group-backup.ts'
 
 /** How long `join` waits for a neighbour: after a member has answered, and for LAN discovery alone, ms. */
@@ -52,7 +52,7 @@ export async function backUpFolder(
   log: Log
 ): Promise<GroupBackup> {
   const notInGroup = conflict('this data folder is not in a group')
-  if (!(await new GroupFolder(dataFolder).isInGroup())) throw notInGroup
+  if (!(await new GroupStorage(dataFolder).isInGroup())) throw notInGroup
   const data = await openDataFolder(dataFolder)
   try {
     const { privateKey, group } = await openIdentity(data, [], log)
@@ -79,7 +79,7 @@ export async function restoreFolder(
 ): Promise<RestoredGroup> {
   const data = await openDataFolder(dataFolder)
   try {
-    const folder = new GroupFolder(dataFolder)
+    const folder = new GroupStorage(dataFolder)
     // Completed later, it would undo the restore.
     if (folder.isLeaving()) await folder.settle(data, [], log)
     const restored = await (await new GroupBackups(dataFolder, log).plan(path, options)).apply()
@@ -90,7 +90,7 @@ export async function restoreFolder(
   }
 }
 
-export function createGroup(base: Base): Feature & { isChanging(): boolean } {
+export function createGroup(base: FeatureBase): Feature & { isChanging(): boolean } {
   const { context, network, catalog, published, ledgerStore, targets } = base
   const { members } = network
   const { self, nickname, group: membership, privateKey, options, events, log } = context
@@ -105,7 +105,7 @@ export function createGroup(base: Base): Feature & { isChanging(): boolean } {
     ])
     return isReceived
   }
-  const folder = new GroupFolder(context.dataFolder)
+  const folder = new GroupStorage(context.dataFolder)
   const onError = (err: unknown): void => log.debug({ err }, 'group')
   const removal = (): string[] => {
     const group = membership?.view()
@@ -153,7 +153,7 @@ export function createGroup(base: Base): Feature & { isChanging(): boolean } {
       addresses.some(text => {
         const address = parseAddress(text)
         const isOwn = peerOf(text) === self && !isCircuit(address)
-        return reachOf(address) === 'public' && (!isOwn || network.reach.facts().test?.succeeded !== false)
+        return scopeOf(address) === 'public' && (!isOwn || network.reach.facts().test?.succeeded !== false)
       }),
     rendezvous: () => settings.options().rendezvous ?? [],
     checkDht: async nodes => {
@@ -229,7 +229,7 @@ export function createGroup(base: Base): Feature & { isChanging(): boolean } {
   return {
     api: { group: requests, groupTrash },
     on: { group: onChange },
-    services: { protocols: [twins], peers: [{ stop: () => stopped.abort(nodeStops()) }] },
+    services: { protocols: [twins], peers: [{ stop: () => stopped.abort(stoppingError()) }] },
     warnings: () => [
       ...switching(),
       ...removal().map(message => ({ message, reason: 'removed-from-group' as const })),
@@ -257,8 +257,8 @@ async function invitationAddresses({ host, view, contacts }: Network): Promise<s
     if (members.length >= MAX_OTHER_MEMBERS) break
     const [remote, id] = [parseAddress(address), peerIdFromString(peer)]
     const { addresses = [] } = (await host.peerStore.has(id)) ? await host.peerStore.get(id) : {}
-    const dialled = direction === 'outbound' && !isPath(remote) ? [remote] : []
-    const places = [...dialled, ...addresses.map(({ multiaddr }) => multiaddr)].filter(isPublicPlace)
+    const dialled = direction === 'outbound' && !isPunchedPath(remote) ? [remote] : []
+    const places = [...dialled, ...addresses.map(({ multiaddr }) => multiaddr)].filter(isPublicDirectAddress)
     const isServer = places.some(isWebSocket)
     const tcp = places.find(each => !isWebSocket(each) && (isServer || ipOf(each) === ipOf(remote)))
     const usable = [tcp ?? [], places.find(isWebSocket) ?? []].flat()
@@ -268,6 +268,6 @@ async function invitationAddresses({ host, view, contacts }: Network): Promise<s
     .addresses()
     .map(parseAddress)
     .filter(address => !hasZone(address))
-  const outward = own.filter(address => reachOf(address) !== 'loopback')
+  const outward = own.filter(address => scopeOf(address) !== 'loopback')
   return [...members.flat(), ...(outward.some(each => !isWebSocket(each)) ? outward : own).map(String)]
 }

@@ -3,8 +3,8 @@ import { CodeHost } from '../../adapters/libp2p/rendezvous/code-host.ts'
 import { Rendezvous } from '../../adapters/libp2p/rendezvous/rendezvous.ts'
 import { openSendStream } from '../../adapters/libp2p/send/send-streams.ts'
 import { directTls } from '../../adapters/tls/index.ts'
-import { derived } from '../../node/group/internet-option.ts'
-import type { CodeBoard, CodeMeeting } from '../../node/send/send-ports.ts'
+import { deriveKey } from '../../node/group/internet-option.ts'
+import type { CodeAnnouncer, CodeRendezvous } from '../../node/send/send-ports.ts'
 import type { Network } from '../core/network.ts'
 import type { NodeContext } from '../core/node-context.ts'
 
@@ -27,7 +27,7 @@ export class InternetCodes {
   }
 
   /** Only for a node that serves nothing else: anyone who finds the topic can connect. */
-  async openBoard(given: readonly string[] | undefined, signal: AbortSignal): Promise<CodeBoard> {
+  async openBoard(given: readonly string[] | undefined, signal: AbortSignal): Promise<CodeAnnouncer> {
     const nodes = [...(given ?? this.#setting())]
     const { upgrading } = this.#network.host.services
     const rendezvous = this.#boards.use(new Rendezvous({ nodes, upgrading, onDebug: this.#onDebug }))
@@ -38,9 +38,9 @@ export class InternetCodes {
     }
   }
 
-  async meet(topic: Uint8Array, given: readonly string[] | undefined): Promise<CodeMeeting> {
+  async meet(topic: Uint8Array, given: readonly string[] | undefined): Promise<CodeRendezvous> {
     // The same for the same code, because a code is bound to its first receiver, who may resume after a restart.
-    const seed = derived(this.#context.privateKey.raw, `receiver ${Buffer.from(topic).toString('hex')}`)
+    const seed = deriveKey(this.#context.privateKey.raw, `receiver ${Buffer.from(topic).toString('hex')}`)
     const host = await CodeHost.create({
       privateKey: await generateKeyPairFromSeed('Ed25519', seed),
       encrypter: directTls(),

@@ -1,6 +1,6 @@
-import { detectCopy, markOriginal } from '../../adapters/files/common/copy-witness.ts'
+import { detectDataFolderCopy, markOriginal } from '../../adapters/files/common/copy-detection.ts'
 import { diskError } from '../../adapters/files/common/disk-error.ts'
-import { Witness } from '../../adapters/files/common/witness.ts'
+import { LossMarker } from '../../adapters/files/common/loss-marker.ts'
 import { JsonLedger } from '../../adapters/files/index.ts'
 import { SqliteLedgerStore } from '../../adapters/sqlite/index.ts'
 import { hadLedger, storeFormat } from '../../adapters/system/data-format.ts'
@@ -12,7 +12,7 @@ export function ledgerStoreIn(
   data: string,
   onCorrupt: (path: string, error: unknown) => void
 ): SqliteLedgerStore {
-  const witness = Witness.of(inData(data, 'private.db')) as Witness
+  const witness = LossMarker.of(inData(data, 'private.db')) as LossMarker
   let isInFormatFile = false
   const evidence: LedgerEvidence = {
     async expectedCommits() {
@@ -24,9 +24,9 @@ export function ledgerStoreIn(
       if (!isInFormatFile) await storeFormat(data, true)
       isInFormatFile = true
       // From now on, earlier backups lack a commit. A copy keeps its old mark until it is confirmed.
-      if (detectCopy(data) === undefined) markOriginal(data)
+      if (detectDataFolderCopy(data) === undefined) markOriginal(data)
     },
-    detectCopy: () => detectCopy(data),
+    detectCopy: () => detectDataFolderCopy(data),
     markOriginal() {
       try {
         markOriginal(data)

@@ -5,18 +5,18 @@
 import { mimeType, readRange, Scanner } from '../../adapters/files/index.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import type { NodeEvent } from '../../node/api/api.ts'
-import { NodeError, nodeStops, RANDOM_PORTS } from '../../node/api/errors.ts'
+import { NodeError, RANDOM_PORTS, stoppingError } from '../../node/api/errors.ts'
 import { apiOf } from '../../node/api/methods.ts'
 import type { OfflineMember } from '../../node/api/search-shapes.ts'
-import { CopySearch } from '../../node/listings/copy-search.ts'
 import { DownloadedFiles } from '../../node/listings/downloaded-files.ts'
 import { GroupFolderFiles } from '../../node/listings/group-folder-files.ts'
 import { Listings } from '../../node/listings/listings.ts'
+import { LocalCopySearch } from '../../node/listings/local-copy-search.ts'
 import { NewFolders } from '../../node/listings/new-folders.ts'
 import { PeerFolders } from '../../node/listings/peer-folders.ts'
 import type { SourceError } from '../../swarm/index.ts'
 import type { Feature } from '../core/feature.ts'
-import type { Base } from './downloads.ts'
+import type { FeatureBase } from './downloads.ts'
 
 const GROUP_FOLDER_NEWS = new Set<NodeEvent['type']>([
   'follow:updated',
@@ -26,12 +26,12 @@ const GROUP_FOLDER_NEWS = new Set<NodeEvent['type']>([
 
 interface Listed extends Feature {
   listings: Listings
-  downloaded: Pick<DownloadedFiles, 'open'> & Pick<CopySearch, 'matching'>
+  downloaded: Pick<DownloadedFiles, 'open'> & Pick<LocalCopySearch, 'matching'>
   peerFolders: PeerFolders
 }
 
 export function createListings(
-  base: Omit<Base, 'fetching'> & { offlineMember(peer: PeerKey): OfflineMember }
+  base: Omit<FeatureBase, 'fetching'> & { offlineMember(peer: PeerKey): OfflineMember }
 ): Listed {
   const { self, nickname, events, clock, group, log, node } = base.context
   const { contacts, access } = base.network
@@ -41,7 +41,7 @@ export function createListings(
   const onError = (err: unknown): void => log.debug({ err }, 'listing of local files')
   const local = { ...base, mimeOf: mimeType, clock, stopped: stopping.signal, onError }
   const downloaded = new DownloadedFiles(local)
-  const copies = new CopySearch(local)
+  const copies = new LocalCopySearch(local)
   const grouped = new GroupFolderFiles({
     ...local,
     self: { peerId: self, name: nickname },
@@ -135,7 +135,7 @@ export function createListings(
     services: {
       work: [
         listings,
-        { start: signal => events.listen(forgetChanged, signal), stop: () => stopping.abort(nodeStops()) }
+        { start: signal => events.listen(forgetChanged, signal), stop: () => stopping.abort(stoppingError()) }
       ]
     }
   }

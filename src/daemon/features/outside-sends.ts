@@ -3,10 +3,10 @@
  */
 import { scratchFolder } from '../../adapters/system/scratch-folder.ts'
 import type { SendEvent, SendRequest } from '../../node/api/api.ts'
-import { badInput, nodeStops } from '../../node/api/errors.ts'
+import { badInput, stoppingError } from '../../node/api/errors.ts'
 import type { Network } from '../core/network.ts'
 import type { NodeContext } from '../core/node-context.ts'
-import { besideListen, type ParsedOptions, type RunningNode, TEMPORARY } from '../core/options.ts'
+import { type ParsedOptions, type RunningNode, secondNodeListen, TEMPORARY } from '../core/options.ts'
 
 /** Such a node meets only those who find it through the DHT, and tells them no name. */
 const INTERNET_ONLY: Partial<ParsedOptions> = {
@@ -32,7 +32,7 @@ export class OutsideSends {
   }
 
   async stop(): Promise<void> {
-    this.#stopping.abort(nodeStops())
+    this.#stopping.abort(stoppingError())
     await Promise.all([...this.#closers].map(close => close()))
   }
 
@@ -90,7 +90,7 @@ export class OutsideSends {
         data: folder.path,
         mainData: options.mainData ?? dataFolder,
         name: nickname,
-        listen: besideListen(options.listen, this.#network.view.addresses()),
+        listen: secondNodeListen(options.listen, this.#network.view.addresses()),
         announce: [],
         // Saved settings must not override these.
         fixedBy: { ...options.fixedBy, name: 'send', bootstrap: 'send', rendezvous: 'send' },

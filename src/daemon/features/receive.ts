@@ -18,11 +18,11 @@ import { Drops } from '../../node/receive/drops.ts'
 import { IncomingFiles } from '../../node/receive/incoming-files.ts'
 import { Receives } from '../../node/receive/receives.ts'
 import type { Feature } from '../core/feature.ts'
-import type { Base } from './downloads.ts'
+import type { FeatureBase } from './downloads.ts'
 import { lanAddress } from './send.ts'
 
 export function createReceive(
-  { context, network: { view }, disks, ledger, shares, transfer: { holdings } }: Base,
+  { context, network: { view }, disks, ledger, shares, transfer: { holdings } }: FeatureBase,
   arrivals: Arrivals,
   groupFolders: GroupFoldersApi | undefined
 ): Feature & { drops: Feature & { incoming: IncomingFiles; guestItems: GuestItems } } {

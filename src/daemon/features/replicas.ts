@@ -5,7 +5,7 @@
 import { createHmac } from 'node:crypto'
 import { readdir } from 'node:fs/promises'
 import {
-  DiskCopyFolders,
+  DiskReplicaFolders,
   JsonReplicaStore,
   JsonTombstoneStore,
   mimeType,
@@ -16,18 +16,18 @@ import { EnvelopeSeal, REPLICA_ORDER, REPLICA_REVOCATION } from '../../adapters/
 import { ReplicaStreams } from '../../adapters/libp2p/replicas/replica-streams.ts'
 import type { IncomingFiles } from '../../node/receive/incoming-files.ts'
 import { BlockProofs } from '../../node/replicas/block-proofs.ts'
-import { HeldCopies } from '../../node/replicas/copy-files.ts'
 import { EncryptedCopies } from '../../node/replicas/encrypted-copies.ts'
-import { Originals } from '../../node/replicas/originals.ts'
+import { OriginalFiles } from '../../node/replicas/original-files.ts'
 import { ReplicaEntries } from '../../node/replicas/replica-entries.ts'
 import { ReplicaRequests } from '../../node/replicas/replica-requests.ts'
-import { Replicas } from '../../node/replicas/replicas.ts'
+import { ReplicaService } from '../../node/replicas/replica-service.ts'
+import { ReplicaStorage } from '../../node/replicas/replica-storage.ts'
 import { REPLICA_DEFAULTS } from '../../replicas/index.ts'
 import { PATH_ID_BYTES } from '../../wire/limits.ts'
 import type { Feature } from '../core/feature.ts'
-import type { Base } from './downloads.ts'
+import type { FeatureBase } from './downloads.ts'
 
-export function createReplicas(base: Base, added: IncomingFiles): Feature {
+export function createReplicas(base: FeatureBase, added: IncomingFiles): Feature {
   const { context, network, catalog, search, transfer, shares, downloads, targets } = base
   const { self, privateKey, events, options, inData, clock, random, log, onCorrupt } = context
   const { host, dialer, contacts, links, protocols, access } = network
@@ -37,8 +37,8 @@ export function createReplicas(base: Base, added: IncomingFiles): Feature {
   const scanner = new Scanner()
   const proofs = new BlockProofs({ clock, client: search.client, own, self, random, onDebug })
   const entries = new ReplicaEntries(catalog.index, mimeType, onError)
-  const copies = new HeldCopies({
-    disk: new DiskCopyFolders(inData('replicas'), self),
+  const copies = new ReplicaStorage({
+    disk: new DiskReplicaFolders(inData('replicas'), self),
     reserveMs: options.replicaTimes?.reserveMs ?? REPLICA_DEFAULTS.reserveMs,
     downloads,
     holdings: own,
@@ -49,7 +49,7 @@ export function createReplicas(base: Base, added: IncomingFiles): Feature {
     entries,
     onError
   })
-  const replicas = new Replicas({
+  const replicas = new ReplicaService({
     self,
     links: new ReplicaStreams({ host, dialer, contacts, protocols, access }),
     isBlocked: id => access.isBlocked(id),
@@ -77,7 +77,7 @@ export function createReplicas(base: Base, added: IncomingFiles): Feature {
     onError,
     onDebug
   })
-  const originals = new Originals({
+  const originals = new OriginalFiles({
     self,
     own,
     shares,

@@ -5,23 +5,23 @@
 import { rm } from 'node:fs/promises'
 import { basename } from 'node:path'
 import { mimeType, Scanner } from '../../adapters/files/index.ts'
-import { webDoor } from '../../adapters/http/index.ts'
+import { webSendServer } from '../../adapters/http/index.ts'
 import { interfaces, ipOf, isLan, parseAddress } from '../../adapters/libp2p/host/addresses.ts'
 import { SendStreams } from '../../adapters/libp2p/send/send-streams.ts'
 import { scratchFolder } from '../../adapters/system/scratch-folder.ts'
 import { OpenSends } from '../../node/open-sends.ts'
 import { isLocalOnly, unreachedBootstrap } from '../../node/reach/reach-view.ts'
-import { Receiving } from '../../node/send/receiving.ts'
+import { CodeReceiver } from '../../node/send/code-receiver.ts'
 import { Sends } from '../../node/send/sends.ts'
 import { checkedTarget } from '../../node/targets.ts'
 import { ChangeSignal } from '../../node/timing/change-signal.ts'
 import type { Feature } from '../core/feature.ts'
 import { createIncomingOffers, outgoingOfferPorts } from './device-offers.ts'
-import type { Base } from './downloads.ts'
+import type { FeatureBase } from './downloads.ts'
 import { InternetCodes } from './internet-codes.ts'
 import { OutsideSends } from './outside-sends.ts'
 
-export function createSend(base: Base): Feature & { open: OpenSends } {
+export function createSend(base: FeatureBase): Feature & { open: OpenSends } {
   const { context, network, search, transfer, downloads, fetching, offers } = base
   const { finder } = search
   const { hashPool, holdings } = transfer
@@ -40,7 +40,7 @@ export function createSend(base: Base): Feature & { open: OpenSends } {
     nickname,
     nicknameOf,
     links: streams,
-    web: webDoor(() => lanAddress(view.addresses())),
+    web: webSendServer(() => lanAddress(view.addresses())),
     openBoard: (nodes, signal) => internet.openBoard(nodes, signal),
     isLocalOnly: () => isLocalOnly(network.reach.facts()),
     scanner: new Scanner(),
@@ -52,7 +52,7 @@ export function createSend(base: Base): Feature & { open: OpenSends } {
     clock,
     random
   })
-  const receiving = new Receiving({
+  const receiving = new CodeReceiver({
     self,
     links: streams,
     sends,

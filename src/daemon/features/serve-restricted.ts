@@ -1,7 +1,7 @@
 import { AudienceNotices } from '../../node/restricted/audience-notices.ts'
-import { ListingAnswers } from '../../node/restricted/listing-answers.ts'
+import { ListingResponder } from '../../node/restricted/listing-responder.ts'
 import type { Feature } from '../core/feature.ts'
-import type { Base } from './downloads.ts'
+import type { FeatureBase } from './downloads.ts'
 
 /** Lists this node's restricted shares to their audiences. */
 export function serveRestricted({
@@ -11,11 +11,11 @@ export function serveRestricted({
   shares,
   search,
   catalog: { library }
-}: Base): Feature {
+}: FeatureBase): Feature {
   const { events, clock, log } = context
   const { host, access } = network
   const onError = (err: unknown): void => log.debug({ err }, 'restricted shares')
-  const answers = new ListingAnswers({ library, budget: search.answerBudget, clock })
+  const answers = new ListingResponder({ library, budget: search.answerBudget, clock })
   streams.serve(
     (...request) => answers.answer(...request),
     peer => library.listing({ peer }, true)

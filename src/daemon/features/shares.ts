@@ -26,13 +26,13 @@ import { PrivateLedger } from '../../node/share/privacy/private-ledger.ts'
 import { ShareList } from '../../node/share/share-list.ts'
 import type { SharePorts } from '../../node/share/share-ports.ts'
 import { containsReal } from '../../node/share/share-refusals.ts'
-import { sumsOf, troublesOf, withheldOf } from '../../node/share/share-summary.ts'
+import { problemsOf, sumsOf, withheldOf } from '../../node/share/share-summary.ts'
 import { Shares } from '../../node/share/shares.ts'
 import type { Core } from '../core/core.ts'
 import type { Feature } from '../core/feature.ts'
 import { ledgerStoreIn } from './ledger-store.ts'
 
-export interface Sharing extends Feature {
+export interface ShareFeature extends Feature {
   shares: Shares
   reshares: Reshares
   monitors: CopyMonitors
@@ -46,7 +46,7 @@ export interface Sharing extends Feature {
   folders: JsonFolderStore
 }
 
-export function createShares({ context, network, catalog, search, transfer, offers }: Core): Sharing {
+export function createShares({ context, network, catalog, search, transfer, offers }: Core): ShareFeature {
   const { dataFolder, options, inData, events, clock, random, log, onCorrupt } = context
   const { holdings, hashPool } = transfer
   const { index, library } = catalog
@@ -177,7 +177,7 @@ export function createShares({ context, network, catalog, search, transfer, offe
     stats: () => ({ shares: sumsOf(shares.list()), tags: tagPorts.reader.counts.toJSON() }),
     warnings() {
       const all = shares.list()
-      return [...ledger.warnings(), ...shares.warnings(), ...troublesOf(all), ...withheldOf(all)]
+      return [...ledger.warnings(), ...shares.warnings(), ...problemsOf(all), ...withheldOf(all)]
     }
   }
 }

@@ -3,7 +3,7 @@
  */
 
 import { DiskThumbnailCache, mimeType, ThumbnailProcess } from '../../adapters/files/index.ts'
-import { nodeStops } from '../../node/api/errors.ts'
+import { stoppingError } from '../../node/api/errors.ts'
 import { apiOf } from '../../node/api/methods.ts'
 import { ThumbnailMaker } from '../../node/thumbnails/thumbnail-maker.ts'
 import { ThumbnailQueue } from '../../node/thumbnails/thumbnail-queue.ts'
@@ -42,7 +42,7 @@ export function createThumbnails(
     start: () => search.library.serveThumbnails((...request) => thumbnails.answer(...request)),
     stop: () => {
       search.library.serveThumbnails(undefined)
-      stopping.abort(nodeStops())
+      stopping.abort(stoppingError())
       decoder.stop()
     }
   }

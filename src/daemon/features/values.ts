@@ -4,14 +4,14 @@
 
 import { JsonValueStore } from '../../adapters/files/index.ts'
 import { Ed25519Seal } from '../../adapters/libp2p/announce/statement-seal.ts'
-import { AggregateLinks } from '../../adapters/libp2p/values/aggregate-links.ts'
+import { Libp2pAggregateLinks } from '../../adapters/libp2p/values/aggregate-links.ts'
 import { refuseSecrets } from '../../node/secrets.ts'
-import { Aggregates, factFigure } from '../../node/values/aggregates.ts'
+import { Aggregates, builtInSummary } from '../../node/values/aggregates.ts'
 import { Values } from '../../node/values/values.ts'
 import type { Feature } from '../core/feature.ts'
-import type { Base } from './downloads.ts'
+import type { FeatureBase } from './downloads.ts'
 
-export function createValues({ context, network, shares }: Base): Feature {
+export function createValues({ context, network, shares }: FeatureBase): Feature {
   const { self, options, privateKey, inData, clock, random, log, onCorrupt } = context
   const values = new Values({
     store: new JsonValueStore(inData('values.json'), { onCorrupt }),
@@ -21,13 +21,13 @@ export function createValues({ context, network, shares }: Base): Feature {
   const links =
     options.aggregate === false
       ? undefined
-      : new AggregateLinks({ host, protocols, neighbours, log: message => log.debug(message) })
+      : new Libp2pAggregateLinks({ host, protocols, neighbours, log: message => log.debug(message) })
   const aggregates = new Aggregates({
     self,
     neighbours,
     links,
     seal: new Ed25519Seal(privateKey),
-    figure: name => factFigure(name, () => shares.content.totals()) ?? values.figure(name),
+    figure: name => builtInSummary(name, () => shares.content.totals()) ?? values.figure(name),
     clock,
     random
   })

@@ -5,7 +5,7 @@
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import { JsonWantStore } from '../../adapters/files/index.ts'
 import type { PeerKey } from '../../base/ports.ts'
-import { matches, matchingOffers, type Offer, type ParsedQuery } from '../../catalog/index.ts'
+import { matches, matchingEntries, type ParsedQuery, type ProviderEntry } from '../../catalog/index.ts'
 import { PeerTasks } from '../../node/restricted/peer-tasks.ts'
 import { withoutLink } from '../../node/search/search-request.ts'
 import { WantCoverage } from '../../node/search/want-coverage.ts'
@@ -16,7 +16,7 @@ import { Wants } from '../../node/search/wants.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Feature } from '../core/feature.ts'
 import { temporaryNode } from '../core/temporary-node.ts'
-import type { Base } from './downloads.ts'
+import type { FeatureBase } from './downloads.ts'
 
 export function createWants({
   context,
@@ -24,7 +24,7 @@ export function createWants({
   catalog,
   search: { searches },
   restricted
-}: Base): Feature & { wants: Wants } {
+}: FeatureBase): Feature & { wants: Wants } {
   const { links, access } = network
   const { streams, listings } = restricted
   const { self, inData, events, clock, random, log, onCorrupt, gated, signal } = context
@@ -67,11 +67,11 @@ export function createWants({
       onError
     })
   })
-  const searchKnown = async (query: ParsedQuery, limit: number): Promise<Offer[]> => {
-    const offers: Offer[] = []
+  const searchKnown = async (query: ParsedQuery, limit: number): Promise<ProviderEntry[]> => {
+    const offers: ProviderEntry[] = []
     for (const provider of catalog.sync.providers()) {
       if (offers.length === limit || catalog.store.count(provider) === 0) continue
-      offers.push(...matchingOffers(catalog.store, query, { limit: limit - offers.length, provider }).offers)
+      offers.push(...matchingEntries(catalog.store, query, { limit: limit - offers.length, provider }).offers)
       await yieldToOthers()
     }
     // What a search has just shown, of providers for which the cache cannot answer.

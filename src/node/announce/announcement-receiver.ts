@@ -6,7 +6,7 @@ import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import { Counters } from '../../base/counters.ts'
 import { PeerBuckets } from '../../base/peer-buckets.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
-import { unless } from '../../base/unless.ts'
+import { tryOrUndefined } from '../../base/try-or-undefined.ts'
 import {
   AnnounceBudget,
   type HeadOpener,
@@ -93,7 +93,7 @@ export class AnnouncementReceiver {
       return this.#count('announcement-over-rate', 'unread')
     }
     if (bytes.length > MAX_ANNOUNCEMENT_BYTES) return this.#count('announcement-too-long', 'reject')
-    const announcement = unless(WireError, () => decodeAnnouncement(bytes))
+    const announcement = tryOrUndefined(WireError, () => decodeAnnouncement(bytes))
     if (announcement == null) return this.#count('announcement-malformed', 'reject')
     const opened = await opener.open(announcement.head)
     if (opened.kind === 'bad') return this.#count(`announcement-${opened.reason}`, 'reject')

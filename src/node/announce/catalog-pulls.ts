@@ -6,7 +6,7 @@
 import { backoffMs } from '../../base/backoff.ts'
 import { Counters } from '../../base/counters.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
-import type { CatalogLinks, HeadOpener, KnownCatalog, Wanted } from '../../catalog/index.ts'
+import type { CatalogLinks, HeadOpener, KnownCatalog, PendingPull } from '../../catalog/index.ts'
 import type { SignedHead } from '../../wire/head.ts'
 import { MAX_SINGLE_PAGES } from '../../wire/limits.ts'
 import { pageHash, pagesRoot } from '../../wire/page.ts'
@@ -157,11 +157,11 @@ export class CatalogPulls {
   }
 
   /** A page needs no list: the head's root covers its hash. An older teller ignores `single`, and sends no page. */
-  async #pullBatch(teller: PeerKey, batch: readonly Wanted[]): Promise<void> {
+  async #pullBatch(teller: PeerKey, batch: readonly PendingPull[]): Promise<void> {
     const { known, links, onChange } = this.#init
     const hex = (bytes: Uint8Array = new Uint8Array()): string => Buffer.from(bytes).toString('hex')
     const byRoot = Map.groupBy(batch, ({ provider }) => hex(known.head(provider)?.head.pagesRoot))
-    const single = [...byRoot.values()].map(([first]) => (first as Wanted).provider)
+    const single = [...byRoot.values()].map(([first]) => (first as PendingPull).provider)
     // The message must name a page, and no page has a root as its hash.
     const request = { provider: single[0] as PeerKey, hashes: [...byRoot.keys().take(1)], single }
     using limit = timeLimit(this.#init.clock, BATCH_TIMEOUT_MS, this.#signal)
@@ -181,7 +181,7 @@ export class CatalogPulls {
     }
   }
 
-  async #run(want: Wanted): Promise<void> {
+  async #run(want: PendingPull): Promise<void> {
     const { provider } = want
     const { clock, onChange, onError } = this.#init
     let outcome: PullOutcome = 'failed'
@@ -203,7 +203,7 @@ export class CatalogPulls {
     if (!this.#signal.aborted) this.#pump.within(Math.min(CHOICE_PAUSE * this.#choiceMs, MAX_CHOICE_PAUSE_MS))
   }
 
-  async #pull(want: Wanted): Promise<PullOutcome> {
+  async #pull(want: PendingPull): Promise<PullOutcome> {
     using limit = timeLimit(this.#init.clock, PULL_TIMEOUT_MS, this.#signal)
     for (const teller of want.tellers) {
       if (this.#isOutdated(want)) return 'outdated'
@@ -223,7 +223,7 @@ export class CatalogPulls {
     return this.#isOutdated(want) ? 'outdated' : 'failed'
   }
 
-  async #pullFrom(teller: PeerKey, want: Wanted, signal: AbortSignal): Promise<PullOutcome> {
+  async #pullFrom(teller: PeerKey, want: PendingPull, signal: AbortSignal): Promise<PullOutcome> {
     const listed = await this.#pullList(teller, want, signal)
     if (listed.kind !== 'pull') return listed.kind
     for (let i = 0; i < listed.missing.length; i += PAGES_PER_REQUEST) {
@@ -245,7 +245,7 @@ export class CatalogPulls {
 
   async #pullList(
     teller: PeerKey,
-    { provider, seq }: Wanted,
+    { provider, seq }: PendingPull,
     signal: AbortSignal
   ): Promise<{ kind: 'pull'; missing: string[] } | { kind: PullOutcome }> {
     const { known, opener, links } = this.#init
@@ -290,7 +290,7 @@ export class CatalogPulls {
     else this.#asked.delete(teller)
   }
 
-  #isOutdated({ provider, seq }: Wanted): boolean {
+  #isOutdated({ provider, seq }: PendingPull): boolean {
     return this.#init.known.head(provider)?.head.seq !== seq || this.#init.known.hasAllOf(provider)
   }
 }

@@ -10,7 +10,7 @@ import {
   type KeptCatalogInit,
   type KeptStore,
   type KnownCatalog,
-  type Wanted
+  type PendingPull
 } from '../../catalog/index.ts'
 import type { CatalogMessage } from '../../wire/catalog-message.ts'
 import type { SignedHead } from '../../wire/head.ts'
@@ -18,8 +18,8 @@ import { MAX_HEADS_PER_FRAME } from '../../wire/limits.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import type { CatalogAnswers } from './catalog-answers.ts'
 import { CatalogPulls } from './catalog-pulls.ts'
+import type { CatalogResponder } from './catalog-responder.ts'
 
 /** An entry with its indexes, on the disk. */
 const ENTRY_BYTES = 700
@@ -30,7 +30,7 @@ const PUSH_TIMEOUT_MS = 10_000
 /** How often expired lists and the free space are checked. */
 const SWEEP_MS = 10_000
 
-export interface KeptPorts extends Pick<KeptCatalogInit, 'isMember' | 'limits'> {
+export interface KeptListsPorts extends Pick<KeptCatalogInit, 'isMember' | 'limits'> {
   store: KeptStore
   heads: { load(): Promise<Uint8Array[]>; save(envelopes: Uint8Array[]): Promise<void> }
   /** The entries of a provider have changed. */
@@ -39,11 +39,11 @@ export interface KeptPorts extends Pick<KeptCatalogInit, 'isMember' | 'limits'> 
   limitHeapGrowth?(): Disposable
 }
 
-export interface KeptListsInit extends KeptPorts {
+export interface KeptListsInit extends KeptListsPorts {
   self: PeerKey
   /** The cache of the online providers. Pages that it has are not pulled a second time. */
   known: KnownCatalog
-  answers(): CatalogAnswers
+  answers(): CatalogResponder
   opener: HeadOpener
   links: CatalogLinks
   clock: Clock
@@ -188,7 +188,7 @@ export class KeptLists {
     this.#pushing.within(PUSH_MS)
   }
 
-  *#wanted(skip: Parameters<KeptCatalog['wanted']>[0]): Generator<Wanted> {
+  *#wanted(skip: Parameters<KeptCatalog['wanted']>[0]): Generator<PendingPull> {
     const { self, known } = this.#init
     let pulled: Set<PeerKey> | undefined
     for (const want of this.catalog.wanted()) {

@@ -72,9 +72,9 @@ export type {
   CoverageTotals as Coverage,
   Gap,
   GapReason,
-  Row as Hit,
+  HitRow as Hit,
   RowProvider as Provider,
-  Stage as SearchStage,
+  SearchStage,
   StageReport
 } from '../../search/index.ts'
 export type { Visit } from '../../wire/search-message.ts'

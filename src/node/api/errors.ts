@@ -100,7 +100,7 @@ export function isDiskPause(error: unknown): boolean {
 }
 
 /** Why everything under way ends when the node does. */
-export function nodeStops(): NodeError {
+export function stoppingError(): NodeError {
   return new NodeError({ code: 'stopping', message: 'the node is stopping' })
 }
 
@@ -115,7 +115,7 @@ export function nodeStops(): NodeError {
  * - `relay-used-up`: the relay between them and us passes on no more today
  * - `random-ports`: they were found through the DHT, but the routers of both sides use random ports
  */
-export type SourceTrouble =
+export type NoSourceReason =
   | 'lied'
   | 'refused'
   | 'not-dialled'
@@ -139,7 +139,7 @@ export const RANDOM_PORTS =
   'both sides are behind routers that use random ports, which prevents a direct connection; move one side to another network, or connect both to a node with a public address'
 
 /** @param who - one who has it */
-export function noSource(name: string, trouble: SourceTrouble, who = 'somebody'): NodeError {
+export function noSource(name: string, trouble: NoSourceReason, who = 'somebody'): NodeError {
   if (trouble === 'lied') return badContent(`every source of ${name} sent corrupt data`, 'corrupt-sources')
   const messages = {
     refused: `${name} has changed or is not shared with you; search for it again`,
@@ -158,7 +158,7 @@ export function blockedContent(name: string): NodeError {
 }
 
 /** Where a file is to be read, and the cid is that of a folder. */
-export function onlyFiles(cid: string): NodeError {
+export function notAFileError(cid: string): NodeError {
   const message = `${cid} is a folder, and only files can be read`
   return badInput('target', message)
 }
@@ -166,7 +166,7 @@ export function onlyFiles(cid: string): NodeError {
 /** Paths spelled out in one message; the rest are counted. */
 const MAX_LISTED = 50
 
-export function listed(paths: readonly string[], total = paths.length): string {
+export function formatPathList(paths: readonly string[], total = paths.length): string {
   const shown = paths.slice(0, MAX_LISTED)
   return shown.join(', ') + (total > shown.length ? ` and ${total - shown.length} more` : '')
 }

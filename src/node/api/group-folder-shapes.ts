@@ -21,7 +21,7 @@ const placeSchema = z.strictObject({
     .optional()
     .meta({ description: "share the files that are already in this device's subfolder" })
 })
-export type GroupFolderPlace = z.infer<typeof placeSchema>
+export type GroupFolderLocation = z.infer<typeof placeSchema>
 
 export const groupFolderCreateSchema = placeSchema.extend({
   name: groupLabelSchema.shape.label,
@@ -105,9 +105,9 @@ export interface GroupFoldersApi {
   /** Those that this device has joined or could join. Empty outside a group. */
   list(): Promise<GroupFolder[]>
   /** Announces a folder, and joins it. @throws as `join` */
-  create(name: string, options?: GroupFolderPlace & { inbox?: boolean | undefined }): Promise<GroupFolder>
+  create(name: string, options?: GroupFolderLocation & { inbox?: boolean | undefined }): Promise<GroupFolder>
   /** @throws NodeError `conflict` with the reason `existing-files` unless `yes` is set */
-  join(folder: string, options?: GroupFolderPlace): Promise<GroupFolder>
+  join(folder: string, options?: GroupFolderLocation): Promise<GroupFolder>
   /** Stops sharing and receiving. All files stay. Resolves with the folder as it was. */
   leave(folder: string): Promise<GroupFolder>
   /** Moves strays into this device's subfolder, which shares them. Nothing is overwritten. */

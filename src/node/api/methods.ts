@@ -5,19 +5,19 @@
 import type { NodeApi } from './api.ts'
 import {
   type EventOf,
+  type GateRule,
   OPERATIONS,
   type Operation,
   type OperationName,
-  type Output,
-  type Parsed,
-  type Rule,
-  type With
+  type OperationOutput,
+  type OperationsWith,
+  type Parsed
 } from './operations.ts'
 
 export interface Method {
   /** Such as `share` or `group.create`. */
   name: string
-  rule: Rule
+  rule: GateRule
   route?: OperationName
 }
 
@@ -80,14 +80,14 @@ type Argument<Name extends OperationName, Sources extends unknown[]> = {
   [I in keyof Sources]: At<Request<Name>, Sources[I]>
 }
 type Value<Name extends OperationName> = Table[Name] extends { list: infer Key }
-  ? At<Output<Name>, Key>
-  : Output<Name>
+  ? At<OperationOutput<Name>, Key>
+  : OperationOutput<Name>
 type Result<Name extends OperationName, Of> = Of extends `stream${string}`
   ? AsyncIterable<EventOf<Name>>
   : Of extends `wait${string}`
     ? Promise<Value<Name>>
     : Value<Name>
-type Misfit<Name extends With<'call'>> = Name extends unknown
+type Misfit<Name extends OperationsWith<'call'>> = Name extends unknown
   ? Table[Name]['call'] extends readonly [infer Of, infer Path, ...infer Sources]
     ? At<NodeApi, Path> extends (...args: Argument<Name, Sources>) => Result<Name, Of>
       ? never
@@ -97,14 +97,14 @@ type Misfit<Name extends With<'call'>> = Name extends unknown
 
 export type MethodName = Exclude<Names<NodeApi>, 'asGuest' | 'leave'>
 type Declared =
-  | Table[With<'call'>]['call'][1]
-  | Table[With<'handled'>]['handled'][1]
+  | Table[OperationsWith<'call'>]['call'][1]
+  | Table[OperationsWith<'handled'>]['handled'][1]
   | (typeof WITHOUT_ROUTE)[number]['name']
 type None<Found extends never> = Found
 
 /** The compiler's error names the row or method. */
-export type Checked = [
-  None<Misfit<With<'call'>>>,
+export type OperationsTypeCheck = [
+  None<Misfit<OperationsWith<'call'>>>,
   None<Exclude<MethodName, Declared>>,
   None<Exclude<Declared, MethodName>>
 ]

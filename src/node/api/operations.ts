@@ -44,19 +44,19 @@ import * as shapes from './shapes.ts'
  * - `reveals`: tells peers a name, a cid or content, or adds to what they can see. It is refused during a change of network,
  *   because timing alone would decide which network learns it
  */
-export type Rule = 'read' | `${'now' | 'wait' | 'stream'}${'' | ', reveals'}`
+export type GateRule = 'read' | `${'now' | 'wait' | 'stream'}${'' | ', reveals'}`
 
 /** Where an argument comes from: a part of the request, one field of it, or the caller's signal and terminal. */
-export type Source = 'options' | `${'params' | 'query' | 'body'}${'' | `.${string}`}`
+export type ArgumentSource = 'options' | `${'params' | 'query' | 'body'}${'' | `.${string}`}`
 
-export type Call = readonly [rule: Rule, method: string, ...sources: Source[]]
+export type MethodCall = readonly [rule: GateRule, method: string, ...sources: ArgumentSource[]]
 
 export interface Operation {
   summary: string
   /** The method of `NodeApi` whose result is the response. */
-  call?: Call
+  call?: MethodCall
   /** The same for an operation whose handler is written by hand. Its sources are needed only by the test network. */
-  handled?: Call
+  handled?: MethodCall
   /** The method returns an array, and the response has it under this key. */
   list?: string
   /** The least role that may call it; `admin` by default. */
@@ -866,7 +866,7 @@ type Part = 'params' | 'query' | 'body' | 'output' | 'events'
 export type OperationName = keyof Table
 
 /** The operations that have a part. */
-export type With<P extends Part | 'isUpload' | 'call' | 'handled'> = {
+export type OperationsWith<P extends Part | 'isUpload' | 'call' | 'handled'> = {
   [Name in OperationName]: P extends keyof Table[Name] ? Name : never
 }[OperationName]
 
@@ -877,7 +877,7 @@ export type Parsed<Name extends OperationName, P extends Part> = Name extends un
     : never
   : never
 
-export type Output<Name extends OperationName> = Parsed<Name, 'output'>
+export type OperationOutput<Name extends OperationName> = Parsed<Name, 'output'>
 export type EventOf<Name extends OperationName> = Parsed<Name, 'events'>
 
 /** One field of a call: absent when the operation has no such part, and optional when an empty one is valid. */
@@ -888,7 +888,7 @@ type Field<Key extends string, Value> = [Value] extends [never]
     : { [K in Key]: Value }
 
 /** What a client passes to an operation. */
-export type Input<Name extends OperationName> = Field<'params', Parsed<Name, 'params'>> &
+export type OperationInput<Name extends OperationName> = Field<'params', Parsed<Name, 'params'>> &
   Field<'query', Parsed<Name, 'query'>> &
   Field<'body', Table[Name] extends { body: infer Schema } ? z.input<Schema> : never>
 

@@ -7,8 +7,8 @@ import { type Manifest, ManifestVerifier, verifyBlock } from '../../content/inde
 import type { BlockSource, ServedFile } from '../../swarm/index.ts'
 import { BLOCK_BYTES } from '../../wire/limits.ts'
 import type { Content, ContentRequest } from '../api/api.ts'
-import { NodeError, onlyFiles } from '../api/errors.ts'
-import type { Target } from './download-record.ts'
+import { NodeError, notAFileError } from '../api/errors.ts'
+import type { DownloadTarget } from './download-record.ts'
 
 /** Where a reader gets blocks, wherever they come from. */
 export interface BlockReader {
@@ -29,7 +29,7 @@ export interface ContentPorts {
   /** Told before each block is read. */
   onRead?(): void
   /** A reader of the download of a cid, which begins when there is none. */
-  download(target: Target, options: ReadOptions): Promise<BlockReader>
+  download(target: DownloadTarget, options: ReadOptions): Promise<BlockReader>
 }
 
 /**
@@ -38,7 +38,7 @@ export interface ContentPorts {
  * @throws NodeError `no-source`, `busy`, `bad-content`, `disk`, or `bad-input` for a folder
  */
 export async function openContent(
-  { target, timeoutMs, ahead }: Omit<ContentRequest, 'target'> & { target: Target },
+  { target, timeoutMs, ahead }: Omit<ContentRequest, 'target'> & { target: DownloadTarget },
   ports: ContentPorts,
   signal: AbortSignal
 ): Promise<Content> {
@@ -89,7 +89,7 @@ async function ownReader(
 ): Promise<BlockReader | undefined> {
   const file = await own.find(cid, self)
   if (file === undefined) return undefined
-  if (file.blocks === 0) throw onlyFiles(cid)
+  if (file.blocks === 0) throw notAFileError(cid)
   const manifest = await servedManifest(file)
   return { name: file.name, manifest, read: block => file.read(block), close: () => {} }
 }

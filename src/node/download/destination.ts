@@ -6,10 +6,10 @@ import { dirname, join, resolve } from 'node:path'
 import type { OnExists } from '../api/api.ts'
 import { badInput, NodeError } from '../api/errors.ts'
 import { containsReal, overlapsReal, pathInside } from '../share/share-refusals.ts'
-import type { DownloadsOptions, PartFiles, TargetFacts } from './download-ports.ts'
+import type { DownloadsOptions, PartFiles, TargetStats } from './download-ports.ts'
 import type { Destination, DownloadRecord, DownloadRequest } from './download-record.ts'
+import { localNames } from './downloaded-directories.ts'
 import { nativePath } from './native-path.ts'
-import { localNames } from './occupants.ts'
 import { TRASH_FOLDER } from './placing/trash-rules.ts'
 
 type Ports = Pick<DownloadsOptions, 'folder' | 'files' | 'destinations' | 'dataFolder'>
@@ -102,7 +102,7 @@ export async function fileToSkip(
   target: string,
   onExists: OnExists = 'rename',
   files: Pick<PartFiles, 'stat'>
-): Promise<TargetFacts | undefined> {
+): Promise<TargetStats | undefined> {
   if (onExists !== 'skip' && onExists !== 'fail') return undefined
   const there = await files.stat(target)
   if (there === undefined) return undefined

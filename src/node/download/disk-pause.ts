@@ -40,7 +40,7 @@ export class DiskPause {
   static async begin(
     { target, size, bytesDone }: DownloadRecord,
     faults: number,
-    ports: DiskPorts
+    ports: DiskPausePorts
   ): Promise<DiskPause> {
     const disk = await diskAt(target, ports)
     const dataDisk = await diskAt(ports.dataFolder, ports)
@@ -66,12 +66,12 @@ export class DiskPause {
   }
 }
 
-export type DiskPorts = Pick<DownloadsOptions, 'files' | 'clock' | 'dataFolder' | 'onError'>
+export type DiskPausePorts = Pick<DownloadsOptions, 'files' | 'clock' | 'dataFolder' | 'onError'>
 
 /** Undefined if the disk does not answer. */
 export async function diskAt(
   path: string | undefined,
-  { files, onError }: DiskPorts
+  { files, onError }: DiskPausePorts
 ): Promise<Disk | undefined> {
   return path === undefined ? undefined : await files.diskOf(path).catch(error => void onError?.(error))
 }

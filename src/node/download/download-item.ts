@@ -12,7 +12,7 @@ import { resolve } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
 import { asReason, type Problem, problemOf } from '../../base/reasons.ts'
 import { parseCid } from '../../content/index.ts'
-import type { Reader } from '../../swarm/index.ts'
+import type { ReaderId } from '../../swarm/index.ts'
 import { BLOCK_BYTES } from '../../wire/limits.ts'
 import type { DownloadSource } from '../api/api.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
@@ -22,23 +22,29 @@ import {
   type Destination,
   type DownloadRecord,
   type DownloadRequest,
+  type DownloadTarget,
   identityOf,
   type RecordFields,
   type RemotePath,
   remotePathOf,
-  type Target,
   updateOf
 } from './download-record.ts'
-import { DownloadRun, type Finished } from './download-run.ts'
-import type { Findings, JobPorts } from './job-ports.ts'
+import { DownloadRun, type FinishedRun } from './download-run.ts'
+import type { DiscoveredFields, JobPorts } from './job-ports.ts'
 import { DownloadJob } from './jobs/download-job.ts'
 import { FolderJob } from './jobs/folder-job.ts'
 import type { Job } from './jobs/job.ts'
 import { ListingCache } from './jobs/listing-cache.ts'
 import { savedBytes } from './jobs/verified-blocks.ts'
-import type { Decision, DiskClaim, DownloadFacts, DownloadKind, WaitReason } from './scheduling/situation.ts'
-import { Candidates, type ConnectionOf } from './sources/candidates.ts'
+import type {
+  Decision,
+  DiskClaim,
+  DownloadKind,
+  DownloadSnapshot,
+  WaitReason
+} from './scheduling/scheduler-types.ts'
 import type { FetchedFile } from './sources/fetched-file.ts'
+import { type ConnectionOf, SourceCandidates } from './sources/source-candidates.ts'
 import { isBanned, listedSource } from './sources/source-state.ts'
 
 /** Sources that are remembered of a download: those that gave most. */
@@ -95,11 +101,11 @@ export class DownloadItem {
   readonly #ports: Ports
   readonly #secret = new AbortController()
   /** Where each reader is. */
-  readonly #readers = new Map<Reader, number>()
+  readonly #readers = new Map<ReaderId, number>()
   #state: RunState
   #run: DownloadRun | undefined
   #ended = Promise.withResolvers<void>()
-  #candidates = new Candidates()
+  #candidates = new SourceCandidates()
   #listing: ListingCache | undefined
   #flags: Uint8Array | undefined
   /** Bytes of what it has to fetch, before any of it had arrived. Undefined until it is listed. */
@@ -162,7 +168,7 @@ export class DownloadItem {
     return this.#secret.signal
   }
 
-  get candidates(): Pick<Candidates, 'peers' | 'files' | 'holders' | 'mayHave' | 'promising'> {
+  get candidates(): Pick<SourceCandidates, 'peers' | 'files' | 'holders' | 'mayHave' | 'promising'> {
     return this.#candidates
   }
 
@@ -349,7 +355,7 @@ export class DownloadItem {
   }
 
   /** It fetches what its remote path holds now. The files that it has saved stay. */
-  adoptVersion(target: Target, offering: readonly PeerKey[]): void {
+  adoptVersion(target: DownloadTarget, offering: readonly PeerKey[]): void {
     const record = this.#record
     const place = { ...record.place, ...target.place } as RemotePath
     Object.assign(record, {
@@ -542,7 +548,7 @@ export class DownloadItem {
     return { id: claim.id, bytes: claim.bytes - bytes }
   }
 
-  facts(connectionOf: ConnectionOf, now: number): DownloadFacts {
+  facts(connectionOf: ConnectionOf, now: number): DownloadSnapshot {
     const { id, account = '', position = 0, path, target } = this.#record
     const [state, run, job, { self }] = [this.#state, this.#run, this.job, this.#ports]
     const isActive = state.status === 'searching' || state.status === 'running'
@@ -587,7 +593,7 @@ export class DownloadItem {
   /** Carries out a decision. @returns the run that the caller has to perform, if one begins */
   obey(
     decision: Decision,
-    { kind, account, group, sources, hasSource }: DownloadFacts,
+    { kind, account, group, sources, hasSource }: DownloadSnapshot,
     { connectionOf, now, problem, isBehindReader }: Circumstances
   ): DownloadRun | undefined {
     const [earlier, { status }] = [this.#run, this.#state]
@@ -644,7 +650,7 @@ export class DownloadItem {
   }
 
   /** Runs the jobs of its run. */
-  async fetch(run: DownloadRun, ports: Omit<JobPorts, 'listed'>): Promise<Finished> {
+  async fetch(run: DownloadRun, ports: Omit<JobPorts, 'listed'>): Promise<FinishedRun> {
     // Without another holder the listing is fetched again, so that nothing is planned that its provider has withdrawn.
     const { holders } = this.#candidates
     const hasHolder = ports
@@ -666,7 +672,7 @@ export class DownloadItem {
     return finished
   }
 
-  note(findings: Findings): void {
+  note(findings: DiscoveredFields): void {
     const { isFolder, update, bytesDone } = this.#record
     Object.assign(this.#record, findings)
     // Its earlier directory was moved or deleted.
@@ -706,7 +712,7 @@ export class DownloadItem {
     this.#enter({ status: 'disk-fault', pause, isAway })
   }
 
-  finish(fields: Partial<DownloadRecord>, { result, wasThere }: Finished): void {
+  finish(fields: Partial<DownloadRecord>, { result, wasThere }: FinishedRun): void {
     Object.assign(this.#record, fields, { key: undefined })
     this.#enter({ status: 'done', wasThere, result: this.isReplica ? result : undefined })
   }
@@ -729,7 +735,7 @@ export class DownloadItem {
   }
 
   #forgetVersion(): void {
-    this.#candidates = new Candidates()
+    this.#candidates = new SourceCandidates()
     this.#candidates.update(this.#record, [])
     this.#flags = undefined
     this.#listing = undefined
@@ -754,7 +760,7 @@ export class DownloadItem {
       status === 'paused' || status === 'failed' || status === 'done' ? status : 'unfinished'
     if (status === 'failed' || status === 'done') this.#ended.resolve()
     if (this.#record.state !== 'unfinished') this.#listing = undefined
-    if (status === 'done') this.#candidates = new Candidates()
+    if (status === 'done') this.#candidates = new SourceCandidates()
     const isSame =
       status === before && waited?.line === this.wait?.line && `${waited?.peers}` === `${this.wait?.peers}`
     if (!isSame || this.#record.state !== 'unfinished') this.changes.notify()

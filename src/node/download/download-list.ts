@@ -8,7 +8,7 @@ import { DownloadItem } from './download-item.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import { type DownloadRecord, isOutdatedBy } from './download-record.ts'
 import { DownloadView } from './download-view.ts'
-import { dropUnused } from './placing/copies.ts'
+import { dropUnused } from './placing/local-copies.ts'
 import { migrate } from './placing/migration.ts'
 
 /** Finished downloads that are remembered. The oldest goes. */

@@ -17,17 +17,17 @@ import type { NodeError } from '../api/errors.ts'
 import type { Destinations } from '../destinations.ts'
 import type { Holdings } from '../holdings/holdings.ts'
 import type { FolderNodes } from '../holdings/ports.ts'
-import type { Copy, PlacedIndex } from '../placed/placed-index.ts'
+import type { LocalCopy, PlacedIndex } from '../placed/placed-index.ts'
 import type { FolderTree } from '../share/entries/folder-tree.ts'
 import type { PlacedFile } from '../share/hashing/cache-hashes.ts'
 import type { PrivateLedger } from '../share/privacy/private-ledger.ts'
 import type { FolderFile } from '../share/share-ports.ts'
-import type { DownloadRecord, RemotePath, Target } from './download-record.ts'
+import type { DownloadRecord, DownloadTarget, RemotePath } from './download-record.ts'
 import type { Requester } from './scheduling/request-gate.ts'
 import type { DownloadLimit, RequestBudget } from './sources/download-limit.ts'
 
 export type Refused = { kind: 'refused'; reason: FileRefusal; position?: number | undefined }
-export type BlockAnswer =
+export type BlockResponse =
   | {
       kind: 'block'
       /** In memory of their own. */
@@ -37,14 +37,14 @@ export type BlockAnswer =
     }
   | Refused
 /** `private`: only its owner may read the folder. */
-export type ManifestAnswer = { kind: 'end'; private?: boolean | undefined } | Refused
-export type HaveAnswer = { kind: 'have'; bits: Uint8Array; total: number } | Refused
+export type ManifestResponse = { kind: 'end'; private?: boolean | undefined } | Refused
+export type HaveResponse = { kind: 'have'; bits: Uint8Array; total: number } | Refused
 
-export interface AskOptions {
+export interface RequestOptions {
   signal: AbortSignal
 }
 
-export interface PieceOptions extends AskOptions {
+export interface PieceOptions extends RequestOptions {
   onBytes?: ((bytes: number) => void) | undefined
   /** Other downloaders are sources too, so the peer may refuse with `taken`. */
   crowd?: boolean | undefined
@@ -56,7 +56,7 @@ export interface BlockOptions extends PieceOptions {
   length?: number | undefined
 }
 
-export interface WatchOptions extends AskOptions {
+export interface WatchOptions extends RequestOptions {
   /** Pieces of the file or folder. */
   total: number
   /** First with what the peer has, possibly nothing; then with each addition. */
@@ -64,7 +64,7 @@ export interface WatchOptions extends AskOptions {
 }
 
 /** `ended`: the peer does not report its pieces, or has stopped. */
-export type WatchAnswer = { kind: 'complete' } | { kind: 'ended'; cause?: unknown } | Refused
+export type WatchResponse = { kind: 'complete' } | { kind: 'ended'; cause?: unknown } | Refused
 
 /**
  * Requests to one peer. Every one of them fails with SourceError when the peer is silent for long, breaks the
@@ -80,31 +80,31 @@ export interface BlockSession {
   manifest(
     root: string,
     onNode: (bytes: Uint8Array) => void,
-    options: AskOptions & { slots?: readonly number[] | undefined }
-  ): Promise<ManifestAnswer>
+    options: RequestOptions & { slots?: readonly number[] | undefined }
+  ): Promise<ManifestResponse>
   /** Flags of the blocks from `first` (a multiple of HAVE_WINDOW_BLOCKS) on. `total`: bytes of the file, as it claims. */
-  have(root: string, first: number, options: AskOptions): Promise<HaveAnswer>
+  have(root: string, first: number, options: RequestOptions): Promise<HaveResponse>
   /**
    * One block: of the right length, not yet verified.
    *
    * @param options.length - bytes that it must have; undefined when unknown
    * @param options.onBytes - told how many bytes came since it was told last
    */
-  block(root: string, block: number, options: BlockOptions): Promise<BlockAnswer>
+  block(root: string, block: number, options: BlockOptions): Promise<BlockResponse>
   /**
    * Files of one block each, not yet verified: an answer for every one of `roots`. Many take little more than one.
    *
    * @param expected - bytes that they have together if somebody else is right: so much of the stream's room is taken
    */
-  leaves(roots: readonly string[], expected: number, options: PieceOptions): Promise<BlockAnswer[]>
+  leaves(roots: readonly string[], expected: number, options: PieceOptions): Promise<BlockResponse[]>
   /** Follows which pieces of `root` the peer has. Rejects only when it breaks the protocol, or when `signal` aborts. */
-  watch(root: string, options: WatchOptions): Promise<WatchAnswer>
+  watch(root: string, options: WatchOptions): Promise<WatchResponse>
   /** Tells the source that these blocks were wrong, within a fixed time. Also works after `close`. */
   reject?(blocks: readonly RejectedBlock[]): Promise<void>
   /** Bytes of all answers from this peer so far. */
   bytesRead(): number
   /** Other peers that may have `root`. */
-  sources(root: string, options: AskOptions): Promise<KnownSource[]>
+  sources(root: string, options: RequestOptions): Promise<KnownSource[]>
   /** Gives up what is still open. Never rejects. */
   close(): Promise<void>
 }
@@ -115,10 +115,10 @@ export interface BlockClient {
    *
    * @throws SourceError `closed` or `timeout`
    */
-  open(peer: PeerKey, options: SessionOptions): Promise<BlockSession>
+  open(peer: PeerKey, options: BlockSessionOptions): Promise<BlockSession>
 }
 
-export interface SessionOptions extends AskOptions, SessionEvents {}
+export interface BlockSessionOptions extends RequestOptions, SessionEvents {}
 
 export interface SessionEvents {
   /** Told now and then while anything comes from the peer, also for other sessions. */
@@ -142,7 +142,7 @@ export interface FindProviders {
 }
 
 /** Where a file is now. `placed` is false when something was there and stays: the file is gone then. */
-export interface Placed {
+export interface PlaceResult {
   path: string
   placed: boolean
   /** For an update: the file's stamp when it got its name. */
@@ -150,7 +150,7 @@ export interface Placed {
 }
 
 /** A file as it was examined. It is replaced, moved or removed only if it still is that file. */
-export interface ExpectedFile extends Pick<TargetFacts, 'stamp' | 'size'> {
+export interface ExpectedFile extends Pick<TargetStats, 'stamp' | 'size'> {
   /** Of its blocks, packed. */
   digests?: Uint8Array | undefined
 }
@@ -183,7 +183,7 @@ export interface PartFile {
    *
    * @throws NodeError `conflict` with policy `fail`, when the name is taken
    */
-  finish(size: number, onExists: PlacePolicy, traits?: FileTraits): Promise<Placed>
+  finish(size: number, onExists: PlacePolicy, traits?: FileTraits): Promise<PlaceResult>
   /** Safe to call twice. */
   close(): Promise<void>
 }
@@ -205,7 +205,7 @@ export interface StrayParts {
   ids(): string[]
 }
 
-export interface TargetFacts {
+export interface TargetStats {
   /** Bytes. */
   size: number
   /** ms since the epoch. */
@@ -264,7 +264,7 @@ export interface PartFiles {
    *
    * @returns for each where it is, or why not: `disk`, also when there is no room for it, or `conflict`
    */
-  place(files: readonly SmallFile[]): Promise<Array<Placed | NodeError>>
+  place(files: readonly SmallFile[]): Promise<Array<PlaceResult | NodeError>>
   /** Deletes the part file of a download that is not open; it may be gone already. */
   remove(options: { id: string; target: string }): Promise<void>
   /** The same for all part files that the download of a folder has in it. */
@@ -272,11 +272,11 @@ export interface PartFiles {
   /** Deletes the part files of this node in a folder that no download knows any more. Never rejects. */
   removeStrays(options: StrayParts): Promise<void>
   /** What is at a path; undefined when nothing is. */
-  stat(path: string): Promise<TargetFacts | undefined>
+  stat(path: string): Promise<TargetStats | undefined>
   /** Without following a symlink, which is `other`. */
-  lstat(path: string): Promise<TargetFacts | undefined>
+  lstat(path: string): Promise<TargetStats | undefined>
   /** As `lstat`, at a fraction of its cost per file. It uses the thread that writes. */
-  lstatAll(paths: string[]): Promise<Array<TargetFacts | undefined>>
+  lstatAll(paths: string[]): Promise<Array<TargetStats | undefined>>
   /** The names in a folder; none if it is missing. */
   list(folder: string): Promise<Array<{ name: string; isFolder: boolean }>>
   /**
@@ -285,7 +285,7 @@ export interface PartFiles {
    * @returns undefined if it was not moved, because one of the two files was edited
    * @throws NodeError `conflict` when `to` exists, and is not to be replaced
    */
-  move(from: string, to: string, options?: MoveOptions): Promise<Placed | undefined>
+  move(from: string, to: string, options?: MoveOptions): Promise<PlaceResult | undefined>
   /** @returns false if the file was edited, and stays */
   unlink(path: string, expected: ExpectedFile): Promise<boolean>
   /** Does nothing if it is missing or not empty. */
@@ -314,14 +314,14 @@ export interface PartFiles {
   readBlock(path: string, block: number, into?: Uint8Array): Promise<Uint8Array>
 }
 
-export interface FileResult extends Pick<Placed, 'path' | 'stamp'> {
+export interface DownloadedFile extends Pick<PlaceResult, 'path' | 'stamp'> {
   manifest: Manifest
   /** `found`: the same content was already there. `skipped`: something else is there, and was kept. */
   outcome: 'written' | 'found' | 'skipped'
   updated?: UpdateReport | undefined
 }
 
-export interface FolderResult {
+export interface DownloadedFolder {
   path: string
   /** Of a difference: only those that it has changed. */
   files: FolderFile[]
@@ -338,7 +338,7 @@ export interface FolderResult {
   failure?: NodeError | undefined
 }
 
-export type DownloadResult = FileResult | FolderResult
+export type DownloadResult = DownloadedFile | DownloadedFolder
 
 /**
  * What is kept of a download beside its record.
@@ -415,7 +415,7 @@ export interface Reshared {
   name: string
   /** See `DownloadRecord.tree`. */
   tree?: string | undefined
-  copy: Copy
+  copy: LocalCopy
   /** Those that are new or changed. */
   files: readonly PlacedFile[]
   /** Absolute paths that no longer hold a file of this version. */
@@ -431,7 +431,7 @@ export interface DownloadsOptions extends TransferPorts {
   destinations: Destinations
   /** Both ask the owner of the path. @throws NodeError `unreachable`, `not-found` */
   remotePaths?: {
-    resolve(place: RemotePath, signal: AbortSignal): Promise<Target>
+    resolve(place: RemotePath, signal: AbortSignal): Promise<DownloadTarget>
     /** The folder of an offline member, from its kept list: its nodes, and the cids and size of its files. It asks nobody. */
     keptFolder?(
       place: RemotePath
@@ -454,8 +454,8 @@ export interface DownloadsOptions extends TransferPorts {
   dataFolder?: string
   reshares?: {
     add(download: Reshared, signal: AbortSignal): Promise<void>
-    uses(copy: Copy): boolean
-    isPublic(copy: Copy): boolean
+    uses(copy: LocalCopy): boolean
+    isPublic(copy: LocalCopy): boolean
     isUnshared(copy: string): boolean
   }
   emit?(event: NodeEvent): void

@@ -3,8 +3,8 @@
  */
 import type { Clock } from '../../base/ports.ts'
 import { buildManifest, type Manifest } from '../../content/index.ts'
-import type { Reader } from '../../swarm/index.ts'
-import { NodeError, onlyFiles } from '../api/errors.ts'
+import type { ReaderId } from '../../swarm/index.ts'
+import { NodeError, notAFileError } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { type BlockReader, type ReadOptions, servedManifest } from './content-reader.ts'
 import type { DownloadItem } from './download-item.ts'
@@ -31,7 +31,7 @@ export class DownloadReading implements BlockReader {
   readonly #cid: string
   readonly #ports: ReadingPorts
   readonly #timeoutMs: number
-  readonly #key: Reader
+  readonly #key: ReaderId
   #file: FetchedFile | undefined
   #job: DownloadItem['job']
   #manifest: Manifest | undefined
@@ -39,7 +39,13 @@ export class DownloadReading implements BlockReader {
   #isOpen = true
 
   /** Use `open`. */
-  private constructor(item: DownloadItem, cid: string, ports: ReadingPorts, timeoutMs: number, key: Reader) {
+  private constructor(
+    item: DownloadItem,
+    cid: string,
+    ports: ReadingPorts,
+    timeoutMs: number,
+    key: ReaderId
+  ) {
     this.#key = key
     this.#item = item
     this.#cid = cid
@@ -114,7 +120,7 @@ export class DownloadReading implements BlockReader {
     for (;;) {
       signal.throwIfAborted()
       stopped.throwIfAborted()
-      if (item.record.isFolder && item.record.cid === this.#cid) throw onlyFiles(this.#cid)
+      if (item.record.isFolder && item.record.cid === this.#cid) throw notAFileError(this.#cid)
       const seen = item.changes.count
       const file = this.#current()
       const found = file && (await look(file))

@@ -21,7 +21,7 @@ export interface RemotePath {
 }
 
 /** A parsed link. Its addresses go to the provider finder. */
-export interface Target {
+export interface DownloadTarget {
   /** Empty while the owner of `place` cannot be asked. */
   cid: string
   /** Untrusted text. Default: the cid. */
@@ -54,7 +54,7 @@ export type SourcePolicy = { only: PeerKey } | { first: PeerKey[]; patienceMs: n
 export interface DownloadRequest
   extends Omit<GetRequest, 'target'>,
     Pick<DownloadRecord, 'recovery' | 'selection' | 'offer' | 'account'> {
-  target: Target
+  target: DownloadTarget
   /** In place of `output`, whose meaning depends on what exists. */
   destination?: Destination
   /** Default: `user`. */
@@ -109,7 +109,7 @@ export interface RecordFields extends FileTask {
   copy?: string | undefined
   /** Of a folder whose link names its author, share and path. */
   identity?: string | undefined
-  places?: Target['places']
+  places?: DownloadTarget['places']
   place?: RemotePath | undefined
   /** Its place had other content when it was requested. */
   changed?: boolean | undefined
@@ -243,7 +243,7 @@ export function copyOf({ copy, id }: DownloadRecord): string {
   return copy ?? id
 }
 
-export function identityOf({ from, folder }: Pick<Target, 'from' | 'folder'>): string | undefined {
+export function identityOf({ from, folder }: Pick<DownloadTarget, 'from' | 'folder'>): string | undefined {
   return from && folder && JSON.stringify([from, folder.share, folder.path])
 }
 
@@ -258,7 +258,7 @@ export function isOutdatedBy(earlier: DownloadRecord, latest: DownloadRecord): b
 }
 
 /** Whether a request for the same cid and path can join this download, or reuse its result. */
-export function answers(
+export function satisfiesRequest(
   record: DownloadRecord,
   { only, names, key, onExists, update }: DownloadRequest
 ): boolean {

@@ -4,7 +4,7 @@
 
 import { resolve } from 'node:path'
 import { plainName } from '../../wire/list-message.ts'
-import { onlyFiles } from '../api/errors.ts'
+import { notAFileError } from '../api/errors.ts'
 import { isInside } from '../share/share-refusals.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { destinationOf, fileToSkip } from './destination.ts'
@@ -12,16 +12,16 @@ import { DownloadItem } from './download-item.ts'
 import type { DownloadList } from './download-list.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import {
-  answers,
   copyOf,
   type Destination,
   type DownloadRecord,
   type DownloadRequest,
+  type DownloadTarget,
   identityOf,
   isSameRemotePath,
   newRecord,
   type RemotePath,
-  type Target
+  satisfiesRequest
 } from './download-record.ts'
 import type { DownloadRunner } from './download-runner.ts'
 import { earlierVersions } from './earlier-versions.ts'
@@ -30,7 +30,7 @@ import { isUnchanged } from './placing/local-changes.ts'
 import type { RemotePathResolver } from './remote-path-resolver.ts'
 import { refuseBlocked } from './sources/usable-content.ts'
 
-export interface Answer {
+export interface RequestOutcome {
   item: DownloadItem
   /** It had finished before the request. */
   isReused?: boolean
@@ -57,9 +57,9 @@ export class DownloadRequests {
   }
 
   /** The download that a request starts, joins or finds finished. */
-  async answer(given: DownloadRequest): Promise<Answer> {
+  async answer(given: DownloadRequest): Promise<RequestOutcome> {
     const request = given.update && !given.copy ? this.#asBefore(given) : given
-    const find = async (): Promise<Answer> => {
+    const find = async (): Promise<RequestOutcome> => {
       const destination = await freeDestination(request, this.#list.records(), this.#options)
       return await this.#requests.run(`${request.target.cid} ${destination.target}`, () =>
         this.#joinOrCreate(request, destination)
@@ -68,7 +68,7 @@ export class DownloadRequests {
     return await (request.target.place === undefined ? find() : this.#resolver.inTurn(request, find))
   }
 
-  async itemToRead(of: Target): Promise<DownloadItem> {
+  async itemToRead(of: DownloadTarget): Promise<DownloadItem> {
     const request: DownloadRequest = { target: of, owner: 'reader' }
     const destination = await destinationOf(request, this.#options)
     const items = [...this.#list.items()].filter(
@@ -79,7 +79,7 @@ export class DownloadRequests {
       if (item.record.state === 'done' && (await this.isIntact(item.record))) return item
     const item = items.find(({ job }) => job !== undefined) ?? items.find(it => it.record.state !== 'done')
     if (item === undefined) return await this.#create(request, destination)
-    if (item.record.isFolder) throw onlyFiles(of.cid)
+    if (item.record.isFolder) throw notAFileError(of.cid)
     item.resumeForReader()
     return item
   }
@@ -113,7 +113,7 @@ export class DownloadRequests {
   }
 
   /** A share gains and loses the suffix of its name as others with that name come and go. */
-  #namedAsBefore(target: Target): Target {
+  #namedAsBefore(target: DownloadTarget): DownloadTarget {
     const [identity, name = ''] = [identityOf(target), target.name]
     const names = this.#list
       .records()
@@ -122,7 +122,7 @@ export class DownloadRequests {
     return earlier === undefined || names.includes(name) ? target : { ...target, name: earlier }
   }
 
-  async #joinOrCreate(request: DownloadRequest, destination: Destination): Promise<Answer> {
+  async #joinOrCreate(request: DownloadRequest, destination: Destination): Promise<RequestOutcome> {
     if (request.copy !== undefined)
       for (const item of this.#list.at(destination.target)) await item.switchVersion(request)
     const { cid, place } = request.target
@@ -142,7 +142,7 @@ export class DownloadRequests {
     const same = this.#list.items().filter(isSame)
     for (const item of [...same].reverse()) {
       await item.notEnding()
-      if (!isSame(item) || !answers(item.record, request)) continue
+      if (!isSame(item) || !satisfiesRequest(item.record, request)) continue
       if (item.record.state !== 'done') {
         const needsEarlier = request.update && item.record.replaces === undefined
         const earlier = needsEarlier ? await this.#earlierVersions(request, destination) : undefined

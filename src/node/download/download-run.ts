@@ -4,8 +4,8 @@
 
 import type { PeerKey } from '../../base/ports.ts'
 import { parseCid } from '../../content/index.ts'
-import type { Reader } from '../../swarm/index.ts'
-import { onlyFiles } from '../api/errors.ts'
+import type { ReaderId } from '../../swarm/index.ts'
+import { notAFileError } from '../api/errors.ts'
 import type { DownloadResult } from './download-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
 import type { JobPorts } from './job-ports.ts'
@@ -23,18 +23,18 @@ const STARVED_MS = 3_000
 /** The same when a source has refused it, and no other is left. */
 const REFUSED_MS = 500
 
-export interface Finished {
+export interface FinishedRun {
   result: DownloadResult
   placement: Placement
   /** Nothing had to be saved. */
   wasThere: boolean
 }
 
-export interface RunOptions {
+export interface DownloadRunOptions {
   /** The verified blocks that an earlier run of a file has left. */
   flags: Uint8Array | undefined
   /** Where each reader of a file is. */
-  readers: ReadonlyMap<Reader, number>
+  readers: ReadonlyMap<ReaderId, number>
   /** Called before `job` is cleared. */
   onJobEnded(): void
 }
@@ -121,7 +121,7 @@ export class DownloadRun {
     await this.#jobsEnded
   }
 
-  async fetch(record: DownloadRecord, ports: JobPorts, options: RunOptions): Promise<Finished> {
+  async fetch(record: DownloadRecord, ports: JobPorts, options: DownloadRunOptions): Promise<FinishedRun> {
     this.halted.throwIfAborted()
     const running = this.#runJobs(record, ports, options)
     // Without the result, which has an entry for each file of a folder.
@@ -129,7 +129,7 @@ export class DownloadRun {
     return await running
   }
 
-  async #runJobs(record: DownloadRecord, ports: JobPorts, options: RunOptions): Promise<Finished> {
+  async #runJobs(record: DownloadRecord, ports: JobPorts, options: DownloadRunOptions): Promise<FinishedRun> {
     const whole = this.#expected.filter(peer => !ports.candidates.holders.includes(peer))
     const pool = new SourcePool(
       { ...record, peers: [...new Set([...(record.peers ?? []), ...whole])] },
@@ -155,7 +155,7 @@ export class DownloadRun {
     record: DownloadRecord,
     pool: SourcePool,
     ports: JobPorts,
-    flags: RunOptions['flags']
+    flags: DownloadRunOptions['flags']
   ): Promise<DownloadJob | FolderJob> {
     const { cid, size, isFolder, owner, finish } = record
     const isKnown = isFolder || size !== null || parseCid(cid).codec === 'raw'
@@ -163,7 +163,7 @@ export class DownloadRun {
     this.#job = first
     const root = await first?.run(ports, this.halted)
     if (root?.isFolder) {
-      if (owner === 'reader' || owner === 'preview' || finish === 'decrypt') throw onlyFiles(cid)
+      if (owner === 'reader' || owner === 'preview' || finish === 'decrypt') throw notAFileError(cid)
       ports.progress.note({ isFolder: true })
     } else if (root !== undefined) await ports.onListed(root.size ?? 0)
     if (record.isFolder) return new FolderJob(record, pool, ports)

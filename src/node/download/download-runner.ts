@@ -4,8 +4,8 @@
 
 import { dirname, join } from 'node:path'
 import { type Problem, problemOf } from '../../base/reasons.ts'
-import { isDiskPause, NodeError, nodeStops } from '../api/errors.ts'
-import { Gathering } from '../timing/gathering.ts'
+import { isDiskPause, NodeError, stoppingError } from '../api/errors.ts'
+import { BatchBarrier } from '../timing/batch-barrier.ts'
 import { DISK_CHECK_MS, DiskPause, diskAt } from './disk-pause.ts'
 import type { DownloadItem } from './download-item.ts'
 import type { DownloadList } from './download-list.ts'
@@ -17,7 +17,7 @@ import { DownloadScheduling } from './download-scheduling.ts'
 import { finishDownload } from './finish-download.ts'
 import { placedSoFar } from './finished-result.ts'
 import { type JobPorts, localPorts } from './job-ports.ts'
-import { SINGLE_FILE } from './placing/copies.ts'
+import { SINGLE_FILE } from './placing/local-copies.ts'
 import type { RemotePathResolver } from './remote-path-resolver.ts'
 import { localContentFor, publicOnly, refuseBlocked } from './sources/usable-content.ts'
 
@@ -30,18 +30,18 @@ export class DownloadRunner {
   readonly #list: DownloadList
   readonly #options: DownloadsOptions
   readonly #resolver: RemotePathResolver
-  readonly #arrivals: Gathering
+  readonly #arrivals: BatchBarrier
   readonly #working = new Set<Promise<unknown>>()
   /** Why the downloads folder cannot be used, while its disk is not mounted. */
   folderAway: string | undefined
   /** Aborted unless the node is running. */
-  stopped = AbortSignal.abort(nodeStops())
+  stopped = AbortSignal.abort(stoppingError())
 
   constructor(list: DownloadList, resolver: RemotePathResolver, options: DownloadsOptions) {
     this.#resolver = resolver
     this.#list = list
     this.#options = options
-    this.#arrivals = new Gathering(options.clock, ARRIVAL_GROUP)
+    this.#arrivals = new BatchBarrier(options.clock, ARRIVAL_GROUP)
     this.scheduling = new DownloadScheduling(list, options, (item, run) =>
       this.track(this.#perform(item, run))
     )

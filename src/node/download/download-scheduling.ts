@@ -13,8 +13,8 @@ import type { JobPorts } from './job-ports.ts'
 import { DiskSpace } from './scheduling/disk-space.ts'
 import { type Permissions, RequestGate } from './scheduling/request-gate.ts'
 import { FRONT_LENGTH, type Schedule, schedule } from './scheduling/scheduler.ts'
-import type { DiskClaim, DownloadFacts } from './scheduling/situation.ts'
-import type { ConnectionOf } from './sources/candidates.ts'
+import type { DiskClaim, DownloadSnapshot } from './scheduling/scheduler-types.ts'
+import type { ConnectionOf } from './sources/source-candidates.ts'
 import { ENOUGH_SOURCES } from './sources/swarm-runner.ts'
 
 /** Cids that are looked up in the catalog at each poll. */
@@ -197,7 +197,7 @@ export class DownloadScheduling {
     if (hasGranted) this.#gate.wake()
   }
 
-  #lackOfSpace(item: DownloadItem, { disk }: DownloadFacts, all: readonly DownloadFacts[]): Problem {
+  #lackOfSpace(item: DownloadItem, { disk }: DownloadSnapshot, all: readonly DownloadSnapshot[]): Problem {
     const { id, bytes } = disk as DiskClaim
     const running = all.filter(
       each => each.disk?.id === id && this.#schedule?.decisions.get(each.id)?.action === 'run'

@@ -8,23 +8,23 @@ import type { PeerKey } from '../../base/ports.ts'
 import type { Warning } from '../../base/reasons.ts'
 import type { BlockSource, ServedFile } from '../../swarm/index.ts'
 import type { Download, GetEvent } from '../api/api.ts'
-import { hasFault, NodeError, nodeStops } from '../api/errors.ts'
+import { hasFault, NodeError, stoppingError } from '../api/errors.ts'
 import type { ResumeOptions } from '../api/requests.ts'
-import type { Copy } from '../placed/placed-index.ts'
+import type { LocalCopy } from '../placed/placed-index.ts'
 import { hasUnsharedPart } from '../share/unshared-parts.ts'
 import type { ReadOptions } from './content-reader.ts'
 import type { DownloadItem } from './download-item.ts'
 import { DownloadList } from './download-list.ts'
 import type { DownloadResult, DownloadsOptions } from './download-ports.ts'
 import { DownloadReading } from './download-reading.ts'
-import { copyOf, type DownloadRecord, type DownloadRequest, type Target } from './download-record.ts'
+import { copyOf, type DownloadRecord, type DownloadRequest, type DownloadTarget } from './download-record.ts'
 import { DownloadRequests } from './download-requests.ts'
 import { DownloadRunner } from './download-runner.ts'
 import { IdleReaderTimeout } from './idle-reader-timeout.ts'
 import { DownloadJob } from './jobs/download-job.ts'
 import { FolderJob } from './jobs/folder-job.ts'
-import { followed } from './owners.ts'
-import { keepOrigin } from './placing/copies.ts'
+import { followConflictError } from './owners.ts'
+import { keepOrigin } from './placing/local-copies.ts'
 import { RemotePathResolver } from './remote-path-resolver.ts'
 import { servedFrom } from './sources/fetched-file.ts'
 import type { FollowedDownloads, PieceLog } from './sources/piece-log.ts'
@@ -71,7 +71,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
 
   /** Stops all runs and saves what they have. */
   async stop(): Promise<void> {
-    this.#stopping?.abort(nodeStops())
+    this.#stopping?.abort(stoppingError())
     this.#idleReaders.stop()
     await this.#runner.stop()
   }
@@ -160,7 +160,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
   }
 
   /** A finished download, and its files in the index. @throws NodeError `not-found` */
-  written(id: string): { record: Readonly<DownloadRecord>; copy: Copy | undefined } {
+  written(id: string): { record: Readonly<DownloadRecord>; copy: LocalCopy | undefined } {
     const { record, isListed } = this.#list.item(id)
     if (!isListed || record.state !== 'done' || record.path === null)
       throw new NodeError({ code: 'not-found', message: `download ${id} has not finished` })
@@ -179,7 +179,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
    * @param options.id - read from this download
    * @throws NodeError as `get`; `busy` when too many others are read; `bad-input` for a folder
    */
-  async read(of: Target, options: ReadOptions & { id?: string }): Promise<DownloadReading> {
+  async read(of: DownloadTarget, options: ReadOptions & { id?: string }): Promise<DownloadReading> {
     const { files, store, clock } = this.#options
     refuseBlocked(of, this.#options)
     const folder = this.#list
@@ -308,7 +308,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
     const item = this.#list.item(id)
     const { update, target, state, copy } = item.record
     if (state === 'done' && update !== undefined && this.#options.destinations.follows.has(target))
-      throw followed(target, 'leave its last update in the list')
+      throw followConflictError(target, 'leave its last update in the list')
     await this.#runner.cancel(item)
     const partial = state !== 'done' && item.record.place ? this.#options.placed.copy(copy ?? id) : undefined
     this.#list.dropUnused([copy])

@@ -4,7 +4,7 @@
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { isInternetCode } from '../../typed/code-text.ts'
-import { listed, NodeError } from '../api/errors.ts'
+import { formatPathList, NodeError } from '../api/errors.ts'
 import { isFolderRow, type PlacedIndex } from '../placed/placed-index.ts'
 import { sleep } from '../timing/timers.ts'
 import type { DownloadsOptions } from './download-ports.ts'
@@ -12,8 +12,8 @@ import {
   copyOf,
   type DownloadRecord,
   type DownloadRequest,
-  identityOf,
-  type Target
+  type DownloadTarget,
+  identityOf
 } from './download-record.ts'
 import { cameFrom, replacedBy } from './owners.ts'
 
@@ -113,7 +113,7 @@ function byRecords(
 function byList(
   record: DownloadRecord,
   list: AuthorList,
-  { target, isOnly }: { target: Target; isOnly: boolean },
+  { target, isOnly }: { target: DownloadTarget; isOnly: boolean },
   placed: PlacedIndex
 ): Verdict {
   const { namesakes, meant } = list
@@ -190,7 +190,7 @@ async function namesakesAt(
   return [...found.values()]
 }
 
-function pathsAt(author: PeerKey, { places = [] }: Pick<Target, 'places'>): string[] {
+function pathsAt(author: PeerKey, { places = [] }: Pick<DownloadTarget, 'places'>): string[] {
   return places.flatMap(({ peer, path }) => (peer === author ? path : []))
 }
 
@@ -198,8 +198,8 @@ function insideShare(path: string): string {
   return path.split('/').slice(1).join('/')
 }
 
-function uncertain({ cid, name = cid }: Target, candidates: readonly DownloadRecord[]): NodeError {
-  const ids = listed(candidates.map(({ id }) => id))
+function uncertain({ cid, name = cid }: DownloadTarget, candidates: readonly DownloadRecord[]): NodeError {
+  const ids = formatPathList(candidates.map(({ id }) => id))
   const advice =
     candidates.length === 1
       ? `the earlier download ${ids} has the same name but may be unrelated. To replace it, add --yes`

@@ -7,13 +7,13 @@ import { problemOf } from '../../base/reasons.ts'
 import type { DownloadItem } from './download-item.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import { isReceivedPrivately } from './download-record.ts'
-import type { Finished } from './download-run.ts'
-import { deviationsOf, filesOf, resharedOf } from './finished-result.ts'
+import type { FinishedRun } from './download-run.ts'
+import { filesOf, renamedAndSkippedOf, resharedOf } from './finished-result.ts'
 
 /** @throws the failure of an update that lacks some files, after the others are recorded */
 export async function finishDownload(
   item: DownloadItem,
-  finished: Finished,
+  finished: FinishedRun,
   ports: DownloadsOptions,
   halted: AbortSignal
 ): Promise<void> {
@@ -35,7 +35,7 @@ export async function finishDownload(
   if ('files' in result && result.failure !== undefined) throw result.failure
   const facts = await files.stat(result.path)
   const fields = {
-    ...deviationsOf(record, result),
+    ...renamedAndSkippedOf(record, result),
     path: result.path,
     size: record.size ?? ('manifest' in result ? result.manifest.size : 0),
     finishedAt: clock.now(),

@@ -4,14 +4,14 @@
 
 import { basename, join } from 'node:path'
 import type { RenamedFile } from '../api/api.ts'
-import { type Copy, type PlacedIndex, placeOf } from '../placed/placed-index.ts'
+import { type LocalCopy, type PlacedIndex, savedPathOf } from '../placed/placed-index.ts'
 import type { DownloadResult, PartFiles, Reshared } from './download-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
 import { shownPath } from './jobs/folder-listing.ts'
 import type { Placement } from './placing/placement.ts'
 
 /** Everything that is not where its name says. */
-export function deviationsOf(
+export function renamedAndSkippedOf(
   record: DownloadRecord,
   result: DownloadResult
 ): Pick<DownloadRecord, 'renamed' | 'skipped' | 'updated' | 'trash' | 'wasWritten'> {
@@ -60,15 +60,17 @@ export function placedSoFar({ id, copy: copyId = id }: DownloadRecord, placed: P
   if (copy === undefined) return []
   return placed
     .withState(copyId, ['pending'])
-    .flatMap(row => (row.placing === null ? [] : { path: join(copy.root, placeOf(row)), cid: row.placing }))
+    .flatMap(row =>
+      row.placing === null ? [] : { path: join(copy.root, savedPathOf(row)), cid: row.placing }
+    )
 }
 
 /** Entries that got a portable name. What is inside a renamed folder is not listed again. */
-export function renamedIn({ id, root }: Copy, placed: PlacedIndex, limit?: number): RenamedFile[] {
+export function renamedIn({ id, root }: LocalCopy, placed: PlacedIndex, limit?: number): RenamedFile[] {
   return placed
     .renamed(id, limit)
     .filter(({ wanted }) => wanted !== null)
-    .map(row => ({ name: shownPath(row.source), path: join(root, placeOf(row)), reason: 'not-portable' }))
+    .map(row => ({ name: shownPath(row.source), path: join(root, savedPathOf(row)), reason: 'not-portable' }))
 }
 
 export function resharedOf(record: DownloadRecord, { path }: DownloadResult, placement: Placement): Reshared {

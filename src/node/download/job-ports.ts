@@ -3,28 +3,28 @@
  */
 
 import type { PeerKey } from '../../base/ports.ts'
-import type { Copy } from '../placed/placed-index.ts'
+import type { LocalCopy } from '../placed/placed-index.ts'
 import type { DownloadsOptions, SourcePorts } from './download-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
 import { isReceivedPrivately } from './download-record.ts'
 import { changesOf } from './jobs/folder-changes.ts'
-import type { Listing } from './jobs/folder-listing.ts'
+import type { FetchListing } from './jobs/folder-listing.ts'
 import type { ListingCache } from './jobs/listing-cache.ts'
-import { openCopy, placeOneFile } from './placing/copies.ts'
 import { EarlierFiles, type EarlierPorts } from './placing/earlier-files.ts'
 import { checkFiles, spellingIn } from './placing/local-changes.ts'
+import { openCopy, planSingleFile } from './placing/local-copies.ts'
 import { Placement } from './placing/placement.ts'
-import type { Candidates } from './sources/candidates.ts'
+import type { SourceCandidates } from './sources/source-candidates.ts'
 import type { LocalContent } from './sources/usable-content.ts'
 
 interface PlannedFolder {
   path: string
   isNew: boolean
-  listing: Listing
+  listing: FetchListing
 }
 
 /** What a run finds out about its download. */
-export type Findings = Partial<
+export type DiscoveredFields = Partial<
   Pick<
     DownloadRecord,
     'size' | 'bytesDone' | 'isFolder' | 'path' | 'madeFolder' | 'copy' | 'filtered' | 'unmatched'
@@ -32,16 +32,16 @@ export type Findings = Partial<
 >
 
 /** How a run reports to the scheduler. Both calls reject with the run's halt if the download has to wait. */
-export interface Admission {
+export interface DownloadAdmission {
   /** Call it before anything is written. @param files - the cids of a folder's files */
   onListed(bytes: number, files?: readonly string[]): Promise<void>
   /** Claims the disk space for what the plan has to fetch. */
   reserve(bytes: number): Promise<void>
 }
 
-export interface JobPorts extends SourcePorts, Admission {
-  progress: { note(findings: Findings): void }
-  candidates: Pick<Candidates, 'holders' | 'mayHave'>
+export interface JobPorts extends SourcePorts, DownloadAdmission {
+  progress: { note(findings: DiscoveredFields): void }
+  candidates: Pick<SourceCandidates, 'holders' | 'mayHave'>
   /** The connected peers that may have some of the download. */
   expected(): readonly PeerKey[]
   hasTurn(peer: PeerKey): boolean
@@ -70,7 +70,7 @@ export async function localPorts(
   const manifestOf: typeof options.files.manifestOf = (path, size, limit) =>
     options.files.manifestOf(path, size, limit, key)
   const ports = { ...options, files: { ...options.files, manifestOf }, earlier }
-  const open = (folder?: string, isNew?: boolean): Copy => {
+  const open = (folder?: string, isNew?: boolean): LocalCopy => {
     const opened = openCopy(record, ports, folder, isNew)
     options.progress.note({ copy: opened.id })
     return opened
@@ -94,7 +94,7 @@ export async function localPorts(
   return {
     earlier,
     own: async cid => (await local.find(cid)) ?? (await earlier.file(cid)),
-    plan: of => ('listing' in of ? planFolder(of) : placeOneFile(record, open(), of.size, ports, signal)),
+    plan: of => ('listing' in of ? planFolder(of) : planSingleFile(record, open(), of.size, ports, signal)),
     publicBlock: async digest => await holdings.publicBlock?.(digest)
   }
 }

@@ -30,14 +30,14 @@ export async function freeDestination(
   const destination = request.update && !request.parents ? earlierFolder(request, own, records) : own
   if (!(await ports.destinations.isFollowedPlace(destination.target))) return destination
   const replaces = request.update || request.onExists === 'overwrite'
-  for (const target of numbered(destination.target, ports.files)) {
+  for (const target of numberedPaths(destination.target, ports.files)) {
     if (await ports.destinations.isFollowedPlace(target)) continue
     const isEarlier = records.some(record => record.target === target && record.name === destination.name)
     if (!isEarlier && (await ports.files.lstat(target)) !== undefined) continue
     if (replaces && !isEarlier) break
     return { ...destination, target, sourceName: destination.sourceName ?? destination.name }
   }
-  throw followed(destination.target)
+  throw followConflictError(destination.target)
 }
 
 /** The sender of an offer chooses its name, so it must not add files to an existing folder. The same content resumes where it was. */
@@ -54,13 +54,13 @@ async function unusedDestination(
     return here.every(({ state }) => state === 'done') && (await files.lstat(target)) === undefined
   }
   if (await isUsable(named.target)) return named
-  for (const target of numbered(named.target, files))
+  for (const target of numberedPaths(named.target, files))
     if (await isUsable(target)) return { ...named, target, sourceName: named.sourceName ?? named.name }
   throw conflict(`${named.target} already exists`)
 }
 
 /** `name (2)`, `name (3)`, … */
-export function* numbered(path: string, files: Pick<Ports['files'], 'numberedName'>): Generator<string> {
+export function* numberedPaths(path: string, files: Pick<Ports['files'], 'numberedName'>): Generator<string> {
   for (let number = 2; ; number++) yield join(dirname(path), files.numberedName(basename(path), number))
 }
 
@@ -85,7 +85,7 @@ export function cameFrom({ peers = [], sources }: DownloadRecord, peer: PeerKey)
   return peers.includes(peer) || sources.some(({ peerId }) => peerId === peer)
 }
 
-export function followed(path: string, alternative = 'choose another folder with -o'): NodeError {
+export function followConflictError(path: string, alternative = 'choose another folder with -o'): NodeError {
   return new NodeError({
     code: 'conflict',
     message: `${path} is a followed folder; ${alternative}, or stop following it with: p2pnode unfollow NAME`

@@ -9,7 +9,7 @@ import { parentsOf } from './destination.ts'
 import type { DownloadItem } from './download-item.ts'
 import type { DownloadList } from './download-list.ts'
 import type { DownloadsOptions } from './download-ports.ts'
-import type { DownloadRequest, RemotePath, Target } from './download-record.ts'
+import type { DownloadRequest, DownloadTarget, RemotePath } from './download-record.ts'
 import { freeDestination } from './owners.ts'
 
 /** An answer is trusted for so long, and a download without a source asks again this often, ms. */
@@ -92,7 +92,7 @@ export class RemotePathResolver {
   }
 
   /** Undefined if the owner does not have it, or does not answer. Never rejects. */
-  async #ask(item: DownloadItem, signal: AbortSignal): Promise<Target | undefined> {
+  async #ask(item: DownloadItem, signal: AbortSignal): Promise<DownloadTarget | undefined> {
     const { remotePaths, onError } = this.#options
     try {
       const target = await remotePaths?.resolve(item.record.place as RemotePath, signal)
@@ -112,7 +112,7 @@ export class RemotePathResolver {
   }
 
   /** The files that it has saved stay. The part file of another version is useless. */
-  async #adopt(item: DownloadItem, target: Target): Promise<void> {
+  async #adopt(item: DownloadItem, target: DownloadTarget): Promise<void> {
     const { files, store, finder } = this.#options
     const { record } = item
     if (target.restricted) item.restrict()

@@ -16,24 +16,24 @@ import {
   type RemotePath
 } from './download-record.ts'
 import {
+  DownloadedDirectories,
+  type DownloadedDirectory,
+  type DownloadedDirectoryPorts,
   entryName,
-  type FolderTree,
-  type Occupant,
-  type OccupantPorts,
-  Occupants,
+  type FolderContents,
   partsOf,
   type SourceFolder,
   subfolderOf
-} from './occupants.ts'
+} from './downloaded-directories.ts'
 
-export type SeparatePorts = OccupantPorts & Pick<DownloadsOptions, 'destinations' | 'nicknameOf'>
+export type SeparatePorts = DownloadedDirectoryPorts & Pick<DownloadsOptions, 'destinations' | 'nicknameOf'>
 
 /** The occupants that a folder may meet in its parent directory. */
 interface Neighbourhood {
   /** The default directory of the folder. */
   plain: string
   /** By directory, `plain` or `plain (…)`: those at and below it, oldest first. */
-  occupants: Map<string, Occupant[]>
+  occupants: Map<string, DownloadedDirectory[]>
   /** Whether another subfolder of the same download needs a directory. */
   isTaken(target: string): boolean
   /** What to append to its name instead of the peer's nickname. */
@@ -43,8 +43,8 @@ interface Neighbourhood {
 /** A directory, with the occupants at and below it. */
 interface Choice {
   target: string
-  here: Occupant[]
-  below: Occupant[]
+  here: DownloadedDirectory[]
+  below: DownloadedDirectory[]
 }
 
 /**
@@ -60,7 +60,7 @@ export async function separateFolder(
 ): Promise<Destination> {
   const { cid, place, folder } = request.target
   if (!place?.isFolder && folder === undefined) return named
-  const occupants = new Occupants(records, ports)
+  const occupants = new DownloadedDirectories(records, ports)
   const near = await occupants.near(named.target)
   const contents = async () => place && (await occupants.list(place))
   const wanted: SourceFolder = { cid, place, identity: identityOf(request.target), contents }
@@ -125,7 +125,7 @@ class Separation {
     // A link cannot be listed, but an earlier download of it shows its subfolders.
     const tree = (await wanted.contents()) ?? (await here.findLast(other => isOwn(wanted, other))?.contents())
     if (tree === undefined || tree.folders.size === 0) return []
-    const parts: Occupant[][] = []
+    const parts: DownloadedDirectory[][] = []
     for (const other of here) parts.push(await partsOf(other))
     const neighbours = byPlainName(target, [...below, ...parts.flat()])
     const subfolders = Array.from(tree.folders.values(), folder => ({
@@ -186,7 +186,7 @@ class Separation {
     const key = target.toLowerCase()
     const all =
       occupants.get(target) ?? occupants.entries().find(([path]) => path.toLowerCase() === key)?.[1] ?? []
-    const isHere = (other: Occupant): boolean => other.target.toLowerCase() === key
+    const isHere = (other: DownloadedDirectory): boolean => other.target.toLowerCase() === key
     const created = all.findLast(other => isHere(other) && other.madeFolder)?.order ?? 0
     const current = all.filter(({ isDone }) => exists || !isDone)
     const here = current.filter(other => isHere(other) && (other.order >= created || !other.isDone))
@@ -194,7 +194,7 @@ class Separation {
   }
 
   /** Whether a share of the same name is a new version is for the update to decide. */
-  #isSame(wanted: SourceFolder, other: Occupant): boolean {
+  #isSame(wanted: SourceFolder, other: DownloadedDirectory): boolean {
     const { cid, place } = wanted
     if (isOwn(wanted, other) || (cid !== undefined && other.cid === cid)) return true
     return this.#isUpdate && isSameRemotePath(other.place, place && { ...place, pinned: undefined })
@@ -207,12 +207,15 @@ class Separation {
   }
 }
 
-function isOwn({ identity, place }: SourceFolder, other: Occupant): boolean {
+function isOwn({ identity, place }: SourceFolder, other: DownloadedDirectory): boolean {
   return (identity !== undefined && identity === other.identity) || isSameRemotePath(other.place, place)
 }
 
 /** Groups occupants by the entries of `directory`. `Hits (Owls)` is filed under both `hits` and `hits (owls)`. */
-function byPlainName(directory: string, all: readonly Occupant[]): Map<string, Neighbourhood['occupants']> {
+function byPlainName(
+  directory: string,
+  all: readonly DownloadedDirectory[]
+): Map<string, Neighbourhood['occupants']> {
   const groups = new Map<string, Neighbourhood['occupants']>()
   const sorted = all.toSorted((a, b) => a.order - b.order)
   for (const [name, occupants] of Map.groupBy(sorted, other => entryName(directory, other)))
@@ -224,7 +227,7 @@ function byPlainName(directory: string, all: readonly Occupant[]): Map<string, N
 }
 
 /** Whether two folders of one name belong in one directory, such as two copies of an album, or two collections of an artist. */
-async function areRelated(wanted: SourceFolder, other: Occupant): Promise<boolean> {
+async function areRelated(wanted: SourceFolder, other: DownloadedDirectory): Promise<boolean> {
   const theirs = await other.contents()
   const ours = theirs && (await wanted.contents())
   if (theirs === undefined || ours === undefined) return false
@@ -237,16 +240,16 @@ async function areRelated(wanted: SourceFolder, other: Occupant): Promise<boolea
 }
 
 /** As for search results: more than half of the files of each are in the other. */
-function areCopies({ cids: ours }: FolderTree, { cids: theirs }: FolderTree): boolean {
+function areCopies({ cids: ours }: FolderContents, { cids: theirs }: FolderContents): boolean {
   return 2 * ours.intersection(theirs).size > Math.max(ours.size, theirs.size)
 }
 
-function isPartOf({ cids: part }: FolderTree, { cids: whole }: FolderTree): boolean {
+function isPartOf({ cids: part }: FolderContents, { cids: whole }: FolderContents): boolean {
   return part.size > 0 && part.isSubsetOf(whole)
 }
 
 /** Whether two subfolders with the same path are copies. */
-function shareSubfolder(ours: FolderTree, theirs: FolderTree): boolean {
+function shareSubfolder(ours: FolderContents, theirs: FolderContents): boolean {
   return theirs.folders.entries().some(([local, other]) => {
     const folder = ours.folders.get(other.name) ?? ours.folders.get(local)
     return folder !== undefined && (areCopies(folder, other) || shareSubfolder(folder, other))
@@ -254,7 +257,7 @@ function shareSubfolder(ours: FolderTree, theirs: FolderTree): boolean {
 }
 
 /** Whether most of its bytes are in subfolders with such names. */
-function isMostly({ folders, bytes }: FolderTree, counts: (name: string) => boolean): boolean {
+function isMostly({ folders, bytes }: FolderContents, counts: (name: string) => boolean): boolean {
   return 2 * folders.values().reduce((sum, each) => sum + (counts(each.name) ? each.bytes : 0), 0) > bytes
 }
 

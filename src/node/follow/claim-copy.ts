@@ -10,15 +10,15 @@ import { identityOf } from '../download/download-record.ts'
 import type { Downloads } from '../download/downloads.ts'
 import { replacedBy } from '../download/owners.ts'
 import { entriesIn } from '../download/placing/local-changes.ts'
-import { isIntact, lookAt } from '../download/placing/on-disk.ts'
+import { inspectPath, isIntact } from '../download/placing/on-disk.ts'
 import { inheritedUnshare } from '../download/placing/unshared.ts'
 import {
-  type Copy,
   isFolderRow,
+  type LocalCopy,
   newRow,
-  placeOf,
+  type PlacedRow,
   RESTORED,
-  type Row,
+  savedPathOf,
   UNKNOWN_SHARE
 } from '../placed/placed-index.ts'
 import { FolderTree } from '../share/entries/folder-tree.ts'
@@ -41,21 +41,21 @@ export async function claimCopy(
   version: SignedVersion,
   ports: ClaimPorts & { backup: TreeBackup },
   signal: AbortSignal
-): Promise<Copy> {
+): Promise<LocalCopy> {
   const { placed, files } = ports
   const identity = identityOf({ from: version.signer, folder: version })
-  const isSame = (copy: Copy): boolean =>
+  const isSame = (copy: LocalCopy): boolean =>
     copy.isFolder &&
     (copy.identity === identity || copy.cid === version.root || (saved.cid !== '' && copy.cid === saved.cid))
   const here = placed.copies({ target: saved.path })
   // Another share of the author's is here only if the user has named this folder.
-  const isEnded = (copy: Copy): boolean => isFormerFollow(copy, identity)
+  const isEnded = (copy: LocalCopy): boolean => isFormerFollow(copy, identity)
   const earlier = saved.isNew ? (here.findLast(isSame) ?? here.findLast(isEnded)) : releasedCopy(saved, ports)
   const isKept = earlier?.root === saved.path && placed.totals(earlier.id).written > 0
   const id = isKept ? earlier.id : `follow-${saved.id}`
-  const rows: Row[] = []
+  const rows: PlacedRow[] = []
   const exists = (await files.stat(saved.path))?.isFolder === true
-  let moved: Copy | undefined
+  let moved: LocalCopy | undefined
   if (!isKept && exists) {
     moved = saved.isNew ? await movedCopy(saved.path, { identity, name: saved.name }, ports) : undefined
     const other = placed.copies().findLast(copy => saved.isNew && copy.follow !== undefined && isSame(copy))
@@ -73,7 +73,7 @@ export async function claimCopy(
   if (!saved.isNew) for (const row of unlistedRows(saved, id, ports)) rows.push(row)
   if (!isKept) {
     // Moving a group folder ends its reshares, which is not the user's choice.
-    const isEarlier = (copy: Copy): boolean =>
+    const isEarlier = (copy: LocalCopy): boolean =>
       !saved.groupFolder &&
       copy.isFolder &&
       (copy === moved || (copy.root === saved.path && (exists || isSame(copy))))
@@ -86,17 +86,17 @@ export async function claimCopy(
   const isAdopting = saved.isNew === true || (!isKept && saved.applied === version.root)
   const follow = { id: saved.id, cid: '', marks: [], keepsDeleted: saved.keepDeleted === true, isAdopting }
   placed.write(id, { copy: { follow, identity, hasFinished: false }, rows, isDurable: true })
-  return placed.copy(id) as Copy
+  return placed.copy(id) as LocalCopy
 }
 
 /** In a member's subfolder, such a file may be one that the member once published, so it is kept, and never offered as the user's. */
 async function* unexplainedRows(
   root: string,
-  known: readonly Row[],
+  known: readonly PlacedRow[],
   ports: ClaimPorts,
   signal: AbortSignal
-): AsyncGenerator<Row> {
-  const explained = new Set(known.flatMap(row => [row.source, row.path, placeOf(row)]))
+): AsyncGenerator<PlacedRow> {
+  const explained = new Set(known.flatMap(row => [row.source, row.path, savedPathOf(row)]))
   for await (const { path, isFolder } of entriesIn(root, '', ports)) {
     signal.throwIfAborted()
     if (!isFolder && !explained.has(path) && !/(^|\/)\./.test(path))
@@ -109,8 +109,8 @@ export async function movedCopy(
   path: string,
   { identity, name }: { identity: string | undefined; name: string | undefined },
   { placed, files, onError }: Pick<ClaimPorts, 'placed' | 'files' | 'onError'>
-): Promise<Copy | undefined> {
-  const isMeant = (copy: Copy): boolean =>
+): Promise<LocalCopy | undefined> {
+  const isMeant = (copy: LocalCopy): boolean =>
     copy.identity === identity || (isFormerFollow(copy, identity) && basename(copy.root) === name)
   for (const copy of identity === undefined ? [] : placed.copies().filter(isMeant)) {
     const stamped = Iterator.from(placed.rows(copy.id)).filter(({ written }) => written?.stamp)
@@ -127,7 +127,7 @@ export async function movedCopy(
 
 /** Where a missing copy is now, if it was renamed, or moved into a folder beside it. */
 export async function renamedTo(
-  copy: Copy,
+  copy: LocalCopy,
   ports: ClaimPorts,
   signal: AbortSignal
 ): Promise<string | undefined> {
@@ -149,13 +149,13 @@ export async function renamedTo(
 /** Most of its files must be there: the user may have saved a few, and deleted the rest. */
 async function hasMovedTo(
   folder: string,
-  { id }: Copy,
+  { id }: LocalCopy,
   { placed, files, onError }: ClaimPorts
 ): Promise<boolean> {
   const rows = Iterator.from(placed.rows(id)).filter(row => row.written && !isFolderRow(row))
   let balance = 0
   for (const row of rows.take(SAMPLED_FILES).toArray()) {
-    const facts = await files.lstat(join(folder, placeOf(row))).catch(onError)
+    const facts = await files.lstat(join(folder, savedPathOf(row))).catch(onError)
     if (!facts) balance--
     else if (facts.stamp === row.written?.stamp && !facts.stamp?.startsWith('0 ')) balance++
   }
@@ -163,26 +163,31 @@ async function hasMovedTo(
 }
 
 /** It has the same author and path. The share may be another one, as after the author has shared the folder again. */
-function isFormerFollow(copy: Copy, identity: string | undefined): boolean {
+function isFormerFollow(copy: LocalCopy, identity: string | undefined): boolean {
   if (copy.follow === undefined || copy.identity === undefined || identity === undefined) return false
   const [[author, , path], [otherAuthor, , otherPath]] = [JSON.parse(identity), JSON.parse(copy.identity)]
   return author === otherAuthor && path === otherPath
 }
 
 /** The rows of a copy elsewhere whose files are in `root` too. A file that differs may be older, so it is no edit. */
-async function equalRows(copy: Copy, root: string, ports: ClaimPorts, signal: AbortSignal): Promise<Row[]> {
-  const rows: Row[] = []
+async function equalRows(
+  copy: LocalCopy,
+  root: string,
+  ports: ClaimPorts,
+  signal: AbortSignal
+): Promise<PlacedRow[]> {
+  const rows: PlacedRow[] = []
   await forEachLimit([...ports.placed.rows(copy.id)], CONCURRENT_FILES, async row => {
     signal.throwIfAborted()
     if (isFolderRow(row)) return void rows.push(row)
-    const found = await lookAt(join(root, placeOf(row)), row, ports, signal).catch(ports.onError)
+    const found = await inspectPath(join(root, savedPathOf(row)), row, ports, signal).catch(ports.onError)
     if (typeof found === 'object' && isIntact(found, row.written))
       rows.push({ ...row, written: found.content })
   })
   return rows
 }
 
-function releasedCopy({ name, path }: SavedFollow, { downloads, placed }: ClaimPorts): Copy | undefined {
+function releasedCopy({ name, path }: SavedFollow, { downloads, placed }: ClaimPorts): LocalCopy | undefined {
   const updates = downloads.recordsAt(path).filter(({ update }) => update !== undefined)
   return placed.copy(replacedBy({ name, target: path }, updates)?.copy ?? '')
 }
@@ -192,7 +197,7 @@ function* unlistedRows(
   { path: root, conflicts }: SavedFollow,
   id: string,
   { downloads, placed }: ClaimPorts
-): Iterable<Row> {
+): Iterable<PlacedRow> {
   for (const { path, savedAs } of conflicts) {
     const inside = relative(root, path).replaceAll(sep, '/')
     if (savedAs === null && !placed.row(id, inside)) yield { ...newRow(inside, inside), state: 'orphan' }
@@ -209,12 +214,12 @@ async function provenRows(
   version: SignedVersion,
   ports: ClaimPorts,
   signal: AbortSignal
-): Promise<Row[]> {
+): Promise<PlacedRow[]> {
   const known = saved.isNew ? saved.cid : saved.applied
   // Adoption compares the files with this version one by one.
   if (!known || (saved.isNew && known === version.root)) return []
   const tree = new FolderTree()
-  const rows: Row[] = []
+  const rows: PlacedRow[] = []
   for await (const { path, isFolder } of entriesIn(saved.path, '', ports)) {
     signal.throwIfAborted()
     if (isFolder) {
@@ -222,7 +227,9 @@ async function provenRows(
       rows.push(newRow(path + posix.sep, path))
       continue
     }
-    const found = await lookAt(join(saved.path, path), { isAny: true }, ports, signal).catch(ports.onError)
+    const found = await inspectPath(join(saved.path, path), { isAny: true }, ports, signal).catch(
+      ports.onError
+    )
     if (typeof found !== 'object' || found.content === undefined) return []
     tree.set(path, found.content)
     rows.push({

@@ -13,19 +13,19 @@ import type { Downloads } from '../download/downloads.ts'
 import { renamedIn } from '../download/finished-result.ts'
 import { unknownFiles } from '../download/placing/local-changes.ts'
 import {
-  type Copy,
-  HELD,
+  AWAITING_CONFIRMATION,
   isFolderRow,
-  isRescued,
-  placeOf,
-  type Row,
+  isLostByAuthor,
+  type LocalCopy,
+  type PlacedRow,
   type RowState,
+  savedPathOf,
   UNKNOWN_SHARE
 } from '../placed/placed-index.ts'
 import type { CopyMonitor, CopyMonitors, CopyObserver } from '../reshare/copy-monitor.ts'
 import { isInside } from '../share/share-refusals.ts'
 import { type ClaimPorts, claimCopy, renamedTo } from './claim-copy.ts'
-import { type KeptPorts, KeptVersions } from './kept-versions.ts'
+import { KeptVersions, type KeptVersionsPorts } from './kept-versions.ts'
 import type { SavedFollow } from './ports.ts'
 import { type BackupPorts, TreeBackup } from './tree-backup.ts'
 import type { SignedVersion } from './version-rules.ts'
@@ -36,7 +36,7 @@ const PAUSE_FACTOR = 100
 
 export interface CopyPorts extends ClaimPorts, BackupPorts {
   monitors: CopyMonitors
-  holdings: KeptPorts['holdings']
+  holdings: KeptVersionsPorts['holdings']
   destinations: Destinations
   downloads: Pick<Downloads, 'recordsAt' | 'cancelUnfinished'>
   /** Durable when it resolves. */
@@ -194,13 +194,13 @@ export class FollowedCopy implements CopyObserver {
     const { placed } = this.#ports
     const copy = this.#copy()
     if (copy === undefined) return
-    const rows = (...states: RowState[]): Row[] =>
+    const rows = (...states: RowState[]): PlacedRow[] =>
       placed.withState(copy.id, states, MAX_LISTED_DIFFERENCES).filter(row => !isFolderRow(row))
-    const pathOf = ({ path }: Pick<Row, 'path'>): string => join(copy.root, path)
+    const pathOf = ({ path }: Pick<PlacedRow, 'path'>): string => join(copy.root, path)
     const conflicts = rows('conflict', 'orphan')
     for (const path of this.#extra)
       if (
-        placed.at(copy.id, path).some(row => placeOf(row) === path) ||
+        placed.at(copy.id, path).some(row => savedPathOf(row) === path) ||
         conflicts.some(row => row.path === path)
       )
         this.#extra.delete(path)
@@ -213,14 +213,14 @@ export class FollowedCopy implements CopyObserver {
       renamed: renamedIn(copy, placed, MAX_LISTED_DIFFERENCES).map(({ name, path }) => ({ name, path }))
     })
     // In a group folder, `extra` is offered to the user as their own files.
-    const kept = this.#saved.groupFolder === undefined ? rows('kept').filter(row => !isRescued(row)) : []
+    const kept = this.#saved.groupFolder === undefined ? rows('kept').filter(row => !isLostByAuthor(row)) : []
     const rescued = (this.#saved.forgotten ? placed.withState(copy.id, ['kept']) : rows('kept')).filter(
-      isRescued
+      isLostByAuthor
     )
     this.moreKept = Math.max(0, rescued.length - MAX_LISTED_DIFFERENCES)
     const waiting = placed
       .withState(copy.id, ['waiting'])
-      .filter(row => row.note !== HELD && !isFolderRow(row))
+      .filter(row => row.note !== AWAITING_CONFIRMATION && !isFolderRow(row))
     this.differences = {
       edited: rows('edited').map(pathOf),
       waiting: waiting.slice(0, MAX_LISTED_DIFFERENCES).map(row => ({
@@ -266,7 +266,7 @@ export class FollowedCopy implements CopyObserver {
         code: 'conflict',
         message: `${loser} was just modified, so it was kept; check it, then retry`
       })
-    const next: Row = { ...row, savedAs: null, state: keep === 'mine' ? 'edited' : 'pending' }
+    const next: PlacedRow = { ...row, savedAs: null, state: keep === 'mine' ? 'edited' : 'pending' }
     placed.write(copy.id, {
       ...(row.wanted === null ? { dropped: [row.source] } : { rows: [next] }),
       isDurable: true
@@ -275,12 +275,12 @@ export class FollowedCopy implements CopyObserver {
     this.#monitor?.changed([row.path])
   }
 
-  async #resolveKept(copy: Copy, keep: 'mine' | 'theirs'): Promise<void> {
+  async #resolveKept(copy: LocalCopy, keep: 'mine' | 'theirs'): Promise<void> {
     const { files, placed } = this.#ports
     if (keep === 'mine')
       throw badInput('keep', 'these files are already kept; to discard them, use --keep theirs')
-    for (const row of placed.withState(copy.id, ['kept']).filter(isRescued)) {
-      const path = join(copy.root, placeOf(row))
+    for (const row of placed.withState(copy.id, ['kept']).filter(isLostByAuthor)) {
+      const path = join(copy.root, savedPathOf(row))
       const old = await this.#oldFile(copy, path)
       // An update may have put the author's file there meanwhile.
       if (placed.row(copy.id, row.source)?.state !== 'kept') continue
@@ -291,7 +291,7 @@ export class FollowedCopy implements CopyObserver {
     this.onNews()
   }
 
-  async #oldFile({ root }: Copy, path: string): Promise<OldFile | undefined> {
+  async #oldFile({ root }: LocalCopy, path: string): Promise<OldFile | undefined> {
     const { files, clock } = this.#ports
     const facts = await files.lstat(path)
     if (facts === undefined) return undefined
@@ -315,7 +315,7 @@ export class FollowedCopy implements CopyObserver {
     this.checkAt = 0
   }
 
-  copies(): Copy[] {
+  copies(): LocalCopy[] {
     const copy = this.#copy()
     return copy && this.#monitor ? [{ ...copy, root: this.#monitor.real }] : []
   }
@@ -334,15 +334,15 @@ export class FollowedCopy implements CopyObserver {
     return this.#copy()?.shrinking?.until === null
   }
 
-  #copy(): Copy | undefined {
+  #copy(): LocalCopy | undefined {
     return this.#ports.placed
       .copies({ target: this.#saved.path })
       .find(({ follow }) => follow?.id === this.#saved.id)
   }
 
-  #noteAbandonedCopies({ id }: Copy): void {
+  #noteAbandonedCopies({ id }: LocalCopy): void {
     for (const path of this.#conflictCopies.splice(0))
-      if (!this.#ports.placed.at(id, path).some(row => placeOf(row) === path)) this.#changed.add(path)
+      if (!this.#ports.placed.at(id, path).some(row => savedPathOf(row) === path)) this.#changed.add(path)
   }
 
   async #joinMonitor(): Promise<CopyMonitor> {

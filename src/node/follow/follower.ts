@@ -12,9 +12,9 @@ import { NeedsConfirmation } from '../download/placing/deletion-guard.ts'
 import type { ProviderFinder } from '../download/sources/provider-finder.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { KEEP_ALIVE, scoped } from '../timing/timers.ts'
+import { disposableTimer, KEEP_ALIVE } from '../timing/timers.ts'
 import { type CopyPorts, FollowedCopy } from './followed-copy.ts'
-import { continues, markOf } from './history.ts'
+import { continuesHistory, historyPointOf } from './history.ts'
 import { LOOP_CHECK_MS, LoopGuard, type LoopGuardPorts } from './loop-guard.ts'
 import { followLoop } from './loops.ts'
 import type { SavedFollow } from './ports.ts'
@@ -74,7 +74,8 @@ export class Follower {
 
   start(): void {
     // Versions up to 0.3.0 stored no mark.
-    if (this.watch.latest !== undefined && !this.saved.isNew) this.saved.mark ??= markOf(this.watch.latest)
+    if (this.watch.latest !== undefined && !this.saved.isNew)
+      this.saved.mark ??= historyPointOf(this.watch.latest)
     if (this.watch.latest !== undefined) this.copy.versions.onVersion(this.watch.latest)
     this.watch.reportKept(this.copy.versions.lostFiles().length)
     const stop = new AbortController()
@@ -252,12 +253,12 @@ export class Follower {
     const { confirmedAt } = this.watch
     let isUpdated = false
     if (version.restricted) this.copy.onRestricted(version)
-    if (saved.mark !== undefined && !continues(version, saved.mark)) {
+    if (saved.mark !== undefined && !continuesHistory(version, saved.mark)) {
       await this.copy.versions.onForgotten()
       saved.isDiverged = true
     }
     this.copy.versions.onVersion(version)
-    saved.mark = markOf(version)
+    saved.mark = historyPointOf(version)
     // A new version comes first; checking all files takes longer than most updates.
     if (this.copy.has(version) || saved.applied === version.root) await this.copy.check(signal)
     if (!this.copy.has(version) || this.#hasUnfinishedUpdate()) {
@@ -297,7 +298,7 @@ export class Follower {
     if (this.watch.latest?.root !== root) return false
     const outdated = new AbortController()
     const poll = (): void => void (this.watch.latest?.root !== root && outdated.abort())
-    using _poll = scoped(this.#ports.clock.timers.every(STALL_CHECK_MS, poll))
+    using _poll = disposableTimer(this.#ports.clock.timers.every(STALL_CHECK_MS, poll))
     await this.copy.check(AbortSignal.any([signal, outdated.signal])).catch(error => {
       if (error !== outdated.signal.reason) throw error
     })
@@ -336,7 +337,7 @@ export class Follower {
       yes: choice === 'confirm',
       sources: restricted ? { only: signer } : undefined
     })
-    using _check = scoped(
+    using _check = disposableTimer(
       this.#ports.clock.timers.every(
         STALL_CHECK_MS,
         () => {

@@ -6,13 +6,13 @@ import { basename, isAbsolute, join, resolve } from 'node:path'
 import type { PeerKey, Random } from '../../base/ports.ts'
 import type { Problem } from '../../base/reasons.ts'
 import { parseCid } from '../../content/index.ts'
-import type { KeptPage, VersionAnswer, VersionRequest } from '../../wire/follow-message.ts'
+import type { KeptPage, VersionRequest, VersionResponse } from '../../wire/follow-message.ts'
 import type { AskOptions, Follow, FollowRequest, FollowsApi } from '../api/api.ts'
-import { badInput, NodeError, nodeStops } from '../api/errors.ts'
+import { badInput, NodeError, stoppingError } from '../api/errors.ts'
 import type { ResolveRequest } from '../api/follow-shapes.ts'
 import { destinationOf } from '../download/destination.ts'
-import { type DownloadRecord, identityOf, type Target } from '../download/download-record.ts'
-import { cameFrom, numbered } from '../download/owners.ts'
+import { type DownloadRecord, type DownloadTarget, identityOf } from '../download/download-record.ts'
+import { cameFrom, numberedPaths } from '../download/owners.ts'
 import type { Holdings } from '../holdings/holdings.ts'
 import { isInside } from '../share/share-refusals.ts'
 import { checkedTarget, type Targets } from '../targets.ts'
@@ -20,7 +20,7 @@ import { TaskLanes } from '../timing/task-lanes.ts'
 import { movedCopy } from './claim-copy.ts'
 import { Follower, type FollowerPorts } from './follower.ts'
 import { identifyFolder } from './identify-folder.ts'
-import { type Feed, followLoop } from './loops.ts'
+import { type FollowSource, followLoop } from './loops.ts'
 import type { FollowStore, SavedFollow } from './ports.ts'
 import { isSameFolder, type SignedVersion } from './version-rules.ts'
 
@@ -103,7 +103,7 @@ export class Follows implements FollowsApi {
   }
 
   /** Paused follows count too, so that a loop stays paused. Only a version proves that a folder is not restricted. */
-  feeds(): Feed[] {
+  feeds(): FollowSource[] {
     return [...this.#followers.values()].flatMap(({ saved, watch }) => {
       const folder = watch.latest ?? saved.folder
       if (folder === undefined || saved.network !== this.#ports.network || watch.exclusion !== undefined)
@@ -135,7 +135,7 @@ export class Follows implements FollowsApi {
   }
 
   /** Answers an author that asks for its own folder. */
-  async answerAuthor(request: VersionRequest, signal: AbortSignal): Promise<VersionAnswer | KeptPage> {
+  async answerAuthor(request: VersionRequest, signal: AbortSignal): Promise<VersionResponse | KeptPage> {
     const { author, folder } = request
     const follower = this.#followers.values().find(({ watch: { latest, exclusion, obstacle } }) => {
       const isActive = exclusion === undefined && obstacle !== 'other-network'
@@ -185,7 +185,7 @@ export class Follows implements FollowsApi {
   }
 
   async #add(saved: SavedFollow): Promise<Follow> {
-    if (this.#isStopped) throw nodeStops()
+    if (this.#isStopped) throw stoppingError()
     const same = await this.#sameAs(saved)
     if (same !== undefined) {
       same.saved.keepDeleted = saved.keepDeleted ?? same.saved.keepDeleted
@@ -269,7 +269,10 @@ export class Follows implements FollowsApi {
     return follower.view()
   }
 
-  async #newFollow(target: Target, { output, only, keepDeleted }: FollowRequest): Promise<SavedFollow> {
+  async #newFollow(
+    target: DownloadTarget,
+    { output, only, keepDeleted }: FollowRequest
+  ): Promise<SavedFollow> {
     const { targets, finder, self, files, downloadsFolder, dataFolder, destinations } = this.#ports
     const { cid, name = cid, restricted = false } = target
     const isFile = targets.entriesOf(cid).some(({ mime }) => mime !== 'inode/directory')
@@ -304,7 +307,7 @@ export class Follows implements FollowsApi {
   }
 
   /** Beside the folder of an unrelated download, if that has the name. */
-  async #placeFor(target: Target, output: string | undefined): Promise<string> {
+  async #placeFor(target: DownloadTarget, output: string | undefined): Promise<string> {
     const { files, downloadsFolder, downloads } = this.#ports
     if (output !== undefined && this.#ports.destinations.follows.has(resolve(output))) return resolve(output)
     const named = resolve(
@@ -325,14 +328,14 @@ export class Follows implements FollowsApi {
       const records = downloads.recordsAt(path)
       return (path !== named && records.length === 0) || records.some(record => isUnrelated(record, target))
     }
-    const names = numbered(named, files)
+    const names = numberedPaths(named, files)
     let path = named
     while (await isTaken(path)) path = names.next().value as string
     return path
   }
 
   /** Whether `output` is an existing copy, and not the folder in which to create `inside`. */
-  async #isCopyAt(output: string, inside: string, target: Target): Promise<boolean> {
+  async #isCopyAt(output: string, inside: string, target: DownloadTarget): Promise<boolean> {
     const { files, downloads } = this.#ports
     const folder = { identity: identityOf(target), name: target.name }
     if ((await files.lstat(inside)) !== undefined) return false
@@ -391,7 +394,7 @@ export class Follows implements FollowsApi {
 }
 
 /** A download that does not say which folder it is may be an earlier version, if it came publicly from the same author. */
-function isUnrelated(record: DownloadRecord, target: Target): boolean {
+function isUnrelated(record: DownloadRecord, target: DownloadTarget): boolean {
   const { cid, identity, finish, update } = record
   const wanted = identityOf(target)
   if (cid === target.cid || (identity !== undefined && identity === wanted)) return false

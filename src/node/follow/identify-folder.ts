@@ -2,7 +2,7 @@
  * Asks an author for the share and path of a folder that the user has named without them.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import { decodeVersion, type FolderId, type NamedFolder } from '../../wire/follow-message.ts'
+import { decodeVersion, type FolderByName, type FolderId } from '../../wire/follow-message.ts'
 import { MAX_UNREADABLE_PATHS } from '../../wire/limits.ts'
 import { badInput } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
@@ -16,7 +16,7 @@ type Ports = Pick<WatchPorts, 'links' | 'seal' | 'clock' | 'onError'>
 /** Undefined when the peer cannot tell now, or is a follower itself. @throws NodeError `bad-input` when it could be several */
 export async function identifyFolder(
   author: PeerKey,
-  folder: NamedFolder,
+  folder: FolderByName,
   ports: Ports,
   signal: AbortSignal = new AbortController().signal
 ): Promise<FolderId | undefined> {
@@ -36,7 +36,7 @@ export async function identifyFolder(
 
 async function ask(
   author: PeerKey,
-  folder: NamedFolder,
+  folder: FolderByName,
   { links, seal, clock }: Ports,
   signal: AbortSignal
 ): Promise<FolderId | 'ambiguous' | undefined> {

@@ -5,21 +5,21 @@ import { join } from 'node:path'
 import {
   type KeptPage,
   MAX_KEPT_CIDS,
-  type VersionAnswer,
-  type VersionRequest
+  type VersionRequest,
+  type VersionResponse
 } from '../../wire/follow-message.ts'
 import { factsOf } from '../download/placing/local-changes.ts'
-import { type DiskPorts, isIntact, lookAt } from '../download/placing/on-disk.ts'
+import { type DiskPorts, inspectPath, isIntact } from '../download/placing/on-disk.ts'
 import type { Holdings } from '../holdings/holdings.ts'
 import type { FolderStore, HeldFile } from '../holdings/ports.ts'
 import { verifyFolder } from '../holdings/verified-folder.ts'
 import {
-  type Copy,
   isFolderRow,
-  isRescued,
+  isLostByAuthor,
+  type LocalCopy,
   type PlacedIndex,
-  placeOf,
-  type Row
+  type PlacedRow,
+  savedPathOf
 } from '../placed/placed-index.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import type { SavedFollow, SavedVersion } from './ports.ts'
@@ -29,7 +29,7 @@ import type { SignedVersion } from './version-rules.ts'
 export const MAX_FORGOTTEN_VERSIONS = 8
 const CONCURRENT_FILES = 32
 
-export interface KeptPorts extends DiskPorts {
+export interface KeptVersionsPorts extends DiskPorts {
   placed: PlacedIndex
   folders: FolderStore
   holdings: Pick<Holdings, 'hold'>
@@ -38,13 +38,13 @@ export interface KeptPorts extends DiskPorts {
 
 export class KeptVersions {
   readonly #saved: SavedFollow
-  readonly #ports: KeptPorts
-  readonly #copy: () => Copy | undefined
+  readonly #ports: KeptVersionsPorts
+  readonly #copy: () => LocalCopy | undefined
   /** What is served to the author, by the number of the version. */
   readonly #offers = new Map<number, { cids: string[]; held: Disposable }>()
   #applying: SignedVersion | undefined
 
-  constructor(saved: SavedFollow, ports: KeptPorts, copy: () => Copy | undefined) {
+  constructor(saved: SavedFollow, ports: KeptVersionsPorts, copy: () => LocalCopy | undefined) {
     this.#saved = saved
     this.#ports = ports
     this.#copy = copy
@@ -67,18 +67,21 @@ export class KeptVersions {
   }
 
   /** The kept files whose content the author does not have under another name. */
-  lostFiles(): Row[] {
+  lostFiles(): PlacedRow[] {
     const { placed } = this.#ports
     const copy = this.#saved.forgotten && this.#copy()
     if (copy === undefined) return []
-    const isLost = ({ written }: Row): boolean =>
+    const isLost = ({ written }: PlacedRow): boolean =>
       written !== null &&
       !placed.withCid(copy.id, written.cid).some(({ wanted }) => wanted?.cid === written.cid)
-    return placed.withState(copy.id, ['kept']).filter(row => isRescued(row) && isLost(row))
+    return placed.withState(copy.id, ['kept']).filter(row => isLostByAuthor(row) && isLost(row))
   }
 
   /** Answers the author with the oldest version after `after`, or with a page of the content that is here of it. */
-  async answer({ after, keptPage }: VersionRequest, signal: AbortSignal): Promise<VersionAnswer | KeptPage> {
+  async answer(
+    { after, keptPage }: VersionRequest,
+    signal: AbortSignal
+  ): Promise<VersionResponse | KeptPage> {
     const copy = this.#copy()
     const version = [...(this.#saved.forgotten ?? []), this.#listed()].find(each => each && each.seq > after)
     if (copy === undefined || version === undefined) return { type: 'no-newer', reason: 'unknown' }
@@ -98,7 +101,7 @@ export class KeptVersions {
   }
 
   /** @returns the cids of the version's folders, and of the files that are intact */
-  async #offer(copy: Copy, version: SavedVersion, signal: AbortSignal): Promise<string[]> {
+  async #offer(copy: LocalCopy, version: SavedVersion, signal: AbortSignal): Promise<string[]> {
     const { placed, folders, holdings, onError } = this.#ports
     const isListed = version.seq === this.#listed()?.seq
     const nodes = isListed ? placed.allNodes(copy.id) : await folders.load(this.#keyOf(version))
@@ -111,8 +114,8 @@ export class KeptVersions {
       async row => {
         signal.throwIfAborted()
         if (isFolderRow(row) || !signed.has(row.written?.cid ?? '')) return
-        const path = join(copy.root, placeOf(row))
-        const found = await lookAt(path, row, this.#ports, signal).catch(error => void onError?.(error))
+        const path = join(copy.root, savedPathOf(row))
+        const found = await inspectPath(path, row, this.#ports, signal).catch(error => void onError?.(error))
         const file = isIntact(found, row.written) && factsOf(path, found.content, found.facts.stamp)
         if (file) files.push({ cid: file.written.cid, file })
       }

@@ -4,8 +4,8 @@
  */
 import type { Clock } from '../../base/ports.ts'
 import { isFolderRow, type PlacedIndex } from '../placed/placed-index.ts'
-import { FOLLOWER_ASKS_MS, type Loops, type Trace } from './loops.ts'
-import { HOLD_MS } from './own-versions.ts'
+import { FOLLOWER_POLL_MS, type Loops, type LoopTrace } from './loops.ts'
+import { LONG_POLL_MS } from './own-versions.ts'
 import type { SavedFollow } from './ports.ts'
 import type { SignedVersion } from './version-rules.ts'
 
@@ -43,7 +43,7 @@ export class LoopGuard {
     const saved = this.#saved
     // A loop through a group folder also has an ordinary follow, which is the one to pause.
     if (saved.groupFolder !== undefined) return
-    const validMs = saved.loop === undefined ? HOLD_MS : LOOP_CHECK_MS
+    const validMs = saved.loop === undefined ? LONG_POLL_MS : LOOP_CHECK_MS
     if (this.#checked?.root === root && clock.steadyNow() - this.#checked.at < validMs) return
     const at = clock.steadyNow()
     const loop = await this.#judge(
@@ -55,7 +55,7 @@ export class LoopGuard {
     await save()
   }
 
-  async #judge(trace: Trace): Promise<SavedFollow['loop']> {
+  async #judge(trace: LoopTrace): Promise<SavedFollow['loop']> {
     const { loop, path, restricted } = this.#saved
     const now = this.#ports.clock.steadyNow()
     if (trace === 'loop') return 'traced'
@@ -69,7 +69,7 @@ export class LoopGuard {
     const before = this.#echoes
     this.#echoes = new Set(this.#findEchoes(roots ?? []))
     if (loop === 'echo')
-      return roots !== undefined || now - this.#awayAt < FOLLOWER_ASKS_MS ? loop : undefined
+      return roots !== undefined || now - this.#awayAt < FOLLOWER_POLL_MS ? loop : undefined
     return roots !== undefined && before !== undefined && !this.#echoes.isSubsetOf(before)
       ? 'echo'
       : undefined

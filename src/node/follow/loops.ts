@@ -5,13 +5,13 @@
 import { join, relative, sep } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
-import type { AuthorFolder, FolderId, VersionAnswer } from '../../wire/follow-message.ts'
+import type { AuthorFolder, FolderId, VersionResponse } from '../../wire/follow-message.ts'
 import { MAX_FOLLOWED_PATH_BYTES, MAX_UPSTREAM_FOLDERS } from '../../wire/limits.ts'
 import { NodeError } from '../api/errors.ts'
 import { isInside } from '../share/share-refusals.ts'
 import type { Shares } from '../share/shares.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { HOLD_MS } from './own-versions.ts'
+import { LONG_POLL_MS } from './own-versions.ts'
 import type { WatchPorts } from './version-watch.ts'
 
 const ASK_MS = 3_000
@@ -20,12 +20,12 @@ const MAX_TRACED_FOLDERS = 64
 /** A trace that keeps returning to ever deeper subfolders of the copy is a loop too. */
 const MAX_RETURNS = 3
 /** A follower that is online asks at least this often. */
-export const FOLLOWER_ASKS_MS = 1.5 * HOLD_MS
+export const FOLLOWER_POLL_MS = 1.5 * LONG_POLL_MS
 const MAX_SERVED_FOLDERS = 256
 const MAX_SERVED_ROOTS = 16
 
 /** A follow, as a source of the files at a local path. */
-export interface Feed {
+export interface FollowSource {
   from: AuthorFolder
   into: string
   isRestricted: boolean
@@ -34,12 +34,12 @@ export interface Feed {
 export interface LoopPorts extends Pick<WatchPorts, 'links' | 'clock' | 'onError'> {
   self: PeerKey
   shares: Pick<Shares, 'list' | 'folders'>
-  feeds(): Feed[]
+  feeds(): FollowSource[]
   realPath(path: string): Promise<string>
 }
 
 /** `incomplete`: some node did not name its sources. `unreachable`: the author itself did not respond. */
-export type Trace = 'loop' | 'none' | 'incomplete' | 'unreachable'
+export type LoopTrace = 'loop' | 'none' | 'incomplete' | 'unreachable'
 
 export function followLoop(name: string): NodeError {
   const message = `following ${name} here forms a loop: its author gets files from this folder too, so copies would multiply. Unfollow one of the folders, or follow into a folder that you do not share. To exchange files in both directions, use a group folder; create one with: p2pnode group folder create NAME`
@@ -55,7 +55,7 @@ export class Loops {
   }
 
   /** A restricted follow is named only to its own author. */
-  async answer(folder: FolderId, asker: PeerKey): Promise<VersionAnswer> {
+  async answer(folder: FolderId, asker: PeerKey): Promise<VersionResponse> {
     const isAllowed = this.#ports.shares.folders.folderFor(asker, folder) !== undefined
     const feeds = (isAllowed ? await this.#feedsOf(folder) : [])
       .filter(({ from, isRestricted }) => !isRestricted || from.author === asker)
@@ -69,13 +69,13 @@ export class Loops {
   }
 
   /** @throws the reason of `signal` */
-  async trace({ from, into }: Pick<Feed, 'from' | 'into'>, signal: AbortSignal): Promise<Trace> {
+  async trace({ from, into }: Pick<FollowSource, 'from' | 'into'>, signal: AbortSignal): Promise<LoopTrace> {
     const { self, shares, realPath, onError } = this.#ports
     const real = await realPath(into)
     if (!shares.list().some(({ path, reshared }) => !reshared && overlap(path, real))) return 'none'
     using limit = timeLimit(this.#ports.clock, TRACE_MS, signal)
     const seen = new Set<string>()
-    const found = new Set<Trace>()
+    const found = new Set<LoopTrace>()
     /** @param part - the part of the copy whose sources are being traced */
     const visit = async (folder: AuthorFolder, part: string, returns: number): Promise<void> => {
       const own = folder.author === self ? this.#pathOf(folder) : undefined
@@ -112,7 +112,7 @@ export class Loops {
     const { realPath, clock } = this.#ports
     const real = await realPath(path)
     const followed = [...this.#served.values()].flatMap(({ folder, askedAt, roots }) => {
-      const own = clock.steadyNow() - askedAt < FOLLOWER_ASKS_MS ? this.#pathOf(folder) : undefined
+      const own = clock.steadyNow() - askedAt < FOLLOWER_POLL_MS ? this.#pathOf(folder) : undefined
       return own !== undefined && overlap(own, real) ? [isInside(real, own) ? [] : [...roots.keys()]] : []
     })
     return followed.length === 0 ? undefined : followed.flat()
@@ -136,10 +136,10 @@ export class Loops {
   }
 
   /** The follows that write in a folder, each narrowed to the part of its source that arrives there. */
-  async #feedsOf(folder: FolderId): Promise<Feed[]> {
+  async #feedsOf(folder: FolderId): Promise<FollowSource[]> {
     const own = this.#pathOf(folder)
     if (own === undefined) return []
-    const feeds: Feed[] = []
+    const feeds: FollowSource[] = []
     for (const feed of this.#ports.feeds()) {
       const into = await this.#ports.realPath(feed.into)
       if (overlap(own, into)) feeds.push({ ...feed, from: narrowed(feed.from, into, own) })

@@ -2,7 +2,7 @@
  * Records which runs of this node have changed each share.
  */
 import type { Random } from '../../base/ports.ts'
-import { RUN_BYTES, type RunMark } from '../../wire/follow-message.ts'
+import { type HistoryPoint, RUN_BYTES } from '../../wire/follow-message.ts'
 import { FIRST_RUN, withChange } from './history.ts'
 
 export interface ShareHistory {
@@ -10,7 +10,7 @@ export interface ShareHistory {
   path: string
   /** Changes whenever the share's content does. Undefined if that is not known. */
   state?: string | undefined
-  runs: RunMark[]
+  runs: HistoryPoint[]
 }
 
 export interface SavedHistory {
@@ -39,7 +39,7 @@ export class OwnHistory {
   }
 
   /** The history for the version `seq` of a share, once it is stored. One call at a time. @throws NodeError `disk` */
-  async record(id: string, state: string | undefined, seq: number): Promise<RunMark[]> {
+  async record(id: string, state: string | undefined, seq: number): Promise<HistoryPoint[]> {
     const known = await this.of(id)
     if (state !== undefined && known.state === state) return known.runs
     const run =
@@ -52,7 +52,7 @@ export class OwnHistory {
   }
 
   /** @throws NodeError `disk` */
-  async rewrite(id: string, change: (runs: RunMark[]) => RunMark[]): Promise<void> {
+  async rewrite(id: string, change: (runs: HistoryPoint[]) => HistoryPoint[]): Promise<void> {
     const { path, runs } = await this.of(id)
     await this.#store({ id, path, runs: change(runs) })
     this.#runs.delete(id)

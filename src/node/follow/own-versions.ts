@@ -9,10 +9,10 @@ import type { HeadSeal } from '../../catalog/index.ts'
 import {
   decodeVersion,
   encodeVersion,
-  type RunMark,
-  type Version,
-  type VersionAnswer,
-  type VersionRequest
+  type FolderVersion,
+  type HistoryPoint,
+  type VersionRequest,
+  type VersionResponse
 } from '../../wire/follow-message.ts'
 import {
   DEFAULT_UNREADABLE_PATHS,
@@ -26,12 +26,12 @@ import type { SharedFolder, SharedFolders } from '../share/shared-folders.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { continues, markOf } from './history.ts'
+import { continuesHistory, historyPointOf } from './history.ts'
 import type { OwnHistory } from './own-history.ts'
 import type { SignedVersion } from './version-rules.ts'
 
 /** The longest that a request is held, and so the age of "up to date as of" while the author is online. */
-export const HOLD_MS = 30_000
+export const LONG_POLL_MS = 30_000
 /** A forgotten version is signed again with a higher number. */
 const MAX_SIGNED = 4_096
 
@@ -67,7 +67,7 @@ export class OwnVersions {
     this.#ports = ports
   }
 
-  async answer(request: VersionRequest, asker: PeerKey, signal: AbortSignal): Promise<VersionAnswer> {
+  async answer(request: VersionRequest, asker: PeerKey, signal: AbortSignal): Promise<VersionResponse> {
     try {
       return await this.#hold(request, asker, signal)
     } catch (error) {
@@ -78,9 +78,9 @@ export class OwnVersions {
   }
 
   /** Whether a version that this node has signed is missing from its history. */
-  async hasForgotten(version: Version): Promise<boolean> {
+  async hasForgotten(version: FolderVersion): Promise<boolean> {
     const { runs } = await this.#signing.run('all', () => this.#ports.history.of(version.share))
-    return !continues({ history: runs }, markOf(version))
+    return !continuesHistory({ history: runs }, historyPointOf(version))
   }
 
   /** Followers treat the next version of the share as a restore. @throws NodeError `disk` */
@@ -89,19 +89,19 @@ export class OwnVersions {
   }
 
   /** All files of a forgotten version are back, so followers may apply deletions again. @throws NodeError `disk` */
-  remember(version: Version): Promise<void> {
-    return this.#rewrite(version.share, runs => [...runs, ...(version.history ?? [markOf(version)])])
+  remember(version: FolderVersion): Promise<void> {
+    return this.#rewrite(version.share, runs => [...runs, ...(version.history ?? [historyPointOf(version)])])
   }
 
-  #rewrite(share: string, change: (runs: RunMark[]) => RunMark[]): Promise<void> {
+  #rewrite(share: string, change: (runs: HistoryPoint[]) => HistoryPoint[]): Promise<void> {
     return this.#signing.run('all', async () => {
       await this.#ports.history.rewrite(share, change)
       for (const key of this.#signed.keys()) if (key.startsWith(`${share}/`)) this.#signed.delete(key)
     })
   }
 
-  async #hold(request: VersionRequest, asker: PeerKey, signal: AbortSignal): Promise<VersionAnswer> {
-    using hold = timeLimit(this.#ports.clock, HOLD_MS, signal)
+  async #hold(request: VersionRequest, asker: PeerKey, signal: AbortSignal): Promise<VersionResponse> {
+    using hold = timeLimit(this.#ports.clock, LONG_POLL_MS, signal)
     for (;;) {
       const seen = this.changes.count
       const answer = await this.#answerNow(request, asker)
@@ -112,7 +112,7 @@ export class OwnVersions {
     }
   }
 
-  async #answerNow(request: VersionRequest, asker: PeerKey): Promise<VersionAnswer> {
+  async #answerNow(request: VersionRequest, asker: PeerKey): Promise<VersionResponse> {
     const { self, shares, forwarded } = this.#ports
     // One at a time, so that the order of the numbers is the order in which the folder was read.
     const version = await this.#signing.run('all', async () => {
@@ -169,7 +169,7 @@ export class OwnVersions {
   }
 
   /** Drops the oldest runs if version 0.2.0 would refuse the envelope only because of them. */
-  async #seal(version: Version & { history: RunMark[] }): Promise<Uint8Array> {
+  async #seal(version: FolderVersion & { history: HistoryPoint[] }): Promise<Uint8Array> {
     const { history, unreadable } = version
     const envelope = await this.#ports.seal.seal(encodeVersion(version))
     const fits = envelope.length <= MAX_ENVELOPE_BYTES || unreadable.length > DEFAULT_UNREADABLE_PATHS

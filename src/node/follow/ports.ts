@@ -3,7 +3,13 @@
  */
 
 import type { PeerKey } from '../../base/ports.ts'
-import type { FolderId, KeptPage, RunMark, VersionAnswer, VersionRequest } from '../../wire/follow-message.ts'
+import type {
+  FolderId,
+  HistoryPoint,
+  KeptPage,
+  VersionRequest,
+  VersionResponse
+} from '../../wire/follow-message.ts'
 import type { Follow } from '../api/api.ts'
 
 export interface SavedVersion {
@@ -42,7 +48,7 @@ export interface SavedFollow
   /** The root that was last applied completely. */
   applied?: string | undefined
   /** Of the newest version from which files may have been placed. */
-  mark?: RunMark | undefined
+  mark?: HistoryPoint | undefined
   /** The author has forgotten a version that is here. Until an update completes, nothing is removed or replaced. */
   isDiverged?: true | undefined
   /** The version that was in the index when the last update began. */
@@ -71,5 +77,5 @@ export interface VersionLinks {
     peer: PeerKey,
     request: VersionRequest,
     signal: AbortSignal
-  ): Promise<VersionAnswer | KeptPage | { type: 'unsupported' }>
+  ): Promise<VersionResponse | KeptPage | { type: 'unsupported' }>
 }

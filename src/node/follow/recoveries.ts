@@ -4,15 +4,15 @@
 
 import { dirname } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
-import { quotable } from '../../base/quotable.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
+import { shellSafeName } from '../../base/shell-safe-name.ts'
 import type { VersionRequest } from '../../wire/follow-message.ts'
 import type { Share } from '../api/api.ts'
 import { conflict } from '../api/errors.ts'
 import type { Destinations } from '../destinations.ts'
 import type { Shares } from '../share/shares.ts'
 import type { OwnVersions } from './own-versions.ts'
-import { cancelRecoveries, type Keeper, Recovery, type RecoveryPorts } from './recovery.ts'
+import { cancelRecoveries, type PossibleFollower, Recovery, type RecoveryPorts } from './recovery.ts'
 
 /** Per share. The one that has been silent longest is forgotten. */
 const MAX_KEEPERS = 256
@@ -40,7 +40,7 @@ export interface RecoveriesPorts extends RecoveryPorts {
 interface ShareState {
   saved: SavedRecovery
   /** The followers that have asked for a version in this run, by `keyOf`. */
-  keepers: Map<string, Keeper & { kept: number; hasCopy: boolean }>
+  keepers: Map<string, PossibleFollower & { kept: number; hasCopy: boolean }>
   /** Of the share, at the last attempt. */
   path?: string | undefined
   running?: { recovery: Recovery; outdated: AbortController; ended: Promise<void> } | undefined
@@ -113,7 +113,7 @@ export class Recoveries {
     if (facts === undefined) {
       const groupFolder = destinations.groupFolderName(dirname(path))
       const advice = groupFolder
-        ? `recover it with: p2pnode group folder join "${quotable(groupFolder, 'NAME')}"`
+        ? `recover it with: p2pnode group folder join "${shellSafeName(groupFolder, 'NAME')}"`
         : `create the folder first, or choose another folder with: p2pnode share --moved ${id} PATH`
       throw conflict(`${path} is missing; ${advice}`, 'path-missing')
     }
@@ -225,6 +225,6 @@ export class Recoveries {
   }
 }
 
-function keyOf({ peer, path }: Keeper): string {
+function keyOf({ peer, path }: PossibleFollower): string {
   return `${peer}/${path}`
 }

@@ -2,30 +2,30 @@
  * Decides what a restored author fetches from its followers. Pure.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import type { Version } from '../../wire/follow-message.ts'
-import { continues, markOf } from './history.ts'
+import type { FolderVersion } from '../../wire/follow-message.ts'
+import { continuesHistory, historyPointOf } from './history.ts'
 
 /** What a follower has of a version that the author has signed and forgotten. */
-export interface KeptOffer {
+export interface FollowerVersion {
   peer: PeerKey
-  version: Version
+  version: FolderVersion
   /** Of files and folders. Undefined for a follower up to version 0.3.0, which offers only whole versions. */
   cids: string[] | undefined
 }
 
 export interface RecoveryStep {
-  version: Version
+  version: FolderVersion
   peers: PeerKey[]
   /** Undefined for all files of the version. */
   cids: Set<string> | undefined
 }
 
 /** The last version before each restore, newest first. Followers with older versions supply files, but never bring back a deleted one. */
-export function planRecovery(offers: readonly KeptOffer[]): RecoveryStep[] {
+export function planRecovery(offers: readonly FollowerVersion[]): RecoveryStep[] {
   const steps: RecoveryStep[] = []
   for (const { peer, version, cids } of offers.toSorted((a, b) => b.version.seq - a.version.seq)) {
     let step = steps.find(
-      ({ version: newer }) => newer.path === version.path && continues(newer, markOf(version))
+      ({ version: newer }) => newer.path === version.path && continuesHistory(newer, historyPointOf(version))
     )
     if (step === undefined) {
       step = { version, peers: [], cids: new Set() }

@@ -4,29 +4,29 @@
 
 import { join } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
-import type { Version } from '../../wire/follow-message.ts'
+import type { FolderVersion } from '../../wire/follow-message.ts'
 import type { Share } from '../api/api.ts'
 import type { PartFiles } from '../download/download-ports.ts'
 import type { DownloadRecord } from '../download/download-record.ts'
 import type { Downloads } from '../download/downloads.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
-import { KEEP_ALIVE, scoped } from '../timing/timers.ts'
-import { keptOffers, type OfferPorts } from './kept-offers.ts'
-import { type KeptOffer, planRecovery, type RecoveryStep } from './recovery-plan.ts'
+import { disposableTimer, KEEP_ALIVE } from '../timing/timers.ts'
+import { type FollowerVersionPorts, fetchFollowerVersions } from './follower-versions.ts'
+import { type FollowerVersion, planRecovery, type RecoveryStep } from './recovery-plan.ts'
 
 const CONCURRENT_PEERS = 8
 /** The followers may have restarted or changed their files, and have to be asked again. */
 const STALLED_MS = 10_000
 const STALL_CHECK_MS = 500
 
-export interface RecoveryPorts extends OfferPorts {
+export interface RecoveryPorts extends FollowerVersionPorts {
   downloads: Pick<Downloads, 'add' | 'watch' | 'starvedMs' | 'recoveries' | 'cancel'>
   files: Pick<PartFiles, 'stat' | 'removeIn'>
   onError(error: unknown): void
 }
 
 /** A peer that may follow a folder of the share. */
-export interface Keeper {
+export interface PossibleFollower {
   peer: PeerKey
   path: string
 }
@@ -36,7 +36,7 @@ export class Recovery {
   /** The peers that have said what they have. */
   readonly answered = new Set<PeerKey>()
   /** The versions of the whole share of which every file is back. */
-  readonly complete: Version[] = []
+  readonly complete: FolderVersion[] = []
   hasOffers = false
   /** Some files of a version were not offered. */
   isPartial = false
@@ -50,11 +50,11 @@ export class Recovery {
   }
 
   /** Rejects if a download stalls or fails. The next attempt resumes it. */
-  async run(share: Share, keepers: readonly Keeper[], signal: AbortSignal): Promise<void> {
-    const offers: KeptOffer[] = []
+  async run(share: Share, keepers: readonly PossibleFollower[], signal: AbortSignal): Promise<void> {
+    const offers: FollowerVersion[] = []
     await forEachLimit(keepers, CONCURRENT_PEERS, async ({ peer, path }) => {
       try {
-        offers.push(...(await keptOffers(peer, { share: share.id, path }, this.#ports, signal)))
+        offers.push(...(await fetchFollowerVersions(peer, { share: share.id, path }, this.#ports, signal)))
         this.answered.add(peer)
       } catch (error) {
         signal.throwIfAborted()
@@ -87,7 +87,7 @@ export class Recovery {
       recovery: { share, isPrivate: version.restricted && to === 'all' }
     })
     const stall = new AbortController()
-    using _check = scoped(
+    using _check = disposableTimer(
       this.#ports.clock.timers.every(
         STALL_CHECK_MS,
         () => {

@@ -5,7 +5,7 @@ import { join, relative, sep } from 'node:path'
 import type { DownloadsOptions } from '../download/download-ports.ts'
 import type { FolderStore } from '../holdings/ports.ts'
 import { verifyFolder } from '../holdings/verified-folder.ts'
-import { type Copy, newRow, pathKey, type Row } from '../placed/placed-index.ts'
+import { type LocalCopy, newRow, type PlacedRow, pathKey } from '../placed/placed-index.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import type { SavedFollow } from './ports.ts'
 
@@ -29,7 +29,7 @@ export class TreeBackup {
   }
 
   /** Its cost grows with the size of the folder, so do not call it for each version. */
-  async save({ id, cid }: Copy): Promise<void> {
+  async save({ id, cid }: LocalCopy): Promise<void> {
     const { folders, placed, onError } = this.#ports
     if (cid === this.#cid) return
     try {
@@ -45,12 +45,12 @@ export class TreeBackup {
   }
 
   /** A row for each file that is still at its path. The next update hashes it, and takes it as its own only if it has that cid. */
-  async rows(signal: AbortSignal): Promise<Row[]> {
+  async rows(signal: AbortSignal): Promise<PlacedRow[]> {
     const { files, onError } = this.#ports
     const { path: root, conflicts } = this.#saved
     const beside = new Map(conflicts.map(({ path, savedAs }) => [path, savedAs]))
     const listed = (await this.#files().catch(onError)) ?? []
-    const all = listed.map(({ path: source, cid }): Row => {
+    const all = listed.map(({ path: source, cid }): PlacedRow => {
       const path = source.split('/').map(files.safeName).join('/')
       const savedAs = beside.get(join(root, path))
       return {
@@ -63,7 +63,7 @@ export class TreeBackup {
     const distinct = Map.groupBy(all, ({ path }) => pathKey(path))
       .values()
       .flatMap(same => (same.length === 1 ? same : []))
-    const rows: Row[] = []
+    const rows: PlacedRow[] = []
     await forEachLimit([...distinct], CONCURRENT_FILES, async row => {
       signal.throwIfAborted()
       if ((await files.lstat(join(root, row.path)).catch(onError))?.kind === 'file') rows.push(row)

@@ -2,9 +2,9 @@
  * Which versions of a folder a follower accepts. Pure.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import type { FolderId, Version } from '../../wire/follow-message.ts'
+import type { FolderId, FolderVersion } from '../../wire/follow-message.ts'
 
-export interface SignedVersion extends Version {
+export interface SignedVersion extends FolderVersion {
   signer: PeerKey
   envelope: Uint8Array
 }
@@ -15,8 +15,13 @@ export interface SignedVersion extends Version {
  * @param followed.cid - from the link, as is `folder`
  * @param from - who delivered the version
  */
-export function judge(
-  followed: { author: PeerKey; latest: Version | undefined; cid: string; folder?: FolderId | undefined },
+export function validateVersion(
+  followed: {
+    author: PeerKey
+    latest: FolderVersion | undefined
+    cid: string
+    folder?: FolderId | undefined
+  },
   { signer, share, path, seq, root }: Omit<SignedVersion, 'envelope'>,
   from: PeerKey
 ): 'newer' | 'older' | 'unrelated' | 'foreign' {

@@ -11,9 +11,9 @@ import type { ChangeSignal } from '../timing/change-signal.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
-import { HOLD_MS } from './own-versions.ts'
+import { LONG_POLL_MS } from './own-versions.ts'
 import type { SavedFollow, VersionLinks } from './ports.ts'
-import { judge, type SignedVersion } from './version-rules.ts'
+import { type SignedVersion, validateVersion } from './version-rules.ts'
 
 const ASK_MS = 20_000
 /** Also after a success, so that a peer that responds at once cannot keep this node busy. */
@@ -142,7 +142,7 @@ export class VersionWatch {
       ...(peer === author && this.#kept > 0 && { kept: this.#kept }),
       maxUnreadable: MAX_UNREADABLE_PATHS
     }
-    using limit = timeLimit(clock, ASK_MS + (wait ? HOLD_MS : 0), signal)
+    using limit = timeLimit(clock, ASK_MS + (wait ? LONG_POLL_MS : 0), signal)
     const answer = await links.ask(peer, request, limit.signal)
     if (answer.type === 'unsupported') return 'unsupported'
     if (answer.type === 'kept') throw new Error(`${peer} sent a list that was not requested`)
@@ -155,7 +155,7 @@ export class VersionWatch {
       return null
     }
     const version = await this.#open(answer.envelope)
-    const verdict = version && judge({ ...saved, latest: this.latest }, version, peer)
+    const verdict = version && validateVersion({ ...saved, latest: this.latest }, version, peer)
     if (verdict === undefined || verdict === 'foreign') onForged(peer)
     if (version === undefined || verdict !== 'newer')
       throw new Error(`${peer} sent a version that is ${verdict ?? 'forged'}`)

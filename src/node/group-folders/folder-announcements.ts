@@ -6,11 +6,11 @@ import type { PeerKey } from '../../base/ports.ts'
 import { decodeFolderAnnouncement } from '../../wire/members-message.ts'
 import type { GroupSeals } from '../group/group-ports.ts'
 import type { RosterEntry } from '../group/roster.ts'
-import type { AnnouncedFolder } from './folder-rules.ts'
+import type { AnnouncedGroupFolder } from './folder-rules.ts'
 
 const ID_CHARS = 32
 
-export interface KnownFolder extends AnnouncedFolder {
+export interface KnownFolder extends AnnouncedGroupFolder {
   /** The share of each device that has joined; empty if it adds nothing. */
   shares: Map<PeerKey, string>
 }
@@ -18,7 +18,7 @@ export interface KnownFolder extends AnnouncedFolder {
 export class FolderAnnouncements {
   readonly #seals: Pick<GroupSeals, 'open'>
   readonly #onError: (error: unknown) => void
-  #opened = new Map<string, Promise<AnnouncedFolder | undefined>>()
+  #opened = new Map<string, Promise<AnnouncedGroupFolder | undefined>>()
 
   constructor(seals: Pick<GroupSeals, 'open'>, onError: (error: unknown) => void) {
     this.#seals = seals
@@ -26,7 +26,7 @@ export class FolderAnnouncements {
   }
 
   /** @throws if it is forged or malformed */
-  async open(envelope: Uint8Array): Promise<AnnouncedFolder> {
+  async open(envelope: Uint8Array): Promise<AnnouncedGroupFolder> {
     const opened = await this.#seals.open('folder', envelope)
     if (opened === undefined) throw new Error('a group folder has no valid signature')
     const { name, isInbox } = decodeFolderAnnouncement(opened.payload)
@@ -37,7 +37,7 @@ export class FolderAnnouncements {
   /** By id. An invalid announcement is left out. */
   async namedBy(devices: readonly RosterEntry[]): Promise<Map<string, KnownFolder>> {
     const folders = new Map<string, KnownFolder>()
-    const used = new Map<string, Promise<AnnouncedFolder | undefined>>()
+    const used = new Map<string, Promise<AnnouncedGroupFolder | undefined>>()
     for (const { peer, record } of devices)
       for (const { announcement, share } of record?.folders ?? []) {
         const key = Buffer.from(announcement).toString('latin1')

@@ -4,13 +4,19 @@
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
 import { reasonOf } from '../../base/reasons.ts'
-import { badInput, conflict, listed } from '../api/errors.ts'
+import { badInput, conflict, formatPathList } from '../api/errors.ts'
 import type { MovedStrays } from '../api/group-folder-shapes.ts'
 import { PEER_ID } from '../api/typed-values.ts'
-import { numbered } from '../download/owners.ts'
+import { numberedPaths } from '../download/owners.ts'
 import { isInside } from '../share/share-refusals.ts'
 import type { GroupFolderPorts, SavedGroupFolder, Subfolder } from './folder-ports.ts'
-import { isSystemFile, namedAfter, nameKey, shortFolderId, subfolderNames } from './folder-rules.ts'
+import {
+  devicesByDirectoryName,
+  isSystemFile,
+  nameKey,
+  shortFolderId,
+  subfolderNames
+} from './folder-rules.ts'
 
 const MAX_STRAYS = 1_000
 const MARKER = '.p2pnode-folder-'
@@ -61,7 +67,7 @@ export class FolderDirectories {
       throw conflict(
         `${path} looks like an earlier copy of ${name}; use -o to select that copy or a different directory`
       )
-    for (const names = numbered(path, files); (await files.lstat(path)) !== undefined; )
+    for (const names = numberedPaths(path, files); (await files.lstat(path)) !== undefined; )
       path = names.next().value
     return await realPath(path)
   }
@@ -83,7 +89,7 @@ export class FolderDirectories {
       if (await this.isMarked({ id, path: join(parent, each) }).catch(this.#ports.onError)) marked.push(each)
     if (marked.includes(name)) return join(parent, name)
     if (marked.length > 1)
-      throw conflict(`${parent} has several copies of ${name}; choose one with -o: ${listed(marked)}`)
+      throw conflict(`${parent} has several copies of ${name}; choose one with -o: ${formatPathList(marked)}`)
     return marked[0] && join(parent, marked[0])
   }
 
@@ -118,7 +124,9 @@ export class FolderDirectories {
       .entries()
       .flatMap(({ peer, record }) => (record && peer !== self ? { peer, nickname: record.nickname } : []))
       .filter(({ peer }) => !isInbox || this.#isSameMember(peer))
-    return names.some(name => name.startsWith(MARKER)) ? [] : namedAfter(names, devices, files.safeName)
+    return names.some(name => name.startsWith(MARKER))
+      ? []
+      : devicesByDirectoryName(names, devices, files.safeName)
   }
 
   #isSameMember(peer: PeerKey): boolean {
@@ -196,7 +204,8 @@ export class FolderDirectories {
     const moved: MovedStrays['moved'] = []
     for (const from of strays) {
       let to = join(into, basename(from))
-      for (const names = numbered(to, files); (await files.lstat(to)) !== undefined; ) to = names.next().value
+      for (const names = numberedPaths(to, files); (await files.lstat(to)) !== undefined; )
+        to = names.next().value
       await this.#moveTree(from, to)
       moved.push({ from, to })
     }

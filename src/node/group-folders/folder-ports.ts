@@ -11,10 +11,10 @@ import type { GroupSeals } from '../group/group-ports.ts'
 import type { Membership } from '../group/membership.ts'
 import type { Roster } from '../group/roster.ts'
 import type { Shares } from '../share/shares.ts'
-import type { AnnouncedFolder } from './folder-rules.ts'
+import type { AnnouncedGroupFolder } from './folder-rules.ts'
 
 /** It stays after leaving, so that joining again continues in the same subfolders. */
-export interface SavedGroupFolder extends AnnouncedFolder {
+export interface SavedGroupFolder extends AnnouncedGroupFolder {
   group: string
   path: string
   isJoined: boolean

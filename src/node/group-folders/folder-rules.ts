@@ -3,9 +3,9 @@
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { FolderAnnouncement } from '../../wire/members-message.ts'
-import { conflict, listed, notFound } from '../api/errors.ts'
+import { conflict, formatPathList, notFound } from '../api/errors.ts'
 
-export interface AnnouncedFolder extends Omit<FolderAnnouncement, 'nonce'> {
+export interface AnnouncedGroupFolder extends Omit<FolderAnnouncement, 'nonce'> {
   /** A hash of the creator and the announcement. */
   id: string
   creator: PeerKey
@@ -39,7 +39,7 @@ export function* subfolderNames(
 }
 
 /** The devices that these directories are named after. A name that could be of several devices is left out. */
-export function namedAfter(
+export function devicesByDirectoryName(
   names: readonly string[],
   devices: ReadonlyArray<{ peer: PeerKey; nickname: string }>,
   safeName: (name: string) => string
@@ -68,7 +68,7 @@ export function folderNamed<Folder extends { id: string; name: string }>(
   throw found.length === 0
     ? notFound(`there is no such group folder: ${text}; see: p2pnode group folder ls`, 'unknown-group-folder')
     : conflict(
-        `several group folders are named ${text}; use the id of one: ${listed(found.map(shortFolderId))}`,
+        `several group folders are named ${text}; use the id of one: ${formatPathList(found.map(shortFolderId))}`,
         'group-folder-name'
       )
 }

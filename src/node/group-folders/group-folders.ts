@@ -11,10 +11,10 @@ import {
   MAX_GROUP_FOLDERS,
   NONCE_BYTES
 } from '../../wire/members-message.ts'
-import { badInput, conflict, NodeError, nodeStops, notFound } from '../api/errors.ts'
+import { badInput, conflict, NodeError, notFound, stoppingError } from '../api/errors.ts'
 import {
   type GroupFolder,
-  type GroupFolderPlace,
+  type GroupFolderLocation,
   type GroupFoldersApi,
   groupFolderCreateSchema,
   type MovedStrays
@@ -24,7 +24,7 @@ import { TaskLanes } from '../timing/task-lanes.ts'
 import { FolderAnnouncements, type KnownFolder } from './folder-announcements.ts'
 import { FolderDirectories, subfolderOf } from './folder-directory.ts'
 import type { GroupFolderPorts, SavedGroupFolder } from './folder-ports.ts'
-import { type AnnouncedFolder, folderNamed, nameKey, shortFolderId } from './folder-rules.ts'
+import { type AnnouncedGroupFolder, folderNamed, nameKey, shortFolderId } from './folder-rules.ts'
 import { type HandInShare, handInsOf } from './hand-ins.ts'
 
 const BATCH_MS = 50
@@ -126,7 +126,7 @@ export class GroupFolders implements GroupFoldersApi {
 
   create(
     typed: string,
-    options: GroupFolderPlace & { inbox?: boolean | undefined } = {}
+    options: GroupFolderLocation & { inbox?: boolean | undefined } = {}
   ): Promise<GroupFolder> {
     return this.#change(async () => {
       const { seal, random } = this.#ports
@@ -146,7 +146,7 @@ export class GroupFolders implements GroupFoldersApi {
     })
   }
 
-  join(named: string, options: GroupFolderPlace = {}): Promise<GroupFolder> {
+  join(named: string, options: GroupFolderLocation = {}): Promise<GroupFolder> {
     return this.#change(async () => await this.#join(folderNamed(named, await this.#known()), options))
   }
 
@@ -205,7 +205,7 @@ export class GroupFolders implements GroupFoldersApi {
   #change<T>(work: () => Promise<T>, isExit = false): Promise<T> {
     return this.#turns.run('all', async () => {
       const group = this.#ports.membership?.view()
-      if (!this.#isRunning) throw nodeStops()
+      if (!this.#isRunning) throw stoppingError()
       if (group === undefined || (group.isRemoved && !isExit))
         throw conflict(
           'this node is not a member of a group; first create one (p2pnode group create NAME) or join one (p2pnode group join LINK)',
@@ -215,7 +215,7 @@ export class GroupFolders implements GroupFoldersApi {
     })
   }
 
-  async #join(announced: AnnouncedFolder, { output, yes }: GroupFolderPlace): Promise<GroupFolder> {
+  async #join(announced: AnnouncedGroupFolder, { output, yes }: GroupFolderLocation): Promise<GroupFolder> {
     const { self, nickname, shares, files, recoveries, recreate } = this.#ports
     const { id, isInbox, creator } = announced
     const saved = this.#saved.find(each => each.id === id)
@@ -297,7 +297,7 @@ export class GroupFolders implements GroupFoldersApi {
 
   /** Without `output`, a folder that was joined before returns to its directory. */
   async #placed(
-    { id, name, isInbox, creator, envelope }: AnnouncedFolder,
+    { id, name, isInbox, creator, envelope }: AnnouncedGroupFolder,
     before: SavedGroupFolder | undefined,
     output: string | undefined
   ): Promise<SavedGroupFolder> {

@@ -7,7 +7,7 @@ import { badInput, conflict, notFound } from '../api/errors.ts'
 import type { GroupFolder } from '../api/group-folder-shapes.ts'
 import type { GroupTrashApi, TrashPaths } from '../api/group-shapes.ts'
 import type { ExpectedFile, PartFiles } from '../download/download-ports.ts'
-import { numbered } from '../download/owners.ts'
+import { numberedPaths } from '../download/owners.ts'
 import { TRASH_FOLDER } from '../download/placing/trash-rules.ts'
 import { pathInside } from '../share/share-refusals.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
@@ -115,7 +115,7 @@ export class GroupTrash implements GroupTrashApi {
     const origin = originOf(root, trashed)
     if (origin === undefined) throw badInput('paths', `${trashed} is not in the trash`)
     let to = origin
-    for (const names = numbered(origin, files); await files.lstat(to); ) to = names.next().value
+    for (const names = numberedPaths(origin, files); await files.lstat(to); ) to = names.next().value
     await files.move(trashed, to)
     return to
   }

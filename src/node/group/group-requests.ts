@@ -9,7 +9,7 @@ import { problemOf, withReason } from '../../base/reasons.ts'
 import { peerName } from '../../typed/peer-name.ts'
 import { formatInvitation, MAX_INVITATION_ADDRESSES, MAX_INVITATIONS } from '../../wire/group-message.ts'
 import type { NodeApi, Replica } from '../api/api.ts'
-import { badInput, conflict, forbidden, hasFault, listed, NodeError } from '../api/errors.ts'
+import { badInput, conflict, forbidden, formatPathList, hasFault, NodeError } from '../api/errors.ts'
 import {
   type DhtChoice,
   type Group,
@@ -32,11 +32,11 @@ import { refuseInvitation } from '../secrets.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { GroupState } from './group-ports.ts'
-import { type InternetState, internetUse, invitedTo, rendezvousSecret } from './internet-option.ts'
+import { type InternetState, internetUse, rendezvousSecret, stateAfterInvitation } from './internet-option.ts'
 import { Membership } from './membership.ts'
 import { namedMember, offlineDevice } from './named-member.ts'
 import type { Roster } from './roster.ts'
-import type { Statements } from './statements.ts'
+import type { GroupStatements } from './statements.ts'
 
 const FOUNDER_LABEL = 'founder'
 /** How long a removal waits for the connected members, ms. */
@@ -46,7 +46,7 @@ export interface GroupRequestPorts {
   self: PeerKey
   /** Undefined in the open network. */
   membership: Membership | undefined
-  statements: Statements
+  statements: GroupStatements
   /** Outlives the restart of a switch. */
   node(): NodeApi
   hasContent(cid: string): boolean
@@ -158,7 +158,7 @@ export class GroupRequests implements GroupApi {
     // A member that was cut off with the option cannot hear that it is on again, so it may look for the group where it last was.
     const isAlone = this.#ports.node().status().neighbours === 0
     const place = isAlone && now?.answer && { secret: now.secret, nodes: now.answer.nodes }
-    const state = place ? invitedTo(place, now, true) : undefined
+    const state = place ? stateAfterInvitation(place, now, true) : undefined
     if (state !== undefined) return state
     throw forbidden(
       `only the founder of ${name} can turn its Internet option on; if it is already on, ask the founder for a new invitation`
@@ -229,7 +229,7 @@ export class GroupRequests implements GroupApi {
       const earlier = membership?.state ?? (await this.#ports.earlier(id))
       const addresses = link.addresses.filter(each => this.#ports.isAddress(each) && !each.endsWith(self))
       const ticket = await statements.ticket(id, link, self)
-      const internet = invitedTo(link.rendezvous, earlier?.internet, membership !== undefined)
+      const internet = stateAfterInvitation(link.rendezvous, earlier?.internet, membership !== undefined)
       const state = { removals: [], devices: [], ...earlier, id, name, ticket, addresses, internet }
       const trial = await Membership.open(state, { self, statements, save: async () => {}, onError })
       const refuseRevoked = (): void => {
@@ -366,8 +366,10 @@ export class GroupRequests implements GroupApi {
   #withRemedy(puts: readonly Replica[]): string {
     const absent = puts.flatMap(put => (put.state === 'lost' ? this.#sourcesOf(put).map(peerName) : []))
     const wait =
-      absent.length === 0 ? '' : `${listed([...new Set(absent)])} cannot be reached now; once connected, `
-    return `${listed(puts.map(({ name }) => name))} (${wait}restore the files with: p2pnode replicas --restore DIR)`
+      absent.length === 0
+        ? ''
+        : `${formatPathList([...new Set(absent)])} cannot be reached now; once connected, `
+    return `${formatPathList(puts.map(({ name }) => name))} (${wait}restore the files with: p2pnode replicas --restore DIR)`
   }
 
   async #untilConfirmed(membership: Membership, removed: PeerKey): Promise<void> {
@@ -490,7 +492,7 @@ export class GroupRequests implements GroupApi {
     if (force === true) return
     const stranded = await this.#stranded()
     const own = stranded.filter(({ isOwn }) => isOwn)
-    const held = listed(stranded.flatMap(({ isOwn, name }) => (isOwn ? [] : name)))
+    const held = formatPathList(stranded.flatMap(({ isOwn, name }) => (isOwn ? [] : name)))
     const reasons = [
       own.length > 0 && `only other nodes are known to have your ${this.#withRemedy(own)}`,
       held && `this node may hold the last copy of ${held} (hand it over with: p2pnode leave)`

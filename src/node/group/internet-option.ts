@@ -2,7 +2,7 @@
  * The rules of a group's Internet option: the founder switches it, and each member's user consents to it. Pure.
  */
 import { hkdfSync } from 'node:crypto'
-import type { RendezvousPlace } from '../../wire/group-message.ts'
+import type { RendezvousPoint } from '../../wire/group-message.ts'
 import type { InternetOption } from '../../wire/members-message.ts'
 
 export interface InternetState extends InternetOption {
@@ -31,8 +31,8 @@ export function supersedes(option: InternetOption, known: InternetOption | undef
  *
  * @param isMember - the node is in the group already; otherwise an answer from an earlier membership has lapsed
  */
-export function invitedTo(
-  place: RendezvousPlace | undefined,
+export function stateAfterInvitation(
+  place: RendezvousPoint | undefined,
   earlier: InternetState | undefined,
   isMember: boolean
 ): InternetState | undefined {
@@ -45,14 +45,14 @@ export function invitedTo(
 
 /** The same for the life of a group, so that old invitations and backups keep working. */
 export function rendezvousSecret(groupSecret: Uint8Array): Uint8Array {
-  return derived(groupSecret, 'secret')
+  return deriveKey(groupSecret, 'secret')
 }
 
-export function groupTopic({ secret }: RendezvousPlace): Uint8Array {
-  return derived(secret, 'group')
+export function groupTopic({ secret }: RendezvousPoint): Uint8Array {
+  return deriveKey(secret, 'group')
 }
 
 /** 32 bytes by HKDF-SHA256 (RFC 5869). */
-export function derived(secret: Uint8Array, purpose: string): Uint8Array {
+export function deriveKey(secret: Uint8Array, purpose: string): Uint8Array {
   return new Uint8Array(hkdfSync('sha256', secret, '', `p2pnode/rendezvous/1 ${purpose}`, 32))
 }

@@ -4,19 +4,19 @@
 import { createHash } from 'node:crypto'
 import type { PeerKey } from '../../base/ports.ts'
 import { MAX_REMOVAL_LISTS, type Ticket } from '../../wire/group-message.ts'
-import { nodeStops } from '../api/errors.ts'
+import { stoppingError } from '../api/errors.ts'
 import type { Group } from '../api/group-shapes.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
 import type { GroupState } from './group-ports.ts'
 import { type InternetState, internetUse, supersedes } from './internet-option.ts'
-import type { Statements } from './statements.ts'
+import type { GroupStatements } from './statements.ts'
 
 /** Per invitation, because its holder can make any number of tickets. */
 export const MAX_DEVICES = 256
 
 export interface MembershipPorts {
   self: PeerKey
-  statements: Statements
+  statements: GroupStatements
   /** Durable when it resolves, and in the order of the calls. */
   save(state: GroupState): Promise<void>
   onError(error: unknown): void
@@ -24,7 +24,7 @@ export interface MembershipPorts {
 
 export type MembershipChange = 'devices' | 'removals' | 'internet'
 
-export type Verdict = 'member' | 'removed' | 'stranger'
+export type MembershipVerdict = 'member' | 'removed' | 'stranger'
 
 export class Membership {
   readonly #ports: MembershipPorts
@@ -135,7 +135,7 @@ export class Membership {
   }
 
   /** @param peer - proven by the handshake */
-  async admit(peer: PeerKey, ticket: Ticket | undefined): Promise<Verdict> {
+  async admit(peer: PeerKey, ticket: Ticket | undefined): Promise<MembershipVerdict> {
     const invitation = ticket && (await this.#ports.statements.invitationOf(ticket, this.#state.id, peer))
     if (invitation === undefined) return 'stranger'
     if (this.#removed.has(invitation)) return 'removed'
@@ -217,7 +217,7 @@ export class Membership {
   /** @throws NodeError `disk` */
   async save(): Promise<void> {
     // The folder may belong to another network by now.
-    if (this.#isStopped) throw nodeStops()
+    if (this.#isStopped) throw stoppingError()
     const saving = this.#ports.save(this.state)
     this.#saved = saving.catch(this.#ports.onError)
     await saving

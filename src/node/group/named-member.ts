@@ -2,7 +2,7 @@
  * Finds the invitation or device that a user means. Pure.
  */
 import { peerName } from '../../typed/peer-name.ts'
-import { conflict, listed, notFound } from '../api/errors.ts'
+import { conflict, formatPathList, notFound } from '../api/errors.ts'
 import type { GroupDevice, GroupMember } from '../api/group-shapes.ts'
 
 /** `group members` prints this many characters of an invitation's id, and of a PeerId. */
@@ -48,7 +48,7 @@ export function offlineDevice(members: readonly GroupMember[], typed: string): G
   if (found === undefined) throw conflict(`${typed} is online, so it cannot be hidden`, 'device-online')
   if (another === undefined) return found
   throw conflict(
-    `${typed} matches several devices; use one of ${listed(offline.map(peerName))}`,
+    `${typed} matches several devices; use one of ${formatPathList(offline.map(peerName))}`,
     'ambiguous-name'
   )
 }
@@ -67,7 +67,8 @@ function ownMember(members: readonly GroupMember[], typed: string, self: string 
   const hints = called.map(
     ({ member, device }) => `${peerName(device)} uses the invitation ${member.label ?? shortId(member.id)}`
   )
-  const rest = hints.length > 0 ? `but ${listed(hints)}` : 'and no invitation id or device matches that text'
+  const rest =
+    hints.length > 0 ? `but ${formatPathList(hints)}` : 'and no invitation id or device matches that text'
   throw notFound(`no invitation has the label ${typed}, ${rest}; see: p2pnode group members`)
 }
 

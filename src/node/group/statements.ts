@@ -25,7 +25,7 @@ const ID_PREFIX = Buffer.from('002408011220', 'hex')
 
 export type Credentials = Pick<InvitationLink, 'invitation' | 'secret'>
 
-export class Statements {
+export class GroupStatements {
   readonly seals: GroupSeals
 
   constructor(seals: GroupSeals) {

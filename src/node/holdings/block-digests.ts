@@ -6,9 +6,9 @@
 import { abortable } from '../../base/abort.ts'
 import type { Clock } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
-import { NodeError, nodeStops } from '../api/errors.ts'
+import { NodeError, stoppingError } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import type { FileFacts } from './ports.ts'
+import type { FileMetadata } from './ports.ts'
 import { stampOf } from './stamp.ts'
 
 /** Manifests are served one at a time, so a request that takes longer is refused, and the peer retries. */
@@ -18,8 +18,8 @@ const MAX_REHASHED = 1_000
 
 export interface BlockDigestsPorts {
   clock: Clock
-  cache: { digests(file: FileFacts): Uint8Array | undefined }
-  hasher: { hash(file: FileFacts, options: { signal: AbortSignal }): Promise<Uint8Array> }
+  cache: { digests(file: FileMetadata): Uint8Array | undefined }
+  hasher: { hash(file: FileMetadata, options: { signal: AbortSignal }): Promise<Uint8Array> }
   onError(error: unknown): void
 }
 
@@ -34,7 +34,7 @@ export class BlockDigests {
   }
 
   /** @throws NodeError `busy` while a large file is being hashed; otherwise as the hasher */
-  async of(file: FileFacts): Promise<Uint8Array> {
+  async of(file: FileMetadata): Promise<Uint8Array> {
     const known = this.#cached(file) ?? this.#rehashed.get(keyOf(file))
     if (known !== undefined) return await known
     const digests = this.#rehash(file)
@@ -43,10 +43,10 @@ export class BlockDigests {
   }
 
   stop(): void {
-    this.#stopped.abort(nodeStops())
+    this.#stopped.abort(stoppingError())
   }
 
-  #cached(file: FileFacts): Uint8Array | undefined {
+  #cached(file: FileMetadata): Uint8Array | undefined {
     try {
       return this.#ports.cache.digests(file)
     } catch (error) {
@@ -56,7 +56,7 @@ export class BlockDigests {
   }
 
   /** Hashing continues after the timeout, and its result then replaces the rejection. */
-  async #rehash(file: FileFacts): Promise<Uint8Array> {
+  async #rehash(file: FileMetadata): Promise<Uint8Array> {
     const hashing = this.#ports.hasher.hash(file, { signal: this.#stopped.signal })
     hashing.then(
       () => setMostRecent(this.#rehashed, keyOf(file), hashing, MAX_REHASHED),
@@ -75,6 +75,6 @@ export class BlockDigests {
   }
 }
 
-function keyOf(file: FileFacts): string {
+function keyOf(file: FileMetadata): string {
   return `${stampOf(file)} ${file.absolute}`
 }

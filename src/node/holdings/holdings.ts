@@ -13,7 +13,7 @@ export interface HeldTree {
   folders?: readonly ServedFile[]
 }
 
-export interface HoldTerms {
+export interface HoldOptions {
   /** Checked on every request. This node itself may always read. */
   audience: 'all' | ((asker: PeerKey) => boolean)
   /** Accounts of this node may read a share, whatever its audience among peers. */
@@ -26,7 +26,7 @@ export interface HoldTerms {
 
 export interface Holding {
   content: HeldFile | ServedFile
-  terms: HoldTerms
+  terms: HoldOptions
 }
 
 export interface SharedHoldings {
@@ -53,7 +53,7 @@ export class Holdings implements BlockSource {
   }
 
   /** Serves content from now until the result is disposed. Other holdings of the same content are unaffected. */
-  hold({ files = [], folders = [] }: HeldTree, terms: HoldTerms): Disposable {
+  hold({ files = [], folders = [] }: HeldTree, terms: HoldOptions): Disposable {
     const held = [...files, ...folders].map(content => ({ content, terms }))
     for (const holding of held) this.#index('add', holding)
     return {
@@ -147,7 +147,7 @@ export class Holdings implements BlockSource {
 }
 
 /** The rule for content that is asked for by its cid. */
-export function mayRead(viewer: Viewer, { audience, isShare, isOver }: HoldTerms): boolean {
+export function mayRead(viewer: Viewer, { audience, isShare, isOver }: HoldOptions): boolean {
   if (isOver) return false
   if (audience === 'all' || viewer === 'owner') return true
   return typeof viewer === 'object' ? audience(viewer.peer) : viewer === 'account' && isShare === true

@@ -9,7 +9,7 @@ import type { FileTraits } from '../../wire/file-message.ts'
  * A file in one state of its content. Size, `mtimeNs` and `inode` do not tell it alone: programs that copy or unpack put the old
  * time back, and the inode of a deleted file goes to the next new one.
  */
-export interface FileFacts {
+export interface FileMetadata {
   /** Real path on this machine. Never told to a peer. */
   absolute: string
   /** Bytes. */
@@ -37,7 +37,7 @@ export type Viewer = 'owner' | 'account' | 'public' | { peer: PeerKey }
 /** A file on disk whose cid is known. */
 export interface HeldFile {
   cid: string
-  file: FileFacts
+  file: FileMetadata
   /** sha2-256 of each block, packed. Default: from the hash cache. */
   digests?: Uint8Array | undefined
   /** Override the date and mode on disk. */
@@ -45,7 +45,7 @@ export interface HeldFile {
 }
 
 /** A block of a file that was hashed here. */
-export interface BlockPlace {
+export interface BlockLocation {
   cid: string
   block: number
 }
@@ -55,7 +55,7 @@ export type OnStale = (absolute: string, cause?: 'content') => void
 
 export interface FileReader {
   /** Some places of a block, by its sha2-256. They may be out of date. */
-  locate?(digest: Uint8Array): BlockPlace[]
+  locate?(digest: Uint8Array): BlockLocation[]
   /**
    * Undefined when the file is missing or has changed.
    *

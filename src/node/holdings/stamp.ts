@@ -1,10 +1,10 @@
 /**
  * Stamps: strings that change when a file's content does. They are stored, so their formats are fixed.
  */
-import type { FileFacts } from './ports.ts'
+import type { FileMetadata } from './ports.ts'
 
 /** On a renumbered disk, different files can have the same stamp: it is only valid together with the path. */
-export function stampOf({ size, mtimeNs, inode, birthtimeNs, isRenumbered }: FileFacts): string {
+export function stampOf({ size, mtimeNs, inode, birthtimeNs, isRenumbered }: FileMetadata): string {
   return isRenumbered ? `${size}-${mtimeNs}` : `${size}-${mtimeNs}-${storedInode(inode)}-${birthtimeNs}`
 }
 

@@ -18,7 +18,7 @@ import {
   uniqueName
 } from '../../wire/list-message.ts'
 import type { ListingState } from '../../wire/listing.ts'
-import { type Music, tagTexts, withTags } from '../../wire/tags.ts'
+import { type MusicMetadata, tagTexts, withTags } from '../../wire/tags.ts'
 
 /** The item that exceeds it still fits into the frame. */
 const PAGE_BYTES = MAX_LIBRARY_FRAME_BYTES / 2
@@ -43,7 +43,7 @@ export interface ListedContent {
   /** The empty path if the share is a file. */
   fileAt(inside: string): Entry | undefined
   /** Only for a share with tags. */
-  musicAt?: ((inside: string) => Music | undefined) | undefined
+  musicAt?: ((inside: string) => MusicMetadata | undefined) | undefined
   newestFolders?: ((limit: number) => Array<[inside: string, since: number]>) | undefined
 }
 

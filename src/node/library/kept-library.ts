@@ -3,12 +3,12 @@
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type {
-  FoundOffers,
+  FoundEntries,
   KeptCatalog,
-  KeptState,
+  KeptListState,
   KeptStore,
-  Offer,
   ParsedQuery,
+  ProviderEntry,
   SearchRange
 } from '../../catalog/index.ts'
 import type { Entry } from '../../wire/entry.ts'
@@ -37,7 +37,7 @@ export class KeptLibrary {
   }
 
   /** Undefined unless the peer is offline, and has a list that it wants kept. */
-  stateOf(peer: PeerKey): KeptState | undefined {
+  stateOf(peer: PeerKey): KeptListState | undefined {
     const { catalog, isOffline, clock } = this.#ports
     const state = catalog.stateOf(peer, clock.now())
     return state !== undefined && isOffline(peer) ? state : undefined
@@ -48,17 +48,17 @@ export class KeptLibrary {
     return this.#ports.catalog.providers().filter(peer => this.#ports.isOffline(peer))
   }
 
-  search(query: ParsedQuery, range: SearchRange): FoundOffers {
+  search(query: ParsedQuery, range: SearchRange): FoundEntries {
     const among = this.providers().filter(peer => (range.provider ?? peer) === peer)
     return this.#ports.store.search(query, { ...range, provider: undefined, among })
   }
 
-  byCid(cid: string): Offer[] {
+  byCid(cid: string): ProviderEntry[] {
     return this.#shownWith(cid).filter(({ provider }) => this.#ports.isOffline(provider))
   }
 
   /** Of the members that are online. Their lists may be too large for the cache. */
-  onlineOffers(cid: string): Offer[] {
+  onlineOffers(cid: string): ProviderEntry[] {
     return this.#shownWith(cid).filter(({ provider }) => !this.#ports.isOffline(provider))
   }
 
@@ -92,7 +92,7 @@ export class KeptLibrary {
     return { items: [...heads, ...files.map(fileItem)], more: files.length >= STEP, listing }
   }
 
-  #shownWith(cid: string): Offer[] {
+  #shownWith(cid: string): ProviderEntry[] {
     const { catalog, store } = this.#ports
     return store.count() === 0 ? [] : store.byCid(cid).filter(({ provider }) => catalog.isShown(provider))
   }

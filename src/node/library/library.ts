@@ -3,14 +3,14 @@
  */
 import type { PeerKey } from '../../base/ports.ts'
 import {
-  bestOffers,
+  bestMatches,
   entryId,
-  type FoundOffers,
+  type FoundEntries,
   leadingEntries,
   matches,
   nearEntries,
-  type Offer,
   type ParsedQuery,
+  type ProviderEntry,
   type SearchRange
 } from '../../catalog/index.ts'
 import { ContentError } from '../../content/index.ts'
@@ -20,10 +20,17 @@ import type { FolderPage, FolderRequest } from '../../wire/list-message.ts'
 import type { ListingState } from '../../wire/listing.ts'
 import { type TaggedEntry, withTags } from '../../wire/tags.ts'
 import type { Holding } from '../holdings/holdings.ts'
-import type { FileFacts, HeldFile, Viewer } from '../holdings/ports.ts'
+import type { FileMetadata, HeldFile, Viewer } from '../holdings/ports.ts'
 import { FOLDER_MIME, folderPage, NO_CONTENT } from './folder-pages.ts'
 import type { FileIndex, FolderMatch } from './ports.ts'
-import { type Exposure, entriesSection, type Filter, filterFor, type Shelf, shelfOf } from './viewers.ts'
+import {
+  type Collection,
+  collectionOf,
+  entriesSection,
+  filterFor,
+  type Visibility,
+  type VisibilityFilter
+} from './viewers.ts'
 
 const STEP_MATCHES = 200
 
@@ -49,10 +56,10 @@ type MatchOptions = Pick<LibraryRange, 'usesTags' | 'isUnannounced'>
 /** Its digests are read only if they are needed. */
 class IndexedFile implements HeldFile {
   readonly cid: string
-  readonly file: FileFacts
+  readonly file: FileMetadata
   readonly #index: FileIndex
 
-  constructor(index: FileIndex, cid: string, file: FileFacts) {
+  constructor(index: FileIndex, cid: string, file: FileMetadata) {
     this.cid = cid
     this.file = file
     this.#index = index
@@ -65,7 +72,7 @@ class IndexedFile implements HeldFile {
 
 export class Library {
   readonly #ports: LibraryPorts
-  readonly #shelves = new Map<string, Shelf>()
+  readonly #shelves = new Map<string, Collection>()
   readonly #listeners: Array<() => void> = []
   /** Directory nodes that are being read, by cid. */
   readonly #reading = new Map<string, Promise<Uint8Array[]>>()
@@ -74,7 +81,7 @@ export class Library {
     this.#ports = ports
   }
 
-  add(shelf: Shelf): Disposable {
+  add(shelf: Collection): Disposable {
     this.#shelves.set(shelf.id, shelf)
     const hasRows = [shelf.id, entriesSection(shelf.id)].some(id => this.#ports.index.section(id))
     // A refresh visits every shelf, and each download adds an empty one.
@@ -101,7 +108,7 @@ export class Library {
   }
 
   /** Also those that are not shown yet. @param isUnannounced - only the restricted ones */
-  shelves(viewer: Viewer, isUnannounced = false): Shelf[] {
+  shelves(viewer: Viewer, isUnannounced = false): Collection[] {
     const filter = filterFor(viewer, 'name')
     return [...this.#shelves.values()].filter(shelf => isAmong(filter(shelf, false), isUnannounced))
   }
@@ -122,10 +129,10 @@ export class Library {
     viewer: Viewer,
     query: ParsedQuery,
     { limit, cursor, usesTags = false, isUnannounced = false }: LibraryRange
-  ): FoundOffers {
+  ): FoundEntries {
     const { self, index, isBlocked, onError } = this.#ports
     const filter = filterFor(viewer, 'name')
-    const offers: Offer[] = []
+    const offers: ProviderEntry[] = []
     try {
       const next = index.search({
         query,
@@ -157,11 +164,11 @@ export class Library {
   ): Generator<ListedEntry[], undefined> {
     const range = { limit: STEP_MATCHES }
     const store = this.#storeFor(viewer, options)
-    const checked = (found: FoundOffers): FoundOffers => {
+    const checked = (found: FoundEntries): FoundEntries => {
       if (found.isFailed) throw new Error('the file index cannot be read')
       return found
     }
-    let { offers, cursor } = checked(bestOffers(store, query, range, () => false))
+    let { offers, cursor } = checked(bestMatches(store, query, range, () => false))
     const first = new Set(offers.map(({ entry }) => entryId(entry)))
     yield query.pieces.length === 0
       ? offers.map(({ entry }) => entry)
@@ -181,7 +188,7 @@ export class Library {
   #storeFor(
     viewer: Viewer,
     options: MatchOptions
-  ): { search(query: ParsedQuery, range: SearchRange): FoundOffers } {
+  ): { search(query: ParsedQuery, range: SearchRange): FoundEntries } {
     return { search: (query, range) => this.search(viewer, query, { ...range, ...options }) }
   }
 
@@ -248,8 +255,8 @@ export class Library {
     return undefined
   }
 
-  #sight(filter: Filter, section: string): { shelf: Shelf; exposure: Exposure } | undefined {
-    const [id, isFile] = shelfOf(section)
+  #sight(filter: VisibilityFilter, section: string): { shelf: Collection; exposure: Visibility } | undefined {
+    const [id, isFile] = collectionOf(section)
     const shelf = this.#shelves.get(id)
     const exposure = shelf?.isShown ? filter(shelf, isFile) : undefined
     return shelf && exposure && { shelf, exposure }
@@ -279,7 +286,7 @@ export class Library {
   }
 }
 
-function isAmong(exposure: Exposure | undefined, isUnannounced: boolean): boolean {
+function isAmong(exposure: Visibility | undefined, isUnannounced: boolean): boolean {
   return exposure !== undefined && !(isUnannounced && exposure === 'announced')
 }
 

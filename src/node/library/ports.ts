@@ -6,8 +6,8 @@
  */
 import type { PageSet, ParsedQuery } from '../../catalog/index.ts'
 import type { Entry, EntryKey } from '../../wire/entry.ts'
-import type { Music } from '../../wire/tags.ts'
-import type { BlockPlace, FileFacts } from '../holdings/ports.ts'
+import type { MusicMetadata } from '../../wire/tags.ts'
+import type { BlockLocation, FileMetadata } from '../holdings/ports.ts'
 
 export interface SectionKey {
   id: string
@@ -36,7 +36,7 @@ export interface NewRow {
   path: string
   cid: string
   mime: string
-  file: FileFacts
+  file: FileMetadata
   /** Of a file with several blocks, unless the index has them already. */
   digests?: Uint8Array | undefined
   /** If the path leads through a symlink: where the file is inside the share. */
@@ -45,7 +45,7 @@ export interface NewRow {
   since: number | null
   /** Its tags are to be read, unless `tags` has them. */
   isMusic: boolean
-  tags?: Music | undefined
+  tags?: MusicMetadata | undefined
   withheld?: Withheld | undefined
 }
 
@@ -60,11 +60,11 @@ export interface FileRow {
   readonly since: number | null
   readonly entry: Entry
   /** Undefined unless it is music and its tags were read. */
-  readonly tags: Music | undefined
+  readonly tags: MusicMetadata | undefined
   /** Undefined for an entry from `changeEntries`. */
-  readonly file: FileFacts | undefined
+  readonly file: FileMetadata | undefined
   /** Whether the row has exactly this state of the file. */
-  describes(file: FileFacts): boolean
+  describes(file: FileMetadata): boolean
 }
 
 export interface FolderRow {
@@ -84,14 +84,14 @@ export interface FolderMatch {
 }
 
 export interface HashedFile {
-  file: FileFacts
+  file: FileMetadata
   root: string
   /** sha2-256 of each block, packed. */
   digests: Uint8Array
 }
 
 /** What an earlier row of a file knew. */
-export interface Recalled extends Pick<NewRow, 'cid' | 'tags'> {
+export interface CachedHash extends Pick<NewRow, 'cid' | 'tags'> {
   /** Undefined if the file was never shared. */
   since: number | null | undefined
   /** False if the file has another name and another ctime now. A program may then have edited it and restored its date. */
@@ -100,14 +100,14 @@ export interface Recalled extends Pick<NewRow, 'cid' | 'tags'> {
 
 /** The hashes of the rows, of files whose rows were removed, and of files that are in no share. */
 export interface HashCache {
-  recall(file: FileFacts): Recalled | undefined
+  recall(file: FileMetadata): CachedHash | undefined
   /** The cid of a file, if it is certain. */
-  find(file: FileFacts): string | undefined
+  find(file: FileMetadata): string | undefined
   /** As `find`, with the block digests. */
-  digests(file: FileFacts): Uint8Array | undefined
+  digests(file: FileMetadata): Uint8Array | undefined
   digestsOf(cid: string): Uint8Array | undefined
   /** Some places of a block, by its sha2-256. They may be out of date. */
-  locate(digest: Uint8Array): BlockPlace[]
+  locate(digest: Uint8Array): BlockLocation[]
   /** Remembers files that have no row. Never rejects. */
   put(files: readonly HashedFile[]): Promise<void>
   /** The files that the hash cache of a release listed as shared, and that have no row yet. In the order of their paths. */
@@ -177,7 +177,7 @@ export interface FileIndex extends HashCache {
   write(section: SectionKey, added: readonly NewRow[], removed: readonly string[]): Promise<number>
   /** For entries that no file is behind. Their paths are complete. */
   changeEntries(section: string, added: readonly Entry[], removed: readonly EntryKey[]): Promise<void>
-  setTags(section: string, tags: ReadonlyArray<[id: number, tags: Music]>): Promise<void>
+  setTags(section: string, tags: ReadonlyArray<[id: number, tags: MusicMetadata]>): Promise<void>
   setMemo(section: SectionKey, memo: string): Promise<void>
   buildFolders(section: SectionKey): Promise<void>
   /** Its rows are deleted in the background. Their hashes are remembered for a day. */

@@ -11,9 +11,9 @@ import type { Content } from '../api/api.ts'
 import { NodeError } from '../api/errors.ts'
 import type { PartFiles } from '../download/download-ports.ts'
 import type { Downloads } from '../download/downloads.ts'
-import { isIntact, lookAt } from '../download/placing/on-disk.ts'
+import { inspectPath, isIntact } from '../download/placing/on-disk.ts'
 import { originOf } from '../download/placing/origins.ts'
-import { isFolderRow, type PlacedIndex, placeOf, type Row } from '../placed/placed-index.ts'
+import { isFolderRow, type PlacedIndex, type PlacedRow, savedPathOf } from '../placed/placed-index.ts'
 import type { Reshares } from '../reshare/reshares.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 
@@ -31,7 +31,7 @@ export interface DownloadedPorts {
 }
 
 interface DownloadedFile {
-  row: Row
+  row: PlacedRow
   /** Absolute. */
   path: string
 }
@@ -65,7 +65,7 @@ export class DownloadedFiles {
     const files = this.#filesOf(id, uneditedOnly, copy => this.#ports.placed.rows(copy))
     await forEachLimit(files, CONCURRENT_STATS, async file => {
       const now = await this.#current(file, uneditedOnly)
-      const [path, name] = [placeOf(file.row), basename(file.path)]
+      const [path, name] = [savedPathOf(file.row), basename(file.path)]
       if (now !== undefined) entries.push({ ...now, name, path, mime: this.#ports.mimeOf(name) })
     })
     return entries
@@ -75,7 +75,7 @@ export class DownloadedFiles {
   async open({ id, path }: LocalTarget, uneditedOnly: boolean): Promise<Content> {
     const { files, mimeOf } = this.#ports
     const found = this.#filesOf(id, uneditedOnly, copy => this.#ports.placed.at(copy, path))
-    const file = found.find(({ row }) => placeOf(row) === path)
+    const file = found.find(({ row }) => savedPathOf(row) === path)
     const gone = new NodeError({
       code: 'not-found',
       message: `${path} was changed or removed after its download`
@@ -108,7 +108,7 @@ export class DownloadedFiles {
     { path, row }: DownloadedFile,
     uneditedOnly: boolean
   ): Promise<Pick<ListedEntry, 'cid' | 'size' | 'modified'> | undefined> {
-    const found = await lookAt(path, row, this.#ports, this.#ports.stopped)
+    const found = await inspectPath(path, row, this.#ports, this.#ports.stopped)
     if (found === undefined || found === 'other') return undefined
     const { size, mtimeMs } = found.facts
     const isUnedited = isIntact(found, row.written)
@@ -119,7 +119,7 @@ export class DownloadedFiles {
   }
 
   /** @param isGuest - later updates, and what was there before, may be private */
-  #filesOf(id: string, isGuest: boolean, rowsOf: (copy: string) => Iterable<Row>): DownloadedFile[] {
+  #filesOf(id: string, isGuest: boolean, rowsOf: (copy: string) => Iterable<PlacedRow>): DownloadedFile[] {
     const { record, copy } = this.#ports.downloads.written(id)
     if (copy === undefined || (isGuest && copy.cid !== record.cid)) return []
     const origin = originOf(record)
@@ -128,6 +128,6 @@ export class DownloadedFiles {
         row =>
           row.written !== null && !row.isUsers && !isFolderRow(row) && (!isGuest || row.origin === origin)
       )
-      .map(row => ({ row, path: join(copy.root, placeOf(row)) }))
+      .map(row => ({ row, path: join(copy.root, savedPathOf(row)) }))
   }
 }

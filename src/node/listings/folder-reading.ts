@@ -11,7 +11,7 @@ import { type TreeEntry, TreeFolder } from './listed-tree.ts'
 import { ambiguousPath, tooManyItems } from './listing-errors.ts'
 import { entryOf, pathWithin } from './peer-folders.ts'
 
-export interface Reading {
+export interface FolderReading {
   root: TreeFolder
   listing: ListingState
   /** The item at the requested path, once for each share that has it. Empty for a whole list. */
@@ -25,8 +25,8 @@ export async function readFolder(
   pages: AsyncIterable<FolderPage>,
   requested: string,
   depth: Depth
-): Promise<Reading> {
-  const reading: Reading = { root: new TreeFolder(), listing: 'whole', heads: [] }
+): Promise<FolderReading> {
+  const reading: FolderReading = { root: new TreeFolder(), listing: 'whole', heads: [] }
   const { root, heads } = reading
   let count = 0
   for await (const { items, listing } of pages) {
@@ -41,12 +41,15 @@ export async function readFolder(
       if (!isFolder(item)) root.add(entry)
       else root.addFolder(entry, depth === 'children' && path !== requested ? item : undefined)
     }
-    if (heads.slice(1).some(({ cid }) => cid === undefined || cid !== heads[0]?.cid)) throw ambiguous(heads)
+    if (heads.slice(1).some(({ cid }) => cid === undefined || cid !== heads[0]?.cid))
+      throw ambiguousNameError(heads)
   }
   return reading
 }
 
-export async function readWhole(entries: AsyncIterable<TreeEntry> | Iterable<TreeEntry>): Promise<Reading> {
+export async function readCompleteTree(
+  entries: AsyncIterable<TreeEntry> | Iterable<TreeEntry>
+): Promise<FolderReading> {
   const root = new TreeFolder()
   let count = 0
   for await (const entry of entries) {
@@ -56,7 +59,7 @@ export async function readWhole(entries: AsyncIterable<TreeEntry> | Iterable<Tre
   return { root, listing: 'whole', heads: [] }
 }
 
-export function ambiguous(items: readonly Item[]): NodeError {
+export function ambiguousNameError(items: readonly Item[]): NodeError {
   const [{ path }] = items as [Item]
   const choices = items.map(item => `${uniquePath(item)} (${formatBytes(item.size)})`)
   const advice = 'use PEER/PATH with one of these paths'

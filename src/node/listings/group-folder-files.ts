@@ -14,8 +14,8 @@ import type { GroupFolder } from '../api/group-folder-shapes.ts'
 import type { ListingItem } from '../api/listing-shapes.ts'
 import { factsOf } from '../download/placing/local-changes.ts'
 import { FOLDER_MIME } from '../library/folder-pages.ts'
-import { isFolderRow, type PlacedIndex, placeOf } from '../placed/placed-index.ts'
-import type { FileFacts, FoundFile, ShareScanner } from '../share/share-ports.ts'
+import { isFolderRow, type PlacedIndex, savedPathOf } from '../placed/placed-index.ts'
+import type { FileMetadata, FoundFile, ShareScanner } from '../share/share-ports.ts'
 import { isInside } from '../share/share-refusals.ts'
 import type { SharedContent } from '../share/shared-content.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
@@ -159,11 +159,14 @@ export class GroupFolderFiles {
         const isWithdrawn = row.wanted === null && (state === 'waiting' || state === 'pending')
         if (isWithdrawn) return void files.delete(row.path.normalize())
         const stamp = copy === current && state === null && written?.stamp
-        for (const path of (written ?? placing) ? new Set([row.path, placeOf(row)]) : []) {
+        for (const path of (written ?? placing) ? new Set([row.path, savedPathOf(row)]) : []) {
           const at = join(root, path)
           const file = stamp ? factsOf(at, written, stamp) : await scanner.facts(at)
           const isAsWritten =
-            path === placeOf(row) && state !== 'edited' && state !== 'orphan' && file?.size === written?.size
+            path === savedPathOf(row) &&
+            state !== 'edited' &&
+            state !== 'orphan' &&
+            file?.size === written?.size
           files.set(path.normalize(), { file, content: isAsWritten ? written?.cid : undefined })
         }
       })
@@ -182,7 +185,7 @@ export class GroupFolderFiles {
     return files
   }
 
-  async #dateOf(file: FileFacts): Promise<number | null> {
+  async #dateOf(file: FileMetadata): Promise<number | null> {
     const { read, onError } = this.#ports
     const key = `${versionOf(file)} ${file.absolute}`
     let date = this.#dates.get(key)
@@ -199,7 +202,7 @@ export class GroupFolderFiles {
 }
 
 /** Stands in for a cid, which would take reading the whole file. */
-function versionOf({ absolute, size, mtimeNs, inode, isRenumbered }: FileFacts): string {
+function versionOf({ absolute, size, mtimeNs, inode, isRenumbered }: FileMetadata): string {
   const identity = isRenumbered ? cidText('raw', sha256(new TextEncoder().encode(absolute))) : Number(inode)
   return `${size}-${mtimeNs / 1_000_000n}-${identity}`
 }

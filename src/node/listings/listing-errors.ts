@@ -2,7 +2,7 @@
  * Why a path cannot be listed or fetched.
  */
 import type { ListingState } from '../../wire/listing.ts'
-import { listed, NodeError } from '../api/errors.ts'
+import { formatPathList, NodeError } from '../api/errors.ts'
 
 export function pathMissing(path: string, listing?: ListingState): NodeError {
   const why =
@@ -27,7 +27,7 @@ export function ambiguousPath(
   advice: string,
   choices: string[]
 ): NodeError {
-  const message = `several ${what} are named ${path}; ${advice}: ${listed(choices)}`
+  const message = `several ${what} are named ${path}; ${advice}: ${formatPathList(choices)}`
   return new NodeError({ code: 'conflict', reason: 'ambiguous-name', message })
 }
 

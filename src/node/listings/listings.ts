@@ -10,17 +10,17 @@ import { setMostRecent } from '../../base/set-most-recent.ts'
 import { formatLink } from '../../content/index.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
 import { type Depth, isFolder, uniquePath } from '../../wire/list-message.ts'
-import { soundOf } from '../../wire/tags.ts'
+import { audioPropertiesOf } from '../../wire/tags.ts'
 import type { AskOptions } from '../api/api.ts'
-import { badInput, NodeError, nodeStops } from '../api/errors.ts'
+import { badInput, NodeError, stoppingError } from '../api/errors.ts'
 import type { Listing, ListingItem, ListingRequest, SelectedFile, Selection } from '../api/listing-shapes.ts'
-import type { Target } from '../download/download-record.ts'
+import type { DownloadTarget } from '../download/download-record.ts'
 import { runInSlices } from '../timing/run-in-slices.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
 import { announcedCid, cidOf, refuseMergedShares } from './derived-cids.ts'
 import { downloadedTarget, parseDownloaded } from './downloaded-files.ts'
-import { ambiguous, type Reading, readFolder, readWhole } from './folder-reading.ts'
+import { ambiguousNameError, type FolderReading, readCompleteTree, readFolder } from './folder-reading.ts'
 import { type TreeEntry, TreeFolder, type TreeItem } from './listed-tree.ts'
 import { pathMissing, stillScanning } from './listing-errors.ts'
 import { ListUnsupported, type PeerFolders } from './peer-folders.ts'
@@ -55,11 +55,11 @@ export interface ListingPorts {
 }
 
 /** `listed`: its path in the peer's catalog. */
-type ListedTarget = Target & { listed: string }
+type ListedTarget = DownloadTarget & { listed: string }
 
 export class Listings {
   readonly #ports: ListingPorts
-  readonly #cache = new Map<string, Promise<Reading>>()
+  readonly #cache = new Map<string, Promise<FolderReading>>()
   readonly #stopped = new AbortController()
 
   constructor(ports: ListingPorts) {
@@ -77,7 +77,7 @@ export class Listings {
 
   /** Loading ends as soon as `signal` aborts: services that stop earlier may be waiting for a list. */
   start(signal: AbortSignal): void {
-    signal.addEventListener('abort', () => this.#stopped.abort(nodeStops()), { once: true })
+    signal.addEventListener('abort', () => this.#stopped.abort(stoppingError()), { once: true })
   }
 
   /** @throws NodeError `not-found`, or `unreachable` */
@@ -204,7 +204,7 @@ export class Listings {
   }
 
   /** The result may hold more than was asked for. */
-  async #read(place: string, path: string, depth: Depth, options: AskOptions): Promise<Reading> {
+  async #read(place: string, path: string, depth: Depth, options: AskOptions): Promise<FolderReading> {
     const { self, folders, ofDownload, ofGroupFolder } = this.#ports
     const { publicOnly = false } = options
     const offline = folders.offlineOwner?.(place, options) !== undefined
@@ -212,10 +212,10 @@ export class Listings {
     const local = parseDownloaded(place)
     if (local !== undefined) {
       const entriesOf = local.isGroupFolder ? ofGroupFolder : ofDownload
-      return await this.#cached(whole, options, () => entriesOf(local.id, publicOnly).then(readWhole))
+      return await this.#cached(whole, options, () => entriesOf(local.id, publicOnly).then(readCompleteTree))
     }
     const peer = place === OWN_PLACE ? self : place
-    const read = (signal: AbortSignal): Promise<Reading> =>
+    const read = (signal: AbortSignal): Promise<FolderReading> =>
       readFolder(folders.pages(peer, path, depth, { signal, publicOnly, offline }), path, depth)
     try {
       // A single item is cheap, and a download needs its current cid.
@@ -224,7 +224,7 @@ export class Listings {
     } catch (error) {
       if (!(error instanceof ListUnsupported)) throw error
       return await this.#cached(whole, options, signal =>
-        readWhole(folders.wholeList(peer, { signal, publicOnly }))
+        readCompleteTree(folders.wholeList(peer, { signal, publicOnly }))
       )
     }
   }
@@ -233,8 +233,8 @@ export class Listings {
   #cached(
     key: string,
     { signal }: AskOptions,
-    load: (signal: AbortSignal) => Promise<Reading>
-  ): Promise<Reading> {
+    load: (signal: AbortSignal) => Promise<FolderReading>
+  ): Promise<FolderReading> {
     const cached = this.#cache.get(key)
     if (cached !== undefined) return abortable(cached, signal)
     const startedAt = this.#ports.clock.timers.uptime()
@@ -254,11 +254,11 @@ export class Listings {
 }
 
 /** Undefined unless it is a folder in exactly one of the peer's own shares. */
-function folderIdOf({ heads }: Reading, isFollow: boolean): Target['folder'] {
+function folderIdOf({ heads }: FolderReading, isFollow: boolean): DownloadTarget['folder'] {
   const originals = heads.filter(({ isCopy }) => !isCopy)
   const [first, second] = originals
   // They are equal now, but their later versions may differ.
-  if (isFollow && second !== undefined) throw ambiguous(originals)
+  if (isFollow && second !== undefined) throw ambiguousNameError(originals)
   if (first === undefined || second !== undefined || !isFolder(first)) return undefined
   return { share: first.share, path: first.path.split('/').slice(1).join('/') }
 }
@@ -285,7 +285,7 @@ function itemOf(place: string, item: TreeItem): ListingItem {
     restricted,
     ...(isPeerId(place) && item.cid && { cid: item.cid }),
     ...(!isFolder && item.tags && { tags: item.tags }),
-    ...(!isFolder && soundOf(item)),
+    ...(!isFolder && audioPropertiesOf(item)),
     ...(!isFolder && author && { author, version: item.cid })
   }
 }
@@ -307,13 +307,13 @@ function isPeerId(text: string): boolean {
   return /^12D3KooW\w{44}$/.test(text)
 }
 
-function itemIn({ root, listing }: Reading, path: string): TreeItem {
+function itemIn({ root, listing }: FolderReading, path: string): TreeItem {
   const item = root.at(path)
   if (item === undefined) throw pathMissing(path, listing)
   return item
 }
 
-function folderIn(reading: Reading, path: string): TreeFolder {
+function folderIn(reading: FolderReading, path: string): TreeFolder {
   const item = itemIn(reading, path)
   if (item instanceof TreeFolder) return item
   throw new NodeError({

@@ -8,7 +8,7 @@ import { setMostRecent } from '../../base/set-most-recent.ts'
 import { type Item, isFolder, MAX_NEW_FOLDERS, needsUniquePath, uniquePath } from '../../wire/list-message.ts'
 import type { AskOptions } from '../api/api.ts'
 import type { News } from '../api/listing-shapes.ts'
-import { folderCopy, groupCopies, offerOf } from '../search/folder-copies.ts'
+import { bestCopyFirst, folderCopy, groupCopies } from '../search/folder-copies.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { ListingPorts } from './listings.ts'
 import type { PeerFolders } from './peer-folders.ts'
@@ -88,7 +88,7 @@ export class NewFolders {
       ...{ index, since: folder.since, hasAudio: content.some(isAudio) }
     }))
     const rows = groupCopies(copies).map(group => {
-      const offer = offerOf(group, cid => own.has(cid))
+      const offer = bestCopyFirst(group, cid => own.has(cid))
       const since = Math.min(...group.map(copy => copy.since))
       return {
         ...offer,

@@ -19,7 +19,7 @@ import {
   needsUniquePath,
   uniquePath
 } from '../../wire/list-message.ts'
-import { soundOf } from '../../wire/tags.ts'
+import { audioPropertiesOf } from '../../wire/tags.ts'
 import type { Thumbnail, ThumbnailRequest } from '../../wire/thumbnail-message.ts'
 import { below, byPath } from '../announce/browse.ts'
 import type { AskOptions, BrowseOptions } from '../api/api.ts'
@@ -294,7 +294,7 @@ export class PeerFolders {
 /** The cid of a folder that is not built is empty. */
 export function entryOf(item: Item): ListedEntry {
   const { cid = '', path, size, mime, modified, restricted } = item
-  const entry = { cid, name: posix.basename(path), path, size, mime, modified, ...soundOf(item) }
+  const entry = { cid, name: posix.basename(path), path, size, mime, modified, ...audioPropertiesOf(item) }
   return {
     ...entry,
     ...(restricted && { restricted }),

@@ -7,9 +7,9 @@ import { blockLength, ContentError, type Manifest, verifyBlock } from '../../con
 import { blockedContent } from '../api/errors.ts'
 import type { BlockReader } from '../download/content-reader.ts'
 import type { BlockClient, BlockSession, FindProviders } from '../download/download-ports.ts'
-import type { Target } from '../download/download-record.ts'
+import type { DownloadTarget } from '../download/download-record.ts'
 import type { RequestBudget } from '../download/sources/download-limit.ts'
-import { askManifest, SourceRefused } from '../download/sources/source-answers.ts'
+import { requestManifest, SourceRefused } from '../download/sources/source-requests.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
 
@@ -34,7 +34,7 @@ export interface SparsePorts {
  * @throws as `download`
  */
 export async function readSparsely(
-  { cid, name = cid, from }: Target,
+  { cid, name = cid, from }: DownloadTarget,
   download: () => Promise<BlockReader>,
   ports: SparsePorts,
   signal: AbortSignal
@@ -47,7 +47,7 @@ export async function readSparsely(
     try {
       using opening = timeLimit(clock, OPEN_MS, signal)
       session = await client.open(peer, { signal: opening.signal })
-      const verifier = await askManifest(session, cid, () => undefined, opening.signal)
+      const verifier = await requestManifest(session, cid, () => undefined, opening.signal)
       if (verifier.size !== null)
         return new SparseReader(name, verifier.manifest(verifier.size), session, download, ports)
       await session.close()

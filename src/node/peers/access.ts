@@ -10,21 +10,21 @@ import type { LanTrust, LocalNetwork } from './lan-trust.ts'
 import { StrikeList } from './strike-list.ts'
 
 /** Where one connection comes from. */
-export interface Origin {
+export interface ConnectionOrigin {
   /** Undefined over a relay. */
   ip: string | undefined
   /** Empty if it is not local. Several if the address is ambiguous. */
   networks: 'this-machine' | LocalNetwork[]
 }
 
-export interface Standing {
+export interface PeerTrust {
   peer: PeerKey
   isBlocked: boolean
   /** Undefined for a peer that is not on a local network. */
   lan: 'trusted' | 'untrusted' | undefined
 }
 
-export function allows(audience: Audience, { peer, isBlocked, lan }: Standing): boolean {
+export function allows(audience: Audience, { peer, isBlocked, lan }: PeerTrust): boolean {
   if (isBlocked) return false
   return audience === 'all' || (audience === 'lan' ? lan === 'trusted' : audience.includes(peer))
 }
@@ -35,7 +35,7 @@ export interface AccessPorts {
   /** Undefined in the open network. */
   group?: Pick<Membership, 'isMember' | 'isRemoved' | 'onChange'> | undefined
   /** Of its open connections. */
-  originsOf(peer: PeerKey): Origin[]
+  originsOf(peer: PeerKey): ConnectionOrigin[]
   runsP2pnode(peer: PeerKey): boolean
   /** The clock of the strikes, ms. */
   now(): number
@@ -57,7 +57,7 @@ export class Access {
     this.lan = ports.lan
   }
 
-  standing(peer: PeerKey): Standing {
+  standing(peer: PeerKey): PeerTrust {
     const local = this.#ports
       .originsOf(peer)
       .filter(({ networks }) => networks === 'this-machine' || networks.length > 0)

@@ -10,7 +10,7 @@ import type { PeerKey, Random } from '../../base/ports.ts'
 /** How we know a candidate, best first. */
 export type CandidateSource = 'user' | 'neighbour' | 'lan' | 'memory' | 'referral'
 
-export interface Candidate {
+export interface DialCandidate {
   /** PeerId, or for an address without one the address itself. */
   key: string
   peer: PeerKey | undefined
@@ -42,7 +42,7 @@ const MAX_FAILURES = 8
 const RANK: readonly CandidateSource[] = ['user', 'neighbour', 'lan', 'memory', 'referral']
 
 export class DialBook {
-  readonly #candidates = new Map<string, Candidate>()
+  readonly #candidates = new Map<string, DialCandidate>()
   readonly #random: Random
 
   constructor(random: Random) {
@@ -87,7 +87,7 @@ export class DialBook {
   }
 
   /** Candidates whose time has come, best source first, without those in `skip`. */
-  due(now: number, skip: (candidate: Candidate) => boolean): Candidate[] {
+  due(now: number, skip: (candidate: DialCandidate) => boolean): DialCandidate[] {
     return [...this.#candidates.values()]
       .filter(candidate => candidate.dialAt <= now && !skip(candidate))
       .sort((a, b) => RANK.indexOf(a.source) - RANK.indexOf(b.source) || a.failures - b.failures)
@@ -136,7 +136,7 @@ export class DialBook {
 
   /** Throws out who failed most among the least wanted; never one whom the user named. */
   #evict(): void {
-    let worst: Candidate | undefined
+    let worst: DialCandidate | undefined
     for (const candidate of this.#candidates.values()) {
       if (candidate.source === 'user') continue
       const rank = RANK.indexOf(candidate.source)

@@ -8,7 +8,7 @@ export const MAX_NEIGHBOURS = 32
 /** Two links crossed when the second one shows up within this time, ms. */
 export const CROSSING_MS = 5_000
 
-export interface LinkFacts {
+export interface LinkRequestState {
   isStruckOut: boolean
   isNeighbour: boolean
   neighbours: number
@@ -16,7 +16,7 @@ export interface LinkFacts {
 }
 
 /** Why a peer cannot be a neighbour now; undefined: it can. */
-export function refusalOf(facts: LinkFacts): 'blocked' | 'full' | undefined {
+export function refusalOf(facts: LinkRequestState): 'blocked' | 'full' | undefined {
   if (facts.isStruckOut) return 'blocked'
   return !facts.isNeighbour && facts.neighbours >= facts.maxNeighbours ? 'full' : undefined
 }
@@ -33,6 +33,6 @@ export interface OwnLink {
  * Both sides opened a link at once: the one of the smaller PeerId stays. Ours counts as opened when its Hello is out; so
  * of two links exactly one is declined, whatever comes first.
  */
-export function ownLinkStays(self: PeerKey, peer: PeerKey, { isAsked, age }: OwnLink): boolean {
+export function keepsOwnLink(self: PeerKey, peer: PeerKey, { isAsked, age }: OwnLink): boolean {
   return self < peer && (isAsked || (age !== undefined && age < CROSSING_MS))
 }

@@ -4,7 +4,7 @@
 import type { PeerKey } from '../../base/ports.ts'
 import type { PeerPath } from '../api/api.ts'
 
-export interface Contact {
+export interface ConnectedPeer {
   peer: PeerKey
   direction: 'inbound' | 'outbound'
   /** ms since the epoch. */
@@ -16,7 +16,7 @@ export interface Contact {
 
 /** Open connections, and what it takes to have more. */
 export interface Contacts {
-  list(): Contact[]
+  list(): ConnectedPeer[]
   /** Dials an address, or a peer by the addresses that are known. */
   dial(
     target: { address?: string | undefined; peer?: PeerKey | undefined },
@@ -37,10 +37,10 @@ export interface Contacts {
   forget(peer: PeerKey): Promise<void>
 }
 
-export type LinkAnswer = 'neighbour' | { refused: string; addresses: string[]; retryAfterS?: number }
+export type LinkOutcome = 'neighbour' | { refused: string; addresses: string[]; retryAfterS?: number }
 
 /** Links to neighbours. */
-export interface Links {
+export interface SupervisedLinks {
   neighbours(): PeerKey[]
-  open(peer: PeerKey, signal: AbortSignal): Promise<LinkAnswer>
+  open(peer: PeerKey, signal: AbortSignal): Promise<LinkOutcome>
 }

@@ -6,8 +6,8 @@ import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import type { Warning } from '../../base/reasons.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { Access } from './access.ts'
-import { type Candidate, DialBook } from './dial-book.ts'
-import type { Contact, Contacts, Links } from './ports.ts'
+import { DialBook, type DialCandidate } from './dial-book.ts'
+import type { ConnectedPeer, Contacts, SupervisedLinks } from './ports.ts'
 
 /** Below this number of neighbours the supervisor looks for more. */
 export const MIN_NEIGHBOURS = 6
@@ -44,7 +44,7 @@ export interface SupervisorOptions {
   /** Where the owner's choice of peers is recorded. */
   access?: Pick<Access, 'named' | 'shunned'>
   contacts: Contacts
-  links: Links
+  links: SupervisedLinks
   clock: Clock
   random: Random
   /** PeerId at the end of a multiaddr, if there is one. */
@@ -197,9 +197,9 @@ export class Supervisor {
     this.#book.add({ peer, address, source: 'user' }, now)
   }
 
-  #dialDue(contacts: ReadonlyMap<PeerKey, Contact>): void {
+  #dialDue(contacts: ReadonlyMap<PeerKey, ConnectedPeer>): void {
     const now = this.#options.clock.steadyNow()
-    const skip = ({ key, peer }: Candidate): boolean =>
+    const skip = ({ key, peer }: DialCandidate): boolean =>
       this.#dialling.has(key) ||
       (peer !== undefined && (contacts.has(peer) || this.#shunned.has(peer) || peer === this.#options.self))
     let chosen = this.#options.links.neighbours().length + this.#dialling.size
@@ -212,7 +212,7 @@ export class Supervisor {
     }
   }
 
-  async #dial(candidate: Candidate): Promise<void> {
+  async #dial(candidate: DialCandidate): Promise<void> {
     const { key } = candidate
     this.#dialling.add(key)
     try {
@@ -236,7 +236,7 @@ export class Supervisor {
   }
 
   /** A mistyped address would else look like an empty network. Told once, as it is dialled for ever. */
-  #warnOfFirstFailure({ address, failures }: Candidate, reason: string): void {
+  #warnOfFirstFailure({ address, failures }: DialCandidate, reason: string): void {
     if (
       this.#signal?.aborted !== false ||
       address === undefined ||
@@ -246,7 +246,7 @@ export class Supervisor {
     if (failures === 0) this.#options.warn(`cannot connect to ${address} yet, retrying: ${reason}`)
   }
 
-  #openLinks(contacts: ReadonlyMap<PeerKey, Contact>): void {
+  #openLinks(contacts: ReadonlyMap<PeerKey, ConnectedPeer>): void {
     const now = this.#options.clock.steadyNow()
     const neighbours = new Set(this.#options.links.neighbours())
     let chosen = neighbours.size + this.#linking.size

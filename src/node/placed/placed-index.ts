@@ -4,7 +4,7 @@
 import type { FolderNodes } from '../holdings/ports.ts'
 
 /** The files of one owner: a download with its updates, or a follow. */
-export interface Copy {
+export interface LocalCopy {
   id: string
   /** The requested path. Empty for the files of a reshare that no download is known for. */
   target: string
@@ -14,7 +14,7 @@ export interface Copy {
   /** The version that the rows want. */
   cid?: string | undefined
   /** Where that version came from. */
-  origin?: Origin | undefined
+  origin?: FileOrigin | undefined
   /** A run has reached its end, so the next one may skip what has not changed. */
   hasFinished?: boolean | undefined
   /** The patterns as they were typed, and as they apply inside the folder. */
@@ -24,8 +24,8 @@ export interface Copy {
   /** The author, share and path, where they are known. */
   identity?: string | undefined
   /** It is or was a follow's. */
-  follow?: FollowTerms | undefined
-  shrinking?: Shrinking | undefined
+  follow?: FollowSettings | undefined
+  shrinking?: DeletionSeries | undefined
   /** The share or reshare that offers its files, and `root` without symlinks. It stays after `unshare`, so that no update makes a new one. */
   share?: ShareLink | undefined
 }
@@ -41,7 +41,7 @@ export interface ShareLink {
 export const UNKNOWN_SHARE = 'unknown'
 
 /** A series of updates that remove files from a followed folder. One deletion by its author may arrive as many versions. */
-export interface Shrinking {
+export interface DeletionSeries {
   /** The largest number of files during the series. */
   from: number
   /** When the series ends unless more files are removed, ms since the epoch. Null while it needs confirmation. */
@@ -52,7 +52,7 @@ export interface Shrinking {
   isDeclined?: boolean | undefined
 }
 
-export interface FollowTerms {
+export interface FollowSettings {
   /** Of the follow. */
   id: string
   /** The version that `marks` belong to. */
@@ -74,7 +74,7 @@ export interface FollowTerms {
  * - `local`: nobody
  * - `changed`: nobody; an earlier version found that the public file was edited
  */
-export type Origin = 'public' | 'local' | 'changed' | `from ${string}`
+export type FileOrigin = 'public' | 'local' | 'changed' | `from ${string}`
 
 /**
  * Why a file is not simply as its author has it.
@@ -95,17 +95,17 @@ export type RowState =
   | 'kept'
 
 /** Content on disk, and how to recognise it without hashing. */
-export interface Written {
+export interface WrittenContent {
   /** Empty for a file of version 0.1.0, until it is hashed. */
   cid: string
   size: number
-  /** See `TargetFacts.stamp`. Null while a write could still go unnoticed. */
+  /** See `TargetStats.stamp`. Null while a write could still go unnoticed. */
   stamp: string | null
   /** Of the blocks, packed; null for a single block. */
   digests: Uint8Array | null
 }
 
-export interface Row {
+export interface PlacedRow {
   /** The author's path. That of a folder ends in `/`, and that of the root is empty. */
   source: string
   /** Inside the root, with `/`. It stays the same for as long as the row exists. */
@@ -117,10 +117,10 @@ export interface Row {
   /** Null when the version does not have it. */
   wanted: { cid: string; size: number } | null
   /** What was last put there. */
-  written: Written | null
+  written: WrittenContent | null
   /** The cid of a file that may have been put there since. */
   placing: string | null
-  origin: Origin
+  origin: FileOrigin
   /** It was there already, so it is never replaced or removed. */
   isUsers: boolean
   state: RowState | null
@@ -136,10 +136,10 @@ export interface StoredNode {
 }
 
 export interface IndexChange {
-  copy?: Partial<Copy>
-  rows?: Iterable<Row>
+  copy?: Partial<LocalCopy>
+  rows?: Iterable<PlacedRow>
   /** Existing rows of which only `placing` has changed. */
-  placing?: Iterable<Pick<Row, 'source' | 'placing'>>
+  placing?: Iterable<Pick<PlacedRow, 'source' | 'placing'>>
   /** Sources. */
   dropped?: Iterable<string>
   /** Folders whose nodes are deleted before `nodes` are written. */
@@ -151,10 +151,10 @@ export interface IndexChange {
 
 /** Paths are compared without regard to case and Unicode form. Every method may throw NodeError `disk`. */
 export interface PlacedIndex {
-  copy(id: string): Copy | undefined
+  copy(id: string): LocalCopy | undefined
   /** Oldest first. */
-  copies(of?: { target: string } | { share: string }): Copy[]
-  create(copy: Copy): void
+  copies(of?: { target: string } | { share: string }): LocalCopy[]
+  create(copy: LocalCopy): void
   /** One transaction. */
   write(id: string, change: IndexChange): void
   /** Makes all changes survive a power cut. Simultaneous calls share one write. */
@@ -162,20 +162,20 @@ export interface PlacedIndex {
   drop(id: string): void
   /** Of the files that are wanted, and the number that are written. */
   totals(id: string): { files: number; bytes: number; written: number }
-  row(id: string, source: string): Row | undefined
+  row(id: string, source: string): PlacedRow | undefined
   /** By where the author's file is: `savedAs`, or else `path`. */
-  at(id: string, path: string): Row[]
+  at(id: string, path: string): PlacedRow[]
   /** As `at`, for everything inside a folder. */
-  below(id: string, path: string): Iterable<Row>
+  below(id: string, path: string): Iterable<PlacedRow>
   /** The rows whose source begins with `prefix`. */
-  rows(id: string, prefix?: string): Iterable<Row>
+  rows(id: string, prefix?: string): Iterable<PlacedRow>
   blocks(id: string): Iterable<RowBlock>
-  rowsIn(id: string, block: RowBlock): Row[]
-  withCid(id: string, cid: string): Row[]
-  withState(id: string, states: readonly RowState[], limit?: number): Row[]
-  renamed(id: string, limit?: number): Row[]
+  rowsIn(id: string, block: RowBlock): PlacedRow[]
+  withCid(id: string, cid: string): PlacedRow[]
+  withState(id: string, states: readonly RowState[], limit?: number): PlacedRow[]
+  renamed(id: string, limit?: number): PlacedRow[]
   /** The rows of the folders that have nodes. */
-  folders(id: string): Row[]
+  folders(id: string): PlacedRow[]
   node(id: string, folder: string, slots: string): Uint8Array | undefined
   /** Breadth first. */
   nodes(id: string, folder: string): Uint8Array[]
@@ -183,7 +183,7 @@ export interface PlacedIndex {
   allNodes(id: string): FolderNodes
 }
 
-export function newRow(source: string, path: string): Row {
+export function newRow(source: string, path: string): PlacedRow {
   return {
     source,
     path,
@@ -200,31 +200,31 @@ export function newRow(source: string, path: string): Row {
 }
 
 /** The note of a `waiting` row whose change needs the user's confirmation. */
-export const HELD = 'held'
+export const AWAITING_CONFIRMATION = 'held'
 export const RESTORED = 'restored'
 
 /** A file that its author has lost in a restore, so that this may be the only copy. */
-export function isRescued({ note }: Row): boolean {
+export function isLostByAuthor({ note }: PlacedRow): boolean {
   return note === RESTORED
 }
 
-export function isFolderRow({ source }: Pick<Row, 'source'>): boolean {
+export function isFolderRow({ source }: Pick<PlacedRow, 'source'>): boolean {
   return source === '' || source.endsWith('/')
 }
 
 /** Whether it came from a public source, and is still in the author's version. */
-export function isPublicFile(row: Row): boolean {
+export function isPublicFile(row: PlacedRow): boolean {
   const isPublic = row.origin === 'public' || row.origin === 'changed'
   return isPublic && row.written !== null && row.wanted !== null && !isFolderRow(row)
 }
 
 /** Its latest version is not public, although some of its files may have been. */
-export function isPrivateCopy({ origin = 'public' }: Copy): boolean {
+export function isPrivateCopy({ origin = 'public' }: LocalCopy): boolean {
   return origin !== 'public'
 }
 
 /** Where the author's file is. */
-export function placeOf({ savedAs, path }: Row): string {
+export function savedPathOf({ savedAs, path }: PlacedRow): string {
   return savedAs ?? path
 }
 

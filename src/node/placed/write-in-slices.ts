@@ -2,7 +2,7 @@
  * Writes a large change to the index in several transactions, so that the node keeps answering meanwhile.
  */
 import { setImmediate as yieldTurn } from 'node:timers/promises'
-import type { IndexChange, PlacedIndex, Row } from './placed-index.ts'
+import type { IndexChange, PlacedIndex, PlacedRow } from './placed-index.ts'
 
 export const SLICE_ROWS = 2_000
 
@@ -15,11 +15,11 @@ export const SLICE_ROWS = 2_000
 export async function writeInSlices(
   placed: PlacedIndex,
   id: string,
-  { rows, ...change }: IndexChange & { rows: Iterable<Row> },
+  { rows, ...change }: IndexChange & { rows: Iterable<PlacedRow> },
   signal: AbortSignal
 ): Promise<void> {
   const hasFinished = placed.copy(id)?.hasFinished
-  const slice: Row[] = []
+  const slice: PlacedRow[] = []
   for (const row of rows) {
     if (slice.push(row) < SLICE_ROWS) continue
     placed.write(id, { copy: { hasFinished: false }, rows: slice.splice(0) })

@@ -3,7 +3,7 @@
  */
 import { withReason } from '../../base/reasons.ts'
 import type { DoctorCheck, Status } from '../api/api.ts'
-import { bootstrapAdvice, firewallAdvice, LISTEN, mayBeFirewalled, type ReachFacts } from './reach-view.ts'
+import { bootstrapAdvice, firewallAdvice, LISTEN, mayBeFirewalled, type ReachStatus } from './reach-view.ts'
 
 const ONLINE = 'not needed now, because this node is connected to other peers. Before the next start, '
 
@@ -19,7 +19,7 @@ const ALONE = {
 
 export function networkChecks(
   { addresses, neighbours, reach, warningDetails }: Status,
-  facts: ReachFacts
+  facts: ReachStatus
 ): DoctorCheck[] {
   const unreached = bootstrapAdvice(facts)
   const firewall = mayBeFirewalled(facts)

@@ -21,7 +21,7 @@ export interface RandomPorts {
   peer: PeerKey
 }
 
-export interface HostFacts {
+export interface HostStatus {
   isLoopbackOnly?: boolean
   /** The machine is on a network, and has no IPv4 address there. */
   isIPv6Only?: boolean
@@ -34,13 +34,13 @@ export interface HostFacts {
 }
 
 /** Of a member. `unanswered`: the group's option is on, but this node's user has not agreed to it. */
-export type InternetFacts =
+export type InternetStatus =
   | { state: 'off' | 'unanswered' | 'failing' | 'removed' }
   | { state: 'on'; nodes: readonly string[] }
 
-export interface ReachFacts extends HostFacts {
+export interface ReachStatus extends HostStatus {
   /** Undefined in the open network. */
-  internet?: InternetFacts | undefined
+  internet?: InternetStatus | undefined
   router?: RouterObstacle | undefined
   mappedPort?: ReachView['mappedPort']
   isMappingOff?: boolean
@@ -74,7 +74,7 @@ export const LISTEN =
 /** 100.64.0.0/10 (RFC 6598). */
 const CARRIER_GRADE = /^100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7])\./
 
-export function reachView(facts: ReachFacts, nameOf: (peer: PeerKey) => string, now: number): ReachView {
+export function reachView(facts: ReachStatus, nameOf: (peer: PeerKey) => string, now: number): ReachView {
   const { hasAddress, test, relays, randomPorts, isLoopbackOnly } = facts
   const tried = test && { peerId: test.by, at: test.at, succeeded: test.succeeded }
   const dht = facts.internet?.state === 'on' ? dhtName(facts.internet.nodes) : undefined
@@ -126,30 +126,30 @@ export function quotaWarnings({
   ]
 }
 
-export function unreachedBootstrap({ bootstrap = [] }: HostFacts): string[] {
+export function unreachedBootstrap({ bootstrap = [] }: HostStatus): string[] {
   return bootstrap.filter(({ isConnected }) => !isConnected).map(({ address }) => address)
 }
 
 /** Whether only a receiver on this node's own network can look up its codes. */
-export function isLocalOnly({ isOnline, bootstrap = [], internet }: ReachFacts): boolean {
+export function isLocalOnly({ isOnline, bootstrap = [], internet }: ReachStatus): boolean {
   return !isOnline && bootstrap.length === 0 && internet?.state !== 'on'
 }
 
 /** It has a public address, and nothing shows that peers can dial it. */
-export function mayBeFirewalled({ hasAddress, test, hasInbound, isWebSocketOnly }: ReachFacts): boolean {
+export function mayBeFirewalled({ hasAddress, test, hasInbound, isWebSocketOnly }: ReachStatus): boolean {
   return hasAddress && !isWebSocketOnly && test?.succeeded !== true && hasInbound !== true
 }
 
-export function firewallAdvice({ port = 4801 }: ReachFacts): string {
+export function firewallAdvice({ port = 4801 }: ReachStatus): string {
   return `make sure that the firewalls of this machine and its router or hosting provider allow inbound TCP and UDP on port ${port}`
 }
 
-function withholdsRelay({ isRelayOff, hasInbound }: ReachFacts): boolean {
+function withholdsRelay({ isRelayOff, hasInbound }: ReachStatus): boolean {
   return isRelayOff === true && hasInbound === true
 }
 
 /** What to do about bootstrap addresses without a connection; undefined when there are none. */
-export function bootstrapAdvice(facts: ReachFacts): string | undefined {
+export function bootstrapAdvice(facts: ReachStatus): string | undefined {
   const { bootstrap = [], proxyVariable, isOnline, isIPv6Only, obstacle } = facts
   const missing = unreachedBootstrap(facts)
   if (missing.length === 0)
@@ -170,7 +170,7 @@ export function bootstrapAdvice(facts: ReachFacts): string | undefined {
   return `${check}; if the port is blocked on this network, use a wss:// address`
 }
 
-function adviceFor(facts: ReachFacts, by: ReachView['by']): string | null {
+function adviceFor(facts: ReachStatus, by: ReachView['by']): string | null {
   const { hasAddress, router, findsPaths, isOnline, isLoopbackOnly, bootstrap = [] } = facts
   const unreached = isOnline ? undefined : bootstrapAdvice(facts)
   if (by === 'rendezvous') return bootstrapAdvice(facts) ?? null
@@ -197,7 +197,7 @@ function randomPortsNote(found: RandomPorts | undefined, nameOf: (peer: PeerKey)
   return `; the connection to ${nameOf(found.peer)} is relayed because ${router} picks a random port for each connection (symmetric NAT)`
 }
 
-function routerAdvice({ router, isMappingOff, port = 4801 }: ReachFacts): string {
+function routerAdvice({ router, isMappingOff, port = 4801 }: ReachStatus): string {
   const forward = `forward TCP and UDP port ${port} to this machine, and start the node with --announce YOUR-PUBLIC-IP:${port}`
   if (isMappingOff) return forward
   if (router?.kind === 'refused')
@@ -211,7 +211,7 @@ function routerAdvice({ router, isMappingOff, port = 4801 }: ReachFacts): string
 }
 
 const JOIN = 'start the node with --bootstrap and the address of a publicly reachable node'
-const GROUP_ADVICE: Record<InternetFacts['state'], string> = {
+const GROUP_ADVICE: Record<InternetStatus['state'], string> = {
   off: 'the founder must enable the Internet option; to enable it, or to reconnect as a member once it is enabled, run: p2pnode group internet on',
   removed: 'join the group again with a new invitation: this node was removed from the group',
   unanswered: "allow this node to use the group's DHT: p2pnode group internet on",

@@ -5,7 +5,7 @@
 import { join } from 'node:path'
 import type { Clock } from '../../base/ports.ts'
 import type { AddedFile, FileToAdd } from '../api/api.ts'
-import { badInput, conflict, NodeError, nodeStops, notFound } from '../api/errors.ts'
+import { badInput, conflict, NodeError, notFound, stoppingError } from '../api/errors.ts'
 import type { GroupFolderUpload } from '../api/file-shapes.ts'
 import type { GroupFolder } from '../api/group-folder-shapes.ts'
 import type { PrivateLedger } from '../share/privacy/private-ledger.ts'
@@ -72,7 +72,7 @@ export class IncomingFiles {
   }
 
   stop(): void {
-    this.#stopping.abort(nodeStops())
+    this.#stopping.abort(stoppingError())
   }
 
   /** Publishes the file. @throws NodeError `bad-input` for no name; `not-found` or `conflict` for a folder that is not shared; `disk` */

@@ -7,7 +7,7 @@ import { isAbsolute, relative, sep } from 'node:path'
 import type { Clock } from '../../base/ports.ts'
 import { problemOf } from '../../base/reasons.ts'
 import type { ReceiveEvent, ReceiveRequest } from '../api/api.ts'
-import { badInput, NodeError, nodeStops } from '../api/errors.ts'
+import { badInput, NodeError, stoppingError } from '../api/errors.ts'
 import type { GroupFolder } from '../api/group-folder-shapes.ts'
 import { receiveBodySchema } from '../api/receive-shapes.ts'
 import { futureRealPath } from '../share/share-lookup.ts'
@@ -69,7 +69,7 @@ export class Receives {
 
   /** Resolves when the listeners are closed and unfinished uploads are deleted. */
   async stop(): Promise<void> {
-    this.#stopping.abort(nodeStops())
+    this.#stopping.abort(stoppingError())
     await Promise.all([...this.#open].map(inbox => inbox.closed))
   }
 

@@ -6,17 +6,17 @@
  */
 import type { PeerKey } from '../../base/ports.ts'
 import {
+  AUDIT_SAMPLES,
   type Audit,
-  type Holding,
   isAuditDue,
   isVerified,
-  type KeptFile,
-  SAMPLES
+  type RemoteReplica,
+  type ReplicatedFile
 } from '../../replicas/index.ts'
 import type { KeptItem } from '../../wire/replica-message.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
-import type { Placer } from './placer.ts'
 import type { ReplicaContext } from './replica-context.ts'
+import type { ReplicaPlacer } from './replica-placer.ts'
 
 const PROOFS_PER_PEER = 4
 /** The slowest rehash that is waited for, bytes per ms. */
@@ -25,12 +25,12 @@ const SLOWEST_REHASH = 1_000
 const UNSERVED_MS = 15_000
 
 export class Auditor {
-  readonly #ports: ReplicaContext & { placer: Placer }
+  readonly #ports: ReplicaContext & { placer: ReplicaPlacer }
   readonly #proofs = new TaskLanes<PeerKey>(PROOFS_PER_PEER)
   /** Holders that were told to fetch a file again, and have not passed an audit since. */
-  readonly #refetching = new WeakMap<KeptFile, Set<PeerKey>>()
+  readonly #refetching = new WeakMap<ReplicatedFile, Set<PeerKey>>()
 
-  constructor(ports: ReplicaContext & { placer: Placer }) {
+  constructor(ports: ReplicaContext & { placer: ReplicaPlacer }) {
     this.#ports = ports
   }
 
@@ -39,11 +39,11 @@ export class Auditor {
   }
 
   /** Replaces any audit in progress. */
-  begin({ holder }: Holding): void {
+  begin({ holder }: RemoteReplica): void {
     holder.audit = { begunAt: this.#ports.clock.now(), step: 'request-rehash' }
   }
 
-  beginIfDue({ file, holder }: Holding, intervalMs: number): void {
+  beginIfDue({ file, holder }: RemoteReplica, intervalMs: number): void {
     if (!isAuditDue(holder, this.#ports.clock.now(), intervalMs)) return
     // The node that placed a new copy has just had it verified. The other holders only sample it.
     if (file.copy !== undefined && holder.auditedAt === undefined)
@@ -56,7 +56,12 @@ export class Auditor {
    *
    * @param heldBytes - of all copies at that holder, which rehashes them in turn
    */
-  onAnswer(holding: Holding, audit: Audit, { state, bytes, rehash }: KeptItem, heldBytes: number): void {
+  onAnswer(
+    holding: RemoteReplica,
+    audit: Audit,
+    { state, bytes, rehash }: KeptItem,
+    heldBytes: number
+  ): void {
     const { uptime, options, onError } = this.#ports
     const { file, holder } = holding
     holder.isSampledOnly = rehash === undefined
@@ -78,7 +83,7 @@ export class Auditor {
   }
 
   /** A failed copy is replaced, but stays listed: it may be repaired, or be all that is left. */
-  conclude({ file, holder }: Holding, verdict: 'passed' | 'failed'): void {
+  conclude({ file, holder }: RemoteReplica, verdict: 'passed' | 'failed'): void {
     const { files, placer, clock } = this.#ports
     if (verdict === 'passed') {
       holder.checkedAt = holder.audit?.begunAt ?? holder.checkedAt
@@ -90,12 +95,13 @@ export class Auditor {
     files.changed(file)
   }
 
-  async #prove(holding: Holding, audit: Audit): Promise<void> {
+  async #prove(holding: RemoteReplica, audit: Audit): Promise<void> {
     const { proofs, files, signal } = this.#ports
     const { file, holder } = holding
     const isCurrent = (): boolean => holder.audit === audit && file.holders.includes(holder)
     if (!isCurrent()) return
-    const sample = holder.isSampledOnly === true && audit.begunAt !== null ? SAMPLES.wide : SAMPLES.spot
+    const sample =
+      holder.isSampledOnly === true && audit.begunAt !== null ? AUDIT_SAMPLES.wide : AUDIT_SAMPLES.spot
     const proof = await proofs.ask(holder.peer, file.order.cid, { sample, first: holder.badBlock, signal })
     if (!isCurrent()) return
     if (proof.verdict === 'passed') return this.conclude(holding, 'passed')
@@ -114,13 +120,14 @@ export class Auditor {
   }
 
   /** A holder without rehashing cannot repair its copy. If an intact one exists, the bad one is deleted and placed again. */
-  async #refetch({ file, holder }: Holding): Promise<void> {
+  async #refetch({ file, holder }: RemoteReplica): Promise<void> {
     const { self, client, proofs, signal } = this.#ports
     const { cid, author } = file.order
     const tried = this.#refetching.get(file) ?? new Set<PeerKey>()
     if (author !== self || tried.has(holder.peer)) return
     for (const source of [self, ...file.holders.filter(isVerified).map(({ peer }) => peer)]) {
-      if ((await proofs.ask(source, cid, { sample: SAMPLES.all, signal })).verdict !== 'passed') continue
+      if ((await proofs.ask(source, cid, { sample: AUDIT_SAMPLES.all, signal })).verdict !== 'passed')
+        continue
       this.#refetching.set(file, tried.add(holder.peer))
       const answer = await client.request(holder.peer, { type: 'drop', items: [{ cid, author }] })
       if (answer?.type === 'kept') file.holders = file.holders.filter(each => each !== holder)

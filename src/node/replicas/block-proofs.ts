@@ -15,13 +15,13 @@ import {
   parseCid,
   sha256
 } from '../../content/index.ts'
-import type { BlockRef, Sample } from '../../replicas/index.ts'
+import type { AuditSample, BlockRef } from '../../replicas/index.ts'
 import type { BlockSource } from '../../swarm/index.ts'
 import { MAX_PATH_DEPTH } from '../../wire/limits.ts'
 import type { BlockClient, BlockSession, Refused } from '../download/download-ports.ts'
 import { localSession } from '../download/sources/local-session.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import type { Proof, Proofs, Reporting } from './ports.ts'
+import type { ErrorReporter, Proof, Proofs } from './ports.ts'
 
 /** Enough for a block at 2 KiB/s. The session gives up on a silent peer much sooner. */
 const REQUEST_TIMEOUT_MS = 10 * 60_000
@@ -29,7 +29,7 @@ const NOT_FOUND: Refused = { kind: 'refused', reason: 'not-found' }
 
 type Session = Pick<BlockSession, 'manifest' | 'block' | 'close'>
 
-export interface BlockProofsPorts extends Pick<Reporting, 'onDebug'> {
+export interface BlockProofsPorts extends Pick<ErrorReporter, 'onDebug'> {
   clock: Clock
   client: BlockClient
   own: BlockSource
@@ -89,12 +89,12 @@ class ProofWalk {
   /** What was requested last. */
   at: BlockRef | undefined
   readonly #session: Session
-  readonly #left: Sample
+  readonly #left: AuditSample
   readonly #clock: Clock
   readonly #random: Random
   readonly #signal: AbortSignal
 
-  constructor(session: Session, wanted: Sample, clock: Clock, random: Random, signal: AbortSignal) {
+  constructor(session: Session, wanted: AuditSample, clock: Clock, random: Random, signal: AbortSignal) {
     this.#session = session
     this.#left = { ...wanted }
     this.#clock = clock

@@ -10,7 +10,7 @@ import { badInput, conflict } from '../api/errors.ts'
 import type { PartFiles } from '../download/download-ports.ts'
 import { stampOf } from '../holdings/stamp.ts'
 import type { IncomingFiles } from '../receive/incoming-files.ts'
-import type { FileFacts, ShareScanner } from '../share/share-ports.ts'
+import type { FileMetadata, ShareScanner } from '../share/share-ports.ts'
 
 /** Inside the folder of added files. */
 const FOLDER = 'encrypted'
@@ -69,7 +69,7 @@ export class EncryptedCopies {
     return (await added.add(copy, { signal })).path
   }
 
-  async #factsOf(path: string): Promise<FileFacts> {
+  async #factsOf(path: string): Promise<FileMetadata> {
     const { scanner } = this.#ports
     const root = await scanner.inspect(path)
     if (root === 'missing') throw badInput('path', `${path} does not exist`, 'path-missing')
@@ -83,7 +83,7 @@ export class EncryptedCopies {
     return facts
   }
 
-  async *#encrypt(file: FileFacts, key: Uint8Array): AsyncGenerator<Uint8Array> {
+  async *#encrypt(file: FileMetadata, key: Uint8Array): AsyncGenerator<Uint8Array> {
     const { files, scanner } = this.#ports
     const { absolute, size } = file
     const cipher = ctrFrom(key)

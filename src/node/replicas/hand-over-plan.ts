@@ -4,15 +4,15 @@
 import { basename } from 'node:path'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { EntryStore } from '../../catalog/index.ts'
-import { type KeptFile, MAX_COPIES_HELD, SAMPLES } from '../../replicas/index.ts'
+import { AUDIT_SAMPLES, MAX_REPLICAS_HELD, type ReplicatedFile } from '../../replicas/index.ts'
 import type { LeftOut, Share } from '../api/api.ts'
 import { conflict, NodeError } from '../api/errors.ts'
 import type { Shares } from '../share/shares.ts'
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import { isEncryptedName } from './encrypted-copies.ts'
-import type { Original, Originals } from './originals.ts'
+import type { OriginalFile, OriginalFiles } from './original-files.ts'
 import type { Proofs } from './ports.ts'
-import type { Replicas } from './replicas.ts'
+import type { ReplicaService } from './replica-service.ts'
 
 const CONCURRENT_PATHS = 16
 /** Providers of a share that are asked for a proof before a copy is ordered instead. */
@@ -21,15 +21,15 @@ const MAX_PROVIDERS = 3
 export interface HandOverPorts {
   clock: Clock
   self: PeerKey
-  replicas: Replicas
-  originals: Originals
+  replicas: ReplicaService
+  originals: OriginalFiles
   proofs: Proofs
   shares: Pick<Shares, 'list'>
   store: Pick<EntryStore, 'byCid'>
 }
 
 /** Something that would be lost with this node. */
-export interface Loss extends LeftOut {
+export interface FileAtRisk extends LeftOut {
   name: string
 }
 
@@ -37,12 +37,12 @@ export class HandOverPlan {
   /** Excluded by a rule or by the request: reasons by path. */
   readonly excluded = new Map<string, string>()
   /** Shares that could not be ordered. */
-  readonly losses: Loss[] = []
+  readonly losses: FileAtRisk[] = []
   readonly #ports: HandOverPorts
   /** Paths of the files in each shared folder, by its cid. */
   readonly #contents = new Map<string, string[]>()
   /** The shares as they were ordered, or found at a provider. */
-  readonly #covered: Array<{ original: Original; provider: PeerKey | undefined }> = []
+  readonly #covered: Array<{ original: OriginalFile; provider: PeerKey | undefined }> = []
   /** Names of their copies. */
   readonly #encryptedPuts: ReadonlySet<string>
 
@@ -53,13 +53,13 @@ export class HandOverPlan {
   }
 
   /** Own puts, and copies for others that are or were complete. */
-  files(): KeptFile[] {
+  files(): ReplicatedFile[] {
     return this.#ports.replicas.files
       .active()
       .filter(({ copy }) => copy === undefined || copy.hasAll || copy.isRepair === true)
   }
 
-  fileCount({ order }: KeptFile): number {
+  fileCount({ order }: ReplicatedFile): number {
     return this.#contents.get(order.cid)?.length ?? 1
   }
 
@@ -96,11 +96,11 @@ export class HandOverPlan {
   }
 
   /** Orders the files of a shared folder one by one, because no holder takes all of it. */
-  async split(folder: KeptFile, inTime: AbortSignal): Promise<void> {
+  async split(folder: ReplicatedFile, inTime: AbortSignal): Promise<void> {
     const { replicas, originals } = this.#ports
     const paths = this.#contents.get(folder.order.cid) ?? []
     this.#contents.delete(folder.order.cid)
-    await forEachLimit(paths.slice(0, MAX_COPIES_HELD), CONCURRENT_PATHS, async path => {
+    await forEachLimit(paths.slice(0, MAX_REPLICAS_HELD), CONCURRENT_PATHS, async path => {
       const file = inTime.aborted ? undefined : await originals.locate(path)
       if (file !== undefined && replicas.orders.get(file.cid) === undefined)
         await replicas.orders.issue({ ...file, copies: 1 })
@@ -117,7 +117,8 @@ export class HandOverPlan {
           throw conflict('it changed during the hand-over')
         if (
           provider !== undefined &&
-          (await proofs.ask(provider, cid, { sample: SAMPLES.spot, signal: inTime })).verdict !== 'passed'
+          (await proofs.ask(provider, cid, { sample: AUDIT_SAMPLES.spot, signal: inTime })).verdict !==
+            'passed'
         )
           throw conflict('the other node that had it no longer serves it')
       })
@@ -126,7 +127,8 @@ export class HandOverPlan {
 
   async #addShare({ path, cid }: Share, signal: AbortSignal): Promise<void> {
     const { replicas, originals } = this.#ports
-    const wasPut = (file: KeptFile): boolean => (cid === null ? file.path === path : file.order.cid === cid)
+    const wasPut = (file: ReplicatedFile): boolean =>
+      cid === null ? file.path === path : file.order.cid === cid
     if ((await originals.isMissing(path)) && this.files().some(wasPut))
       return void this.excluded.set(
         path,
@@ -145,7 +147,7 @@ export class HandOverPlan {
     this.#covered.push({ original, provider })
   }
 
-  async #cover(original: Pick<Original, 'cid' | 'path'>, signal: AbortSignal): Promise<void> {
+  async #cover(original: Pick<OriginalFile, 'cid' | 'path'>, signal: AbortSignal): Promise<void> {
     const { files, leftOut } = await this.#ports.originals.coverage(original, signal)
     this.#contents.set(original.cid, files)
     for (const { path, reason } of leftOut) this.excluded.set(path, reason)
@@ -161,12 +163,13 @@ export class HandOverPlan {
     const { store, proofs, self } = this.#ports
     const providers = new Set(store.byCid(cid).flatMap(({ provider }) => (provider === self ? [] : provider)))
     for (const peer of providers.values().take(MAX_PROVIDERS))
-      if ((await proofs.ask(peer, cid, { sample: SAMPLES.all, signal })).verdict === 'passed') return peer
+      if ((await proofs.ask(peer, cid, { sample: AUDIT_SAMPLES.all, signal })).verdict === 'passed')
+        return peer
     return undefined
   }
 
   async #attempt(
-    { path, name }: Pick<Loss, 'path' | 'name'>,
+    { path, name }: Pick<FileAtRisk, 'path' | 'name'>,
     inTime: AbortSignal,
     work: () => Promise<void>
   ): Promise<void> {

@@ -3,10 +3,10 @@
  */
 
 import type { Clock } from '../../base/ports.ts'
-import { copiesElsewhere, isVerified, type KeptFile } from '../../replicas/index.ts'
+import { isVerified, type ReplicatedFile, remoteReplicaCount } from '../../replicas/index.ts'
 import type { HandOverEvent, HandOverRequest } from '../api/api.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { HandOverPlan, type HandOverPorts, type Loss } from './hand-over-plan.ts'
+import { type FileAtRisk, HandOverPlan, type HandOverPorts } from './hand-over-plan.ts'
 
 /** Names in a progress event. The last event has all. */
 const MAX_NAMED = 10
@@ -31,7 +31,7 @@ export async function* handOver(
   const plan = new HandOverPlan(ports)
   await (allShares ? plan.addShares(planning.signal) : plan.skipShares(signal))
   const progress = new HandOverProgress(plan, clock)
-  const audited = new Set<KeptFile>()
+  const audited = new Set<ReplicatedFile>()
   try {
     // Later passes take the files of split folders, and what was put meanwhile.
     for (
@@ -39,7 +39,7 @@ export async function* handOver(
       files.length > 0;
       files = plan.files().filter(file => !audited.has(file))
     ) {
-      files.sort((a, b) => copiesElsewhere(a) - copiesElsewhere(b) || a.order.size - b.order.size)
+      files.sort((a, b) => remoteReplicaCount(a) - remoteReplicaCount(b) || a.order.size - b.order.size)
       for (const file of files) audited.add(file)
       for await (const _ of replicas.caretaker.secure(files, 'leave', limit.signal)) {
         const awaited = files.find(file => replicas.caretaker.isUnsettled(file))
@@ -50,7 +50,7 @@ export async function* handOver(
         }
       }
       if (allShares && (await replicas.hasCandidates()))
-        for (const file of files) if (copiesElsewhere(file) === 0) await plan.split(file, limit.signal)
+        for (const file of files) if (remoteReplicaCount(file) === 0) await plan.split(file, limit.signal)
     }
   } catch (error) {
     if (signal.aborted || !limit.signal.aborted) throw error
@@ -74,8 +74,8 @@ async function unconfirmed(
   { replicas }: HandOverPorts,
   plan: HandOverPlan,
   isLate: boolean
-): Promise<Loss[]> {
-  const losses: Loss[] = []
+): Promise<FileAtRisk[]> {
+  const losses: FileAtRisk[] = []
   for (const file of plan.files()) {
     if (file.holders.some(holder => isVerified(holder) && holder.polledAt !== undefined)) continue
     const { cid, name, state, reason, isOld } = await replicas.view(file)
@@ -119,7 +119,7 @@ class HandOverProgress {
     const missing: string[] = []
     for (const file of this.#plan.files()) {
       const { name, size, copies } = file.order
-      const verified = copiesElsewhere(file)
+      const verified = remoteReplicaCount(file)
       const arrived = file.holders.reduce(
         (all, { bytes, awayMs }) => all + (awayMs > 0 ? 0 : Math.min(size, bytes)),
         0

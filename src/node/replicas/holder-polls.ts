@@ -5,18 +5,18 @@ import type { PeerKey } from '../../base/ports.ts'
 import {
   auditIntervalMs,
   type Holder,
-  type Holding,
   isSource,
-  type KeptFile,
-  onAnswer,
-  onSilence
+  onResponse,
+  onSilence,
+  type RemoteReplica,
+  type ReplicatedFile
 } from '../../replicas/index.ts'
 import { MAX_COPIES, MAX_KEEP_ITEMS } from '../../wire/limits.ts'
 import type { HolderContact, KeepItem, KeptItem } from '../../wire/replica-message.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import type { Auditor } from './auditor.ts'
-import type { Placer } from './placer.ts'
 import type { ReplicaContext } from './replica-context.ts'
+import type { ReplicaPlacer } from './replica-placer.ts'
 import type { Tombstones } from './tombstones.ts'
 
 /** A transfer or rehash is polled at a tenth of its age, and at least this often, ms. */
@@ -27,11 +27,11 @@ const PAUSE_PER_COPY_MS = 4
 const MAX_CONTACTS = 32
 
 export interface HolderPollsPorts extends ReplicaContext {
-  placer: Placer
+  placer: ReplicaPlacer
   auditor: Auditor
   tombstones: Tombstones
   /** Whether holders can fetch a file from this node. */
-  isServed(file: KeptFile): Promise<boolean>
+  isServed(file: ReplicatedFile): Promise<boolean>
 }
 
 export class HolderPolls {
@@ -65,12 +65,12 @@ export class HolderPolls {
       for (const holder of file.holders) if (isExcluded(holder.peer)) this.#onSilence({ file, holder })
   }
 
-  #due(peer: PeerKey, held: readonly Holding[]): Holding[] {
+  #due(peer: PeerKey, held: readonly RemoteReplica[]): RemoteReplica[] {
     const { links, options, uptime, clock } = this.#ports
     const now = uptime()
     const isConnected = links.isConnected(peer)
     const waited = ({ polledAt = -Infinity }: Holder): number => now - polledAt
-    const isOverdue = ({ holder }: Holding): boolean =>
+    const isOverdue = ({ holder }: RemoteReplica): boolean =>
       waited(holder) >= options.pollMs ||
       (isConnected && holder.awayMs > 0 && waited(holder) >= Math.max(PROGRESS_MS, holder.awayMs))
     const intervalOf = ({ audit, since }: Holder): number =>
@@ -83,7 +83,7 @@ export class HolderPolls {
     return [...held.filter(isOverdue), ...inProgress.slice(0, MAX_KEEP_ITEMS)]
   }
 
-  async #round(peer: PeerKey, held: readonly Holding[]): Promise<void> {
+  async #round(peer: PeerKey, held: readonly RemoteReplica[]): Promise<void> {
     const { auditor, options, uptime } = this.#ports
     const due = this.#due(peer, held)
     if (due.length === 0) return
@@ -100,7 +100,7 @@ export class HolderPolls {
   }
 
   /** @returns whether the peer answered */
-  async #poll(peer: PeerKey, batch: readonly Holding[], heldBytes: number): Promise<boolean> {
+  async #poll(peer: PeerKey, batch: readonly RemoteReplica[], heldBytes: number): Promise<boolean> {
     const { client, auditor, tombstones, isExcluded } = this.#ports
     if (isExcluded(peer)) return false
     const audits = batch.map(({ holder }) => holder.audit)
@@ -124,7 +124,7 @@ export class HolderPolls {
   }
 
   /** Sends the current order to a holder that has an earlier one. @returns false if the peer did not answer */
-  async #updateOrder({ file, holder }: Holding): Promise<boolean> {
+  async #updateOrder({ file, holder }: RemoteReplica): Promise<boolean> {
     const { client, files } = this.#ports
     if (holder.needsOrder !== true || !files.isActive(file)) return true
     const { envelope } = file
@@ -136,7 +136,7 @@ export class HolderPolls {
     return answer !== undefined
   }
 
-  async #question({ file, holder }: Holding, contacts: Map<PeerKey, HolderContact>): Promise<KeepItem> {
+  async #question({ file, holder }: RemoteReplica, contacts: Map<PeerKey, HolderContact>): Promise<KeepItem> {
     const { placer, links } = this.#ports
     const { cid, author } = file.order
     const { isMine, needed } = placer.duties(file)
@@ -162,11 +162,11 @@ export class HolderPolls {
     }
   }
 
-  #onAnswer({ file, holder }: Holding, item: KeptItem): void {
+  #onAnswer({ file, holder }: RemoteReplica, item: KeptItem): void {
     const { files, placer, uptime } = this.#ports
     const { awayMs, hasAll, bytes, polledAt, verdict, checkedAt } = holder
     holder.polledAt = uptime()
-    onAnswer(file, holder.peer, item)
+    onResponse(file, holder.peer, item)
     const isGone = item.state === 'gone'
     if (isGone && (verdict === 'failed' || (polledAt !== undefined && checkedAt === null)))
       placer.onGaveUp(file, holder.peer)
@@ -176,7 +176,7 @@ export class HolderPolls {
     else if (polledAt === undefined) files.notify(file)
   }
 
-  #onSilence({ file, holder }: Holding): void {
+  #onSilence({ file, holder }: RemoteReplica): void {
     const { files, placer, uptime, options, isExcluded } = this.#ports
     const now = uptime()
     const { awayMs, polledAt = now } = holder
@@ -192,7 +192,7 @@ export class HolderPolls {
     else files.notify(file)
   }
 
-  async #checkSource(file: KeptFile): Promise<void> {
+  async #checkSource(file: ReplicatedFile): Promise<void> {
     const { files, isServed } = this.#ports
     const hasNoSource = !file.holders.some(holder => isSource(holder, file.order)) && !(await isServed(file))
     if (hasNoSource === (file.hasNoSource ?? false)) return
@@ -202,12 +202,12 @@ export class HolderPolls {
 }
 
 /** Whether the holder is fetching or rehashing the copy. */
-function isInProgress({ holder: { awayMs, verdict, audit } }: Holding): boolean {
+function isInProgress({ holder: { awayMs, verdict, audit } }: RemoteReplica): boolean {
   return awayMs === 0 && (audit === undefined ? verdict === undefined : audit.step !== 'prove')
 }
 
-function* batchesOf(due: readonly Holding[]): Generator<Holding[]> {
-  let batch: Holding[] = []
+function* batchesOf(due: readonly RemoteReplica[]): Generator<RemoteReplica[]> {
+  let batch: RemoteReplica[] = []
   let contacts = 0
   for (const holding of due) {
     const others = Math.min(MAX_COPIES, Math.max(0, holding.file.holders.length - 1))

@@ -4,7 +4,7 @@
  */
 import type { PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
-import { addHolder, MAX_COPIES_HELD } from '../../replicas/index.ts'
+import { addHolder, MAX_REPLICAS_HELD } from '../../replicas/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { MAX_CONTROL_FRAME_BYTES, MAX_COPIES, MAX_KEEP_ITEMS } from '../../wire/limits.ts'
 import type { ListedItem } from '../../wire/replica-message.ts'
@@ -16,12 +16,12 @@ import type { Tombstones } from './tombstones.ts'
 /** Encoded size of an item without its envelope, at most. */
 const ITEM_BYTES = 64
 /** A holder has at most this many copies and tombstones. */
-const MAX_LISTED = 2 * MAX_COPIES_HELD
+const MAX_LISTED = 2 * MAX_REPLICAS_HELD
 /** Holders of one file beyond which further claims are ignored. */
 const MAX_HOLDERS = 2 * MAX_COPIES
 
 /** A catalog entry that claims to be a copy of a put of this node. Unlike an order, anybody can make one. */
-export interface AnnouncedCopy {
+export interface AnnouncedReplica {
   provider: PeerKey
   entry: Entry
 }
@@ -30,7 +30,7 @@ export class OrderLists {
   readonly #ports: ReplicaContext & { tombstones: Tombstones }
   readonly #reads = new TaskLanes<PeerKey>(1)
   /** By cid. */
-  readonly #announced = new Map<string, AnnouncedCopy>()
+  readonly #announced = new Map<string, AnnouncedReplica>()
 
   constructor(ports: ReplicaContext & { tombstones: Tombstones }) {
     this.#ports = ports
@@ -72,12 +72,12 @@ export class OrderLists {
         files.get({ cid, author: self })?.holders.some(({ peer }) => peer === provider) !== true
     )
     for (const entry of unknown)
-      setMostRecent(this.#announced, entry.cid, { provider, entry }, MAX_COPIES_HELD)
+      setMostRecent(this.#announced, entry.cid, { provider, entry }, MAX_REPLICAS_HELD)
     return unknown.length > 0
   }
 
   /** Announced copies for which this node has neither an order nor a revocation. */
-  unrecovered(): AnnouncedCopy[] {
+  unrecovered(): AnnouncedReplica[] {
     const { files, tombstones, self: author } = this.#ports
     return [...this.#announced].flatMap(([cid, copy]) =>
       (files.get({ cid, author }) ?? tombstones.get({ cid, author })) ? [] : copy

@@ -2,15 +2,15 @@
  * Issues the orders of this node.
  */
 import type { Random } from '../../base/ports.ts'
-import { type KeptFile, withOrigin } from '../../replicas/index.ts'
+import { type ReplicatedFile, withOrigin } from '../../replicas/index.ts'
 import { MAX_COPIES, SALT_BYTES } from '../../wire/limits.ts'
-import type { Order } from '../../wire/replica-order.ts'
+import type { ReplicaOrder } from '../../wire/replica-order.ts'
 import { badInput } from '../api/errors.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import type { ReplicaContext } from './replica-context.ts'
 import type { Tombstones } from './tombstones.ts'
 
-export interface OrderRequest extends Pick<Order, 'cid' | 'name' | 'size' | 'copies'> {
+export interface OrderRequest extends Pick<ReplicaOrder, 'cid' | 'name' | 'size' | 'copies'> {
   /** Real path of the original. */
   path: string
 }
@@ -30,19 +30,19 @@ export class OwnOrders {
     this.#ports = ports
   }
 
-  get(cid: string): KeptFile | undefined {
+  get(cid: string): ReplicatedFile | undefined {
     return this.#ports.files.get({ cid, author: this.#ports.self })
   }
 
   /** Whether an order records that it is the latest version of a path. It has room for a limited number of paths. */
-  isLatest({ order }: KeptFile, path: string): boolean {
+  isLatest({ order }: ReplicatedFile, path: string): boolean {
     const { files, pathIdOf } = this.#ports
     const id = pathIdOf(path)
     return order.origins?.find(({ pathId }) => pathId === id)?.putAt === files.newestPut(order.author, id)
   }
 
   /** Orders copies, or replaces the order for this cid. Durable when it resolves. @throws NodeError `disk` */
-  async issue(request: OrderRequest): Promise<KeptFile> {
+  async issue(request: OrderRequest): Promise<ReplicatedFile> {
     const { files, signers, tombstones, clock } = this.#ports
     const file = await this.#issuing.run(request.cid, async () => {
       const order = this.#next(request)
@@ -55,7 +55,7 @@ export class OwnOrders {
   }
 
   /** Withdraws an order of which no copy was completed. It leaves no tombstone, so copies of earlier orders stay. */
-  async cancel(file: KeptFile): Promise<void> {
+  async cancel(file: ReplicatedFile): Promise<void> {
     const { files, client } = this.#ports
     const { order, holders } = file
     files.delete(file)
@@ -64,7 +64,7 @@ export class OwnOrders {
     await Promise.all(holders.map(({ peer }) => client.request(peer, { type: 'drop', items })))
   }
 
-  #next({ cid, name, size, copies, path }: OrderRequest): Order {
+  #next({ cid, name, size, copies, path }: OrderRequest): ReplicaOrder {
     const { self: author, files, tombstones, clock, random, pathIdOf } = this.#ports
     const known = this.get(cid)?.order
     const pathId = pathIdOf(path)

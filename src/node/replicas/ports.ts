@@ -2,7 +2,7 @@
  * What keeping files for one another needs from outside.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import type { BlockRef, Candidate, KeptFile, Sample } from '../../replicas/index.ts'
+import type { AuditSample, BlockRef, HolderCandidate, ReplicatedFile } from '../../replicas/index.ts'
 import type { HolderContact, ReplicaMessage } from '../../wire/replica-message.ts'
 
 export interface ReplicaLinks {
@@ -11,7 +11,7 @@ export interface ReplicaLinks {
   /** Sends one request, dialling when it must. Rejects when no answer came. */
   request(peer: PeerKey, message: ReplicaMessage, signal: AbortSignal): Promise<ReplicaMessage>
   /** Connected peers that keep files for others. */
-  candidates(): Promise<Candidate[]>
+  candidates(): Promise<HolderCandidate[]>
   /** Reports each new connection to such a peer. */
   onCandidate(listener: (peer: PeerKey) => void): Disposable
   isConnected(peer: PeerKey): boolean
@@ -41,12 +41,12 @@ export interface ListStore<Item> {
   update(changed: readonly Item[], removedKeys: readonly string[]): Promise<void>
 }
 
-export interface KeptFileStore extends ListStore<KeptFile> {
+export interface ReplicatedFileStore extends ListStore<ReplicatedFile> {
   /** Leaves everything in one file. */
   compact(): Promise<void>
 }
 
-export interface Reporting {
+export interface ErrorReporter {
   /** A failure that the owner may have to act on. */
   onError(error: unknown): void
   /** An expected failure, such as a peer that does not answer. */
@@ -65,6 +65,6 @@ export interface Proofs {
   ask(
     peer: PeerKey,
     cid: string,
-    options: { sample: Sample; first?: BlockRef | undefined; signal: AbortSignal }
+    options: { sample: AuditSample; first?: BlockRef | undefined; signal: AbortSignal }
   ): Promise<Proof>
 }

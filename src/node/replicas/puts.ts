@@ -3,23 +3,23 @@
  */
 
 import { isDeepStrictEqual } from 'node:util'
-import type { KeptFile } from '../../replicas/index.ts'
+import type { ReplicatedFile } from '../../replicas/index.ts'
 import type { PutEvent, PutRequest, Replica } from '../api/api.ts'
 import { blockedContent, conflict } from '../api/errors.ts'
 import type { Access } from '../peers/access.ts'
 import type { EncryptedCopies } from './encrypted-copies.ts'
-import type { Originals } from './originals.ts'
+import type { OriginalFiles } from './original-files.ts'
 import { checkCopies } from './own-orders.ts'
-import type { Replicas } from './replicas.ts'
+import type { ReplicaService } from './replica-service.ts'
 
 export const DEFAULT_REPLICAS = 3
 
 export interface PutPorts {
-  replicas: Replicas
+  replicas: ReplicaService
   access: Pick<Access, 'isBlocked' | 'lan'>
-  originals: Originals
+  originals: OriginalFiles
   encrypted: EncryptedCopies
-  linkOf(file: KeptFile): Promise<string>
+  linkOf(file: ReplicatedFile): Promise<string>
 }
 
 /**

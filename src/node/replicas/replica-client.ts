@@ -6,7 +6,7 @@ import type { ReplicaMessage } from '../../wire/replica-message.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
-import type { ReplicaLinks, Reporting } from './ports.ts'
+import type { ErrorReporter, ReplicaLinks } from './ports.ts'
 
 /** Half of a holder's stream limit, because it may still count streams that are closed here. */
 const REQUESTS_PER_PEER = 4
@@ -16,7 +16,7 @@ const ATTEMPTS = 2
 const BUSY_ATTEMPTS = 100
 const RETRY_MS = 250
 
-export interface ReplicaClientPorts extends Pick<Reporting, 'onDebug'> {
+export interface ReplicaClientPorts extends Pick<ErrorReporter, 'onDebug'> {
   clock: Clock
   links: ReplicaLinks
   signal: AbortSignal

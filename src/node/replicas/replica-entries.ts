@@ -3,24 +3,24 @@
  */
 
 import type { Entry, EntryKey } from '../../wire/entry.ts'
-import type { Order, OrderKey } from '../../wire/replica-message.ts'
-import type { HoldTerms } from '../holdings/holdings.ts'
+import type { OrderKey, ReplicaOrder } from '../../wire/replica-message.ts'
+import type { HoldOptions } from '../holdings/holdings.ts'
 import type { Viewer } from '../holdings/ports.ts'
 import { FOLDER_MIME, type ListedShare } from '../library/folder-pages.ts'
 import type { FileIndex } from '../library/ports.ts'
-import { entriesSection, type Shelf } from '../library/viewers.ts'
+import { type Collection, entriesSection } from '../library/viewers.ts'
 import { FolderTree } from '../share/entries/folder-tree.ts'
 import { isAnnounceable } from '../share/entries/share-entries.ts'
 import { announcedPath } from './replica-name.ts'
-import { copyId, type StoredCopy } from './stored-copy.ts'
+import { replicaId, type StoredReplica } from './stored-replica.ts'
 
 export const REPLICAS = 'replicas'
 const SECTION = entriesSection(REPLICAS)
 
 /** The copies serve their files themselves, so the index has only their entries. */
-export class ReplicaEntries implements Shelf {
+export class ReplicaEntries implements Collection {
   readonly id = REPLICAS
-  readonly terms: HoldTerms = { audience: 'all' }
+  readonly terms: HoldOptions = { audience: 'all' }
   readonly isShown = true
   readonly listing = 'whole'
   readonly #index: FileIndex
@@ -60,7 +60,7 @@ export class ReplicaEntries implements Shelf {
   }
 
   /** Announces the intact files of a copy, and the folder if it is whole. */
-  async set(order: Order, { files, folders, isWhole }: StoredCopy): Promise<void> {
+  async set(order: ReplicaOrder, { files, folders, isWhole }: StoredReplica): Promise<void> {
     // Without the directory nodes, nothing proves that these are the ordered files.
     const proven = isWhole || folders.length > 0 ? files : []
     const entries = proven.map(({ cid, path: inside, file }): Entry => {
@@ -106,9 +106,9 @@ export class ReplicaEntries implements Shelf {
 
   async #replace(key: OrderKey, entries: Entry[]): Promise<void> {
     this.#listed = undefined
-    const before = this.#byCopy.get(copyId(key)) ?? []
-    if (entries.length > 0) this.#byCopy.set(copyId(key), entries)
-    else this.#byCopy.delete(copyId(key))
+    const before = this.#byCopy.get(replicaId(key)) ?? []
+    if (entries.length > 0) this.#byCopy.set(replicaId(key), entries)
+    else this.#byCopy.delete(replicaId(key))
     const added = entries.filter(entry => this.#count(entry, 1) === 1)
     const removed = before.filter(entry => this.#count(entry, -1) === 0)
     await this.#change(added, removed)

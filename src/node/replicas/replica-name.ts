@@ -4,7 +4,7 @@
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { EntryKey } from '../../wire/entry.ts'
-import type { Order, OrderKey } from '../../wire/replica-message.ts'
+import type { OrderKey, ReplicaOrder } from '../../wire/replica-message.ts'
 
 const ANNOUNCED = /^replica of ([1-9A-HJ-NP-Za-km-z]{40,})\//
 
@@ -13,7 +13,7 @@ export function nameOnDisk({ author }: Pick<OrderKey, 'author'>, name: string): 
 }
 
 /** Of a copy, or of a path inside it. */
-export function announcedPath({ author, name }: Order, inside: string): string {
+export function announcedPath({ author, name }: ReplicaOrder, inside: string): string {
   return `replica of ${author}/${name}${inside === '' ? '' : `/${inside}`}`
 }
 

@@ -4,7 +4,7 @@
 
 import { formatPlainLink, readPasted } from '../../content/index.ts'
 import { formatEncryptedLink } from '../../encryption/index.ts'
-import type { KeptFile } from '../../replicas/index.ts'
+import type { ReplicatedFile } from '../../replicas/index.ts'
 import { parseText } from '../../typed/parse-target.ts'
 import type {
   HandOverEvent,
@@ -74,7 +74,7 @@ export class ReplicaRequests implements ReplicasApi {
     return restore(this.#ports, request, this.#untilStop(signal))
   }
 
-  async #hasChanged({ path, order }: KeptFile, { putAt = Infinity }: Replica): Promise<boolean> {
+  async #hasChanged({ path, order }: ReplicatedFile, { putAt = Infinity }: Replica): Promise<boolean> {
     const { originals } = this.#ports
     if (path === undefined) return false
     return isEncryptedName(order.name)
@@ -86,7 +86,7 @@ export class ReplicaRequests implements ReplicasApi {
     return AbortSignal.any([signal, this.#ports.replicas.stopping])
   }
 
-  async #linkOf({ order: { cid, name, size, origins } }: KeptFile): Promise<string> {
+  async #linkOf({ order: { cid, name, size, origins } }: ReplicatedFile): Promise<string> {
     const { linkTo, encrypted } = this.#ports
     const link = { ...readPasted(await linkTo(cid)), name: origins?.at(-1)?.name ?? name, size }
     const secret = await encrypted.keyOf(name)

@@ -3,38 +3,38 @@
  */
 import type { PeerKey } from '../../base/ports.ts'
 import {
-  copiesElsewhere,
   type Holder,
+  isInProgress,
   isSource,
-  isUnderWay,
   isVerified,
-  type KeptFile,
-  type Version
+  type PutVersion,
+  type ReplicatedFile,
+  remoteReplicaCount
 } from '../../replicas/index.ts'
 import type { Replica } from '../api/api.ts'
-import type { Caretaker } from './caretaker.ts'
-import type { KeptFiles } from './kept-files.ts'
+import type { ReplicaMaintainer } from './replica-maintainer.ts'
+import type { ReplicatedFiles } from './replicated-files.ts'
 
 export const LOST_REASON = 'this node no longer shares it, and no reachable holder has an intact copy'
 
 export interface ViewPorts {
-  files: KeptFiles
-  caretaker: Pick<Caretaker, 'reasonFor' | 'isUnsettled'>
-  isServed(file: KeptFile): Promise<boolean>
+  files: ReplicatedFiles
+  caretaker: Pick<ReplicaMaintainer, 'reasonFor' | 'isUnsettled'>
+  isServed(file: ReplicatedFile): Promise<boolean>
   nicknameOf(peer: PeerKey): string | undefined
 }
 
-export async function viewOf(file: KeptFile, ports: ViewPorts): Promise<Replica> {
+export async function viewOf(file: ReplicatedFile, ports: ViewPorts): Promise<Replica> {
   const { files, caretaker, nicknameOf } = ports
   const hasNoCopy = await isLost(file, ports)
   const { order, copy, holders } = file
   const { cid, size, author } = order
-  const copies = copiesElsewhere(file) + Number(copy?.hasAll === true)
-  const isCopying = copy?.hasAll === false || holders.some(isUnderWay) || caretaker.isUnsettled(file)
+  const copies = remoteReplicaCount(file) + Number(copy?.hasAll === true)
+  const isCopying = copy?.hasAll === false || holders.some(isInProgress) || caretaker.isUnsettled(file)
   const shortState = hasNoCopy ? 'lost' : isCopying ? 'copying' : 'short'
   const state = copies >= order.copies ? 'safe' : shortState
   const versions = files.versionsOf(file)
-  const { name, putAt, isOld } = versions.findLast(({ isOld }) => !isOld) ?? (versions.at(-1) as Version)
+  const { name, putAt, isOld } = versions.findLast(({ isOld }) => !isOld) ?? (versions.at(-1) as PutVersion)
   const holderView = (holder: Holder): Replica['holders'][number] => ({
     peerId: holder.peer,
     nickname: nicknameOf(holder.peer) ?? null,
@@ -64,7 +64,10 @@ export async function viewOf(file: KeptFile, ports: ViewPorts): Promise<Replica>
 }
 
 /** Whether an own file has no intact copy within reach. */
-export async function isLost(file: KeptFile, { isServed }: Pick<ViewPorts, 'isServed'>): Promise<boolean> {
+export async function isLost(
+  file: ReplicatedFile,
+  { isServed }: Pick<ViewPorts, 'isServed'>
+): Promise<boolean> {
   const mayHaveIt = (holder: Holder): boolean => holder.polledAt === undefined || isSource(holder, file.order)
   return file.copy === undefined && !file.holders.some(mayHaveIt) && !(await isServed(file))
 }

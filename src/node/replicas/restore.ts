@@ -4,14 +4,14 @@
 import { basename, dirname, extname, isAbsolute, join } from 'node:path'
 import { abortable } from '../../base/abort.ts'
 import type { PeerKey } from '../../base/ports.ts'
-import type { KeptFile, Version } from '../../replicas/index.ts'
+import type { PutVersion, ReplicatedFile } from '../../replicas/index.ts'
 import type { RestoreEvent, RestoreRequest } from '../api/api.ts'
-import { badInput, listed, NodeError } from '../api/errors.ts'
+import { badInput, formatPathList, NodeError } from '../api/errors.ts'
 import type { PartFiles } from '../download/download-ports.ts'
 import type { Downloads } from '../download/downloads.ts'
 import { isInside } from '../share/share-refusals.ts'
 import { type EncryptedCopies, isEncryptedName } from './encrypted-copies.ts'
-import type { Replicas } from './replicas.ts'
+import type { ReplicaService } from './replica-service.ts'
 
 /** How long to look for other sources of a file that no holder has, ms. */
 const LOST_TIMEOUT_MS = 5_000
@@ -19,14 +19,14 @@ const LOST_TIMEOUT_MS = 5_000
 export interface RestorePorts {
   self: PeerKey
   data: string
-  replicas: Replicas
+  replicas: ReplicaService
   encrypted: EncryptedCopies
   downloads: Pick<Downloads, 'get'>
   files: Pick<PartFiles, 'stat' | 'safeName' | 'numberedName'>
 }
 
-interface Item extends Version {
-  file: KeptFile
+interface Item extends PutVersion {
+  file: ReplicatedFile
   key: Uint8Array | undefined
 }
 
@@ -114,7 +114,7 @@ async function* restoreItem(
 
 function reasonOf({ fault }: NodeError): string {
   if (fault.code !== 'no-source') return fault.message
-  const what = fault.missing?.length ? listed(fault.missing) : 'it'
+  const what = fault.missing?.length ? formatPathList(fault.missing) : 'it'
   return `no reachable holder has an intact copy of ${what}; the node keeps trying (see: p2pnode downloads)`
 }
 
@@ -128,7 +128,7 @@ class RestoredNames {
     this.#files = files
   }
 
-  take({ name, putAt, isOld }: Version): string {
+  take({ name, putAt, isOld }: PutVersion): string {
     const extension = extname(name)
     const date = new Date(putAt).toISOString().slice(0, 10)
     const wanted = this.#files.safeName(

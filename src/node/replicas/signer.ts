@@ -2,7 +2,7 @@
  * Signs and verifies one kind of statement by an author.
  */
 import type { OrderKey } from '../../wire/replica-order.ts'
-import type { OrderSeal, Reporting } from './ports.ts'
+import type { ErrorReporter, OrderSeal } from './ports.ts'
 
 export interface Signer<Statement> {
   sign(statement: Statement): Promise<Uint8Array>
@@ -13,7 +13,7 @@ export interface Signer<Statement> {
 export function signer<Statement extends OrderKey>(
   seal: OrderSeal,
   codec: { encode(statement: Statement): Uint8Array; decode(payload: Uint8Array): Statement },
-  onDebug: Reporting['onDebug']
+  onDebug: ErrorReporter['onDebug']
 ): Signer<Statement> {
   return {
     sign: statement => seal.seal(codec.encode(statement)),

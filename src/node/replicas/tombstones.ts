@@ -3,9 +3,9 @@
  * holder that was offline can neither keep a dropped file nor bring it back.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import { type KeptFile, keyOf, MAX_COPIES_HELD } from '../../replicas/index.ts'
+import { keyOf, MAX_REPLICAS_HELD, type ReplicatedFile } from '../../replicas/index.ts'
 import { MAX_KEEP_ITEMS } from '../../wire/limits.ts'
-import type { Order, OrderKey, Revocation } from '../../wire/replica-order.ts'
+import type { OrderKey, ReplicaOrder, Revocation } from '../../wire/replica-order.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import type { ListStore } from './ports.ts'
 import type { ReplicaContext } from './replica-context.ts'
@@ -19,7 +19,7 @@ export interface Tombstone extends Revocation {
 export interface TombstonesPorts extends ReplicaContext {
   store: ListStore<Tombstone>
   /** Deletes a revoked file from the list, and its copy from the disk. */
-  end(file: KeptFile): Promise<void>
+  end(file: ReplicatedFile): Promise<void>
 }
 
 export class Tombstones {
@@ -49,12 +49,12 @@ export class Tombstones {
     return [...this.#stones.values()]
   }
 
-  isRevoked(order: Order): boolean {
+  isRevoked(order: ReplicaOrder): boolean {
     return (order.issuedAt ?? 0) <= (this.get(order)?.issuedAt ?? -1)
   }
 
   /** Drops a file of this node. @returns the holders that could not be reached */
-  async revoke({ order, holders }: KeptFile): Promise<PeerKey[]> {
+  async revoke({ order, holders }: ReplicatedFile): Promise<PeerKey[]> {
     const { signers, clock } = this.#ports
     const { cid, author, issuedAt = 0 } = order
     const revocation = { cid, author, issuedAt: Math.max(issuedAt, Math.floor(clock.now())) }
@@ -82,7 +82,7 @@ export class Tombstones {
   }
 
   /** The file was put again. */
-  async lift(order: Order): Promise<void> {
+  async lift(order: ReplicaOrder): Promise<void> {
     const key = keyOf(order)
     if (this.isRevoked(order) || !this.#stones.delete(key)) return
     this.#foreign.delete(key)
@@ -119,7 +119,7 @@ export class Tombstones {
     this.#stones.set(keyOf(stone), stone)
     if (stone.author !== this.#ports.self) this.#foreign.add(keyOf(stone))
     const [oldest] = this.#foreign
-    if (oldest === undefined || this.#foreign.size <= MAX_COPIES_HELD) return []
+    if (oldest === undefined || this.#foreign.size <= MAX_REPLICAS_HELD) return []
     this.#foreign.delete(oldest)
     this.#stones.delete(oldest)
     return [oldest]

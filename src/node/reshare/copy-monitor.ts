@@ -2,10 +2,10 @@
  * Notices edits of downloaded files. A follow and the reshare of its folder use the same monitor, and so one watch.
  */
 import { setImmediate as yieldTurn } from 'node:timers/promises'
-import { nodeStops } from '../api/errors.ts'
+import { stoppingError } from '../api/errors.ts'
 import type { Destinations } from '../destinations.ts'
 import { type CheckPorts, checkFiles, type SeenFile } from '../download/placing/local-changes.ts'
-import type { Copy } from '../placed/placed-index.ts'
+import type { LocalCopy } from '../placed/placed-index.ts'
 import { ShareWatching } from '../share/scan/share-watching.ts'
 import { isUnderAny } from '../share/share-files.ts'
 import type { ShareScanner, ShareWatcher } from '../share/share-ports.ts'
@@ -17,16 +17,16 @@ export interface MonitorPorts extends CheckPorts {
   destinations: Destinations
 }
 
-export type Inspected = Awaited<ReturnType<ShareScanner['inspect']>>
+export type InspectResult = Awaited<ReturnType<ShareScanner['inspect']>>
 
 export interface CopyObserver {
   /** Its copies are branches of the root, which may also hold any number of unrelated files. */
   readonly isTree?: boolean
   /** With real roots. */
-  copies(): Copy[]
+  copies(): LocalCopy[]
   /** A check begins. @returns whether to check `copies` */
-  begin(root: Inspected): Promise<boolean>
-  onSeen?(copy: Copy, files: SeenFile[]): Promise<void>
+  begin(root: InspectResult): Promise<boolean>
+  onSeen?(copy: LocalCopy, files: SeenFile[]): Promise<void>
   /** @param paths - inside; the empty path means everything */
   onChecked(paths: ReadonlySet<string>): Promise<void> | void
   /** A check that nobody was waiting for has ended or failed. */
@@ -121,7 +121,7 @@ export class CopyMonitor {
   }
 
   /** The paths of a copy that changes inside the root concern. Undefined if it is an unaffected branch. */
-  #pathsIn({ root, isFolder, share }: Copy, paths: ReadonlySet<string>): string[] | undefined {
+  #pathsIn({ root, isFolder, share }: LocalCopy, paths: ReadonlySet<string>): string[] | undefined {
     if (!this.#isTree) return root === this.real ? [...paths] : ['']
     const branch = share?.branch ?? ''
     if (isUnderAny(branch, paths)) return ['']
@@ -138,7 +138,7 @@ export class CopyMonitor {
   }
 
   async close(): Promise<void> {
-    this.#closed.abort(nodeStops())
+    this.#closed.abort(stoppingError())
     await this.idle()
     await this.watching.close()
   }

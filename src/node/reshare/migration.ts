@@ -3,7 +3,7 @@
  */
 import { basename, dirname, join } from 'node:path'
 import type { PartFiles } from '../download/download-ports.ts'
-import { type Copy, newRow, type Row } from '../placed/placed-index.ts'
+import { type LocalCopy, newRow, type PlacedRow } from '../placed/placed-index.ts'
 import type { SavedShare, SharePorts } from '../share/share-ports.ts'
 
 export interface MigrationPorts extends Pick<SharePorts, 'scanner' | 'index' | 'placed' | 'onCacheError'> {
@@ -17,7 +17,7 @@ export function migrate(share: SavedShare, ports: MigrationPorts): void {
   if (cids?.length === 0) return
   const root = only ? share.path : dirname(share.path)
   const id = `${share.id} ${root}`
-  const rows = (only ?? [basename(share.path)]).map((path, i): Row => {
+  const rows = (only ?? [basename(share.path)]).map((path, i): PlacedRow => {
     // Version 0.1.0 did not save what was fetched. It is what was hashed last, so that later edits stay private.
     const cid = (cids === undefined ? cached(() => cache.lastAt(join(root, path)), ports) : cids[i]) ?? ''
     const written = { cid, size: 0, stamp: null, digests: null }
@@ -30,7 +30,11 @@ export function migrate(share: SavedShare, ports: MigrationPorts): void {
 }
 
 /** Those lists had no sizes or stamps. The hash cache saves reading the files for them. */
-export async function completeRows(copy: Copy, ports: MigrationPorts, signal: AbortSignal): Promise<void> {
+export async function completeRows(
+  copy: LocalCopy,
+  ports: MigrationPorts,
+  signal: AbortSignal
+): Promise<void> {
   const { placed, index: cache, scanner, files } = ports
   for (const row of copy.cid === undefined ? placed.rows(copy.id) : []) {
     if (row.written?.stamp !== null || row.written.size > 0 || signal.aborted) continue

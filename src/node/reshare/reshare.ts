@@ -7,18 +7,18 @@ import { problemOf } from '../../base/reasons.ts'
 import type { ListingState } from '../../wire/listing.ts'
 import type { Share, ShareError } from '../api/api.ts'
 import type { SeenFile } from '../download/placing/local-changes.ts'
-import { type Copy, isPrivateCopy, isPublicFile, placeOf } from '../placed/placed-index.ts'
-import type { WholeFolder } from '../share/entries/fetched-folders.ts'
+import { isPrivateCopy, isPublicFile, type LocalCopy, savedPathOf } from '../placed/placed-index.ts'
+import type { ActiveShare, FinishedDownload } from '../share/active-share.ts'
+import type { FolderEntry } from '../share/entries/fetched-folders.ts'
 import { RowMerge } from '../share/entries/row-merge.ts'
-import { type EntriesPorts, type Originals, ShareEntries } from '../share/entries/share-entries.ts'
-import type { Arrival, Offer } from '../share/offer.ts'
+import { type EntriesPorts, type OriginalFolders, ShareEntries } from '../share/entries/share-entries.ts'
 import { missingRoot, type RootPorts, ShareRoot } from '../share/scan/share-root.ts'
 import { isUnderAny, ShareFiles } from '../share/share-files.ts'
-import type { ShareNews } from '../share/share-news.ts'
 import type { SavedShare, SharePorts } from '../share/share-ports.ts'
 import { containsReal, pathInside } from '../share/share-refusals.ts'
+import type { ShareUpdates } from '../share/share-updates.ts'
 import { hasUnsharedPart, unsharePart } from '../share/unshared-parts.ts'
-import type { CopyMonitor, CopyMonitors, CopyObserver, Inspected } from './copy-monitor.ts'
+import type { CopyMonitor, CopyMonitors, CopyObserver, InspectResult } from './copy-monitor.ts'
 import { completeRows, type MigrationPorts } from './migration.ts'
 import { branchFolders, editedFolders, storedFolders } from './stored-folders.ts'
 
@@ -34,7 +34,7 @@ export interface ResharePorts
 
 type Ports = ResharePorts &
   EntriesPorts &
-  RootPorts & { news: ShareNews; isStarted(): boolean; onEnded(): void }
+  RootPorts & { news: ShareUpdates; isStarted(): boolean; onEnded(): void }
 
 interface Check {
   merge: RowMerge
@@ -42,7 +42,7 @@ interface Check {
   errors: ShareError[]
 }
 
-export class Reshare implements Offer, CopyObserver {
+export class Reshare implements ActiveShare, CopyObserver {
   readonly saved: SavedShare
   readonly real: string
   readonly entries: ShareEntries
@@ -52,7 +52,7 @@ export class Reshare implements Offer, CopyObserver {
   readonly #monitor: CopyMonitor
   readonly #closed = new AbortController()
   /** Downloads whose folder the next check has to offer under their cid. */
-  readonly #arrivals: Arrival[] = []
+  readonly #arrivals: FinishedDownload[] = []
   #check: Check | undefined
   #isChecked = false
   #isFailing = false
@@ -140,7 +140,7 @@ export class Reshare implements Offer, CopyObserver {
   }
 
   /** Resolves when the files are served. @param isNew - none of the copy's files were offered here before */
-  async receive(arrival: Arrival, isNew = false): Promise<void> {
+  async receive(arrival: FinishedDownload, isNew = false): Promise<void> {
     const { placed, withdrawn } = arrival
     if (!this.#ports.isStarted()) return await this.#keepNodes([arrival])
     this.#arrivals.push(arrival)
@@ -201,13 +201,13 @@ export class Reshare implements Offer, CopyObserver {
         placed.write(id, { copy: { share: { id: this.saved.id, real: root } }, isDurable: true })
   }
 
-  copies(): Copy[] {
+  copies(): LocalCopy[] {
     return this.#ports.placed
       .copies({ share: this.saved.id })
       .map(copy => ({ ...copy, root: copy.share?.real ?? copy.root }))
   }
 
-  async begin(root: Inspected): Promise<boolean> {
+  async begin(root: InspectResult): Promise<boolean> {
     const { scanner, files } = this.#ports
     if (!this.isTree && this.copies().length > 0 && this.copies().every(isPrivateCopy)) this.#ports.onEnded()
     if (root === 'missing' && (await this.#isDeleted())) {
@@ -234,14 +234,14 @@ export class Reshare implements Offer, CopyObserver {
     return true
   }
 
-  async onSeen(copy: Copy, files: SeenFile[]): Promise<void> {
+  async onSeen(copy: LocalCopy, files: SeenFile[]): Promise<void> {
     const { root, share } = copy
     const check = this.#check
     if (check === undefined) return
     const consider = async (seen: SeenFile): Promise<void> => {
-      const absolute = join(root, placeOf(seen.row))
+      const absolute = join(root, savedPathOf(seen.row))
       if (!isPublicFile(seen.row) || !containsReal(this.real, absolute)) return
-      const path = (root === this.real ? placeOf(seen.row) : pathInside(this.real, absolute)).normalize()
+      const path = (root === this.real ? savedPathOf(seen.row) : pathInside(this.real, absolute)).normalize()
       try {
         const isIgnored = path !== '' && (await check.isIgnored(path))
         if (!isIgnored && !this.#closed.signal.aborted) this.#take(path, absolute, seen, check)
@@ -357,7 +357,7 @@ export class Reshare implements Offer, CopyObserver {
     return copies.length > 0 && !copies.some(isPrivateCopy)
   }
 
-  async #offerFolder(arrivals: readonly Arrival[]): Promise<void> {
+  async #offerFolder(arrivals: readonly FinishedDownload[]): Promise<void> {
     const { holdings, placed, terms } = this.#ports
     await this.entries.folder.build(async () => {
       const builtAt = (path = ''): string | undefined => this.entries.folderAt(path.normalize())?.cid
@@ -376,7 +376,7 @@ export class Reshare implements Offer, CopyObserver {
     await this.entries.announced()
   }
 
-  #wholeCopies(): Copy[] {
+  #wholeCopies(): LocalCopy[] {
     const { placed } = this.#ports
     return this.copies().filter(
       ({ id, isFolder, origin, only, isSelection }) =>
@@ -385,7 +385,7 @@ export class Reshare implements Offer, CopyObserver {
   }
 
   /** A folder with an edited file keeps its author's cid, so that a download gets that file elsewhere or reports it as missing. */
-  #originals(fetched: readonly WholeFolder[]): Originals {
+  #originals(fetched: readonly FolderEntry[]): OriginalFolders {
     const { placed } = this.#ports
     if (this.isTree)
       return {
@@ -399,7 +399,7 @@ export class Reshare implements Offer, CopyObserver {
 
   /** @param builtAt - the cid that the files of a folder yield */
   async #keepNodes(
-    arrivals: readonly Arrival[],
+    arrivals: readonly FinishedDownload[],
     builtAt?: (path: string) => string | undefined
   ): Promise<void> {
     for (const arrival of arrivals) {

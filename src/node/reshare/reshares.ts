@@ -8,11 +8,17 @@ import { abortable } from '../../base/abort.ts'
 import { ContentError } from '../../content/index.ts'
 import { safeName } from '../../content/safe-name.ts'
 import type { Reshared } from '../download/download-ports.ts'
-import { type Copy, isPrivateCopy, isPublicFile, placeOf, UNKNOWN_SHARE } from '../placed/placed-index.ts'
+import {
+  isPrivateCopy,
+  isPublicFile,
+  type LocalCopy,
+  savedPathOf,
+  UNKNOWN_SHARE
+} from '../placed/placed-index.ts'
+import type { ActiveShare, FinishedDownload } from '../share/active-share.ts'
 import { cacheHashes } from '../share/hashing/cache-hashes.ts'
-import type { Arrival, Offer } from '../share/offer.ts'
 import type { ShareList } from '../share/share-list.ts'
-import type { RootFacts, SavedShare } from '../share/share-ports.ts'
+import type { RootMetadata, SavedShare } from '../share/share-ports.ts'
 import { containsReal, pathInside } from '../share/share-refusals.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
 import { migrate } from './migration.ts'
@@ -40,7 +46,7 @@ export class Reshares {
   }
 
   /** Whether the rows of a copy are needed, in this run or a later one. */
-  uses({ share }: Copy): boolean {
+  uses({ share }: LocalCopy): boolean {
     return share !== undefined && this.#list.hasId(share.id, 'download')
   }
 
@@ -70,7 +76,7 @@ export class Reshares {
     const hasOtherNames = (): boolean =>
       placed.renamed(copy.id, 1).length + placed.withState(copy.id, ['conflict'], 1).length > 0
     const needsNodes = copy.isFolder && !copy.isSelection && (copy.follow === undefined || hasOtherNames())
-    const arrival: Arrival = {
+    const arrival: FinishedDownload = {
       real,
       isUpdate,
       isFollowed: copy.follow !== undefined,
@@ -86,7 +92,7 @@ export class Reshares {
     await cacheHashes(cached, { scanner, cache: this.#ports.index })
     const top = tree === undefined ? 'missing' : await scanner.inspect(tree)
     const share = this.#list.around(real).find(({ saved }) => saved.kind === 'share')
-    const link = async ({ saved: { id, isTree }, real: top }: Offer): Promise<boolean> => {
+    const link = async ({ saved: { id, isTree }, real: top }: ActiveShare): Promise<boolean> => {
       const next = {
         id,
         real: copy.isFolder ? real : dirname(real),
@@ -113,7 +119,7 @@ export class Reshares {
     if (isNew && reshare.isFolder && !reshare.isTree) await this.#absorbInto(reshare)
   }
 
-  isPublic(copy: Copy): boolean {
+  isPublic(copy: LocalCopy): boolean {
     return !isPrivateCopy(copy) && this.#list.get(copy.share?.id ?? '')?.saved.to === 'all'
   }
 
@@ -124,7 +130,7 @@ export class Reshares {
   }
 
   /** A file belongs to the reshare of a folder only if that folder has its path. */
-  #reshareAt({ real, kind }: RootFacts, { share }: Copy): Reshare | undefined {
+  #reshareAt({ real, kind }: RootMetadata, { share }: LocalCopy): Reshare | undefined {
     const fits = (each: Reshare): boolean => {
       if (each.isTree) return each.saved.id === share?.id
       return each.real === real ? each.isFolder === (kind === 'folder') : this.#hasFile(each, real)
@@ -132,7 +138,7 @@ export class Reshares {
     return this.#around(real).find(fits)
   }
 
-  #treeAt(top: RootFacts): Promise<Reshare> {
+  #treeAt(top: RootMetadata): Promise<Reshare> {
     const terms = { kind: 'download', isTree: true, to: 'all', called: TREE_NAME } as const
     return this.#turns.run(
       '',
@@ -147,12 +153,12 @@ export class Reshares {
   }
 
   #hasFile(reshare: Reshare, real: string): boolean {
-    const isIn = ({ id, root }: Copy): boolean =>
+    const isIn = ({ id, root }: LocalCopy): boolean =>
       this.#ports.placed.at(id, pathInside(root, real)).some(isPublicFile)
     return containsReal(reshare.real, real) && reshare.copies().some(isIn)
   }
 
-  async #create(root: RootFacts, name: string, copy: Copy): Promise<Reshare> {
+  async #create(root: RootMetadata, name: string, copy: LocalCopy): Promise<Reshare> {
     const album = copy.follow && this.#ports.destinations.groupFolderName(dirname(root.real))
     const shown = (album ? safeName(`${album} (${name})`) : name).normalize()
     // A number after the name only keeps it apart from its neighbours on this disk.
@@ -163,9 +169,9 @@ export class Reshares {
 
   /** Ends the reshares inside a folder that has all their files. */
   async #absorbInto(folder: Reshare): Promise<void> {
-    const isCovered = ({ id, root }: Copy): boolean =>
+    const isCovered = ({ id, root }: LocalCopy): boolean =>
       Iterator.from(this.#ports.placed.rows(id)).every(
-        row => !isPublicFile(row) || this.#hasFile(folder, join(root, placeOf(row)))
+        row => !isPublicFile(row) || this.#hasFile(folder, join(root, savedPathOf(row)))
       )
     for (const other of this.#all())
       if (other !== folder && containsReal(folder.real, other.real) && other.copies().every(isCovered))

@@ -7,8 +7,8 @@ import { ContentError } from '../../content/index.ts'
 import type { ServedFile } from '../../swarm/index.ts'
 import { servedFolder } from '../holdings/verified-folder.ts'
 import type { ListedContent } from '../library/folder-pages.ts'
-import type { Copy, PlacedIndex } from '../placed/placed-index.ts'
-import type { WholeFolder } from '../share/entries/fetched-folders.ts'
+import type { LocalCopy, PlacedIndex } from '../placed/placed-index.ts'
+import type { FolderEntry } from '../share/entries/fetched-folders.ts'
 import type { AnnouncedFolder } from '../share/entries/share-entries.ts'
 
 export function storedFolders(copy: string, placed: PlacedIndex): ServedFile[] {
@@ -37,8 +37,8 @@ export function editedFolders(copy: string, placed: PlacedIndex): AnnouncedFolde
 
 /** The downloaded folders of a tree. One that also holds other downloads has only the cid that its files yield. */
 export function branchFolders(
-  copies: readonly Copy[],
-  fetched: readonly WholeFolder[],
+  copies: readonly LocalCopy[],
+  fetched: readonly FolderEntry[],
   { placed, folderAt }: { placed: PlacedIndex } & Pick<ListedContent, 'folderAt'>
 ): AnnouncedFolder[] {
   const latest = new Map(copies.map(copy => [copy.share?.branch?.normalize() ?? '', copy]))

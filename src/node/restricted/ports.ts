@@ -37,7 +37,7 @@ export interface RestrictedCidStore {
 }
 
 /** The list that versions up to 0.3.0 write. */
-export interface ReleasedCidList {
+export interface LegacyCidList {
   load(): Promise<RestrictedCid[]>
   remove(): Promise<void>
 }

@@ -5,7 +5,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { EntryStore } from '../../catalog/index.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
-import type { ReleasedCidList, RestrictedCid, RestrictedCidStore } from './ports.ts'
+import type { LegacyCidList, RestrictedCid, RestrictedCidStore } from './ports.ts'
 
 /** Cids in one transaction. */
 const SAVED_AT_ONCE = 2_000
@@ -15,7 +15,7 @@ const RETRY_MS = 10_000
 
 export interface RestrictedCidsPorts {
   store: RestrictedCidStore
-  released: ReleasedCidList
+  released: LegacyCidList
   catalog: Pick<EntryStore, 'byCid'>
   clock: Clock
   onError(error: unknown): void

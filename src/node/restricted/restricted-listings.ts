@@ -3,7 +3,7 @@
  * search engine, which both pass on what they know.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
-import type { FindAnswer } from '../../search/index.ts'
+import type { FindResponse } from '../../search/index.ts'
 import type { Entry, ListedEntry } from '../../wire/entry.ts'
 import type { FindRequest } from '../../wire/library-message.ts'
 import { MAX_RESTRICTED_ENTRIES } from '../../wire/limits.ts'
@@ -76,7 +76,7 @@ export class RestrictedListings {
     { text, cursor = '0', limit }: FindRequest,
     signal: AbortSignal,
     isPatient = false
-  ): Promise<FindAnswer> {
+  ): Promise<FindResponse> {
     const { client, onError } = this.#ports
     const request: ListRequest = {
       text,

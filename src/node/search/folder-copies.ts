@@ -77,7 +77,7 @@ function isCopyOf(copy: FolderCopy, larger: FolderCopy, shared: number, common: 
 }
 
 /** The offered copy comes first: the most complete reachable one that has something to download. */
-export function offerOf<Copy extends FolderCopy>(
+export function bestCopyFirst<Copy extends FolderCopy>(
   copies: readonly Copy[],
   isOwn: IsOwn
 ): { copies: [Copy, ...Copy[]]; have: ResultRow['have'] } {

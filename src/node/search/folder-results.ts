@@ -2,7 +2,7 @@
  * Turns the hits of a page into folders that can be downloaded. A place is one folder of one share at one peer; places whose files
  * mostly agree are one result. Pure.
  */
-import { folderOf, folderTarget, placesOf } from '../../base/hit-folders.ts'
+import { folderOf, folderTarget, locationsOf } from '../../base/hit-folders.ts'
 import { folderMatches, matchingFolderOf, type ParsedQuery } from '../../catalog/index.ts'
 import type { FolderHolder, FolderResult } from '../../search/index.ts'
 import { isFolder } from '../../wire/list-message.ts'
@@ -13,7 +13,7 @@ import { REPLICAS_OF_ONE_AUTHOR } from './folder-rows.ts'
 const MAX_PLACES = 8
 
 /** A folder as the hits name it. Shares with the same name may each have it. */
-export interface NamedFolder {
+export interface HitFolder {
   provider: Provider
   path: string
   /** Its name matches the query, or completes a match with the folders above it. */
@@ -23,7 +23,7 @@ export interface NamedFolder {
 }
 
 /** `path` means only this share. The totals are unknown if the provider did not answer. */
-export interface Place extends NamedFolder {
+export interface RemoteFolder extends HitFolder {
   files?: number | undefined
   size?: number | undefined
   restricted?: true | undefined
@@ -39,12 +39,12 @@ export interface Place extends NamedFolder {
  *
  * @param homeOf - the folder that a hit in `folder` counts for. That one also matches by the folders above it.
  */
-export function namedFolders(
+export function hitFolders(
   hits: readonly Hit[],
   query: ParsedQuery,
   homeOf?: (peer: string, folder: string, hit: Hit) => string
-): NamedFolder[] {
-  const folders = new Map<string, NamedFolder>()
+): HitFolder[] {
+  const folders = new Map<string, HitFolder>()
   const matching = new Map<string, boolean>()
   const isMatch = (path: string): boolean => {
     const known =
@@ -55,7 +55,7 @@ export function namedFolders(
     return known
   }
   for (const hit of hits)
-    for (const { provider, path } of placesOf(hit).slice(0, MAX_PLACES)) {
+    for (const { provider, path } of locationsOf(hit).slice(0, MAX_PLACES)) {
       let depth = isFolder(hit) ? 0 : 1
       const start = depth === 0 ? path : folderOf(path)
       const home = homeOf?.(provider.peerId, start, hit)
@@ -73,14 +73,14 @@ export function namedFolders(
   const grouped = new Set(
     folders
       .values()
-      .filter(isResult)
+      .filter(deservesResultRow)
       .flatMap(({ hits: some }) => some.map(hitKey))
   )
   return [...folders.values().filter(({ hits: some }) => some.some(each => grouped.has(hitKey(each))))]
 }
 
 /** The places that share a hit with another of a similar, but different size. Only their cids tell whether they are copies. */
-export function undecidedPlaces(places: readonly Place[]): Place[] {
+export function possibleDuplicates(places: readonly RemoteFolder[]): RemoteFolder[] {
   const byHit = placesByHit(places)
   return places.filter(place =>
     place.hits.some(each =>
@@ -90,9 +90,11 @@ export function undecidedPlaces(places: readonly Place[]): Place[] {
 }
 
 /** In the order of their best hits, each folder before those inside it. A hit is in the `rows` of at most one. */
-export function folderResults(places: readonly Place[]): Array<Omit<FolderResult, 'row'> & { row?: number }> {
+export function folderResults(
+  places: readonly RemoteFolder[]
+): Array<Omit<FolderResult, 'row'> & { row?: number }> {
   const byHit = placesByHit(places)
-  const isGrouped = new Set<Place>()
+  const isGrouped = new Set<RemoteFolder>()
   const groups = places.toSorted(byPreference).flatMap(first => {
     if (isGrouped.has(first)) return []
     const copies = [first]
@@ -106,7 +108,7 @@ export function folderResults(places: readonly Place[]): Array<Omit<FolderResult
     for (const copy of copies) isGrouped.add(copy)
     const hits = [...new Map(copies.flatMap(copy => copy.hits).map(each => [each.hit.row, each])).values()]
     const isMatch = copies.some(copy => copy.isMatch)
-    return isResult({ isMatch, hits }) ? { first, copies: copies.sort(byPreference), hits } : []
+    return deservesResultRow({ isMatch, hits }) ? { first, copies: copies.sort(byPreference), hits } : []
   })
   const claimed = new Set<number>()
   const results = groups
@@ -131,8 +133,8 @@ export function folderResults(places: readonly Place[]): Array<Omit<FolderResult
 }
 
 function describe(
-  { provider, path, files, size, restricted }: Place,
-  copies: readonly Place[]
+  { provider, path, files, size, restricted }: RemoteFolder,
+  copies: readonly RemoteFolder[]
 ): Omit<FolderResult, 'row' | 'rows' | 'bestRow'> {
   return {
     name: path.slice(path.lastIndexOf('/') + 1),
@@ -144,7 +146,7 @@ function describe(
   }
 }
 
-export function holderOf({ provider, path, files, size, isReachable }: Place): FolderHolder {
+export function holderOf({ provider, path, files, size, isReachable }: RemoteFolder): FolderHolder {
   const { peerId, nickname, how } = provider
   return {
     peerId,
@@ -156,44 +158,44 @@ export function holderOf({ provider, path, files, size, isReachable }: Place): F
   }
 }
 
-export function isResult({ isMatch, hits }: Pick<NamedFolder, 'isMatch' | 'hits'>): boolean {
+export function deservesResultRow({ isMatch, hits }: Pick<HitFolder, 'isMatch' | 'hits'>): boolean {
   return isMatch || hits.length > 1 || hits[0]?.depth === 0
 }
 
 /** Copies have a file at the same depth. */
-function hitKey({ hit, depth }: NamedFolder['hits'][number]): string {
+function hitKey({ hit, depth }: HitFolder['hits'][number]): string {
   return `${hit.row} ${depth}`
 }
 
-function placesByHit(places: readonly Place[]): Map<string, Place[]> {
-  const byHit = new Map<string, Place[]>()
+function placesByHit(places: readonly RemoteFolder[]): Map<string, RemoteFolder[]> {
+  const byHit = new Map<string, RemoteFolder[]>()
   for (const place of places)
     for (const each of place.hits) byHit.set(hitKey(each), [...(byHit.get(hitKey(each)) ?? []), place])
   return byHit
 }
 
-function mayBeCopies({ files: a = 0 }: Place, { files: b = 0 }: Place): boolean {
+function mayBeCopies({ files: a = 0 }: RemoteFolder, { files: b = 0 }: RemoteFolder): boolean {
   return 2 * Math.min(a, b) > Math.max(a, b)
 }
 
 /** For places that share a hit. */
-function isSame(a: Place, b: Place): boolean {
+function isSame(a: RemoteFolder, b: RemoteFolder): boolean {
   return a.files !== undefined && a.files === b.files && a.size === b.size
 }
 
-function areCopies(a: Place, b: Place): boolean {
+function areCopies(a: RemoteFolder, b: RemoteFolder): boolean {
   if (isSame(a, b)) return true
-  const cidsOf = ({ cids, hits }: Place): ReadonlySet<string> =>
+  const cidsOf = ({ cids, hits }: RemoteFolder): ReadonlySet<string> =>
     cids ?? new Set(hits.map(({ hit }) => hit.cid))
-  const countOf = (place: Place): number => place.cids?.size ?? place.files ?? place.hits.length
+  const countOf = (place: RemoteFolder): number => place.cids?.size ?? place.files ?? place.hits.length
   return 2 * cidsOf(a).intersection(cidsOf(b)).size > Math.max(countOf(a), countOf(b))
 }
 
 /** A peer's copy comes before this node's, which may be a partial download of it. */
-function readiness({ provider, isReachable }: Place): number {
+function readiness({ provider, isReachable }: RemoteFolder): number {
   return provider.how === 'own' ? 1 : isReachable ? 2 : 0
 }
 
-function byPreference(a: Place, b: Place): number {
+function byPreference(a: RemoteFolder, b: RemoteFolder): number {
   return readiness(b) - readiness(a) || (b.files ?? 0) - (a.files ?? 0) || b.hits.length - a.hits.length
 }

@@ -2,14 +2,14 @@
  * Row numbers for subfolders, which have no entry. They follow those of the entries, which scripts rely on. The node and the
  * command line both derive them from the same list. Pure.
  */
-import { compareNames, folderTarget, placeOf } from '../../base/hit-folders.ts'
+import { compareNames, displayLocationOf, folderTarget } from '../../base/hit-folders.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Hit } from '../api/api.ts'
 import { MAX_LISTED_ROWS } from '../api/limits.ts'
 import type { SavedRow } from '../node-ports.ts'
 
-export interface FolderRow extends SavedRow {
+export interface NumberedFolder extends SavedRow {
   row: number
   path: string
   peerId: PeerKey
@@ -26,15 +26,15 @@ type Listed = Pick<Entry, 'path' | 'size' | 'mime'>
  * The folders above hits, except those that are hits themselves. Most are not shown, but they keep their numbers, because a
  * released command line prints them.
  */
-export function hitFolderRows(hits: Iterable<Hit>): FolderRow[] {
+export function hitFolderRows(hits: Iterable<Hit>): NumberedFolder[] {
   const all = [...hits]
   const last = all.reduce((most, { row }) => Math.max(most, row), 0)
   if (last >= MAX_LISTED_ROWS) return []
-  const rows = Map.groupBy(all, hit => placeOf(hit).provider?.peerId ?? '')
+  const rows = Map.groupBy(all, hit => displayLocationOf(hit).provider?.peerId ?? '')
     .entries()
     .flatMap(([peerId, own]) =>
       subfolderRows(
-        own.map(hit => ({ ...hit, path: placeOf(hit).path })),
+        own.map(hit => ({ ...hit, path: displayLocationOf(hit).path })),
         peerId
       )
     )
@@ -45,7 +45,7 @@ export function hitFolderRows(hits: Iterable<Hit>): FolderRow[] {
     .map((folder, i) => ({ ...folder, row: last + i + 1 }))
 }
 
-export function subfolderRows(entries: readonly Listed[], peerId: PeerKey): FolderRow[] {
+export function subfolderRows(entries: readonly Listed[], peerId: PeerKey): NumberedFolder[] {
   const listed = new Set(entries.map(({ path }) => path))
   const folders = new Map<string, { files: number; size: number }>()
   for (const { path, size, mime } of entries)

@@ -3,11 +3,11 @@
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type {
-  FindAnswer,
   FindHandlers,
-  NeighbourFacts,
+  FindResponse,
+  NeighbourInfo,
   NeighbourView,
-  StrikeReason
+  SearchStrike
 } from '../../search/index.ts'
 import type { FindRequest, LibraryMessage } from '../../wire/library-message.ts'
 import type { SearchMessage } from '../../wire/search-message.ts'
@@ -16,10 +16,10 @@ import type { Want } from '../api/api.ts'
 /** Links to the neighbours, as far as searching needs them. */
 export interface SearchLinks {
   neighbours(): NeighbourView[]
-  factsOf(peer: PeerKey): NeighbourFacts | undefined
+  factsOf(peer: PeerKey): NeighbourInfo | undefined
   /** False: the link is gone or has no room. */
   send(peer: PeerKey, message: SearchMessage): boolean
-  strike(peer: PeerKey, reason: StrikeReason): void
+  strike(peer: PeerKey, reason: SearchStrike): void
   onMessage(handler: (peer: PeerKey, message: SearchMessage) => void): void
   onJoin(handler: (peer: PeerKey) => void): void
   onLeave(handler: (peer: PeerKey) => void): void
@@ -34,7 +34,7 @@ export interface LibraryLinks {
     peer: PeerKey,
     request: FindRequest,
     options: Omit<FindHandlers, 'onAnswered'> & { dialMs: number }
-  ): Promise<FindAnswer>
+  ): Promise<FindResponse>
   /** Undefined: every request is answered with `busy`. */
   serve(server: LibraryServer | undefined): void
 }

@@ -3,7 +3,13 @@
  */
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import { bytesOf, matches, parseQuery } from '../../catalog/index.ts'
-import { Absences, dialMs, drawDecoy, type FindAnswer, type FindHandlers } from '../../search/index.ts'
+import {
+  dialMs,
+  drawDecoy,
+  type FindHandlers,
+  type FindResponse,
+  MissingProviders
+} from '../../search/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { FindRequest } from '../../wire/library-message.ts'
 import type { CatalogSync } from '../announce/catalog-sync.ts'
@@ -28,7 +34,7 @@ export interface ProviderFindsPorts {
 }
 
 export class ProviderFinds {
-  readonly absences = new Absences()
+  readonly absences = new MissingProviders()
   readonly #ports: ProviderFindsPorts
 
   constructor(ports: ProviderFindsPorts) {
@@ -41,7 +47,7 @@ export class ProviderFinds {
     request: FindRequest,
     options: Omit<FindHandlers, 'onAnswered'>,
     readsOldList = false
-  ): Promise<FindAnswer> {
+  ): Promise<FindResponse> {
     const { library, links } = this.#ports
     const answer = await library.find(peer, request, { ...options, dialMs: dialMs(links.neighbours()) })
     return answer.kind === 'old-version' && readsOldList
@@ -50,7 +56,7 @@ export class ProviderFinds {
   }
 
   /** Like `find`, with time for a slow dial. */
-  async findInBackground(peer: PeerKey, request: FindRequest, signal: AbortSignal): Promise<FindAnswer> {
+  async findInBackground(peer: PeerKey, request: FindRequest, signal: AbortSignal): Promise<FindResponse> {
     using limit = timeLimit(this.#ports.clock, BACKGROUND_MS, signal)
     return await this.#ports.library.find(peer, request, {
       signal: limit.signal,
@@ -84,7 +90,7 @@ export class ProviderFinds {
     peer: PeerKey,
     { text, cursor, limit }: FindRequest,
     signal: AbortSignal
-  ): Promise<FindAnswer> {
+  ): Promise<FindResponse> {
     const { catalog, clock, onError } = this.#ports
     const query = parseQuery(text, clock.now())
     const enough = new AbortController()

@@ -5,19 +5,25 @@ import {
   albumOf,
   albumOfExtras,
   compareNames,
+  displayLocationOf,
   folderOf,
   folderTarget,
   isAudio,
-  nameIn,
-  placeOf,
-  placesOf
+  locationsOf,
+  nameIn
 } from '../../base/hit-folders.ts'
 import { folderMatches, type ParsedQuery } from '../../catalog/index.ts'
 import type { FileResult, FolderHolder, ResultRow } from '../../search/index.ts'
 import { isFolder } from '../../wire/list-message.ts'
 import type { Hit } from '../api/api.ts'
-import { type FolderCopy, folderCopy, groupCopies, nestedWith, offerOf } from './folder-copies.ts'
-import { holderOf, isResult, type NamedFolder, namedFolders, type Place } from './folder-results.ts'
+import { bestCopyFirst, type FolderCopy, folderCopy, groupCopies, nestedWith } from './folder-copies.ts'
+import {
+  deservesResultRow,
+  type HitFolder,
+  hitFolders,
+  holderOf,
+  type RemoteFolder
+} from './folder-results.ts'
 import { deniedLast, isDenied } from './hit-order.ts'
 
 /** Matches that are numbered in all folders together, and in each at least. */
@@ -43,7 +49,7 @@ export interface Numbering {
   folders: ReadonlyMap<string, number>
 }
 
-type Copy = FolderCopy & { place: Place }
+type Copy = FolderCopy & { place: RemoteFolder }
 
 interface Branch {
   result: Omit<ResultRow, 'row'>
@@ -55,14 +61,14 @@ interface Branch {
 }
 
 /** The folders that may become rows. Discs and artwork belong to their album. */
-export function rowFolders(hits: readonly Hit[], query: ParsedQuery): NamedFolder[] {
+export function rowFolders(hits: readonly Hit[], query: ParsedQuery): HitFolder[] {
   const albums = new Set(
     hits
       .filter(isAudio)
-      .flatMap(placesOf)
+      .flatMap(locationsOf)
       .map(({ provider, path }) => folderTarget(provider.peerId, albumOf(folderOf(path))))
   )
-  return namedFolders(hits, query, (peer, folder, hit) => {
+  return hitFolders(hits, query, (peer, folder, hit) => {
     const album = albumOfExtras(folder, isAudio(hit))
     return (albums.has(folderTarget(peer, album)) ? album : albumOf(folder)) || folder
   })
@@ -71,7 +77,7 @@ export function rowFolders(hits: readonly Hit[], query: ParsedQuery): NamedFolde
 /** In the order in which they are shown and numbered. @param places - of `rowFolders` */
 export function resultRows(
   hits: readonly Hit[],
-  places: readonly Place[],
+  places: readonly RemoteFolder[],
   context: RowContext
 ): { rows: ResultRow[]; numbering: Numbering } {
   const copies = places.map(copyOf)
@@ -83,7 +89,7 @@ export function resultRows(
   const claimed = new Set<Hit>()
   const branches = groups
     .map(group => ({ group, own: deniedLast(new Set(group.flatMap(({ place }) => hitsIn(place)))) }))
-    .filter(({ group, own }) => own.length > 1 || group.some(({ place }) => isResult(place)))
+    .filter(({ group, own }) => own.length > 1 || group.some(({ place }) => deservesResultRow(place)))
     .sort((a, b) => b.own.length - a.own.length)
     .flatMap(({ group, own }) => {
       // A hit names one path per peer, so a second copy of an artist's folder has only its own entry.
@@ -96,7 +102,7 @@ export function resultRows(
   return numbered(underHeadings(branches, headings, context), context)
 }
 
-function copyOf(place: Place): Copy {
+function copyOf(place: RemoteFolder): Copy {
   const known = place.hits.flatMap(({ hit }) => (isFolder(hit) ? [] : hit))
   const entry = place.hits.find(
     ({ hit, path, depth }) => depth === 0 && isFolder(hit) && albumOf(path) === path
@@ -105,24 +111,24 @@ function copyOf(place: Place): Copy {
   return { ...folderCopy({ ...holderOf(place), cid }, known, place.cids), place }
 }
 
-function hitsIn({ hits }: Place): Hit[] {
+function hitsIn({ hits }: RemoteFolder): Hit[] {
   return hits.flatMap(({ hit, depth }) => (depth === 1 && !isFolder(hit) ? hit : []))
 }
 
 /** At least half of its matches are in other results. */
-function isHeading(place: Place): boolean {
+function isHeading(place: RemoteFolder): boolean {
   const below = place.hits.filter(({ hit, depth }) => depth > (isFolder(hit) ? 0 : 1)).length
   return below > 0 && below >= hitsIn(place).length - artworkIn(place).length
 }
 
 /** The pictures directly in a folder that has music. */
-function artworkIn(place: Place): Hit[] {
+function artworkIn(place: RemoteFolder): Hit[] {
   const hasMusic = place.hits.some(({ hit }) => isAudio(hit))
   return hasMusic ? hitsIn(place).filter(({ mime }) => mime.startsWith('image/')) : []
 }
 
 function branchOf(kind: ResultRow['kind'], group: readonly Copy[], context: RowContext): Branch {
-  const { copies, have } = offerOf(group, cid => context.ownPath(cid) !== undefined)
+  const { copies, have } = bestCopyFirst(group, cid => context.ownPath(cid) !== undefined)
   const [{ place, peerId, path, files, size, cid, content, count }] = copies
   const fuller = copies.find(copy => !copy.isReachable && copy.count > count)
   const known = place.hits.flatMap(({ hit }) => (isFolder(hit) ? [] : hit))
@@ -192,8 +198,9 @@ function soundOfFolder(
 /** @param folder - the copy that it is shown in */
 function fileResult(hit: Hit, { ownPath, isConnected }: RowContext, folder?: FolderHolder): FileResult {
   const { cid, size, mime, tags, duration, bitrate, restricted, providers } = hit
-  const places = placesOf(hit)
-  const { provider, path } = places.find(each => each.provider.peerId === folder?.peerId) ?? placeOf(hit)
+  const places = locationsOf(hit)
+  const { provider, path } =
+    places.find(each => each.provider.peerId === folder?.peerId) ?? displayLocationOf(hit)
   const own = places.find(each => each.provider.how === 'own')?.path ?? ownPath(cid)
   const holders = providers
     .toSorted((a, b) => Number(b === provider) - Number(a === provider))
@@ -213,7 +220,7 @@ function fileResult(hit: Hit, { ownPath, isConnected }: RowContext, folder?: Fol
 function fileBranch(hit: Hit, context: RowContext): Branch {
   return {
     result: { kind: 'file', ...fileResult(hit, context) },
-    places: placesOf(hit).map(({ provider, path }) => folderTarget(provider.peerId, path)),
+    places: locationsOf(hit).map(({ provider, path }) => folderTarget(provider.peerId, path)),
     rank: isDenied(hit) ? Number.MAX_SAFE_INTEGER : hit.row,
     below: []
   }

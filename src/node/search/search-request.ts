@@ -4,7 +4,12 @@
 
 import { type ParsedQuery, parseQuery, QueryError } from '../../catalog/index.ts'
 import { ContentError, readPasted } from '../../content/index.ts'
-import { askedText, DEFAULT_LIMIT, DEFAULT_TIMEOUT_MS, type SessionOptions } from '../../search/index.ts'
+import {
+  DEFAULT_LIMIT,
+  DEFAULT_TIMEOUT_MS,
+  type SearchSessionOptions,
+  wireQueryText
+} from '../../search/index.ts'
 import type { WordFrequency } from '../../search/word-index/index.ts'
 import { parseText } from '../../typed/parse-target.ts'
 import type { Entry } from '../../wire/entry.ts'
@@ -20,7 +25,7 @@ export interface CheckedSearch {
   query: ParsedQuery
   /** The text was a link to a restricted share. */
   isRestrictedLink: boolean
-  options: Omit<SessionOptions, 'self' | 'nickname' | 'reputation' | 'absences'>
+  options: Omit<SearchSessionOptions, 'self' | 'nickname' | 'reputation' | 'absences'>
 }
 
 /**
@@ -43,7 +48,7 @@ export function checkSearch(request: SearchQuery, now: number, frequency: WordFr
     options: {
       isByCid: query.cids.length > 0,
       isWithheld: isDoubtful && request.network !== true,
-      text: askedText(query, frequency),
+      text: wireQueryText(query, frequency),
       wholeText: Buffer.byteLength(query.text) <= MAX_TYPED_QUERY_BYTES ? query.text : text,
       strategy,
       from,
@@ -72,7 +77,7 @@ export function checkContinuation(request: SearchQuery, earlier: CheckedSearch, 
 }
 
 /** Adds the request's `without` to a test of entries. */
-export function acceptsWithout(
+export function withExclusions(
   { without }: SearchQuery,
   accepts: ((entry: Entry) => boolean) | undefined,
   isOwn: (cid: string) => boolean
@@ -84,7 +89,7 @@ export function acceptsWithout(
   return entry => !isLeftOut(entry) && accepts?.(entry) !== false
 }
 
-type PageOptions = Pick<SessionOptions, 'limit' | 'timeoutMs' | 'isGrouped' | 'isByAlbum'>
+type PageOptions = Pick<SearchSessionOptions, 'limit' | 'timeoutMs' | 'isGrouped' | 'isByAlbum'>
 
 function checkPage({ limit, timeoutMs, all, group, rows }: SearchQuery, usual: PageOptions): PageOptions {
   return {

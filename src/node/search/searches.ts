@@ -13,8 +13,8 @@ import { matches } from '../../catalog/index.ts'
 import {
   addStages,
   type Census,
-  type FindAnswer,
-  OwnAnswers,
+  type FindResponse,
+  OwnResponses,
   type PreparedQuery,
   Reputation,
   type SearchAction,
@@ -30,9 +30,9 @@ import type { Entry, ListedEntry } from '../../wire/entry.ts'
 import { encodeSearchMessage, type SearchMessage, type WireHit } from '../../wire/search-message.ts'
 import type { CatalogSync } from '../announce/catalog-sync.ts'
 import type { Hit, NodeEvent, SearchEvent, SearchOptions, SearchQuery } from '../api/api.ts'
-import { badInput, NodeError, nodeStops } from '../api/errors.ts'
+import { badInput, NodeError, stoppingError } from '../api/errors.ts'
 import type { KeptLibrary } from '../library/kept-library.ts'
-import { AnswerCpuBudget } from '../peers/answer-cpu-budget.ts'
+import { ResponseCpuBudget } from '../peers/response-cpu-budget.ts'
 import type { RestrictedListings } from '../restricted/restricted-listings.ts'
 import { HIDDEN } from '../secrets.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
@@ -44,9 +44,9 @@ import { type IndexSearch, wordFrequency } from '../word-index/index-search.ts'
 import { Continuations } from './continuations.ts'
 import type { LibraryLinks, ProviderCheck, ReceiptSeal, SearchLinks } from './ports.ts'
 import { ProviderFinds } from './provider-finds.ts'
-import { RecentOffers } from './recent-offers.ts'
-import { SearchAnswers, type SearchAnswersPorts } from './search-answers.ts'
+import { RecentHitEntries } from './recent-hit-entries.ts'
 import { type CheckedSearch, checkContinuation, checkSearch, checkText } from './search-request.ts'
+import { SearchResponder, type SearchResponderPorts } from './search-responder.ts'
 import { suggestionsFor } from './search-suggestions.ts'
 import { UnlistedMatches } from './unlisted-matches.ts'
 
@@ -61,7 +61,7 @@ const UPKEEP_MS = 1_000
 /** Floods of all searches that nobody waits for. */
 const BACKGROUND_FLOODS = { perSecond: 1 / 5, burst: 1 }
 
-export interface SearchesOptions extends Pick<SearchAnswersPorts, 'folderPage' | 'near'> {
+export interface SearchesOptions extends Pick<SearchResponderPorts, 'folderPage' | 'near'> {
   self: PeerKey
   /** This node's own, at most MAX_NICKNAME_BYTES. */
   nickname: string
@@ -93,7 +93,7 @@ export interface SearchesOptions extends Pick<SearchAnswersPorts, 'folderPage' |
   /** Undefined: only public shares are searched. */
   restricted?: RestrictedListings | undefined
   /** For all answers of this node; its own when there is none. */
-  answerBudget?: AnswerCpuBudget | undefined
+  answerBudget?: ResponseCpuBudget | undefined
   clock: Clock
   random: Random
   emit?: (event: NodeEvent) => void
@@ -103,7 +103,7 @@ export interface SearchesOptions extends Pick<SearchAnswersPorts, 'folderPage' |
   onError?: (error: unknown) => void
 }
 
-export interface RunOptions extends Omit<SearchOptions, 'terminal'> {
+export interface InternalSearchOptions extends Omit<SearchOptions, 'terminal'> {
   /** Nobody waits for it, so it floods only now and then. */
   isBackground?: boolean | undefined
   /** If nothing matches, `done` has similar queries. */
@@ -115,7 +115,7 @@ export interface RunOptions extends Omit<SearchOptions, 'terminal'> {
 }
 
 /** A search, over all its pages. */
-interface Search extends Omit<RunOptions, 'signal'> {
+interface Search extends Omit<InternalSearchOptions, 'signal'> {
   checked: CheckedSearch
   progress: SearchProgress
   local: Pick<StoreSearch, 'find'> & Partial<Pick<UnlistedMatches, 'start'>>
@@ -130,14 +130,14 @@ interface Search extends Omit<RunOptions, 'signal'> {
 export class Searches {
   readonly finds: ProviderFinds
   /** The catalog, with what this node's searches have found. Never told to others: it shows what was searched for. */
-  readonly found: RecentOffers
+  readonly found: RecentHitEntries
   /** The catalog, with the hits that this node has passed on. */
-  readonly relayed: RecentOffers
+  readonly relayed: RecentHitEntries
   readonly #options: SearchesOptions
   /** For all deadlines: others have their time though this node stood still. */
   readonly #clock: StallAwareClock
   readonly #store: StoreSearch
-  readonly #answers: SearchAnswers
+  readonly #answers: SearchResponder
   readonly #engine: SearchEngine<PeerKey>
   readonly #running = new Set<SearchRun>()
   readonly #continuations: Continuations<Search>
@@ -158,18 +158,18 @@ export class Searches {
     this.#backgroundFloods = new TokenBucket(BACKGROUND_FLOODS, now)
     this.#continuations = new Continuations(random)
     this.finds = new ProviderFinds(options)
-    this.found = new RecentOffers(store)
-    this.relayed = new RecentOffers(store)
+    this.found = new RecentHitEntries(store)
+    this.relayed = new RecentHitEntries(store)
     this.#store = this.#searchOf(store)
-    const own = new OwnAnswers({
+    const own = new OwnResponses({
       ...options,
       store: this.#store,
       own: () => catalog.own(),
       hasEntries: () => store.count(self) > 0,
       sign: payload => seal.sign(payload)
     })
-    const budget = options.answerBudget ?? new AnswerCpuBudget(clock.now())
-    this.#answers = new SearchAnswers({ ...options, store: this.#store, own, budget, counts: this.#counts })
+    const budget = options.answerBudget ?? new ResponseCpuBudget(clock.now())
+    this.#answers = new SearchResponder({ ...options, store: this.#store, own, budget, counts: this.#counts })
     this.#engine = new SearchEngine(
       {
         self,
@@ -200,7 +200,9 @@ export class Searches {
   async start(signal?: AbortSignal): Promise<void> {
     this.#ended = new AbortController()
     // The connections close before this service stops, which a running search would blame on its peers.
-    signal?.addEventListener('abort', () => this.#ended.abort(nodeStops()), { signal: this.#ended.signal })
+    signal?.addEventListener('abort', () => this.#ended.abort(stoppingError()), {
+      signal: this.#ended.signal
+    })
     const { links, library } = this.#options
     for (const { peer } of links.neighbours()) this.#engine.addNeighbour(peer, this.#now())
     links.onJoin(peer => {
@@ -241,7 +243,7 @@ export class Searches {
    * @param request - its `from` is a PeerId, and its `after` a token
    * @throws NodeError at once: `bad-input`, or `conflict` when too many searches run
    */
-  search(request: SearchQuery, { signal, ...options }: RunOptions): AsyncIterable<SearchEvent> {
+  search(request: SearchQuery, { signal, ...options }: InternalSearchOptions): AsyncIterable<SearchEvent> {
     const search =
       request.after === undefined
         ? this.#begin(request, options)
@@ -263,7 +265,7 @@ export class Searches {
     this.#continuations.get(token, this.#options.clock.now()).progress.nextRow += count
   }
 
-  #begin(request: SearchQuery, options: Omit<RunOptions, 'signal'>): Search {
+  #begin(request: SearchQuery, options: Omit<InternalSearchOptions, 'signal'>): Search {
     const { store, clock, restricted } = this.#options
     const checked = checkSearch(request, clock.now(), wordFrequency(store, clock))
     const isPrivate = checked.isRestrictedLink || checked.query.cids.some(cid => restricted?.cids.get(cid))
@@ -287,7 +289,7 @@ export class Searches {
 
   async *#unlisted(
     query: ParsedQuery,
-    { findCopies, publicOnly }: Omit<RunOptions, 'signal'>
+    { findCopies, publicOnly }: Omit<InternalSearchOptions, 'signal'>
   ): AsyncGenerator<ListedEntry[]> {
     const { unlisted } = this.#options
     for (const groups of [
@@ -297,7 +299,11 @@ export class Searches {
       for await (const group of groups ?? []) yield group.filter(entry => matches(query, entry))
   }
 
-  #continue(token: string, request: SearchQuery, { publicOnly }: Omit<RunOptions, 'signal'>): Search {
+  #continue(
+    token: string,
+    request: SearchQuery,
+    { publicOnly }: Omit<InternalSearchOptions, 'signal'>
+  ): Search {
     const now = this.#options.clock.now()
     const earlier = this.#continuations.get(token, now)
     if (publicOnly && !earlier.publicOnly)
@@ -508,7 +514,7 @@ export class Searches {
   async #find(
     { checked }: Search,
     ...[{ peer, isRestricted }, request, handlers]: Parameters<SearchPorts['find']>
-  ): Promise<FindAnswer | undefined> {
+  ): Promise<FindResponse | undefined> {
     const { wide, from } = checked.options
     const isInsistent = wide || from !== undefined || request.cursor !== undefined
     if (this.#engine.isFrozen(peer) && !isInsistent) return { kind: 'silent' }

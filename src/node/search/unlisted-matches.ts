@@ -6,7 +6,7 @@ import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { Clock } from '../../base/ports.ts'
 import type { StoreSearch } from '../../search/index.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
-import { KEEP_ALIVE, scoped } from '../timing/timers.ts'
+import { disposableTimer, KEEP_ALIVE } from '../timing/timers.ts'
 import { workTime } from '../timing/work-time.ts'
 
 export const STEP_MATCHES = 1_000
@@ -39,7 +39,7 @@ export class UnlistedMatches implements Pick<StoreSearch, 'find'> {
 
   async start(): Promise<void> {
     const { promise: timeout, resolve } = Promise.withResolvers<void>()
-    using _timer = scoped(this.#ports.clock.timers.after(HEAD_START_MS, resolve, KEEP_ALIVE))
+    using _timer = disposableTimer(this.#ports.clock.timers.after(HEAD_START_MS, resolve, KEEP_ALIVE))
     await Promise.race([this.#collect(0), timeout])
   }
 

@@ -4,7 +4,7 @@
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { KnownProvider } from '../../catalog/index.ts'
-import type { FindAnswer } from '../../search/index.ts'
+import type { FindResponse } from '../../search/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { CatalogSync } from '../announce/catalog-sync.ts'
 import { PeerTasks } from '../restricted/peer-tasks.ts'
@@ -106,7 +106,7 @@ export class WantPages {
     let isReachable = true
     for (const [key, { provider, cid }] of this.#hints) {
       if (provider !== peer) continue
-      const answer: FindAnswer | undefined = isReachable
+      const answer: FindResponse | undefined = isReachable
         ? await finds.findInBackground(peer, { text: `cid:${cid}`, limit: 10 }, signal)
         : undefined
       if (answer?.kind === 'busy') return this.#confirming.request(peer)

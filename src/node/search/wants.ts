@@ -4,15 +4,15 @@
  */
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import {
-  certainWord,
   dependsOnTags,
   entryWords,
   looseEntryWords,
   matches,
-  type Offer,
   type ParsedQuery,
+  type ProviderEntry,
   parseQuery,
-  QueryError
+  QueryError,
+  requiredWord
 } from '../../catalog/index.ts'
 import type { ListedEntry } from '../../wire/entry.ts'
 import type { Gap, NodeEvent, Want, WantMatch, WantOptions } from '../api/api.ts'
@@ -32,7 +32,7 @@ const SAVE_MS = 1_000
 export interface WantPorts {
   store: WantStore
   /** The known matches of other providers, when a want is added. */
-  search(query: ParsedQuery, limit: number): Promise<Offer[]>
+  search(query: ParsedQuery, limit: number): Promise<ProviderEntry[]>
   /** Providers whose entries a want may not have seen. */
   gapsOf?(want: SavedWant): Gap[]
   self: PeerKey
@@ -253,7 +253,7 @@ export class Wants {
     const known = new Set(saved.matches.map(({ peerId, cid }) => pair(peerId, cid)))
     const item = { saved, query, known }
     this.#items.set(saved.id, item)
-    const word = certainWord(query) ?? ''
+    const word = requiredWord(query) ?? ''
     const others = this.#byWord.get(word) ?? new Set()
     this.#byWord.set(word, others.add(item))
     return item
@@ -261,7 +261,7 @@ export class Wants {
 
   #drop(item: Item): void {
     this.#items.delete(item.saved.id)
-    const word = certainWord(item.query) ?? ''
+    const word = requiredWord(item.query) ?? ''
     const others = this.#byWord.get(word)
     others?.delete(item)
     if (others?.size === 0) this.#byWord.delete(word)

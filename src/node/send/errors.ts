@@ -1,7 +1,7 @@
 /**
  * Ways in which a send ends without having delivered everything.
  */
-import { listed, NodeError } from '../api/errors.ts'
+import { formatPathList, NodeError } from '../api/errors.ts'
 
 /** Files were modified, deleted or became unreadable after they were selected. */
 export class FilesChanged extends NodeError {
@@ -10,7 +10,7 @@ export class FilesChanged extends NodeError {
   readonly total: number
 
   constructor(paths: readonly string[], total = paths.length) {
-    const message = `${listed(paths, total)} changed or disappeared during the transfer and must be sent again`
+    const message = `${formatPathList(paths, total)} changed or disappeared during the transfer and must be sent again`
     super({ code: 'incomplete', message })
     this.paths = paths
     this.total = total

@@ -8,10 +8,10 @@ import { formatCode, readCode, topicOf } from '../../send/index.ts'
 import { peersNamed } from '../../typed/peer-name.ts'
 import type { OfferMessage, Proposal, Reply } from '../../wire/offer-message.ts'
 import type { Download, GetEvent, Offer, OfferList, OfferSender, OffersApi } from '../api/api.ts'
-import { hasFault, NodeError, nodeStops, notFound } from '../api/errors.ts'
+import { hasFault, NodeError, notFound, stoppingError } from '../api/errors.ts'
 import type { Downloads } from '../download/downloads.ts'
 import type { AcceptedSenders } from './accepted-senders.ts'
-import type { Receiving } from './receiving.ts'
+import type { CodeReceiver } from './code-receiver.ts'
 import { recipientNamed } from './recipient.ts'
 
 /** Each accepted offer takes one of the four send streams of a connection. */
@@ -23,7 +23,7 @@ const SILENCE_MS = 30_000
 export interface IncomingOffersPorts {
   clock: Clock
   senders: AcceptedSenders
-  receiving: Pick<Receiving, 'getOffered'>
+  receiving: Pick<CodeReceiver, 'getOffered'>
   downloads: Pick<Downloads, 'withCode' | 'watch' | 'cancel'>
   /** A member that is not blocked. */
   mayOffer(peer: PeerKey): boolean
@@ -62,7 +62,7 @@ export class IncomingOffers implements OffersApi {
 
   async stop(): Promise<void> {
     this.#isRunning = false
-    this.#stopping.abort(nodeStops())
+    this.#stopping.abort(stoppingError())
     for (const entry of this.#entries) this.#drop(entry)
     await Promise.all([...this.#entries].map(({ download }) => download))
   }

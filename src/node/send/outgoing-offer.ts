@@ -13,8 +13,8 @@ import type { OfferMessage, Reply } from '../../wire/offer-message.ts'
 import { forbidden, NodeError } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
-import type { Device } from './recipient.ts'
-import type { Sending } from './sending.ts'
+import type { RecipientDevice } from './recipient.ts'
+import type { SendSession } from './send-session.ts'
 
 const MIN_PAUSE_MS = 100
 const MAX_PAUSE_MS = 3_000
@@ -31,14 +31,18 @@ export interface OutgoingOfferPorts {
 }
 
 /** @throws NodeError `forbidden` */
-export function checkRecipient(to: Device, ports: OutgoingOfferPorts): void {
+export function checkRecipient(to: RecipientDevice, ports: OutgoingOfferPorts): void {
   const obstacle = ports.obstacle(to.peerId)
   if (obstacle !== undefined)
     throw forbidden(`cannot send to ${peerName(to)}: ${obstacle}`, 'recipient-excluded')
 }
 
 /** Rejects with the reason why the send has ended, or must end. */
-export async function keepOffering(sending: Sending, to: Device, ports: OutgoingOfferPorts): Promise<never> {
+export async function keepOffering(
+  sending: SendSession,
+  to: RecipientDevice,
+  ports: OutgoingOfferPorts
+): Promise<never> {
   const { ended } = sending
   const item = await abortable(sending.item(), ended)
   const files = sending.files.selection.items.filter(({ kind }) => kind === 'file')
@@ -60,14 +64,18 @@ export async function keepOffering(sending: Sending, to: Device, ports: Outgoing
 }
 
 /** Never rejects: an offer that is not repeated expires anyway. */
-export async function withdraw({ code }: Sending, to: Device, ports: OutgoingOfferPorts): Promise<void> {
+export async function withdraw(
+  { code }: SendSession,
+  to: RecipientDevice,
+  ports: OutgoingOfferPorts
+): Promise<void> {
   using limit = timeLimit(ports.clock, WITHDRAW_MS)
   await ports
     .request(to.peerId, { type: 'withdraw', code: formatCode(code) }, limit.signal)
     .catch(ports.onError)
 }
 
-function notSaved(name: string, to: Device, reply: Reply): NodeError {
+function notSaved(name: string, to: RecipientDevice, reply: Reply): NodeError {
   const cause = asReason(reply.reason)
   const isFull = cause === 'disk-full' || cause === 'disk-low'
   const why = isFull

@@ -1,13 +1,13 @@
 /**
  * Reports the progress and the outcome of downloads to their senders, whether or not a caller still waits for them.
  */
-import type { Receipt } from '../../wire/send-message.ts'
+import type { DeliveryReceipt } from '../../wire/send-message.ts'
 import type { Download } from '../api/api.ts'
 import type { Downloads } from '../download/downloads.ts'
 import { isBanned } from '../download/sources/source-state.ts'
 import { FilesChanged, senderStopped } from './errors.ts'
 import type { SenderLink } from './sender-link.ts'
-import type { Lease } from './sender-links.ts'
+import type { LinkLease } from './sender-links.ts'
 
 export interface ReceiptsPorts {
   downloads: Pick<Downloads, 'watch' | 'cancel' | 'endSend'>
@@ -29,7 +29,7 @@ export class Receipts {
   }
 
   /** @param isSpool - the download only buffers the file for a reader, so its end proves nothing */
-  follow(id: string, { code, renew }: Lease, isSpool = false): void {
+  follow(id: string, { code, renew }: LinkLease, isSpool = false): void {
     const key = `${code} ${id}`
     if (this.#following.has(key)) return
     const following = this.#report(id, renew, isSpool).catch(this.#ports.onError)
@@ -40,11 +40,11 @@ export class Receipts {
   }
 
   /** Of a finished download. Until the sender has its receipt, the code is kept, so that a restart sends it again. */
-  async settle(id: string, { link, code }: Lease): Promise<void> {
+  async settle(id: string, { link, code }: LinkLease): Promise<void> {
     if (link.isSettled) await this.#ports.downloads.endSend(id, code, senderStopped())
   }
 
-  async #report(id: string, renew: Lease['renew'], isSpool: boolean): Promise<void> {
+  async #report(id: string, renew: LinkLease['renew'], isSpool: boolean): Promise<void> {
     const { downloads } = this.#ports
     using lease = renew()
     const { link } = lease
@@ -67,7 +67,7 @@ export class Receipts {
 export function receiptOf(
   { state, bytesDone: bytes, skipped, filtered, sources }: Download,
   { peer }: SenderLink
-): Receipt {
+): DeliveryReceipt {
   if (state === 'done') {
     const all = skipped === undefined && filtered !== true
     return { bytes, all, outcome: all ? 'saved' : 'partial' }

@@ -2,14 +2,14 @@
  * Finds the device that a send is for. Pure.
  */
 import { distinctNames, peersNamed } from '../../typed/peer-name.ts'
-import { badInput, listed } from '../api/errors.ts'
+import { badInput, formatPathList } from '../api/errors.ts'
 
-export interface Device {
+export interface RecipientDevice {
   peerId: string
   nickname: string | null
 }
 
-export interface Candidate extends Device {
+export interface RecipientCandidate extends RecipientDevice {
   /** Of its invitation; only the founder knows it. */
   label?: string | undefined
   /** Removed or hidden. Its successor often has the same name. */
@@ -17,7 +17,7 @@ export interface Candidate extends Device {
 }
 
 /** Labels count beside nicknames, so a device gets nothing by taking another member's name. @throws NodeError `bad-input` */
-export function recipientNamed(typed: string, devices: readonly Candidate[]): Device {
+export function recipientNamed(typed: string, devices: readonly RecipientCandidate[]): RecipientDevice {
   const aliases = devices.flatMap(device =>
     [device.nickname, device.label].map(name => ({ peerId: device.peerId, nickname: name, device }))
   )
@@ -38,7 +38,7 @@ export function recipientNamed(typed: string, devices: readonly Candidate[]): De
   if (another !== undefined)
     throw badInput(
       'to',
-      `${typed} matches several devices; use one of ${listed(distinctNames(matches))}`,
+      `${typed} matches several devices; use one of ${formatPathList(distinctNames(matches))}`,
       'ambiguous-name'
     )
   return { peerId: found.peerId, nickname: found.nickname ?? found.label ?? null }

@@ -25,7 +25,7 @@ const PROBLEMS = {
   special: 'is neither a file nor a folder'
 }
 
-export interface Selection {
+export interface SendSelection {
   /** `holiday`, or `a.jpg and 2 more`. */
   name: string
   /** Path of the item that is offered; empty for the folder around several arguments. */
@@ -48,7 +48,7 @@ export async function select(
   { paths, secrets = false }: SendRequest,
   { scanner, dataFolders }: SelectionPorts,
   signal: AbortSignal
-): Promise<Selection> {
+): Promise<SendSelection> {
   if (paths.length === 0 || paths.length > MAX_SENT_PATHS)
     throw badInput('paths', `specify 1 to ${MAX_SENT_PATHS} paths, or the folder that contains them`)
   const named = withUniqueNames([...new Set(paths)])
@@ -124,7 +124,7 @@ function refusal(path: string, problem: string, reason?: Reason): NodeError {
 }
 
 /** The second `a.jpg` becomes `a (2).jpg`, unless another argument has that name. */
-function withUniqueNames(paths: readonly string[]): Selection['renamed'] {
+function withUniqueNames(paths: readonly string[]): SendSelection['renamed'] {
   const taken = new Set(paths.map(nameOf))
   const lastNumbers = new Map<string, number>()
   return paths.map(path => {

@@ -9,15 +9,18 @@ import type {
   FoundError,
   Ignored,
   InventoryItem,
-  Remark,
   ScanOptions,
+  ShareNote,
   ShareScanner
 } from '../share/share-ports.ts'
 import type { ChangeSignal } from '../timing/change-signal.ts'
 
 export interface SendScanner extends Pick<ShareScanner, 'inspect' | 'facts'> {
   /** The files and folders at and below a real path, and what is left out. */
-  inventory(root: string, options: ScanOptions): AsyncIterable<InventoryItem | FoundError | Ignored | Remark>
+  inventory(
+    root: string,
+    options: ScanOptions
+  ): AsyncIterable<InventoryItem | FoundError | Ignored | ShareNote>
 }
 
 export interface SendStream {
@@ -36,7 +39,7 @@ export interface SendLinks {
 }
 
 /** Where the sender of an Internet code is found. */
-export interface CodeBoard {
+export interface CodeAnnouncer {
   /** Bootstrap nodes; empty for the public DHT. */
   nodes: string[]
   /** Keeps the topic announced until the node stops. @param onObstacle - why a receiver could not connect; undefined once one can */
@@ -44,7 +47,7 @@ export interface CodeBoard {
 }
 
 /** The receiver's way to the sender of one Internet code, under an identity that it uses for nothing else. */
-export interface CodeMeeting extends AsyncDisposable {
+export interface CodeRendezvous extends AsyncDisposable {
   self: PeerKey
   links: Pick<SendLinks, 'open'>
   /** Notified when a dial has ended. */
@@ -60,21 +63,21 @@ export interface CodeMeeting extends AsyncDisposable {
 }
 
 /** Bytes that are verified as they are read. */
-export type OfferedContent = Pick<Content, 'cid' | 'name' | 'size' | 'read'>
+export type WebSendContent = Pick<Content, 'cid' | 'name' | 'size' | 'read'>
 
 /** A file or folder that goes to a browser. */
-export interface OfferedItem extends Pick<InventoryItem, 'path' | 'mode' | 'modified'> {
+export interface WebSendItem extends Pick<InventoryItem, 'path' | 'mode' | 'modified'> {
   /** Absent for a folder. */
-  content?: OfferedContent
+  content?: WebSendContent
 }
 
 /** What is for a browser that has no p2pnode behind it. */
-export interface WebOffer {
+export interface WebSend {
   /** Who sends. */
   nickname: string
   name: string
   /** Resolves when all is hashed. */
-  items(): Promise<OfferedItem[]>
+  items(): Promise<WebSendItem[]>
   /** Rejects when a file has changed, which also ends the send. */
   checkUnchanged(): Promise<void>
   /** Any request with the right path. */
@@ -87,7 +90,7 @@ export interface WebOffer {
   onSent(address: string): void
 }
 
-export interface WebDoor {
+export interface WebSendServer {
   /** Lets in whoever has the address that it gives, until that is disposed of. */
-  open(offer: WebOffer): Promise<{ url: string } & AsyncDisposable>
+  open(offer: WebSend): Promise<{ url: string } & AsyncDisposable>
 }

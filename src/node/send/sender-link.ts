@@ -4,13 +4,13 @@
  */
 import { backoffMs } from '../../base/backoff.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
-import type { Receipt, SendMessage } from '../../wire/send-message.ts'
+import type { DeliveryReceipt, SendMessage } from '../../wire/send-message.ts'
 import { hasFault, NodeError } from '../api/errors.ts'
 import { ChangeSignal } from '../timing/change-signal.ts'
-import { KEEP_ALIVE, scoped, sleep } from '../timing/timers.ts'
+import { disposableTimer, KEEP_ALIVE, sleep } from '../timing/timers.ts'
 import { FilesChanged, senderStopped } from './errors.ts'
 import type { SendStream } from './send-ports.ts'
-import type { Answer } from './sender-search.ts'
+import type { HandshakeResult } from './sender-search.ts'
 
 /** Pauses between two attempts to reconnect: the first and the longest, ms. */
 const MIN_PAUSE_MS = 250
@@ -21,7 +21,7 @@ type Offer = Extract<SendMessage, { type: 'offer' }>
 export interface SenderLinkPorts {
   clock: Clock
   /** Proves the code to the same peer again. */
-  connect(signal: AbortSignal): Promise<Answer>
+  connect(signal: AbortSignal): Promise<HandshakeResult>
   onError(error: unknown): void
 }
 
@@ -35,7 +35,7 @@ export class SenderLink {
   /** Set from the proof until the stream breaks. */
   #stream: SendStream | undefined
   #offer: Offer | undefined
-  #receipt: Receipt | undefined
+  #receipt: DeliveryReceipt | undefined
   #isAcknowledged = false
   #outages = 0
 
@@ -106,7 +106,7 @@ export class SenderLink {
   }
 
   /** Sent now, and again after each reconnection. */
-  report(receipt: Receipt): void {
+  report(receipt: DeliveryReceipt): void {
     if (this.isComplete) return
     if (receipt.bytes === this.#receipt?.bytes && receipt.outcome === this.#receipt.outcome) return
     this.#receipt = receipt
@@ -187,7 +187,7 @@ export class SenderLink {
   async #connected(patienceMs: number, signal: AbortSignal): Promise<void> {
     const late = new AbortController()
     const message = 'the sender is not responding; retry when it is back online'
-    using _ = scoped(
+    using _ = disposableTimer(
       this.#ports.clock.timers.after(
         patienceMs,
         () => late.abort(new NodeError({ code: 'no-source', message })),

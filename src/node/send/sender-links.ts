@@ -3,9 +3,9 @@
  */
 import type { PeerKey } from '../../base/ports.ts'
 import { CodeError, formatCode, readCode, type SendCode, topicOf } from '../../send/index.ts'
-import { badInput, nodeStops } from '../api/errors.ts'
+import { badInput, stoppingError } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import type { CodeMeeting, SendStream } from './send-ports.ts'
+import type { CodeRendezvous, SendStream } from './send-ports.ts'
 import { SenderLink } from './sender-link.ts'
 import { SenderSearch, type SenderSearchPorts } from './sender-search.ts'
 import { CODE_MS } from './sends.ts'
@@ -17,32 +17,32 @@ const LINGER_MS = 1_000
 
 export interface SenderLinksPorts extends SenderSearchPorts {
   /** For an Internet code. @throws NodeError `unreachable` when the DHT cannot be used */
-  meet(topic: Uint8Array, rendezvous: readonly string[] | undefined): Promise<CodeMeeting>
+  meet(topic: Uint8Array, rendezvous: readonly string[] | undefined): Promise<CodeRendezvous>
 }
 
-export interface LinkOptions {
+export interface SenderLinkOptions {
   timeoutMs?: number | undefined
   /** Bootstrap nodes of the DHT, in place of the setting. */
   rendezvous?: string[] | undefined
 }
 
 /** Keeps a link open until it is disposed. */
-export interface Lease extends Disposable {
+export interface LinkLease extends Disposable {
   link: SenderLink
   /** In its canonical spelling. */
   code: string
   /** Another lease on the same link. */
-  renew(): Lease
+  renew(): LinkLease
 }
 
 interface Entry {
   code: string
   link: SenderLink
   closing: AbortController
-  leases: Set<Lease>
+  leases: Set<LinkLease>
   cancelLinger?: () => void
   /** Held for a user who repeats the command after a restart, perhaps only after the download has finished. */
-  reserved?: Lease
+  reserved?: LinkLease
 }
 
 export class SenderLinks {
@@ -56,12 +56,16 @@ export class SenderLinks {
   }
 
   async stop(): Promise<void> {
-    this.#stopping.abort(nodeStops())
+    this.#stopping.abort(stoppingError())
     await Promise.all(this.#running)
   }
 
   /** @throws NodeError `bad-input` for a misspelled code; `no-source` when nobody sends with it */
-  async open(text: string, { timeoutMs, rendezvous }: LinkOptions, signal: AbortSignal): Promise<Lease> {
+  async open(
+    text: string,
+    { timeoutMs, rendezvous }: SenderLinkOptions,
+    signal: AbortSignal
+  ): Promise<LinkLease> {
     const code = codeOf(text)
     const withinMs = timeoutMs ?? DEFAULT_TIMEOUT_MS
     const known = this.#entries.get(formatCode(code))
@@ -85,9 +89,9 @@ export class SenderLinks {
   async restore(
     text: string,
     peer: PeerKey,
-    { rendezvous }: LinkOptions,
+    { rendezvous }: SenderLinkOptions,
     isReserved: boolean
-  ): Promise<Lease> {
+  ): Promise<LinkLease> {
     let entry = this.#entries.get(text)
     if (entry === undefined) {
       const code = codeOf(text)
@@ -99,13 +103,16 @@ export class SenderLinks {
     return this.#lease(entry)
   }
 
-  async #meet(code: SendCode, rendezvous: readonly string[] | undefined): Promise<CodeMeeting | undefined> {
+  async #meet(
+    code: SendCode,
+    rendezvous: readonly string[] | undefined
+  ): Promise<CodeRendezvous | undefined> {
     const topic = topicOf(code)
     return topic && (await this.#ports.meet(topic, rendezvous))
   }
 
   /** An Internet code is never looked up among this node's peers. */
-  #searchIn(meeting: CodeMeeting | undefined): SenderSearch {
+  #searchIn(meeting: CodeRendezvous | undefined): SenderSearch {
     if (meeting === undefined) return new SenderSearch(this.#ports)
     return new SenderSearch({
       ...this.#ports,
@@ -124,7 +131,7 @@ export class SenderLinks {
     code: SendCode,
     peer: PeerKey,
     stream: SendStream | undefined,
-    meeting: CodeMeeting | undefined
+    meeting: CodeRendezvous | undefined
   ): Entry {
     const { onError } = this.#ports
     const search = this.#searchIn(meeting)
@@ -145,9 +152,9 @@ export class SenderLinks {
     return entry
   }
 
-  #lease(entry: Entry): Lease {
+  #lease(entry: Entry): LinkLease {
     const { link, code, leases } = entry
-    const lease: Lease = {
+    const lease: LinkLease = {
       link,
       code,
       renew: () => this.#lease(entry),

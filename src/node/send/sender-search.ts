@@ -5,7 +5,7 @@
 import { backoffMs } from '../../base/backoff.ts'
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
 import { type Problem, type Reason, withReason } from '../../base/reasons.ts'
-import { Asking, addressCid, type SendCode } from '../../send/index.ts'
+import { addressCid, ExchangeInitiator, type SendCode } from '../../send/index.ts'
 import type { SendRefusal } from '../../wire/send-message.ts'
 import { NodeError } from '../api/errors.ts'
 import type { ChangeSignal } from '../timing/change-signal.ts'
@@ -14,7 +14,7 @@ import type { SendLinks, SendStream } from './send-ports.ts'
 import { expected, type Sends } from './sends.ts'
 
 /** Each peer that claims an address can test one guess at the secret. */
-export const MAX_ANSWERERS = 5
+export const MAX_RESPONDERS = 5
 /** How long one has for each answer, ms. */
 const ANSWER_MS = 5_000
 /** When one has refused, another with the same address may still come: a node that has just begun meets its neighbours, ms. */
@@ -46,7 +46,7 @@ export interface SenderSearchPorts {
 }
 
 /** A stream on which both sides have proved the code, or the reason why there is none. */
-export type Answer = SendStream | SendRefusal | 'unreachable'
+export type HandshakeResult = SendStream | SendRefusal | 'unreachable'
 
 export class SenderSearch {
   readonly #ports: SenderSearchPorts
@@ -77,7 +77,7 @@ export class SenderSearch {
       for (let attempt = 0; remainingMs() > 0; attempt++) {
         const seen = joins.count
         for await (const peer of contacts() === 0 ? [] : this.#claimants(addressCid(code), over)) {
-          if (tried.has(peer) || tried.size >= MAX_ANSWERERS) continue
+          if (tried.has(peer) || tried.size >= MAX_RESPONDERS) continue
           const answer = await this.ask(peer, code, over, tried)
           if (typeof answer !== 'string') return { peer, stream: answer }
           if (answer !== 'unknown' && answer !== 'unreachable') refusal = answer
@@ -98,7 +98,12 @@ export class SenderSearch {
   }
 
   /** @param tried - receives the peer once it has been able to test a guess */
-  async ask(peer: PeerKey, code: SendCode, signal: AbortSignal, tried?: Set<PeerKey>): Promise<Answer> {
+  async ask(
+    peer: PeerKey,
+    code: SendCode,
+    signal: AbortSignal,
+    tried?: Set<PeerKey>
+  ): Promise<HandshakeResult> {
     const { self, sends, links, random, onError } = this.#ports
     if (peer === self) return sends.openOwn(code) ?? 'unknown'
     const patience = { signal, timeoutMs: ANSWER_MS }
@@ -106,7 +111,7 @@ export class SenderSearch {
     let isProved = false
     try {
       stream = await links.open(peer, signal)
-      const asking = new Asking(code.secret, { asker: self, sender: peer }, random)
+      const asking = new ExchangeInitiator(code.secret, { asker: self, sender: peer }, random)
       await stream.write({ type: 'ask', address: addressCid(code), ...asking.ask })
       const answer = await stream.read(patience)
       if (answer?.type === 'refused') return answer.reason

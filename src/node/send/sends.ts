@@ -15,17 +15,17 @@ import {
 } from '../../send/index.ts'
 import { WireError } from '../../wire/errors.ts'
 import type { WireHit } from '../../wire/search-message.ts'
-import { type Receipt, type SendMessage, stoppedBy } from '../../wire/send-message.ts'
+import { type DeliveryReceipt, type SendMessage, stopMessage } from '../../wire/send-message.ts'
 import type { SendEvent, SendRequest } from '../api/api.ts'
-import { badInput, NodeError, nodeStops } from '../api/errors.ts'
+import { badInput, NodeError, stoppingError } from '../api/errors.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { sleep } from '../timing/timers.ts'
 import { FilesChanged } from './errors.ts'
 import { checkRecipient, keepOffering, type OutgoingOfferPorts, withdraw } from './outgoing-offer.ts'
-import { type Candidate, type Device, recipientNamed } from './recipient.ts'
+import { type RecipientCandidate, type RecipientDevice, recipientNamed } from './recipient.ts'
 import { type SelectionPorts, select } from './selection.ts'
-import type { CodeBoard, SendLinks, SendStream, WebDoor, WebOffer } from './send-ports.ts'
-import { Sending } from './sending.ts'
+import type { CodeAnnouncer, SendLinks, SendStream, WebSend, WebSendServer } from './send-ports.ts'
+import { SendSession } from './send-session.ts'
 import { SentFiles, type SentFilesPorts } from './sent-files.ts'
 import { streamPair } from './stream-pair.ts'
 
@@ -42,13 +42,13 @@ const REFRESH_MS = 1_000
 
 export interface SendsPorts extends SelectionPorts, SentFilesPorts, OutgoingOfferPorts {
   /** The other devices of the group. @throws NodeError `bad-input` outside a group */
-  devices(): Candidate[]
+  devices(): RecipientCandidate[]
   nickname: string
   nicknameOf(peer: PeerKey): string | undefined
   links: SendLinks
-  web: WebDoor
+  web: WebSendServer
   /** @throws NodeError `unreachable` that says why the DHT cannot be used */
-  openBoard(nodes: readonly string[] | undefined, signal: AbortSignal): Promise<CodeBoard>
+  openBoard(nodes: readonly string[] | undefined, signal: AbortSignal): Promise<CodeAnnouncer>
   /** Whether only receivers on this node's network can look up a code. */
   isLocalOnly(): boolean
   clock: Clock
@@ -58,7 +58,7 @@ export interface SendsPorts extends SelectionPorts, SentFilesPorts, OutgoingOffe
 export class Sends {
   readonly #ports: SendsPorts
   /** By the cid of their address. */
-  readonly #open = new Map<string, Sending>()
+  readonly #open = new Map<string, SendSession>()
   /** With receivers that have proved a code, or were made an offer. */
   readonly #conversations = new Set<Promise<void>>()
   #stopping = new AbortController()
@@ -74,7 +74,7 @@ export class Sends {
 
   /** Resolves once the receivers have been told how their sends ended. */
   async stop(): Promise<void> {
-    this.#stopping.abort(nodeStops())
+    this.#stopping.abort(stoppingError())
     await Promise.allSettled(this.#conversations)
   }
 
@@ -122,7 +122,7 @@ export class Sends {
     yield { type: 'done', ...sending.view(), errors }
   }
 
-  #recipientOf(request: SendRequest): Device | undefined {
+  #recipientOf(request: SendRequest): RecipientDevice | undefined {
     if (request.to === undefined) return undefined
     const other = (['keep', 'web', 'internet', 'outside'] as const).find(option => request[option])
     if (other !== undefined) throw badInput(other, `sending to a device cannot be combined with --${other}`)
@@ -131,13 +131,17 @@ export class Sends {
     return to
   }
 
-  async #offer(sending: Sending, to: Device, ended: AbortController): Promise<void> {
+  async #offer(sending: SendSession, to: RecipientDevice, ended: AbortController): Promise<void> {
     await keepOffering(sending, to, this.#ports).catch(error => ended.abort(error))
     await withdraw(sending, to, this.#ports)
   }
 
   /** Scans the paths, opens a code until `ended` aborts, and starts hashing. */
-  async #begin(request: SendRequest, to: Device | undefined, ended: AbortController): Promise<Sending> {
+  async #begin(
+    request: SendRequest,
+    to: RecipientDevice | undefined,
+    ended: AbortController
+  ): Promise<SendSession> {
     const { self, clock, random, nicknameOf } = this.#ports
     const { keep = false } = request
     const files = new SentFiles(await select(request, this.#ports, ended.signal), this.#ports, ended)
@@ -150,7 +154,7 @@ export class Sends {
     const code = this.#newCode(request.internet ? 'internet' : 'lan')
     const endsAt = clock.now() + CODE_MS
     const guard = new CodeGuard({ secret: code.secret, self, keep, endsAt, random }, clock.now())
-    const sending = new Sending({
+    const sending = new SendSession({
       code,
       guard,
       files,
@@ -167,7 +171,7 @@ export class Sends {
     return sending
   }
 
-  async *#progress(sending: Sending): AsyncGenerator<SendEvent> {
+  async *#progress(sending: SendSession): AsyncGenerator<SendEvent> {
     for (let reported = ''; !sending.isFinished(); ) {
       const seen = sending.changes.count
       const view = sending.view()
@@ -179,10 +183,10 @@ export class Sends {
     }
   }
 
-  #webOffer(sending: Sending): WebOffer {
+  #webOffer(sending: SendSession): WebSend {
     const { nickname, onError } = this.#ports
     const { files } = sending
-    const report = (address: string, receipt: Receipt): void =>
+    const report = (address: string, receipt: DeliveryReceipt): void =>
       void sending.onReceipt(address, receipt).catch(onError)
     return {
       nickname,
@@ -232,7 +236,7 @@ export class Sends {
     if (await this.#prove(sending, peer, ask, stream)) await this.#serve(sending, peer, stream)
   }
 
-  async #serve(sending: Sending, peer: PeerKey, stream: SendStream): Promise<void> {
+  async #serve(sending: SendSession, peer: PeerKey, stream: SendStream): Promise<void> {
     await this.#track(this.#takeReceipts(sending, peer, stream).finally(() => stream.close()))
   }
 
@@ -242,7 +246,7 @@ export class Sends {
   }
 
   /** Makes the offer, acknowledges each final receipt, and tells the receiver when the send ends. */
-  async #takeReceipts(sending: Sending, peer: PeerKey, stream: SendStream): Promise<void> {
+  async #takeReceipts(sending: SendSession, peer: PeerKey, stream: SendStream): Promise<void> {
     const { ended } = sending
     using _ = sending.onReceiver(peer)
     try {
@@ -255,13 +259,13 @@ export class Sends {
       }
     } catch (error) {
       if (!ended.aborted) throw error
-      await stream.write(stoppedBy(ended.reason instanceof FilesChanged ? ended.reason.paths : []))
+      await stream.write(stopMessage(ended.reason instanceof FilesChanged ? ended.reason.paths : []))
     }
   }
 
   /** Whether the peer has proved that it knows the code. */
   async #prove(
-    { guard, changes }: Sending,
+    { guard, changes }: SendSession,
     peer: PeerKey,
     ask: Extract<SendMessage, { type: 'ask' }>,
     stream: SendStream

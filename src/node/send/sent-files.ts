@@ -16,8 +16,8 @@ import type { FileHasher, HashCache, HashedFile, InventoryItem } from '../share/
 import { forEachLimit } from '../timing/for-each-limit.ts'
 import { runInSlices } from '../timing/run-in-slices.ts'
 import { FilesChanged } from './errors.ts'
-import { emptyFolders, type Selection } from './selection.ts'
-import type { OfferedItem, SendScanner } from './send-ports.ts'
+import { emptyFolders, type SendSelection } from './selection.ts'
+import type { SendScanner, WebSendItem } from './send-ports.ts'
 
 /** Files handed to the hasher at once: enough to fill its batches. */
 const CONCURRENT_HASHES = 256
@@ -39,7 +39,7 @@ export interface SentFilesPorts {
 }
 
 export class SentFiles {
-  readonly selection: Selection
+  readonly selection: SendSelection
   /** Bytes. */
   readonly size: number
   readonly hasPrivate: boolean
@@ -53,7 +53,7 @@ export class SentFiles {
   #rehashing: Promise<void> | undefined
 
   /** @param ended - the files are served until it aborts; a change aborts it with `FilesChanged` */
-  constructor(selection: Selection, ports: SentFilesPorts, ended: AbortController) {
+  constructor(selection: SendSelection, ports: SentFilesPorts, ended: AbortController) {
     this.selection = selection
     this.#ports = ports
     this.#meter = new HashMeter(() => ports.clock.timers.uptime())
@@ -126,10 +126,10 @@ export class SentFiles {
   }
 
   /** The files, and the folders that their paths do not fully describe. Call after `serve`. */
-  offered(): OfferedItem[] {
+  offered(): WebSendItem[] {
     const { items } = this.selection
     const empty = new Set(emptyFolders(items))
-    return items.flatMap((item): OfferedItem | [] => {
+    return items.flatMap((item): WebSendItem | [] => {
       const { path, mode, modified } = item
       if (item.kind === 'folder') return empty.has(path) || isPrivate(item) ? { path, mode, modified } : []
       const { root: cid, file } = this.#hashed.get(item) as HashedFile

@@ -4,7 +4,7 @@
 
 import type { Clock } from '../../base/ports.ts'
 import type { GetEvent } from '../api/api.ts'
-import { KEEP_ALIVE, scoped } from '../timing/timers.ts'
+import { disposableTimer, KEEP_ALIVE } from '../timing/timers.ts'
 
 /** Time without new bytes after which the reason is shown, ms. */
 const STALL_MS = 8_000
@@ -18,7 +18,7 @@ export async function* withWaitingReason(
   let movedAt = clock.timers.uptime()
   for (let next = events.next(); ; ) {
     const silence = Promise.withResolvers<undefined>()
-    using _ = scoped(clock.timers.after(STALL_MS / 4, () => silence.resolve(undefined), KEEP_ALIVE))
+    using _ = disposableTimer(clock.timers.after(STALL_MS / 4, () => silence.resolve(undefined), KEEP_ALIVE))
     const step = await Promise.race([next, silence.promise])
     if (step?.done === true) return
     if (step !== undefined && hasMoved(last, step.value)) movedAt = clock.timers.uptime()

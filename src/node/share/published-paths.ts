@@ -11,13 +11,13 @@ import type { PublishedStore } from './share-ports.ts'
 const MAX_UNSAVED = 5_000
 const COMPARED_AT_ONCE = 1_000
 
-export type WaitReason = WaitingFile['why'] | 'lacking'
+export type UnavailableReason = WaitingFile['why'] | 'lacking'
 
 /** In place of a cid, for a path that is known only from the hash cache. */
 export const UNKNOWN_CONTENT = ''
 
 /** The rows of the share that are not withheld. */
-export interface OfferedRows {
+export interface ServedRows {
   count(): number
   cidAt(path: string): string | undefined
   all(): Iterable<FileRow[]>
@@ -30,7 +30,7 @@ export class PublishedPaths {
   /** Paths without an entry that `settle` has yet to judge, with their last cid. */
   #absent = new Map<string, string>()
   /** By marked path: why, and the absent paths at or below it. */
-  readonly #marks = new Map<string, { why: WaitReason; paths: Map<string, string> }>()
+  readonly #marks = new Map<string, { why: UnavailableReason; paths: Map<string, string> }>()
   readonly #unsaved = new Map<string, string | null>()
   #saveAt = MAX_UNSAVED
   #hasPublished = false
@@ -47,7 +47,7 @@ export class PublishedPaths {
     return this.#hasPublished
   }
 
-  get marks(): ReadonlyMap<string, { why: WaitReason }> {
+  get marks(): ReadonlyMap<string, { why: UnavailableReason }> {
     return this.#marks
   }
 
@@ -57,7 +57,7 @@ export class PublishedPaths {
   }
 
   /** Call it before the first scan. @param recover - finds the paths if none are stored, as after an upgrade or damage */
-  async load(rows: OfferedRows, recover: () => Promise<string[]>): Promise<void> {
+  async load(rows: ServedRows, recover: () => Promise<string[]>): Promise<void> {
     this.#isCompared = false
     this.#hasPublished = Boolean(this.#try(store => store.after(this.#share, '', 1).length))
     if (this.#hasPublished) return
@@ -74,7 +74,7 @@ export class PublishedPaths {
   }
 
   /** Compares the stored paths with the rows. They differ after a crash, and if the index was rebuilt. */
-  async compare(rows: OfferedRows, signal: AbortSignal): Promise<void> {
+  async compare(rows: ServedRows, signal: AbortSignal): Promise<void> {
     this.#isCompared = true
     try {
       let matched = 0
@@ -141,7 +141,7 @@ export class PublishedPaths {
    *
    * @param whyAt - why exactly this path is unavailable, if it is
    */
-  settle(whyAt: (path: string) => WaitReason | undefined): void {
+  settle(whyAt: (path: string) => UnavailableReason | undefined): void {
     for (const [marked, mark] of this.#marks) {
       const why = whyAt(marked)
       if (why !== undefined) mark.why = why
@@ -154,7 +154,7 @@ export class PublishedPaths {
       const marked = [...foldersAbove(path), path].find(each => whyAt(each) !== undefined)
       if (marked === undefined) this.#unsaved.set(path, null)
       else {
-        const mark = this.#marks.get(marked) ?? { why: whyAt(marked) as WaitReason, paths: new Map() }
+        const mark = this.#marks.get(marked) ?? { why: whyAt(marked) as UnavailableReason, paths: new Map() }
         this.#marks.set(marked, mark)
         mark.paths.set(path, cid)
       }
@@ -191,7 +191,7 @@ export class PublishedPaths {
   }
 
   /** @returns their number */
-  async #addAll(rows: OfferedRows): Promise<number> {
+  async #addAll(rows: ServedRows): Promise<number> {
     let count = 0
     for (const some of rows.all()) {
       for (const { path, cid, withheld } of some)

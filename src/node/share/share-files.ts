@@ -5,14 +5,14 @@
 import { problemOf } from '../../base/reasons.ts'
 import type { Share, ShareError } from '../api/api.ts'
 import { stampOf } from '../holdings/stamp.ts'
-import type { FileIndex, FileRow, Recalled, SectionKey } from '../library/ports.ts'
+import type { CachedHash, FileIndex, FileRow, SectionKey } from '../library/ports.ts'
 import { shareError } from './left-out.ts'
-import type { Doubt } from './privacy/ports.ts'
+import type { LedgerGap } from './privacy/ports.ts'
 import { withheldIn } from './privacy/verdicts.ts'
-import { foldersAbove, type PublishedPaths, type WaitReason } from './published-paths.ts'
+import { foldersAbove, type PublishedPaths, type UnavailableReason } from './published-paths.ts'
 import { announcedName } from './share-name.ts'
-import type { FileFacts, FoundError, SavedShare } from './share-ports.ts'
-import { WITHHOLDING } from './share-summary.ts'
+import type { FileMetadata, FoundError, SavedShare } from './share-ports.ts'
+import { WITHHOLDING_REASONS } from './share-summary.ts'
 
 /** Errors that a share lists. Withheld files and other errors can each claim half of them. */
 const MAX_ERRORS = 100
@@ -24,17 +24,17 @@ export interface KnownFile {
   /** See `NewRow`. */
   place?: string | undefined
   since: number | null
-  file: FileFacts
+  file: FileMetadata
   /** Set once it is hashed. */
   cid?: string | undefined
   /** What the index knew about it, perhaps under another name. */
-  earlier?: Recalled | undefined
+  earlier?: CachedHash | undefined
   /** The last scan that found it. */
   merge?: { keepRow(row: Pick<FileRow, 'id'>): void } | undefined
   /** It could not be hashed; the errors say why. */
   failed?: boolean
   /** Its state when it was found again while it was being hashed. */
-  seen?: FileFacts | undefined
+  seen?: FileMetadata | undefined
 }
 
 /** What each stage knows of the share that it works for. */
@@ -53,7 +53,7 @@ export interface ShareState {
 }
 
 type KnownError = ShareError & Pick<FoundError, 'isUnreadable'>
-type Lateness = Extract<WaitReason, 'busy' | 'hashing'>
+type Lateness = Extract<UnavailableReason, 'busy' | 'hashing'>
 
 export class ShareFiles {
   readonly section: SectionKey
@@ -193,7 +193,7 @@ export class ShareFiles {
     this.#count(known, -1)
   }
 
-  onHashed(known: KnownFile, file: FileFacts, cid: string): void {
+  onHashed(known: KnownFile, file: FileMetadata, cid: string): void {
     this.#update(known, { file, cid })
   }
 
@@ -235,7 +235,7 @@ export class ShareFiles {
     if (errors.some(({ message }) => message === error.message)) return
     this.#errors.set(error.path, [...errors, error])
     this.#errorCount++
-    if (WITHHOLDING.has(error.reason)) this.#protected.add(error.path)
+    if (WITHHOLDING_REASONS.has(error.reason)) this.#protected.add(error.path)
     for (const folder of foldersAbove(error.path)) this.#errorFolders.add(folder)
   }
 
@@ -251,7 +251,7 @@ export class ShareFiles {
   }
 
   /** Why exactly this path exists, or may exist, without an entry. For the empty path: a scan has failed as a whole. */
-  whyUnavailable(path: string): WaitReason | undefined {
+  whyUnavailable(path: string): UnavailableReason | undefined {
     const errors = this.#errors.get(path) ?? []
     if (errors.some(({ isUnreadable }) => isUnreadable || path === '')) return 'unreadable'
     if (errors.some(({ reason }) => reason === 'possible-secret') || this.#isWithheld(path)) return 'withheld'
@@ -278,7 +278,7 @@ export class ShareFiles {
   }
 
   /** @param doubt - replaces the verdicts of the rows */
-  view(state: Share['state'], doubt?: Doubt): Share {
+  view(state: Share['state'], doubt?: LedgerGap): Share {
     const { id, path, name, to } = this.#saved
     const isMissing = state === 'paused' && this.#errors.has('')
     const withheld = isMissing ? 0 : (this.#index?.section(id)?.withheld ?? 0)
@@ -310,7 +310,7 @@ export class ShareFiles {
     for (const [path, errors] of this.#errors) if (path !== '' && !this.#protected.has(path)) yield* errors
   }
 
-  *#withheldErrors(withRows: boolean, doubt: Doubt | undefined): Generator<KnownError, undefined> {
+  *#withheldErrors(withRows: boolean, doubt: LedgerGap | undefined): Generator<KnownError, undefined> {
     for (const path of this.#protected) if (path !== '') yield* this.#errors.get(path) ?? []
     for (const { path, withheld } of withRows ? this.withheldAt('') : [])
       if (withheld) yield { path, ...withheldIn(this.#saved.id, doubt ?? withheld) }
@@ -355,6 +355,6 @@ export function isUnderAny(path: string, paths: ReadonlySet<string>): boolean {
   return false
 }
 
-export function isSameState(a: FileFacts, b: FileFacts): boolean {
+export function isSameState(a: FileMetadata, b: FileMetadata): boolean {
   return a.absolute === b.absolute && stampOf(a) === stampOf(b)
 }

@@ -5,18 +5,24 @@
 import { parse } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
 import type { Audience } from '../api/api.ts'
-import type { HoldTerms } from '../holdings/holdings.ts'
-import { entriesSection, shelfOf } from '../library/viewers.ts'
+import type { HoldOptions } from '../holdings/holdings.ts'
+import { collectionOf, entriesSection } from '../library/viewers.ts'
 import { KEEP_ALIVE } from '../timing/timers.ts'
+import type { ActiveShare } from './active-share.ts'
 import type { EntriesPorts } from './entries/share-entries.ts'
-import type { Offer } from './offer.ts'
-import { OfferShelf } from './offer-shelf.ts'
 import { isRootOf } from './privacy/restricted-roots.ts'
 import type { RootPorts } from './scan/share-root.ts'
+import { ShareCollection } from './share-collection.ts'
 import { shareName } from './share-name.ts'
-import { ShareNews } from './share-news.ts'
-import { type Grant, OPEN_NETWORK, type RootFacts, type SavedShare, type SharePorts } from './share-ports.ts'
+import {
+  type AudienceGrant,
+  OPEN_NETWORK,
+  type RootMetadata,
+  type SavedShare,
+  type SharePorts
+} from './share-ports.ts'
 import { containsReal, isInside, pathInside } from './share-refusals.ts'
+import { ShareUpdates } from './share-updates.ts'
 
 /** How often roots are looked at, ms: within it a drive that came back is noticed. */
 const CHECK_MS = 10_000
@@ -26,20 +32,20 @@ const RESCAN_MS = 5 * 60_000
 const PRUNE_MS = 6 * 60 * 60_000
 
 type Kind = SavedShare['kind']
-type Open<Opened = Offer> = (saved: SavedShare) => Opened
+type Open<Opened = ActiveShare> = (saved: SavedShare) => Opened
 
 export class ShareList {
   readonly network: string
-  readonly news: ShareNews
+  readonly news: ShareUpdates
   readonly #ports: SharePorts
   readonly #saved = new Map<string, SavedShare>()
   /** Those that are offered in this run. */
-  readonly #active = new Map<string, { offer: Offer; open: Open; shelf: Disposable }>()
+  readonly #active = new Map<string, { offer: ActiveShare; open: Open; shelf: Disposable }>()
   /** A scan may still report changes of these. Saving them would bring them back. */
   readonly #removed = new WeakSet<SavedShare>()
   /** While an audience is being replaced: the other one. Only those who are in both have access. */
   readonly #otherAudiences = new WeakMap<SavedShare, Audience>()
-  readonly #terms = new WeakMap<SavedShare, HoldTerms>()
+  readonly #terms = new WeakMap<SavedShare, HoldOptions>()
   #prunedAt = Infinity
   #cancelTimer: (() => void) | undefined
 
@@ -47,7 +53,7 @@ export class ShareList {
   constructor(ports: SharePorts, options: { group?: string | undefined }) {
     this.#ports = ports
     this.network = options.group ?? OPEN_NETWORK
-    this.news = new ShareNews(ports.clock, share => ports.emit({ type: 'share:updated', share }))
+    this.news = new ShareUpdates(ports.clock, share => ports.emit({ type: 'share:updated', share }))
     ports.index.onLost(() => {
       for (const offer of this.all()) offer.startOver()
     })
@@ -88,8 +94,8 @@ export class ShareList {
   }
 
   /** Oldest first. */
-  all(kind?: Kind): Offer[] {
-    const offers: Offer[] = []
+  all(kind?: Kind): ActiveShare[] {
+    const offers: ActiveShare[] = []
     for (const saved of this.#saved.values()) {
       const offer = (kind ?? saved.kind) === saved.kind ? this.get(saved.id) : undefined
       if (offer !== undefined) offers.push(offer)
@@ -98,11 +104,11 @@ export class ShareList {
   }
 
   /** Those at or above a real path, oldest first. */
-  around(real: string): Offer[] {
+  around(real: string): ActiveShare[] {
     return this.all().filter(offer => containsReal(offer.real, real))
   }
 
-  get(id: string): Offer | undefined {
+  get(id: string): ActiveShare | undefined {
     return this.#active.get(id)?.offer
   }
 
@@ -132,11 +138,11 @@ export class ShareList {
 
   portsOf(
     saved: SavedShare
-  ): SharePorts & EntriesPorts & RootPorts & { news: ShareNews; isStarted(): boolean } {
+  ): SharePorts & EntriesPorts & RootPorts & { news: ShareUpdates; isStarted(): boolean } {
     const { clock, allows } = this.#ports
     const audiences = (): Audience[] => [saved.to, this.#otherAudiences.get(saved) ?? saved.to]
     const isAllowed = (asker: PeerKey): boolean => audiences().every(to => allows(to, asker))
-    const terms: HoldTerms = {
+    const terms: HoldOptions = {
       get audience() {
         return audiences().every(to => to === 'all') ? 'all' : isAllowed
       },
@@ -157,8 +163,8 @@ export class ShareList {
   }
 
   /** It is listed at once. @throws NodeError `disk`, and the list is as before */
-  async add<Opened extends Offer>(
-    { real, kind }: RootFacts,
+  async add<Opened extends ActiveShare>(
+    { real, kind }: RootMetadata,
     terms: Omit<SavedShare, 'id' | 'path' | 'name'> & { id?: string },
     open: Open<Opened>,
     replaced: readonly SavedShare[] = []
@@ -184,13 +190,13 @@ export class ShareList {
   }
 
   /** Keeps an old copy of the list, or a damaged journal, from bringing an audience back. */
-  async revoke(grant: Grant): Promise<void> {
+  async revoke(grant: AudienceGrant): Promise<void> {
     await this.#ports.store.setRevoked(grant, true).catch(this.#onError)
     await this.compact()
   }
 
   /** @throws NodeError `disk`, and the audience is unchanged */
-  async setAudience(offer: Offer, to: Audience): Promise<void> {
+  async setAudience(offer: ActiveShare, to: Audience): Promise<void> {
     const { saved } = offer
     const { store, library } = this.#ports
     const before = saved.to
@@ -216,7 +222,7 @@ export class ShareList {
   }
 
   /** @throws NodeError `disk`, and the path is unchanged */
-  async move(offer: Offer, root: RootFacts, given: string | undefined): Promise<void> {
+  async move(offer: ActiveShare, root: RootMetadata, given: string | undefined): Promise<void> {
     const { real, kind } = root
     const { saved } = offer
     const before = { path: saved.path, name: saved.name, given: saved.given, historyKey: saved.historyKey }
@@ -259,7 +265,7 @@ export class ShareList {
   }
 
   /** The user has changed its settings. @throws NodeError `disk` */
-  async update(offer: Offer): Promise<void> {
+  async update(offer: ActiveShare): Promise<void> {
     await this.save([offer.saved])
     await this.compact()
     this.#ports.emit({ type: 'share:updated', share: offer.view() })
@@ -283,10 +289,10 @@ export class ShareList {
     await this.#ports.store.compact().catch(this.#onError)
   }
 
-  #track<Opened extends Offer>(saved: SavedShare, open: Open<Opened>): Opened {
+  #track<Opened extends ActiveShare>(saved: SavedShare, open: Open<Opened>): Opened {
     const offer = open(saved)
     this.#saved.set(saved.id, saved)
-    const shelf = this.#ports.library.add(new OfferShelf(offer, this.#terms.get(saved) as HoldTerms))
+    const shelf = this.#ports.library.add(new ShareCollection(offer, this.#terms.get(saved) as HoldOptions))
     this.#active.set(saved.id, { offer, open, shelf })
     return offer
   }
@@ -305,7 +311,7 @@ export class ShareList {
   }
 
   /** Nothing of it is served from the call on. */
-  async #withdraw(offer: Offer): Promise<void> {
+  async #withdraw(offer: ActiveShare): Promise<void> {
     Object.assign(this.#terms.get(offer.saved) ?? {}, { isOver: true })
     this.#active.get(offer.saved.id)?.shelf[Symbol.dispose]()
     await offer.close()
@@ -317,7 +323,7 @@ export class ShareList {
   async #tidyUp(): Promise<void> {
     const { index, library, onScanned } = this.#ports
     for (const { id } of index.sections()) {
-      const [share] = shelfOf(id)
+      const [share] = collectionOf(id)
       if (!this.#saved.has(share) && !library.has(share)) await index.drop(id)
     }
     await Promise.all(this.all().map(offer => offer.idle()))

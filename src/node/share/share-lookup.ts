@@ -6,12 +6,12 @@ import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
 import type { Entry } from '../../wire/entry.ts'
 import type { FolderId } from '../../wire/follow-message.ts'
 import { NodeError } from '../api/errors.ts'
-import type { Offer } from './offer.ts'
+import type { ActiveShare } from './active-share.ts'
 import { WITHHELD } from './privacy/verdicts.ts'
 import type { ShareScanner } from './share-ports.ts'
 import { containsReal, isInside, pathInside } from './share-refusals.ts'
 
-export interface Located extends Pick<Entry, 'cid' | 'name' | 'size'> {
+export interface LocatedEntry extends Pick<Entry, 'cid' | 'name' | 'size'> {
   /** Of a folder: how many published paths are missing from `cid` without being deleted. */
   unavailable?: number | undefined
   /** Of a folder that can be followed. */
@@ -21,9 +21,9 @@ export interface Located extends Pick<Entry, 'cid' | 'name' | 'size'> {
 /** The share that lies at a path. */
 export async function shareAt(
   path: string,
-  shares: readonly Offer[],
+  shares: readonly ActiveShare[],
   scanner: Pick<ShareScanner, 'inspect'>
-): Promise<Offer | undefined> {
+): Promise<ActiveShare | undefined> {
   if (!isAbsolute(path)) return undefined
   const real = await realPath(path, scanner)
   // Also when it leads elsewhere by now: who ends the share of a link means what he once shared by it.
@@ -37,11 +37,11 @@ export async function shareAt(
 /** Says what is at `target` instead of a share. */
 export async function noShareAt(
   target: string,
-  shares: readonly Offer[],
+  shares: readonly ActiveShare[],
   scanner: Pick<ShareScanner, 'inspect'>
 ): Promise<NodeError> {
   const own = shares.filter(({ saved }) => saved.kind === 'share')
-  const [around] = isAbsolute(target) ? await sharesAround(target, own, scanner) : []
+  const [around] = isAbsolute(target) ? await sharesContaining(target, own, scanner) : []
   const folder = around?.share.saved.path
   const message =
     folder === undefined
@@ -57,10 +57,10 @@ export async function noShareAt(
  */
 export async function entryAt(
   path: string,
-  shares: readonly Offer[],
+  shares: readonly ActiveShare[],
   scanner: Pick<ShareScanner, 'inspect'>
-): Promise<Located> {
-  const around = await sharesAround(path, shares, scanner)
+): Promise<LocatedEntry> {
+  const around = await sharesContaining(path, shares, scanner)
   const [first] = around
   if (first === undefined)
     throw new NodeError({
@@ -91,16 +91,16 @@ export async function entryAt(
   )
 }
 
-export function withheldFrom(path: string, { saved }: Offer): string {
+export function withheldFrom(path: string, { saved }: ActiveShare): string {
   return `${path} is left out of the share ${saved.path} because ${WITHHELD.private.message}`
 }
 
 /** Shares that a path lies in, each with the path inside it. A tree of downloads counts only where it offers something. */
-export async function sharesAround(
+export async function sharesContaining(
   path: string,
-  shares: readonly Offer[],
+  shares: readonly ActiveShare[],
   scanner: Pick<ShareScanner, 'inspect'>
-): Promise<{ share: Offer; inside: string }[]> {
+): Promise<{ share: ActiveShare; inside: string }[]> {
   const real = await realPath(path, scanner)
   const places = real === undefined ? givenPlaces(path, shares) : [real]
   return places.flatMap(place =>
@@ -127,7 +127,7 @@ async function realPath(path: string, scanner: Pick<ShareScanner, 'inspect'>): P
 }
 
 /** Where a path was, as far as it begins with one by which something was shared. */
-function givenPlaces(path: string, shares: readonly Offer[]): string[] {
+function givenPlaces(path: string, shares: readonly ActiveShare[]): string[] {
   const text = resolve(path)
   return shares.flatMap(({ real, saved }) =>
     [saved.path, saved.given].flatMap(root =>

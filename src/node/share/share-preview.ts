@@ -5,7 +5,7 @@
 import { basename } from 'node:path'
 import { withReason } from '../../base/reasons.ts'
 import type { SharePreview } from '../api/api.ts'
-import { isWithheld, type Verdict, WITHHELD } from './privacy/verdicts.ts'
+import { isWithheld, type PrivacyVerdict, WITHHELD } from './privacy/verdicts.ts'
 import type { FoundFile, ScanOptions, ShareScanner } from './share-ports.ts'
 
 /** @param real - path of it, without symlinks */
@@ -13,7 +13,7 @@ export async function* previewOf(
   real: string,
   scanner: Pick<ShareScanner, 'preview'>,
   options: ScanOptions,
-  judge: (found: FoundFile) => Verdict
+  judge: (found: FoundFile) => PrivacyVerdict
 ): AsyncGenerator<SharePreview> {
   const sum = { files: 0, bytes: 0, ignored: 0, refused: 0 }
   for await (const seen of scanner.preview(real, options)) {

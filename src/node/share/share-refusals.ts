@@ -3,11 +3,11 @@
  */
 
 import { isAbsolute, relative, sep } from 'node:path'
-import { quotable } from '../../base/quotable.ts'
 import type { Reason } from '../../base/reasons.ts'
+import { shellSafeName } from '../../base/shell-safe-name.ts'
 import type { Audience } from '../api/api.ts'
 import { badInput, type NodeError } from '../api/errors.ts'
-import type { RootFacts, SavedShare, ShareScanner } from './share-ports.ts'
+import type { RootMetadata, SavedShare, ShareScanner } from './share-ports.ts'
 
 /**
  * What lies at a path, if it may be shared as far as other shares let it.
@@ -16,11 +16,11 @@ import type { RootFacts, SavedShare, ShareScanner } from './share-ports.ts'
  * @param dataFolder - nothing in there may be shared
  * @throws NodeError `bad-input` with field `path`
  */
-export async function shareable(
+export async function inspectShareable(
   path: string,
   scanner: Pick<ShareScanner, 'inspect'>,
   dataFolder: string
-): Promise<RootFacts> {
+): Promise<RootMetadata> {
   if (!isAbsolute(path)) throw refusal(`${path} is not an absolute path`, 'relative-path')
   const root = await scanner.inspect(path)
   if (root === 'missing') throw refusal(`${path} does not exist`, 'path-missing')
@@ -36,7 +36,7 @@ export async function shareable(
 
 /**
  * @param real - of `path`
- * @throws as `shareable`
+ * @throws as `inspectShareable`
  */
 export function refuseOverlap(
   path: string,
@@ -51,7 +51,7 @@ export function refuseOverlap(
       // The share may leave this path out.
       const subject = other.real === real ? path : `${path} is inside ${saved.path}, which`
       const who = audienceName(saved.to, nicknameOf)
-      const advice = `To change that, run: p2pnode share "${quotable(saved.path, 'PATH')}" --to WHO`
+      const advice = `To change that, run: p2pnode share "${shellSafeName(saved.path, 'PATH')}" --to WHO`
       if (to === undefined && saved.to !== 'all')
         throw refusal(`${subject} is already shared with ${who} only. ${advice}`, 'already-shared')
       const isSame = to === undefined || String(to) === String(saved.to)

@@ -25,7 +25,7 @@ export function sumsOf(
   }
 }
 
-export const WITHHOLDING: ReadonlySet<Reason | undefined> = new Set([
+export const WITHHOLDING_REASONS: ReadonlySet<Reason | undefined> = new Set([
   'received-privately',
   'possible-secret',
   'restricted-folder'
@@ -34,7 +34,7 @@ export const WITHHOLDING: ReadonlySet<Reason | undefined> = new Set([
 /** One warning for each share that withholds files to protect them. */
 export function withheldOf(shares: readonly Share[]): Problem[] {
   return shares.flatMap(({ path, errors, moreErrors }) => {
-    const [first, ...others] = errors.filter(({ reason }) => WITHHOLDING.has(reason))
+    const [first, ...others] = errors.filter(({ reason }) => WITHHOLDING_REASONS.has(reason))
     if (first === undefined) return []
     const more =
       others.length === 0 ? 'is' : `and ${moreErrors > 0 ? 'at least ' : ''}${others.length} more are`
@@ -49,7 +49,7 @@ export function withheldOf(shares: readonly Share[]): Problem[] {
  * What is wrong with shares as a whole; errors of single files are told with the share. A disk is often wrong for a
  * thousand downloads at once: they are one line.
  */
-export function troublesOf(shares: readonly Share[]): Problem[] {
+export function problemsOf(shares: readonly Share[]): Problem[] {
   const troubles = shares.flatMap(({ path, errors, warning, reason }) => {
     const own = errors.filter(error => error.path === '')
     return [...own, ...(warning === null ? [] : [{ message: warning, reason }])].map(each => ({

@@ -14,18 +14,18 @@ import type { Share, WaitingFile } from '../api/api.ts'
 import { conflict } from '../api/errors.ts'
 import type { Destinations } from '../destinations.ts'
 import type { FileIndex } from '../library/ports.ts'
+import type { ActiveShare, FinishedDownload } from './active-share.ts'
 import { type EntriesPorts, ShareEntries } from './entries/share-entries.ts'
 import { type HashingPorts, ShareHashing } from './hashing/share-hashing.ts'
-import type { Arrival, Offer } from './offer.ts'
-import type { HashedAs } from './privacy/private-files.ts'
+import type { FileWithCid } from './privacy/private-files.ts'
 import { isRootOf } from './privacy/restricted-roots.ts'
-import { CONFIRM_WITH_DISK, isWithheld, RECEIVED_PRIVATELY, type Verdict } from './privacy/verdicts.ts'
-import { foldersAbove, type OfferedRows, PublishedPaths, type WaitReason } from './published-paths.ts'
+import { CONFIRM_WITH_DISK, isWithheld, type PrivacyVerdict, RECEIVED_PRIVATELY } from './privacy/verdicts.ts'
+import { foldersAbove, PublishedPaths, type ServedRows, type UnavailableReason } from './published-paths.ts'
 import { type ScanPorts, ShareScan } from './scan/share-scan.ts'
 import { isSameState, type KnownFile, ShareFiles } from './share-files.ts'
-import type { ShareNews } from './share-news.ts'
-import type { FileFacts, PublishedStore, RootFacts, SavedShare } from './share-ports.ts'
+import type { FileMetadata, PublishedStore, RootMetadata, SavedShare } from './share-ports.ts'
 import { pathInside } from './share-refusals.ts'
+import type { ShareUpdates } from './share-updates.ts'
 import type { TagPorts } from './tags/ports.ts'
 import { ShareTags } from './tags/share-tags.ts'
 
@@ -39,7 +39,7 @@ export interface ShareSyncPorts extends ScanPorts, HashingPorts, EntriesPorts {
   clock: Clock
   index: FileIndex
   scanner: ScanPorts['scanner']
-  news: ShareNews
+  news: ShareUpdates
   destinations: Destinations
   /** The published paths, if their record is lost. */
   lastShared(): Promise<string[]>
@@ -48,7 +48,7 @@ export interface ShareSyncPorts extends ScanPorts, HashingPorts, EntriesPorts {
   published: PublishedStore
 }
 
-export class ShareSync implements Offer {
+export class ShareSync implements ActiveShare {
   readonly saved: SavedShare
   /** What of it is announced. */
   readonly entries: ShareEntries
@@ -59,7 +59,7 @@ export class ShareSync implements Offer {
   readonly #files: ShareFiles
   readonly #hashing: ShareHashing
   readonly #scan: ShareScan
-  readonly #offered: OfferedRows
+  readonly #offered: ServedRows
   #comparing: Promise<void> | undefined
   #kept: Share['kept']
   #recoveryRemark: string | undefined
@@ -81,7 +81,7 @@ export class ShareSync implements Offer {
       onChange: () => this.#onChange(),
       // Followers wait for this report.
       onAnnounced: () => ports.news.flush(),
-      judge: (path: string, file: FileFacts, cid: string) => this.judge(path, file, cid),
+      judge: (path: string, file: FileMetadata, cid: string) => this.judge(path, file, cid),
       terms: () => this.#terms()
     }
     this.entries = new ShareEntries(share, ports)
@@ -144,7 +144,7 @@ export class ShareSync implements Offer {
     if (this.#ports.isStarted()) this.#scan.distrust(inside)
   }
 
-  async receive(arrival: Arrival): Promise<void> {
+  async receive(arrival: FinishedDownload): Promise<void> {
     const { real, placed, withdrawn, isUpdate, nodes } = arrival
     await this.entries.fetched.add(pathInside(this.real, real).normalize(), arrival)
     const paths = [...placed, ...withdrawn]
@@ -154,7 +154,7 @@ export class ShareSync implements Offer {
   }
 
   /** Asks the ledger about a file at a path inside. */
-  judge(path: string, file: FileFacts, cid: string, since?: number | null): Verdict {
+  judge(path: string, file: FileMetadata, cid: string, since?: number | null): PrivacyVerdict {
     const { saved, published } = this
     const { ledger, destinations } = this.#ports
     const groupFolder = saved.called ?? destinations.groupFolderName(dirname(saved.path))
@@ -172,7 +172,7 @@ export class ShareSync implements Offer {
     })
   }
 
-  #onHashed(known: KnownFile, file: FileFacts, cid: string, digests?: Uint8Array): void {
+  #onHashed(known: KnownFile, file: FileMetadata, cid: string, digests?: Uint8Array): void {
     const since = isSameState(known.file, file) ? known.since : undefined
     const verdict = this.judge(known.path, file, cid, since)
     this.entries.add(known, file, cid, { digests, withheld: isWithheld(verdict) ? verdict : undefined })
@@ -206,7 +206,7 @@ export class ShareSync implements Offer {
   async release(inside: string): Promise<void> {
     // A row lacks the inode number of a file on a disk that renumbers them.
     const rows = [...this.#files.withheldAt(inside)]
-    const files: HashedAs[] = []
+    const files: FileWithCid[] = []
     for (const { cid, file: stored } of rows) {
       const file = stored?.isRenumbered ? await this.#ports.scanner.facts(stored.absolute) : stored
       if (file !== undefined && stored !== undefined && isSameState(file, stored)) files.push({ file, cid })
@@ -356,7 +356,7 @@ export class ShareSync implements Offer {
   }
 
   /** Whether a folder is another directory than the share's, and has none of its published paths. */
-  async isUnrelatedTo(root: RootFacts): Promise<boolean> {
+  async isUnrelatedTo(root: RootMetadata): Promise<boolean> {
     if (root.kind !== 'folder' || isRootOf(this.saved, root)) return false
     const has = async (path: string): Promise<boolean> =>
       (await this.#ports.scanner.inspect(join(root.real, path))) !== 'missing'
@@ -438,7 +438,7 @@ export class ShareSync implements Offer {
     return isEmpty && this.#scan.root.hasHeldFiles && this.#ports.ledger.doubtIn(this.saved) !== 'damaged'
   }
 
-  #whyUnavailable(path: string): WaitReason | undefined {
+  #whyUnavailable(path: string): UnavailableReason | undefined {
     if (this.isDiskMissing(path)) return 'disk-missing'
     if (this.#scan.lacking.has(path) && !this.entries.hasFolder(path)) return 'lacking'
     const files = this.#files

@@ -3,9 +3,9 @@
  */
 
 import type { PeerKey } from '../../base/ports.ts'
-import type { FolderId, NamedFolder } from '../../wire/follow-message.ts'
+import type { FolderByName, FolderId } from '../../wire/follow-message.ts'
 import type { Share } from '../api/api.ts'
-import type { Located } from './share-lookup.ts'
+import type { LocatedEntry } from './share-lookup.ts'
 import { announcedName } from './share-name.ts'
 import type { SharePorts } from './share-ports.ts'
 import type { ShareSync } from './share-sync.ts'
@@ -31,7 +31,7 @@ export class SharedFolders {
   }
 
   /** The folder that a peer means by a cid and a name. Its link may be older than the folder's content. */
-  findFolder(peer: PeerKey, wanted: NamedFolder): ReturnType<typeof findFolder> {
+  findFolder(peer: PeerKey, wanted: FolderByName): ReturnType<typeof findFolder> {
     const allowed = this.#shares().filter(sync => this.#ports.allows(sync.saved.to, peer))
     return allowed.length === 0
       ? 'unknown'
@@ -39,7 +39,7 @@ export class SharedFolders {
   }
 
   /** The only shared folder that has a cid now. */
-  locateFolder(cid: string): Pick<Located, 'folder' | 'unavailable'> {
+  locateFolder(cid: string): Pick<LocatedEntry, 'folder' | 'unavailable'> {
     const [folder, another] = foldersWith(cid, this.#shares())
     if (folder === undefined || another !== undefined) return {}
     return {
@@ -90,7 +90,7 @@ function foldersWith(cid: string, shares: readonly ShareSync[]): FolderId[] {
  * @param linked - the folders to which this node has made a link with the cid
  */
 function findFolder(
-  { cid, name, listed }: NamedFolder,
+  { cid, name, listed }: FolderByName,
   shares: readonly ShareSync[],
   linked: readonly FolderId[]
 ): FolderId | 'unknown' | 'ambiguous' | 'unavailable' {

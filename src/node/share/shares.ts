@@ -4,40 +4,40 @@
 
 import { basename, dirname, isAbsolute, join, resolve, sep } from 'node:path'
 import { abortable } from '../../base/abort.ts'
-import { quotable } from '../../base/quotable.ts'
 import type { Problem } from '../../base/reasons.ts'
 import { reasonOf } from '../../base/reasons.ts'
+import { shellSafeName } from '../../base/shell-safe-name.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { Audience, Share, SharePreview } from '../api/api.ts'
 import { conflict, NodeError } from '../api/errors.ts'
-import type { Copy } from '../placed/placed-index.ts'
+import type { LocalCopy } from '../placed/placed-index.ts'
 import { TaskLanes } from '../timing/task-lanes.ts'
+import type { ActiveShare } from './active-share.ts'
 import { HashQueue } from './hashing/hash-queue.ts'
-import type { Offer } from './offer.ts'
-import type { Doubt } from './privacy/ports.ts'
+import type { LedgerGap } from './privacy/ports.ts'
 import type { PrivateLedger } from './privacy/private-ledger.ts'
 import { restrictionFor, wasFoundIn } from './privacy/restricted-roots.ts'
-import { RECEIVED_PRIVATELY, type Verdict, withheldIn } from './privacy/verdicts.ts'
+import { type PrivacyVerdict, RECEIVED_PRIVATELY, withheldIn } from './privacy/verdicts.ts'
 import { ShareFiles } from './share-files.ts'
 import type { ShareList } from './share-list.ts'
 import {
   entryAt,
   futureRealPath,
-  type Located,
+  type LocatedEntry,
   noShareAt,
   shareAt,
-  sharesAround,
+  sharesContaining,
   withheldFrom
 } from './share-lookup.ts'
 import type { FoundFile, SavedShare, SharePorts } from './share-ports.ts'
 import { previewOf } from './share-preview.ts'
 import {
   containsReal,
+  inspectShareable,
   overlapsReal,
   pathInside,
   refusal,
-  refuseOverlap,
-  shareable
+  refuseOverlap
 } from './share-refusals.ts'
 import { DOWNLOADS_UNSHARED, MOVED_INTO_SHARE } from './share-summary.ts'
 import { ShareSync } from './share-sync.ts'
@@ -144,7 +144,7 @@ export class Shares {
   }
 
   /** Whether the directory of a missing share is withheld by another share. */
-  #isInsideOther(offer: Offer): boolean {
+  #isInsideOther(offer: ActiveShare): boolean {
     const withholds = (outer: ShareSync): boolean =>
       wasFoundIn(outer.saved, offer.saved) &&
       outer.view().errors.some(({ reason }) => reason === 'restricted-folder')
@@ -193,7 +193,7 @@ export class Shares {
    * @param path - absolute
    * @throws NodeError `not-found` when it is in no share, `conflict` when it is not hashed yet
    */
-  async locate(path: string): Promise<Located> {
+  async locate(path: string): Promise<LocatedEntry> {
     return await entryAt(path, this.#list.all(), this.#ports.scanner)
   }
 
@@ -202,7 +202,7 @@ export class Shares {
     path: string,
     { signal }: { signal: AbortSignal }
   ): Promise<Pick<Entry, 'cid' | 'name' | 'size'>> {
-    const around = await sharesAround(path, this.#list.all(), this.#ports.scanner)
+    const around = await sharesContaining(path, this.#list.all(), this.#ports.scanner)
     for (const { share, inside } of around) share.changed(inside === '' ? undefined : [inside])
     const shares = around.map(({ share }) => share)
     await abortable(Promise.all(shares.map(share => share.idle(true))), signal)
@@ -219,7 +219,7 @@ export class Shares {
     path: string,
     { signal, secrets, withPrivate }: { signal: AbortSignal } & Pick<ShareOptions, 'secrets' | 'withPrivate'>
   ): AsyncGenerator<SharePreview> {
-    const root = await shareable(path, this.#ports.scanner, this.#options.dataFolder)
+    const root = await inspectShareable(path, this.#ports.scanner, this.#options.dataFolder)
     const others = this.#own().filter(
       ({ real }) => real !== root.real && !(withPrivate && containsReal(real, root.real))
     )
@@ -227,7 +227,7 @@ export class Shares {
     const shared = this.#own().find(({ real }) => real === root.real)
     const leaveOutSecrets = !(secrets ?? (shared !== undefined && shared.saved.secrets === undefined))
     const terms = { id: '', ...this.#inheritedDoubt() }
-    const judge = ({ path, file }: FoundFile): Verdict => {
+    const judge = ({ path, file }: FoundFile): PrivacyVerdict => {
       if (path === '' || withPrivate === true) return 'own'
       const cid = this.#ports.index.recall(file)?.cid ?? ''
       return (
@@ -318,7 +318,7 @@ export class Shares {
     return confirmed
   }
 
-  #doubtIn(sync: ShareSync): Doubt | undefined {
+  #doubtIn(sync: ShareSync): LedgerGap | undefined {
     const ledger = this.#ledger
     const mayLackRecords =
       ledger.isUnrecorded(sync.real) || (ledger.isUnconfirmed && sync.mayAwaitConfirmation)
@@ -364,7 +364,7 @@ export class Shares {
     const isAway = (await scanner.inspect(path)) === 'missing'
     const known = isAway ? await shareAt(path, this.#own(), scanner) : undefined
     if (known !== undefined) refuseOverlap(path, known.real, [known], options.to, this.#ports.nicknameOf)
-    const root = await shareable(path, scanner, this.#options.dataFolder)
+    const root = await inspectShareable(path, scanner, this.#options.dataFolder)
     if (options.includeReceived === true && root.kind !== 'folder')
       throw refusal(
         `${path} is a file; received files can be included only when you share a folder`,
@@ -472,7 +472,7 @@ export class Shares {
       (isAbsolute(target) ? await futureRealPath(target, this.#ports.scanner) : '')
     const branch = await this.#unshareDownloads(real)
     const arriving = await this.#unshareArriving(real, (a, b) => a === b)
-    let sync: Offer
+    let sync: ActiveShare
     try {
       sync = await this.#find(target)
     } catch (error) {
@@ -483,7 +483,7 @@ export class Shares {
     const share = sync.view()
     await this.#list.remove(sync.saved)
     await this.#list.revoke(sync.saved)
-    const isEnded = ({ share: link }: Copy): boolean =>
+    const isEnded = ({ share: link }: LocalCopy): boolean =>
       link !== undefined && containsReal(sync.real, link.real) && !this.hasId(link.id)
     if (!share.reshared && this.#ports.placed.copies().some(isEnded))
       share.remarks = [...share.remarks, DOWNLOADS_UNSHARED]
@@ -523,7 +523,7 @@ export class Shares {
     const groupFolder = destinations.groupFolderName(old) ?? destinations.groupFolderName(dirname(old))
     if (groupFolder !== undefined)
       throw conflict(
-        `${old} belongs to a group folder; move the whole group folder, then run: p2pnode group folder join "${quotable(groupFolder, 'NAME')}" -o DIRECTORY`,
+        `${old} belongs to a group folder; move the whole group folder, then run: p2pnode group folder join "${shellSafeName(groupFolder, 'NAME')}" -o DIRECTORY`,
         'group-folder-place'
       )
     const share = await this.setPath((await this.#find(target)).saved.id, path, ifRelated)
@@ -533,7 +533,7 @@ export class Shares {
   /** As `move`, also for the subfolder of a group folder. */
   setPath(id: string, path: string, ifRelated = false): Promise<Share> {
     return this.#changes.run(id, async () => {
-      const root = await shareable(path, this.#ports.scanner, this.#options.dataFolder)
+      const root = await inspectShareable(path, this.#ports.scanner, this.#options.dataFolder)
       const sync = await this.#find(id)
       if (!(sync instanceof ShareSync))
         throw refusal(`${sync.real} is a download; to share it from its new path, run: p2pnode share PATH`)
@@ -646,7 +646,7 @@ export class Shares {
     return ended
   }
 
-  async #find(target: string): Promise<Offer> {
+  async #find(target: string): Promise<ActiveShare> {
     const shares = this.#list.all()
     const share = this.#list.get(target) ?? (await shareAt(target, shares, this.#ports.scanner))
     if (share !== undefined) return share

@@ -4,7 +4,7 @@
  */
 import { hash } from 'node:crypto'
 import { join } from 'node:path'
-import { type Copy, type PlacedIndex, placeOf, UNKNOWN_SHARE } from '../placed/placed-index.ts'
+import { type LocalCopy, type PlacedIndex, savedPathOf, UNKNOWN_SHARE } from '../placed/placed-index.ts'
 import { containsReal } from './share-refusals.ts'
 
 /** Durable after `placed.sync`. @param inside - a file or subfolder of the copy @returns whether anything was still shared there */
@@ -13,7 +13,7 @@ export function unsharePart(id: string, inside: string, placed: PlacedIndex): bo
   if (!copy?.isFolder) return false
   // The index ignores case.
   const rows = [...placed.at(id, inside), ...placed.below(id, inside)].filter(row =>
-    `${placeOf(row)}/`.normalize().startsWith(`${inside}/`.normalize())
+    `${savedPathOf(row)}/`.normalize().startsWith(`${inside}/`.normalize())
   )
   const isShared = rows.some(({ written, origin }) => !written || origin === 'public' || origin === 'changed')
   if (!isShared) return false
@@ -25,7 +25,7 @@ export function unsharePart(id: string, inside: string, placed: PlacedIndex): bo
   return true
 }
 
-export function hasUnsharedPart(copy: Copy | undefined, placed: PlacedIndex): boolean {
+export function hasUnsharedPart(copy: LocalCopy | undefined, placed: PlacedIndex): boolean {
   if (!copy?.isFolder) return false
   return placed
     .copies({ share: UNKNOWN_SHARE })

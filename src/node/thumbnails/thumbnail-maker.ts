@@ -1,5 +1,5 @@
 /**
- * Makes thumbnails of this node's files. The caller's `View` decides which files exist, so the cache needs no access rules.
+ * Makes thumbnails of this node's files. The caller's `RequesterView` decides which files exist, so the cache needs no access rules.
  */
 import { type Child, coversOf, folderKind, hasThumbnail } from '../../base/covers.ts'
 import { isAudio } from '../../base/hit-folders.ts'
@@ -11,7 +11,7 @@ import type { ThumbnailQueue } from './thumbnail-queue.ts'
 const MAX_COVERS = 4
 
 /** What one requester may see. */
-export interface View {
+export interface RequesterView {
   requester: string
   /** `id` is what `open` takes. An absent folder has no children. */
   childrenOf(path: string): Promise<Array<Child & { id: string | null | undefined }>>
@@ -35,7 +35,7 @@ export class ThumbnailMaker {
 
   /** Undefined if this node has no decoder. */
   async make(
-    view: View,
+    view: RequesterView,
     subject: { id: string } | { folder: string },
     size: ThumbnailSize,
     signal: AbortSignal
@@ -47,8 +47,13 @@ export class ThumbnailMaker {
     return made.jpeg !== undefined || this.#ports.decoder.isAvailable ? made : undefined
   }
 
-  async #ofFolder(view: View, path: string, size: ThumbnailSize, signal: AbortSignal): Promise<Thumbnail> {
-    const childrenOf: View['childrenOf'] = folder =>
+  async #ofFolder(
+    view: RequesterView,
+    path: string,
+    size: ThumbnailSize,
+    signal: AbortSignal
+  ): Promise<Thumbnail> {
+    const childrenOf: RequesterView['childrenOf'] = folder =>
       this.#ports.queue.run(view.requester, () => view.childrenOf(folder), signal)
     const children = await childrenOf(path)
     const kind = folderKind(path, children)
@@ -62,7 +67,7 @@ export class ThumbnailMaker {
   }
 
   async #ofFile(
-    view: View,
+    view: RequesterView,
     id: string,
     size: ThumbnailSize,
     signal: AbortSignal

@@ -20,7 +20,7 @@ import { checkedLink, checkedTarget, isCid } from '../targets.ts'
 import { sleep } from '../timing/timers.ts'
 import type { Uploads } from '../upload/uploads.ts'
 import type { PictureFile } from './ports.ts'
-import type { ThumbnailMaker, View } from './thumbnail-maker.ts'
+import type { RequesterView, ThumbnailMaker } from './thumbnail-maker.ts'
 
 /** Open requests of one peer, and of all peers. This node's users may have as many again. */
 const MAX_OPEN_OF_PEER = 4
@@ -92,7 +92,7 @@ export class Thumbnails {
     this.#answering.add(open)
     try {
       const { cid, folder = '', size, publicOnly } = request
-      const view: View = {
+      const view: RequesterView = {
         requester: peer,
         childrenOf: async path =>
           childrenIn(path, library.list(publicOnly ? 'public' : { peer }, { path, depth: 'children' })),
@@ -138,7 +138,7 @@ export class Thumbnails {
   }
 
   /** The folders of this node, of a download or of a kept list, with those of their files that are here. */
-  #localView(place: string, { signal, publicOnly }: AskOptions): View {
+  #localView(place: string, { signal, publicOnly }: AskOptions): RequesterView {
     const { self, listings, peerFolders, downloaded, holdings } = this.#ports
     return {
       requester: self,
@@ -203,7 +203,7 @@ function idOf(target: string): string {
 }
 
 /** The list of all shares is no folder. */
-function childrenIn(path: string, { items }: FolderPage): Awaited<ReturnType<View['childrenOf']>> {
+function childrenIn(path: string, { items }: FolderPage): Awaited<ReturnType<RequesterView['childrenOf']>> {
   const depth = path.split('/').length + 1
   return items.flatMap(item =>
     path !== '' && item.path.split('/').length === depth ? { ...item, id: item.cid } : []

@@ -7,7 +7,7 @@ import type { Clock, TimerOptions } from '../../base/ports.ts'
 export const KEEP_ALIVE: TimerOptions = { keepAlive: true }
 
 /** Lets `using` cancel a timer. */
-export function scoped(cancel: () => void): Disposable {
+export function disposableTimer(cancel: () => void): Disposable {
   return { [Symbol.dispose]: cancel }
 }
 

@@ -8,7 +8,7 @@ import type { KnownSource } from '../../wire/file-message.ts'
 import { MAX_SOURCES } from '../../wire/limits.ts'
 import type { Uploads } from './uploads.ts'
 
-export interface SourceFacts {
+export interface SourceInfo {
   self: PeerKey
   /** Who announces what. */
   store: Pick<EntryStore, 'byCid'>
@@ -24,7 +24,7 @@ export interface SourceFacts {
 export async function knownSources(
   root: string,
   asker: PeerKey,
-  { self, store, uploads, downloads, own, contacts }: SourceFacts
+  { self, store, uploads, downloads, own, contacts }: SourceInfo
 ): Promise<KnownSource[]> {
   // Downloaders of restricted content do not serve it, and must not learn of one another.
   const held = (await own.find(root, asker)) ?? (await downloads.find(root, asker))

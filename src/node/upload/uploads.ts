@@ -6,7 +6,7 @@ import { PeerRates } from '../../base/peer-buckets.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { setMostRecent } from '../../base/set-most-recent.ts'
 import { TokenBucket } from '../../base/token-bucket.ts'
-import { CrowdBacklog, FirstCopies, RateMeter, type SlotAnswer, UploadSlots } from '../../swarm/index.ts'
+import { CrowdBacklog, FirstCopies, RateMeter, type SlotDecision, UploadSlots } from '../../swarm/index.ts'
 import { BLOCK_BYTES } from '../../wire/limits.ts'
 import type { Upload } from '../api/api.ts'
 
@@ -73,10 +73,10 @@ interface PeerLimits {
 }
 
 /** `end` must be called once the blocks are sent, or will not be. */
-export type UploadTurn =
+export type UploadPermit =
   | { kind: 'go'; end(isSent: boolean): void }
   | { kind: 'taken' }
-  | Extract<SlotAnswer, { kind: 'busy' }>
+  | Extract<SlotDecision, { kind: 'busy' }>
 
 export class Uploads {
   #options: UploadOptions
@@ -128,7 +128,7 @@ export class Uploads {
   }
 
   /** May the peer be sent blocks of `file`? */
-  ask(peer: PeerKey, { root, name }: UploadedFile): SlotAnswer {
+  ask(peer: PeerKey, { root, name }: UploadedFile): SlotDecision {
     const answer = this.#slots.ask(peer, this.#clock.steadyNow())
     if (answer.kind === 'go') this.#waiting.delete(peer)
     else this.#waiting.set(peer, { root, name })
@@ -136,7 +136,7 @@ export class Uploads {
   }
 
   /** Admits a request that begins with `block`. @param isInCrowd - the peer has other sources */
-  begin(peer: PeerKey, file: UploadedFile, block: number, isInCrowd: boolean): UploadTurn {
+  begin(peer: PeerKey, file: UploadedFile, block: number, isInCrowd: boolean): UploadPermit {
     const now = this.#clock.steadyNow()
     const takesTurns = isInCrowd && (file.size ?? 0) > BLOCK_BYTES
     if (takesTurns && !this.#backlog.admits(peer, file.root, now)) return { kind: 'busy', position: 1 }

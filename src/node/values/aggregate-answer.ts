@@ -1,9 +1,9 @@
 /**
  * Checks what somebody asks the network, and puts what came back into the words of the API.
  */
-import { OPERATIONS, type Outcome, resultOf } from '../../aggregate/index.ts'
+import { AGGREGATE_FUNCTIONS, type AggregateOutcome, resultOf } from '../../aggregate/index.ts'
 import { type Decimal, formatDecimal } from '../../base/decimal.ts'
-import type { Figure } from '../../wire/aggregate-message.ts'
+import type { ValueSummary } from '../../wire/aggregate-message.ts'
 import { MAX_QUESTION_MS } from '../../wire/limits.ts'
 import type { AggregateAnswer, AggregateOperation, AggregateRequest } from '../api/api.ts'
 import { badInput } from '../api/errors.ts'
@@ -20,8 +20,8 @@ export interface CheckedAggregate {
 }
 
 /** What the network said about one name. */
-export interface Answered {
-  outcome: Outcome
+export interface NameOutcome {
+  outcome: AggregateOutcome
   /** Place of the name in the question. */
   index: number
   /** When it was all there, ms. */
@@ -33,8 +33,8 @@ export interface Answered {
 /** @throws NodeError `bad-input` that names the field, the value and one that would do */
 export function checkAggregate(request: AggregateRequest): CheckedAggregate {
   const { op, audit = false, timeoutMs = DEFAULT_QUESTION_MS } = request
-  if (!OPERATIONS.includes(op)) {
-    throw badInput('op', `op must be one of ${OPERATIONS.join(', ')}; got "${op}"`)
+  if (!AGGREGATE_FUNCTIONS.includes(op)) {
+    throw badInput('op', `op must be one of ${AGGREGATE_FUNCTIONS.join(', ')}; got "${op}"`)
   }
   const name = checkName(request.name ?? DEFAULT_VALUE_NAME)
   if (op === 'count' && (name === 'files' || name === 'bytes')) {
@@ -50,11 +50,15 @@ export function checkAggregate(request: AggregateRequest): CheckedAggregate {
   return { op, name, audit, timeoutMs }
 }
 
-export function aggregateAnswer(asked: CheckedAggregate, answered: Answered, now: number): AggregateAnswer {
+export function aggregateAnswer(
+  asked: CheckedAggregate,
+  answered: NameOutcome,
+  now: number
+): AggregateAnswer {
   const { op, name } = asked
   const { outcome, index, at, elapsedMs } = answered
   const { failed, moreFailed } = outcome
-  const { value, exact } = resultOf(op, outcome.figures[index] as Figure)
+  const { value, exact } = resultOf(op, outcome.figures[index] as ValueSummary)
   const answer: AggregateAnswer = {
     op,
     name,
@@ -72,7 +76,7 @@ export function aggregateAnswer(asked: CheckedAggregate, answered: Answered, now
   if (asked.audit) {
     answer.contributions = outcome.contributions
       .map(({ peer, figures }) => {
-        const figure = figures[index] as Figure
+        const figure = figures[index] as ValueSummary
         return { peerId: peer, values: figure.values, value: text(resultOf(op, figure).value) }
       })
       .sort((a, b) => (a.peerId < b.peerId ? -1 : 1))

@@ -2,7 +2,7 @@
  * Questions of this node to the whole network, and answers to those of others: drives the engine with real time.
  */
 
-import { type AggregateDrop, type EchoAction, EchoEngine, figureOf } from '../../aggregate/index.ts'
+import { type AggregateDrop, type EchoAction, EchoEngine, summarize } from '../../aggregate/index.ts'
 import { abortable } from '../../base/abort.ts'
 import { Counters } from '../../base/counters.ts'
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
@@ -11,14 +11,19 @@ import {
   type AggregateMessage,
   bytesToSign,
   type Contribution,
-  type Figure
+  type ValueSummary
 } from '../../wire/aggregate-message.ts'
 import { MAX_QUESTION_NAMES } from '../../wire/limits.ts'
 import type { AggregateAnswer, AggregateRequest } from '../api/api.ts'
 import { conflict, type NodeError } from '../api/errors.ts'
 import { KEEP_ALIVE } from '../timing/timers.ts'
-import { type Answered, aggregateAnswer, type CheckedAggregate, checkAggregate } from './aggregate-answer.ts'
-import type { AggregateLinks, Neighbours, StatementSeal } from './ports.ts'
+import {
+  aggregateAnswer,
+  type CheckedAggregate,
+  checkAggregate,
+  type NameOutcome
+} from './aggregate-answer.ts'
+import type { AggregateLinks, AggregateNeighbours, StatementSeal } from './ports.ts'
 
 /** Questions of ours at the same time. */
 export const MAX_RUNNING_QUESTIONS = 64
@@ -31,12 +36,12 @@ const TICK_MS = 25
 
 export interface AggregatesOptions {
   self: PeerKey
-  neighbours: Neighbours
+  neighbours: AggregateNeighbours
   /** Undefined: this node takes no part. */
   links: AggregateLinks | undefined
   seal: StatementSeal
   /** What this node holds under a name; facts about itself included. */
-  figure(name: string): Figure
+  figure(name: string): ValueSummary
   clock: Clock
   random: Random
 }
@@ -47,7 +52,7 @@ interface Running {
   readonly askedAt: number
   /** How often this node's values had changed by then. */
   readonly changes: number
-  readonly names: Map<string, PromiseWithResolvers<Answered>>
+  readonly names: Map<string, PromiseWithResolvers<NameOutcome>>
 }
 
 export class Aggregates {
@@ -58,7 +63,7 @@ export class Aggregates {
   readonly #running = new Map<string, Running>()
   /** Questions that go out when all who ask at the same moment have done so. */
   #gathering: Running[] = []
-  readonly #remembered = new Map<string, Answered>()
+  readonly #remembered = new Map<string, NameOutcome>()
   #changes = 0
   #rttMs: (peer: PeerKey) => number | null = () => null
   #stopTicking: (() => void) | undefined
@@ -138,7 +143,7 @@ export class Aggregates {
     return aggregateAnswer(asked, answered, this.#now())
   }
 
-  #recall(name: string): Answered | undefined {
+  #recall(name: string): NameOutcome | undefined {
     const answered = this.#remembered.get(name)
     if (answered === undefined) return undefined
     const age = this.#now() - answered.at
@@ -151,7 +156,7 @@ export class Aggregates {
   }
 
   /** Joins a question that is out already, or one that is about to go. */
-  #ask({ name, timeoutMs }: CheckedAggregate): Promise<Answered> {
+  #ask({ name, timeoutMs }: CheckedAggregate): Promise<NameOutcome> {
     const all = [...this.#running.values(), ...this.#gathering]
     const same = all.find(
       running =>
@@ -159,7 +164,7 @@ export class Aggregates {
     )
     const known = same?.names.get(name)
     if (known !== undefined) return known.promise
-    const waiting = Promise.withResolvers<Answered>()
+    const waiting = Promise.withResolvers<NameOutcome>()
     // Everybody who waits for it may be gone when it fails.
     waiting.promise.catch(() => undefined)
     this.#gather(timeoutMs).names.set(name, waiting)
@@ -269,13 +274,16 @@ export class Aggregates {
 }
 
 /** What every node has by itself, as one value under a name of its own; undefined for all other names. */
-export function factFigure(name: string, totals: () => { files: number; bytes: number }): Figure | undefined {
+export function builtInSummary(
+  name: string,
+  totals: () => { files: number; bytes: number }
+): ValueSummary | undefined {
   if (name === 'nodes') return whole(1)
   if (name === 'files') return whole(totals().files)
   if (name === 'bytes') return whole(totals().bytes)
   return undefined
 }
 
-function whole(number: number): Figure {
-  return figureOf([{ unscaled: BigInt(number), scale: 0 }])
+function whole(number: number): ValueSummary {
+  return summarize([{ unscaled: BigInt(number), scale: 0 }])
 }

@@ -1,15 +1,15 @@
 /**
  * What values and their sums need from the disk and the network.
  */
-import type { StrikeReason } from '../../aggregate/index.ts'
+import type { AggregateStrike } from '../../aggregate/index.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import type { NeighbourView } from '../../search/index.ts'
 import type { AggregateMessage } from '../../wire/aggregate-message.ts'
 
 /** Whom this node asks, and who asks it. */
-export interface Neighbours {
+export interface AggregateNeighbours {
   neighbours(): NeighbourView[]
-  strike(peer: PeerKey, reason: StrikeReason): void
+  strike(peer: PeerKey, reason: AggregateStrike): void
   onJoin(handler: (peer: PeerKey) => void): void
   onLeave(handler: (peer: PeerKey) => void): void
 }

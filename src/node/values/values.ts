@@ -2,7 +2,7 @@
  * The numbers that this node holds, each under a name, across restarts.
  */
 
-import { figureOf } from '../../aggregate/index.ts'
+import { summarize } from '../../aggregate/index.ts'
 import {
   compareDecimals,
   type Decimal,
@@ -12,7 +12,7 @@ import {
   parseDecimal
 } from '../../base/decimal.ts'
 import type { StoredList } from '../../base/ports.ts'
-import type { Figure } from '../../wire/aggregate-message.ts'
+import type { ValueSummary } from '../../wire/aggregate-message.ts'
 import { MAX_NODE_VALUES, MAX_VALUE_NAME_BYTES } from '../../wire/limits.ts'
 import type { NamedValue } from '../api/api.ts'
 import { badInput, notFound } from '../api/errors.ts'
@@ -20,7 +20,7 @@ import { badInput, notFound } from '../api/errors.ts'
 /** The name of values that are given none. */
 export const DEFAULT_VALUE_NAME = 'value'
 /** Names of what every node has by itself. */
-export const FACT_NAMES = ['nodes', 'files', 'bytes'] as const
+export const BUILT_IN_NAMES = ['nodes', 'files', 'bytes'] as const
 
 export interface ValuesOptions {
   store: StoredList<NamedValue>
@@ -37,7 +37,7 @@ export class Values {
   readonly #options: ValuesOptions
   #held: readonly Held[] = []
   /** Figures that were asked for since the values changed last. */
-  readonly #figures = new Map<string, Figure>()
+  readonly #figures = new Map<string, ValueSummary>()
   #last: Promise<unknown> = Promise.resolve()
 
   constructor(options: ValuesOptions) {
@@ -96,10 +96,10 @@ export class Values {
   }
 
   /** What is known of the values under a name. */
-  figure(name: string): Figure {
+  figure(name: string): ValueSummary {
     const known = this.#figures.get(name)
     if (known !== undefined) return known
-    const figure = figureOf(this.#held.filter(held => held.name === name).map(({ value }) => value))
+    const figure = summarize(this.#held.filter(held => held.name === name).map(({ value }) => value))
     // Only names that are in use, so that questions for others fill nothing.
     if (figure.values > 0) this.#figures.set(name, figure)
     return figure
@@ -135,7 +135,7 @@ export function checkName(name: string): string {
 
 function checkOwnName(name: string | undefined): string {
   const checked = checkName(name ?? DEFAULT_VALUE_NAME)
-  if (!FACT_NAMES.some(fact => fact === checked)) return checked
+  if (!BUILT_IN_NAMES.some(fact => fact === checked)) return checked
   const message = `${checked} is reserved for a built-in value; choose another name, such as: my-${checked}`
   throw badInput('name', message)
 }

@@ -11,13 +11,13 @@ import {
   MAX_LOOKUP_REQUESTS,
   MAX_RATED_PEERS,
   type PublishCommand,
-  type PublishFacts,
+  type PublishConditions,
   SENT_STORE_RATE,
   type WordKey
 } from '../../search/word-index/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { type Asking, IndexRun, type RunOptions } from './index-run.ts'
+import { type IndexQuery, IndexRun, type IndexRunOptions } from './index-run.ts'
 import type { IndexLinks } from './ports.ts'
 
 /** For one holder to take records, ms; it may have to be dialled. */
@@ -37,7 +37,7 @@ export interface IndexPublishingOptions {
   clock: Clock
   /** A walk toward a key, without its `asking` and what follows from it. */
   walkOptions(key: WordKey): ConstructorParameters<typeof IndexWalk<PeerKey, WordKey>>[0]
-  runOptions(): Omit<RunOptions, 'asking' | 'onDone' | 'text'>
+  runOptions(): Omit<IndexRunOptions, 'asking' | 'onDone' | 'text'>
   signal(): AbortSignal
   /** A server that somebody names is worth asking. */
   isUsable(peer: PeerKey): boolean
@@ -70,7 +70,7 @@ export class IndexPublishing {
   }
 
   /** Sends what waited for its holder, and says again what is due unless too much of it waits. Call it once a second. */
-  publish(facts: PublishFacts): void {
+  publish(facts: PublishConditions): void {
     this.#goOn()
     if (this.#waiting.length >= MAX_WAITING || this.#walks.size >= MAX_WALKS) return
     this.#perform(this.#options.publisher.tick(this.#now(), facts))
@@ -194,7 +194,7 @@ export class IndexPublishing {
   }
 }
 
-function asAsking(walk: IndexWalk<PeerKey, WordKey>, key: WordKey): Asking {
+function asAsking(walk: IndexWalk<PeerKey, WordKey>, key: WordKey): IndexQuery {
   return {
     get isDone() {
       return walk.isDone

@@ -4,12 +4,12 @@
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import {
   COLD_TIMEOUT_MS,
-  type LookupAnswer,
-  type LookupAsk,
+  type LookupRequest,
+  type LookupResponse,
   type ServerTable,
   type WordKey
 } from '../../search/word-index/index.ts'
-import type { Contact, IndexHit, IndexMessage } from '../../wire/index-message.ts'
+import type { AddressedPeer, IndexHit, IndexMessage } from '../../wire/index-message.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { IndexLinks } from './ports.ts'
 
@@ -19,16 +19,16 @@ const REQUEST_TIMEOUT_MS = 5_000
 const MAX_INTRODUCED = 64
 
 /** What is driven: an RemoteLookup, or an IndexWalk with its key. */
-export interface Asking {
+export interface IndexQuery {
   readonly isDone: boolean
-  next(now: number): LookupAsk<PeerKey, WordKey>[]
-  onAnswer(peer: PeerKey, key: WordKey, answer: LookupAnswer<PeerKey>): void
+  next(now: number): LookupRequest<PeerKey, WordKey>[]
+  onAnswer(peer: PeerKey, key: WordKey, answer: LookupResponse<PeerKey>): void
   onFailed(peer: PeerKey, key: WordKey): void
 }
 
-export interface RunOptions {
+export interface IndexRunOptions {
   clock: Clock
-  asking: Asking
+  asking: IndexQuery
   /** Text of the query; empty: only servers are looked for. */
   text: string
   self: PeerKey
@@ -45,10 +45,10 @@ export interface RunOptions {
 }
 
 export class IndexRun {
-  readonly #options: RunOptions
+  readonly #options: IndexRunOptions
   #hasEnded = false
 
-  constructor(options: RunOptions) {
+  constructor(options: IndexRunOptions) {
     this.#options = options
   }
 
@@ -86,7 +86,7 @@ export class IndexRun {
   }
 
   /** An address that cannot be kept is no reason to lose the hits. */
-  async #introduce(providers: readonly Contact[], from: PeerKey): Promise<void> {
+  async #introduce(providers: readonly AddressedPeer[], from: PeerKey): Promise<void> {
     const { self, links } = this.#options
     const others = providers.filter(({ peer }) => peer !== self).slice(0, MAX_INTRODUCED)
     await Promise.allSettled(others.map(each => links.introduce(each, from)))

@@ -3,7 +3,7 @@
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { type EntryStore, type ParsedQuery, parseQuery } from '../../catalog/index.ts'
-import { askedText, type LookupHandlers, type SearchIndex } from '../../search/index.ts'
+import { type LookupHandlers, type SearchIndex, wireQueryText } from '../../search/index.ts'
 import {
   isIndexWord,
   lookupKeys,
@@ -17,7 +17,7 @@ import {
 import type { IndexHit } from '../../wire/index-message.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import type { IndexPublishingOptions } from './index-publishing.ts'
-import { IndexRun, type RunOptions } from './index-run.ts'
+import { IndexRun, type IndexRunOptions } from './index-run.ts'
 
 /** Time of one server for an answer outside of a lookup, ms. */
 const ASK_MS = 5_000
@@ -30,7 +30,7 @@ export interface IndexSearchOptions extends Pick<IndexPublishingOptions, 'links'
   nearest(key: WordKey): PeerKey[]
   /** Records of others that this node keeps under a key. */
   held(key: WordKey, query: ParsedQuery): IndexHit[]
-  runOptions(signal: AbortSignal): Omit<RunOptions, 'asking' | 'onDone' | 'text'>
+  runOptions(signal: AbortSignal): Omit<IndexRunOptions, 'asking' | 'onDone' | 'text'>
 }
 
 export class IndexSearch implements SearchIndex {
@@ -103,7 +103,7 @@ export class IndexSearch implements SearchIndex {
     if (this.#lastAsked?.query !== query) {
       const { store, clock } = this.#options
       const frequency = wordFrequency(store, clock)
-      this.#lastAsked = { query, words: lookupWords(query, frequency), text: askedText(query, frequency) }
+      this.#lastAsked = { query, words: lookupWords(query, frequency), text: wireQueryText(query, frequency) }
     }
     return this.#lastAsked
   }

@@ -2,7 +2,7 @@
  * What the word index and the records of providers need from the network.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import type { Contact, IndexMessage } from '../../wire/index-message.ts'
+import type { AddressedPeer, IndexMessage } from '../../wire/index-message.ts'
 
 export interface IndexReply {
   message: IndexMessage
@@ -33,13 +33,13 @@ export interface IndexLinks {
   /** What is the same for peers that one owner of addresses can have many of; undefined: on a LAN, or not known. */
   groupOf(peer: PeerKey): string | undefined
   /** Where a peer can be reached, as far as `asker` may be told. */
-  contactOf(peer: PeerKey, asker: PeerKey): Contact
+  contactOf(peer: PeerKey, asker: PeerKey): AddressedPeer
   /** Where this node can be reached, as far as `asker` may be told. */
   ownAddresses(asker: PeerKey): string[]
   /** `from` named a server, or itself, and addresses; who is not on our LAN cannot name any there. */
-  remember(contact: Contact, from: PeerKey): void
+  remember(contact: AddressedPeer, from: PeerKey): void
   /** `from` named a provider: whoever wants a file of it finds it by these addresses. */
-  introduce(contact: Contact, from: PeerKey): Promise<void>
+  introduce(contact: AddressedPeer, from: PeerKey): Promise<void>
   /** Peers of earlier runs that were servers. */
   remembered(): Promise<PeerKey[]>
   /** A connected peer said whether it is a server: each time that it connects, and when that changes. */

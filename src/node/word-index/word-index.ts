@@ -4,9 +4,8 @@
  */
 
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
-import { type EntryStore, matchingOffers, parseQuery } from '../../catalog/index.ts'
+import { type EntryStore, matchingEntries, parseQuery } from '../../catalog/index.ts'
 import {
-  askTimeoutMs,
   HOLDERS_PER_KEY,
   IndexPublisher,
   type IndexWalk,
@@ -17,6 +16,7 @@ import {
   MAX_WALK_CANDIDATES,
   PROVIDER_RECORD_PEERS,
   refreshMs,
+  requestTimeoutMs,
   ServerTable,
   SessionMedian,
   type WordKey,
@@ -25,11 +25,11 @@ import {
 } from '../../search/word-index/index.ts'
 import type { Entry } from '../../wire/entry.ts'
 import { partBytes } from '../../wire/index-message.ts'
-import { AnswerCpuBudget } from '../peers/answer-cpu-budget.ts'
+import { ResponseCpuBudget } from '../peers/response-cpu-budget.ts'
 import { timeLimit } from '../timing/time-limit.ts'
-import { IndexAnswers } from './index-answers.ts'
 import { IndexPublishing } from './index-publishing.ts'
-import type { RunOptions } from './index-run.ts'
+import { IndexResponder } from './index-responder.ts'
+import type { IndexRunOptions } from './index-run.ts'
 import { IndexSearch } from './index-search.ts'
 import type { IndexLinks } from './ports.ts'
 
@@ -69,7 +69,7 @@ export interface WordIndexOptions {
   /** Known peers below which a network needs no index; for networks of few nodes that shall have one. */
   smallNetwork?: number | undefined
   /** For all answers of this node; its own when there is none. */
-  answerBudget?: AnswerCpuBudget | undefined
+  answerBudget?: ResponseCpuBudget | undefined
   clock: Clock
   random: Random
 }
@@ -80,7 +80,7 @@ export class WordIndex {
   readonly #options: WordIndexOptions
   readonly #space: XorSpace
   readonly #table: ServerTable<PeerKey, WordKey>
-  readonly #answers: IndexAnswers
+  readonly #answers: IndexResponder
   readonly #publisher: IndexPublisher<PeerKey, WordKey, Entry>
   readonly #publishing: IndexPublishing
   readonly #sessions = new SessionMedian()
@@ -102,14 +102,14 @@ export class WordIndex {
     this.#options = options
     this.#space = space
     this.#table = new ServerTable({ self, space, sharedBits: peer => space.sharedBits(peer) })
-    this.#answers = new IndexAnswers({
+    this.#answers = new IndexResponder({
       self,
       nickname,
       space,
       table: this.#table,
       links,
       clock,
-      answerBudget: options.answerBudget ?? new AnswerCpuBudget(clock.now()),
+      answerBudget: options.answerBudget ?? new ResponseCpuBudget(clock.now()),
       onFlood: peer => options.onFlood?.(peer),
       isPublished: () => this.isNeeded,
       ownEntries: (query, limit) => options.store.search(query, { limit, provider: self })
@@ -263,7 +263,7 @@ export class WordIndex {
   /** The newest entries: what a provider may have in the index. */
   #readEntries(): void {
     const { self, store } = this.#options
-    const { offers } = matchingOffers(store, parseQuery('size:>=0', this.#now()), {
+    const { offers } = matchingEntries(store, parseQuery('size:>=0', this.#now()), {
       limit: MAX_PUBLISHED_ITEMS,
       provider: self
     })
@@ -292,12 +292,12 @@ export class WordIndex {
       closest: HOLDERS_PER_KEY,
       extra: 0,
       maxRequests: MAX_WALK_CANDIDATES,
-      timeoutMs: peer => askTimeoutMs({ isWarm: links.isConnected(peer), rttMs: links.rttMs(peer) }),
+      timeoutMs: peer => requestTimeoutMs({ isWarm: links.isConnected(peer), rttMs: links.rttMs(peer) }),
       groupOf: peer => links.groupOf(peer)
     }
   }
 
-  #runOptions(signal: AbortSignal): Omit<RunOptions, 'asking' | 'onDone' | 'text'> {
+  #runOptions(signal: AbortSignal): Omit<IndexRunOptions, 'asking' | 'onDone' | 'text'> {
     const { self, links, isBlocked } = this.#options
     return {
       self,

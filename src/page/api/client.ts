@@ -6,7 +6,14 @@ import { computed, signal } from '@preact/signals'
 import { EventParser } from '../../base/event-parser.ts'
 import { operationUrl, splitOperation, type UrlParts } from '../../base/operation-url.ts'
 import { asReason, type Reason } from '../../base/reasons.ts'
-import type { Arguments, EventOf, Input, OperationName, Output, With } from '../../node/api/operations.ts'
+import type {
+  Arguments,
+  EventOf,
+  OperationInput,
+  OperationName,
+  OperationOutput,
+  OperationsWith
+} from '../../node/api/operations.ts'
 import { tryLock } from './tabs.ts'
 
 /** The folder of the document: the root, or the sub-path of a proxy. */
@@ -59,7 +66,7 @@ interface Options {
   onOpen?: () => void
 }
 
-type Call<Name extends OperationName> = Input<Name> & Options
+type Call<Name extends OperationName> = OperationInput<Name> & Options
 type AnyCall = UrlParts & Options & { body?: unknown }
 
 /** A name in the storage, locks and channels of the origin, which several nodes behind one proxy may share. */
@@ -89,27 +96,27 @@ export async function openSession(): Promise<void> {
 
 /** @throws ApiError when the node does not know them */
 export async function logIn(proof: { code: string } | { user: string; password: string }): Promise<void> {
-  const given = await ask('POST /login', { body: proof })
+  const given = await callApi('POST /login', { body: proof })
   localStorage.setItem(TOKEN_KEY, given.token)
   localStorage.setItem(ROLE_KEY, given.role)
   role.value = given.role
 }
 
 /** @throws ApiError as the node says, or with the code `offline` */
-export async function ask<Name extends With<'output'>>(
+export async function callApi<Name extends OperationsWith<'output'>>(
   name: Name,
   ...[call]: Arguments<Call<Name>>
-): Promise<Output<Name>> {
+): Promise<OperationOutput<Name>> {
   return await (await send(name, call)).json()
 }
 
-/** Bytes of an answer, for what is shown as text. @throws as `ask` */
+/** Bytes of an answer, for what is shown as text. @throws as `callApi` */
 export async function read(call: Call<'GET /content/:cid'>): Promise<ArrayBuffer> {
   return await (await send('GET /content/:cid', call)).arrayBuffer()
 }
 
-/** @throws as `ask`, also in the middle */
-export async function* stream<Name extends With<'events'>>(
+/** @throws as `callApi`, also in the middle */
+export async function* stream<Name extends OperationsWith<'events'>>(
   name: Name,
   ...[given]: Arguments<Call<Name>>
 ): AsyncGenerator<{ id?: number; data: EventOf<Name> }> {
@@ -169,11 +176,11 @@ export function authorization(): string {
 
 /** An address that a picture or a player can load. Loading it neither keeps nor shares the file. */
 export async function ticket(target: string, signal?: AbortSignal): Promise<string> {
-  const { path } = await ask('POST /tickets', { body: { target }, signal })
+  const { path } = await callApi('POST /tickets', { body: { target }, signal })
   return resolve(`${path}&preview=true`)
 }
 
-/** Checks that the URL of a ticket can be loaded. @throws as `ask` */
+/** Checks that the URL of a ticket can be loaded. @throws as `callApi` */
 export async function checkTicket(url: string): Promise<void> {
   const signal = AbortSignal.timeout(SILENCE_MS)
   const { ok, status } = await fetch(url, {
@@ -185,10 +192,10 @@ export async function checkTicket(url: string): Promise<void> {
   if (!ok) throw status === 404 ? new ApiError('not-found', '') : refusal(status, '')
 }
 
-/** @throws as `ask`; the session is then still valid, and this browser keeps it */
+/** @throws as `callApi`; the session is then still valid, and this browser keeps it */
 export async function logout(): Promise<void> {
   try {
-    await ask('POST /logout')
+    await callApi('POST /logout')
   } catch (error) {
     if (!(error instanceof ApiError && error.code === 'not-authorised')) throw error
   }
@@ -196,7 +203,7 @@ export async function logout(): Promise<void> {
   session.value = 'closed'
 }
 
-/** For a response that is neither JSON nor a file. @throws as `ask` */
+/** For a response that is neither JSON nor a file. @throws as `callApi` */
 export async function send(
   name: OperationName,
   { body, signal, headers, ...parts }: AnyCall = {}

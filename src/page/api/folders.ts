@@ -4,7 +4,7 @@
 import { computed, effect, type Signal, signal } from '@preact/signals'
 import type { Arrival, Follow, OfferList } from '../../node/api/api.ts'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
-import { ask, isAdmin } from './client.ts'
+import { callApi, isAdmin } from './client.ts'
 import { arrivalChanges, folderChanges, follows, sendChanges, shownName, status } from './live.ts'
 import { newestSetter } from './newest.ts'
 
@@ -48,16 +48,16 @@ export const decisions = computed(
 
 export async function refreshFolders(): Promise<void> {
   const set = newestSetter()
-  set(groupFolders, status.peek()?.group ? (await ask('GET /group/folders')).folders : [])
+  set(groupFolders, status.peek()?.group ? (await callApi('GET /group/folders')).folders : [])
 }
 
 async function refreshArrivals(): Promise<void> {
   const set = newestSetter()
-  set(arrivals, (await ask('GET /arrivals')).arrivals)
+  set(arrivals, (await callApi('GET /arrivals')).arrivals)
 }
 
 async function refreshOffers(): Promise<void> {
-  offerList.value = await ask('GET /offers')
+  offerList.value = await callApi('GET /offers')
 }
 
 function readAfter(changes: Signal<number>, read: () => Promise<void>): void {

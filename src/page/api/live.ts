@@ -16,7 +16,7 @@ import type {
   Status,
   Upload
 } from '../../node/api/api.ts'
-import { ApiError, ask, isAdmin, keyFor, session, stream } from './client.ts'
+import { ApiError, callApi, isAdmin, keyFor, session, stream } from './client.ts'
 import { namesOfDownload } from './download-names.ts'
 import { newestSetter } from './newest.ts'
 import { tryLock, untilRetry } from './tabs.ts'
@@ -35,12 +35,12 @@ const CLAIM_MS = 100
 /** Names that are remembered for when their peers go offline. */
 const MAX_NAMES = 2_000
 
-export const link = signal<'connecting' | 'there' | 'gone'>('connecting')
+export const connectionState = signal<'connecting' | 'there' | 'gone'>('connecting')
 /** This page has asked the node to stop, and has not reconnected since. */
 export const wasStopped = signal(false)
 export const status = signal<Status | undefined>(undefined)
 export const peers = signal<readonly Peer[]>([])
-export type Device = GroupMember['devices'][number]
+export type MemberDevice = GroupMember['devices'][number]
 const members = signal<readonly GroupMember[]>([])
 /** The other devices of the group, whether connected or not, except the hidden ones. */
 export const devices = computed(() =>
@@ -78,14 +78,15 @@ export const arrivalChanges = signal(0)
 /** Dispatches an event named by a PeerId when the files of that peer have changed. */
 export const catalogChanges = new EventTarget()
 /** What a saved search has found while this page was open. */
-export const found = signal<readonly Extract<NodeEvent, { type: 'want:matched' }>[]>([])
+export const wantMatches = signal<readonly Extract<NodeEvent, { type: 'want:matched' }>[]>([])
 
 const MOVING = new Set(['queued', 'finding', 'downloading', 'verifying'])
-export const isMoving = ({ state }: Pick<Download, 'state'>): boolean => MOVING.has(state)
+export const isTransferring = ({ state }: Pick<Download, 'state'>): boolean => MOVING.has(state)
 /** Transfers that go on now, in both directions. */
-export const moving = computed(
+export const activeTransferCount = computed(
   () =>
-    downloads.value.filter(isMoving).length + uploads.value.filter(({ state }) => state === 'sending').length
+    downloads.value.filter(isTransferring).length +
+    uploads.value.filter(({ state }) => state === 'sending').length
 )
 
 /** Ids of removed downloads, whose last updates may arrive after the removal. */
@@ -116,7 +117,7 @@ effect(() => {
 effect(() => {
   const set = newestSetter()
   if (status.value?.group?.isRemoved !== false) return set(members, [])
-  ask('GET /group/members').then(
+  callApi('GET /group/members').then(
     list => set(members, list.members),
     error => console.debug('the members could not be read', error)
   )
@@ -146,8 +147,8 @@ export async function follow(): Promise<void> {
     const read = async (): Promise<void> => {
       await refresh()
       if (signal.aborted) return
-      if (link.value === 'gone') wasStopped.value = false
-      link.value = 'there'
+      if (connectionState.value === 'gone') wasStopped.value = false
+      connectionState.value = 'there'
       pauseMs = FIRST_PAUSE_MS
     }
     // The state is read once the stream is open, so that no event falls between them.
@@ -166,7 +167,7 @@ export async function follow(): Promise<void> {
     }
     wasHidden ||= isLeft
     if (isLeft) continue
-    link.value = 'gone'
+    connectionState.value = 'gone'
     await pause(pauseMs)
     pauseMs = Math.min(MAX_PAUSE_MS, pauseMs * 2)
   }
@@ -226,12 +227,12 @@ async function applyResponse<Response>(
 export async function refresh(): Promise<void> {
   const set = newestSetter()
   const state = Promise.all([
-    ask('GET /status'),
-    ask('GET /peers'),
-    ask('GET /shares'),
-    ask('GET /downloads'),
-    ask('GET /uploads'),
-    isAdmin.value ? ask('GET /follows') : { follows: [] }
+    callApi('GET /status'),
+    callApi('GET /peers'),
+    callApi('GET /shares'),
+    callApi('GET /downloads'),
+    callApi('GET /uploads'),
+    isAdmin.value ? callApi('GET /follows') : { follows: [] }
   ])
   await applyResponse(state, ([newStatus, newPeers, newShares, newDownloads, newUploads, newFollows]) => {
     set(status, newStatus)
@@ -266,7 +267,7 @@ function draw(): void {
       for (const events of overtaking) events.push(event)
       updateState(event)
       if (event.type === 'catalogue:changed') catalogChanges.dispatchEvent(new Event(event.provider))
-      if (event.type === 'want:matched') found.value = [...found.value, event].slice(-20)
+      if (event.type === 'want:matched') wantMatches.value = [...wantMatches.value, event].slice(-20)
       else if (event.type === 'replica:updated') replicaChanges.value++
       else if (event.type === 'sends:changed' || event.type === 'offers:changed') sendChanges.value++
       else if (event.type === 'arrivals:changed') arrivalChanges.value++
@@ -309,7 +310,7 @@ function refreshNetworkSoon(): void {
       refreshNetwork().catch(error => {
         console.debug('the peers could not be read', error)
         // Reconnecting reads them anyway.
-        if (link.value === 'there') refreshNetworkSoon()
+        if (connectionState.value === 'there') refreshNetworkSoon()
       })
     },
     Math.max(0, networkAt + NETWORK_MS - Date.now())
@@ -318,10 +319,13 @@ function refreshNetworkSoon(): void {
 
 async function refreshNetwork(): Promise<void> {
   const set = newestSetter()
-  await applyResponse(Promise.all([ask('GET /status'), ask('GET /peers')]), ([newStatus, newPeers]) => {
-    set(status, newStatus)
-    set(peers, newPeers.peers)
-  })
+  await applyResponse(
+    Promise.all([callApi('GET /status'), callApi('GET /peers')]),
+    ([newStatus, newPeers]) => {
+      set(status, newStatus)
+      set(peers, newPeers.peers)
+    }
+  )
 }
 
 /** No event tells each block that goes out, so while some do, and somebody looks, the list is read again. */
@@ -330,12 +334,12 @@ function watchUploads(begins = false): void {
   if (!isSending || asking !== undefined) return
   asking = setTimeout(async () => {
     asking = undefined
-    if (link.value !== 'there') return
+    if (connectionState.value !== 'there') return
     if (document.hidden)
       return document.addEventListener('visibilitychange', () => watchUploads(true), { once: true })
     try {
       const set = newestSetter()
-      set(uploads, (await ask('GET /uploads')).uploads)
+      set(uploads, (await callApi('GET /uploads')).uploads)
       watchUploads()
     } catch (error) {
       console.debug('the uploads could not be read', error)
@@ -369,7 +373,7 @@ export function isOnline(peer: string): boolean {
 
 /** The founder switches the group's Internet option; another member answers for this node. */
 export async function setInternet(on: boolean): Promise<void> {
-  await ask('PUT /group/internet', { body: { on } })
+  await callApi('PUT /group/internet', { body: { on } })
   await refreshNetwork()
 }
 
@@ -378,17 +382,17 @@ export async function download(
   { signal, ...options }: { signal?: AbortSignal } & Omit<GetRequest, 'target'> = {}
 ): Promise<Download> {
   const body = { target, ...options }
-  return await applyResponse(ask('POST /downloads', { body, signal }), tellRequested)
+  return await applyResponse(callApi('POST /downloads', { body, signal }), tellRequested)
 }
 
 /** One request for all items, which the node completes even if the page is closed. */
 export async function downloadAll(items: BatchItem[]): Promise<Batch> {
-  const request = ask('POST /downloads/batch', { body: { items } })
+  const request = callApi('POST /downloads/batch', { body: { items } })
   return await applyResponse(request, ({ downloads }) => downloads.forEach(tellRequested))
 }
 
 export async function followFolder(target: string, only?: string[]): Promise<Follow> {
-  return await applyResponse(ask('POST /follows', { body: { target, only } }), added => {
+  return await applyResponse(callApi('POST /follows', { body: { target, only } }), added => {
     follows.value = withItem(follows.value, added)
   })
 }
@@ -405,24 +409,24 @@ export function versionOf(followId: string): Download | undefined {
 }
 
 export async function pauseOrResume(id: string, verb: 'pause' | 'resume'): Promise<void> {
-  await applyResponse(ask(`POST /downloads/:id/${verb}`, { params: { id } }), tell)
+  await applyResponse(callApi(`POST /downloads/:id/${verb}`, { params: { id } }), tell)
 }
 
 export async function pauseOrResumeAll(verb: 'pause' | 'resume'): Promise<void> {
-  await applyResponse(ask(`POST /downloads/${verb}`), all => all.downloads.forEach(tell))
+  await applyResponse(callApi(`POST /downloads/${verb}`), all => all.downloads.forEach(tell))
 }
 
 export async function startNext(id: string): Promise<void> {
-  await applyResponse(ask('POST /downloads/:id/resume', { params: { id }, query: { first: true } }), tell)
+  await applyResponse(callApi('POST /downloads/:id/resume', { params: { id }, query: { first: true } }), tell)
 }
 
 export async function cancel(id: string): Promise<void> {
-  await ask('DELETE /downloads/:id', { params: { id } })
+  await callApi('DELETE /downloads/:id', { params: { id } })
   forget(id)
 }
 
 export async function clearFinished(): Promise<void> {
-  await applyResponse(ask('POST /downloads/clear'), cleared => {
+  await applyResponse(callApi('POST /downloads/clear'), cleared => {
     for (const { id } of cleared.downloads) forget(id)
   })
 }

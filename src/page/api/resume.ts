@@ -9,12 +9,12 @@ export const MAX_PAUSE_MS = 4000
 const MAX_FUTILE = 5
 
 /** Both resolve with null when there is no answer. An answer with an `offset` continues the upload there. */
-export interface Endpoint<Answer> {
-  put(offset: number, rest: Sending): Promise<Answer | null>
+export interface UploadEndpoint<Answer> {
+  put(offset: number, rest: RequestParts): Promise<Answer | null>
   ask(): Promise<Answer | null>
 }
 
-export interface Sending {
+export interface RequestParts {
   body?: Blob
   headers?: Record<string, string>
   signal?: AbortSignal
@@ -24,7 +24,7 @@ export interface Sending {
 /** Resolves with null when it gives up, and rejects when the file cannot be read. */
 export async function sendFile<Answer extends { offset?: number }>(
   file: Blob,
-  { put, ask }: Endpoint<Answer>,
+  { put, ask }: UploadEndpoint<Answer>,
   onProgress: (fraction: number) => void,
   start = 0
 ): Promise<Answer | null> {
@@ -38,7 +38,7 @@ export async function sendFile<Answer extends { offset?: number }>(
     })
     // A browser may also drop a response that arrives while it is still sending.
     const prompt = sent ?? (await ask())
-    const answer = prompt ?? (await untilAnswered(ask))
+    const answer = prompt ?? (await retryUntilResponse(ask))
     if (answer.offset === undefined) return answer
     if (answer.offset > offset) futile = 0
     else if (prompt) await pause(500 * futile++)
@@ -47,7 +47,7 @@ export async function sendFile<Answer extends { offset?: number }>(
   return null
 }
 
-export async function untilAnswered<Answer>(ask: () => Promise<Answer | null>): Promise<Answer> {
+export async function retryUntilResponse<Answer>(ask: () => Promise<Answer | null>): Promise<Answer> {
   for (let failures = 0; ; failures++) {
     const answer = await ask()
     if (answer) return answer
@@ -73,7 +73,7 @@ export function newUploadId(): string {
 export function request(
   method: 'GET' | 'PUT',
   url: string,
-  { body, headers = {}, signal, onProgress }: Sending = {}
+  { body, headers = {}, signal, onProgress }: RequestParts = {}
 ): Promise<XMLHttpRequest> {
   return new Promise(resolve => {
     signal?.throwIfAborted()

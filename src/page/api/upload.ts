@@ -2,7 +2,7 @@
  * The upload routes of the API.
  */
 import { ApiError, authorization, refusal, resolve as urlOf } from './client.ts'
-import { newUploadId, request, type Sending, sendFile } from './resume.ts'
+import { newUploadId, type RequestParts, request, sendFile } from './resume.ts'
 
 interface Options {
   signal: AbortSignal
@@ -25,7 +25,7 @@ export async function upload<Answer>(
     'upload-id': newUploadId(),
     'upload-length': `${file.size}`
   }
-  const call = async (more = {}, rest: Sending = {}): Promise<{ offset?: number }> => {
+  const call = async (more = {}, rest: RequestParts = {}): Promise<{ offset?: number }> => {
     const xhr = await request('PUT', url, { ...rest, signal, headers: { ...headers, ...more } })
     signal.throwIfAborted()
     const offset = xhr.getResponseHeader('upload-offset')
@@ -36,7 +36,7 @@ export async function upload<Answer>(
     if (xhr.status >= 400) throw refusal(xhr.status, JSON.stringify(xhr.response))
     return xhr.response
   }
-  const put = (offset: number, rest: Sending) => call({ 'upload-offset': offset }, rest).catch(ifOffline)
+  const put = (offset: number, rest: RequestParts) => call({ 'upload-offset': offset }, rest).catch(ifOffline)
   const ask = () => {
     signal.throwIfAborted()
     onBroken()

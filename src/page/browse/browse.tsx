@@ -9,23 +9,31 @@ import { SORTS } from '../../base/item-order.ts'
 import type { Listing, ListingRequest } from '../../node/api/listing-shapes.ts'
 import { catalogChanges, downloads, nameOf, peers, shares, status, versionOf } from '../api/live.ts'
 import { Cover } from '../files/cover.tsx'
-import { type Located, type Pager, usePager } from '../files/pager.ts'
-import { folderRow, isPeer, isTrack, type Line, linesOf, outermost, type Row } from '../files/rows.ts'
+import { type LocatedItem, type Pager, usePager } from '../files/pager.ts'
+import {
+  type FileListRow,
+  folderRow,
+  isPeer,
+  isTrack,
+  outermost,
+  type VisibleRow,
+  visibleRowsOf
+} from '../files/rows.ts'
 import { albumWords } from '../files/words.ts'
 import { FollowButton } from '../follow/follow-button.tsx'
 import { getAll, saveZip } from '../list/actions.tsx'
 import { FileList } from '../list/file-list.tsx'
-import type { Selection } from '../list/selection.ts'
+import type { RowSelection } from '../list/selection.ts'
 import { SelectionBar } from '../list/selection-bar.tsx'
-import { type Order, SortMenu } from '../list/sort-menu.tsx'
+import { SortMenu, type SortOrder } from '../list/sort-menu.tsx'
 import { VirtualList } from '../list/virtual-list.tsx'
 import { play } from '../player/playback.ts'
 import { hits } from '../search/search.ts'
 import { explain } from '../ui/attempt.ts'
 import { useCloseOnBack } from '../ui/close-on-back.ts'
-import { Island, Wave } from '../ui/parts.tsx'
-import { go, parameters, pathTo, pathToFolder } from '../ui/places.ts'
+import { PeerAvatar, Wave } from '../ui/parts.tsx'
 import { keptListText } from '../ui/presence.ts'
+import { navigate, parameters, pathTo, pathToFolder } from '../ui/routes.ts'
 import { report } from '../ui/toast.tsx'
 import { isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
@@ -33,7 +41,7 @@ import { AddToFolder, GROUP_FOLDER, useGroupFolder } from './group-folder.tsx'
 import { Namesakes } from './namesakes.tsx'
 import { Tile } from './tile.tsx'
 import { useFolderSelection } from './tracking.ts'
-import { DeleteButton, type Trash, TrashOutcome, useTrash } from './trash.tsx'
+import { DeleteButton, type TrashActions, TrashOutcome, useTrash } from './trash.tsx'
 import { Viewer } from './viewer.tsx'
 
 /** The patterns that one follow may have. */
@@ -111,7 +119,7 @@ function Folder({ at, place, path }: Where & { at: string }) {
   const latest = useRef<Listing>(undefined)
   latest.current = isGone ? undefined : (listing ?? latest.current)
   const selection = useFolderSelection(query, pager)
-  const [viewed, setViewed] = useState<Located>()
+  const [viewed, setViewed] = useState<LocatedItem>()
   const closeViewer = useCloseOnBack(viewed !== undefined, () => setViewed(undefined))
   const hasNoFiles = isGone || (listing !== undefined && listing.total <= listing.counts.folders)
   useEffect(() => {
@@ -119,8 +127,8 @@ function Folder({ at, place, path }: Where & { at: string }) {
   }, [hasNoFiles])
   const trash = useTrash(groupFolder?.id ?? '', () => pager.refresh())
   const rows = pager.rows.value
-  const hrefOf = (row: Row): string => pathTo('browse', { ...given, path: row.path })
-  const open = ({ row, index, depth }: Pick<Line, 'row' | 'index' | 'depth'>): boolean => {
+  const hrefOf = (row: FileListRow): string => pathTo('browse', { ...given, path: row.path })
+  const open = ({ row, index, depth }: Pick<VisibleRow, 'row' | 'index' | 'depth'>): boolean => {
     if (row !== undefined && isTrack(row) && isWide.value) play([row])
     else if (row !== undefined && depth === 0) setViewed({ index, item: row })
     else return false
@@ -136,7 +144,7 @@ function Folder({ at, place, path }: Where & { at: string }) {
           isSelected={selection.selected.has(row.key)}
           onSelect={isRange =>
             selection.toggle(
-              linesOf(rows, () => undefined),
+              visibleRowsOf(rows, () => undefined),
               index,
               isRange
             )
@@ -335,7 +343,7 @@ function Heading({
       {path !== '' || place.startsWith(DOWNLOAD) ? (
         <Cover folder={{ place, path, ...(size === undefined ? { isUnlisted: true } : { size }) }} />
       ) : (
-        isPeer(place) && <Island seed={place} size={44} />
+        isPeer(place) && <PeerAvatar seed={place} size={44} />
       )}
       <div>
         {crumbs.length > 0 && (
@@ -358,7 +366,12 @@ function Heading({
   )
 }
 
-function SelectionActions({ place, path, selection, trash }: Where & { selection: Selection; trash: Trash }) {
+function SelectionActions({
+  place,
+  path,
+  selection,
+  trash
+}: Where & { selection: RowSelection; trash: TrashActions }) {
   const rows = outermost([...selection.selected.values()])
   return (
     <SelectionBar selection={selection}>
@@ -418,12 +431,12 @@ function FolderActions({
   )
 }
 
-function arrange(changed: Order | { view: string }): void {
-  go('browse', { ...parameters.value, ...changed })
+function arrange(changed: SortOrder | { view: string }): void {
+  navigate('browse', { ...parameters.value, ...changed })
 }
 
 interface ArrangementProps {
-  order: Order
+  order: SortOrder
   filter: string
   onFilter(text: string): void
   isGrid: boolean

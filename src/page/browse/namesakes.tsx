@@ -3,7 +3,7 @@
  */
 import { useEffect } from 'preact/hooks'
 import { usePager } from '../files/pager.ts'
-import { pathToFolder } from '../ui/places.ts'
+import { pathToFolder } from '../ui/routes.ts'
 
 export function Namesakes({ at, path }: { at: string; path: string }) {
   const pager = usePager({ place: at })

@@ -6,8 +6,14 @@ import { useRef } from 'preact/hooks'
 import { hasThumbnail } from '../../base/covers.ts'
 import { Cover } from '../files/cover.tsx'
 import { isHeic, showsHeic } from '../files/heic.ts'
-import { isPeer, type Row } from '../files/rows.ts'
-import { fetchThumbnail, inTurn, type Thumbnail, useThumbnail, versionKey } from '../files/thumbnails.ts'
+import { type FileListRow, isPeer } from '../files/rows.ts'
+import {
+  fetchThumbnail,
+  type LoadedThumbnail,
+  runQueued,
+  useThumbnail,
+  versionKey
+} from '../files/thumbnails.ts'
 import { albumWords } from '../files/words.ts'
 import { Select } from '../list/row-line.tsx'
 import { kindOf, labelOf, viewOf } from '../ui/kinds.ts'
@@ -18,7 +24,7 @@ import { makeThumbnail } from './browser-thumbnails.ts'
 interface Props {
   /** Where a folder leads. */
   href: string
-  item: Row
+  item: FileListRow
   isSelected: boolean
   onSelect(isRange: boolean): void
   onOpen(): void
@@ -83,12 +89,15 @@ export function Tile({ item, href, isSelected, onSelect, onOpen }: Props) {
 }
 
 /** Whole files are fetched one at a time, so that the first tile does not wait for the others. */
-async function thumbnailOf({ place, target, mime, size }: Row, signal: AbortSignal): Promise<Thumbnail> {
+async function thumbnailOf(
+  { place, target, mime, size }: FileListRow,
+  signal: AbortSignal
+): Promise<LoadedThumbnail> {
   if (target === null) return {}
   if (hasThumbnail({ mime })) {
-    const made = await inTurn(place, signal, () => fetchThumbnail({ place, target }, signal))
+    const made = await runQueued(place, signal, () => fetchThumbnail({ place, target }, signal))
     if (!made.isUnsupported) return made
   }
   const make = (): Promise<Blob | undefined> => makeThumbnail({ target, mime, size }, isPeer(place), signal)
-  return { blob: await inTurn(`files of ${place}`, signal, make, 1) }
+  return { blob: await runQueued(`files of ${place}`, signal, make, 1) }
 }

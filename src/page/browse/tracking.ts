@@ -4,20 +4,20 @@
 
 import { useEffect, useState } from 'preact/hooks'
 import type { Listing, ListingItem, ListingRequest } from '../../node/api/listing-shapes.ts'
-import { ask } from '../api/client.ts'
-import { indexOf, type Located, locate, type Pager } from '../files/pager.ts'
-import { type Selected, type Selection, useSelection } from '../list/selection.ts'
+import { callApi } from '../api/client.ts'
+import { indexOf, type LocatedItem, locate, type Pager } from '../files/pager.ts'
+import { type RowSelection, type Selected, useSelection } from '../list/selection.ts'
 
 /** Listed on each side of the viewed file. */
 const NEIGHBOURS = 50
 
 /** Rows of expanded subfolders are not in the listing, and stay as they are. */
-export function useFolderSelection(query: ListingRequest, pager: Pager): Selection {
+export function useFolderSelection(query: ListingRequest, pager: Pager): RowSelection {
   const selection = useSelection(pager.between)
   useEffect(() => {
     const checked = new Set([...selection.selected].flatMap(([key, { path }]) => (key === path ? key : [])))
     const ended = new AbortController()
-    const update = (now: Selected, found: Map<string, Located>): Selected => {
+    const update = (now: Selected, found: Map<string, LocatedItem>): Selected => {
       const rows = [...now].flatMap(([key, row]) => {
         const item = found.get(key)?.item
         return item ? pager.rowOf(item) : checked.has(key) ? [] : row
@@ -50,7 +50,12 @@ interface Viewed {
   step(by: number): void
 }
 
-export function useViewed(query: ListingRequest, revision: number, listing: Listing, start: Located): Viewed {
+export function useViewed(
+  query: ListingRequest,
+  revision: number,
+  listing: Listing,
+  start: LocatedItem
+): Viewed {
   const [at, setAt] = useState<Position>({
     index: start.index,
     page: { ...listing, offset: start.index, items: [start.item] }
@@ -84,7 +89,7 @@ async function relocate(
   signal: AbortSignal
 ): Promise<Position> {
   const around = (middle: number): Promise<Listing> =>
-    ask('GET /listing', {
+    callApi('GET /listing', {
       query: { ...query, offset: Math.max(0, middle - NEIGHBOURS), limit: 2 * NEIGHBOURS },
       signal
     })

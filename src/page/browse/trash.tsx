@@ -3,14 +3,14 @@
  */
 import { useState } from 'preact/hooks'
 import type { ListingItem } from '../../node/api/listing-shapes.ts'
-import { ask } from '../api/client.ts'
+import { callApi } from '../api/client.ts'
 import { status } from '../api/live.ts'
 import { albumWords } from '../files/words.ts'
 import { type Explanation, useAction } from '../ui/attempt.ts'
-import { Trouble } from '../ui/loaded.tsx'
+import { ErrorMessage } from '../ui/loaded.tsx'
 import { words } from '../words/words.ts'
 
-export interface Trash {
+export interface TrashActions {
   outcome: string
   trouble: Explanation
   isBusy: boolean
@@ -25,13 +25,13 @@ interface Deletion {
 }
 
 /** @param id - of the group folder */
-export function useTrash(id: string, onChange: () => void): Trash {
+export function useTrash(id: string, onChange: () => void): TrashActions {
   const w = albumWords.value
   const { trouble, isBusy, run } = useAction()
   const [deletions, setDeletions] = useState<readonly Deletion[]>([])
   const [outcome, setOutcome] = useState('')
   const move = async (verb: 'trash' | 'untrash', paths: string[]): Promise<string[]> =>
-    (await ask(`POST /group/folders/:id/${verb}`, { params: { id }, body: { paths } }).finally(onChange))
+    (await callApi(`POST /group/folders/:id/${verb}`, { params: { id }, body: { paths } }).finally(onChange))
       .paths
   const add = async (paths: string[]): Promise<void> => {
     setDeletions([...deletions, { paths, trashed: await move('trash', paths) }])
@@ -55,7 +55,7 @@ export function useTrash(id: string, onChange: () => void): Trash {
 }
 
 /** Only the files of a group folder have an author. */
-export function DeleteButton({ trash, items }: { trash: Trash; items: readonly ListingItem[] }) {
+export function DeleteButton({ trash, items }: { trash: TrashActions; items: readonly ListingItem[] }) {
   const w = albumWords.value
   const own = items.filter(({ author }) => author !== undefined && author.peerId === status.value?.peerId)
   if (own.length === 0) return null
@@ -67,7 +67,7 @@ export function DeleteButton({ trash, items }: { trash: Trash; items: readonly L
 }
 
 /** Not a toast, which could not be reached while the viewer is open. */
-export function TrashOutcome({ trash: { outcome, trouble, isBusy, undo } }: { trash: Trash }) {
+export function TrashOutcome({ trash: { outcome, trouble, isBusy, undo } }: { trash: TrashActions }) {
   if (outcome === '' && trouble === '') return null
   return (
     <div class="trashed">
@@ -79,7 +79,7 @@ export function TrashOutcome({ trash: { outcome, trouble, isBusy, undo } }: { tr
           </button>
         )}
       </p>
-      <Trouble text={trouble} />
+      <ErrorMessage text={trouble} />
     </div>
   )
 }

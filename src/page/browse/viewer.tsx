@@ -4,7 +4,7 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { Listing, ListingRequest } from '../../node/api/listing-shapes.ts'
 import { View } from '../files/file-view.tsx'
-import type { Located } from '../files/pager.ts'
+import type { LocatedItem } from '../files/pager.ts'
 import { rowOf } from '../files/rows.ts'
 import { versionKey } from '../files/thumbnails.ts'
 import { albumWords } from '../files/words.ts'
@@ -14,15 +14,15 @@ import { explain, useAttempt } from '../ui/attempt.ts'
 import { Dialog, Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 import { useViewed } from './tracking.ts'
-import { DeleteButton, type Trash, TrashOutcome } from './trash.tsx'
+import { DeleteButton, type TrashActions, TrashOutcome } from './trash.tsx'
 
 interface Props {
   query: ListingRequest
   /** Of the folder's pager. */
   revision: number
   listing: Listing
-  start: Located
-  trash: Trash
+  start: LocatedItem
+  trash: TrashActions
   isRemote: boolean
   onClose(): void
 }

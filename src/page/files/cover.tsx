@@ -5,8 +5,8 @@ import { useRef } from 'preact/hooks'
 import type { FolderKind } from '../../base/covers.ts'
 import { isViewer } from '../api/client.ts'
 import { type Kind, kindOf } from '../ui/kinds.ts'
-import { isPeer, type Row } from './rows.ts'
-import { fetchThumbnail, inTurn, type Thumbnail, useThumbnail } from './thumbnails.ts'
+import { type FileListRow, isPeer } from './rows.ts'
+import { fetchThumbnail, type LoadedThumbnail, runQueued, useThumbnail } from './thumbnails.ts'
 
 /** A cover may be replaced without a change of its folder's size. */
 const FRESH_MS = 30_000
@@ -25,8 +25,8 @@ const KINDS: Readonly<Record<FolderKind, Kind>> = {
   document: 'text'
 }
 
-type Folder = Pick<Row, 'place' | 'path'> &
-  Partial<Pick<Row, 'size' | 'hasAudio' | 'isHeading' | 'ownFolder' | 'have'>> & {
+type Folder = Pick<FileListRow, 'place' | 'path'> &
+  Partial<Pick<FileListRow, 'size' | 'hasAudio' | 'isHeading' | 'ownFolder' | 'have'>> & {
     /** It is not known to exist, so it gets no picture. */
     isUnlisted?: boolean
   }
@@ -68,7 +68,7 @@ function useCover(
   const { place, path } =
     have && ownFolder && isPeer(folder.place) ? { place: 'shares', path: ownFolder } : folder
   const key = isViewer.value || folder.isUnlisted ? undefined : `${size} ${place}/${path}`
-  const load = (signal: AbortSignal): Promise<Thumbnail> =>
-    inTurn(place, signal, () => fetchThumbnail({ place, path }, signal))
+  const load = (signal: AbortSignal): Promise<LoadedThumbnail> =>
+    runQueued(place, signal, () => fetchThumbnail({ place, path }, signal))
   return useThumbnail(key, element, load, FRESH_MS)
 }

@@ -11,7 +11,7 @@ import { kindOf, viewOf } from '../ui/kinds.ts'
 import { Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 import { isHeic, showsHeic } from './heic.ts'
-import { fetchThumbnail, type Thumbnail, useBlobUrl } from './thumbnails.ts'
+import { fetchThumbnail, type LoadedThumbnail, useBlobUrl } from './thumbnails.ts'
 import { albumWords } from './words.ts'
 
 /** Of a text, bytes. */
@@ -54,7 +54,7 @@ export function View({ hit, onPlay }: { hit: Shown; onPlay(): void }) {
 /** The large thumbnail, and the original on request or if there are no thumbnails. */
 function ReducedPicture({ hit }: { hit: Shown }) {
   const w = words.value
-  const [thumbnail, setThumbnail] = useState<Thumbnail>()
+  const [thumbnail, setThumbnail] = useState<LoadedThumbnail>()
   const [wantsOriginal, setWantsOriginal] = useState(false)
   const url = useBlobUrl(thumbnail?.blob)
   useEffect(() => {

@@ -5,8 +5,8 @@
 import { batch, computed, signal } from '@preact/signals'
 import { useEffect, useMemo } from 'preact/hooks'
 import type { Listing, ListingItem, ListingRequest } from '../../node/api/listing-shapes.ts'
-import { ask } from '../api/client.ts'
-import { type Row, rowOf } from './rows.ts'
+import { callApi } from '../api/client.ts'
+import { type FileListRow, rowOf } from './rows.ts'
 
 const PAGE_ITEMS = 100
 const MAX_PAGES = 20
@@ -18,7 +18,7 @@ export class Pager {
   /** The number of the latest refresh that has been answered. */
   readonly revision = signal(0)
   #query: ListingRequest
-  readonly #pages = signal<ReadonlyMap<number, readonly Row[]>>(new Map())
+  readonly #pages = signal<ReadonlyMap<number, readonly FileListRow[]>>(new Map())
   /** Undefined where they are not loaded. */
   readonly rows = computed(() =>
     Array.from(
@@ -38,15 +38,15 @@ export class Pager {
   }
 
   /** The rows from `from` up to `to`, whether or not they are loaded. */
-  between = async (from: number, to: number): Promise<Row[]> => {
-    const rows: Row[] = []
+  between = async (from: number, to: number): Promise<FileListRow[]> => {
+    const rows: FileListRow[] = []
     for await (const item of itemsOf({ ...this.#query, offset: from }, this.#closed.signal))
       if (rows.push(this.rowOf(item)) === to - from) break
     return rows
   }
 
   /** Its key stays when the folder moves to its next version. */
-  rowOf(item: ListingItem, listing = this.listing.peek()): Row {
+  rowOf(item: ListingItem, listing = this.listing.peek()): FileListRow {
     return { ...rowOf(item, this.#query.place, Date.now(), listing), key: item.path }
   }
 
@@ -103,7 +103,7 @@ export class Pager {
     const refreshes = this.#refreshes
     try {
       const query = { ...this.#query, offset: page * PAGE_ITEMS, limit: PAGE_ITEMS }
-      const listing = await ask('GET /listing', { query, signal: request.signal })
+      const listing = await callApi('GET /listing', { query, signal: request.signal })
       if (request.signal.aborted) return
       // When the folder has changed, the items of older pages have moved.
       const kept = listing.total === this.listing.peek()?.total ? [...this.#pages.peek()] : []
@@ -136,7 +136,7 @@ export function usePager(query: ListingRequest, identity = query.place): Pager {
 /** All items of a listing, from its `offset` on. */
 export async function* itemsOf(query: ListingRequest, signal: AbortSignal): AsyncGenerator<ListingItem> {
   for (let { offset = 0 } = query; ; offset += PAGE_ITEMS) {
-    const { items, total } = await ask('GET /listing', {
+    const { items, total } = await callApi('GET /listing', {
       query: { ...query, offset, limit: PAGE_ITEMS },
       signal
     })
@@ -154,7 +154,7 @@ export async function indexOf(
   return (await locate(query, new Set([path]), signal)).get(path)?.index
 }
 
-export interface Located {
+export interface LocatedItem {
   item: ListingItem
   index: number
 }
@@ -164,10 +164,10 @@ export async function locate(
   query: ListingRequest,
   paths: ReadonlySet<string>,
   signal?: AbortSignal
-): Promise<Map<string, Located>> {
-  const found = new Map<string, Located>()
+): Promise<Map<string, LocatedItem>> {
+  const found = new Map<string, LocatedItem>()
   for (let offset = 0, known = 0; found.size < paths.size; ) {
-    const { items, total } = await ask('GET /listing', {
+    const { items, total } = await callApi('GET /listing', {
       query: { ...query, offset, limit: PAGE_ITEMS },
       signal
     })

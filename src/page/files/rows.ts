@@ -8,18 +8,18 @@ import type { Listing, ListingItem } from '../../node/api/listing-shapes.ts'
 const MANY_FILES = 1_000
 const MANY_BYTES = 5e9
 
-export interface Holder {
+export interface RowHolder {
   peerId: string
   nickname?: string | undefined
   state: 'here' | 'away' | 'denied'
 }
 
-export interface Row extends ListingItem {
+export interface FileListRow extends ListingItem {
   key: string
   /** Where `path` can be listed. */
   place: string
   /** Other nodes that have it. */
-  holders: readonly Holder[]
+  holders: readonly RowHolder[]
   /** When the node reported `have`, ms since the epoch. */
   listedAt: number
   /** Its folder in this node's shares. */
@@ -29,7 +29,7 @@ export interface Row extends ListingItem {
   /** Its holder has not reported `files` and `size`. */
   isUncounted?: boolean | undefined
   /** Its other copies. */
-  copies?: ReadonlyArray<Pick<Row, 'place' | 'path'>> | undefined
+  copies?: ReadonlyArray<Pick<FileListRow, 'place' | 'path'>> | undefined
   /** The files of a more complete copy whose holder is offline. */
   offlineFiles?: number | undefined
   /** Of a folder's tracks. */
@@ -38,28 +38,28 @@ export interface Row extends ListingItem {
   hasAudio?: boolean | undefined
   isHeading?: boolean | undefined
   /** The hits in a folder, or the rows under a heading. */
-  matches?: readonly Row[] | undefined
+  matches?: readonly FileListRow[] | undefined
   /** It expands to its `matches` instead of its listing. */
   showsMatches?: boolean | undefined
   startsOpen?: boolean | undefined
 }
 
 /** The content of an expanded folder. */
-export interface Branch {
-  rows: readonly Row[]
+export interface ExpandedFolder {
+  rows: readonly FileListRow[]
   /** Why `rows` is not all of it. */
   lack?: 'loading' | { error: unknown } | { more: number } | 'scanning' | 'partial' | undefined
 }
 
-export interface Line {
+export interface VisibleRow {
   key: string
   /** The index of the top-level row that it is, or is below. */
   index: number
   depth: number
   /** Undefined until its page has loaded. With `lack`, the folder that the line is about. */
-  row: Row | undefined
+  row: FileListRow | undefined
   isOpen?: boolean
-  lack?: Branch['lack']
+  lack?: ExpandedFolder['lack']
 }
 
 export function isPeer(place: string): boolean {
@@ -71,9 +71,9 @@ export function rowOf(
   place: string,
   listedAt: number,
   listing?: Pick<Listing, 'offlineOwner'>
-): Row {
+): FileListRow {
   const state = listing?.offlineOwner ? 'away' : 'here'
-  const holders: Holder[] = isPeer(place) ? [{ peerId: place, state }] : []
+  const holders: RowHolder[] = isPeer(place) ? [{ peerId: place, state }] : []
   return { ...item, key: folderTarget(place, item.path), place, holders, listedAt }
 }
 
@@ -81,8 +81,8 @@ export function folderRow(
   place: string,
   path: string,
   listedAt: number,
-  totals: Partial<Pick<Row, 'files' | 'size'>>
-): Row {
+  totals: Partial<Pick<FileListRow, 'files' | 'size'>>
+): FileListRow {
   const { files = 0, size = 0 } = totals
   const name = path.slice(path.lastIndexOf('/') + 1)
   const target = isPeer(place) && path !== '' ? folderTarget(place, path) : null
@@ -91,19 +91,19 @@ export function folderRow(
 }
 
 /** Neither this node nor an online peer is known to have it. */
-export function isOffline({ have, holders }: Row): boolean {
+export function isOffline({ have, holders }: FileListRow): boolean {
   return !have && holders.length > 0 && holders.every(({ state }) => state !== 'here')
 }
 
 export { isAudio as isTrack } from '../../base/hit-folders.ts'
 
 /** Each row, followed by its content if it is expanded. @param branchOf - undefined for a collapsed folder */
-export function linesOf(
-  rows: ReadonlyArray<Row | undefined>,
-  branchOf: (key: string, row: Row) => Branch | undefined
-): Line[] {
-  const lines: Line[] = []
-  const add = (row: Row, above: string, index: number, depth: number): void => {
+export function visibleRowsOf(
+  rows: ReadonlyArray<FileListRow | undefined>,
+  branchOf: (key: string, row: FileListRow) => ExpandedFolder | undefined
+): VisibleRow[] {
+  const lines: VisibleRow[] = []
+  const add = (row: FileListRow, above: string, index: number, depth: number): void => {
     const key = `${above}\0${row.key}`
     const branch = row.isFolder ? branchOf(key, row) : undefined
     lines.push({ key, index, depth, row, isOpen: branch !== undefined })
@@ -117,14 +117,18 @@ export function linesOf(
 }
 
 /** `PLACE/PATH` of each folder above a row or its copies. */
-export function foldersAbove({ place, path, copies = [] }: Pick<Row, 'place' | 'path' | 'copies'>): string[] {
+export function foldersAbove({
+  place,
+  path,
+  copies = []
+}: Pick<FileListRow, 'place' | 'path' | 'copies'>): string[] {
   const above = folderOf(path)
   const own = above === '' ? [] : [folderTarget(place, above), ...foldersAbove({ place, path: above })]
   return [...own, ...copies.flatMap(foldersAbove)]
 }
 
 /** @returns whether a row is inside one of these */
-export function insideOf(rows: Iterable<Row>): (row: Row) => boolean {
+export function insideOf(rows: Iterable<FileListRow>): (row: FileListRow) => boolean {
   const folders = new Set(
     [...rows].flatMap(({ isFolder, place, path }) => (isFolder ? folderTarget(place, path) : []))
   )
@@ -132,16 +136,20 @@ export function insideOf(rows: Iterable<Row>): (row: Row) => boolean {
 }
 
 /** Leaves out the rows that are inside another of them. */
-export function outermost(rows: readonly Row[]): Row[] {
+export function outermost(rows: readonly FileListRow[]): FileListRow[] {
   const isInside = insideOf(rows)
   return rows.filter(row => !isInside(row))
 }
 
 /** A selection without some rows and their content. A selected folder above them gives way to its other rows among `shown`. */
-export function without(selected: readonly Row[], removed: readonly Row[], shown: readonly Row[]): Row[] {
+export function without(
+  selected: readonly FileListRow[],
+  removed: readonly FileListRow[],
+  shown: readonly FileListRow[]
+): FileListRow[] {
   const keys = new Set(removed.map(({ key }) => key))
   const above = new Set(removed.flatMap(foldersAbove))
-  const isAbove = ({ isFolder, place, path }: Row): boolean =>
+  const isAbove = ({ isFolder, place, path }: FileListRow): boolean =>
     isFolder && above.has(folderTarget(place, path))
   const isBelow = insideOf(removed)
   return [...selected, ...shown.filter(insideOf(selected.filter(isAbove)))].filter(
@@ -151,13 +159,13 @@ export function without(selected: readonly Row[], removed: readonly Row[], shown
 
 /** The folders that must be listed before `without`: a selected folder would give way to only some of its content. */
 export function foldersToList(
-  selected: readonly Row[],
-  removed: readonly Row[],
-  shown: readonly Row[]
-): Array<Pick<Row, 'place' | 'path'>> {
+  selected: readonly FileListRow[],
+  removed: readonly FileListRow[],
+  shown: readonly FileListRow[]
+): Array<Pick<FileListRow, 'place' | 'path'>> {
   const rows = outermost(removed)
   const above = new Set(rows.flatMap(foldersAbove))
-  const folders = new Map<string, Pick<Row, 'place' | 'path'>>()
+  const folders = new Map<string, Pick<FileListRow, 'place' | 'path'>>()
   for (const folder of selected.filter(row => row.isFolder && above.has(folderTarget(row.place, row.path)))) {
     const isInside = insideOf([folder])
     const content = new Map(shown.filter(isInside).map(row => [row.path, row]))
@@ -170,7 +178,11 @@ export function foldersToList(
   return [...folders.values()]
 }
 
-export function totalsOf(rows: readonly Row[]): { files: number; size: number; isUncounted: boolean } {
+export function totalsOf(rows: readonly FileListRow[]): {
+  files: number
+  size: number
+  isUncounted: boolean
+} {
   return {
     files: rows.reduce((sum, { files }) => sum + files, 0),
     size: rows.reduce((sum, { size }) => sum + size, 0),
@@ -178,7 +190,7 @@ export function totalsOf(rows: readonly Row[]): { files: number; size: number; i
   }
 }
 
-export function needsConfirmation(rows: readonly Row[]): boolean {
+export function needsConfirmation(rows: readonly FileListRow[]): boolean {
   const { files, size, isUncounted } = totalsOf(rows)
   return isUncounted || files > MANY_FILES || size > MANY_BYTES
 }

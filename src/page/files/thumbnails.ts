@@ -16,7 +16,7 @@ const MAX_FETCHES_OF_PLACE = 2
 /** What is scrolled past faster than this is not fetched, ms. */
 const SETTLE_MS = 60
 
-export interface Thumbnail {
+export interface LoadedThumbnail {
   blob?: Blob | undefined
   kind?: FolderKind | undefined
   /** The node that has the file makes no thumbnails. */
@@ -25,7 +25,7 @@ export interface Thumbnail {
 
 type Versioned = Pick<ListingItem, 'target' | 'size' | 'modified' | 'version'>
 
-const cache = new Map<string, Thumbnail & { loadedAt: number }>()
+const cache = new Map<string, LoadedThumbnail & { loadedAt: number }>()
 const waiting = new Set<() => void>()
 const fetching: string[] = []
 const onVisible = new WeakMap<Element, () => void>()
@@ -45,7 +45,7 @@ export function versionKey({ target, size, modified, version }: Versioned): stri
 }
 
 /** @throws as `ask` */
-export async function fetchThumbnail(query: ThumbnailQuery, signal: AbortSignal): Promise<Thumbnail> {
+export async function fetchThumbnail(query: ThumbnailQuery, signal: AbortSignal): Promise<LoadedThumbnail> {
   const response = await send('GET /thumbnail', { query, signal })
   return {
     blob: response.status === 200 ? await response.blob() : undefined,
@@ -55,7 +55,7 @@ export async function fetchThumbnail(query: ThumbnailQuery, signal: AbortSignal)
 }
 
 /** Runs a few fetches at a time, in the order of their calls. @param most - of this place at once */
-export async function inTurn<T>(
+export async function runQueued<T>(
   place: string,
   signal: AbortSignal,
   work: () => Promise<T>,
@@ -90,16 +90,16 @@ export async function inTurn<T>(
 export function useThumbnail(
   key: string | undefined,
   element: RefObject<Element | null>,
-  load: (signal: AbortSignal) => Promise<Thumbnail>,
+  load: (signal: AbortSignal) => Promise<LoadedThumbnail>,
   freshMs = Infinity
 ): { url: string | undefined; kind: FolderKind | undefined } {
-  const [loaded, setLoaded] = useState<Thumbnail & { key: string }>()
+  const [loaded, setLoaded] = useState<LoadedThumbnail & { key: string }>()
   const thumbnail = key === undefined ? undefined : loaded?.key === key ? loaded : cache.get(key)
   useEffect(() => {
     if (key === undefined) return undefined
     const ended = new AbortController()
     const { signal } = ended
-    const show = (made: Thumbnail & { loadedAt?: number }): void => {
+    const show = (made: LoadedThumbnail & { loadedAt?: number }): void => {
       if (made.blob === undefined && made.kind === undefined) cache.delete(key)
       else setMostRecent(cache, key, { loadedAt: Date.now(), ...made }, MAX_CACHED)
       if (!signal.aborted) setLoaded({ ...made, key })

@@ -6,11 +6,11 @@ import { signal } from '@preact/signals'
 import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { isViewer } from '../api/client.ts'
-import { found, peers } from '../api/live.ts'
+import { peers, wantMatches } from '../api/live.ts'
 import * as search from '../search/search.ts'
 import { divertInvitation } from '../ui/invitation.ts'
 import { Wave } from '../ui/parts.tsx'
-import { go, pathTo } from '../ui/places.ts'
+import { navigate, pathTo } from '../ui/routes.ts'
 import { inAddress, readTyped } from '../ui/typed.ts'
 import { words } from '../words/words.ts'
 
@@ -36,10 +36,10 @@ export function Field({ isLarge = false }: { isLarge?: boolean }) {
     const typed = readTyped(input.current?.value ?? '', peers.value)
     pasted = typed.action === 'fetch' ? (input.current?.value ?? '') : ''
     // A code or a link is a secret, and stays out of the history.
-    go('find', { q: typed.action === 'search' ? inAddress(typed.text) : '' })
+    navigate('find', { q: typed.action === 'search' ? inAddress(typed.text) : '' })
     if (typed.action === 'search') await search.search(typed.text)
     else if (typed.action !== 'fetch') search.clear()
-    else if (await search.fetchTarget(typed)) go('transfers')
+    else if (await search.fetchTarget(typed)) navigate('transfers')
   }
   const text = search.text.value
   useLayoutEffect(() => {
@@ -101,7 +101,7 @@ function lookupText(text: string): string {
 /** Runs a saved search, and closes its notice. A doubtful text stays out of the address. */
 export function SearchLink({ text, children }: { text: string; children: ComponentChildren }) {
   const show = (): void => {
-    found.value = found.value.filter(each => each.text !== text)
+    wantMatches.value = wantMatches.value.filter(each => each.text !== text)
     void search.search(text)
   }
   return (

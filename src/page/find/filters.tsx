@@ -3,21 +3,21 @@
  */
 
 import type { ComponentChildren } from 'preact'
-import type { Filter } from '../search/filter.ts'
+import type { ResultFilter } from '../search/filter.ts'
 import { isNarrowed, NO_FILTER } from '../search/filter.ts'
 import { filter, narrow } from '../search/search.ts'
 import { words } from '../words/words.ts'
 
 export function Filters({ children }: { children: ComponentChildren }) {
   const w = words.value
-  const set = (change: Partial<Filter>): void => {
+  const set = (change: Partial<ResultFilter>): void => {
     narrow({ ...filter.value, ...change })
   }
   return (
     <div class="filters">
       <fieldset class="tabs">
         <legend class="unseen">{w.kindLabel}</legend>
-        {(Object.keys(w.kinds) as Filter['kind'][]).map(kind => (
+        {(Object.keys(w.kinds) as ResultFilter['kind'][]).map(kind => (
           <label key={kind}>
             <input
               type="radio"
@@ -40,7 +40,7 @@ export function Filters({ children }: { children: ComponentChildren }) {
       <select
         aria-label={w.sizeLabel}
         value={filter.value.size}
-        onChange={({ currentTarget }) => set({ size: currentTarget.value as Filter['size'] })}
+        onChange={({ currentTarget }) => set({ size: currentTarget.value as ResultFilter['size'] })}
       >
         {Object.entries(w.sizes).map(([size, label]) => (
           <option key={size} value={size}>

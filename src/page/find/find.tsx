@@ -5,13 +5,13 @@
 import { signal } from '@preact/signals'
 import { useLayoutEffect } from 'preact/hooks'
 import { isViewer } from '../api/client.ts'
-import { type Order, SortMenu } from '../list/sort-menu.tsx'
+import { SortMenu, type SortOrder } from '../list/sort-menu.tsx'
 import { isNarrowed } from '../search/filter.ts'
 import * as search from '../search/search.ts'
 import { kindOf } from '../ui/kinds.ts'
 import { lazy } from '../ui/lazy.tsx'
 import { Wave } from '../ui/parts.tsx'
-import { parameters, pathTo } from '../ui/places.ts'
+import { parameters, pathTo } from '../ui/routes.ts'
 import { inAddress, readTyped } from '../ui/typed.ts'
 import { words } from '../words/words.ts'
 import { Coverage } from './coverage.tsx'
@@ -22,12 +22,12 @@ import { WantLine } from './want-line.tsx'
 
 const Results = lazy(async () => (await import('./results.tsx')).Results)
 
-const order = signal<Order>({ sort: undefined, order: 'asc' })
+const order = signal<SortOrder>({ sort: undefined, order: 'asc' })
 // Another text starts with its best match.
 search.text.subscribe(() => {
   order.value = { sort: undefined, order: 'asc' }
 })
-const setOrder = (next: Order): void => {
+const setOrder = (next: SortOrder): void => {
   order.value = next
 }
 

@@ -9,12 +9,12 @@ import { arrivals, groupFolders, hasFolders } from '../api/folders.ts'
 import { devices, peers, shownName, status } from '../api/live.ts'
 import { firstRun } from '../home/first-run.ts'
 import { NewFolders, useNewFolders } from '../home/news.tsx'
-import { ReceiveOffer, SendActions, ShareActions } from '../shares/actions.tsx'
+import { ReceivePrompt, SendActions, ShareActions } from '../shares/actions.tsx'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { lazy } from '../ui/lazy.tsx'
-import { Coast, Island } from '../ui/parts.tsx'
-import { pathTo } from '../ui/places.ts'
+import { PeerAvatar, WavyBorder } from '../ui/parts.tsx'
 import { presenceText } from '../ui/presence.ts'
+import { pathTo } from '../ui/routes.ts'
 import { isLow, isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
 import { Invite } from './invite.tsx'
@@ -30,7 +30,7 @@ const COASTS = {
 }
 
 const Welcome = lazy(async () => (await import('../home/welcome.tsx')).Welcome)
-const Holdings = lazy(async () => (await import('../home/holdings.tsx')).Holdings)
+const LocalContent = lazy(async () => (await import('../home/local-content.tsx')).LocalContent)
 
 export function FirstPage({ field }: { field: ComponentChildren }) {
   if (firstRun.value === 'unknown') return null
@@ -100,7 +100,7 @@ function Home({ field }: { field: ComponentChildren }) {
           {drawn.map((peer, i) => (
             <li key={peer.peerId} class={`island-${i}`}>
               <BrowseLink at={peer.peerId}>
-                <Island seed={peer.peerId} size={SIZES[i] as number} sea />
+                <PeerAvatar seed={peer.peerId} size={SIZES[i] as number} sea />
                 <b>
                   <bdi>{shownName(peer)}</bdi>
                 </b>
@@ -111,7 +111,7 @@ function Home({ field }: { field: ComponentChildren }) {
           {offline.map((device, i) => (
             <li key={device.peerId} class={`island-${drawn.length + i} offline`}>
               <BrowseLink at={device.peerId}>
-                <Island seed={device.peerId} size={SIZES[drawn.length + i] as number} sea />
+                <PeerAvatar seed={device.peerId} size={SIZES[drawn.length + i] as number} sea />
                 <b>
                   <bdi>{shownName(device)}</bdi>
                 </b>
@@ -122,8 +122,8 @@ function Home({ field }: { field: ComponentChildren }) {
         </ul>
       </section>
       {newFolders.length > 0 && <NewFolders rows={newFolders} />}
-      {hasHoldings && <Holdings />}
-      <Coast {...(isLow.value || isFilled ? COASTS.low : isWide.value ? COASTS.wide : COASTS.narrow)} />
+      {hasHoldings && <LocalContent />}
+      <WavyBorder {...(isLow.value || isFilled ? COASTS.low : isWide.value ? COASTS.wide : COASTS.narrow)} />
       <section class="shore">
         {!isViewer.value && (
           <div>
@@ -139,7 +139,7 @@ function Home({ field }: { field: ComponentChildren }) {
             <SendActions />
           </div>
         )}
-        {isAdmin.value && <ReceiveOffer />}
+        {isAdmin.value && <ReceivePrompt />}
       </section>
       {isInviting && <Invite onClose={() => setInviting(false)} />}
     </div>

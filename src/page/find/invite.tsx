@@ -4,7 +4,7 @@
 
 import { useState } from 'preact/hooks'
 import { joinAddresses } from '../../base/join-addresses.ts'
-import { ask } from '../api/client.ts'
+import { callApi } from '../api/client.ts'
 import { status } from '../api/live.ts'
 import { type Explanation, explain } from '../ui/attempt.ts'
 import { CopyButton } from '../ui/copy.tsx'
@@ -25,7 +25,7 @@ export function Invite({ onClose }: { onClose(): void }) {
     const typed = new FormData(event.target as HTMLFormElement).get('address')
     if (divertInvitation(String(typed))) return
     try {
-      await ask('POST /peers', { body: { address: addressIn(String(typed)) } })
+      await callApi('POST /peers', { body: { address: addressIn(String(typed)) } })
       setSaid(w.joined)
     } catch (error) {
       setSaid(explain(error))

@@ -1,12 +1,12 @@
 import { useMemo, useRef } from 'preact/hooks'
 import { itemOrder } from '../../base/item-order.ts'
 import { groupFolders } from '../api/folders.ts'
-import type { Row } from '../files/rows.ts'
+import type { FileListRow } from '../files/rows.ts'
 import { FollowButton } from '../follow/follow-button.tsx'
 import { FileList } from '../list/file-list.tsx'
 import { useSelection } from '../list/selection.ts'
 import { SelectionBar } from '../list/selection-bar.tsx'
-import type { Order } from '../list/sort-menu.tsx'
+import type { SortOrder } from '../list/sort-menu.tsx'
 import { withAlbums } from '../search/albums.ts'
 import { isNarrowed } from '../search/filter.ts'
 import * as search from '../search/search.ts'
@@ -14,11 +14,11 @@ import { shownRows } from '../search/shown-rows.ts'
 import { words } from '../words/words.ts'
 
 /** For one search. */
-export function Results({ order, onOrder }: { order: Order; onOrder(next: Order): void }) {
+export function Results({ order, onOrder }: { order: SortOrder; onOrder(next: SortOrder): void }) {
   const w = words.value
   const chosen = useSelection()
   /** Once the user points at the list, later results are appended, so that no click hits another row. */
-  const read = useRef<{ rows: readonly Row[]; order: Order }>(undefined)
+  const read = useRef<{ rows: readonly FileListRow[]; order: SortOrder }>(undefined)
   const rows = useMemo(() => {
     const found = shownRows(search.rows.value, search.filter.value, search.startedAt.value)
     return sorted(withAlbums(found), order, read.current?.order === order ? read.current.rows : [])
@@ -63,13 +63,18 @@ export function Results({ order, onOrder }: { order: Order; onOrder(next: Order)
 }
 
 /** @param held - without an order, these rows keep their places */
-function sorted(rows: Row[], { sort, order }: Order, held: readonly Row[]): Row[] {
+function sorted(
+  rows: FileListRow[],
+  { sort, order }: SortOrder,
+  held: readonly FileListRow[]
+): FileListRow[] {
   if (sort === undefined) {
     const ranks = new Map(held.map(({ key }, i) => [key, i]))
     return rows.sort((a, b) => (ranks.get(a.key) ?? held.length) - (ranks.get(b.key) ?? held.length))
   }
-  const online = ({ holders }: Row): number =>
+  const online = ({ holders }: FileListRow): number =>
     holders.filter(({ state }) => state === 'here').length * (order === 'asc' ? 1 : -1)
-  const compare = sort === 'holders' ? (a: Row, b: Row) => online(a) - online(b) : itemOrder(sort, order)
+  const compare =
+    sort === 'holders' ? (a: FileListRow, b: FileListRow) => online(a) - online(b) : itemOrder(sort, order)
   return rows.map(row => ({ ...row, matches: row.matches?.toSorted(compare) })).sort(compare)
 }

@@ -3,7 +3,7 @@
  */
 
 import { useState } from 'preact/hooks'
-import { ask } from '../api/client.ts'
+import { callApi } from '../api/client.ts'
 import { report } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 
@@ -12,7 +12,7 @@ export function WantLine({ text }: { text: string }) {
   const [isSaved, setSaved] = useState(false)
   const [isPartial, setPartial] = useState(false)
   const save = async (network = false): Promise<void> => {
-    const { gaps } = await ask('POST /wants', { body: { text, network } })
+    const { gaps } = await callApi('POST /wants', { body: { text, network } })
     setPartial(gaps.some(({ reason }) => reason === 'withheld'))
     setSaved(true)
   }

@@ -4,9 +4,9 @@
 
 import { useEffect, useState } from 'preact/hooks'
 import type { Want } from '../../node/api/api.ts'
-import { ask, isViewer } from '../api/client.ts'
-import { found, link } from '../api/live.ts'
-import { Some } from '../ui/lines.tsx'
+import { callApi, isViewer } from '../api/client.ts'
+import { connectionState, wantMatches } from '../api/live.ts'
+import { ExpandableList } from '../ui/lines.tsx'
 import { report } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { SearchLink } from './field.tsx'
@@ -14,18 +14,18 @@ import { SearchLink } from './field.tsx'
 export function WantList() {
   const w = words.value
   const [wants, setWants] = useState<readonly Want[]>([])
-  const isThere = link.value === 'there'
+  const isThere = connectionState.value === 'there'
   useEffect(() => {
     const over = new AbortController()
     if (isThere)
-      ask('GET /wants', { signal: over.signal }).then(
+      callApi('GET /wants', { signal: over.signal }).then(
         news => setWants(news.wants),
         error => console.debug('the saved searches could not be read', error)
       )
     return () => over.abort()
-  }, [isThere, found.value])
+  }, [isThere, wantMatches.value])
   const end = async (id: string): Promise<void> => {
-    await ask('DELETE /wants/:id', { params: { id } })
+    await callApi('DELETE /wants/:id', { params: { id } })
     setWants(current => current.filter(want => want.id !== id))
   }
   const items = wants.map(({ id, text, count }) => (
@@ -48,5 +48,5 @@ export function WantList() {
       )}
     </p>
   ))
-  return <Some items={items} />
+  return <ExpandableList items={items} />
 }

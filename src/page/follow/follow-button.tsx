@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks'
 import { isAdmin } from '../api/client.ts'
 import { followFolder } from '../api/live.ts'
-import { pathTo } from '../ui/places.ts'
-import { report, say } from '../ui/toast.tsx'
+import { pathTo } from '../ui/routes.ts'
+import { report, showToast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { isTargetFollowed, rememberTarget } from './targets.ts'
 
@@ -31,7 +31,7 @@ export function FollowButton({ target, name, only, ...rest }: FollowButtonProps)
     followFolder(target, only)
       .then(follow => {
         rememberTarget(target, follow)
-        say(w.started(follow.name))
+        showToast(w.started(follow.name))
       }, report)
       .finally(() => setBusy(false))
   }

@@ -3,16 +3,16 @@
  */
 import { useState } from 'preact/hooks'
 import type { Follow } from '../../node/api/api.ts'
-import { ask } from '../api/client.ts'
+import { callApi } from '../api/client.ts'
 import { ownFollows } from '../api/folders.ts'
 import { followFolder, follows, refresh, shownName, versionOf } from '../api/live.ts'
 import { explainMessage, joined, useAttempt } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { divertInvitation } from '../ui/invitation.ts'
-import { Lines, Some } from '../ui/lines.tsx'
-import { Trouble } from '../ui/loaded.tsx'
+import { ExpandableList, Lines } from '../ui/lines.tsx'
+import { ErrorMessage } from '../ui/loaded.tsx'
 import { Badge } from '../ui/parts.tsx'
-import { pathToFolder } from '../ui/places.ts'
+import { pathToFolder } from '../ui/routes.ts'
 import { words } from '../words/words.ts'
 
 export function Followed() {
@@ -52,7 +52,7 @@ export function Followed() {
         </label>
         <button type="submit">{w.follow}</button>
       </form>
-      <Trouble text={trouble} />
+      <ErrorMessage text={trouble} />
     </section>
   )
 }
@@ -75,7 +75,7 @@ export function FollowRow({ follow }: { follow: Follow }) {
   const { id, name, path, author, only, state, obstacle, pending } = follow
   const [isStopping, setStopping] = useState(false)
   const stop = async (): Promise<void> => {
-    await ask('DELETE /follows/:id', { params: { id } })
+    await callApi('DELETE /follows/:id', { params: { id } })
     follows.value = follows.value.filter(other => other.id !== id)
     await refresh()
   }
@@ -151,7 +151,7 @@ export function FollowProblems({ follow }: { follow: Follow }) {
     <button
       type="button"
       aria-label={`${w.keep[keep]}: ${inside(file)}`}
-      onClick={() => attempt(ask('POST /follows/resolve', { body: { path: file, keep } }).then(refresh))}
+      onClick={() => attempt(callApi('POST /follows/resolve', { body: { path: file, keep } }).then(refresh))}
     >
       {w.keep[keep]}
     </button>
@@ -164,7 +164,7 @@ export function FollowProblems({ follow }: { follow: Follow }) {
   return (
     <>
       <Lines lines={cause} />
-      <Some
+      <ExpandableList
         items={conflicts.map(({ path: file, savedAs: theirs }) => (
           <div key={file} class="problem">
             <p class="trouble">
@@ -179,7 +179,7 @@ export function FollowProblems({ follow }: { follow: Follow }) {
           </div>
         ))}
       />
-      <Trouble text={trouble} />
+      <ErrorMessage text={trouble} />
       <Lines
         lines={waiting.map(file => joined(`${w.waiting(inside(file.path))}.`, explainMessage(file)))}
         class="trouble"
@@ -192,7 +192,7 @@ export function FollowProblems({ follow }: { follow: Follow }) {
         <button
           type="button"
           onClick={() =>
-            attempt(ask('POST /follows/resolve', { body: { path, keep: 'theirs' } }).then(refresh))
+            attempt(callApi('POST /follows/resolve', { body: { path, keep: 'theirs' } }).then(refresh))
           }
         >
           {w.discardKept}
@@ -210,7 +210,7 @@ export function FollowProblems({ follow }: { follow: Follow }) {
           <button
             type="button"
             aria-label={`${w.decline}: ${name}`}
-            onClick={() => attempt(ask('POST /follows/:id/decline', { params: { id } }))}
+            onClick={() => attempt(callApi('POST /follows/:id/decline', { params: { id } }))}
           >
             {w.decline}
           </button>
@@ -220,7 +220,7 @@ export function FollowProblems({ follow }: { follow: Follow }) {
         <Confirm
           title={w.confirmNamed(name)}
           action={w.confirmNow}
-          run={() => ask('POST /follows/:id/confirm', { params: { id } })}
+          run={() => callApi('POST /follows/:id/confirm', { params: { id } })}
           onClose={() => setConfirming(false)}
         >
           <p>{w.confirmHelp}</p>

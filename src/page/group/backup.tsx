@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks'
 import type { Group } from '../../node/api/group-shapes.ts'
-import { ask } from '../api/client.ts'
-import { PlacePicker } from '../shares/folder-picker.tsx'
+import { callApi } from '../api/client.ts'
+import { PathPicker } from '../shares/folder-picker.tsx'
 import { words } from '../words/words.ts'
 
 export function Backup({ group }: { group: Group }) {
@@ -12,7 +12,7 @@ export function Backup({ group }: { group: Group }) {
     const name = group.name.replace(/[^\p{L}\p{N}]+/gu, '-').replace(/^-|-$/g, '') || 'group'
     const time = new Date().toISOString().slice(0, 19).replace(/\D/g, '-')
     const path = `${folder.replace(/[\\/]$/, '')}/${[...name].slice(0, 32).join('')}-${time}.key`
-    setSaved((await ask('POST /group/backup', { body: { path } })).path)
+    setSaved((await callApi('POST /group/backup', { body: { path } })).path)
     setPicking(false)
   }
   return (
@@ -24,7 +24,7 @@ export function Backup({ group }: { group: Group }) {
       </button>
       <p role="status">{saved !== undefined && <bdi>{w.backupSaved(saved)}</bdi>}</p>
       {isPicking && (
-        <PlacePicker
+        <PathPicker
           title={w.backupWhere}
           label={words.value.folders.placeHere}
           onFolder={({ path }) => save(path)}

@@ -4,19 +4,19 @@
 
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { Group } from '../../node/api/group-shapes.ts'
-import { ask, isAdmin } from '../api/client.ts'
+import { callApi, isAdmin } from '../api/client.ts'
 import { shares, status } from '../api/live.ts'
 import { pastedInvitation } from '../ui/invitation.ts'
-import { pathTo } from '../ui/places.ts'
-import { say, warn } from '../ui/toast.tsx'
+import { pathTo } from '../ui/routes.ts'
+import { showToast, warn } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { Backup } from './backup.tsx'
 import { Internet } from './internet.tsx'
 import { InviteMember } from './invite-member.tsx'
 import { Join } from './join.tsx'
 import { Members } from './members.tsx'
+import { ExposedContent, NetworkSwitchDialog } from './network-switch.tsx'
 import { Restore } from './restore.tsx'
-import { Exposed, Switch } from './switch.tsx'
 
 export function GroupView() {
   const w = words.value.group
@@ -89,17 +89,17 @@ function Create() {
         </span>
       </label>
       {name !== undefined && (
-        <Switch
+        <NetworkSwitchDialog
           title={w.createNamed(name)}
           action={w.createNow}
           onClose={() => setName(undefined)}
-          run={async force => void (await ask('POST /group', { body: { name, force, internet } }))}
+          run={async force => void (await callApi('POST /group', { body: { name, force, internet } }))}
         >
           <p>{w.leavesOpen}</p>
           {internet && <p>{words.value.internet.notice()}</p>}
-          <Exposed shares={shares.value} />
+          <ExposedContent shares={shares.value} />
           <p>{w.backUp}</p>
-        </Switch>
+        </NetworkSwitchDialog>
       )}
     </section>
   )
@@ -109,9 +109,9 @@ function Leave({ group }: { group: Group }) {
   const w = words.value.group
   const [isAsking, setAsking] = useState(false)
   const leave = async (force: boolean): Promise<void> => {
-    const { isStillListed } = await ask('POST /group/leave', { body: { force } })
+    const { isStillListed } = await callApi('POST /group/leave', { body: { force } })
     if (isStillListed) warn(`${w.left} ${words.value.notWithdrawn}`)
-    else say(w.left)
+    else showToast(w.left)
   }
   return (
     <section>
@@ -120,7 +120,7 @@ function Leave({ group }: { group: Group }) {
         {w.leave}
       </button>
       {isAsking && (
-        <Switch
+        <NetworkSwitchDialog
           title={w.leaveNamed(group.name)}
           action={w.leaveNow}
           run={leave}
@@ -128,7 +128,7 @@ function Leave({ group }: { group: Group }) {
         >
           <p>{w.leaveHelp}</p>
           {group.isFounder && <p>{w.leaveFounder}</p>}
-        </Switch>
+        </NetworkSwitchDialog>
       )}
     </section>
   )

@@ -7,7 +7,7 @@ import { isAdmin } from '../api/client.ts'
 import { setInternet } from '../api/live.ts'
 import { useAction } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
-import { Trouble } from '../ui/loaded.tsx'
+import { ErrorMessage } from '../ui/loaded.tsx'
 import { Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 import { Consent } from './consent.tsx'
@@ -39,7 +39,7 @@ export function Internet({ group: { internet, isFounder } }: { group: Group }) {
               {isBusy && <Wave />}
             </div>
           )}
-          <Trouble text={trouble} />
+          <ErrorMessage text={trouble} />
         </>
       )}
       {isEnding && (

@@ -1,11 +1,11 @@
 import { useState } from 'preact/hooks'
 import type { GroupMember, Invitation } from '../../node/api/group-shapes.ts'
-import { ask } from '../api/client.ts'
+import { callApi } from '../api/client.ts'
 import { groupChanges, setInternet } from '../api/live.ts'
 import { Explained, useAction, useAttempt } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { CopyButton } from '../ui/copy.tsx'
-import { Trouble } from '../ui/loaded.tsx'
+import { ErrorMessage } from '../ui/loaded.tsx'
 import { Dialog, Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 
@@ -22,32 +22,33 @@ export function InviteMember() {
   const invite = async (form: HTMLFormElement): Promise<void> => {
     const label = String(new FormData(form).get('label')).trim()
     const old = await invitationOf(label)
-    if (old === undefined) show(await ask('POST /group/invitations', { body: { label } }))
+    if (old === undefined) show(await callApi('POST /group/invitations', { body: { label } }))
     else setExisting({ ...old, label })
     form.reset()
   }
   /** An unused link is revoked. One that has been used stays valid, or its devices would be removed. */
   const renew = async (given: string): Promise<void> => {
-    const { members } = await ask('GET /group/members')
+    const { members } = await callApi('GET /group/members')
     const valid = members.filter(({ isRemoved }) => !isRemoved)
     const old = valid.find(member => member.label === given)
     let label = given
     if (old?.devices.length === 0)
-      await ask('DELETE /group/members/:label', { params: { label: old.id }, query: {} })
+      await callApi('DELETE /group/members/:label', { params: { label: old.id }, query: {} })
     else
       for (let n = 2; valid.some(member => member.label === label); n++)
         label = `${[...given].slice(0, 28).join('')} (${n})`
-    show(await ask('POST /group/invitations', { body: { label } }))
+    show(await callApi('POST /group/invitations', { body: { label } }))
   }
   /** A label has one valid invitation at a time, so the unused one is revoked first. */
   const replace = async ({ label }: Invitation): Promise<void> => {
     await setInternet(true)
     const old = await invitationOf(label)
     if (old?.devices.length) throw new Explained(internet.alreadyJoined(label))
-    if (old !== undefined) await ask('DELETE /group/members/:label', { params: { label: old.id }, query: {} })
+    if (old !== undefined)
+      await callApi('DELETE /group/members/:label', { params: { label: old.id }, query: {} })
     // The revoked link must not stay on display if this fails.
     setInvitation(undefined)
-    attempt(ask('POST /group/invitations', { body: { label } }).then(show))
+    attempt(callApi('POST /group/invitations', { body: { label } }).then(show))
   }
   return (
     <section>
@@ -67,7 +68,7 @@ export function InviteMember() {
           {w.invite}
         </button>
       </form>
-      <Trouble text={trouble} />
+      <ErrorMessage text={trouble} />
       {existing !== undefined && invitation === undefined && (
         <Confirm
           title={w.alreadyInvited(existing.label)}
@@ -114,7 +115,7 @@ export function InviteMember() {
 }
 
 async function invitationOf(label: string): Promise<GroupMember | undefined> {
-  const { members } = await ask('GET /group/members')
+  const { members } = await callApi('GET /group/members')
   return members.find(member => member.label === label && !member.isRemoved)
 }
 
@@ -132,7 +133,7 @@ function LocalOnly({ onReplace }: { onReplace(): Promise<void> }) {
         </button>
         {isBusy && <Wave />}
       </div>
-      <Trouble text={trouble} />
+      <ErrorMessage text={trouble} />
     </>
   )
 }

@@ -1,13 +1,13 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { GroupPreview } from '../../node/api/group-shapes.ts'
-import { ApiError, ask } from '../api/client.ts'
+import { ApiError, callApi } from '../api/client.ts'
 import { status } from '../api/live.ts'
 import { Explained, useAttempt } from '../ui/attempt.ts'
 import { pastedInvitation } from '../ui/invitation.ts'
-import { Trouble } from '../ui/loaded.tsx'
-import { report, say } from '../ui/toast.tsx'
+import { ErrorMessage } from '../ui/loaded.tsx'
+import { report, showToast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
-import { Exposed, Switch } from './switch.tsx'
+import { ExposedContent, NetworkSwitchDialog } from './network-switch.tsx'
 
 /** Nothing changes, and nobody is dialled, until the preview is confirmed. */
 export function Join() {
@@ -19,7 +19,7 @@ export function Join() {
   const [isUnreached, setUnreached] = useState(false)
   const check = async (): Promise<void> => {
     setUnreached(false)
-    setPreview({ ...(await ask('POST /group/preview', { body: { link: typed } })), link: typed })
+    setPreview({ ...(await callApi('POST /group/preview', { body: { link: typed } })), link: typed })
   }
   useEffect(() => {
     if (typed !== '') attempt(check())
@@ -28,7 +28,7 @@ export function Join() {
     }
   }, [])
   const join = async (link: string, force: boolean): Promise<void> => {
-    const { name, isReached } = await ask('POST /group/join', {
+    const { name, isReached } = await callApi('POST /group/join', {
       body: { link, force: force || isUnreached }
     }).catch(error => {
       if (error instanceof ApiError && error.code === 'unreachable' && error.message.endsWith('--force'))
@@ -36,7 +36,7 @@ export function Join() {
       throw error
     })
     pastedInvitation.value = ''
-    if (isReached) say(w.joined(name))
+    if (isReached) showToast(w.joined(name))
     else
       report(
         new Explained(w.notReached(name) + (preview?.rendezvous ? '' : ` ${words.value.internet.askFounder}`))
@@ -67,9 +67,9 @@ export function Join() {
         </label>
         <button type="submit">{w.check}</button>
       </form>
-      <Trouble text={trouble} />
+      <ErrorMessage text={trouble} />
       {preview !== undefined && (
-        <Switch
+        <NetworkSwitchDialog
           title={w.joinNamed(preview.name)}
           action={isUnreached ? w.joinAnyway : w.joinNow}
           stranded={preview.stranded}
@@ -78,8 +78,8 @@ export function Join() {
         >
           {!status.value?.group && <p>{w.leavesOpen}</p>}
           {preview.rendezvous !== undefined && <p>{words.value.internet.notice(preview.rendezvous)}</p>}
-          <Exposed shares={preview.shares} values={preview.values} />
-        </Switch>
+          <ExposedContent shares={preview.shares} values={preview.values} />
+        </NetworkSwitchDialog>
       )}
     </section>
   )

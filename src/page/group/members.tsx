@@ -1,20 +1,20 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { Group, GroupMember } from '../../node/api/group-shapes.ts'
-import { ApiError, ask, isAdmin } from '../api/client.ts'
+import { ApiError, callApi, isAdmin } from '../api/client.ts'
 import { groupChanges, nameOf, peers, status } from '../api/live.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { Confirm } from '../ui/confirm.tsx'
-import { Trouble, useLoaded } from '../ui/loaded.tsx'
+import { ErrorMessage, useLoaded } from '../ui/loaded.tsx'
 import { Pages, partOf } from '../ui/pages.tsx'
-import { Island } from '../ui/parts.tsx'
+import { PeerAvatar } from '../ui/parts.tsx'
 import { presenceText } from '../ui/presence.ts'
 import { words } from '../words/words.ts'
+import { LastReplicaActions } from './last-replica-actions.tsx'
 import { DeviceActions } from './offers.tsx'
-import { Rescue } from './rescue.tsx'
 
 export function Members({ group }: { group: Group }) {
   const { group: w, removeShort } = words.value
-  const { value, trouble, attempt, reload } = useLoaded(signal => ask('GET /group/members', { signal }))
+  const { value, trouble, attempt, reload } = useLoaded(signal => callApi('GET /group/members', { signal }))
   useEffect(() => attempt(reload()), [groupChanges.value, peers.value])
   const [removing, setRemoving] = useState<GroupMember>()
   const [hiding, setHiding] = useState<string>()
@@ -30,14 +30,14 @@ export function Members({ group }: { group: Group }) {
     isOwn(member) ? w.you : member.id === group.id ? w.founder : (member.label ?? w.member)
   const [lastCopies, setLastCopies] = useState<GroupMember['lastCopies']>()
   const remove = async ({ id }: GroupMember, force: boolean): Promise<void> => {
-    const removed = await ask('DELETE /group/members/:label', { params: { label: id }, query: { force } })
+    const removed = await callApi('DELETE /group/members/:label', { params: { label: id }, query: { force } })
     setLastCopies(removed.lastCopies)
     await reload()
   }
   return (
     <section>
       <h2>{w.members}</h2>
-      <Trouble text={trouble} />
+      <ErrorMessage text={trouble} />
       {lastCopies?.map(({ cid, name, hasOriginal }) => (
         <p key={cid} class="trouble" role="alert">
           <bdi>{(hasOriginal ? w.lastCopyRemoved : w.lastCopyStranded)(name)}</bdi>
@@ -73,7 +73,7 @@ export function Members({ group }: { group: Group }) {
               const name = <bdi>{nickname || nameOf(peerId)}</bdi>
               return (
                 <p key={peerId}>
-                  <Island seed={peerId} size={28} />
+                  <PeerAvatar seed={peerId} size={28} />
                   {member.isRemoved ? name : <BrowseLink at={peerId}>{name}</BrowseLink>}
                   <span>{peerId === self ? w.thisDevice : presenceText(device, words.value)}</span>
                   {isThere && files !== undefined && <span>{words.value.entries(files)}</span>}
@@ -102,7 +102,7 @@ export function Members({ group }: { group: Group }) {
         <Confirm
           title={w.hideNamed(nameOf(hiding))}
           action={w.hide}
-          run={() => ask('POST /group/hide', { body: { device: hiding } }).then(reload)}
+          run={() => callApi('POST /group/hide', { body: { device: hiding } }).then(reload)}
           onClose={() => setHiding(undefined)}
         >
           <p>{w.hideHelp}</p>
@@ -166,7 +166,7 @@ function Removal({
       {isRefused && (
         <>
           <p class="trouble">{w.removeStrands}</p>
-          <Rescue kind="restore" onDone={() => setRescued(true)} />
+          <LastReplicaActions kind="restore" onDone={() => setRescued(true)} />
           <label class="choice">
             <input type="checkbox" required={!isRescued} checked={force} onChange={() => setForce(!force)} />
             {w.force}

@@ -3,14 +3,14 @@
  */
 import type { Offer, OfferSender } from '../../node/api/api.ts'
 import { peerName } from '../../typed/peer-name.ts'
-import { ask, isOwnMachine } from '../api/client.ts'
+import { callApi, isOwnMachine } from '../api/client.ts'
 import { offerList } from '../api/folders.ts'
 import { shownName } from '../api/live.ts'
 import { sendDropped } from '../shares/dropped.ts'
 import { FileButton } from '../shares/file-button.tsx'
 import { pickForDevice } from '../shares/picking.ts'
 import { useAttempt } from '../ui/attempt.ts'
-import { go } from '../ui/places.ts'
+import { navigate } from '../ui/routes.ts'
 import { words } from '../words/words.ts'
 
 export function DeviceActions({
@@ -36,7 +36,7 @@ export function DeviceActions({
         <button
           type="button"
           class="link"
-          onClick={() => attempt(ask('DELETE /offers/senders/:id', { params: { id } }))}
+          onClick={() => attempt(callApi('DELETE /offers/senders/:id', { params: { id } }))}
         >
           {w.askAgain}
         </button>
@@ -45,7 +45,7 @@ export function DeviceActions({
   )
 }
 
-export function OfferQuestions() {
+export function IncomingOfferPrompts() {
   // A failure to start the download is reported after its offer has left the list.
   const [trouble, attempt] = useAttempt()
   return (
@@ -70,7 +70,7 @@ function Question({ offer, attempt }: { offer: Offer; attempt(work: Promise<unkn
   const { id, from, name, size, files, names, isOverLimit } = offer
   const params = { id }
   const accept = (always: boolean) => () =>
-    ask('POST /offers/:id/accept', { params, body: { always } }).then(() => go('transfers'))
+    callApi('POST /offers/:id/accept', { params, body: { always } }).then(() => navigate('transfers'))
   // The second click of a double click could answer the next offer.
   const button = (label: string, answer: () => Promise<unknown>) => (
     <button type="button" onClick={({ detail }) => detail <= 1 && attempt(answer())}>
@@ -88,7 +88,7 @@ function Question({ offer, attempt }: { offer: Offer; attempt(work: Promise<unkn
       </span>
       <span class="acts">
         {button(w.accept, accept(false))}
-        {button(w.decline, () => ask('DELETE /offers/:id', { params }))}
+        {button(w.decline, () => callApi('DELETE /offers/:id', { params }))}
         {!isOverLimit && button(w.always, accept(true))}
       </span>
     </p>

@@ -2,14 +2,14 @@
  * Makes this node the device that a backup was saved on.
  */
 import { useState } from 'preact/hooks'
-import { ApiError, ask } from '../api/client.ts'
+import { ApiError, callApi } from '../api/client.ts'
 import { shares, status } from '../api/live.ts'
-import { PlacePicker } from '../shares/folder-picker.tsx'
+import { PathPicker } from '../shares/folder-picker.tsx'
 import { Explained } from '../ui/attempt.ts'
-import { go } from '../ui/places.ts'
-import { say } from '../ui/toast.tsx'
+import { navigate } from '../ui/routes.ts'
+import { showToast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
-import { Exposed, Switch } from './switch.tsx'
+import { ExposedContent, NetworkSwitchDialog } from './network-switch.tsx'
 
 interface RestoreProps {
   /** The node has no name yet. */
@@ -26,7 +26,7 @@ export function Restore({ class: className = '', ...rest }: RestoreProps & { cla
       <button type="button" class={className} aria-haspopup="dialog" onClick={() => setStep('pick')}>
         {w.start}
       </button>
-      {step === 'pick' && <PlacePicker title={w.choose} onFile={path => setStep({ path })} onClose={close} />}
+      {step === 'pick' && <PathPicker title={w.choose} onFile={path => setStep({ path })} onClose={close} />}
       {typeof step === 'object' && <Confirmation {...rest} path={step.path} onClose={close} />}
     </>
   )
@@ -37,30 +37,31 @@ function Confirmation({ path, asksName, onDone, onClose }: RestoreProps & { path
   // Older backups hold no name. The restore's restart applies this one.
   const [name, setName] = useState('')
   const saveName = async (value: string | null): Promise<void> => {
-    if (name.trim() !== '') await ask('PUT /settings/:name', { params: { name: 'name' }, body: { value } })
+    if (name.trim() !== '')
+      await callApi('PUT /settings/:name', { params: { name: 'name' }, body: { value } })
   }
   const restore = async (force: boolean): Promise<void> => {
     await saveName(name)
-    const { name: group, skippedShares } = await ask('POST /group/restore', { body: { path, force } }).catch(
-      async error => {
-        // A node with a name would not show its first screen again.
-        await saveName(null)
-        const isInGroup =
-          error instanceof ApiError && error.code === 'conflict' && !error.field && status.value?.group
-        throw isInGroup ? new Explained(w.inGroup) : error
-      }
-    )
-    say(w.done(group) + (skippedShares.length > 0 ? ` ${w.skipped(f.list(skippedShares))}` : ''))
+    const { name: group, skippedShares } = await callApi('POST /group/restore', {
+      body: { path, force }
+    }).catch(async error => {
+      // A node with a name would not show its first screen again.
+      await saveName(null)
+      const isInGroup =
+        error instanceof ApiError && error.code === 'conflict' && !error.field && status.value?.group
+      throw isInGroup ? new Explained(w.inGroup) : error
+    })
+    showToast(w.done(group) + (skippedShares.length > 0 ? ` ${w.skipped(f.list(skippedShares))}` : ''))
     onDone?.()
-    go('find')
+    navigate('find')
   }
   return (
-    <Switch title={w.start} action={w.now} run={restore} onClose={onClose}>
+    <NetworkSwitchDialog title={w.start} action={w.now} run={restore} onClose={onClose}>
       <p class="code">
         <bdi>{path}</bdi>
       </p>
       <p>{w.help}</p>
-      {shares.value.length > 0 && <Exposed shares={shares.value} />}
+      {shares.value.length > 0 && <ExposedContent shares={shares.value} />}
       {asksName && (
         <label>
           {welcome.name}
@@ -73,6 +74,6 @@ function Confirmation({ path, asksName, onDone, onClose }: RestoreProps & { path
           />
         </label>
       )}
-    </Switch>
+    </NetworkSwitchDialog>
   )
 }

@@ -2,7 +2,7 @@
  * Whether the page greets a new user.
  */
 import { signal } from '@preact/signals'
-import { ask, isAdmin, session } from '../api/client.ts'
+import { callApi, isAdmin, session } from '../api/client.ts'
 
 export const firstRun = signal<'unknown' | 'name' | 'offers' | 'over'>('unknown')
 
@@ -17,8 +17,11 @@ export async function checkFirstRun(): Promise<void> {
 
 async function isUnused(): Promise<boolean> {
   if (!isAdmin.value || session.value !== 'open') return false
-  const name = (await ask('GET /settings')).settings.find(each => each.name === 'name')
+  const name = (await callApi('GET /settings')).settings.find(each => each.name === 'name')
   if (name === undefined || name.isSaved || name.fixedBy !== null) return false
-  const [{ group, shares }, { downloads }] = await Promise.all([ask('GET /status'), ask('GET /downloads')])
+  const [{ group, shares }, { downloads }] = await Promise.all([
+    callApi('GET /status'),
+    callApi('GET /downloads')
+  ])
   return group === null && shares.count + downloads.length === 0
 }

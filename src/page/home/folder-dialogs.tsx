@@ -3,11 +3,11 @@
  */
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
-import type { GroupFolder, GroupFolderPlace } from '../../node/api/group-folder-shapes.ts'
-import { ApiError, ask } from '../api/client.ts'
+import type { GroupFolder, GroupFolderLocation } from '../../node/api/group-folder-shapes.ts'
+import { ApiError, callApi } from '../api/client.ts'
 import { refreshFolders } from '../api/folders.ts'
 import { status } from '../api/live.ts'
-import { PlacePicker } from '../shares/folder-picker.tsx'
+import { PathPicker } from '../shares/folder-picker.tsx'
 import { Explained } from '../ui/attempt.ts'
 import { Confirm, type ConfirmProps } from '../ui/confirm.tsx'
 import { words } from '../words/words.ts'
@@ -21,7 +21,7 @@ export function CreateFolder({ onClose }: { onClose(): void }) {
       title={w.create}
       action={w.createNow}
       subject={`${name} ${inbox}`}
-      run={place => ask('POST /group/folders', { body: { name, inbox, ...place } })}
+      run={place => callApi('POST /group/folders', { body: { name, inbox, ...place } })}
       onClose={onClose}
     >
       <label>
@@ -66,7 +66,7 @@ export function JoinFolder({ folder: { id, name, isInbox, path }, audience, onCl
       title={w.joinNamed(name)}
       action={w.joinNow}
       fixed={path}
-      run={place => ask('POST /group/folders/:id/join', { params: { id }, body: place })}
+      run={place => callApi('POST /group/folders/:id/join', { params: { id }, body: place })}
       onClose={onClose}
     >
       <p>
@@ -80,7 +80,7 @@ export function JoinFolder({ folder: { id, name, isInbox, path }, audience, onCl
 }
 
 interface PlacedProps extends Omit<ConfirmProps, 'run'> {
-  run(place: GroupFolderPlace): Promise<unknown>
+  run(place: GroupFolderLocation): Promise<unknown>
   /** The directory of a folder that is joined already. */
   fixed?: string | null
   /** Consent to sharing existing files lapses when this changes. */
@@ -131,7 +131,7 @@ function Placed({ run, fixed = null, subject = '', children, ...rest }: PlacedPr
         )}
       </Confirm>
       {isPicking && (
-        <PlacePicker
+        <PathPicker
           title={w.changePlace}
           label={w.placeHere}
           onFolder={({ path }) => {

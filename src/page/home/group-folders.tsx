@@ -5,14 +5,14 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { Follow } from '../../node/api/api.ts'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
-import { ask } from '../api/client.ts'
+import { callApi } from '../api/client.ts'
 import { groupFolders, isMember, needsDecision, refreshFolders } from '../api/folders.ts'
 import {
+  connectionState,
   devices,
   folderChanges,
   follows,
   hiddenDevices,
-  link,
   shares,
   shownName,
   status
@@ -24,10 +24,10 @@ import { HandedIn } from '../transfers/handed-in.tsx'
 import { explainMessage, useAction } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { Lines } from '../ui/lines.tsx'
-import { Trouble } from '../ui/loaded.tsx'
-import { Badge, Island } from '../ui/parts.tsx'
-import { pathTo, pathToFolder } from '../ui/places.ts'
-import { say } from '../ui/toast.tsx'
+import { ErrorMessage } from '../ui/loaded.tsx'
+import { Badge, PeerAvatar } from '../ui/parts.tsx'
+import { pathTo, pathToFolder } from '../ui/routes.ts'
+import { showToast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { CreateFolder, JoinFolder } from './folder-dialogs.tsx'
 
@@ -41,7 +41,11 @@ export function GroupFolders() {
   const [isCreating, setCreating] = useState(false)
   useEffect(() => {
     const check = (): void => {
-      if (!document.hidden && link.peek() === 'there' && groupFolders.peek().some(({ own }) => own !== null))
+      if (
+        !document.hidden &&
+        connectionState.peek() === 'there' &&
+        groupFolders.peek().some(({ own }) => own !== null)
+      )
         folderChanges.value++
     }
     check()
@@ -90,7 +94,7 @@ function FolderRow({ folder }: { folder: GroupFolder }) {
       ? w.forYou
       : w.forCreator(shownName(creator))
   const leave = async (): Promise<void> => {
-    await ask('POST /group/folders/:id/leave', { params: { id } })
+    await callApi('POST /group/folders/:id/leave', { params: { id } })
     await refreshFolders()
   }
   const opener = (dialog: typeof asking, label: string, className = '') => (
@@ -204,7 +208,7 @@ function Strays({ folder: { id, name, path, strays } }: { folder: GroupFolder })
   const { trouble, isBusy, run } = useAction()
   // Only the files that the user has seen listed are shared.
   const move = async (): Promise<void> => {
-    const { moved } = await ask('POST /group/folders/:id/move', {
+    const { moved } = await callApi('POST /group/folders/:id/move', {
       params: { id },
       body: { paths: strays }
     }).finally(refreshFolders)
@@ -212,7 +216,7 @@ function Strays({ folder: { id, name, path, strays } }: { folder: GroupFolder })
     const renamed = moved
       .filter(({ from, to }) => nameOf(from) !== nameOf(to))
       .map(({ from, to }) => `${words.value.savedAs(nameOf(from), nameOf(to))}.`)
-    say([w.moved(moved.length), ...renamed].join(' '))
+    showToast([w.moved(moved.length), ...renamed].join(' '))
   }
   if (strays.length === 0) return null
   return (
@@ -227,7 +231,7 @@ function Strays({ folder: { id, name, path, strays } }: { folder: GroupFolder })
       >
         {w.move}
       </button>
-      <Trouble text={trouble} />
+      <ErrorMessage text={trouble} />
     </div>
   )
 }
@@ -240,7 +244,7 @@ function MemberLine({ member }: { member: Member }) {
   return (
     <li>
       <p>
-        <Island seed={peerId} size={24} />
+        <PeerAvatar seed={peerId} size={24} />
         <b>
           <bdi>{shownName(member)}</bdi>
         </b>

@@ -5,17 +5,17 @@ import { signal } from '@preact/signals'
 import { useEffect, useMemo, useState } from 'preact/hooks'
 import { folderOf, nameIn } from '../../base/hit-folders.ts'
 import type { News } from '../../node/api/api.ts'
-import { ask, isViewer } from '../api/client.ts'
+import { callApi, isViewer } from '../api/client.ts'
 import { groupFolders } from '../api/folders.ts'
 import { nameOf, peers } from '../api/live.ts'
 import { Cover } from '../files/cover.tsx'
-import { folderRow, linesOf, type Row } from '../files/rows.ts'
+import { type FileListRow, folderRow, visibleRowsOf } from '../files/rows.ts'
 import { GetButton } from '../list/get-button.tsx'
 import { Holders, PlayButton, Select } from '../list/row-line.tsx'
 import { useSelection } from '../list/selection.ts'
 import { SelectionBar } from '../list/selection-bar.tsx'
 import { albumAt } from '../search/albums.ts'
-import { pathToFolder } from '../ui/places.ts'
+import { pathToFolder } from '../ui/routes.ts'
 import { isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
 
@@ -29,14 +29,15 @@ const NO_NEWS: News & { askedAt: number } = { folders: [], rows: [], cut: [], un
 const news = signal(NO_NEWS)
 
 /** Keeps them current while Home is shown. Home lists group folders elsewhere. */
-export function useNewFolders(): Row[] {
+export function useNewFolders(): FileListRow[] {
   useEffect(() => {
     const ended = new AbortController()
     let timer: ReturnType<typeof setTimeout> | undefined
     const read = async (): Promise<void> => {
       const askedAt = Date.now()
       try {
-        if (!document.hidden) news.value = { ...(await ask('GET /news', { signal: ended.signal })), askedAt }
+        if (!document.hidden)
+          news.value = { ...(await callApi('GET /news', { signal: ended.signal })), askedAt }
       } catch (error) {
         console.debug('the new folders could not be read', error)
       }
@@ -52,7 +53,7 @@ export function useNewFolders(): Row[] {
   }, [peers.value])
   return useMemo(() => {
     const { folders, rows, askedAt } = news.value
-    return rows.flatMap(({ copies: indexes, since, have, hasAudio }): Row[] => {
+    return rows.flatMap(({ copies: indexes, since, have, hasAudio }): FileListRow[] => {
       const copies = indexes.flatMap(index => folders[index] ?? [])
       const [first] = copies
       if (first === undefined || albumAt(first.peerId, first.path) !== undefined) return []
@@ -67,13 +68,13 @@ export function useNewFolders(): Row[] {
   }, [news.value, groupFolders.value])
 }
 
-export function NewFolders({ rows }: { rows: readonly Row[] }) {
+export function NewFolders({ rows }: { rows: readonly FileListRow[] }) {
   const w = words.value
   const selection = useSelection()
   const [isAll, setAll] = useState(false)
   const most = SHOWN[isWide.value ? 'wide' : 'narrow']
   const shown = isAll ? rows : rows.slice(0, most)
-  const lines = linesOf(shown, () => undefined)
+  const lines = visibleRowsOf(shown, () => undefined)
   const { unanswered, cut } = news.value
   const named = (all: string[]): string =>
     w.coverage.nodes(all.slice(0, NAMED_PEERS).map(nameOf), Math.max(0, all.length - NAMED_PEERS))

@@ -4,15 +4,15 @@
 
 import type { ComponentChildren } from 'preact'
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks'
-import { ask } from '../api/client.ts'
+import { callApi } from '../api/client.ts'
 import { refresh, status } from '../api/live.ts'
 import { Restore } from '../group/restore.tsx'
 import { pickToSend, pickToShare } from '../shares/picking.ts'
 import { useAction } from '../ui/attempt.ts'
-import { Trouble } from '../ui/loaded.tsx'
-import { Coast, Island, Wave } from '../ui/parts.tsx'
-import { go } from '../ui/places.ts'
-import { LANGUAGES, language, speak, words } from '../words/words.ts'
+import { ErrorMessage } from '../ui/loaded.tsx'
+import { PeerAvatar, Wave, WavyBorder } from '../ui/parts.tsx'
+import { navigate } from '../ui/routes.ts'
+import { LANGUAGES, language, setLanguage, words } from '../words/words.ts'
 import { firstRun } from './first-run.ts'
 
 export function Welcome({ field }: { field: ComponentChildren }) {
@@ -32,7 +32,7 @@ export function Welcome({ field }: { field: ComponentChildren }) {
   const offers = [
     [w.send, pickToSend],
     [w.share, pickToShare],
-    [w.group, () => go('group')]
+    [w.group, () => navigate('group')]
   ] as const
   return (
     <div class="first welcome">
@@ -68,9 +68,9 @@ export function Welcome({ field }: { field: ComponentChildren }) {
             <Restore class="link" asksName={!isNamed} onDone={() => (firstRun.value = 'over')} />
           </div>
         </div>
-        <div class="islands">{status.value && <Island seed={status.value.peerId} size={220} sea />}</div>
+        <div class="islands">{status.value && <PeerAvatar seed={status.value.peerId} size={220} sea />}</div>
       </section>
-      <Coast from={195} to={175} deep={260} />
+      <WavyBorder from={195} to={175} deep={260} />
       <div class="shore" />
     </div>
   )
@@ -83,8 +83,11 @@ function Name() {
   useLayoutEffect(() => input.current?.focus(), [])
   const save = async (): Promise<void> => {
     const value = input.current?.value.trim() || (status.value?.nickname ?? '')
-    const { needsRestart } = await ask('PUT /settings/:name', { params: { name: 'name' }, body: { value } })
-    if (needsRestart) await ask('POST /restart')
+    const { needsRestart } = await callApi('PUT /settings/:name', {
+      params: { name: 'name' },
+      body: { value }
+    })
+    if (needsRestart) await callApi('POST /restart')
     await refresh()
     firstRun.value = 'offers'
   }
@@ -114,12 +117,12 @@ function Name() {
       <p id="name-help">
         {isBusy && <Wave />} {w.nameHelp}
       </p>
-      <Trouble text={trouble} />
+      <ErrorMessage text={trouble} />
       <p class="acts">
         {Object.entries(LANGUAGES).map(
           ([name, its]) =>
             name !== language.value && (
-              <button key={name} type="button" class="link" lang={name} onClick={() => speak(name)}>
+              <button key={name} type="button" class="link" lang={name} onClick={() => setLanguage(name)}>
                 {its.language}
               </button>
             )

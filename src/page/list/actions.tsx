@@ -6,21 +6,21 @@ import { signal } from '@preact/signals'
 import { MAX_BATCH_ITEMS } from '../../base/batch-limit.ts'
 import { folderOf } from '../../base/hit-folders.ts'
 import type { Selection } from '../../node/api/listing-shapes.ts'
-import { ApiError, ask, resolve, ticket } from '../api/client.ts'
+import { ApiError, callApi, resolve, ticket } from '../api/client.ts'
 import { downloadAll } from '../api/live.ts'
-import { isPeer, needsConfirmation, type Row, totalsOf } from '../files/rows.ts'
+import { type FileListRow, isPeer, needsConfirmation, totalsOf } from '../files/rows.ts'
 import { Explained, explain, joined } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
-import { say, warn } from '../ui/toast.tsx'
+import { showToast, warn } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 
 /** For the totals of a folder that a search has not counted, ms. */
 const COUNT_MS = 3_000
 
-const question = signal<{ rows: readonly Row[]; answer(isYes: boolean): void } | undefined>(undefined)
+const question = signal<{ rows: readonly FileListRow[]; answer(isYes: boolean): void } | undefined>(undefined)
 
 /** Queues the rows, and reports the outcome. One failure does not stop the others. @returns whether all were queued */
-export async function getAll(wanted: readonly Row[]): Promise<boolean> {
+export async function getAll(wanted: readonly FileListRow[]): Promise<boolean> {
   const w = words.value
   const rows = await Promise.all(wanted.filter(({ target }) => target !== null).map(counted))
   if (needsConfirmation(rows)) {
@@ -30,15 +30,15 @@ export async function getAll(wanted: readonly Row[]): Promise<boolean> {
     question.value = undefined
     if (!isYes) return false
   }
-  if (rows.length > 1) say(w.list.queuing(namesOf(rows)))
+  if (rows.length > 1) showToast(w.list.queuing(namesOf(rows)))
   const failed = await queue(rows)
-  if (failed[0] === undefined) say(w.browse.queued(namesOf(rows)))
+  if (failed[0] === undefined) showToast(w.browse.queued(namesOf(rows)))
   else warn(joined(w.list.notQueued(namesOf(failed)), explain(failed[0].error)))
   return failed.length === 0
 }
 
 /** The node turns the files of one folder into one download. @returns the rows that were not queued */
-async function queue(rows: readonly Row[]): Promise<Array<{ name: string; error: unknown }>> {
+async function queue(rows: readonly FileListRow[]): Promise<Array<{ name: string; error: unknown }>> {
   try {
     if (rows.length > MAX_BATCH_ITEMS) throw new Explained(words.value.list.tooMany(MAX_BATCH_ITEMS))
     const { results } = await downloadAll(
@@ -79,20 +79,20 @@ function namesOf(rows: readonly { name: string }[]): string {
   return words.value.items(rows.map(({ name }) => name))
 }
 
-async function counted(row: Row): Promise<Row> {
+async function counted(row: FileListRow): Promise<FileListRow> {
   if (!row.isUncounted) return row
   const query = { place: row.place, path: row.path, limit: 1 }
-  const listing = await ask('GET /listing', { query, signal: AbortSignal.timeout(COUNT_MS) }).catch(error =>
-    console.debug('the folder could not be counted', error)
+  const listing = await callApi('GET /listing', { query, signal: AbortSignal.timeout(COUNT_MS) }).catch(
+    error => console.debug('the folder could not be counted', error)
   )
   return listing?.files ? { ...row, files: listing.files, size: listing.size, isUncounted: false } : row
 }
 
 /** One file as itself; otherwise one ZIP for each place. */
-export async function saveAll(rows: readonly Row[]): Promise<void> {
+export async function saveAll(rows: readonly FileListRow[]): Promise<void> {
   const byPlace = Map.groupBy(rows, row => row.place)
   for (const [place, some] of byPlace) {
-    const [first] = some as [Row]
+    const [first] = some as [FileListRow]
     if (some.length === 1 && !first.isFolder && first.target !== null) {
       save(await ticket(first.target), first.name)
       continue
@@ -101,14 +101,14 @@ export async function saveAll(rows: readonly Row[]): Promise<void> {
     while (path !== '' && !some.every(row => row.path.startsWith(`${path}/`))) path = folderOf(path)
     await saveZip({ place, path, names: some.map(row => row.path.slice(path === '' ? 0 : path.length + 1)) })
   }
-  if (byPlace.size > 1) say(words.value.list.savingSeveral(byPlace.size))
+  if (byPlace.size > 1) showToast(words.value.list.savingSeveral(byPlace.size))
 }
 
 export async function saveZip(body: Selection): Promise<void> {
   const name = (body.names?.length === 1 ? body.names[0] : body.path)?.split('/').at(-1) || 'files'
-  save(resolve((await ask('POST /archives', { body })).path), `${name}.zip`)
+  save(resolve((await callApi('POST /archives', { body })).path), `${name}.zip`)
   const { browse } = words.value
-  say(isPeer(body.place) ? `${browse.savingZip} ${browse.zipNeedsPeer}` : browse.savingZip)
+  showToast(isPeer(body.place) ? `${browse.savingZip} ${browse.zipNeedsPeer}` : browse.savingZip)
 }
 
 /** Unlike a navigation, this leaves the page's streams open. @param name - used if the response has none, as when it fails */

@@ -2,27 +2,35 @@
  * Expands the folders of a list in place.
  */
 import { useEffect, useMemo, useState } from 'preact/hooks'
-import { ask } from '../api/client.ts'
-import { type Branch, type Line, linesOf, type Row, rowOf } from '../files/rows.ts'
+import { callApi } from '../api/client.ts'
+import {
+  type ExpandedFolder,
+  type FileListRow,
+  rowOf,
+  type VisibleRow,
+  visibleRowsOf
+} from '../files/rows.ts'
 
 /** A larger folder ends with a link to its own view. */
 const MAX_ROWS = 200
 
 export function useBranches(
-  rows: ReadonlyArray<Row | undefined>
-): [lines: Line[], toggle: (line: Line) => void] {
-  const [branches, setBranches] = useState<ReadonlyMap<string, Branch | 'matches' | 'closed'>>(new Map())
+  rows: ReadonlyArray<FileListRow | undefined>
+): [lines: VisibleRow[], toggle: (line: VisibleRow) => void] {
+  const [branches, setBranches] = useState<ReadonlyMap<string, ExpandedFolder | 'matches' | 'closed'>>(
+    new Map()
+  )
   const [ended] = useState(() => new AbortController())
   useEffect(() => () => ended.abort(), [])
   const lines = useMemo(
     () =>
-      linesOf(rows, (key, { startsOpen, matches = [] }) => {
+      visibleRowsOf(rows, (key, { startsOpen, matches = [] }) => {
         const branch = branches.get(key) ?? (startsOpen ? 'matches' : 'closed')
         return branch === 'closed' ? undefined : branch === 'matches' ? { rows: matches } : branch
       }),
     [rows, branches]
   )
-  const toggle = ({ key, row, isOpen }: Line): void => {
+  const toggle = ({ key, row, isOpen }: VisibleRow): void => {
     if (!row?.isFolder) return
     const next = isOpen ? 'closed' : row.showsMatches ? 'matches' : ({ rows: [], lack: 'loading' } as const)
     setBranches(now => new Map(now).set(key, next))
@@ -35,10 +43,13 @@ export function useBranches(
 }
 
 /** The hits of a folder stand in for a listing that fails. */
-async function list({ place, path, matches = [] }: Row, signal: AbortSignal): Promise<Branch> {
+async function list(
+  { place, path, matches = [] }: FileListRow,
+  signal: AbortSignal
+): Promise<ExpandedFolder> {
   const askedAt = Date.now()
   try {
-    const { items, total, incomplete, offlineOwner } = await ask('GET /listing', {
+    const { items, total, incomplete, offlineOwner } = await callApi('GET /listing', {
       query: { place, path, limit: MAX_ROWS },
       signal
     })

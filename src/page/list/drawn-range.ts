@@ -5,7 +5,7 @@
 /** On a screen of any size. */
 export const MAX_DRAWN = 200
 
-export interface View {
+export interface Viewport {
   total: number
   columns: number
   /** Px. */
@@ -26,7 +26,7 @@ export function drawnRange({
   scrolled,
   height,
   spare
-}: View): [from: number, to: number] {
+}: Viewport): [from: number, to: number] {
   const lastRow = Math.max(0, Math.ceil(total / columns) - 1)
   const first = Math.max(0, Math.min(lastRow, Math.floor(scrolled / rowHeight)) - spare)
   const end = Math.max(first + 1, Math.ceil((scrolled + height) / rowHeight) + spare)

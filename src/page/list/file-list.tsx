@@ -2,32 +2,32 @@
  * The list of files and folders: its column headings, its keys, and the preview of a row.
  */
 import { useCallback, useState } from 'preact/hooks'
-import type { Line, Row } from '../files/rows.ts'
+import type { FileListRow, VisibleRow } from '../files/rows.ts'
 import { explain } from '../ui/attempt.ts'
 import { Wave } from '../ui/parts.tsx'
-import { pathToFolder } from '../ui/places.ts'
+import { pathToFolder } from '../ui/routes.ts'
 import { words } from '../words/words.ts'
 import { useBranches } from './branches.ts'
 import { Preview } from './preview.tsx'
 import { RowLine } from './row-line.tsx'
-import type { Selection } from './selection.ts'
-import type { Order } from './sort-menu.tsx'
+import type { RowSelection } from './selection.ts'
+import type { SortOrder } from './sort-menu.tsx'
 import { VirtualList } from './virtual-list.tsx'
 
 interface Props {
   label: string
   /** Undefined for a row that is not loaded. */
-  rows: ReadonlyArray<Row | undefined>
+  rows: ReadonlyArray<FileListRow | undefined>
   /** `folder`: all rows have one holder and one parent. */
   kind: 'results' | 'folder'
-  selection: Selection
-  order: Order
-  onOrder(next: Order): void
+  selection: RowSelection
+  order: SortOrder
+  onOrder(next: SortOrder): void
   /** Words to mark in names. */
   marked?: string
-  hrefOf?(folder: Row): string
+  hrefOf?(folder: FileListRow): string
   /** Returns false to leave a file to the preview. */
-  onOpen?(line: Line): boolean
+  onOpen?(line: VisibleRow): boolean
   onDrawn?(from: number, to: number): void
 }
 
@@ -35,14 +35,14 @@ export function FileList(props: Props) {
   const { label, rows, kind, selection, marked = '', onOpen, onDrawn } = props
   const { hrefOf = ({ place, path }) => pathToFolder(place, path) } = props
   const [lines, toggle] = useBranches(rows)
-  const [chosen, choose] = useState<Line>()
+  const [chosen, choose] = useState<VisibleRow>()
   const previewed = chosen && (lines.find(({ key }) => key === chosen.key) ?? chosen).row
   const onLinesDrawn = useCallback(
     (from: number, to: number) => onDrawn?.(lines[from]?.index ?? 0, (lines[to - 1]?.index ?? 0) + 1),
     [lines, onDrawn]
   )
   const draw = (at: number) => {
-    const line = lines[at] as Line
+    const line = lines[at] as VisibleRow
     const { row, lack } = line
     if (row === undefined) return null
     if (lack !== undefined) return <Lack lack={lack} href={hrefOf(row)} />
@@ -83,9 +83,9 @@ export function FileList(props: Props) {
 /** @returns whether the key was used */
 function onKey(
   event: KeyboardEvent,
-  lines: readonly Line[],
-  selection: Selection,
-  toggle: (line: Line) => void
+  lines: readonly VisibleRow[],
+  selection: RowSelection,
+  toggle: (line: VisibleRow) => void
 ): boolean {
   const { key, shiftKey, altKey, ctrlKey, metaKey } = event
   const item = (event.target as Element).closest('li')
@@ -107,12 +107,12 @@ function onKey(
 }
 
 /** Moving back onto a selected row shrinks the selection. */
-function extend(selection: Selection, from: Line, to: Line, all: readonly Line[]): void {
+function extend(selection: RowSelection, from: VisibleRow, to: VisibleRow, all: readonly VisibleRow[]): void {
   const isBack = [from, to].every(({ row }) => selection.selected.has(row?.key ?? ''))
   selection.set(isBack ? [from] : [from, to], !isBack, all)
 }
 
-function Headings({ order, onOrder, selection, lines }: Props & { lines: readonly Line[] }) {
+function Headings({ order, onOrder, selection, lines }: Props & { lines: readonly VisibleRow[] }) {
   const w = words.value
   const columns = ['name', 'holders', 'modified', 'format', 'duration', 'size'] as const
   const isAny = selection.selected.size > 0
@@ -151,7 +151,7 @@ function Headings({ order, onOrder, selection, lines }: Props & { lines: readonl
   )
 }
 
-function Lack({ lack, href }: { lack: NonNullable<Line['lack']>; href: string }) {
+function Lack({ lack, href }: { lack: NonNullable<VisibleRow['lack']>; href: string }) {
   const w = words.value
   if (lack === 'loading')
     return (

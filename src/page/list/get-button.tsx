@@ -5,16 +5,16 @@
 import { folderTarget } from '../../base/hit-folders.ts'
 import type { Download } from '../../node/api/api.ts'
 import { finishedAt, status } from '../api/live.ts'
-import { foldersAbove, isPeer, type Row } from '../files/rows.ts'
+import { type FileListRow, foldersAbove, isPeer } from '../files/rows.ts'
 import { albumAt } from '../search/albums.ts'
 import { partOf, progressOf } from '../transfers/progress.ts'
-import { pathTo, pathToFolder } from '../ui/places.ts'
+import { pathTo, pathToFolder } from '../ui/routes.ts'
 import { words } from '../words/words.ts'
 import { getAll } from './actions.tsx'
 import { downloadOf, pendingOf } from './row-downloads.ts'
 
 /** @param label - for a prominent button */
-export function GetButton({ row, label }: { row: Row; label?: string }) {
+export function GetButton({ row, label }: { row: FileListRow; label?: string }) {
   const w = words.value
   const { name, target, isFolder } = row
   const download = downloadOf(row)
@@ -53,7 +53,10 @@ export function GetButton({ row, label }: { row: Row; label?: string }) {
 }
 
 /** The node checks the finished downloads of the cids that it lists. Any other counts only if it has finished since then. */
-function hasIt({ have, cid = '', place, path, listedAt }: Row, download: Download | undefined): boolean {
+function hasIt(
+  { have, cid = '', place, path, listedAt }: FileListRow,
+  download: Download | undefined
+): boolean {
   const isIntact = download?.state === 'done' && !download.missing && !download.incomplete
   if (have || (isIntact && download.cid === cid)) return true
   const names = [cid, folderTarget(place, path), ...foldersAbove({ place, path })]
@@ -61,7 +64,7 @@ function hasIt({ have, cid = '', place, path, listedAt }: Row, download: Downloa
 }
 
 /** Leads to the finished download, or to the share or group folder that has the row, if that is known. */
-function YouHaveIt({ row: { ownFolder }, download }: { row: Row; download: Download | undefined }) {
+function YouHaveIt({ row: { ownFolder }, download }: { row: FileListRow; download: Download | undefined }) {
   const album = albumAt(status.value?.peerId, ownFolder ?? '')
   const shared = album
     ? pathToFolder(`group-folder:${album.id}`)

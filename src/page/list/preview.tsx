@@ -6,21 +6,21 @@ import { folderOf } from '../../base/hit-folders.ts'
 import { soundLine, tagLine } from '../../base/tag-line.ts'
 import { nameOf } from '../api/live.ts'
 import { View } from '../files/file-view.tsx'
-import type { Row } from '../files/rows.ts'
+import type { FileListRow } from '../files/rows.ts'
 import { play } from '../player/playback.ts'
 import { useAttempt } from '../ui/attempt.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { useCloseOnBack } from '../ui/close-on-back.ts'
 import { kindOf } from '../ui/kinds.ts'
-import { Trouble } from '../ui/loaded.tsx'
-import { Dialog, Island } from '../ui/parts.tsx'
+import { ErrorMessage } from '../ui/loaded.tsx'
+import { Dialog, PeerAvatar } from '../ui/parts.tsx'
 import { isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
 import { saveAll } from './actions.tsx'
 import { GetButton } from './get-button.tsx'
 
 interface Props {
-  row: Row
+  row: FileListRow
   onClose(): void
 }
 
@@ -94,11 +94,11 @@ function Details({ row, onClose }: Props) {
           </button>
         )}
       </div>
-      <Trouble text={trouble} />
+      <ErrorMessage text={trouble} />
       <ul class="people">
         {holders.map(({ peerId, nickname, state }) => (
           <li key={peerId}>
-            <Island seed={peerId} size={28} />
+            <PeerAvatar seed={peerId} size={28} />
             <BrowseLink at={peerId}>
               <bdi>{nickname || nameOf(peerId)}</bdi>
             </BrowseLink>

@@ -6,7 +6,7 @@ import { folderTarget } from '../../base/hit-folders.ts'
 import type { Download } from '../../node/api/api.ts'
 import { namesOfDownload } from '../api/download-names.ts'
 import { downloads } from '../api/live.ts'
-import { foldersAbove, type Row } from '../files/rows.ts'
+import { type FileListRow, foldersAbove } from '../files/rows.ts'
 
 const latest = computed(
   () =>
@@ -16,13 +16,13 @@ const latest = computed(
 )
 
 /** The download of the row itself, or of a selection that includes it. One that is still in the queue comes first. */
-export function downloadOf({ cid = '', target, place, path }: Row): Download | undefined {
+export function downloadOf({ cid = '', target, place, path }: FileListRow): Download | undefined {
   const found = [cid, target ?? '', folderTarget(place, path)].flatMap(name => latest.value.get(name) ?? [])
   return found.find(isPending) ?? found[0]
 }
 
 /** The download in the queue that fetches the row, or a folder above it. */
-export function pendingOf(row: Row): Download | undefined {
+export function pendingOf(row: FileListRow): Download | undefined {
   return [downloadOf(row), ...foldersAbove(row).map(folder => latest.value.get(folder))].find(isPending)
 }
 

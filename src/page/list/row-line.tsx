@@ -6,11 +6,11 @@ import { folderOf } from '../../base/hit-folders.ts'
 import { soundLine, tagLine } from '../../base/tag-line.ts'
 import { nameOf } from '../api/live.ts'
 import { Cover, FileIcon } from '../files/cover.tsx'
-import { isOffline, isTrack, type Line, type Row } from '../files/rows.ts'
+import { type FileListRow, isOffline, isTrack, type VisibleRow } from '../files/rows.ts'
 import { play, track } from '../player/playback.ts'
 import { Icon } from '../ui/icon.tsx'
 import { labelOf, marked as markedParts } from '../ui/kinds.ts'
-import { pathToFolder } from '../ui/places.ts'
+import { pathToFolder } from '../ui/routes.ts'
 import { isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
 import { GetButton } from './get-button.tsx'
@@ -18,8 +18,8 @@ import { GetButton } from './get-button.tsx'
 const NAMED_HOLDERS = 2
 
 interface Props {
-  row: Row
-  line: Line
+  row: FileListRow
+  line: VisibleRow
   kind: 'results' | 'folder'
   /** Where a folder leads. */
   href: string
@@ -116,7 +116,7 @@ export function RowLine({
   )
 }
 
-export function PlayButton({ row }: { row: Row }) {
+export function PlayButton({ row }: { row: FileListRow }) {
   const { player } = words.value
   if (!(row.isFolder ? row.hasAudio !== false : isTrack(row)) || isOffline(row)) return null
   return (
@@ -149,7 +149,7 @@ export function Select({
   )
 }
 
-export function Holders({ row: { holders, have } }: { row: Row }) {
+export function Holders({ row: { holders, have } }: { row: FileListRow }) {
   const w = words.value
   const present = holders.filter(({ state }) => state !== 'denied')
   const named = present
@@ -177,7 +177,7 @@ function minorLink(place: string, path?: string): string | undefined {
 }
 
 /** `MP3 320`. */
-function formatOf({ name, bitrate, isFolder, format = '' }: Row): string {
+function formatOf({ name, bitrate, isFolder, format = '' }: FileListRow): string {
   return `${isFolder ? format : labelOf(name)}${bitrate ? ` ${Math.round(bitrate / 1_000)}` : ''}`
 }
 

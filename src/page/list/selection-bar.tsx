@@ -8,14 +8,14 @@ import { useAction } from '../ui/attempt.ts'
 import { report } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { getAll, saveAll } from './actions.tsx'
-import type { Selection } from './selection.ts'
+import type { RowSelection } from './selection.ts'
 
 /** @param children - further actions */
 export function SelectionBar({
   selection: { selected, clear },
   children
 }: {
-  selection: Selection
+  selection: RowSelection
   children?: ComponentChildren
 }) {
   const w = words.value

@@ -5,40 +5,41 @@
 import { useMemo, useRef, useState } from 'preact/hooks'
 import { folderTarget } from '../../base/hit-folders.ts'
 import { itemsOf } from '../files/pager.ts'
-import { foldersToList, insideOf, type Line, type Row, rowOf, without } from '../files/rows.ts'
+import { type FileListRow, foldersToList, insideOf, rowOf, type VisibleRow, without } from '../files/rows.ts'
 import { report } from '../ui/toast.tsx'
 
 const LIST_MS = 30_000
 
-export type Selected = ReadonlyMap<string, Row>
+export type Selected = ReadonlyMap<string, FileListRow>
 
-export interface Selection {
+export interface RowSelection {
   /** By key. */
   selected: Selected
   /** Also if a folder above it is selected. */
-  has(row: Row | undefined): boolean
+  has(row: FileListRow | undefined): boolean
   update(change: (now: Selected) => Selected): void
   clear(): void
   /** With `isRange`, all lines since the last toggled one get the new state of this one. */
-  toggle(lines: readonly Line[], at: number, isRange: boolean): void
+  toggle(lines: readonly VisibleRow[], at: number, isRange: boolean): void
   /** @param all - every line of the list */
-  set(lines: readonly Line[], isOn: boolean, all?: readonly Line[]): void
+  set(lines: readonly VisibleRow[], isOn: boolean, all?: readonly VisibleRow[]): void
 }
 
 /** @param load - the top-level rows from `from` up to `to` */
-export function useSelection(load?: (from: number, to: number) => Promise<Row[]>): Selection {
+export function useSelection(load?: (from: number, to: number) => Promise<FileListRow[]>): RowSelection {
   const [selected, update] = useState<Selected>(new Map())
   const anchor = useRef<string>(undefined)
   const anchorIndex = useRef(-1)
   const isInside = useMemo(() => insideOf(selected.values()), [selected])
-  const has = (row: Row | undefined): boolean => row !== undefined && (selected.has(row.key) || isInside(row))
+  const has = (row: FileListRow | undefined): boolean =>
+    row !== undefined && (selected.has(row.key) || isInside(row))
   const fail = (error: unknown): void => {
     report(error)
     // Resets the checkbox that the browser has already toggled.
     update(now => new Map(now))
   }
-  const set = (lines: readonly Line[], isOn: boolean, all = lines): void => {
-    const apply = async (rows: readonly Row[]): Promise<void> => {
+  const set = (lines: readonly VisibleRow[], isOn: boolean, all = lines): void => {
+    const apply = async (rows: readonly FileListRow[]): Promise<void> => {
       const shown = rowsOf(all)
       const folders = isOn ? [] : foldersToList([...selected.values()], rows, shown)
       const others = folders.length === 0 ? shown : [...shown, ...(await hiddenRows(folders, shown))]
@@ -56,10 +57,10 @@ export function useSelection(load?: (from: number, to: number) => Promise<Row[]>
         .catch(fail)
     else apply(known).catch(fail)
   }
-  const toggle = (lines: readonly Line[], at: number, isRange: boolean): void => {
-    const { key, row, index } = lines[at] as Line
+  const toggle = (lines: readonly VisibleRow[], at: number, isRange: boolean): void => {
+    const { key, row, index } = lines[at] as VisibleRow
     // The page of the anchor may have been unloaded since.
-    const isAnchor = (line: Line): boolean =>
+    const isAnchor = (line: VisibleRow): boolean =>
       line.row ? line.key === anchor.current : line.index === anchorIndex.current
     const from = isRange ? lines.findIndex(isAnchor) : -1
     const other = from < 0 ? at : from
@@ -70,16 +71,16 @@ export function useSelection(load?: (from: number, to: number) => Promise<Row[]>
   return { selected, has, update, clear: () => update(new Map()), toggle, set }
 }
 
-function rowsOf(lines: readonly Line[]): Row[] {
+function rowsOf(lines: readonly VisibleRow[]): FileListRow[] {
   return lines.flatMap(({ row, lack }) => (lack ? [] : (row ?? [])))
 }
 
 async function hiddenRows(
-  folders: ReadonlyArray<Pick<Row, 'place' | 'path'>>,
-  shown: readonly Row[]
-): Promise<Row[]> {
+  folders: ReadonlyArray<Pick<FileListRow, 'place' | 'path'>>,
+  shown: readonly FileListRow[]
+): Promise<FileListRow[]> {
   const known = new Set(shown.map(({ place, path }) => folderTarget(place, path)))
-  const rows: Row[] = []
+  const rows: FileListRow[] = []
   for (const folder of folders)
     for await (const item of itemsOf(folder, AbortSignal.timeout(LIST_MS)))
       rows.push(rowOf(item, folder.place, Date.now()))

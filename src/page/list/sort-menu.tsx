@@ -1,7 +1,7 @@
 import type { Sort } from '../../base/item-order.ts'
 import { words } from '../words/words.ts'
 
-export interface Order {
+export interface SortOrder {
   /** Undefined: as the rows were found. */
   sort: Sort | 'holders' | undefined
   order: 'asc' | 'desc'
@@ -14,8 +14,8 @@ export function SortMenu({
   onOrder
 }: {
   kind: 'results' | 'folder'
-  order: Order
-  onOrder(next: Order): void
+  order: SortOrder
+  onOrder(next: SortOrder): void
 }) {
   const w = words.value
   const absent = kind === 'folder' ? 'holders' : 'modified'
@@ -25,7 +25,7 @@ export function SortMenu({
       value={sort === undefined ? '' : `${sort} ${order}`}
       onChange={({ currentTarget }) => {
         const [by, direction = 'asc'] = currentTarget.value.split(' ')
-        onOrder({ sort: by || undefined, order: direction } as Order)
+        onOrder({ sort: by || undefined, order: direction } as SortOrder)
       }}
     >
       {kind === 'results' && <option value="">{w.list.bestFirst}</option>}

@@ -3,7 +3,7 @@
  */
 import type { ComponentChildren } from 'preact'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { hash } from '../ui/places.ts'
+import { hash } from '../ui/routes.ts'
 import { isWide } from '../ui/wide.ts'
 import { drawnRange } from './drawn-range.ts'
 

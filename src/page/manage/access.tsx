@@ -2,17 +2,17 @@
  * Trusted networks, and blocked peers, subnets and content.
  */
 import { useState } from 'preact/hooks'
-import { ask } from '../api/client.ts'
-import { Trouble, useLoaded } from '../ui/loaded.tsx'
+import { callApi } from '../api/client.ts'
+import { ErrorMessage, useLoaded } from '../ui/loaded.tsx'
 import { Pages, partOf } from '../ui/pages.tsx'
 import { words } from '../words/words.ts'
 
 export function Networks() {
   const w = words.value
-  const { value, trouble, attempt, reload } = useLoaded(signal => ask('GET /lan', { signal }))
+  const { value, trouble, attempt, reload } = useLoaded(signal => callApi('GET /lan', { signal }))
   const change = (verb: 'trust' | 'forget', subnet: string): void => {
     if (verb === 'forget' || confirm(w.manage.trustSure(subnet)))
-      attempt(ask(`POST /lan/${verb}`, { body: { subnet } }).then(reload))
+      attempt(callApi(`POST /lan/${verb}`, { body: { subnet } }).then(reload))
   }
   return (
     <section>
@@ -41,21 +41,21 @@ export function Networks() {
           )
         })}
       </ul>
-      <Trouble text={trouble} />
+      <ErrorMessage text={trouble} />
     </section>
   )
 }
 
 export function Blocks() {
   const w = words.value
-  const { value, trouble, attempt, reload } = useLoaded(signal => ask('GET /blocks', { signal }))
+  const { value, trouble, attempt, reload } = useLoaded(signal => callApi('GET /blocks', { signal }))
   const [page, setPage] = useState(0)
   const blocks = value?.blocks ?? []
   const { from, visible } = partOf(blocks, page)
   const block = async (event: SubmitEvent): Promise<void> => {
     event.preventDefault()
     const form = event.target as HTMLFormElement
-    await ask('POST /blocks', { body: { target: String(new FormData(form).get('blocked')).trim() } })
+    await callApi('POST /blocks', { body: { target: String(new FormData(form).get('blocked')).trim() } })
     form.reset()
     await reload()
   }
@@ -75,7 +75,7 @@ export function Blocks() {
             <button
               type="button"
               aria-label={`${w.manage.unblock}: ${name ?? target}`}
-              onClick={() => attempt(ask('DELETE /blocks/:target', { params: { target } }).then(reload))}
+              onClick={() => attempt(callApi('DELETE /blocks/:target', { params: { target } }).then(reload))}
             >
               {w.manage.unblock}
             </button>
@@ -90,7 +90,7 @@ export function Blocks() {
           <button type="submit">{w.manage.block}</button>
         </div>
       </form>
-      <Trouble text={trouble} />
+      <ErrorMessage text={trouble} />
     </section>
   )
 }

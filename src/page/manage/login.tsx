@@ -2,15 +2,15 @@
  * The switch that starts the node at login.
  */
 import { useId } from 'preact/hooks'
-import { ask } from '../api/client.ts'
-import { Trouble, useLoaded } from '../ui/loaded.tsx'
+import { callApi } from '../api/client.ts'
+import { ErrorMessage, useLoaded } from '../ui/loaded.tsx'
 import { words } from '../words/words.ts'
 
 export function StartAtLogin() {
   const w = words.value
   const id = useId()
-  const { value, trouble, attempt, reload } = useLoaded(signal => ask('GET /service', { signal }))
-  const set = (on: boolean): void => attempt(ask('PUT /service', { body: { on } }).finally(reload))
+  const { value, trouble, attempt, reload } = useLoaded(signal => callApi('GET /service', { signal }))
+  const set = (on: boolean): void => attempt(callApi('PUT /service', { body: { on } }).finally(reload))
   return (
     <>
       {value?.available && (
@@ -27,7 +27,7 @@ export function StartAtLogin() {
           <small id={id}>{w.manage.atLoginHelp}</small>
         </p>
       )}
-      <Trouble text={trouble} />
+      <ErrorMessage text={trouble} />
     </>
   )
 }

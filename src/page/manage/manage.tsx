@@ -3,14 +3,14 @@
  */
 import { useState } from 'preact/hooks'
 import type { SettingView } from '../../node/api/setting-shapes.ts'
-import { ask } from '../api/client.ts'
+import { callApi } from '../api/client.ts'
 import { refresh, status, wasStopped } from '../api/live.ts'
 import { AllDownloads } from '../transfers/all-downloads.tsx'
 import { explainMessage, useAttempt } from '../ui/attempt.ts'
-import { Trouble, useLoaded } from '../ui/loaded.tsx'
+import { ErrorMessage, useLoaded } from '../ui/loaded.tsx'
 import { Wave } from '../ui/parts.tsx'
-import { pathTo } from '../ui/places.ts'
-import { say } from '../ui/toast.tsx'
+import { pathTo } from '../ui/routes.ts'
+import { showToast } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { Blocks, Networks } from './access.tsx'
 import { StartAtLogin } from './login.tsx'
@@ -34,10 +34,10 @@ export function Manage() {
 
 function Values() {
   const w = words.value
-  const { value, trouble, attempt, reload } = useLoaded(signal => ask('GET /settings', { signal }))
+  const { value, trouble, attempt, reload } = useLoaded(signal => callApi('GET /settings', { signal }))
   const [isRestarting, setRestarting] = useState(false)
   const save = async (name: string, given: SettingView['value']): Promise<void> => {
-    await ask('PUT /settings/:name', { params: { name }, body: { value: given } })
+    await callApi('PUT /settings/:name', { params: { name }, body: { value: given } })
     await reload()
   }
   // The most common ones first; those that this page does not know yet last.
@@ -46,9 +46,9 @@ function Values() {
   const restart = async (): Promise<void> => {
     if (isRestarting) return
     setRestarting(true)
-    await ask('POST /restart').finally(() => setRestarting(false))
+    await callApi('POST /restart').finally(() => setRestarting(false))
     await Promise.all([reload(), refresh()])
-    say(w.manage.restarted)
+    showToast(w.manage.restarted)
   }
   return (
     <section aria-label={w.manage.title}>
@@ -71,7 +71,7 @@ function Values() {
             </button>
           </p>
         )}
-        <Trouble text={trouble} />
+        <ErrorMessage text={trouble} />
       </div>
     </section>
   )
@@ -79,7 +79,9 @@ function Values() {
 
 function Doctor() {
   const w = words.value
-  const { value, trouble, isLoading, attempt, reload } = useLoaded(signal => ask('GET /doctor', { signal }))
+  const { value, trouble, isLoading, attempt, reload } = useLoaded(signal =>
+    callApi('GET /doctor', { signal })
+  )
   const problems = value?.checks.filter(({ ok }) => !ok).length ?? 0
   const resultOf = (name: string, ok: boolean): string | undefined =>
     name === 'reachable' && ok && status.value !== undefined
@@ -114,7 +116,7 @@ function Doctor() {
           </li>
         ))}
       </ul>
-      <Trouble text={trouble} />
+      <ErrorMessage text={trouble} />
       <button type="button" onClick={() => attempt(reload())}>
         {w.manage.checkAgain}
       </button>
@@ -126,9 +128,9 @@ function Control() {
   const w = words.value
   const [trouble, attempt] = useAttempt()
   const leave = async (): Promise<void> => {
-    await ask('POST /leave')
+    await callApi('POST /leave')
     wasStopped.value = true
-    say(w.manage.stopping)
+    showToast(w.manage.stopping)
   }
   const stop = (): void => {
     if (confirm(w.manage.stopSure)) attempt(leave())
@@ -143,7 +145,7 @@ function Control() {
           {w.manage.stop}
         </button>
       </div>
-      <Trouble text={trouble} />
+      <ErrorMessage text={trouble} />
     </section>
   )
 }

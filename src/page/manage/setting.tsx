@@ -5,7 +5,7 @@ import { useId, useState } from 'preact/hooks'
 import type { SettingView } from '../../node/api/setting-shapes.ts'
 import { ApiError } from '../api/client.ts'
 import { Explained, useAttempt } from '../ui/attempt.ts'
-import { Trouble } from '../ui/loaded.tsx'
+import { ErrorMessage } from '../ui/loaded.tsx'
 import { words } from '../words/words.ts'
 
 type Value = SettingView['value']
@@ -100,7 +100,7 @@ export function Setting({ setting, onSave }: { setting: SettingView; onSave(valu
       <p role="status">
         <b>{needsRestart ? w.manage.afterRestart : isDone && draft === undefined && w.manage.saved}</b>
       </p>
-      <Trouble text={trouble} />
+      <ErrorMessage text={trouble} />
     </form>
   )
 }

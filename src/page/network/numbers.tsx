@@ -5,7 +5,7 @@
 import { useSignal } from '@preact/signals'
 import { useEffect, useState } from 'preact/hooks'
 import type { AggregateAnswer, AggregateOperation, NamedValue } from '../../node/api/api.ts'
-import { ask, isViewer } from '../api/client.ts'
+import { callApi, isViewer } from '../api/client.ts'
 import { newestSetter } from '../api/newest.ts'
 import { type Explanation, explain } from '../ui/attempt.ts'
 import { Wave } from '../ui/parts.tsx'
@@ -26,7 +26,7 @@ export function Numbers() {
     setTrouble('')
     try {
       setAnswer(
-        await ask('GET /aggregate', {
+        await callApi('GET /aggregate', {
           query: { op, name: name || USUAL_NAME, audit: true }
         })
       )
@@ -104,14 +104,14 @@ function Own({ name }: { name: string }) {
   const [trouble, setTrouble] = useState<Explanation>('')
   const load = async (): Promise<void> => {
     const set = newestSetter()
-    set(listed, (await ask('GET /values', { query: { name } })).values)
+    set(listed, (await callApi('GET /values', { query: { name } })).values)
   }
   useEffect(() => {
     load().catch(error => setTrouble(explain(error)))
   }, [name])
   const change = async (method: 'POST' | 'DELETE', numbers: string[]): Promise<void> => {
     try {
-      await ask(`${method} /values`, { body: { name, values: numbers } })
+      await callApi(`${method} /values`, { body: { name, values: numbers } })
       setTrouble('')
       await load()
     } catch (error) {

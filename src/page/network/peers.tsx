@@ -3,12 +3,12 @@
  */
 
 import { useState } from 'preact/hooks'
-import { ask, isAdmin } from '../api/client.ts'
+import { callApi, isAdmin } from '../api/client.ts'
 import { peers, shownName } from '../api/live.ts'
 import { Invite } from '../find/invite.tsx'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { Pages, partOf } from '../ui/pages.tsx'
-import { Island } from '../ui/parts.tsx'
+import { PeerAvatar } from '../ui/parts.tsx'
 import { report } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 
@@ -45,7 +45,7 @@ export function Peers() {
             {visible.map(peer => (
               <tr key={peer.peerId}>
                 <th scope="row">
-                  <Island seed={peer.peerId} size={28} />
+                  <PeerAvatar seed={peer.peerId} size={28} />
                   <div>
                     <BrowseLink at={peer.peerId}>
                       <bdi>{shownName(peer)}</bdi>
@@ -68,7 +68,7 @@ export function Peers() {
                       class="link"
                       aria-label={`${w.disconnect}: ${shownName(peer)}`}
                       onClick={() =>
-                        void ask('DELETE /peers/:peer', { params: { peer: peer.peerId } }).catch(report)
+                        void callApi('DELETE /peers/:peer', { params: { peer: peer.peerId } }).catch(report)
                       }
                     >
                       {w.disconnect}

@@ -3,7 +3,7 @@
  */
 import { isHiddenName } from '../../base/hidden-name.ts'
 import type { UploadWords } from '../../node/api/upload-words.ts'
-import { type Answer, upload } from './uploader.ts'
+import { type UploadResponse, upload } from './uploader.ts'
 
 type Phase = 'active' | 'saved' | 'failed' | 'omitted'
 type Rows = (row: HTMLElement) => void
@@ -187,7 +187,7 @@ function addFile(rows: Rows, file: File | Blob, path: string, onSaved?: () => vo
         path,
         { expiresAt, graceMs, onOffline },
         onProgress
-      ).catch((error): Answer => {
+      ).catch((error): UploadResponse => {
         console.debug(path, error)
         return { failure: 'unreadable' }
       })

@@ -7,16 +7,16 @@ import {
   MAX_PAUSE_MS,
   newUploadId,
   pause,
+  type RequestParts,
   request,
-  type Sending,
-  sendFile,
-  untilAnswered
+  retryUntilResponse,
+  sendFile
 } from '../api/resume.ts'
 
 const SLICE_BYTES = 4 * 1024 * 1024
 
 /** What the node answers, or why it could not be asked. */
-export interface Answer {
+export interface UploadResponse {
   /** The path that it was saved as. */
   name?: string
   duplicate?: true
@@ -41,13 +41,13 @@ export async function upload(
   path: string,
   page: Page,
   onProgress: (fraction: number) => void
-): Promise<Answer> {
+): Promise<UploadResponse> {
   if (Date.now() >= page.expiresAt) return { failure: 'expired' }
   const { size } = file
   const cut = path.lastIndexOf('/')
   const about: Query = { name: path.slice(cut + 1), folder: path.slice(0, Math.max(0, cut)), size }
   if (file instanceof File && file.lastModified > 0) about.modified = file.lastModified
-  const get = async (url: string): Promise<Answer | null> => {
+  const get = async (url: string): Promise<UploadResponse | null> => {
     const answer = await call('GET', url)
     page.onOffline(!answer)
     return answer ?? (Date.now() >= page.expiresAt + page.graceMs ? { failure: 'unconfirmed' } : null)
@@ -58,11 +58,11 @@ export async function upload(
     id,
     offset = 0,
     checksum
-  }: Answer = size > SLICE_BYTES ? await untilAnswered(() => get(paused)) : {}
+  }: UploadResponse = size > SLICE_BYTES ? await retryUntilResponse(() => get(paused)) : {}
   const start = offset > 0 && checksum === (await crc32(file.slice(0, offset))) ? offset : 0
   let earlier: Query = start > 0 ? { from: id as string } : {}
   const url = `${location.pathname}/uploads/${newUploadId()}`
-  const put = (offset: number, rest: Sending): Promise<Answer | null> => {
+  const put = (offset: number, rest: RequestParts): Promise<UploadResponse | null> => {
     const query = { ...about, ...earlier, offset }
     earlier = {}
     return call('PUT', withQuery(url, query), rest)
@@ -73,7 +73,7 @@ export async function upload(
   return await upload(file, path, page, onProgress)
 }
 
-async function call(...args: Parameters<typeof request>): Promise<Answer | null> {
+async function call(...args: Parameters<typeof request>): Promise<UploadResponse | null> {
   const { status, response } = await request(...args)
   // With 404, another upload page has taken the port.
   return status === 404 ? { failure: 'stopped' } : response?.failure === 'broken' ? { offset: 0 } : response

@@ -2,7 +2,7 @@
  * Loads the current track into the audio element, fetches the next one ahead, and keeps the position through an outage.
  */
 import { computed, effect, signal, untracked } from '@preact/signals'
-import { ApiError, ask, ticket } from '../api/client.ts'
+import { ApiError, callApi, ticket } from '../api/client.ts'
 import { isOnline } from '../api/live.ts'
 import { isPeer } from '../files/rows.ts'
 import { index, skip, step, track, tracks } from './playback.ts'
@@ -184,7 +184,7 @@ async function fetchAhead([current, next]: Array<Track | undefined>, signal: Abo
 async function prefetch(cid: string, signal: AbortSignal): Promise<void> {
   for (;;) {
     try {
-      return void (await ask('POST /content/:cid/prefetch', { params: { cid }, query: {}, signal }))
+      return void (await callApi('POST /content/:cid/prefetch', { params: { cid }, query: {}, signal }))
     } catch (error) {
       if (!hasCode(error, 'offline') && !hasCode(error, 'no-source')) throw error
       await sleep(RETRY_MS, signal)

@@ -5,7 +5,7 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { folderOf } from '../../base/hit-folders.ts'
 import { soundLine } from '../../base/tag-line.ts'
-import { isOnline, link, nameOf } from '../api/live.ts'
+import { connectionState, isOnline, nameOf } from '../api/live.ts'
 import { KindIcon } from '../files/cover.tsx'
 import { useBlobUrl } from '../files/thumbnails.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
@@ -188,7 +188,7 @@ function useCover(current: Track | undefined): string | undefined {
           setBlob(found)
         })
     return () => ended.abort()
-  }, [current, isReachable, link.value])
+  }, [current, isReachable, connectionState.value])
   return useBlobUrl(blob)
 }
 

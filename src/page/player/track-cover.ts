@@ -4,7 +4,7 @@
 import { coversOf } from '../../base/covers.ts'
 import { folderOf, isAudio } from '../../base/hit-folders.ts'
 import type { ListingItem } from '../../node/api/listing-shapes.ts'
-import { ask, read } from '../api/client.ts'
+import { callApi, read } from '../api/client.ts'
 import { fetchThumbnail } from '../files/thumbnails.ts'
 import type { Track } from './tracks.ts'
 
@@ -28,7 +28,7 @@ async function coverFile(place: string, folder: string, signal: AbortSignal): Pr
   const childrenOf = async (path: string): Promise<ListingItem[]> =>
     path === '' && !place.includes(':')
       ? []
-      : (await ask('GET /listing', { query: { place, path }, signal })).items
+      : (await callApi('GET /listing', { query: { place, path }, signal })).items
   for await (const { target, mime, size } of coversOf(folder, await childrenOf(folder), childrenOf)) {
     if (target === null || isAudio({ mime }) || size > MAX_COVER_BYTES) continue
     if (fetched?.target !== target) {

@@ -4,13 +4,13 @@
 import { folderOf } from '../../base/hit-folders.ts'
 import type { ListingItem } from '../../node/api/listing-shapes.ts'
 import { itemsOf } from '../files/pager.ts'
-import { isTrack, type Row } from '../files/rows.ts'
+import { type FileListRow, isTrack } from '../files/rows.ts'
 import { inAlbumOrder } from './album-order.ts'
 
 /** A folder with more tracks is no album, and starts to play before it is listed to its end. */
 const MAX_ALBUM_TRACKS = 400
 
-export type Track = ListingItem & Pick<Row, 'place'>
+export type Track = ListingItem & Pick<FileListRow, 'place'>
 
 /** A folder's own tracks precede its subfolders. @param onSkip - a folder could not be listed */
 export async function* tracksOf(

@@ -4,8 +4,8 @@
 import { useSignal } from '@preact/signals'
 import { render } from 'preact'
 import { useRef } from 'preact/hooks'
-import { ask, authorization, openSession, resolve, session } from '../api/client.ts'
-import { addressOf, type OpenApi, type Operation, operationsOf } from './operations.ts'
+import { authorization, callApi, openSession, resolve, session } from '../api/client.ts'
+import { addressOf, type DocumentedOperation, type OpenApi, operationsOf } from './operations.ts'
 import './reference.css'
 
 /** Of an answer; a stream may have no end. */
@@ -26,7 +26,7 @@ function Reference({ description }: { description: OpenApi }) {
   )
 }
 
-function Call({ operation }: { operation: Operation }) {
+function Call({ operation }: { operation: DocumentedOperation }) {
   const { method, path, summary, parameters, body } = operation
   const answer = useSignal('')
   const running = useRef<AbortController>(null)
@@ -107,7 +107,7 @@ async function start(): Promise<void> {
     await openSession()
     if (session.value === 'closed')
       throw new Error('This browser is not logged in: run “p2pnode open”, then reload this page.')
-    render(<Reference description={(await ask('GET /openapi.json')) as OpenApi} />, place)
+    render(<Reference description={(await callApi('GET /openapi.json')) as OpenApi} />, place)
   } catch (error) {
     render(<p>{(error as Error).message}</p>, place)
   }

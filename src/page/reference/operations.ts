@@ -32,7 +32,7 @@ export interface Parameter {
   example: string
 }
 
-export interface Operation {
+export interface DocumentedOperation {
   method: string
   path: string
   summary: string
@@ -41,7 +41,7 @@ export interface Operation {
   body: { type: string; example: string } | undefined
 }
 
-export function operationsOf({ paths, components = {} }: OpenApi): Operation[] {
+export function operationsOf({ paths, components = {} }: OpenApi): DocumentedOperation[] {
   const resolved = (schema: Schema = {}): Schema => {
     const name = schema.$ref?.split('/').at(-1)
     return name === undefined ? schema : (components.schemas?.[name] ?? {})
@@ -69,13 +69,16 @@ export function operationsOf({ paths, components = {} }: OpenApi): Operation[] {
           example: String(schema?.examples?.[0] ?? '')
         })),
         body: type && { type, example: isJson ? JSON.stringify(exampleOf(body?.schema), undefined, 2) : '' }
-      } as Operation
+      } as DocumentedOperation
     })
   )
 }
 
 /** The address of a call with what was filled in; empty fields of a query are left out. */
-export function addressOf({ path, parameters }: Operation, given: Readonly<Record<string, string>>): string {
+export function addressOf(
+  { path, parameters }: DocumentedOperation,
+  given: Readonly<Record<string, string>>
+): string {
   const query = new URLSearchParams()
   let address = path
   for (const { name, isInPath } of parameters) {

@@ -6,7 +6,7 @@ import { computed } from '@preact/signals'
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
 import { groupFolders } from '../api/folders.ts'
 import { shares, status } from '../api/live.ts'
-import { folderRow, type Row } from '../files/rows.ts'
+import { type FileListRow, folderRow } from '../files/rows.ts'
 
 /** By the cid of each subfolder on this disk. */
 export const albumsByCid = computed(() => {
@@ -36,8 +36,8 @@ export function albumAt(peerId: string | undefined, path: string): GroupFolder |
 }
 
 /** Replaces the subfolders of each group folder by one row that leads to it. */
-export function withAlbums(rows: readonly Row[]): Row[] {
-  const shown = rows.map((row): Row => {
+export function withAlbums(rows: readonly FileListRow[]): FileListRow[] {
+  const shown = rows.map((row): FileListRow => {
     const { place, path, isFolder, showsMatches } = row
     const album = isFolder
       ? (albumsByCid.value.get(row.cid ?? '') ??

@@ -19,7 +19,7 @@ export interface Flood {
 }
 
 /** As far as a question can go. */
-export const FAR = 7
+export const MAX_TTL = 7
 const MAX_FLOODS = 20
 
 /**

@@ -5,12 +5,12 @@
 import { batch, computed, signal } from '@preact/signals'
 import { asPrefixQuery } from '../../base/prefix-query.ts'
 import type { Hit, ResultRow, SearchEvent, SearchQuery } from '../../node/api/api.ts'
-import { ApiError, ask, stream } from '../api/client.ts'
+import { ApiError, callApi, stream } from '../api/client.ts'
 import { download } from '../api/live.ts'
 import { type Explanation, explain } from '../ui/attempt.ts'
 import type { Fetch } from '../ui/typed.ts'
-import { type Filter, filtered, NO_FILTER } from './filter.ts'
-import { FAR, isWatched, keepFlood } from './floods.ts'
+import { filtered, NO_FILTER, type ResultFilter } from './filter.ts'
+import { isWatched, keepFlood, MAX_TTL } from './floods.ts'
 
 /** Results of each further page. */
 const MORE = 200
@@ -75,7 +75,7 @@ function reset(words: string): void {
 export async function search(
   words: string,
   options: Pick<SearchQuery, 'wide' | 'network'> = {},
-  narrowed: Filter = NO_FILTER
+  narrowed: ResultFilter = NO_FILTER
 ): Promise<void> {
   reset(words)
   const { signal } = begin('asking')
@@ -100,7 +100,7 @@ export async function search(
 }
 
 /** Searches again with another filter. */
-export function narrow(next: Filter): void {
+export function narrow(next: ResultFilter): void {
   void search(text.value, lastOptions, next)
 }
 
@@ -137,7 +137,7 @@ async function collect(words: string, options: SearchQuery, signal: AbortSignal)
   const query = {
     ...filtered(words, filter.value),
     rows: true,
-    ttl: FAR,
+    ttl: MAX_TTL,
     offline: true,
     trace: isWatched.value || undefined,
     ...options
@@ -152,7 +152,7 @@ async function collect(words: string, options: SearchQuery, signal: AbortSignal)
           draw()
         })
         lastRow = [...byRow.keys()].reduce((last, row) => Math.max(last, row), 0)
-        if (options.after === undefined) keepFlood({ text: words, ttl: FAR }, byRow.values(), data)
+        if (options.after === undefined) keepFlood({ text: words, ttl: MAX_TTL }, byRow.values(), data)
         return
       }
       byRow.set(data.row, data)
@@ -170,7 +170,7 @@ export async function fetchTarget({ target, bootstrap, rendezvous }: Fetch): Pro
   const { signal } = begin('fetching')
   // The sender may be reachable without them.
   const dials = await Promise.allSettled(
-    bootstrap.map(address => ask('POST /peers', { body: { address }, signal }))
+    bootstrap.map(address => callApi('POST /peers', { body: { address }, signal }))
   )
   const unreached = dials.find(dial => dial.status === 'rejected')
   const isOver = await download(target, { signal, ...(rendezvous?.length ? { rendezvous } : {}) }).then(

@@ -2,14 +2,18 @@
  * Converts the node's result rows to the rows of a list. Pure.
  */
 import type { FileResult, ResultRow } from '../../node/api/api.ts'
-import { folderRow, type Holder, type Row, rowOf } from '../files/rows.ts'
-import type { Filter } from './filter.ts'
+import { type FileListRow, folderRow, type RowHolder, rowOf } from '../files/rows.ts'
+import type { ResultFilter } from './filter.ts'
 
 /** A folder whose own name does not match starts expanded if it has no more matches. */
 const FEW_MATCHES = 4
 
 /** @param results - of all pages. @param listedAt - when the search began */
-export function shownRows(results: readonly ResultRow[], filter: Filter, listedAt: number): Row[] {
+export function shownRows(
+  results: readonly ResultRow[],
+  filter: ResultFilter,
+  listedAt: number
+): FileListRow[] {
   const isOnlyFolders = filter.kind === 'folder'
   const isFiltered = filter.size !== 'any' || filter.hideMine || (filter.kind !== 'all' && !isOnlyFolders)
   const byNumber = Map.groupBy(results, ({ row }) => row)
@@ -17,7 +21,7 @@ export function shownRows(results: readonly ResultRow[], filter: Filter, listedA
     results.filter(({ kind, isRepeated }) => !isRepeated && !(isOnlyFolders && kind === 'file')),
     ({ parent }) => parent
   )
-  const convert = (result: ResultRow): Row => {
+  const convert = (result: ResultRow): FileListRow => {
     const { kind, row, path, holders, format, bitrate, duration, hasAudio, showsMatches = false } = result
     if (kind === 'file') return fileRow(result, listedAt)
     const files = (byNumber.get(row) ?? []).flatMap(({ matches = [] }) => matches)
@@ -41,7 +45,7 @@ export function shownRows(results: readonly ResultRow[], filter: Filter, listedA
     : rows
 }
 
-function fileRow(file: FileResult, listedAt: number): Row {
+function fileRow(file: FileResult, listedAt: number): FileListRow {
   const { name, path, target, size = 0, mime = '', tags, duration, bitrate, holders } = file
   const item = {
     name,
@@ -59,8 +63,8 @@ function fileRow(file: FileResult, listedAt: number): Row {
   return { ...rowOf(item, placeOf(holders[0]), listedAt), ...common(file), key: target }
 }
 
-function common({ cid, holders, have, ownFolder }: FileResult): Partial<Row> {
-  const peers = holders.flatMap(({ peerId, nickname, isOwn, isReachable, denied }): Holder[] =>
+function common({ cid, holders, have, ownFolder }: FileResult): Partial<FileListRow> {
+  const peers = holders.flatMap(({ peerId, nickname, isOwn, isReachable, denied }): RowHolder[] =>
     isOwn ? [] : [{ peerId, nickname, state: denied ? 'denied' : isReachable ? 'here' : 'away' }]
   )
   return {

@@ -77,7 +77,7 @@ function RecipientChoice() {
   )
 }
 
-export function ReceiveOffer() {
+export function ReceivePrompt() {
   const w = words.value
   const [isOpen, setOpen] = useState(false)
   return (

@@ -3,8 +3,8 @@
  */
 import { useEffect, useState } from 'preact/hooks'
 import type { Served } from '../../node/api/api.ts'
-import { ask } from '../api/client.ts'
-import { downloads, isMoving, sendChanges } from '../api/live.ts'
+import { callApi } from '../api/client.ts'
+import { downloads, isTransferring, sendChanges } from '../api/live.ts'
 import { labelOf } from '../ui/kinds.ts'
 import { Badge } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
@@ -13,12 +13,12 @@ export function AlsoServed() {
   const { f, served: w } = words.value
   const [served, setServed] = useState<Served>({ sends: [], copies: [], downloads: [] })
   const running = downloads.value
-    .flatMap(each => (isMoving(each) && each.bytesDone > 0 ? each.id : []))
+    .flatMap(each => (isTransferring(each) && each.bytesDone > 0 ? each.id : []))
     .join()
   useEffect(() => {
     const over = new AbortController()
     // A lost connection is shown elsewhere, and reconnecting counts as a change.
-    ask('GET /served', { signal: over.signal }).then(setServed, error =>
+    callApi('GET /served', { signal: over.signal }).then(setServed, error =>
       console.debug('what is served could not be read', error)
     )
     return () => over.abort()

@@ -4,12 +4,12 @@
 
 import { signal } from '@preact/signals'
 import type { Audience, DropEvent, SharedDrop } from '../../node/api/api.ts'
-import { ApiError, ask, stream } from '../api/client.ts'
+import { ApiError, callApi, stream } from '../api/client.ts'
 import { upload } from '../api/upload.ts'
 import { type Explanation, explain, joined } from '../ui/attempt.ts'
-import { go } from '../ui/places.ts'
+import { navigate } from '../ui/routes.ts'
 import { words } from '../words/words.ts'
-import { type Device, mayReplaceSend, send, takeRecipient } from './sending.ts'
+import { mayReplaceSend, send, type TargetDevice, takeRecipient } from './sending.ts'
 
 const MAX_ATTEMPTS = 3
 
@@ -60,7 +60,7 @@ export function askAudience(files: readonly Dropped[]): void {
 
 export function shareDropped(files: readonly Dropped[], to: Audience): void {
   enqueue(files, async ({ id, close }) => {
-    const shared = await ask('POST /drops/:id/share', { params: { id }, body: { to } }).finally(close)
+    const shared = await callApi('POST /drops/:id/share', { params: { id }, body: { to } }).finally(close)
     copying.value = { state: 'shared', ...shared }
   })
 }
@@ -93,12 +93,12 @@ export function addDropped(files: readonly Dropped[], { id, name }: { id: string
   })
 }
 
-export function sendDropped(files: readonly Dropped[], device?: Device): void {
+export function sendDropped(files: readonly Dropped[], device?: TargetDevice): void {
   if (!mayReplaceSend()) return
   const to = device ?? takeRecipient()
   enqueue(files, async ({ items, close }) => {
     copying.value = undefined
-    go('myShares')
+    navigate('myShares')
     void send(items, to).finally(close)
   })
 }

@@ -6,11 +6,11 @@ import type { ComponentChildren } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { Audience } from '../../node/api/api.ts'
 import type { Folder } from '../../node/api/file-shapes.ts'
-import { ask, isOwnMachine } from '../api/client.ts'
+import { callApi, isOwnMachine } from '../api/client.ts'
 import { shownName } from '../api/live.ts'
 import { type Explanation, explain } from '../ui/attempt.ts'
 import { Badge, Dialog } from '../ui/parts.tsx'
-import { go } from '../ui/places.ts'
+import { navigate } from '../ui/routes.ts'
 import { words } from '../words/words.ts'
 import { AudienceDialog } from './audience.tsx'
 import { askAudience, sendDropped } from './dropped.ts'
@@ -28,7 +28,7 @@ export function FolderPicker() {
   }
   const finish = (): void => {
     close()
-    go('myShares')
+    navigate('myShares')
   }
   const sendPath = (sent: string): void => {
     if (!mayReplaceSend()) return
@@ -37,13 +37,13 @@ export function FolderPicker() {
   }
   if (chosen !== undefined) {
     const share = async (to: Audience): Promise<void> => {
-      await ask('POST /shares', { body: { path: chosen.path, to, yes: chosen.holdsHome } })
+      await callApi('POST /shares', { body: { path: chosen.path, to, yes: chosen.holdsHome } })
       finish()
     }
     return <AudienceDialog name={chosen.name} holdsHome={chosen.holdsHome} onShare={share} onClose={close} />
   }
   return (
-    <PlacePicker
+    <PathPicker
       title={isSend ? w.pickSend(member) : w.pickFolder}
       label={isSend ? name => w.sendHere(name, member) : w.pickHere}
       refusesHome={isSend}
@@ -63,7 +63,7 @@ export function FolderPicker() {
           }}
         />
       )}
-    </PlacePicker>
+    </PathPicker>
   )
 }
 
@@ -82,7 +82,7 @@ interface PlacePickerProps {
   children?: ComponentChildren
 }
 
-export function PlacePicker({
+export function PathPicker({
   title,
   label,
   refusesHome,
@@ -98,7 +98,7 @@ export function PlacePicker({
   const list = useRef<HTMLUListElement>(null)
   useEffect(() => {
     const over = new AbortController()
-    ask('GET /folders', { query: { path }, signal: over.signal }).then(
+    callApi('GET /folders', { query: { path }, signal: over.signal }).then(
       news => {
         setListing(news)
         setTrouble('')

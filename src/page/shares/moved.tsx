@@ -5,18 +5,18 @@
 import { useState } from 'preact/hooks'
 import type { GroupFolder, Share } from '../../node/api/api.ts'
 import type { Folder } from '../../node/api/file-shapes.ts'
-import { ApiError, ask } from '../api/client.ts'
+import { ApiError, callApi } from '../api/client.ts'
 import { groupFolders, refreshFolders } from '../api/folders.ts'
 import { refresh } from '../api/live.ts'
 import { Explained, useAction } from '../ui/attempt.ts'
 import { Confirm } from '../ui/confirm.tsx'
 import { lazy } from '../ui/lazy.tsx'
-import { Trouble } from '../ui/loaded.tsx'
+import { ErrorMessage } from '../ui/loaded.tsx'
 import { Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 import { audienceLabel } from './audience.tsx'
 
-const PlacePicker = lazy(async () => (await import('./folder-picker.tsx')).PlacePicker)
+const PlacePicker = lazy(async () => (await import('./folder-picker.tsx')).PathPicker)
 
 export function LocateShare({ share: { id, name, to } }: { share: Share }) {
   const album = groupFolders.value.find(({ own }) => own?.share === id)
@@ -24,7 +24,7 @@ export function LocateShare({ share: { id, name, to } }: { share: Share }) {
   // A wrong choice would be published at once.
   const move = async (path: string): Promise<void> => {
     if (confirm(words.value.moved.sure(path, audienceLabel(to))))
-      await ask('POST /shares/:id/move', { params: { id }, body: { path } })
+      await callApi('POST /shares/:id/move', { params: { id }, body: { path } })
   }
   return <Locate name={name} onFolder={({ path }) => move(path)} onFile={move} />
 }
@@ -34,7 +34,7 @@ export function MissingGroupFolder({ folder }: { folder: GroupFolder }) {
   const { id, name } = folder
   const { trouble, isBusy, run } = useAction()
   const getBack = (): Promise<void> =>
-    ask('POST /group/folders/:id/join', { params: { id }, body: {} }).then(refresh)
+    callApi('POST /group/folders/:id/join', { params: { id }, body: {} }).then(refresh)
   return (
     <div class="problem">
       <p class="trouble">{w.missing}</p>
@@ -49,7 +49,7 @@ export function MissingGroupFolder({ folder }: { folder: GroupFolder }) {
         </button>
         <LocateGroupFolder folder={folder} />
       </div>
-      <Trouble text={trouble} />
+      <ErrorMessage text={trouble} />
     </div>
   )
 }
@@ -64,7 +64,7 @@ function LocateGroupFolder({ folder: { id, name, own, members } }: { folder: Gro
     if (!entries.some(entry => entry.isFolder && subfolders.includes(entry.name)))
       throw new Explained(w.notHere(subfolders[0] ?? ''))
     const join = (yes: boolean): Promise<unknown> =>
-      ask('POST /group/folders/:id/join', { params: { id }, body: { output, yes } })
+      callApi('POST /group/folders/:id/join', { params: { id }, body: { output, yes } })
     await join(false).catch(async error => {
       if (!(error instanceof ApiError && error.reason === 'existing-files')) throw error
       if (confirm(`${folders.existing} ${words.value.sure(folders.shareExisting)}`)) await join(true)
@@ -120,7 +120,7 @@ export function ConfirmDeletions({ id, name }: Pick<Share, 'id' | 'name'>) {
         <Confirm
           title={title}
           action={w.confirm}
-          run={() => ask('POST /shares/confirm', { body: { id } }).then(refresh)}
+          run={() => callApi('POST /shares/confirm', { body: { id } }).then(refresh)}
           onClose={() => setOpen(false)}
         >
           <p>{w.confirmHelp}</p>
@@ -134,7 +134,7 @@ export function ConfirmDeletions({ id, name }: Pick<Share, 'id' | 'name'>) {
 export function KeptFiles({ share: { id, kept }, name }: { share: Share; name: string }) {
   const w = words.value.moved
   const { trouble, isBusy, run } = useAction()
-  const recover = (): Promise<void> => ask('POST /shares/:id/recover', { params: { id } }).then(refresh)
+  const recover = (): Promise<void> => callApi('POST /shares/:id/recover', { params: { id } }).then(refresh)
   if (kept === undefined) return null
   if (kept.isFetching)
     return (
@@ -153,7 +153,7 @@ export function KeptFiles({ share: { id, kept }, name }: { share: Share; name: s
       >
         {w.recover}
       </button>
-      <Trouble text={trouble} />
+      <ErrorMessage text={trouble} />
     </div>
   )
 }

@@ -8,7 +8,7 @@ import { ApiError, stream } from '../api/client.ts'
 import { type Explanation, explain, explainMessage } from '../ui/attempt.ts'
 import { Dialog, Strip, Wave } from '../ui/parts.tsx'
 import { Qr } from '../ui/qr.tsx'
-import { inOrder } from '../ui/shapes.ts'
+import { sequentialPieces } from '../ui/shapes.ts'
 import { words } from '../words/words.ts'
 
 type Event<Type> = Extract<EventOf<'POST /receives'>, { type: Type }>
@@ -124,7 +124,7 @@ export function Receive({
             <bdi>{name}</bdi>: {w.f.bytes(bytes)}
             {size !== null && ` / ${w.f.bytes(size)}`}
           </p>
-          {size !== null && <Strip pieces={inOrder(bytes / (size || 1), true)} />}
+          {size !== null && <Strip pieces={sequentialPieces(bytes / (size || 1), true)} />}
         </div>
       ))}
       <p role="status">

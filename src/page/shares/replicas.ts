@@ -3,7 +3,7 @@
  */
 import { effect, signal } from '@preact/signals'
 import type { LeftOut, Replicas } from '../../node/api/api.ts'
-import { ask, stream } from '../api/client.ts'
+import { callApi, stream } from '../api/client.ts'
 import { replicaChanges } from '../api/live.ts'
 import { newestSetter } from '../api/newest.ts'
 
@@ -19,7 +19,7 @@ let isReading = false
 
 async function refresh(): Promise<void> {
   const set = newestSetter()
-  set(replicas, await ask('GET /replicas'))
+  set(replicas, await callApi('GET /replicas'))
 }
 
 /** Reads the list now and after each change, until the returned function is called. */
@@ -52,6 +52,6 @@ export async function orderCopies(path: string): Promise<void> {
 
 /** @param target - a cid, an author, or `all` that is kept for others */
 export async function dropCopies(target: string): Promise<void> {
-  await ask('DELETE /replicas/:target', { params: { target } })
+  await callApi('DELETE /replicas/:target', { params: { target } })
   await refresh()
 }

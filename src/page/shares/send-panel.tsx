@@ -8,9 +8,9 @@ import { explainMessage } from '../ui/attempt.ts'
 import { CopyButton } from '../ui/copy.tsx'
 import { Strip, Wave } from '../ui/parts.tsx'
 import { Qr } from '../ui/qr.tsx'
-import { inOrder } from '../ui/shapes.ts'
+import { sequentialPieces } from '../ui/shapes.ts'
 import { words } from '../words/words.ts'
-import { ReceiveOffer, SendActions } from './actions.tsx'
+import { ReceivePrompt, SendActions } from './actions.tsx'
 import { leftOutText } from './left-out.ts'
 import { resend, type Sent, sent, stopSending } from './sending.ts'
 
@@ -30,7 +30,7 @@ export function SendPanel() {
         <h2>{w.handTitle}</h2>
         <p>{w.handHelp}</p>
         <SendActions />
-        <ReceiveOffer />
+        <ReceivePrompt />
       </section>
     )
   const { name, code, command, url, leftOut, progress, isOver, failure } = value
@@ -168,7 +168,7 @@ function State({ sent: { progress, isOver, failure } }: { sent: Sent }) {
   if (receiver !== undefined)
     return (
       <>
-        <Strip pieces={inOrder(receiver.bytes / (progress?.size || 1), true)} />
+        <Strip pieces={sequentialPieces(receiver.bytes / (progress?.size || 1), true)} />
         <p>
           <bdi>{w.friendGets(name)}</bdi>
         </p>

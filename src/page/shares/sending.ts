@@ -12,14 +12,14 @@ import { words } from '../words/words.ts'
 /** Who a code is for. `network`: this node's network, which in a group means the members. `outside`: a non-member on this LAN. */
 export type Recipient = 'network' | 'internet' | 'outside'
 
-export interface Device {
+export interface TargetDevice {
   peerId: string
   nickname: string | null
 }
 
 export interface Sent {
   name: string
-  to: Recipient | Device
+  to: Recipient | TargetDevice
   isLocalOnly?: boolean
   /** Of an Internet code: the DHT's bootstrap nodes. Empty for the public DHT. */
   rendezvous?: string[] | undefined
@@ -61,7 +61,7 @@ export function mayReplaceSend(): boolean {
 }
 
 /** Resolves when the files are no longer needed, which includes every `resend` of them. */
-export async function send(paths: readonly string[], to: Recipient | Device): Promise<void> {
+export async function send(paths: readonly string[], to: Recipient | TargetDevice): Promise<void> {
   running?.abort()
   nextRecipient = undefined
   const own = new AbortController()
@@ -76,7 +76,11 @@ export function resend(to: Recipient): void {
   running?.abort()
 }
 
-async function offer(paths: readonly string[], to: Recipient | Device, signal: AbortSignal): Promise<void> {
+async function offer(
+  paths: readonly string[],
+  to: Recipient | TargetDevice,
+  signal: AbortSignal
+): Promise<void> {
   const add = (news: Partial<Sent>): void => {
     if (!signal.aborted && sent.value !== undefined) sent.value = { ...sent.value, ...news }
   }

@@ -4,7 +4,7 @@
 
 import { useState } from 'preact/hooks'
 import type { Share } from '../../node/api/api.ts'
-import { ask, isAdmin, isViewer } from '../api/client.ts'
+import { callApi, isAdmin, isViewer } from '../api/client.ts'
 import { groupSubfolders } from '../api/folders.ts'
 import { nameOf, shares, status } from '../api/live.ts'
 import { type Explanation, explain, explainMessage } from '../ui/attempt.ts'
@@ -12,8 +12,8 @@ import { BrowseLink } from '../ui/browse-link.tsx'
 import { copyText } from '../ui/copy.tsx'
 import { labelOf } from '../ui/kinds.ts'
 import { Pages, partOf } from '../ui/pages.tsx'
-import { Badge, Coast, Strip } from '../ui/parts.tsx'
-import { inOrder } from '../ui/shapes.ts'
+import { Badge, Strip, WavyBorder } from '../ui/parts.tsx'
+import { sequentialPieces } from '../ui/shapes.ts'
 import { report, warn } from '../ui/toast.tsx'
 import { isWide } from '../ui/wide.ts'
 import { words } from '../words/words.ts'
@@ -78,7 +78,7 @@ export function MyShares() {
                       class="link"
                       aria-label={`${w.received.release}: ${path}`}
                       onClick={() =>
-                        void ask('POST /shares', { body: { path: absolute, withPrivate: true } }).catch(
+                        void callApi('POST /shares', { body: { path: absolute, withPrivate: true } }).catch(
                           report
                         )
                       }
@@ -90,7 +90,7 @@ export function MyShares() {
                     <button
                       type="button"
                       class="link"
-                      onClick={() => void ask('POST /shares/scan', { body: { id } }).catch(report)}
+                      onClick={() => void callApi('POST /shares/scan', { body: { id } }).catch(report)}
                     >
                       {w.tryNow}
                     </button>
@@ -105,7 +105,7 @@ export function MyShares() {
                 <button
                   type="button"
                   onClick={() =>
-                    confirm(w.received.confirmSure) && void ask('POST /shares/confirm').catch(report)
+                    confirm(w.received.confirmSure) && void callApi('POST /shares/confirm').catch(report)
                   }
                 >
                   {w.received.confirm}
@@ -117,9 +117,9 @@ export function MyShares() {
         <Copies />
       </section>
       {isWide.value ? (
-        <Coast from={80} to={60} deep={320} upright />
+        <WavyBorder from={80} to={60} deep={320} upright />
       ) : (
-        <Coast from={200} to={150} deep={230} />
+        <WavyBorder from={200} to={150} deep={230} />
       )}
       {isAdmin.value ? <SendPanel /> : <div />}
     </div>
@@ -146,23 +146,23 @@ function ShareRow({ share }: { share: Share }) {
     const question = DROPPED.test(path) ? w.unshareDropSure(name, path) : w.unshareSure(name)
     if (confirm(withCopiesNote(question, share)))
       attempt(
-        ask('DELETE /shares/:id', { params: { id } }).then(
+        callApi('DELETE /shares/:id', { params: { id } }).then(
           ({ isStillListed }) => isStillListed && warn(words.value.notWithdrawn)
         )
       )
   }
   const release = (): void => {
     if (confirm(w.received.releaseSure(name)))
-      attempt(ask('POST /shares', { body: { path, withPrivate: true } }))
+      attempt(callApi('POST /shares', { body: { path, withPrivate: true } }))
   }
   const switchReceived = (): void => {
     const includeReceived = share.includeReceived !== true
     if (!includeReceived || confirm(w.received.includeSure(name)))
-      attempt(ask('POST /shares', { body: { path, includeReceived } }))
+      attempt(callApi('POST /shares', { body: { path, includeReceived } }))
   }
   const hasReceived = share.errors.some(({ reason }) => reason === 'received-privately')
   const copyLink = async (): Promise<void> => {
-    const link = ask('GET /link', { query: { target: path } }).then(({ plainLink }) => plainLink)
+    const link = callApi('GET /link', { query: { target: path } }).then(({ plainLink }) => plainLink)
     const { reach, group } = status.value ?? {}
     const limit =
       reach?.by === 'lan'
@@ -179,7 +179,7 @@ function ShareRow({ share }: { share: Share }) {
             <bdi>{name}</bdi>
           </BrowseLink>
         </b>
-        {progress !== null && <Strip pieces={inOrder(progress.bytesDone / (bytes || 1), true)} />}
+        {progress !== null && <Strip pieces={sequentialPieces(progress.bytesDone / (bytes || 1), true)} />}
         <p>{stateOf(share, w)}</p>
         {share.reshared && <p>{w.served.reshared}</p>}
         {share.includeReceived && <p>{w.received.included}</p>}
@@ -235,18 +235,18 @@ function ShareRow({ share }: { share: Share }) {
             <button
               type="button"
               class="link"
-              onClick={() => attempt(ask('POST /shares', { body: { path, tags: !share.tags } }))}
+              onClick={() => attempt(callApi('POST /shares', { body: { path, tags: !share.tags } }))}
             >
               {share.tags ? w.tags.stop : w.tags.start}
             </button>
           )}
           {isAdmin.value && state !== 'ready' && progress !== null && (
-            <button type="button" class="link" onClick={() => attempt(ask('POST /shares/pause'))}>
+            <button type="button" class="link" onClick={() => attempt(callApi('POST /shares/pause'))}>
               {w.pause}
             </button>
           )}
           {isAdmin.value && state === 'paused' && share.pending > 0 && (
-            <button type="button" class="link" onClick={() => attempt(ask('POST /shares/resume'))}>
+            <button type="button" class="link" onClick={() => attempt(callApi('POST /shares/resume'))}>
               {w.resume}
             </button>
           )}
@@ -314,7 +314,7 @@ function Audience({ share, onError }: { share: Share; onError(message: Explanati
     const isWanted = (to === 'all' && !hasPublicCopies(share)) || confirm(question)
     // The node's event shows the new audience once it applies.
     select.value = current
-    if (isWanted) await ask('PATCH /shares/:id', { params: { id }, body })
+    if (isWanted) await callApi('PATCH /shares/:id', { params: { id }, body })
   }
   return (
     <select

@@ -2,7 +2,7 @@
  * The files that the published version of a share lacks for now, and why.
  */
 import type { Share } from '../../node/api/api.ts'
-import { ask, isAdmin } from '../api/client.ts'
+import { callApi, isAdmin } from '../api/client.ts'
 import { words } from '../words/words.ts'
 
 const SHOWN = 10
@@ -13,7 +13,7 @@ export function Waiting({ share, attempt }: { share: Share; attempt(work: Promis
   const more = Math.max(0, waiting.length - SHOWN) + moreWaiting
   const forget = (path: string): void => {
     if (confirm(w.forgetSure(path)))
-      attempt(ask('POST /shares/forget-disk', { body: { path: `${share.path}/${path}` } }))
+      attempt(callApi('POST /shares/forget-disk', { body: { path: `${share.path}/${path}` } }))
   }
   return (
     <>

@@ -1,4 +1,4 @@
-import { downloads, isMoving, pauseOrResumeAll } from '../api/live.ts'
+import { downloads, isTransferring, pauseOrResumeAll } from '../api/live.ts'
 import { report } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 
@@ -6,7 +6,7 @@ import { words } from '../words/words.ts'
 export function AllDownloads() {
   const w = words.value
   const applies = {
-    pause: downloads.value.some(isMoving),
+    pause: downloads.value.some(isTransferring),
     resume: downloads.value.some(({ state }) => state === 'paused')
   }
   return (

@@ -1,7 +1,7 @@
 /**
  * The graph as two areas: above the line what came in, below it what went out. Pure.
  */
-export interface Sample {
+export interface RateSample {
   at: number
   /** Bytes/s. */
   down: number
@@ -23,7 +23,7 @@ const LEAST = 50_000
 const EDGE = 9
 
 export function graphPaths(
-  samples: readonly Sample[],
+  samples: readonly RateSample[],
   { width, height, now, spanMs }: { width: number; height: number; now: number; spanMs: number }
 ): GraphPaths {
   const middle = height * ABOVE

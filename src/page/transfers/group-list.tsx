@@ -6,9 +6,9 @@ import { useState } from 'preact/hooks'
 import { nameOf } from '../api/live.ts'
 import { BrowseLink } from '../ui/browse-link.tsx'
 import { Pages, partOf } from '../ui/pages.tsx'
-import { Island } from '../ui/parts.tsx'
+import { PeerAvatar } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
-import type { Group } from './groups.ts'
+import type { TransferGroup } from './groups.ts'
 
 const SHOWN = 5
 /** The rows of a smaller group name their peer and folder themselves. */
@@ -16,10 +16,10 @@ const LEAST_FOR_HEADING = 3
 
 interface Props<Item> {
   label: string
-  groups: ReadonlyArray<Group<Item>>
-  actions?(group: Group<Item>): ComponentChild
+  groups: ReadonlyArray<TransferGroup<Item>>
+  actions?(group: TransferGroup<Item>): ComponentChild
   /** An `li` with a key. @param origin - undefined below the heading of its group */
-  children(item: Item, group: Group<Item>, origin: ComponentChild): ComponentChild
+  children(item: Item, group: TransferGroup<Item>, origin: ComponentChild): ComponentChild
 }
 
 export function GroupList<Item>({ label, groups, actions, children }: Props<Item>) {
@@ -30,12 +30,12 @@ export function GroupList<Item>({ label, groups, actions, children }: Props<Item
     (open.includes(group.key) ? group.items : group.items.slice(0, SHOWN)).map(item => ({ item, group }))
   )
   const { from, visible } = partOf(lines, page)
-  const heading = (group: Group<Item>) => {
+  const heading = (group: TransferGroup<Item>) => {
     const { key, peer, items } = group
     const isOpen = open.includes(key)
     return (
       <li key={key} class="group-head">
-        {peer !== '' && <Island seed={peer} size={22} />}
+        {peer !== '' && <PeerAvatar seed={peer} size={22} />}
         <Origin group={group} />
         {items.length > SHOWN && (
           <button
@@ -75,7 +75,7 @@ export function GroupList<Item>({ label, groups, actions, children }: Props<Item
   )
 }
 
-function Origin({ group: { peer, folder } }: { group: Group<unknown> }) {
+function Origin({ group: { peer, folder } }: { group: TransferGroup<unknown> }) {
   return (
     <p class="origin" title={folder}>
       {peer === '' ? (

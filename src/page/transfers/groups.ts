@@ -4,21 +4,21 @@
 import type { Download, Upload } from '../../node/api/api.ts'
 
 const STAGES = ['running', 'waiting', 'finished'] as const
-export type Stage = (typeof STAGES)[number]
+export type TransferStage = (typeof STAGES)[number]
 
-export interface Group<Item> {
+export interface TransferGroup<Item> {
   key: string
-  stage: Stage
+  stage: TransferStage
   /** Empty if no source is known. */
   peer: string
   folder: string
   items: Item[]
 }
 
-type Placed<Item> = Omit<Group<Item>, 'key' | 'items'> & { item: Item }
+type Placed<Item> = Omit<TransferGroup<Item>, 'key' | 'items'> & { item: Item }
 
 /** In the order of the queue; of the finished ones, the latest first. @param root - the downloads folder */
-export function downloadGroups(downloads: readonly Download[], root: string): Array<Group<Download>> {
+export function downloadGroups(downloads: readonly Download[], root: string): Array<TransferGroup<Download>> {
   const open = downloads
     .filter(({ state }) => state !== 'done')
     .sort((a, b) => (a.position ?? 0) - (b.position ?? 0))
@@ -42,7 +42,7 @@ export function downloadGroups(downloads: readonly Download[], root: string): Ar
   )
 }
 
-export function uploadGroups(uploads: readonly Upload[]): Array<Group<Upload>> {
+export function uploadGroups(uploads: readonly Upload[]): Array<TransferGroup<Upload>> {
   // The node lists them by their last activity, which would keep reordering the running ones.
   const running = uploads
     .filter(({ state }) => state === 'sending')
@@ -61,7 +61,7 @@ export function parentOf(path: string): string {
   return path.slice(0, Math.max(0, path.lastIndexOf('/'), path.lastIndexOf('\\')))
 }
 
-function grouped<Item>(all: ReadonlyArray<Placed<Item>>): Array<Group<Item>> {
+function grouped<Item>(all: ReadonlyArray<Placed<Item>>): Array<TransferGroup<Item>> {
   return STAGES.flatMap(stage =>
     [
       ...Map.groupBy(

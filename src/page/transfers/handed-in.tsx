@@ -2,11 +2,11 @@
  * Which of a member's files the creator of an inbox has received.
  */
 import type { GroupFolder } from '../../node/api/group-folder-shapes.ts'
-import { ask } from '../api/client.ts'
+import { callApi } from '../api/client.ts'
 import { refreshFolders } from '../api/folders.ts'
 import { shownName } from '../api/live.ts'
 import { leftOutText } from '../shares/left-out.ts'
-import { Some } from '../ui/lines.tsx'
+import { ExpandableList } from '../ui/lines.tsx'
 import { report } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 
@@ -14,7 +14,7 @@ export function HandedIn({ folder: { handIns = [], creator, own } }: { folder: G
   const w = words.value.folders
   if (own === null || handIns.length === 0) return null
   const release = (path: string): void => {
-    ask('POST /shares', { body: { path: `${own.path}/${path}`, withPrivate: true } })
+    callApi('POST /shares', { body: { path: `${own.path}/${path}`, withPrivate: true } })
       .then(refreshFolders)
       .catch(report)
   }
@@ -42,7 +42,7 @@ export function HandedIn({ folder: { handIns = [], creator, own } }: { folder: G
           <bdi>{w.handedIn(shownName(creator), received, handIns.length)}</bdi>
         </b>
       </p>
-      <Some items={lines} />
+      <ExpandableList items={lines} />
     </div>
   )
 }

@@ -2,7 +2,7 @@
  * How a download stands, in one sentence. Pure.
  */
 import type { Download } from '../../node/api/api.ts'
-import { inOrder } from '../ui/shapes.ts'
+import { sequentialPieces } from '../ui/shapes.ts'
 import type { Words } from '../words/en.ts'
 
 type Progress = Pick<
@@ -16,7 +16,7 @@ export function partOf({ size, bytesDone }: Pick<Download, 'size' | 'bytesDone'>
 
 /** Letters for the strip: a folder says only how much of it is here. */
 export function piecesOf(download: Progress): string {
-  return download.pieces ?? inOrder(partOf(download), download.state === 'downloading')
+  return download.pieces ?? sequentialPieces(partOf(download), download.state === 'downloading')
 }
 
 /**

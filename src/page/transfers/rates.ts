@@ -2,14 +2,14 @@
  * What came in and went out in the last minutes, kept by the page while it is open.
  */
 import { effect, signal } from '@preact/signals'
-import { downloads, link, moving, uploads } from '../api/live.ts'
-import type { Sample } from './graph-paths.ts'
+import { activeTransferCount, connectionState, downloads, uploads } from '../api/live.ts'
+import type { RateSample } from './graph-paths.ts'
 
 /** Seconds that the graph shows. */
 export const SPAN_S = 300
 const EVERY_MS = 2_000
 
-export const samples = signal<readonly Sample[]>([])
+export const samples = signal<readonly RateSample[]>([])
 
 export const sumRates = (): { down: number; up: number } => ({
   down: downloads.value.reduce((sum, { rate }) => sum + rate, 0),
@@ -33,7 +33,7 @@ let timer: ReturnType<typeof setInterval> | undefined
 
 /** Without anything that moves no timer runs; a last sample tells that it ended. */
 effect(() => {
-  const isThere = link.value === 'there'
+  const isThere = connectionState.value === 'there'
   const now = new Map(
     downloads.value.map(({ id, sources }) => [id, sources.reduce((sum, { bytes }) => sum + bytes, 0)])
   )
@@ -42,7 +42,7 @@ effect(() => {
   else fetched = undefined
   if (timer === undefined) since = hiddenAt ?? Date.now()
   if (!document.hidden) hiddenAt = undefined
-  const isOn = moving.value > 0 && isThere
+  const isOn = activeTransferCount.value > 0 && isThere
   if (isOn && timer === undefined) {
     take()
     timer = setInterval(take, EVERY_MS)
@@ -72,7 +72,7 @@ function take(): void {
   since = at
 }
 
-function add(sample: Sample): void {
+function add(sample: RateSample): void {
   const oldest = Date.now() - SPAN_S * 1_000
   samples.value = [...samples.peek().filter(({ at }) => at >= oldest), sample]
 }

@@ -12,8 +12,8 @@ import {
   clearFinished,
   downloads,
   isFollowed,
-  isMoving,
   isOnline,
+  isTransferring,
   nameOf,
   pauseOrResume,
   startNext,
@@ -31,13 +31,13 @@ import { labelOf } from '../ui/kinds.ts'
 import { lazy } from '../ui/lazy.tsx'
 import { Lines } from '../ui/lines.tsx'
 import { Badge, Strip } from '../ui/parts.tsx'
-import { pathTo, pathToFolder } from '../ui/places.ts'
+import { pathTo, pathToFolder } from '../ui/routes.ts'
 import { report } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { AllDownloads } from './all-downloads.tsx'
 import { Graph } from './graph.tsx'
 import { GroupList } from './group-list.tsx'
-import { downloadGroups, type Group, parentOf, uploadGroups } from './groups.ts'
+import { downloadGroups, parentOf, type TransferGroup, uploadGroups } from './groups.ts'
 import { awaitedSources, piecesOf, progressOf } from './progress.ts'
 
 const Followed = lazy(async () => (await import('../follow/followed.tsx')).Followed)
@@ -98,7 +98,7 @@ export function Transfers() {
   )
 }
 
-function GroupActions({ group: { stage, peer, folder, items } }: { group: Group<Download> }) {
+function GroupActions({ group: { stage, peer, folder, items } }: { group: TransferGroup<Download> }) {
   const w = words.value
   const [cancelled, setCancelled] = useState<readonly Download[]>()
   const own = items.filter(({ readOnly }) => !readOnly)
@@ -206,7 +206,7 @@ function DownloadRow({
           {!readOnly && isWaiting && state !== 'failed' && (
             <Act label={w.queue.startNext} name={name} onClick={() => startNext(id)} />
           )}
-          {!readOnly && isMoving(download) && (
+          {!readOnly && isTransferring(download) && (
             <Act label={w.pause} name={name} onClick={() => pauseOrResume(id, 'pause')} />
           )}
           {state === 'done' && !isFolder && !download.decrypted && (

@@ -8,7 +8,7 @@ import { type Problem, problemOf, type Warning } from '../../base/reasons.ts'
 import { ApiError } from '../api/client.ts'
 import { language, words } from '../words/words.ts'
 import { withoutCommands } from './commands.ts'
-import { Original, Remedy } from './message-parts.tsx'
+import { OriginalMessage, RemedyLink } from './message-parts.tsx'
 
 /** An error whose message is already complete and translated. */
 export class Explained extends Error {}
@@ -34,10 +34,10 @@ export function explainMessage(warning: Warning, otherwise: string = words.value
   const problem = problemOf(warning)
   const message = withoutCommands(problem.message)
   const cause = `${causeOf(problem) ?? otherwise}.`
-  const remedy = h(Remedy, { reason: problem.reason })
+  const remedy = h(RemedyLink, { reason: problem.reason })
   if (message === '') return h(Fragment, null, cause, remedy)
   if (language.value === 'en') return h(Fragment, null, message, remedy)
-  return h(Fragment, null, cause, remedy, h(Original, { key: message, text: message }))
+  return h(Fragment, null, cause, remedy, h(OriginalMessage, { key: message, text: message }))
 }
 
 function causeOf({ reason }: Problem): string | undefined {

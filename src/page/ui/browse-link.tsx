@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact'
 import { isViewer } from '../api/client.ts'
-import { pathToFolder } from './places.ts'
+import { pathToFolder } from './routes.ts'
 
 /** Leads to a folder of a peer, of the shares or of a download. A viewer may not browse, and gets the text only. */
 export function BrowseLink({

@@ -3,7 +3,7 @@
  */
 import { signal } from '@preact/signals'
 import { parseText } from '../../typed/parse-target.ts'
-import { go } from './places.ts'
+import { navigate } from './routes.ts'
 
 export const pastedInvitation = signal('')
 
@@ -12,6 +12,6 @@ export function divertInvitation(typed: string): boolean {
   const { kind, text } = parseText(typed)
   if (kind !== 'invitation') return false
   pastedInvitation.value = text
-  go('group')
+  navigate('group')
   return true
 }

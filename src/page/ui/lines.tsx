@@ -8,7 +8,7 @@ import type { Explanation } from './attempt.ts'
 
 const SHOWN = 10
 
-export function Some({ items }: { items: readonly ComponentChild[] }) {
+export function ExpandableList({ items }: { items: readonly ComponentChild[] }) {
   const [isAll, setAll] = useState(false)
   return (
     <>
@@ -26,7 +26,7 @@ export function Some({ items }: { items: readonly ComponentChild[] }) {
 
 export function Lines({ lines, class: className }: { lines: readonly Explanation[]; class?: string }) {
   return (
-    <Some
+    <ExpandableList
       items={lines.map((line, i) => (
         <p key={i} class={className}>
           <bdi>{line}</bdi>

@@ -36,7 +36,7 @@ export function useLoaded<Value>(load: (signal: AbortSignal) => Promise<Value>):
   return { value, isLoading, trouble, attempt, reload }
 }
 
-export function Trouble({ text }: { text: Explanation }) {
+export function ErrorMessage({ text }: { text: Explanation }) {
   return text === '' ? null : (
     <p class="trouble" role="alert">
       <bdi>{text}</bdi>

@@ -5,7 +5,7 @@ import { useState } from 'preact/hooks'
 import type { Reason } from '../../base/reasons.ts'
 import { isAdmin } from '../api/client.ts'
 import { words } from '../words/words.ts'
-import { pathTo, place } from './places.ts'
+import { currentRoute, pathTo } from './routes.ts'
 
 /** Where a problem is solved. */
 const REMEDIES: Partial<Record<Reason, 'settings' | 'myShares' | 'group'>> = {
@@ -26,9 +26,9 @@ const REMEDIES: Partial<Record<Reason, 'settings' | 'myShares' | 'group'>> = {
   'behind-routers': 'group'
 }
 
-export function Remedy({ reason }: { reason: Reason | undefined }) {
+export function RemedyLink({ reason }: { reason: Reason | undefined }) {
   const to = reason && REMEDIES[reason]
-  if (to === undefined || to === place.value || !isAdmin.value) return null
+  if (to === undefined || to === currentRoute.value || !isAdmin.value) return null
   return (
     <>
       {' · '}
@@ -38,7 +38,7 @@ export function Remedy({ reason }: { reason: Reason | undefined }) {
 }
 
 /** The node's own text names the files concerned, so a page in another language shows it on request. */
-export function Original({ text }: { text: string }) {
+export function OriginalMessage({ text }: { text: string }) {
   const [isShown, setShown] = useState(false)
   return (
     <>

@@ -4,12 +4,12 @@
 import type { ComponentChildren } from 'preact'
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { Kind } from './kinds.ts'
-import { coastPoints, islandPath, pathOf, stripPaths } from './shapes.ts'
+import { avatarPath, borderPoints, pathOf, stripPaths } from './shapes.ts'
 
 /** A person's mark. Their name stands beside it. */
-export function Island({ seed, size, sea = false }: { seed: string; size: number; sea?: boolean }) {
+export function PeerAvatar({ seed, size, sea = false }: { seed: string; size: number; sea?: boolean }) {
   const radius = sea ? size * 0.185 : size * 0.36
-  const path = useMemo(() => islandPath(seed, radius), [seed, radius])
+  const path = useMemo(() => avatarPath(seed, radius), [seed, radius])
   return (
     <svg
       class="island"
@@ -30,7 +30,7 @@ export function Island({ seed, size, sea = false }: { seed: string; size: number
  *
  * @param upright - land on the left
  */
-export function Coast({
+export function WavyBorder({
   from,
   to,
   deep,
@@ -51,7 +51,7 @@ export function Coast({
     if (box.current !== null) watcher.observe(box.current)
     return () => watcher.disconnect()
   }, [upright])
-  const points = length === 0 ? [] : coastPoints(length, from, to, upright ? 0.6 : 1)
+  const points = length === 0 ? [] : borderPoints(length, from, to, upright ? 0.6 : 1)
   const line = pathOf(points.map(([along, across]) => (upright ? [across, along] : [along, across])))
   const land = upright ? `${line}V${length + 200}H-9V-200Z` : `${line}H${length + 200}V${deep + 9}H-200Z`
   return (

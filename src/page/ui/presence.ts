@@ -1,9 +1,9 @@
 import type { OfflineMember } from '../../node/api/search-shapes.ts'
-import { type Device, shownName } from '../api/live.ts'
+import { type MemberDevice, shownName } from '../api/live.ts'
 import type { Words } from '../words/en.ts'
 
 /** Whether a member's device is online, or when it last was. */
-export function presenceText({ isConnected, isOnline, lastSeenAt }: Partial<Device>, w: Words): string {
+export function presenceText({ isConnected, isOnline, lastSeenAt }: Partial<MemberDevice>, w: Words): string {
   if (isConnected || isOnline) return w.group.online
   return lastSeenAt === undefined ? w.group.offline : w.group.lastSeen(w.f.time(lastSeenAt))
 }

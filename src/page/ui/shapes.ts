@@ -30,7 +30,7 @@ const ISLAND = [
 ] as const
 
 /** How far the coast is from its middle line, px, `at` px along it. */
-export function coastAt(at: number): number {
+export function borderOffsetAt(at: number): number {
   return COAST.reduce(
     (sum, [length, height], i) => sum + height * Math.sin((at / length) * 2 * Math.PI + i * 1.7),
     0
@@ -43,7 +43,7 @@ export function coastAt(at: number): number {
  * @param from, to - where its middle line is at both ends, px
  * @param wild - how far it leaves that line, of the usual
  */
-export function coastPoints(
+export function borderPoints(
   length: number,
   from: number,
   to: number,
@@ -53,7 +53,7 @@ export function coastPoints(
   return Array.from({ length: count + 1 }, (_, i) => {
     const along = i * STEP - BEYOND
     const part = Math.max(0, Math.min(1, along / length))
-    return [along, from + (to - from) * part ** 3 + wild * coastAt(along)]
+    return [along, from + (to - from) * part ** 3 + wild * borderOffsetAt(along)]
   })
 }
 
@@ -62,7 +62,7 @@ export function pathOf(points: readonly (readonly [x: number, y: number])[]): st
 }
 
 /** The mark of a peer: everywhere the same shape. */
-export function islandPath(seed: string, radius: number): string {
+export function avatarPath(seed: string, radius: number): string {
   const turns = seededTurns(seed)
   const count = radius < SMALL_RADIUS ? SMALL_POINTS : ISLAND_POINTS
   const points = Array.from({ length: count }, (_, i): [number, number] => {
@@ -99,7 +99,7 @@ export function stripPaths(pieces: string): { missing: string; arriving: string;
 }
 
 /** Where nobody says which pieces are there: as if they came in order. */
-export function inOrder(part: number, isMoving: boolean, cells = 60): string {
+export function sequentialPieces(part: number, isMoving: boolean, cells = 60): string {
   const done = Math.min(cells, Math.floor(part * cells))
   const arriving = isMoving && done < cells ? 1 : 0
   return '2'.repeat(done) + '1'.repeat(arriving) + '0'.repeat(cells - done - arriving)

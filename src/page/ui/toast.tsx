@@ -13,7 +13,7 @@ export const LONG_MS = 20_000
 
 const message = signal<{ text: Explanation; isTrouble: boolean } | undefined>(undefined)
 
-export function say(text: string): void {
+export function showToast(text: string): void {
   message.value = { text, isTrouble: false }
 }
 

@@ -2,7 +2,7 @@
  * What the page does with the text of its search field. Pure.
  */
 import { isInternetCode } from '../../typed/code-text.ts'
-import { bootstrapIn, isDoubtful, parseText, rendezvousIn } from '../../typed/parse-target.ts'
+import { bootstrapIn, parseText, rendezvousIn, resemblesSecret } from '../../typed/parse-target.ts'
 import { type NamedPeer, peersNamed } from '../../typed/peer-name.ts'
 
 export type Typed = { action: 'nothing' | 'join' } | { action: 'search'; text: string } | Fetch
@@ -19,7 +19,7 @@ export interface Fetch {
 
 /** A query as it may appear in the address bar and the history. */
 export function inAddress(text: string): string {
-  return isDoubtful(text) ? '' : text
+  return resemblesSecret(text) ? '' : text
 }
 
 /** @param peers - connected ones, for `NICKNAME/PATH` */
@@ -29,7 +29,7 @@ export function readTyped(typed: string, peers: readonly NamedPeer[] = []): Type
   if (kind === 'nothing') return { action: 'nothing' }
   if (kind === 'invitation') return { action: 'join' }
   // After a number, code words are more likely a mistyped code than a name.
-  if (isDoubtful(typed) && (kind !== 'code' || !/\d{3}/.test(text)))
+  if (resemblesSecret(typed) && (kind !== 'code' || !/\d{3}/.test(text)))
     return { action: 'search', text: typed.trim() }
   const isQuery =
     target.kind === 'words'

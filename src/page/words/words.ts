@@ -20,7 +20,7 @@ addEventListener('storage', ({ key }) => {
   if (key === KEY || key === null) language.value = chosen()
 })
 
-export function speak(name: string): void {
+export function setLanguage(name: string): void {
   localStorage.setItem(KEY, name)
   language.value = name
 }

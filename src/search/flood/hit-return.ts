@@ -3,7 +3,7 @@
  */
 import type { Counters } from '../../base/counters.ts'
 import { MAX_HITS_PER_FRAME } from '../../wire/limits.ts'
-import type { Receipt } from '../../wire/receipt.ts'
+import type { SearchReceipt } from '../../wire/receipt.ts'
 import type { SearchMessage, WireHit } from '../../wire/search-message.ts'
 import { MAX_ALL_HELD_BYTES } from '../constants.ts'
 import type { SearchDrop } from './actions.ts'
@@ -41,7 +41,7 @@ export class HitReturn<Peer> {
     source: Peer | undefined,
     hits: readonly WireHit[],
     round: FloodRound<Peer> | undefined,
-    receipt?: Receipt
+    receipt?: SearchReceipt
   ): void {
     if (hits.length === 0) {
       this.#send(query, NOTHING, round, receipt)
@@ -73,7 +73,7 @@ export class HitReturn<Peer> {
     query: QueryState<Peer>,
     relayed: Relayed,
     round: FloodRound<Peer> | undefined,
-    receipt?: Receipt
+    receipt?: SearchReceipt
   ): void {
     const { drops, send } = this.#options
     if (relayed.repeated > 0) drops.add('hit-repeated', relayed.repeated)

@@ -4,11 +4,11 @@
  */
 import { SeenTable } from '../../base/seen-table.ts'
 import type { BucketRate } from '../../base/token-bucket.ts'
-import { REMEMBER_LEAVER_MS, REMEMBERED_LEAVERS, SILENT_COPIES } from '../constants.ts'
+import { DEPARTED_PEER_MS, MAX_DEPARTED_PEERS, MAX_UNREPORTED_QUERIES } from '../constants.ts'
 import { FREE_LINK, type LinkRates, NeighbourRates } from '../neighbour-rates.ts'
-import type { EngineOptions, NeighbourFacts } from './actions.ts'
+import type { EngineOptions, NeighbourInfo } from './actions.ts'
 
-const UNMEASURED: NeighbourFacts = { rttMs: null, hasLibrary: true }
+const UNMEASURED: NeighbourInfo = { rttMs: null, hasLibrary: true }
 
 export class Neighbours<Peer> {
   /** In the order in which they came. */
@@ -25,7 +25,7 @@ export class Neighbours<Peer> {
   constructor(rate: BucketRate | undefined, now: number, linkOf?: EngineOptions<Peer>['linkOf']) {
     this.#rate = rate
     this.#linkOf = linkOf
-    this.#leavers = new SeenTable({ lifetimeMs: REMEMBER_LEAVER_MS, capacity: REMEMBERED_LEAVERS }, now)
+    this.#leavers = new SeenTable({ lifetimeMs: DEPARTED_PEER_MS, capacity: MAX_DEPARTED_PEERS }, now)
   }
 
   has(peer: Peer): boolean {
@@ -36,7 +36,7 @@ export class Neighbours<Peer> {
     return this.rates.get(peer)
   }
 
-  link(peer: Peer): NeighbourFacts {
+  link(peer: Peer): NeighbourInfo {
     return this.#linkOf?.(peer) ?? UNMEASURED
   }
 
@@ -70,6 +70,6 @@ export class Neighbours<Peer> {
 
   /** It swallows what is sent to it: what it may spend of a budget is lost. */
   isSilent(peer: Peer): boolean {
-    return this.frozen.has(peer) || (this.#unreported.get(peer) ?? 0) >= SILENT_COPIES
+    return this.frozen.has(peer) || (this.#unreported.get(peer) ?? 0) >= MAX_UNREPORTED_QUERIES
   }
 }

@@ -37,7 +37,7 @@ export function addReport(total: FloodReport, part: FloodReport): void {
  * What can be true of a report from a peer that was given `budget`: it and those behind it sent at most that many
  * copies, so no more than one node each, and itself, can have answered, each over one link.
  */
-export function believable(report: FloodReport, budget: number): FloodReport {
+export function clampReport(report: FloodReport, budget: number): FloodReport {
   return {
     ...report,
     nodes: Math.min(report.nodes, budget + 1),

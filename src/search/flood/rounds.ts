@@ -4,12 +4,12 @@
 import type { Counters } from '../../base/counters.ts'
 import type { FloodReport, SearchMessage } from '../../wire/search-message.ts'
 import { MAX_OPEN_ROUNDS } from '../constants.ts'
-import { Silence } from '../silence.ts'
+import { SilenceDetector } from '../silence-detector.ts'
 import type { SearchDrop } from './actions.ts'
 import type { HitReturn } from './hit-return.ts'
 import type { Neighbours } from './neighbours.ts'
 import type { FloodRound, QueryState } from './query-state.ts'
-import { addReport, believable, emptyReport, sealReport } from './report.ts'
+import { addReport, clampReport, emptyReport, sealReport } from './report.ts'
 
 export interface RoundsOptions<Peer> {
   neighbours: Neighbours<Peer>
@@ -28,7 +28,7 @@ export class Rounds<Peer> {
   /** Oldest first. */
   readonly #open = new Set<FloodRound<Peer>>()
   /** Of each child that a round with `waitMs` has waited for. */
-  readonly #silences = new Map<Peer, Silence>()
+  readonly #silences = new Map<Peer, SilenceDetector>()
 
   constructor(options: RoundsOptions<Peer>) {
     this.#options = options
@@ -75,7 +75,7 @@ export class Rounds<Peer> {
   onReport(round: FloodRound<Peer>, from: Peer, given: FloodReport, now: number): void {
     const { neighbours } = this.#options
     const budget = round.waiting.get(from) ?? 0
-    const report = believable(given, round.query.link(from).given)
+    const report = clampReport(given, round.query.link(from).given)
     neighbours.get(from)?.refundSent(Math.max(0, budget - report.queries), now)
     round.waiting.delete(from)
     neighbours.noteReport(from, true)
@@ -115,7 +115,7 @@ export class Rounds<Peer> {
     }
   }
 
-  #watched(): Array<[Peer, Silence]> {
+  #watched(): Array<[Peer, SilenceDetector]> {
     if (this.#open.size === 0) return []
     return [...this.#silences].filter(([child]) => this.#isWatched(child))
   }
@@ -130,7 +130,7 @@ export class Rounds<Peer> {
     for (const child of [...round.waiting.keys()]) {
       const silence = this.#silences.get(child)
       if (this.#options.neighbours.frozen.has(child)) this.#giveUp(round, child)
-      else if (silence === undefined) this.#silences.set(child, new Silence(now))
+      else if (silence === undefined) this.#silences.set(child, new SilenceDetector(now))
       else if (!this.#isWatched(child)) silence.reset(now)
     }
   }

@@ -5,7 +5,7 @@ import type { BucketRate } from '../../base/token-bucket.ts'
 import { MAX_QUERY_BUDGET, MAX_QUERY_REACH, QUERY_BUDGET } from '../../wire/limits.ts'
 import type { Query } from '../../wire/search-message.ts'
 import { HOP_RTTS, HOP_SLACK_MS, QUERY_RATE, REPORT_HOP_MS, REPORT_SLACK_MS } from '../constants.ts'
-import { UNMEASURED_RTT_MS } from '../silence.ts'
+import { UNMEASURED_RTT_MS } from '../silence-detector.ts'
 
 /** What one flood may cost. The simulator lifts it, to show what a flood costs that only its ttl holds back. */
 export interface FloodLimits {
@@ -29,7 +29,7 @@ export function fixedWaitMs(ttl: number): number {
 }
 
 /** What is left of `waitMs` for a neighbour, so that its report still arrives in time. */
-export function passedWaitMs(waitMs: number, rttMs: number | null): number {
+export function forwardedWaitMs(waitMs: number, rttMs: number | null): number {
   return Math.max(1, Math.floor(waitMs - HOP_RTTS * (rttMs ?? UNMEASURED_RTT_MS) - HOP_SLACK_MS))
 }
 

@@ -4,10 +4,10 @@
  */
 import type { Query } from '../../wire/search-message.ts'
 import { FEEDERS, FORWARDED_SWEEP_COST, OWN_SWEEP_COST } from '../constants.ts'
-import type { NeighbourFacts } from './actions.ts'
+import type { NeighbourInfo } from './actions.ts'
 
 /** `lot` is drawn at random for each link. Choosing by age or speed would split the network into islands. */
-type Candidate = Pick<NeighbourFacts, 'wantsSweeps'> & { lot: number }
+type Candidate = Pick<NeighbourInfo, 'wantsSweeps'> & { lot: number }
 
 /** Whether to ask this neighbour for every sweep. @param links - all neighbours */
 export function isFeeder({ lot }: Candidate, links: readonly Candidate[]): boolean {
@@ -15,7 +15,7 @@ export function isFeeder({ lot }: Candidate, links: readonly Candidate[]): boole
 }
 
 /** Nodes of 0.5.0 and earlier answer a sweep, but do not forward it. More than a third of the neighbours must. */
-export function canSweep(neighbours: readonly Pick<NeighbourFacts, 'wantsSweeps'>[]): boolean {
+export function canSweep(neighbours: readonly Pick<NeighbourInfo, 'wantsSweeps'>[]): boolean {
   return 3 * neighbours.filter(({ wantsSweeps }) => wantsSweeps !== undefined).length > neighbours.length
 }
 

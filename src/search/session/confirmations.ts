@@ -7,9 +7,9 @@
  */
 import type { PeerKey } from '../../base/ports.ts'
 import { CONFIRMED_PROVIDERS, CONFIRMED_ROWS } from '../constants.ts'
-import type { Row } from './results.ts'
+import type { HitRow } from './results.ts'
 
-export interface ConfirmAsk {
+export interface ConfirmRequest {
   cid: string
   peer: PeerKey
 }
@@ -42,7 +42,7 @@ export class Confirmations {
    *
    * @param when - `start`: the search may be over at once, so that nobody of the catalog is asked
    */
-  onRow({ row, cid, stage, providers, restricted }: Row, when: 'start' | 'open'): ConfirmAsk[] {
+  onRow({ row, cid, stage, providers, restricted }: HitRow, when: 'start' | 'open'): ConfirmRequest[] {
     if (row > CONFIRMED_ROWS || restricted) return []
     const isSigned = stage === 'catalogue' && providers.some(({ how }) => how !== 'index')
     if (isSigned && (when === 'start' || providers.some(({ how }) => how === 'own'))) return []
@@ -65,7 +65,7 @@ export class Confirmations {
   }
 
   /** Somebody who was asked has answered, or will not: null. */
-  onAnswer({ cid, peer }: ConfirmAsk, has: boolean | null): void {
+  onAnswer({ cid, peer }: ConfirmRequest, has: boolean | null): void {
     const asked = this.#asked.get(cid)
     if (asked === undefined) return
     if (asked.open.get(peer) === true) this.#waiting--

@@ -40,7 +40,7 @@ export interface Census {
 }
 
 /** The public files of a provider, or those that it restricts to this node. */
-export interface Source extends Omit<KnownProvider, 'listing'> {
+export interface SearchedProvider extends Omit<KnownProvider, 'listing'> {
   readonly isRestricted: boolean
   state: 'cached' | 'open' | 'covered' | GapReason
   /** Where its next answer starts. */
@@ -63,21 +63,21 @@ const MAX_RESCANS = 2
 /** Answers after which a provider that keeps sending cursors is given up: two million files in the smallest steps. */
 const MAX_ANSWERS = 40_000
 
-export class Coverage {
-  #public = new Map<PeerKey, Source>()
-  #restricted = new Map<PeerKey, Source>()
+export class CoverageTracker {
+  #public = new Map<PeerKey, SearchedProvider>()
+  #restricted = new Map<PeerKey, SearchedProvider>()
   #rescans = 0
 
-  all(): Source[] {
+  all(): SearchedProvider[] {
     return [...this.#public.values(), ...this.#restricted.values()]
   }
 
   /** Those that are neither covered nor left to the cache. */
-  uncovered(): Source[] {
+  uncovered(): SearchedProvider[] {
     return this.all().filter(({ state }) => state !== 'covered' && state !== 'cached')
   }
 
-  get(peer: PeerKey): Source | undefined {
+  get(peer: PeerKey): SearchedProvider | undefined {
     return this.#public.get(peer)
   }
 
@@ -100,7 +100,7 @@ export class Coverage {
   }
 
   /** A provider without a known head. */
-  addUnknown(peer: PeerKey, nickname: string, isRestricted = false): Source {
+  addUnknown(peer: PeerKey, nickname: string, isRestricted = false): SearchedProvider {
     const sources = isRestricted ? this.#restricted : this.#public
     const provider = {
       peer,
@@ -117,7 +117,7 @@ export class Coverage {
     return source
   }
 
-  delete({ peer, isRestricted }: Source): void {
+  delete({ peer, isRestricted }: SearchedProvider): void {
     ;(isRestricted ? this.#restricted : this.#public).delete(peer)
   }
 
@@ -144,12 +144,12 @@ export class Coverage {
   }
 
   /** Its matches were not shown, so the next page asks it again. */
-  reopen(source: Source): void {
+  reopen(source: SearchedProvider): void {
     Object.assign(source, { state: 'open', answers: 0, cursor: undefined, hasMatches: true })
   }
 
   /** A provider's own answer has arrived whole. */
-  onAnswer(source: Source, { cursor, listing, files }: Omit<FoundPage, 'entries'>): void {
+  onAnswer(source: SearchedProvider, { cursor, listing, files }: Omit<FoundPage, 'entries'>): void {
     source.answers++
     source.setback = undefined
     source.cursor = cursor
@@ -188,9 +188,9 @@ export class Coverage {
     return { coverage, gaps: gapsOf(byReason) }
   }
 
-  copy(): Coverage {
-    const copy = new Coverage()
-    const copyOf = (sources: Map<PeerKey, Source>): Map<PeerKey, Source> =>
+  copy(): CoverageTracker {
+    const copy = new CoverageTracker()
+    const copyOf = (sources: Map<PeerKey, SearchedProvider>): Map<PeerKey, SearchedProvider> =>
       new Map(sources.entries().map(([peer, source]) => [peer, { ...source }]))
     copy.#public = copyOf(this.#public)
     copy.#restricted = copyOf(this.#restricted)
@@ -209,7 +209,7 @@ export function gapsOf(byReason: ReadonlyMap<GapReason, ReadonlyMap<PeerKey, str
   })
 }
 
-function sourceOf(provider: Omit<KnownProvider, 'listing'>, isRestricted: boolean): Source {
+function sourceOf(provider: Omit<KnownProvider, 'listing'>, isRestricted: boolean): SearchedProvider {
   const flags = { hasMatches: false, isUnlisted: false, answersFloods: false, isUndialable: false }
   return { ...provider, isRestricted, state: 'open', answers: 0, ...flags }
 }

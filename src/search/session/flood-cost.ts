@@ -6,7 +6,7 @@ import { withDrops } from '../flood/drops.ts'
 import type { StageReport } from './stages.ts'
 
 /** Records how far a flood to everybody went. */
-export function noteReach(flood: StageReport, report: FloodReport): void {
+export function recordReach(flood: StageReport, report: FloodReport): void {
   const { nodes, queries, duplicates, truncated, visits } = report
   flood.nodes = nodes
   flood.duplicates = duplicates

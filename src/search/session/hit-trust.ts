@@ -25,26 +25,26 @@ import {
   MIN_PROBE_MS
 } from '../constants.ts'
 import type { Reputation } from './reputation.ts'
-import type { Hit, Stage } from './results.ts'
+import type { Hit, SearchStage } from './results.ts'
 
 export interface StageHit extends Hit {
-  stage: Stage
+  stage: SearchStage
 }
 
 /** How a sender is asked: as a neighbour, as a server of the index, or as a provider. */
-export type DecoyWay = 'probe' | 'index' | 'find'
+export type DecoyChannel = 'probe' | 'index' | 'find'
 
 /** Ask this peer alone for what cannot exist. `stage` is charged for it. */
-export interface DecoyAsk {
+export interface DecoyRequest {
   peer: PeerKey
-  way: DecoyWay
-  stage: Stage
+  way: DecoyChannel
+  stage: SearchStage
 }
 
 interface Sender {
   state: 'unknown' | 'tested' | 'passed' | 'liar' | 'silent'
-  readonly way: DecoyWay
-  readonly stage: Stage
+  readonly way: DecoyChannel
+  readonly stage: SearchStage
   /** When its first hit came, and how long after the question, ms. */
   readonly firstHitAt: number
   readonly answerMs: number
@@ -57,7 +57,7 @@ interface Sender {
 export interface HitTrustOptions {
   reputation: Reputation
   /** A liar's hit of this stage is never shown. */
-  onLie?: (stage: Stage) => void
+  onLie?: (stage: SearchStage) => void
 }
 
 export class HitTrust {
@@ -105,7 +105,7 @@ export class HitTrust {
    * @param askedAt - when its sender was asked
    * @returns what is to be shown now
    */
-  onHit(hit: StageHit, way: DecoyWay | undefined, askedAt: number, now: number): StageHit[] {
+  onHit(hit: StageHit, way: DecoyChannel | undefined, askedAt: number, now: number): StageHit[] {
     const { cid } = hit.entry
     if (way === undefined) return [...this.#release([cid]), hit]
     const sender = this.#senderOf(hit, way, askedAt, now)
@@ -125,8 +125,8 @@ export class HitTrust {
    * @param isFinalRound - no more hits will come
    * @param takeTurns - every sender is tested, since the best hit may come from any of them
    */
-  due(now: number, isFinalRound: boolean, takeTurns = false): DecoyAsk[] {
-    const asks: DecoyAsk[] = []
+  due(now: number, isFinalRound: boolean, takeTurns = false): DecoyRequest[] {
+    const asks: DecoyRequest[] = []
     if (this.held === 0) return asks
     const isWary = this.#isWary(now)
     const tested = this.#inState('tested')
@@ -205,7 +205,7 @@ export class HitTrust {
     return [...this.#senders.values()].filter(sender => sender.state === state)
   }
 
-  #senderOf({ from: peer, stage }: StageHit, way: DecoyWay, askedAt: number, now: number): Sender {
+  #senderOf({ from: peer, stage }: StageHit, way: DecoyChannel, askedAt: number, now: number): Sender {
     let sender = this.#senders.get(peer)
     if (sender === undefined) {
       sender = {

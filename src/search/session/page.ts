@@ -7,14 +7,14 @@ import {
   folderOf,
   folderTarget,
   isAudio,
-  placesOf
+  locationsOf
 } from '../../base/hit-folders.ts'
 import type { PeerKey } from '../../base/ports.ts'
 import type { StageHit } from './hit-trust.ts'
 import { inPageOrder } from './page-order.ts'
 import type { SearchProgress } from './progress.ts'
-import { type Row, SearchResults, withHit } from './results.ts'
-import type { SessionOptions } from './session-steps.ts'
+import { type HitRow, SearchResults, withHit } from './results.ts'
+import type { SearchSessionOptions } from './session-steps.ts'
 import type { Stages } from './stages.ts'
 
 /** Of one folder on a grouped page, unless its limit is higher. */
@@ -25,7 +25,7 @@ const MAX_GROUPED_HITS = 2_000
 export interface PagePorts {
   stages: Stages
   isOnline(peer: PeerKey): boolean
-  onRow(type: 'hit' | 'hit-updated', row: Row): void
+  onRow(type: 'hit' | 'hit-updated', row: HitRow): void
 }
 
 /** What takes one place on the page: a file, or if the page is grouped, a folder and its copies. */
@@ -35,7 +35,7 @@ interface Place {
 
 export class Page {
   readonly results: SearchResults
-  readonly #options: SessionOptions
+  readonly #options: SearchSessionOptions
   readonly #progress: SearchProgress
   readonly #ports: PagePorts
   /** Rows that each sender has contributed. */
@@ -44,7 +44,7 @@ export class Page {
   readonly #places = new Map<string, Place>()
   #room: number
 
-  constructor(options: SessionOptions, progress: SearchProgress, ports: PagePorts) {
+  constructor(options: SearchSessionOptions, progress: SearchProgress, ports: PagePorts) {
     this.results = new SearchResults({ self: options.self, firstRow: progress.nextRow })
     this.#options = options
     this.#progress = progress
@@ -146,7 +146,7 @@ export class Page {
 
   #foldersOf({ entry, providers }: StageHit): string[] {
     if (!this.#options.isGrouped) return []
-    return placesOf({ path: entry.path, providers }).flatMap(({ provider, path }) => {
+    return locationsOf({ path: entry.path, providers }).flatMap(({ provider, path }) => {
       const album = this.#options.isByAlbum && albumOfExtras(folderOf(path), isAudio(entry))
       return path.includes('/') ? folderTarget(provider.peerId, album || folderOf(path)) : []
     })

@@ -2,9 +2,9 @@
  * What one page of a search leaves for the next.
  */
 
-import { Coverage } from './coverage.ts'
+import { CoverageTracker } from './coverage.ts'
 import { HitPool } from './hit-pool.ts'
-import type { Row } from './results.ts'
+import type { HitRow } from './results.ts'
 
 /** Estimated heap of a shown cid, a provider, and a hit without its path, bytes. */
 const SHOWN_BYTES = 120
@@ -13,9 +13,9 @@ const HIT_BYTES = 500
 const MAX_IDLE_PAGES = 3
 
 export class SearchProgress {
-  coverage = new Coverage()
+  coverage = new CoverageTracker()
   /** The cids of all pages, with the rows that may still gain a provider. */
-  shown = new Map<string, Row | undefined>()
+  shown = new Map<string, HitRow | undefined>()
   pool = new HitPool()
   nextRow = 1
   /** Where the local catalog is read next. Undefined: it was read to its end. */

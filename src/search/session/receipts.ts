@@ -3,18 +3,18 @@
  */
 import type { PeerKey } from '../../base/ports.ts'
 import type { Entry } from '../../wire/entry.ts'
-import { entriesDigest, type Receipt } from '../../wire/receipt.ts'
+import { entriesDigest, type SearchReceipt } from '../../wire/receipt.ts'
 import type { WireHit } from '../../wire/search-message.ts'
 
 export class ReceiptMatcher {
   readonly #entries = new Map<PeerKey, Entry[]>()
-  readonly #waiting = new Map<PeerKey, Receipt>()
+  readonly #waiting = new Map<PeerKey, SearchReceipt>()
 
   /**
    * @param receipt - with a valid signature
    * @returns the receipts that this frame completes
    */
-  onFrame(hits: readonly WireHit[], receipt: Receipt | undefined): Receipt[] {
+  onFrame(hits: readonly WireHit[], receipt: SearchReceipt | undefined): SearchReceipt[] {
     const changed = new Set<PeerKey>()
     if (receipt !== undefined) {
       this.#waiting.set(receipt.provider, receipt)

@@ -6,12 +6,12 @@ import type { PeerKey } from '../../base/ports.ts'
 import { SeenTable } from '../../base/seen-table.ts'
 import { LIAR_MS, PASSED_MS, REMEMBERED_VERDICTS } from '../constants.ts'
 
-export type Verdict = 'passed' | 'liar'
+export type DecoyVerdict = 'passed' | 'liar'
 
 export class Reputation {
   /** When somebody was found lying last. */
   #lastLieAt = Number.NEGATIVE_INFINITY
-  readonly #verdicts: Record<Verdict, SeenTable<PeerKey, number>>
+  readonly #verdicts: Record<DecoyVerdict, SeenTable<PeerKey, number>>
 
   constructor(now: number) {
     const table = (lifetimeMs: number): SeenTable<PeerKey, number> =>
@@ -26,7 +26,7 @@ export class Reputation {
   }
 
   /** Undefined: not tested, or too long ago. A liar stays one although it passed since. */
-  of(peer: PeerKey, now: number): Verdict | undefined {
+  of(peer: PeerKey, now: number): DecoyVerdict | undefined {
     if (this.isLiar(peer, now)) return 'liar'
     const at = this.#verdicts.passed.get(peer) ?? Number.NEGATIVE_INFINITY
     return now - at < PASSED_MS ? 'passed' : undefined
@@ -41,7 +41,7 @@ export class Reputation {
     return now - this.#lastLieAt < LIAR_MS
   }
 
-  note(peer: PeerKey, verdict: Verdict, now: number): void {
+  note(peer: PeerKey, verdict: DecoyVerdict, now: number): void {
     this.#verdicts[verdict].set(peer, now, now)
     if (verdict === 'liar') this.#lastLieAt = now
   }

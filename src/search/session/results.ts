@@ -2,11 +2,11 @@
  * The rows of one page of a search: distinct cids in the order they were found, each with its providers.
  */
 import type { PeerKey } from '../../base/ports.ts'
-import { musicOf, type Sound, type TaggedEntry, type Tags, withTags } from '../../wire/tags.ts'
+import { type AudioProperties, musicOf, type TaggedEntry, type Tags, withTags } from '../../wire/tags.ts'
 import { MAX_COUNTED_PER_PEER, MAX_ROW_PROVIDERS } from '../constants.ts'
 import type { HitDrop } from '../flood/drops.ts'
 
-export type Stage = 'catalogue' | 'neighbours' | 'index' | 'flood'
+export type SearchStage = 'catalogue' | 'neighbours' | 'index' | 'flood'
 
 export interface RowProvider {
   peerId: PeerKey
@@ -32,7 +32,7 @@ export interface Hit {
   restricted?: true | undefined
 }
 
-export interface Row extends Sound {
+export interface HitRow extends AudioProperties {
   /** From 1; what `get N` means. */
   row: number
   cid: string
@@ -45,21 +45,21 @@ export interface Row extends Sound {
   /** The topmost folder above it that matches the query by itself. */
   matchingFolder?: string | undefined
   providers: RowProvider[]
-  stage: Stage
+  stage: SearchStage
   elapsedMs: number
   /** From a share for some peers only, which its provider listed to this node. */
   restricted?: true | undefined
 }
 
 /** `row`: a copy. */
-export type Added =
-  | { kind: 'new' | 'changed'; row: Row }
+export type AddHitResult =
+  | { kind: 'new' | 'changed'; row: HitRow }
   | { kind: 'dropped'; reason: Extract<HitDrop, 'repeated' | 'row-full'> }
 
 export class SearchResults {
   readonly #self: PeerKey
   readonly #firstRow: number
-  readonly #rows = new Map<string, Row>()
+  readonly #rows = new Map<string, HitRow>()
   /** Rows that count towards enough, by cid, and how many each peer contributed. */
   readonly #counted = new Set<string>()
   readonly #contributed = new Map<PeerKey, number>()
@@ -82,7 +82,7 @@ export class SearchResults {
     return this.#counted.size
   }
 
-  add(hit: Hit, stage: Stage, elapsedMs: number): Added {
+  add(hit: Hit, stage: SearchStage, elapsedMs: number): AddHitResult {
     const { entry } = hit
     const known = this.#rows.get(entry.cid)
     const { cid, name, path, size, mime } = entry
@@ -110,13 +110,13 @@ export class SearchResults {
   }
 
   /** The row of a cid as it is now: a copy. */
-  row(cid: string): Row | undefined {
+  row(cid: string): HitRow | undefined {
     const row = this.#rows.get(cid)
     return row && copyOf(row)
   }
 
   /** The first rows: copies. */
-  first(count: number): Row[] {
+  first(count: number): HitRow[] {
     return [...this.#rows.values().take(count)].map(copyOf)
   }
 
@@ -125,7 +125,7 @@ export class SearchResults {
    *
    * @returns a copy of the row when that changes it
    */
-  confirm(cid: string, peer: PeerKey, has: boolean): Row | undefined {
+  confirm(cid: string, peer: PeerKey, has: boolean): HitRow | undefined {
     const row = this.#rows.get(cid)
     const provider = row?.providers.find(({ peerId }) => peerId === peer)
     if (row === undefined || provider === undefined) return undefined
@@ -153,7 +153,7 @@ export function isOwn({ providers }: Pick<Hit, 'providers'>): boolean {
 }
 
 /** The row with the providers and tags of another hit. Undefined if that adds nothing, or would put a private name into a public row. */
-export function withHit(row: Row, { entry, providers: news, restricted }: Hit): Row | undefined {
+export function withHit(row: HitRow, { entry, providers: news, restricted }: Hit): HitRow | undefined {
   if (restricted && !row.restricted) return undefined
   const placed = news.map(each =>
     each.how === 'own' && entry.path !== row.path ? { ...each, path: entry.path } : each
@@ -163,7 +163,7 @@ export function withHit(row: Row, { entry, providers: news, restricted }: Hit): 
   return providers !== row.providers || Object.keys(next).length > Object.keys(row).length ? next : undefined
 }
 
-function copyOf(row: Row): Row {
+function copyOf(row: HitRow): HitRow {
   return { ...row, providers: row.providers.map(provider => ({ ...provider })) }
 }
 

@@ -4,7 +4,7 @@
  * The node and the simulator drive this same class. They differ in the functions by which it reaches other peers.
  */
 import type { Counters } from '../../base/counters.ts'
-import { placeOf } from '../../base/hit-folders.ts'
+import { displayLocationOf } from '../../base/hit-folders.ts'
 import type { PeerKey, Random } from '../../base/ports.ts'
 import {
   dependsOnTags,
@@ -18,33 +18,33 @@ import type { Entry } from '../../wire/entry.ts'
 import type { IndexHit } from '../../wire/index-message.ts'
 import type { FindRequest } from '../../wire/library-message.ts'
 import { QUERY_BUDGET } from '../../wire/limits.ts'
-import { type Receipt, receiptPayload } from '../../wire/receipt.ts'
+import { receiptPayload, type SearchReceipt } from '../../wire/receipt.ts'
 import { MIN_FIND_LIMIT } from '../constants.ts'
-import type { Ask, Asked, SearchAction } from '../flood/actions.ts'
-import { Agreement } from '../word-index/index.ts'
-import type { ConfirmAsk } from './confirmations.ts'
+import type { FloodRequest, SearchAction, StartedFlood } from '../flood/actions.ts'
+import { HolderAgreement } from '../word-index/index.ts'
+import type { ConfirmRequest } from './confirmations.ts'
 import { drawDecoy } from './decoy.ts'
-import type { DecoyAsk } from './hit-trust.ts'
+import type { DecoyRequest } from './hit-trust.ts'
 import { checkHits, type HitContext } from './hits.ts'
 import type { SearchProgress } from './progress.ts'
 import { ReceiptMatcher } from './receipts.ts'
-import type { Hit, Stage } from './results.ts'
+import type { Hit, SearchStage } from './results.ts'
 import { SearchSession } from './session.ts'
 import type {
-  FindAnswer,
-  FindAsk,
+  FindResponse,
+  NetworkView,
   OpenQuery,
+  ProviderFindRequest,
+  SearchSessionOptions,
   SessionEvent,
-  SessionOptions,
-  Step,
-  Surroundings
+  SessionStep
 } from './session-steps.ts'
 import type { StoreSearch } from './store-search.ts'
 
 /** Reaches the neighbours, the word index and the providers, and shows the results. */
 export interface SearchPorts
   extends Pick<
-    Surroundings,
+    NetworkView,
     'census' | 'neighbours' | 'restrictedProviders' | 'isConnected' | 'mayFlood' | 'canDial' | 'isBackground'
   > {
   /** ms, of the clock by which answers are waited for. */
@@ -53,7 +53,7 @@ export interface SearchPorts
   /** Nodes that this one has heard of by other means than their heads. */
   knownNodes(): number
   /** Prepares a query to those neighbours that `isAsked` names; `send` lets it go. */
-  ask(ask: Omit<Ask<PeerKey>, 'exclude'>, isAsked: (peer: PeerKey) => boolean): PreparedQuery
+  ask(ask: Omit<FloodRequest<PeerKey>, 'exclude'>, isAsked: (peer: PeerKey) => boolean): PreparedQuery
   cancel(id: string): void
   /** Asks one provider for its public or its restricted matches, dialling if necessary. */
   find(provider: { peer: PeerKey; isRestricted: boolean }, request: FindRequest, handlers: FindHandlers): void
@@ -64,7 +64,7 @@ export interface SearchPorts
   askServer(peer: PeerKey, decoy: ParsedQuery, handlers: ServerHandlers): void
   /** Asks a provider whether it has a cid now; null: it does not say. Undefined: providers cannot be asked. */
   confirm:
-    | ((ask: ConfirmAsk, signal: AbortSignal, onAnswered: (has: boolean | null) => void) => void)
+    | ((ask: ConfirmRequest, signal: AbortSignal, onAnswered: (has: boolean | null) => void) => void)
     | undefined
   onEvent(event: SessionEvent): void
 }
@@ -73,10 +73,10 @@ export interface FindHandlers {
   signal: AbortSignal
   onSent(bytes: number): void
   /** Never called before `find` has returned. */
-  onAnswered(answer: FindAnswer): void
+  onAnswered(answer: FindResponse): void
 }
 
-export interface PreparedQuery extends Pick<Asked<PeerKey>, 'id' | 'queries' | 'bytes'> {
+export interface PreparedQuery extends Pick<StartedFlood<PeerKey>, 'id' | 'queries' | 'bytes'> {
   send(): void
 }
 
@@ -114,7 +114,7 @@ export interface ServerHandlers {
 
 export interface SearchRunOptions extends Pick<HitContext, 'nicknameOf'> {
   query: ParsedQuery
-  session: SessionOptions
+  session: SearchSessionOptions
   /** Of the earlier pages. This page adds to it. */
   progress: SearchProgress
   /** Leaves out entries that match the query and are not wanted. */
@@ -144,7 +144,7 @@ export class SearchRun {
   /** Queries to the neighbours, by id. */
   readonly #sent = new Map<string, Sent>()
   /** Decoys to neighbours, by the id of their query. */
-  readonly #decoys = new Map<string, { ask: DecoyAsk; decoy: ParsedQuery }>()
+  readonly #decoys = new Map<string, { ask: DecoyRequest; decoy: ParsedQuery }>()
   #lookup: { tick(): void } | undefined
   /** Ends the requests for results. */
   readonly #closing = new AbortController()
@@ -156,7 +156,7 @@ export class SearchRun {
   constructor(options: SearchRunOptions) {
     const { query, session, progress, ports, nicknameOf } = options
     const index = session.strategy === 'flood' ? undefined : ports.index
-    const around: Surroundings = {
+    const around: NetworkView = {
       ...ports,
       nicknameOf: peer => nicknameOf(peer) ?? '',
       census: () => {
@@ -224,7 +224,7 @@ export class SearchRun {
     return true
   }
 
-  #do(step: Step): void {
+  #do(step: SessionStep): void {
     const { ports } = this.#options
     for (const event of step.events) ports.onEvent(this.#withFolder(event))
     if (this.#session.isClosing) this.#closing.abort()
@@ -242,7 +242,7 @@ export class SearchRun {
 
   #withFolder(event: SessionEvent): SessionEvent {
     if (event.type === 'done') return event
-    const matchingFolder = matchingFolderOf(this.#options.query, placeOf(event).path)
+    const matchingFolder = matchingFolderOf(this.#options.query, displayLocationOf(event).path)
     return matchingFolder === undefined ? event : { ...event, matchingFolder }
   }
 
@@ -293,7 +293,7 @@ export class SearchRun {
     this.#do(this.#session.onHits(query, { hits: fitting, bytes, receipts }, ports.now()))
   }
 
-  #isValid(id: string, query: OpenQuery, receipt: Receipt): boolean {
+  #isValid(id: string, query: OpenQuery, receipt: SearchReceipt): boolean {
     const { ports, counts, isBlocked } = this.#options
     const { provider, signature } = receipt
     if (isBlocked?.(provider) || !this.#session.wantsReceipt(query, provider, ports.now())) return false
@@ -302,7 +302,7 @@ export class SearchRun {
     return isSigned
   }
 
-  #find(ask: FindAsk): void {
+  #find(ask: ProviderFindRequest): void {
     const { query, ports } = this.#options
     const { source, ...request } = ask
     const { peer, nickname, isRestricted } = source
@@ -330,7 +330,7 @@ export class SearchRun {
   #lookUp(): void {
     const session = this.#session
     const { query, ports } = this.#options
-    const agreement = new Agreement<PeerKey>(peer => this.#isLiar(peer))
+    const agreement = new HolderAgreement<PeerKey>(peer => this.#isLiar(peer))
     const handlers: LookupHandlers = {
       now: () => ports.now(),
       hasEnough: () => session.hasEnough,
@@ -351,7 +351,7 @@ export class SearchRun {
     else this.#lookup.tick()
   }
 
-  #confirm(ask: ConfirmAsk): void {
+  #confirm(ask: ConfirmRequest): void {
     const { ports, counts } = this.#options
     ports.confirm?.(ask, this.#ended.signal, has => {
       counts.add(has === true ? 'confirmed' : has === false ? 'denied' : 'not-confirmed')
@@ -359,7 +359,7 @@ export class SearchRun {
     })
   }
 
-  #sendDecoy(ask: DecoyAsk): void {
+  #sendDecoy(ask: DecoyRequest): void {
     const { ports } = this.#options
     const decoy = drawDecoy(ports.random)
     const common = { signal: this.#ended.signal, onSent: (bytes: number) => this.#onDecoySent(ask, bytes) }
@@ -389,7 +389,7 @@ export class SearchRun {
   }
 
   /** The decoy must look like any query to the neighbours. */
-  #askNeighbour(ask: DecoyAsk, decoy: ParsedQuery): void {
+  #askNeighbour(ask: DecoyRequest, decoy: ParsedQuery): void {
     const { ports } = this.#options
     const probe = { text: decoy.text, ttl: 1, budget: QUERY_BUDGET, ownOnly: false, report: false }
     const asked = ports.ask(probe, peer => peer === ask.peer)
@@ -402,7 +402,7 @@ export class SearchRun {
     asked.send()
   }
 
-  #onDecoySent({ stage }: DecoyAsk, bytes: number): void {
+  #onDecoySent({ stage }: DecoyRequest, bytes: number): void {
     const { stages } = this.#session
     const cost = stages.cost(stage)
     stages.charge(stage, 1, bytes)
@@ -410,7 +410,7 @@ export class SearchRun {
   }
 
   /** `hits`: that fit the decoy; null: the peer was not asked, or did not answer. */
-  #onDecoyAnswered(ask: DecoyAsk, hits: number | null, bytes: number): void {
+  #onDecoyAnswered(ask: DecoyRequest, hits: number | null, bytes: number): void {
     const { ports, counts } = this.#options
     counts.add(hits === null ? 'decoy-unanswered' : hits > 0 ? 'decoy-bitten' : 'decoy-passed')
     if (hits !== null) this.#session.stages.charge(ask.stage, 1, bytes)
@@ -432,7 +432,7 @@ export class SearchRun {
   }
 
   /** The hits of one answer that fit the query; counts the others. */
-  #check(stage: Stage, from: PeerKey, sent: Parameters<typeof checkHits>[0]): Hit[] {
+  #check(stage: SearchStage, from: PeerKey, sent: Parameters<typeof checkHits>[0]): Hit[] {
     const { query, session, nicknameOf, counts, accepts, isBlocked } = this.#options
     const checked = checkHits(sent, {
       self: session.self,

@@ -4,10 +4,10 @@
 import type { Visit } from '../../wire/search-message.ts'
 import { MAX_PROBE_MS, MIN_PROBE_MS, PROBE_RTTS, PROBE_SLACK_MS } from '../constants.ts'
 import { type CopyDrop, type DropCounts, type HitDrop, withDrops } from '../flood/drops.ts'
-import type { Stage } from './results.ts'
+import type { SearchStage } from './results.ts'
 
 export interface StageReport {
-  stage: Stage
+  stage: SearchStage
   /** Messages over the whole network as far as it was reported: queries and answers. */
   messages: number
   bytes: number
@@ -38,41 +38,41 @@ export interface StageReport {
 }
 
 /** In the order of reports. */
-const STAGES: readonly Stage[] = ['catalogue', 'neighbours', 'index', 'flood']
+const STAGES: readonly SearchStage[] = ['catalogue', 'neighbours', 'index', 'flood']
 
 export class Stages {
   /** Of all that began. */
-  readonly #costs = new Map<Stage, StageReport>()
-  readonly #startedAt = new Map<Stage, number>()
-  readonly #open = new Set<Stage>()
+  readonly #costs = new Map<SearchStage, StageReport>()
+  readonly #startedAt = new Map<SearchStage, number>()
+  readonly #open = new Set<SearchStage>()
 
   get all(): StageReport[] {
     return STAGES.flatMap(stage => this.#costs.get(stage) ?? [])
   }
 
-  isOpen(stage: Stage): boolean {
+  isOpen(stage: SearchStage): boolean {
     return this.#open.has(stage)
   }
 
   /** Undefined: it never began. */
-  cost(stage: Stage | undefined): StageReport | undefined {
+  cost(stage: SearchStage | undefined): StageReport | undefined {
     return stage === undefined ? undefined : this.#costs.get(stage)
   }
 
   /** 0 for one that never began. */
-  startedAt(stage: Stage): number {
+  startedAt(stage: SearchStage): number {
     return this.#startedAt.get(stage) ?? 0
   }
 
   /** A stage that began before keeps its start and its costs. */
-  begin(stage: Stage, now: number): void {
+  begin(stage: SearchStage, now: number): void {
     this.#open.add(stage)
     if (this.#costs.has(stage)) return
     this.#costs.set(stage, { stage, messages: 0, bytes: 0, hits: 0, elapsedMs: 0 })
     this.#startedAt.set(stage, now)
   }
 
-  charge(stage: Stage | undefined, messages: number, bytes: number): void {
+  charge(stage: SearchStage | undefined, messages: number, bytes: number): void {
     const cost = this.cost(stage)
     if (cost === undefined) return
     cost.messages += messages
@@ -80,22 +80,22 @@ export class Stages {
   }
 
   /** `peers` more neighbours got the query; negative: fewer. */
-  reach(stage: Stage | undefined, peers: number): void {
+  reach(stage: SearchStage | undefined, peers: number): void {
     const cost = this.cost(stage)
     if (cost !== undefined) cost.peersByHop = [Math.max(0, (cost.peersByHop?.[0] ?? 0) + peers)]
   }
 
-  dropHits(stage: Stage | undefined, reason: HitDrop, count: number): void {
+  dropHits(stage: SearchStage | undefined, reason: HitDrop, count: number): void {
     const cost = this.cost(stage)
     if (cost !== undefined && count > 0) cost.droppedHits = withDrops(cost.droppedHits, reason, count)
   }
 
-  dropCopies(stage: Stage | undefined, reason: CopyDrop, count: number): void {
+  dropCopies(stage: SearchStage | undefined, reason: CopyDrop, count: number): void {
     const cost = this.cost(stage)
     if (cost !== undefined && count > 0) cost.droppedCopies = withDrops(cost.droppedCopies, reason, count)
   }
 
-  end(stage: Stage, now: number): void {
+  end(stage: SearchStage, now: number): void {
     const cost = this.#costs.get(stage)
     if (cost !== undefined && this.#open.delete(stage)) cost.elapsedMs = now - this.startedAt(stage)
   }

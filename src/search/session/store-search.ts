@@ -4,15 +4,15 @@
 
 import { folderOf } from '../../base/hit-folders.ts'
 import type { Clock, PeerKey } from '../../base/ports.ts'
-import { unless } from '../../base/unless.ts'
+import { tryOrUndefined } from '../../base/try-or-undefined.ts'
 import {
-  bestOffers,
+  bestMatches,
   type EntryStore,
-  type FoundOffers,
+  type FoundEntries,
   matches,
-  matchingOffers,
-  type Offer,
+  matchingEntries,
   type ParsedQuery,
+  type ProviderEntry,
   parseQuery,
   QueryError,
   rank,
@@ -44,9 +44,9 @@ export interface StoreSearchOptions {
   clock: Pick<Clock, 'now'>
 }
 
-type ScoredOffer = Offer & { score: number }
+type ScoredOffer = ProviderEntry & { score: number }
 
-export interface LocalHits extends Omit<FoundOffers, 'offers'> {
+export interface LocalHits extends Omit<FoundEntries, 'offers'> {
   /** Distinct cids, best first. */
   hits: Hit[]
 }
@@ -76,7 +76,7 @@ export class StoreSearch {
     const isFirst = cursor === undefined && query.pieces.length > 0
     const range = { limit: MAX_OFFERS, provider, usesTags: isOwnSearch }
     const providers = isOwnSearch && !only ? this.#options.cachedProviders : undefined
-    const { offers, ...rest }: FoundOffers =
+    const { offers, ...rest }: FoundEntries =
       cursor === null ? { offers: [] } : this.read(query, { ...range, cursor }, providers)
     const own = unlisted.flatMap(entry =>
       matches(query, entry) ? { provider: this.#options.self, entry } : []
@@ -91,7 +91,7 @@ export class StoreSearch {
   }
 
   /** The other matching offers of the hits that are likely to be on the page. */
-  #copiesOf(query: ParsedQuery, ranked: readonly Offer[]): Offer[] {
+  #copiesOf(query: ParsedQuery, ranked: readonly ProviderEntry[]): ProviderEntry[] {
     const ofFolders = Map.groupBy(ranked, ({ entry }) => folderOf(entry.path))
       .values()
       .flatMap(same => same.slice(0, 1))
@@ -107,12 +107,12 @@ export class StoreSearch {
   }
 
   /** The matches that one slice of time finds. The first step includes the best, and may exceed the limit. */
-  read(query: ParsedQuery, range: SearchRange, providers?: () => PeerKey[]): FoundOffers {
+  read(query: ParsedQuery, range: SearchRange, providers?: () => PeerKey[]): FoundEntries {
     const { store, beginSlice } = this.#options
     if (range.provider !== undefined && store.count(range.provider) === 0) return { offers: [] }
     return range.cursor === undefined
-      ? bestOffers(store, query, range, beginSlice?.(), providers)
-      : matchingOffers(store, query, range, beginSlice?.())
+      ? bestMatches(store, query, range, beginSlice?.(), providers)
+      : matchingEntries(store, query, range, beginSlice?.())
   }
 
   /** The answer to a query without receipts, whose route may drop tags. Undefined: the text cannot be read. `onCut`: there may be more. */
@@ -133,7 +133,7 @@ export class StoreSearch {
 
   /** Undefined: the text cannot be read. */
   parse(text: string): ParsedQuery | undefined {
-    return unless(QueryError, () => parseQuery(text, this.#options.clock.now()))
+    return tryOrUndefined(QueryError, () => parseQuery(text, this.#options.clock.now()))
   }
 
   /** @param offers - best first */
@@ -174,7 +174,7 @@ export class StoreSearch {
 function bestNamed(offers: readonly ScoredOffer[], self: PeerKey): ScoredOffer {
   const best = offers.filter(({ score }) => score === offers[0]?.score)
   const byName = [...Map.groupBy(best, ({ entry }) => entry.name).values()]
-  const votes = (same: readonly Offer[]): number => new Set(same.map(({ provider }) => provider)).size
+  const votes = (same: readonly ProviderEntry[]): number => new Set(same.map(({ provider }) => provider)).size
   const [voted] = byName.reduce((most, same) => (votes(same) > votes(most) ? same : most))
   return offers.find(({ provider }) => provider === self) ?? (voted as ScoredOffer)
 }

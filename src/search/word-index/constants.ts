@@ -93,7 +93,7 @@ export const USUAL_SESSION_MS = 60 * 60_000
 /** Sessions that the median is taken of. */
 export const REMEMBERED_SESSIONS = 64
 /** A word for which all holders have enough is published so much less often. */
-export const ENOUGH_BACKOFF = 4
+export const FULL_WORD_BACKOFF = 4
 /**
  * Words that one node publishes: what PUBLISH_RATE gets round in 20 minutes. In a network of 100,000 a tenth of the files
  * lies in collections of 400 and more, with five words each; with 1,024 words 6.7 % of the singletons could not be looked
@@ -106,7 +106,7 @@ export const MAX_PUBLISHED_PAIRS = 1_024
 export const MAX_PUBLISHED_ITEMS = 2_000
 export const MAX_ITEMS_PER_KEY = 200
 /** Servers remembered for having taken records of a word, holders of earlier times among them: what is taken back is taken back there. */
-export const MAX_TAKERS = 3 * HOLDERS_PER_KEY
+export const MAX_REMEMBERED_HOLDERS = 3 * HOLDERS_PER_KEY
 /** Bytes of the records in one request: what a frame holds beside words, nickname and addresses. */
 export const MAX_STORE_BYTES = 56 * 1024
 /** Words published per second while there is something new. */

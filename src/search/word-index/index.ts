@@ -1,13 +1,20 @@
 /** The word index: what other parts may use of it. */
-export { Agreement } from './agreement.ts'
+
 export * from './constants.ts'
 export { HOLDER_LIMITS, type HolderLimits, IndexHolder } from './holder.ts'
-export { type KeyWords, peerPlace, type WordKey, wordKey, XorSpace } from './keys.ts'
+export { HolderAgreement } from './holder-agreement.ts'
+export { type KeyWords, peerPosition, type WordKey, wordKey, XorSpace } from './keys.ts'
 export { MemoryRecordStore } from './memory-record-store.ts'
 export type { FoundItem, IndexSpace } from './ports.ts'
-export { IndexPublisher, type PublishCommand, type PublishFacts } from './publisher.ts'
+export { IndexPublisher, type PublishCommand, type PublishConditions } from './publisher.ts'
 export { isIndexed, refreshMs, SessionMedian } from './refresh.ts'
-export { askTimeoutMs, type LookupAnswer, type LookupAsk, lookupKeys, RemoteLookup } from './remote-lookup.ts'
+export {
+  type LookupRequest,
+  type LookupResponse,
+  lookupKeys,
+  RemoteLookup,
+  requestTimeoutMs
+} from './remote-lookup.ts'
 export { ServerTable } from './table.ts'
 export { IndexWalk, type WalkOptions } from './walk.ts'
 export { indexWords, isIndexWord, lookupWords, rarestFirst, type WordFrequency } from './words.ts'

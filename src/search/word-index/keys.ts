@@ -22,7 +22,7 @@ export function wordKey(words: KeyWords): WordKey {
 }
 
 /** Key at which a peer itself lies: as in Kademlia, sha2-256 of its multihash. */
-export function peerPlace(peer: PeerKey): Uint8Array {
+export function peerPosition(peer: PeerKey): Uint8Array {
   return hash('sha256', peerToBytes(peer), 'buffer')
 }
 
@@ -34,7 +34,7 @@ export class XorSpace implements IndexSpace<PeerKey, WordKey> {
   #keyBytes: Uint8Array = new Uint8Array(KEY_BYTES)
 
   constructor(self: PeerKey) {
-    this.#self = peerPlace(self)
+    this.#self = peerPosition(self)
   }
 
   /** This node's own place. */
@@ -67,7 +67,7 @@ export class XorSpace implements IndexSpace<PeerKey, WordKey> {
     const known = this.#places.get(peer)
     if (known !== undefined) return known
     if (this.#places.size >= MAX_PLACES) this.#places.clear()
-    const place = peerPlace(peer)
+    const place = peerPosition(peer)
     this.#places.set(peer, place)
     return place
   }

@@ -12,15 +12,15 @@ import { TokenBucket } from '../../base/token-bucket.ts'
 import type { StoreVerdict } from '../../wire/index-message.ts'
 import { MAX_STORE_ENTRIES } from '../../wire/limits.ts'
 import {
-  ENOUGH_BACKOFF,
+  FULL_WORD_BACKOFF,
   HOLDERS_PER_KEY,
   MAX_ITEMS_PER_KEY,
   MAX_PUBLISHED_ITEMS,
   MAX_PUBLISHED_KEYS,
   MAX_PUBLISHED_PAIRS,
   MAX_RECORD_LIFE_MS,
+  MAX_REMEMBERED_HOLDERS,
   MAX_STORE_BYTES,
-  MAX_TAKERS,
   MAX_WORDS_PER_ENTRY,
   PUBLISH_RATE,
   RECORD_LIFE_REFRESHES,
@@ -52,7 +52,7 @@ export interface PublisherOptions<Peer, Key, Item> {
   random: Random
 }
 
-export interface PublishFacts {
+export interface PublishConditions {
   /** False: this network needs no index. */
   isIndexed: boolean
   /** Time between two publications of a word. */
@@ -124,7 +124,7 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
   }
 
   /** What to do now. Call it once in a while, such as every second. */
-  tick(now: number, { isIndexed, refreshMs }: PublishFacts): PublishCommand<Peer, Key, Item>[] {
+  tick(now: number, { isIndexed, refreshMs }: PublishConditions): PublishCommand<Peer, Key, Item>[] {
     this.#refreshMs = refreshMs
     this.#isIndexed = isIndexed
     const commands: PublishCommand<Peer, Key, Item>[] = []
@@ -163,7 +163,7 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     if (publication?.state !== 'storing' || !publication.waiting.has(from)) return
     for (const verdict of answer.verdicts) publication.verdicts[verdict]++
     if (answer.verdicts.includes('stored'))
-      setMostRecent(publication.takers, from, now + this.#lifeMs, MAX_TAKERS)
+      setMostRecent(publication.takers, from, now + this.#lifeMs, MAX_REMEMBERED_HOLDERS)
     publication.mustLocate ||= this.#isNews(publication, answer.closer)
     this.#answered(publication, from, now)
   }
@@ -237,7 +237,7 @@ export class IndexPublisher<Peer extends string | number, Key, Item> {
     // The first ones come as a burst; from then on they are spread.
     const spread = publication.isPublished ? 1 : 0.5 + this.#options.random.next() / 2
     publication.isPublished = true
-    const pauseMs = this.#refreshMs * spread * (isEnough ? ENOUGH_BACKOFF : 1)
+    const pauseMs = this.#refreshMs * spread * (isEnough ? FULL_WORD_BACKOFF : 1)
     this.#rest(publication, publication.hasChanged ? now : now + this.#soonerIfLost(publication, pauseMs))
     if (publication.isFull) this.#addPairs(publication, now)
   }

@@ -17,7 +17,7 @@ import {
   WARM_TIMEOUT_MS,
   WARM_TIMEOUT_RTTS
 } from './constants.ts'
-import { IndexWalk, type WalkAsk, type WalkOptions } from './walk.ts'
+import { IndexWalk, type WalkOptions, type WalkRequest } from './walk.ts'
 
 export interface RemoteLookupOptions<Peer, Key>
   extends Pick<WalkOptions<Peer, Key>, 'space' | 'known' | 'timeoutMs' | 'groupOf'> {
@@ -27,11 +27,11 @@ export interface RemoteLookupOptions<Peer, Key>
   hasEnough(): boolean
 }
 
-export interface LookupAsk<Peer, Key> extends WalkAsk<Peer> {
+export interface LookupRequest<Peer, Key> extends WalkRequest<Peer> {
   key: Key
 }
 
-export interface LookupAnswer<Peer> {
+export interface LookupResponse<Peer> {
   /** Results that fit the query and can be relied on: see `Agreement`. */
   found: number
   /** There are records of this key that the holder did not take, or did not tell. */
@@ -73,7 +73,7 @@ export class RemoteLookup<Peer extends string | number, Key> {
   }
 
   /** Whom to ask now. */
-  next(now: number): LookupAsk<Peer, Key>[] {
+  next(now: number): LookupRequest<Peer, Key>[] {
     const asks = this.#asksOf(now)
     if (!this.#walk.isDone || !this.#goesOn || this.#options.hasEnough()) return asks
     this.#sure.push(this.#sureHolders())
@@ -85,7 +85,7 @@ export class RemoteLookup<Peer extends string | number, Key> {
   }
 
   /** @param key - the one that was asked for: an answer to an earlier one comes too late */
-  onAnswer(peer: Peer, key: Key, answer: LookupAnswer<Peer>): void {
+  onAnswer(peer: Peer, key: Key, answer: LookupResponse<Peer>): void {
     if (key !== this.#key(this.#at)) return
     if (answer.full) this.#full.add(peer)
     this.#walk.onAnswer(peer, answer)
@@ -108,7 +108,7 @@ export class RemoteLookup<Peer extends string | number, Key> {
     return this.#options.keys[at]
   }
 
-  #asksOf(now: number): LookupAsk<Peer, Key>[] {
+  #asksOf(now: number): LookupRequest<Peer, Key>[] {
     const key = this.#key(this.#at) as Key
     return this.#walk.next(now).map(ask => ({ ...ask, key }))
   }
@@ -129,7 +129,7 @@ export class RemoteLookup<Peer extends string | number, Key> {
 }
 
 /** How long a server has for its answer. `rttMs`: null when it was not measured. */
-export function askTimeoutMs({ isWarm, rttMs }: { isWarm: boolean; rttMs: number | null }): number {
+export function requestTimeoutMs({ isWarm, rttMs }: { isWarm: boolean; rttMs: number | null }): number {
   const rtt = rttMs ?? 0
   return isWarm
     ? Math.max(WARM_TIMEOUT_MS, WARM_TIMEOUT_RTTS * rtt)

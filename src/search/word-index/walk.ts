@@ -30,7 +30,7 @@ export interface WalkOptions<Peer, Key> {
   groupOf?: ((peer: Peer) => string | number | undefined) | undefined
 }
 
-export interface WalkAsk<Peer> {
+export interface WalkRequest<Peer> {
   peer: Peer
   timeoutMs: number
 }
@@ -84,7 +84,7 @@ export class IndexWalk<Peer extends string | number, Key> {
   }
 
   /** Whom to query now. Call it after each answer, and now and then: waits end without an event. */
-  next(now: number): WalkAsk<Peer>[] {
+  next(now: number): WalkRequest<Peer>[] {
     if (this.#isDone) return []
     this.#expire(now)
     const asks = this.#ask(now)
@@ -111,8 +111,8 @@ export class IndexWalk<Peer extends string | number, Key> {
     if (candidate?.state === 'pending' || candidate?.state === 'late') candidate.state = 'failed'
   }
 
-  #ask(now: number): WalkAsk<Peer>[] {
-    const asks: WalkAsk<Peer>[] = []
+  #ask(now: number): WalkRequest<Peer>[] {
+    const asks: WalkRequest<Peer>[] = []
     const pending = this.#candidates.filter(candidate => isPending(candidate) && !isSlow(candidate, now))
     let room = ALPHA - pending.length
     for (const candidate of this.#closest(now)) {

@@ -4,13 +4,13 @@
  */
 import { sample, seededRandom } from '../../base/random.ts'
 import {
-  dutiesOf,
+  chooseHolders,
   type Holder,
-  type KeptFile,
-  onAnswer,
+  onResponse,
   onSilence,
-  placesFor,
-  REPLICA_DEFAULTS
+  REPLICA_DEFAULTS,
+  type ReplicatedFile,
+  repairPlanOf
 } from '../../replicas/index.ts'
 
 const HOUR_MS = 3_600_000
@@ -66,7 +66,7 @@ interface Placed extends Holder {
   machine: Machine
 }
 
-interface SimFile extends KeptFile {
+interface SimFile extends ReplicatedFile {
   author: Machine
   isPut: boolean
   holders: Placed[]
@@ -149,17 +149,17 @@ function care(file: SimFile, online: readonly Machine[], random: Parameters<type
   let alive = 0
   for (const { machine, peer, awayMs } of [...holders]) {
     if (!machine.isOnline) onSilence(file, peer, STEP_MS, REPLICA_DEFAULTS)
-    else if (awayMs > 0) onAnswer(file, peer, { state: 'here', bytes: 1 })
+    else if (awayMs > 0) onResponse(file, peer, { state: 'here', bytes: 1 })
     alive += Number(machine.isOnline || awayMs + STEP_MS < REPLICA_DEFAULTS.repairAfterMs)
   }
   const isCared = author.isOnline || file.authorAwayMs >= REPLICA_DEFAULTS.repairAfterMs
   if (alive >= order.copies || !isCared) return 0
-  const { missing } = dutiesOf(file, author.key, REPLICA_DEFAULTS)
+  const { missing } = repairPlanOf(file, author.key, REPLICA_DEFAULTS)
   const contacts = sample(online, CONTACTS, random).filter(
     machine => machine !== author && !file.holders.some(holder => holder.machine === machine)
   )
   const candidates = contacts.map(machine => ({ peer: machine.key, group: undefined, machine }))
-  const chosen = placesFor(order, candidates).slice(0, missing)
+  const chosen = chooseHolders(order, candidates).slice(0, missing)
   for (const { peer, machine } of chosen)
     file.holders.push({ peer, machine, since: 0, checkedAt: null, awayMs: 0, hasAll: true, bytes: 1 })
   return chosen.length

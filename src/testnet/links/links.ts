@@ -4,7 +4,7 @@
 import { inspect } from 'node:util'
 import type { MultiaddrConnection, Upgrader } from '@libp2p/interface'
 import { memory } from '@libp2p/memory'
-import { overriding } from '../../base/overriding.ts'
+import { withOverrides } from '../../base/with-overrides.ts'
 import { checkOptions } from '../check-options.ts'
 import { LinkedConnection } from './linked-connection.ts'
 import { MessageReader } from './message-reader.ts'
@@ -32,7 +32,7 @@ export class Links implements Disposable {
   /** The transport of a node. Connections with peers outside the network pass through unchanged. */
   transport(index: number): ReturnType<typeof memory> {
     const linked = (upgrader: Upgrader): Upgrader =>
-      overriding(upgrader, {
+      withOverrides(upgrader, {
         upgradeOutbound: (inner, options) =>
           upgrader.upgradeOutbound(this.#wrap(inner, index), options as never),
         upgradeInbound: (inner, options) =>
@@ -41,7 +41,7 @@ export class Links implements Disposable {
     return components => {
       this.#indexes.set(components.peerId.toString(), index)
       const transport = memory()(components)
-      return overriding(transport, {
+      return withOverrides(transport, {
         dial: (address, options) =>
           transport.dial(address, { ...options, upgrader: linked(options.upgrader) }),
         createListener: options =>

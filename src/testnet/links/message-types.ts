@@ -3,8 +3,8 @@
  */
 import { debuglog } from 'node:util'
 import { decodeAggregateMessage } from '../../wire/aggregate-message.ts'
-import { decodeCallMessage } from '../../wire/call-message.ts'
 import { decodeCatalogMessage } from '../../wire/catalog-message.ts'
+import { decodeCallMessage } from '../../wire/dial-back-message.ts'
 import { decodeFileMessage, type FileMessage } from '../../wire/file-message.ts'
 import { decodeFollowMessage } from '../../wire/follow-message.ts'
 import { decodeIndexMessage } from '../../wire/index-message.ts'

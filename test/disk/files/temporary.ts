@@ -4,8 +4,8 @@
 import { mkdir, mkdtemp, realpath, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { factsOf } from '../../../src/adapters/files/share/file-facts.ts'
-import type { FileFacts } from '../../../src/node/share/share-ports.ts'
+import { fileMetadataOf } from '../../../src/adapters/files/share/file-metadata.ts'
+import type { FileMetadata } from '../../../src/node/share/share-ports.ts'
 
 export interface TemporaryFolder extends AsyncDisposable {
   path: string
@@ -31,6 +31,6 @@ export async function temporaryFolder(): Promise<TemporaryFolder> {
   }
 }
 
-export async function factsNow(absolute: string): Promise<FileFacts> {
-  return factsOf(absolute, await stat(absolute, { bigint: true }))
+export async function factsNow(absolute: string): Promise<FileMetadata> {
+  return fileMetadataOf(absolute, await stat(absolute, { bigint: true }))
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import childProcess from 'node:child_process'
 import fs from 'node:fs'
-import { diskOf, roomFault } from '../../../src/adapters/files/download/free-room.ts'
+import { diskOf, freeSpaceFault } from '../../../src/adapters/files/download/free-space-check.ts'
 import { isOnNetworkDisk, Watcher } from '../../../src/adapters/files/index.ts'
 import { machineCheck } from '../../../src/adapters/system/machine-check.ts'
 import { pretendSystem, replaceBuiltin, stopPretending } from '../../support/pretend.ts'
@@ -25,8 +25,8 @@ describe('A disk', () => {
     await using folder = await temporaryFolder()
     const space = { bavail: 100_000, bsize: 1_048_576, frsize: 4_096 }
     replaceBuiltin(fs.promises, 'statfs', async () => space)
-    assert.match(roomFault('/', 1e9, space)?.message ?? '', /not enough space/)
-    assert.equal(roomFault('/', 1e9, { bavail: 100_000, bsize: 1_048_576 }), undefined)
+    assert.match(freeSpaceFault('/', 1e9, space)?.message ?? '', /not enough space/)
+    assert.equal(freeSpaceFault('/', 1e9, { bavail: 100_000, bsize: 1_048_576 }), undefined)
     assert.ok((await diskOf(folder.path)).freeBytes < 409_600_000)
     const checks = await machineCheck({ data: folder.path, downloads: folder.path }).run(
       new AbortController().signal

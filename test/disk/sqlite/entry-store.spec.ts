@@ -19,7 +19,7 @@ import { entryDatabase } from '../../../src/adapters/sqlite/entry-database.ts'
 import { SqliteEntryStore, type SqliteEntryStoreOptions } from '../../../src/adapters/sqlite/index.ts'
 import { Maintenance } from '../../../src/adapters/sqlite/maintenance.ts'
 import { prepareStatements } from '../../../src/adapters/sqlite/statements.ts'
-import { AllEntries, matchingOffers, parseQuery } from '../../../src/catalog/index.ts'
+import { AllEntries, matchingEntries, parseQuery } from '../../../src/catalog/index.ts'
 import { eventually } from '../../../src/testnet/eventually.ts'
 import { manyOf, offersOf, stepsOf } from '../../contract/entry-store.ts'
 import { MemoryEntryStore } from '../../support/memory-entry-store.ts'
@@ -75,7 +75,7 @@ describe('SqliteEntryStore', () => {
     others.putPage('bob', '01', [entry('apple')])
     damageRows()
     const all = new AllEntries({ self: 'ana', own, others })
-    assert.deepEqual(matchingOffers(all, parseQuery('apple', NOW), { limit: 9 }), {
+    assert.deepEqual(matchingEntries(all, parseQuery('apple', NOW), { limit: 9 }), {
       offers: [{ provider: 'bob', entry: entry('apple') }],
       isFailed: true
     })

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { mkdir, readdir, stat } from 'node:fs/promises'
 import { DatabaseSync } from 'node:sqlite'
 import { stampOf } from '../../../src/node/holdings/stamp.ts'
-import type { FileFacts } from '../../../src/node/share/share-ports.ts'
+import type { FileMetadata } from '../../../src/node/share/share-ports.ts'
 import { BLOCK_BYTES } from '../../../src/wire/limits.ts'
 import { requires } from '../../support/platform.ts'
 import { zeroManifest } from '../../unit/content/files.ts'
@@ -13,7 +13,7 @@ import { openIndex, rowOf, sectionOf } from '../index-fixture.ts'
 const HOUR = 60 * 60_000
 const small = zeroManifest(5)
 const large = zeroManifest(2 * BLOCK_BYTES)
-const smallFile: FileFacts = {
+const smallFile: FileMetadata = {
   absolute: '/s/small',
   size: 5,
   mtimeNs: 1_753_000_000_123_456_789n,
@@ -21,7 +21,7 @@ const smallFile: FileFacts = {
   birthtimeNs: 7n,
   status: '1 a'
 }
-const largeFile: FileFacts = {
+const largeFile: FileMetadata = {
   absolute: '/s/large',
   size: 2 * BLOCK_BYTES,
   mtimeNs: 1n,
@@ -65,7 +65,7 @@ describe('The hashes in the file index', () => {
     assert.deepEqual(index.locate(large.digest(0)), [{ cid: large.root, block: 0 }])
   })
 
-  const changes: Array<Partial<FileFacts>> = [
+  const changes: Array<Partial<FileMetadata>> = [
     { size: 6 },
     { mtimeNs: smallFile.mtimeNs + 1n },
     { inode: 9n },

@@ -3,7 +3,7 @@ import { entryDatabase } from '../../../src/adapters/sqlite/entry-database.ts'
 import { SqliteEntryStore } from '../../../src/adapters/sqlite/index.ts'
 import { cheapPrefixes, MAX_OCCURRENCES } from '../../../src/adapters/sqlite/prefixes.ts'
 import { prepareStatements } from '../../../src/adapters/sqlite/statements.ts'
-import { matches, matchingOffers, parseQuery } from '../../../src/catalog/index.ts'
+import { matches, matchingEntries, parseQuery } from '../../../src/catalog/index.ts'
 import { entries } from '../../unit/catalog/fixtures.ts'
 
 const ADDRESS = 'file:prefixes?mode=memory&cache=shared'
@@ -30,7 +30,7 @@ describe('Prefix queries in SQLite', function () {
     for (const text of ['trav*', 'tra* -img*', 'img*', 'img* travel', 'img100*', 'none*']) {
       const query = parseQuery(text, 0)
       assert.deepEqual(
-        matchingOffers(store, query, { limit: all.length })
+        matchingEntries(store, query, { limit: all.length })
           .offers.map(({ entry }) => entry.path)
           .reverse(),
         all.filter(entry => matches(query, entry)).map(({ path }) => path),

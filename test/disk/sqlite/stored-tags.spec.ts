@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
-import { indexDatabase, UNREAD } from '../../../src/adapters/sqlite/files/schema.ts'
+import { indexDatabase, TAGS_UNREAD } from '../../../src/adapters/sqlite/files/schema.ts'
 import { unpackFixture } from '../../support/old-data.ts'
 
 describe('the tags that version 0.5.0 has stored', () => {
@@ -19,7 +19,7 @@ describe('the tags that version 0.5.0 has stored', () => {
       released.close()
       assert.match(String(tags), /Low Tide/)
       using index = indexDatabase(path, {})
-      assert.partialDeepStrictEqual(tracks(index.connection), [{ cid, tags: UNREAD }])
+      assert.partialDeepStrictEqual(tracks(index.connection), [{ cid, tags: TAGS_UNREAD }])
     } finally {
       await rm(folder, { recursive: true })
     }

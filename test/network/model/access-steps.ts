@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Arguments, Input, With } from '../../../src/node/api/operations.ts'
+import type { Arguments, OperationInput, OperationsWith } from '../../../src/node/api/operations.ts'
 import { writeTree } from '../../support/file-tree.ts'
 import { dagOf } from '../../support/independent-peer.ts'
 import { FILE, FOLDERS, type Model } from './steps.ts'
@@ -131,7 +131,10 @@ export class AccessSteps {
     return this.#secrets[which % this.#secrets.length]!
   }
 
-  async #ask<Name extends With<'output'>>(name: Name, ...call: Arguments<Input<Name>>): Promise<void> {
+  async #ask<Name extends OperationsWith<'output'>>(
+    name: Name,
+    ...call: Arguments<OperationInput<Name>>
+  ): Promise<void> {
     await (await this.#world.client(AUTHOR)).ask(name, ...call)
   }
 }

@@ -1,29 +1,29 @@
 import assert from 'node:assert/strict'
 import {
+  DEPARTED_PEER_MS,
   MAX_OPEN_QUESTIONS,
-  MAX_UNWELCOME,
-  NO_VALUES,
-  REMEMBER_LEAVER_MS
+  MAX_REJECTED_MESSAGES,
+  NO_VALUES
 } from '../../../src/aggregate/index.ts'
 import { formatDecimal, parseDecimal } from '../../../src/base/decimal.ts'
 import {
   type AggregateMessage,
-  type Answer,
   bytesToSign,
   type Contribution,
   encodeStatement,
-  type Figure,
-  questionId
+  questionId,
+  type SubtreeAnswer,
+  type ValueSummary
 } from '../../../src/wire/aggregate-message.ts'
 import { MAX_COUNTED_NODES } from '../../../src/wire/limits.ts'
 import { line, peerId, ring, star } from '../search/flood/virtual-network.ts'
 import { EchoNetwork, signature } from './echo-network.ts'
 
-const figure = (text: string): Figure => {
+const figure = (text: string): ValueSummary => {
   const value = parseDecimal(text)
   return { values: 1, sum: value, min: value, max: value }
 }
-const sumOf = ({ figures }: { figures: Figure[] }) => formatDecimal((figures[0] as Figure).sum)
+const sumOf = ({ figures }: { figures: ValueSummary[] }) => formatDecimal((figures[0] as ValueSummary).sum)
 
 /** What `peer` would say, signed by it for `id` unless told otherwise. */
 function contribution(peer: string, id: string, text: string, signer = peer): Contribution {
@@ -31,7 +31,7 @@ function contribution(peer: string, id: string, text: string, signer = peer): Co
   return { peer, statement, signature: signature(signer, bytesToSign(id, statement)) }
 }
 
-function anAnswer(id: string, given: Partial<Answer>): AggregateMessage {
+function anAnswer(id: string, given: Partial<SubtreeAnswer>): AggregateMessage {
   return { type: 'answer', id, contributions: [], subtotal: null, failed: [], moreFailed: 0, ...given }
 }
 
@@ -54,7 +54,7 @@ function aQuestion(
 }
 
 /** A line 0 - 1 - 2 - 3 whose node 2 answers as `lie` makes it; what it sent by the rules comes in. */
-function lied(lie: (answer: Answer, net: EchoNetwork) => AggregateMessage | undefined) {
+function lied(lie: (answer: SubtreeAnswer, net: EchoNetwork) => AggregateMessage | undefined) {
   const net: EchoNetwork = new EchoNetwork({
     nodes: 4,
     edges: line(4),
@@ -67,7 +67,7 @@ describe('an echo among liars', () => {
   const refused: [
     name: string,
     reason: string,
-    lie: (answer: Answer, net: EchoNetwork) => AggregateMessage
+    lie: (answer: SubtreeAnswer, net: EchoNetwork) => AggregateMessage
   ][] = [
     [
       'signed by nobody',
@@ -268,7 +268,7 @@ describe('an echo among liars', () => {
     net.inject(0, 1, question)
     net.run()
     const before = net.sent.length
-    for (let i = 0; i < MAX_UNWELCOME + 1; i++) net.inject(0, 1, question)
+    for (let i = 0; i < MAX_REJECTED_MESSAGES + 1; i++) net.inject(0, 1, question)
     assert.equal(net.sent.length, before, 'each repetition is met with silence')
     assert.deepEqual(net.strikes, [{ node: 1, peer: 0, reason: 'flooding' }])
   })
@@ -304,7 +304,7 @@ describe('an echo among liars', () => {
   it('fills no bucket for a neighbour that leaves and comes again', () => {
     const net = new EchoNetwork({ nodes: 2, edges: line(2) })
     for (let i = 0; i < 50; i++) net.inject(0, 1, aQuestion())
-    net.run(REMEMBER_LEAVER_MS / 100)
+    net.run(DEPARTED_PEER_MS / 100)
     net.apply(1, net.engine(1).removeNeighbour(0, net.now))
     net.engine(1).addNeighbour(0, net.now)
     net.inject(0, 1, aQuestion())

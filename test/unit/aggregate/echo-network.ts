@@ -3,7 +3,12 @@
  * their order.
  */
 
-import { type EchoAction, EchoEngine, figureOf, type Outcome } from '../../../src/aggregate/index.ts'
+import {
+  type AggregateOutcome,
+  type EchoAction,
+  EchoEngine,
+  summarize
+} from '../../../src/aggregate/index.ts'
 import { parseDecimal } from '../../../src/base/decimal.ts'
 import { seededRandom } from '../../../src/base/random.ts'
 import {
@@ -56,7 +61,7 @@ export class EchoNetwork {
   readonly sent: Sent[] = []
   readonly strikes: Array<{ node: number; peer: number; reason: string }> = []
   readonly #options: EchoOptions
-  readonly #outcomes = new Map<string, Outcome & { at: number }>()
+  readonly #outcomes = new Map<string, AggregateOutcome & { at: number }>()
   readonly #tasks = new TaskHeap()
   readonly #deadlines: number[]
   readonly #lastAt = new Map<string, number>()
@@ -72,7 +77,7 @@ export class EchoNetwork {
         self,
         keyOf: (peer: number) => this.keys[peer] as string,
         rttMs: (peer: number) => this.#rttMs(node, peer),
-        figures: (names: readonly string[]) => names.map(name => figureOf(this.#values(node, name))),
+        figures: (names: readonly string[]) => names.map(name => summarize(this.#values(node, name))),
         sign: (bytes: Uint8Array) => signature(self, bytes),
         random: seededRandom((options.seed ?? 1) * 1_000_003 + node)
       }
@@ -97,12 +102,12 @@ export class EchoNetwork {
     return id
   }
 
-  answer(id: string): (Outcome & { at: number }) | undefined {
+  answer(id: string): (AggregateOutcome & { at: number }) | undefined {
     return this.#outcomes.get(id)
   }
 
   /** Asks, runs until nothing is left to happen, and gives the answer. */
-  asked(node: number, names?: readonly string[], timeMs?: number): Outcome & { at: number } {
+  asked(node: number, names?: readonly string[], timeMs?: number): AggregateOutcome & { at: number } {
     const id = this.ask(node, names, timeMs)
     this.run()
     const outcome = this.answer(id)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { markAsUntransferable } from 'node:worker_threads'
-import { moveInto, noteRecord } from '../../../src/base/read-buffers.ts'
+import { moveInto, trackTlsRecord } from '../../../src/base/read-buffers.ts'
 
 function move(...pieces: Uint8Array[]): number[] {
   const target = new Uint8Array(pieces.reduce((sum, { length }) => sum + length, 0))
@@ -11,8 +11,8 @@ function move(...pieces: Uint8Array[]): number[] {
 /** A buffer that Node has filled, and has left for another one. */
 function filled(): Uint8Array<ArrayBuffer> {
   const bytes = Uint8Array.of(1, 2, 3, 4)
-  noteRecord(bytes)
-  noteRecord(new Uint8Array(1))
+  trackTlsRecord(bytes)
+  trackTlsRecord(new Uint8Array(1))
   return bytes
 }
 
@@ -32,7 +32,7 @@ describe('read buffers of TLS sockets', () => {
   it('stay while Node may still use them', () => {
     const [pooled, current] = [filled(), Uint8Array.of(5)]
     markAsUntransferable(pooled.buffer)
-    noteRecord(current)
+    trackTlsRecord(current)
     move(pooled, current)
     assert.deepEqual([...pooled, ...current], [1, 2, 3, 4, 5])
   })

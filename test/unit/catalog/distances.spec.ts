@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { KnownCatalog, type Published } from '../../../src/catalog/index.ts'
+import { KnownCatalog, type PublishedHead } from '../../../src/catalog/index.ts'
 import { decodeAnnouncement } from '../../../src/wire/announcement.ts'
 import type { SignedHead } from '../../../src/wire/head.ts'
 import { MemoryEntryStore } from '../../support/memory-entry-store.ts'
@@ -31,7 +31,7 @@ class Neighbourhood {
   readonly #nodes = new Map<number, Node>()
   /** Neighbours that ana told a head, and the `seq` of the last one that they have from her or from the topic. */
   readonly #toldByAna = new Map<number, number>()
-  #onTopic: Array<{ from: number; to: number; published: Published }> = []
+  #onTopic: Array<{ from: number; to: number; published: PublishedHead }> = []
   #published = 0
 
   constructor(links: ReadonlyArray<readonly [number, number]>, hasLibrary: boolean) {
@@ -128,7 +128,7 @@ class Neighbourhood {
     }
   }
 
-  #spread(from: number, published: Published): void {
+  #spread(from: number, published: PublishedHead): void {
     for (const to of this.neighboursOf(from)) if (to !== ANA) this.#onTopic.push({ from, to, published })
   }
 

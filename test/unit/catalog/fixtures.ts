@@ -6,7 +6,7 @@ import { base58btc } from 'multiformats/bases/base58'
 import { CID } from 'multiformats/cid'
 import * as digest from 'multiformats/hashes/digest'
 import type { PeerKey } from '../../../src/base/ports.ts'
-import { OwnCatalog, type Published } from '../../../src/catalog/own-catalog.ts'
+import { OwnCatalog, type PublishedHead } from '../../../src/catalog/own-catalog.ts'
 import type { HeadSeal } from '../../../src/catalog/ports.ts'
 import type { Entry, EntryKey } from '../../../src/wire/entry.ts'
 import type { Head } from '../../../src/wire/head.ts'
@@ -77,7 +77,7 @@ export function ownCatalog(name: string, ttlS = 600): TestCatalog {
   return new TestCatalog(name, ttlS)
 }
 
-export async function publishAll(own: OwnCatalog, now: number): Promise<Published> {
+export async function publishAll(own: OwnCatalog, now: number): Promise<PublishedHead> {
   await own.settle()
   return await own.publish(now)
 }

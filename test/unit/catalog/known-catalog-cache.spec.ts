@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import fc from 'fast-check'
-import type { Published } from '../../../src/catalog/own-catalog.ts'
+import type { PublishedHead } from '../../../src/catalog/own-catalog.ts'
 import type { SignedHead } from '../../../src/wire/head.ts'
 import { MAX_PAGES } from '../../../src/wire/limits.ts'
 import type { TestCatalog } from './fixtures.ts'
@@ -61,7 +61,7 @@ describe('KnownCatalog', () => {
       const { store, catalogue } = known({ maxEntries: 800 })
       const add = async (name: string, hops: number) => {
         const own = await offered(name, 190)
-        catalogue.onHead(own.current as Published['signed'], hops, peer(`teller of ${name}`), NOW)
+        catalogue.onHead(own.current as PublishedHead['signed'], hops, peer(`teller of ${name}`), NOW)
         pull(catalogue, own)
       }
       for (const [name, hops] of [
@@ -92,7 +92,7 @@ describe('KnownCatalog', () => {
       assert.equal(kinds.filter(kind => kind === 'pull').length > 0, true)
       assert.ok(catalogue.stats().partial >= 4)
       const ana = await offered('ana', 900)
-      catalogue.onHead(ana.current as Published['signed'], 0, peer('ana'), NOW)
+      catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
       pull(catalogue, ana)
       assert.equal(store.count(peer('ana')), 900)
     })

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import type { Published } from '../../../src/catalog/own-catalog.ts'
+import type { PublishedHead } from '../../../src/catalog/own-catalog.ts'
 import { decodeAnnouncement } from '../../../src/wire/announcement.ts'
 import { MAX_CLOCK_AHEAD_MS, MAX_HEAD_HOPS, MAX_HEAD_TTL_S } from '../../../src/wire/limits.ts'
 import { entries, entry, peer, publishAll } from './fixtures.ts'
@@ -20,7 +20,7 @@ describe('KnownCatalog', () => {
   it('wants the pages of a new head, and has its entries once they came', async () => {
     const { store, catalogue } = known()
     const ana = await offered('ana', 600)
-    const signed = ana.current as Published['signed']
+    const signed = ana.current as PublishedHead['signed']
     assert.equal(catalogue.onHead(signed, 0, peer('ana'), NOW).kind, 'learned')
     assert.deepEqual(
       [...catalogue.wanted()],
@@ -36,7 +36,7 @@ describe('KnownCatalog', () => {
   it('serves the pages of others byte for byte @slow', async () => {
     const { catalogue } = known()
     const ana = await offered('ana', 600)
-    catalogue.onHead(ana.current as Published['signed'], 0, peer('ana'), NOW)
+    catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
     assert.equal(catalogue.pageList(peer('ana')), undefined)
     pull(catalogue, ana)
     const list = catalogue.pageList(peer('ana'))
@@ -49,7 +49,7 @@ describe('KnownCatalog', () => {
   it('applies a delta without pulling anything @slow', async () => {
     const { store, catalogue } = known()
     const ana = await offered('ana', 600)
-    catalogue.onHead(ana.current as Published['signed'], 0, peer('ana'), NOW)
+    catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
     pull(catalogue, ana)
     ana.change([entry('new')], entries(2, 'ana'))
     const verdict = announce(catalogue, await publishAll(ana, NOW + 1))
@@ -61,7 +61,7 @@ describe('KnownCatalog', () => {
   it('applies a delta whose head was pushed before it', async () => {
     const { store, catalogue } = known()
     const ana = await offered('ana', 3)
-    catalogue.onHead(ana.current as Published['signed'], 0, peer('ana'), NOW)
+    catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
     pull(catalogue, ana)
     ana.change([entry('new')], [])
     const published = await publishAll(ana, NOW + 1)
@@ -75,7 +75,7 @@ describe('KnownCatalog', () => {
   it('pulls only the pages that differ when it missed a delta @slow', async () => {
     const { store, catalogue } = known()
     const ana = await offered('ana', 2_000)
-    catalogue.onHead(ana.current as Published['signed'], 0, peer('ana'), NOW)
+    catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
     pull(catalogue, ana)
     ana.change([entry('missed')], [])
     await publishAll(ana, NOW + 1)
@@ -91,7 +91,7 @@ describe('KnownCatalog', () => {
   it('does not take a delta that leads to other pages than the head says', async () => {
     const { store, catalogue } = known()
     const ana = await offered('ana', 3)
-    catalogue.onHead(ana.current as Published['signed'], 0, peer('ana'), NOW)
+    catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
     pull(catalogue, ana)
     ana.change([entry('new')], [])
     const { signed, announcement } = await publishAll(ana, NOW + 1)
@@ -105,7 +105,7 @@ describe('KnownCatalog', () => {
   it('keeps everything on a refresh', async () => {
     const { catalogue } = known()
     const ana = await offered('ana', 3)
-    catalogue.onHead(ana.current as Published['signed'], 0, peer('ana'), NOW)
+    catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
     pull(catalogue, ana)
     const { signed } = await ana.publish(NOW + 1)
     const verdict = catalogue.onHead(signed, 0, peer('ana'), NOW + 1)
@@ -115,7 +115,7 @@ describe('KnownCatalog', () => {
   it('drops the entries at goodbye and does not take an older head back, even after it forgot the goodbye', async () => {
     const { store, catalogue } = known()
     const ana = await offered('ana', 3)
-    const old = ana.current as Published['signed']
+    const old = ana.current as PublishedHead['signed']
     catalogue.onHead(old, 0, peer('ana'), NOW)
     pull(catalogue, ana)
     const verdict = announce(catalogue, await ana.goodbye(NOW + 1))
@@ -130,7 +130,7 @@ describe('KnownCatalog', () => {
   it('forgets a provider whose head was not renewed in time', async () => {
     const { store, catalogue } = known()
     const ana = await offered('ana', 3)
-    catalogue.onHead(ana.current as Published['signed'], 0, peer('ana'), NOW)
+    catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
     pull(catalogue, ana)
     assert.deepEqual(catalogue.expire(NOW + TTL_S * 1_000 - 1), [])
     assert.deepEqual(catalogue.expire(NOW + TTL_S * 1_000), [peer('ana')])
@@ -140,7 +140,7 @@ describe('KnownCatalog', () => {
   it('does not take providers for gone when the clock was set ahead, and back', async () => {
     const { store, catalogue } = known()
     const ana = await offered('ana', 3)
-    catalogue.onHead(ana.current as Published['signed'], 0, peer('ana'), NOW)
+    catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
     pull(catalogue, ana)
     const lifeMs = TTL_S * 1_000
     catalogue.onClockStep(10 * lifeMs)
@@ -156,7 +156,7 @@ describe('KnownCatalog', () => {
   it('holds a clock for right when somebody made a head of late', async () => {
     const { catalogue } = known()
     assert.equal(catalogue.confirmsClock(NOW), false)
-    catalogue.onHead((await offered('ana', 3)).current as Published['signed'], 0, peer('ana'), NOW)
+    catalogue.onHead((await offered('ana', 3)).current as PublishedHead['signed'], 0, peer('ana'), NOW)
     assert.equal(catalogue.confirmsClock(NOW + 1_000), true)
     assert.equal(catalogue.confirmsClock(NOW + MAX_HEAD_TTL_S * 1_000), false)
   })
@@ -165,7 +165,7 @@ describe('KnownCatalog', () => {
     const { store, catalogue } = known()
     const [ana, eve] = [await offered('ana', 600), await offered('eve', 0)]
     for (const own of [ana, eve]) {
-      const signed = own.current as Published['signed']
+      const signed = own.current as PublishedHead['signed']
       catalogue.onHead(signed, 0, signed.head.provider, NOW)
       pull(catalogue, own)
     }
@@ -252,7 +252,7 @@ describe('KnownCatalog', () => {
       const ana = await offered('ana', 3)
       const [hash] = ana.pageList()?.hashes ?? []
       const page = ana.pageBytes(hash as string) as Uint8Array
-      catalogue.onHead(ana.current as Published['signed'], 0, peer('ana'), NOW)
+      catalogue.onHead(ana.current as PublishedHead['signed'], 0, peer('ana'), NOW)
       assert.deepEqual(catalogue.onPage(peer('ana'), page), { kind: 'reject', reason: 'unasked' })
       const wrong = catalogue.onPageList(peer('ana'), NOW, ['00'.repeat(32)])
       assert.deepEqual(wrong, { kind: 'reject', reason: 'wrong-root' })

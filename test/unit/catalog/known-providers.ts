@@ -1,5 +1,5 @@
 import { type HeadVerdict, KnownCatalog, type KnownCatalogInit } from '../../../src/catalog/known-catalog.ts'
-import type { OwnCatalog, Published } from '../../../src/catalog/own-catalog.ts'
+import type { OwnCatalog, PublishedHead } from '../../../src/catalog/own-catalog.ts'
 import { decodeAnnouncement } from '../../../src/wire/announcement.ts'
 import { MemoryEntryStore } from '../../support/memory-entry-store.ts'
 import { entries, ownCatalog, peer, publishAll, type TestCatalog } from './fixtures.ts'
@@ -40,6 +40,6 @@ export async function offered(name: string, count: number): Promise<TestCatalog>
   return own
 }
 
-export function announce(to: KnownCatalog, { signed, announcement }: Published, now = NOW): HeadVerdict {
+export function announce(to: KnownCatalog, { signed, announcement }: PublishedHead, now = NOW): HeadVerdict {
   return to.onAnnouncement(signed, decodeAnnouncement(announcement), NEIGHBOUR, now)
 }

@@ -4,7 +4,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import fc from 'fast-check'
-import { type Known, offersFor } from '../../../src/cli/console/complete.ts'
+import { type CompletionSources, completionsFor } from '../../../src/cli/console/complete.ts'
 import { COMMANDS, fold, MENU, menuText, parseLine, shellArgs } from '../../../src/cli/console/menu.ts'
 import { inLanguage, LANGUAGES, languageOf, t } from '../../../src/cli/language/language.ts'
 import { SPANISH } from '../../../src/cli/language/spanish.ts'
@@ -172,7 +172,7 @@ describe('the languages of the console', () => {
 
 describe('completion in the console', () => {
   let folder: string
-  let known: Known
+  let known: CompletionSources
 
   before(async () => {
     folder = await mkdtemp(join(tmpdir(), 'p2pnode-complete-'))
@@ -221,7 +221,7 @@ describe('completion in the console', () => {
   for (const { line, needed, spanish = false, offers } of cases) {
     const where = needed === undefined ? '' : ` as ${needed}`
     it(`offers ${JSON.stringify(offers)} for ${JSON.stringify(line)}${where}${spanish ? ' in Spanish' : ''}`, async () => {
-      const [offered, replaced] = await offersFor(line, needed, spanish ? 'es' : 'en', known)
+      const [offered, replaced] = await completionsFor(line, needed, spanish ? 'es' : 'en', known)
       assert.deepEqual(offered, offers)
       assert.ok(line.endsWith(replaced))
     })

@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path'
 import { PassThrough, Readable } from 'node:stream'
 import { LANGUAGES } from '../../../src/cli/language/language.ts'
 import { run } from '../../../src/cli/main.ts'
-import type { World } from '../../../src/cli/world.ts'
+import type { ProcessContext } from '../../../src/cli/process-context.ts'
 import { eventually } from '../../../src/testnet/eventually.ts'
 import { aDownload, aHit, anAnswer, aPeer, PEER } from '../../support/api-samples.ts'
 import { type CliNode, startCliNode } from '../../support/cli-node.ts'
@@ -22,7 +22,7 @@ describe('p2pnode console', () => {
 
   afterEach(() => cli[Symbol.asyncDispose]())
 
-  const piped = async (lines: string[], args: string[] = [], given: Partial<World> = {}) => {
+  const piped = async (lines: string[], args: string[] = [], given: Partial<ProcessContext> = {}) => {
     const stdin = Readable.from(lines.map(line => `${line}\n`))
     const world = aWorld({ stdin, home: data, ...given })
     const code = await run(['console', '--data', data, ...args], world)
@@ -30,7 +30,7 @@ describe('p2pnode console', () => {
   }
 
   /** Somebody at a dumb terminal. */
-  const typed = (given: Partial<World> = {}) => {
+  const typed = (given: Partial<ProcessContext> = {}) => {
     const keys = new PassThrough()
     const stdin = Object.assign(keys, { isTTY: true })
     const world = aWorld({ stdin, env: { TERM: 'dumb' }, home: data, ...given })

@@ -6,11 +6,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { PROGRAM } from '../../../src/cli/invocation.ts'
 import { ICON, macIcon, windowsIcon } from '../../../src/cli/service/icons.ts'
-import { checkLastingProgram, lastingNode } from '../../../src/cli/service/lasting-paths.ts'
 import { startSessionAgent } from '../../../src/cli/service/launchd.ts'
 import { LoginService } from '../../../src/cli/service/login-service.ts'
 import { desktopEntry, menuPath } from '../../../src/cli/service/menu-entry.ts'
 import { isDisabled, runCommand } from '../../../src/cli/service/run-key.ts'
+import { checkStableProgramPath, stableNodePath } from '../../../src/cli/service/stable-paths.ts'
 import { openClient } from '../../../src/client/client.ts'
 import { aWorld } from '../../support/cli-world.ts'
 import { requires } from '../../support/platform.ts'
@@ -77,10 +77,10 @@ describe('the LaunchAgent', function () {
     assert.deepEqual([RunAtLoad, KeepAlive], [true, { SuccessfulExit: false }])
     assert.deepEqual(
       [ProgramArguments[0], ...ProgramArguments.slice(2, 4)],
-      [lastingNode(), PROGRAM, 'start']
+      [stableNodePath(), PROGRAM, 'start']
     )
     assert.deepEqual(ProgramArguments.slice(-2), args)
-    assert.deepEqual(await service.ownEntry(), { node: lastingNode(), program: PROGRAM, args })
+    assert.deepEqual(await service.ownEntry(), { node: stableNodePath(), program: PROGRAM, args })
   })
 
   it('comes with an application, and both are removed', async function () {
@@ -94,7 +94,7 @@ describe('the LaunchAgent', function () {
       encoding: 'utf8'
     })
     const data = args[0]!.slice('--data='.length)
-    assert.deepEqual(stdout.split('\n'), [lastingNode(), PROGRAM, 'open', '--desktop', '--data', data, ''])
+    assert.deepEqual(stdout.split('\n'), [stableNodePath(), PROGRAM, 'open', '--desktop', '--data', data, ''])
     await service.uninstall()
     assert.deepEqual([app, service.manager.location].filter(existsSync), [])
   })
@@ -106,7 +106,7 @@ describe('the LaunchAgent', function () {
     it(`is repaired if its program ${what}`, async () => {
       const service = await installFrom('old', version)
       await service.repair()
-      assert.deepEqual(await service.ownEntry(), { node: lastingNode(), program: PROGRAM, args })
+      assert.deepEqual(await service.ownEntry(), { node: stableNodePath(), program: PROGRAM, args })
     })
 
   it('stays off after the user disabled it, until it is turned on again', async () => {
@@ -197,11 +197,11 @@ describe('the LaunchAgent', function () {
       join(home, 'Cellar/node@24/24.15.0_1/bin/node'),
       join(home, 'opt/node@24/bin/node')
     ]
-    assert.equal(lastingNode(versioned), versioned)
+    assert.equal(stableNodePath(versioned), versioned)
     await mkdir(linked, { recursive: true })
-    assert.equal(lastingNode(versioned), linked)
+    assert.equal(stableNodePath(versioned), linked)
     assert.throws(
-      () => checkLastingProgram('/private/var/T/AppTranslocation/1/d/p2pnode.app'),
+      () => checkStableProgramPath('/private/var/T/AppTranslocation/1/d/p2pnode.app'),
       /to Applications/
     )
   })

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { run } from '../../../src/cli/main.ts'
+import type { ProcessContext } from '../../../src/cli/process-context.ts'
 import { buildProgram } from '../../../src/cli/program.ts'
+import { commandTreeOf } from '../../../src/cli/reference/command-tree.ts'
 import { manualPage } from '../../../src/cli/reference/manual.ts'
 import { referencePages } from '../../../src/cli/reference/pages.ts'
-import { wordsOf } from '../../../src/cli/reference/words.ts'
-import type { World } from '../../../src/cli/world.ts'
 import { aWorld } from '../../support/cli-world.ts'
 
 async function script(shell: string): Promise<string> {
@@ -70,8 +70,8 @@ describe('completion', () => {
 describe('the manual page', () => {
   it('has every command, and nothing that its formatter complains of', function () {
     const program = buildProgram(aWorld(), () => async () => undefined)
-    const page = manualPage(wordsOf(program), '1.2.3', '2026-01-31')
-    for (const { names } of wordsOf(program).words)
+    const page = manualPage(commandTreeOf(program), '1.2.3', '2026-01-31')
+    for (const { names } of commandTreeOf(program).words)
       assert.ok(page.replaceAll('\\-', '-').includes(`p2pnode ${names[0]}`), names[0])
     const { error, stdout } = spawnSync('mandoc', ['-Tlint', '-W', 'warning'], {
       input: page,
@@ -86,8 +86,8 @@ describe('the manual page', () => {
 })
 
 describe('the generated reference pages', () => {
-  const pagesIn = (world: World): Record<string, string> =>
-    referencePages(wordsOf(buildProgram(world, () => async () => undefined)))
+  const pagesIn = (world: ProcessContext): Record<string, string> =>
+    referencePages(commandTreeOf(buildProgram(world, () => async () => undefined)))
 
   it('are up to date', () => {
     for (const [path, text] of Object.entries(pagesIn(aWorld()))) {
@@ -98,7 +98,7 @@ describe('the generated reference pages', () => {
   })
 
   it('do not depend on the platform, home folder, environment or terminal width', () => {
-    const other: World = {
+    const other: ProcessContext = {
       ...aWorld(),
       platform: 'win32',
       home: 'C:\\Users\\ana',

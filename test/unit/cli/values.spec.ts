@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { parseDurationMs, parseWhole } from '../../../src/cli/input/values.ts'
+import { parseDurationMs, parseInteger } from '../../../src/cli/input/values.ts'
 import type { CliError } from '../../../src/client/errors.ts'
 import {
   checkMultiaddr,
@@ -75,8 +75,8 @@ describe('values', () => {
       assert.match(error.message, /--ttl.*1 to 7.*"8".*for example: 4/)
       return true
     }
-    assert.throws(() => parseWhole('--ttl', '8', { min: 1, max: 7 }), field)
-    assert.throws(() => parseWhole('--ttl', '1e0', { min: 1, max: 7 }))
+    assert.throws(() => parseInteger('--ttl', '8', { min: 1, max: 7 }), field)
+    assert.throws(() => parseInteger('--ttl', '1e0', { min: 1, max: 7 }))
     assert.throws(() => parseChoice('--strategy', 'fast', ['auto', 'flood']), /auto, flood/)
   })
 

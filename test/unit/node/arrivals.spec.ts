@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import type { Arrival, Download, Follow, ReceiveEvent } from '../../../src/node/api/api.ts'
-import { Arrivals, MAX_ARRIVALS, TOGETHER_MS } from '../../../src/node/arrivals.ts'
+import { ARRIVAL_GAP_MS, Arrivals, MAX_ARRIVALS } from '../../../src/node/arrivals.ts'
 import { completeClock } from '../../../src/node/timing/system-clock.ts'
 
 describe('recent arrivals', () => {
@@ -45,7 +45,7 @@ describe('recent arrivals', () => {
   it('joins the updates of a folder until a pause, and skips those without new files', () => {
     update('1', 2)
     update('2', 1)
-    now += TOGETHER_MS
+    now += ARRIVAL_GAP_MS
     update('3', 0)
     update('4', 5)
     assert.partialDeepStrictEqual(arrivals.list(), [

@@ -3,12 +3,12 @@ import { rename } from 'node:fs/promises'
 import { Readable } from 'node:stream'
 import { byPath } from '../../../src/node/announce/browse.ts'
 import { apiOf } from '../../../src/node/api/methods.ts'
-import { Fetching, type FetchingPorts } from '../../../src/node/fetching.ts'
+import { FetchRequests, type FetchRequestsPorts } from '../../../src/node/fetch-requests.ts'
 import { Lookups, type LookupsPorts } from '../../../src/node/lookups.ts'
 import { NodeSummary, type SummaryPorts } from '../../../src/node/node-summary.ts'
 import { ListedRows } from '../../../src/node/search/listed-rows.ts'
 import type { ShareWatcher } from '../../../src/node/share/share-ports.ts'
-import { troublesOf } from '../../../src/node/share/share-summary.ts'
+import { problemsOf } from '../../../src/node/share/share-summary.ts'
 import { type TargetPorts, Targets } from '../../../src/node/targets.ts'
 import { completeClock } from '../../../src/node/timing/system-clock.ts'
 import { ShareFixture } from '../../disk/share-fixture.ts'
@@ -17,12 +17,12 @@ import { entry } from '../catalog/fixtures.ts'
 const signal = new AbortController().signal
 
 function nodeOf(given: object) {
-  const parts = given as FetchingPorts & LookupsPorts & SummaryPorts & TargetPorts
+  const parts = given as FetchRequestsPorts & LookupsPorts & SummaryPorts & TargetPorts
   parts.targets = new Targets(parts, parts.rows)
   return {
     ...apiOf(new NodeSummary(parts, String)),
     ...apiOf(new Lookups({ ...parts, offlineMembers: () => [] })),
-    ...apiOf(new Fetching(parts))
+    ...apiOf(new FetchRequests(parts))
   }
 }
 
@@ -43,7 +43,7 @@ function nodeWith({ shares }: ShareFixture) {
     links: { neighbours: () => [] },
     catalog: { status: () => ({}), warnings: () => [] },
     machine: { run: async () => [] },
-    reporters: [{ warnings: () => troublesOf(shares.list()) }],
+    reporters: [{ warnings: () => problemsOf(shares.list()) }],
     group: () => null,
     reach: { facts: () => ({ hasAddress: false, relays: [], isOnline: false }) },
     shares: () => shares.list()

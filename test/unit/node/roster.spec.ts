@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { internetUse, invitedTo, supersedes } from '../../../src/node/group/internet-option.ts'
+import { internetUse, stateAfterInvitation, supersedes } from '../../../src/node/group/internet-option.ts'
 import { MAX_HOPS, MAX_ROSTER, Roster } from '../../../src/node/group/roster.ts'
 
 const NAMES = ['a', 'b', 'c', 'd', 'e', 'f', 'g']
@@ -124,10 +124,10 @@ describe('the Internet option of a group', () => {
   })
 
   it('takes consent from an invitation that names a DHT, but not from an earlier membership', () => {
-    const joined = invitedTo(place, undefined, false)
+    const joined = stateAfterInvitation(place, undefined, false)
     assert.equal(internetUse(joined), 'on')
     assert.ok(supersedes({ ...on, seq: 1, isOn: false }, joined))
-    assert.equal(internetUse(invitedTo(undefined, joined, true)), 'on')
-    assert.equal(internetUse(invitedTo(undefined, joined, false)), 'asking')
+    assert.equal(internetUse(stateAfterInvitation(undefined, joined, true)), 'on')
+    assert.equal(internetUse(stateAfterInvitation(undefined, joined, false)), 'asking')
   })
 })

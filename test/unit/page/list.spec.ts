@@ -4,9 +4,9 @@ import { namesOfDownload } from '../../../src/page/api/download-names.ts'
 import {
   folderRow,
   foldersToList,
-  linesOf,
   needsConfirmation,
   outermost,
+  visibleRowsOf,
   without
 } from '../../../src/page/files/rows.ts'
 import { NO_FILTER } from '../../../src/page/search/filter.ts'
@@ -82,7 +82,7 @@ describe('the rows of a list', () => {
   })
 
   it('keep their index when a folder above them expands', () => {
-    const lines = linesOf([folder('a'), undefined, folder('a/b')], (_, { path }) =>
+    const lines = visibleRowsOf([folder('a'), undefined, folder('a/b')], (_, { path }) =>
       path === 'a' ? { rows: [folder('a/b')], lack: { more: 3 } } : undefined
     )
     assert.deepEqual(

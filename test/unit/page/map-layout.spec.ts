@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict'
-import type { Copy } from '../../../src/base/flood-plan.ts'
+import type { QueryDelivery } from '../../../src/base/flood-plan.ts'
 import { boxAround, crosses, overlap, placeLabels } from '../../../src/page/network/map/labels.ts'
-import { distance, type MapLayout, mapLayout, type Size } from '../../../src/page/network/map/layout.ts'
+import { distance, type MapLayout, type MapSize, mapLayout } from '../../../src/page/network/map/layout.ts'
 
-const WIDE: Size = { width: 940, height: 660, isNarrow: false }
-const PHONE: Size = { width: 358, height: 450, isNarrow: true }
+const WIDE: MapSize = { width: 940, height: 660, isNarrow: false }
+const PHONE: MapSize = { width: 358, height: 450, isNarrow: true }
 
 /** A tree whose nodes have as many children as `widths` says, hop by hop. Ids are in no order. */
-function tree(...widths: number[]): Copy[] {
-  const copies: Copy[] = []
+function tree(...widths: number[]): QueryDelivery[] {
+  const copies: QueryDelivery[] = []
   let above = ['me']
   for (const [i, width] of widths.entries()) {
     const next: string[] = []
@@ -65,7 +65,7 @@ describe('the layout of the map', () => {
 
   it('is the same whatever the order of the trace is', () => {
     const copies = tree(6, 4, 2)
-    const placesOf = (given: readonly Copy[]) =>
+    const placesOf = (given: readonly QueryDelivery[]) =>
       mapLayout('me', given, WIDE).marks.map(({ peer, x, y }) => `${peer} ${x} ${y}`)
     assert.deepEqual(placesOf(copies.toReversed()), placesOf(copies))
   })

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { boxAround, overlap } from '../../../src/page/network/map/labels.ts'
-import { mapLayout, type Size } from '../../../src/page/network/map/layout.ts'
+import { type MapSize, mapLayout } from '../../../src/page/network/map/layout.ts'
 import { labelsFor, shortName, type Text } from '../../../src/page/network/map/names.ts'
 
 describe('the texts beside computers', () => {
-  const size: Size = { width: 900, height: 640, isNarrow: false }
+  const size: MapSize = { width: 900, height: 640, isNarrow: false }
   const copies = Array.from({ length: 30 }, (_, i) => ({
     peer: `peer ${i}`,
     from: 'me',

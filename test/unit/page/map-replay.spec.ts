@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { mapLayout } from '../../../src/page/network/map/layout.ts'
-import { askedTwice, frameAt, lastMoment } from '../../../src/page/network/map/replay.ts'
+import { duplicateDeliveries, frameAt, lastMoment } from '../../../src/page/network/map/replay.ts'
 
 const copy = (from: string, peer: string, hops: number, more = {}) => ({
   from,
@@ -47,6 +47,6 @@ describe('the replay of a flood', () => {
   })
 
   it('shows a pair once that asked each other twice', () => {
-    assert.equal(askedTwice(layout, copies).length, 1)
+    assert.equal(duplicateDeliveries(layout, copies).length, 1)
   })
 })

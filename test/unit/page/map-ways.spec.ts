@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { waysTo } from '../../../src/page/network/map/ways.ts'
+import { inferRoutes } from '../../../src/page/network/map/infer-routes.ts'
 
 describe('the ways to numbers', () => {
   const visit = (peer: string, from: string, hops: number) => ({ peer, from, hops, hits: 0, again: false })
@@ -8,7 +8,7 @@ describe('the ways to numbers', () => {
   it('are those of the last search, where neighbours are still the same', () => {
     const visits = [visit('cat', 'ann', 2), visit('ann', 'me', 1), visit('old', 'gone', 2)]
     const answer = { contributions: ['me', 'ann', 'cat', 'old'].map(gives), failedLinks: [] }
-    const ways = waysTo('me', ['ann'], visits, answer).map(({ peer, from, hops }) => [peer, from, hops])
+    const ways = inferRoutes('me', ['ann'], visits, answer).map(({ peer, from, hops }) => [peer, from, hops])
     assert.deepEqual(ways, [
       ['ann', 'me', 1],
       ['cat', 'ann', 2],
@@ -21,7 +21,7 @@ describe('the ways to numbers', () => {
       { from: 'ann', to: 'bob', reason: 'silent' as const },
       { from: 'me', to: 'dan', reason: 'gone' as const }
     ]
-    const ways = waysTo('me', ['ann'], [], { contributions: [gives('ann')], failedLinks })
+    const ways = inferRoutes('me', ['ann'], [], { contributions: [gives('ann')], failedLinks })
     assert.deepEqual(
       ways.map(({ peer, from, hops }) => [peer, from, hops]),
       [

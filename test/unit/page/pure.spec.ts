@@ -5,7 +5,7 @@ import { filtered, NO_FILTER } from '../../../src/page/search/filter.ts'
 import { leftOutText } from '../../../src/page/shares/left-out.ts'
 import { graphPaths } from '../../../src/page/transfers/graph-paths.ts'
 import { kindOf, marked, viewOf } from '../../../src/page/ui/kinds.ts'
-import { islandPath, stripPaths } from '../../../src/page/ui/shapes.ts'
+import { avatarPath, stripPaths } from '../../../src/page/ui/shapes.ts'
 import { en } from '../../../src/page/words/en.ts'
 import { es } from '../../../src/page/words/es.ts'
 import { PEER } from '../../support/api-samples.ts'
@@ -44,8 +44,8 @@ describe('what the page shows of a file', () => {
 
 describe('what the page draws', () => {
   it('gives each peer a shape of its own, always the same', () => {
-    assert.equal(islandPath(PEER, 10), islandPath(PEER, 10))
-    assert.notEqual(islandPath(PEER, 10), islandPath(`${PEER}x`, 10))
+    assert.equal(avatarPath(PEER, 10), avatarPath(PEER, 10))
+    assert.notEqual(avatarPath(PEER, 10), avatarPath(`${PEER}x`, 10))
   })
 
   it('puts each piece into the path of its state', () => {

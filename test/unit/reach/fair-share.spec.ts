@@ -1,26 +1,26 @@
 import assert from 'node:assert/strict'
-import { fairRoom } from '../../../src/reach/fair-share.ts'
+import { fairEvictions } from '../../../src/reach/fair-share.ts'
 import {
   type Circuit,
+  circuitsToEvict,
   MAX_CIRCUITS,
-  MAX_CIRCUITS_TO_PEER,
-  roomFor
+  MAX_CIRCUITS_TO_PEER
 } from '../../../src/reach/relay-circuits.ts'
 
 const networkOf = (holder: string) => holder[0]!
 
 describe('a fair share', () => {
   it('lets one network use whatever is free', () => {
-    assert.deepEqual(fairRoom(['a1', 'a2'], 3, networkOf, 'a'), [])
+    assert.deepEqual(fairEvictions(['a1', 'a2'], 3, networkOf, 'a'), [])
   })
 
   it('takes the newest slot of the network that holds most', () => {
-    assert.deepEqual(fairRoom(['a1', 'b1', 'a2', 'a3'], 4, networkOf, 'b'), ['a3'])
+    assert.deepEqual(fairEvictions(['a1', 'b1', 'a2', 'a3'], 4, networkOf, 'b'), ['a3'])
   })
 
   it('refuses the largest network, and one that would only swap places', () => {
     for (const newcomer of ['a', 'b'])
-      assert.equal(fairRoom(['a1', 'b1', 'a2'], 3, networkOf, newcomer), undefined)
+      assert.equal(fairEvictions(['a1', 'b1', 'a2'], 3, networkOf, newcomer), undefined)
   })
 })
 
@@ -30,8 +30,10 @@ describe('the circuits of a relay', () => {
 
   it('give way to another network while they are all busy, in total and to one peer', () => {
     for (const open of [circuits(MAX_CIRCUITS, i => `to${i}`), circuits(MAX_CIRCUITS_TO_PEER, () => 'ana')]) {
-      assert.equal(roomFor({ ends: ['hog', 'ana'], network: 'hog' }, open, 10_000), undefined)
-      assert.deepEqual(roomFor({ ends: ['ben', 'ana'], network: 'home' }, open, 10_000), [open.at(-1)])
+      assert.equal(circuitsToEvict({ ends: ['hog', 'ana'], network: 'hog' }, open, 10_000), undefined)
+      assert.deepEqual(circuitsToEvict({ ends: ['ben', 'ana'], network: 'home' }, open, 10_000), [
+        open.at(-1)
+      ])
     }
   })
 
@@ -39,7 +41,7 @@ describe('the circuits of a relay', () => {
     const paused: Circuit = { ends: ['ben', 'ana'], network: 'home', usedAt: 5_000 }
     const open = [paused, ...circuits(MAX_CIRCUITS - 1, i => `to${i}`)]
     const next = { ends: ['hog', 'eve'], network: 'hog' } as const
-    assert.equal(roomFor(next, open, 10_000), undefined)
-    assert.deepEqual(roomFor(next, open, 25_000), [paused])
+    assert.equal(circuitsToEvict(next, open, 10_000), undefined)
+    assert.deepEqual(circuitsToEvict(next, open, 25_000), [paused])
   })
 })

@@ -2,16 +2,22 @@ import assert from 'node:assert/strict'
 import {
   addHolder,
   auditIntervalMs,
-  type Holding,
   isAuditDue,
-  type KeptFile
+  type RemoteReplica,
+  type ReplicatedFile
 } from '../../../src/replicas/index.ts'
 
 const MIB = 1024 ** 2
 
-function holding(size: number, copies = 1): Holding {
+function holding(size: number, copies = 1): RemoteReplica {
   const order = { author: 'ana', cid: 'c', name: 'n', size, copies, salt: new Uint8Array(16) }
-  const file: KeptFile = { order, envelope: new Uint8Array(), holders: [], authorAwayMs: 0, authorHeardAt: 0 }
+  const file: ReplicatedFile = {
+    order,
+    envelope: new Uint8Array(),
+    holders: [],
+    authorAwayMs: 0,
+    authorHeardAt: 0
+  }
   return { file, holder: addHolder(file, 'ben', 0) }
 }
 

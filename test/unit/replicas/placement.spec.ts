@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { seededRandom } from '../../../src/base/random.ts'
-import { inOrder, placesFor } from '../../../src/replicas/index.ts'
+import { chooseHolders, inPlacementOrder } from '../../../src/replicas/index.ts'
 
 const anyOrder = fc.record({ cid: fc.string(), salt: fc.uint8Array({ minLength: 16, maxLength: 16 }) })
 const anyPeers = fc.uniqueArray(
@@ -16,11 +16,11 @@ describe('places for copies', () => {
   it('are the same whoever looks, and stay when another peer goes', () => {
     fc.assert(
       fc.property(anyOrder, anyPeers, fc.nat(), (order, peers, at) => {
-        const places = inOrder(peers, order)
-        assert.deepEqual(inOrder([...peers].reverse(), order), places)
+        const places = inPlacementOrder(peers, order)
+        assert.deepEqual(inPlacementOrder([...peers].reverse(), order), places)
         const gone = peers[at % Math.max(1, peers.length)]
         assert.deepEqual(
-          inOrder(
+          inPlacementOrder(
             peers.filter(peer => peer !== gone),
             order
           ),
@@ -33,11 +33,14 @@ describe('places for copies', () => {
   it('are one for each network of strangers, and none where there is a copy already', () => {
     fc.assert(
       fc.property(anyOrder, anyPeers, (order, peers) => {
-        const groups = placesFor(order, peers, new Set(['a'])).flatMap(({ group }) => group ?? [])
+        const groups = chooseHolders(order, peers, new Set(['a'])).flatMap(({ group }) => group ?? [])
         assert.equal(new Set(groups).size, groups.length)
         assert.ok(!groups.includes('a'))
         const known = peers.filter(({ group }) => group === undefined)
-        assert.equal(placesFor(order, peers).filter(({ group }) => group === undefined).length, known.length)
+        assert.equal(
+          chooseHolders(order, peers).filter(({ group }) => group === undefined).length,
+          known.length
+        )
       })
     )
   })
@@ -47,7 +50,7 @@ describe('places for copies', () => {
     const peers = Array.from({ length: 10 }, (_, i) => ({ peer: `peer ${i}` }))
     const counts = new Map<string, number>()
     for (let i = 0; i < 2_000; i++) {
-      const [first] = inOrder(peers, { cid: `file ${i}`, salt: random.bytes(16) })
+      const [first] = inPlacementOrder(peers, { cid: `file ${i}`, salt: random.bytes(16) })
       counts.set(first?.peer ?? '', (counts.get(first?.peer ?? '') ?? 0) + 1)
     }
     // 200 each; four standard deviations are 54.

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import type { PeerKey } from '../../../src/base/ports.ts'
 import { seededRandom } from '../../../src/base/random.ts'
-import { Asking, CodeGuard, CpaceError, MAX_WRONG_TAGS } from '../../../src/send/index.ts'
+import { CodeGuard, CpaceError, ExchangeInitiator, MAX_WRONG_TAGS } from '../../../src/send/index.ts'
 
 const SECRET = 'fox-violin'
 const HOUR = 60 * 60_000
@@ -11,8 +11,8 @@ function guard({ self = 'ann', keep = false, secret = SECRET } = {}): CodeGuard 
   return new CodeGuard({ secret, self, keep, endsAt: HOUR, random }, 0)
 }
 
-function asking(asker: PeerKey, sender = 'ann', secret = SECRET): Asking {
-  return new Asking(secret, { asker, sender }, random)
+function asking(asker: PeerKey, sender = 'ann', secret = SECRET): ExchangeInitiator {
+  return new ExchangeInitiator(secret, { asker, sender }, random)
 }
 
 /** What a whole run comes to, as both see it. */

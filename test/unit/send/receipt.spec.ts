@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
-import { judgeReceipt, type ReceiptContext, type Verdict } from '../../../src/send/receipt.ts'
-import type { Receipt } from '../../../src/wire/send-message.ts'
+import { classifyReceipt, type DeliveryVerdict, type ReceiptContext } from '../../../src/send/receipt.ts'
+import type { DeliveryReceipt } from '../../../src/wire/send-message.ts'
 
-describe('judgeReceipt', () => {
-  const cases: Array<[string, Partial<Receipt & ReceiptContext>, Verdict]> = [
+describe('classifyReceipt', () => {
+  const cases: Array<[string, Partial<DeliveryReceipt & ReceiptContext>, DeliveryVerdict]> = [
     ['every byte, not yet saved', { all: false }, 'receiving'],
     ['a saved folder', { outcome: 'saved', hasEmptyFolders: true, hasStarted: false }, 'arrived'],
     ['a skipped empty file', { outcome: 'partial', all: false }, 'partial'],
@@ -17,7 +17,7 @@ describe('judgeReceipt', () => {
   for (const [name, given, verdict] of cases) {
     it(`judges ${name} as ${verdict}`, () => {
       const facts = { bytes: 10, all: true, size: 10, hasEmptyFolders: false, hasStarted: true, ...given }
-      assert.equal(judgeReceipt(facts, facts), verdict)
+      assert.equal(classifyReceipt(facts, facts), verdict)
     })
   }
 })

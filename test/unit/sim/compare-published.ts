@@ -4,8 +4,8 @@
 import assert from 'node:assert/strict'
 import { seededRandom } from '../../../src/base/random.ts'
 import { IndexPublisher } from '../../../src/search/word-index/index.ts'
-import { wordOf } from '../../../src/sim/names.ts'
-import { Published } from '../../../src/sim/published.ts'
+import { PublishedRecords } from '../../../src/sim/published-records.ts'
+import { wordOf } from '../../../src/sim/virtual-names.ts'
 import { World } from '../../../src/sim/world.ts'
 
 /** The largest collections are compared: only they come near a limit. Returns the words of the largest. */
@@ -13,7 +13,7 @@ export function comparePublished(options: { nodes: number; filesPerNode: number;
   const { nodes, filesPerNode, compared } = options
   const world = new World({ nodes, seed: 2, filesPerNode })
   const { library } = world
-  const published = new Published(library)
+  const published = new PublishedRecords(library)
   const bySize = Array.from({ length: nodes }, (_, node) => node).sort(
     (a, b) => library.filesOf(b).length - library.filesOf(a).length
   )

@@ -6,7 +6,7 @@
  */
 import assert from 'node:assert/strict'
 import { HOLDERS_PER_KEY, LOOKUP_CLOSEST } from '../../../src/search/word-index/index.ts'
-import { Matches } from '../../../src/sim/matches.ts'
+import { QueryMatches } from '../../../src/sim/query-matches.ts'
 import { World } from '../../../src/sim/world.ts'
 import { EvolvedRecords } from './evolved-records.ts'
 
@@ -49,7 +49,7 @@ function constructedHeld(nodes: number, wanted: number): boolean[][] {
       const words = [...world.library.wordsOf(file)]
       const [word = 0] = words
       const key = places.keyOf([word])
-      const matches = new Matches(world, words)
+      const matches = new QueryMatches(world, words)
       const near = Array.from({ length: nodes }, (_, node) => node)
         .filter(node => node !== provider)
         .sort((a, b) => places.compare(key, a, b))

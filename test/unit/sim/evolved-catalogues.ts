@@ -4,7 +4,7 @@
 import {
   type CacheLimits,
   type EntryStore,
-  type FoundOffers,
+  type FoundEntries,
   KnownCatalog,
   type PageFacts
 } from '../../../src/catalog/index.ts'
@@ -157,7 +157,7 @@ class PageStore implements EntryStore {
     return []
   }
 
-  search(): FoundOffers {
+  search(): FoundEntries {
     return { offers: [] }
   }
 

@@ -3,8 +3,8 @@
  */
 import assert from 'node:assert/strict'
 import { ServerTable } from '../../../src/search/word-index/index.ts'
-import { Matches } from '../../../src/sim/matches.ts'
-import { sharedBits } from '../../../src/sim/places.ts'
+import { sharedBits } from '../../../src/sim/key-space.ts'
+import { QueryMatches } from '../../../src/sim/query-matches.ts'
 import { World } from '../../../src/sim/world.ts'
 import { comparePublished } from './compare-published.ts'
 import { compareRecords } from './compare-records.ts'
@@ -55,7 +55,7 @@ describe('records of the index', () => {
     const { places, records } = world.index
     for (const file of [1, 50, 700]) {
       const words = [...world.library.wordsOf(file)]
-      const matches = new Matches(world, words)
+      const matches = new QueryMatches(world, words)
       const [word = 0] = words
       const key = places.keyOf([word])
       const near = Array.from({ length: 300 }, (_, node) => node).sort((a, b) => places.compare(key, a, b))

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict'
 import { seededRandom } from '../../../src/base/random.ts'
 import { wordsOf } from '../../../src/catalog/index.ts'
-import { Library, WORDS, WORDS_PER_FILE } from '../../../src/sim/library.ts'
-import { Matches } from '../../../src/sim/matches.ts'
-import { wordOf } from '../../../src/sim/names.ts'
+import { SimLibrary, WORDS, WORDS_PER_FILE } from '../../../src/sim/library.ts'
+import { QueryMatches } from '../../../src/sim/query-matches.ts'
+import { wordOf } from '../../../src/sim/virtual-names.ts'
 import { drawQueries, QUERY_CLASSES } from '../../../src/sim/workload.ts'
 import { World } from '../../../src/sim/world.ts'
 
 describe('the virtual library', () => {
   const nodes = 2_000
-  const library = new Library({ nodes, filesPerNode: 30, random: seededRandom(5) })
+  const library = new SimLibrary({ nodes, filesPerNode: 30, random: seededRandom(5) })
   const copies = Array.from({ length: library.files }, (_, file) => library.holdersOf(file).length)
   const collections = Array.from({ length: nodes }, (_, node) => library.filesOf(node).length)
 
@@ -66,7 +66,7 @@ describe('virtual queries', () => {
       for (const { asker, target, words } of queries) {
         assert.ok(world.isHonest(asker))
         assert.ok(words.length === 2 || words.length === 3)
-        const { files } = new Matches(world, words)
+        const { files } = new QueryMatches(world, words)
         if (target === undefined) {
           assert.deepEqual(files, [])
           continue

@@ -5,13 +5,13 @@ import {
   DEFAULT_RELAY_BYTES,
   MAX_PUBLIC_NEIGHBOURS,
   MAX_RESERVATIONS,
-  RESERVATIONS_PER_GUEST
+  RESERVATIONS_PER_CLIENT
 } from '../../../src/reach/limits.ts'
 import { HOLDER_LIMITS } from '../../../src/search/word-index/index.ts'
-import { Matches } from '../../../src/sim/matches.ts'
 import { NatNetwork } from '../../../src/sim/nat-network.ts'
+import { QueryMatches } from '../../../src/sim/query-matches.ts'
 import { Requests } from '../../../src/sim/requests.ts'
-import { type Router, Routers } from '../../../src/sim/routers.ts'
+import { Routers, type RouterType } from '../../../src/sim/routers.ts'
 import { Routes } from '../../../src/sim/routes.ts'
 import { VirtualNetwork } from '../../../src/sim/virtual-network.ts'
 import { World } from '../../../src/sim/world.ts'
@@ -29,7 +29,7 @@ describe('a virtual network with NAT', () => {
       const relays = network.reservationsOf(guest)
       assert.equal(new Set(neighbours).size, MAX_CHOSEN_NEIGHBOURS)
       assert.ok(neighbours.every(node => network.routers.isPublic(node)))
-      assert.equal(relays.length, RESERVATIONS_PER_GUEST)
+      assert.equal(relays.length, RESERVATIONS_PER_CLIENT)
       assert.ok(relays.every(relay => neighbours.includes(relay)))
     }
   })
@@ -52,7 +52,11 @@ describe('the path to a virtual provider', () => {
   const all = [...nat.publicNodes, ...nat.guests]
 
   /** Two nodes without a link or a common neighbour; the asker has the provider's current addresses unless `ageMs` is given. */
-  function aPair(from: Router, to: Router, ageMs = 0): { asker: number; provider: number; routes: Routes } {
+  function aPair(
+    from: RouterType,
+    to: RouterType,
+    ageMs = 0
+  ): { asker: number; provider: number; routes: Routes } {
     const asker = all.find(node => nat.routers.routerOf(node) === from) as number
     const near = new Set([asker, ...world.graph.neighboursOf(asker)])
     const provider = all.find(
@@ -126,7 +130,7 @@ describe('an overloaded virtual index server', () => {
     assert.ok(stored <= HOLDER_LIMITS.records && stored > 0.9 * HOLDER_LIMITS.records, `${stored}`)
     const answers = Array.from({ length: 200 }, (_, file) => {
       const words = [...world.library.wordsOf(file)]
-      return records.find(0, new Matches(world, words), words.slice(0, 1))
+      return records.find(0, new QueryMatches(world, words), words.slice(0, 1))
     })
     assert.ok(answers.every(({ full }) => full))
     // It has room for two fifths of the 125,000 records; some files have several.

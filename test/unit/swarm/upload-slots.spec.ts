@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import {
   MAX_UPLOAD_QUEUE,
   QUEUE_IDLE_MS,
+  SLOT_GRACE_MS,
   SLOT_IDLE_MS,
-  SLOT_REST_MS,
-  SLOT_TURN_MS
+  SLOT_TIME_SLICE_MS
 } from '../../../src/swarm/constants.ts'
 import { UploadSlots } from '../../../src/swarm/index.ts'
 
@@ -31,11 +31,11 @@ describe('UploadSlots', () => {
 
   it('takes a slot back after its turn, but only while others wait', () => {
     const slots = new UploadSlots(1)
-    for (let now = 0; now <= 2 * SLOT_TURN_MS; now += 1_000) slots.ask('ann', now)
-    assert.deepEqual(slots.ask('ann', 2 * SLOT_TURN_MS), { kind: 'go' })
-    slots.ask('bob', 2 * SLOT_TURN_MS)
-    assert.deepEqual(slots.ask('ann', 2 * SLOT_TURN_MS + 1), { kind: 'busy', position: 2 })
-    assert.deepEqual(slots.ask('bob', 2 * SLOT_TURN_MS + 2), { kind: 'go' })
+    for (let now = 0; now <= 2 * SLOT_TIME_SLICE_MS; now += 1_000) slots.ask('ann', now)
+    assert.deepEqual(slots.ask('ann', 2 * SLOT_TIME_SLICE_MS), { kind: 'go' })
+    slots.ask('bob', 2 * SLOT_TIME_SLICE_MS)
+    assert.deepEqual(slots.ask('ann', 2 * SLOT_TIME_SLICE_MS + 1), { kind: 'busy', position: 2 })
+    assert.deepEqual(slots.ask('bob', 2 * SLOT_TIME_SLICE_MS + 2), { kind: 'go' })
   })
 
   it('forgets who holds a slot or a place and does not ask again', () => {
@@ -61,10 +61,10 @@ describe('UploadSlots', () => {
       slots.work(peer, 'begins', at)
       slots.work(peer, 'ends', at)
     }
-    assert.deepEqual(slots.ask('cleo', SLOT_REST_MS), { kind: 'busy', position: 1 })
-    assert.deepEqual(slots.ask('cleo', SLOT_REST_MS + 2), { kind: 'go' })
-    assert.deepEqual(slots.ask('bob', SLOT_REST_MS + 2), { kind: 'go' })
-    assert.deepEqual(slots.ask('ann', SLOT_REST_MS + 2), { kind: 'busy', position: 1 })
+    assert.deepEqual(slots.ask('cleo', SLOT_GRACE_MS), { kind: 'busy', position: 1 })
+    assert.deepEqual(slots.ask('cleo', SLOT_GRACE_MS + 2), { kind: 'go' })
+    assert.deepEqual(slots.ask('bob', SLOT_GRACE_MS + 2), { kind: 'go' })
+    assert.deepEqual(slots.ask('ann', SLOT_GRACE_MS + 2), { kind: 'busy', position: 1 })
   })
 
   it('leaves the slot of a peer that rests to it while nobody waits, and when one of its streams works', () => {
@@ -73,10 +73,10 @@ describe('UploadSlots', () => {
     slots.work('ann', 'begins', 0)
     slots.work('ann', 'begins', 0)
     slots.work('ann', 'ends', 0)
-    assert.deepEqual(slots.ask('bob', SLOT_REST_MS + 1), { kind: 'busy', position: 1 })
+    assert.deepEqual(slots.ask('bob', SLOT_GRACE_MS + 1), { kind: 'busy', position: 1 })
     slots.leave('bob')
-    slots.work('ann', 'ends', 2 * SLOT_REST_MS)
-    assert.deepEqual(slots.ask('ann', 4 * SLOT_REST_MS), { kind: 'go' })
+    slots.work('ann', 'ends', 2 * SLOT_GRACE_MS)
+    assert.deepEqual(slots.ask('ann', 4 * SLOT_GRACE_MS), { kind: 'go' })
   })
 
   it('bounds the queue', () => {

@@ -2,14 +2,14 @@
  * Scripted sources in virtual time: each sends what it was asked, in order, at its own rate.
  */
 import { seededRandom } from '../../../src/base/random.ts'
-import { type Have, Swarm, type SwarmOptions } from '../../../src/swarm/index.ts'
+import { type BlockAvailability, Swarm, type SwarmOptions } from '../../../src/swarm/index.ts'
 import { BLOCK_BYTES } from '../../../src/wire/limits.ts'
 
 export interface ScriptedSource {
   peer: string
   /** Bytes/s. */
   rate: number
-  have?: Have
+  have?: BlockAvailability
   /** What it does with a block: sends it, sends wrong bytes, says nothing, or refuses. */
   answer?: (block: number, now: number) => 'good' | 'bad' | 'silent' | 'refused' | 'busy'
 }

@@ -3,8 +3,8 @@ import { addDecimals, compareDecimals, parseDecimal, ZERO } from '../../../src/b
 import {
   type AggregateMessage,
   encodeStatement,
-  type Figure,
-  questionId
+  questionId,
+  type ValueSummary
 } from '../../../src/wire/aggregate-message.ts'
 import type { Announcement } from '../../../src/wire/announcement.ts'
 import type { CatalogMessage } from '../../../src/wire/catalog-message.ts'
@@ -309,7 +309,7 @@ const anyDecimal = fc
   .tuple(fc.constantFrom('', '-'), digits(30), digits(30))
   .map(([sign, whole, fraction]) => parseDecimal(`${sign}0${whole}.${fraction}`))
 
-const anyFigure: fc.Arbitrary<Figure> = fc.array(anyDecimal, { maxLength: 5 }).map(values => {
+const anyFigure: fc.Arbitrary<ValueSummary> = fc.array(anyDecimal, { maxLength: 5 }).map(values => {
   const sorted = values.toSorted(compareDecimals)
   return {
     values: values.length,

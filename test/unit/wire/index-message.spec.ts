@@ -4,7 +4,7 @@ import type { WireFault } from '../../../src/wire/errors.ts'
 import * as pb from '../../../src/wire/generated/index.js'
 import { peerToBytes } from '../../../src/wire/ids.ts'
 import {
-  type Contact,
+  type AddressedPeer,
   decodeIndexMessage,
   encodeIndexMessage,
   type IndexHit
@@ -144,7 +144,7 @@ describe('messages of the word index', () => {
 })
 
 const peers = (count: number) => Array.from({ length: count }, (_, i) => peerOf(zeros(32).fill(i + 1)))
-const contactOf = (id: string): Contact => ({ peer: id, addresses: [`/ip4/10.0.0.1/tcp/${id.length}`] })
+const contactOf = (id: string): AddressedPeer => ({ peer: id, addresses: [`/ip4/10.0.0.1/tcp/${id.length}`] })
 const closer = peers(8).map(contactOf)
 const long = { ...ENTRY, path: `${'a'.repeat(4_000)}/ñ.txt` }
 

@@ -2,14 +2,20 @@
  * One small message of every kind of the replica protocol, and a generator of any valid one.
  */
 import fc from 'fast-check'
-import type { Order, ReplicaMessage } from '../../../src/wire/replica-message.ts'
+import type { ReplicaMessage, ReplicaOrder } from '../../../src/wire/replica-message.ts'
 import { anyEntry } from './arbitraries.ts'
 import { CID_TEXT, PEER } from './samples.ts'
 
 const KEY = { cid: CID_TEXT, author: PEER }
 const HOLDER = { peer: PEER, addresses: ['/ip4/10.0.0.1/tcp/4801'] }
 
-export const ORDER: Order = { ...KEY, name: 'ñ.txt', size: 300, copies: 3, salt: new Uint8Array(16).fill(7) }
+export const ORDER: ReplicaOrder = {
+  ...KEY,
+  name: 'ñ.txt',
+  size: 300,
+  copies: 3,
+  salt: new Uint8Array(16).fill(7)
+}
 
 export const REPLICAS: ReplicaMessage[] = [
   { type: 'offer', order: new Uint8Array([1, 2]), holders: [HOLDER] },

@@ -8,8 +8,8 @@ import { addDecimals, compareDecimals, parseDecimal, ZERO } from '../../../src/b
 import {
   type AggregateMessage,
   encodeStatement,
-  type Figure,
-  questionId
+  questionId,
+  type ValueSummary
 } from '../../../src/wire/aggregate-message.ts'
 import type { Announcement } from '../../../src/wire/announcement.ts'
 import type { CatalogMessage } from '../../../src/wire/catalog-message.ts'
@@ -18,7 +18,7 @@ import type { FileMessage } from '../../../src/wire/file-message.ts'
 import type { Head } from '../../../src/wire/head.ts'
 import type { LibraryMessage } from '../../../src/wire/library-message.ts'
 import { HAVE_WINDOW_BLOCKS } from '../../../src/wire/limits.ts'
-import type { Receipt } from '../../../src/wire/receipt.ts'
+import type { SearchReceipt } from '../../../src/wire/receipt.ts'
 import { queryId, type SearchMessage, type WireHit } from '../../../src/wire/search-message.ts'
 
 /** The cid of the empty file. */
@@ -57,8 +57,8 @@ export const ANNOUNCEMENT: Announcement = {
 }
 
 /** The values 12 and -3.5. */
-export const FIGURE: Figure = figureOf(['12', '-3.5'])
-export const NO_FIGURE: Figure = { values: 0, sum: ZERO, min: null, max: null }
+export const FIGURE: ValueSummary = figureOf(['12', '-3.5'])
+export const NO_FIGURE: ValueSummary = { values: 0, sum: ZERO, min: null, max: null }
 
 export const AGGREGATE: AggregateMessage[] = [
   {
@@ -129,7 +129,7 @@ export const SEARCH: SearchMessage[] = [
   { type: 'pong', nonce: 7 }
 ]
 
-export const RECEIPT: Receipt = {
+export const RECEIPT: SearchReceipt = {
   provider: PEER,
   count: 1,
   digest: '55'.repeat(16),
@@ -178,7 +178,7 @@ export function entries(count: number): Entry[] {
   })
 }
 
-function figureOf(texts: string[]): Figure {
+function figureOf(texts: string[]): ValueSummary {
   const values = texts.map(value => parseDecimal(value)).sort(compareDecimals)
   const [min = null, max = null] = [values[0], values.at(-1)]
   return { values: values.length, sum: values.reduce(addDecimals, ZERO), min, max }

@@ -2,7 +2,7 @@
  * One small message of every kind of the send protocol, and a generator of any valid one.
  */
 import fc from 'fast-check'
-import { type SendMessage, stoppedBy } from '../../../src/wire/send-message.ts'
+import { type SendMessage, stopMessage } from '../../../src/wire/send-message.ts'
 import { anyEntry } from './arbitraries.ts'
 import { CID_TEXT } from './samples.ts'
 
@@ -40,7 +40,7 @@ export const anySendMessage: fc.Arbitrary<SendMessage> = fc.oneof(
   anyEntry.map(
     ({ cid, name, size }): SendMessage => ({ type: 'offer', cid, name, size, acknowledges: true })
   ),
-  fc.array(anyEntry, { maxLength: 40 }).map(entries => stoppedBy(entries.map(({ path }) => path))),
+  fc.array(anyEntry, { maxLength: 40 }).map(entries => stopMessage(entries.map(({ path }) => path))),
   fc
     .constantFrom('saved', 'partial', 'failed', 'corrupt')
     .map((outcome): SendMessage => ({ type: 'received', bytes: 1, all: false, outcome }))

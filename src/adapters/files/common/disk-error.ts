@@ -38,7 +38,7 @@ export function isMissing(error: unknown): boolean {
 }
 
 /** It says nothing about the file: no more can be open just now, or a disk or the way to it does not answer. */
-export function isPassing(error: unknown): boolean {
+export function isTransient(error: unknown): boolean {
   return [
     'EMFILE',
     'ENFILE',
@@ -54,7 +54,7 @@ export function isPassing(error: unknown): boolean {
 }
 
 /** What went wrong, without the path and in words where there are some. */
-export function meaning(thrown: unknown): string {
+export function describeDiskError(thrown: unknown): string {
   const error = firstFailure(thrown)
   const code = isHungDisk(error) ? undefined : errorCode(error)
   const words = code == null ? undefined : MEANINGS[code]
@@ -65,7 +65,7 @@ export function meaning(thrown: unknown): string {
 export function diskError(thrown: unknown, doing: string, path: string): NodeError {
   const error = firstFailure(thrown)
   if (error instanceof NodeError) return error
-  const message = `cannot ${doing} ${path}: ${meaning(error)}`
+  const message = `cannot ${doing} ${path}: ${describeDiskError(error)}`
   const lasting = LASTING.has(errorCode(error) ?? '') ? { isLasting: true as const } : {}
   return new NodeError(
     { code: 'disk', message, ...lasting, ...(isHungDisk(error) && { isAway: true }) },

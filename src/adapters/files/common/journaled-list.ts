@@ -11,12 +11,12 @@ import { dirname } from 'node:path'
 import * as z from 'zod'
 import { inData } from '../../../node/stored-state.ts'
 import { setAside } from '../../os/atomic-write.ts'
-import { HeldFolder } from '../../os/held-folder.ts'
+import { DataFolderGuard } from '../../os/data-folder-guard.ts'
 import { isNoSpace, removeToSpareBlock, writeInSpareBlock } from '../../os/spare-block.ts'
 import { diskError, isMissing } from './disk-error.ts'
+import { LossMarker } from './loss-marker.ts'
 import { JsonList, type StateFileOptions } from './state-files.ts'
 import { syncFolder } from './sync-folder.ts'
-import { Witness } from './witness.ts'
 
 /** Up to this size a rewrite costs about as much as an append: one sync of a few pages. */
 const SHORT_LIST_BYTES = 16 * 1024
@@ -27,7 +27,7 @@ type Batch<Item> = Map<string, Item | null>
 export class JournaledList<Item extends object> {
   readonly #list: JsonList<Item>
   readonly #journal: string
-  readonly #witness: Witness | undefined
+  readonly #witness: LossMarker | undefined
   readonly #line: z.ZodType<Array<[string, Item | null]>>
   readonly #keyOf: (item: Item) => string
   readonly #options: StateFileOptions
@@ -48,7 +48,7 @@ export class JournaledList<Item extends object> {
   ) {
     this.#list = new JsonList<Item>(path, { schema, keyOf }, options)
     this.#journal = `${path}.journal`
-    this.#witness = Witness.of(path, '.journal')
+    this.#witness = LossMarker.of(path, '.journal')
     this.#line = z.array(z.tuple([z.string(), z.nullable(schema as z.ZodType<Item>)]))
     this.#keyOf = keyOf
     this.#options = options
@@ -124,7 +124,7 @@ export class JournaledList<Item extends object> {
   }
 
   async #append(line: Uint8Array, spare: string | undefined): Promise<void> {
-    HeldFolder.checkWritable(this.#journal)
+    DataFolderGuard.checkWritable(this.#journal)
     const at = this.#journalBytes
     try {
       await using file = await open(this.#journal, at === 0 ? 'w' : 'r+', 0o600)

@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path'
 import * as z from 'zod'
 import type { PutKey, PutKeyStore } from '../../../node/replicas/encrypted-copies.ts'
 import { setAside, writeAtomically } from '../../os/atomic-write.ts'
-import { HeldFolder } from '../../os/held-folder.ts'
+import { DataFolderGuard } from '../../os/data-folder-guard.ts'
 import { diskError, isMissing } from './disk-error.ts'
 import type { StateFileOptions } from './state-files.ts'
 import { syncFolder } from './sync-folder.ts'
@@ -27,7 +27,7 @@ export class PutKeyFiles implements PutKeyStore {
   async save(copyName: string, { key, name }: PutKey): Promise<void> {
     const path = this.#pathOf(copyName)
     try {
-      HeldFolder.checkWritable(this.#folder)
+      DataFolderGuard.checkWritable(this.#folder)
       await mkdir(this.#folder, { recursive: true, mode: 0o700 })
       await syncFolder(dirname(this.#folder))
       await writeAtomically(

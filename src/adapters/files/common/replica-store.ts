@@ -2,9 +2,9 @@
  * What a node remembers of the files that others keep for it, and it for them: `replicas.json` and `replica-drops.json`.
  */
 import * as z from 'zod'
-import type { KeptFileStore, ListStore } from '../../../node/replicas/ports.ts'
+import type { ListStore, ReplicatedFileStore } from '../../../node/replicas/ports.ts'
 import type { Tombstone } from '../../../node/replicas/tombstones.ts'
-import { type KeptFile, keyOf } from '../../../replicas/index.ts'
+import { keyOf, type ReplicatedFile } from '../../../replicas/index.ts'
 import { JournaledList } from './journaled-list.ts'
 import type { StateFileOptions } from './state-files.ts'
 
@@ -63,14 +63,14 @@ const TOMBSTONE = z.object({
   pending: z.array(z.string())
 })
 
-export class JsonReplicaStore implements KeptFileStore {
+export class JsonReplicaStore implements ReplicatedFileStore {
   readonly #list: JournaledList<z.infer<typeof SAVED>>
 
   constructor(path: string, options?: StateFileOptions) {
     this.#list = new JournaledList<z.infer<typeof SAVED>>(path, { schema: SAVED, keyOf }, options)
   }
 
-  async load(): Promise<KeptFile[]> {
+  async load(): Promise<ReplicatedFile[]> {
     return (await this.#list.load()).map(
       ({ cid, author, name, size, copies, salt, issuedAt, origins, envelope, ...rest }) => ({
         ...rest,
@@ -80,7 +80,7 @@ export class JsonReplicaStore implements KeptFileStore {
     )
   }
 
-  async update(files: readonly KeptFile[], removedKeys: readonly string[]): Promise<void> {
+  async update(files: readonly ReplicatedFile[], removedKeys: readonly string[]): Promise<void> {
     // Parsing strips the fields that last for one run only.
     const saved = files.map(({ order, envelope, ...rest }) =>
       SAVED.parse({ ...order, ...rest, salt: toBase64(order.salt), envelope: toBase64(envelope) })

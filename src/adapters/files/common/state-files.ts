@@ -7,16 +7,16 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import * as z from 'zod'
 import { DecimalError, parseDecimal } from '../../../base/decimal.ts'
-import { unless } from '../../../base/unless.ts'
+import { tryOrUndefined } from '../../../base/try-or-undefined.ts'
 import type { NamedValue } from '../../../node/api/api.ts'
 import type { RowStore, SavedRow } from '../../../node/node-ports.ts'
 import type { SavedWant, WantStore } from '../../../node/search/ports.ts'
 import { isDurable } from '../../../node/stored-state.ts'
 import { MAX_NODE_VALUES } from '../../../wire/limits.ts'
 import { setAside, writeAtomically } from '../../os/atomic-write.ts'
-import { HeldFolder } from '../../os/held-folder.ts'
+import { DataFolderGuard } from '../../os/data-folder-guard.ts'
 import { diskError, isMissing } from './disk-error.ts'
-import { Witness } from './witness.ts'
+import { LossMarker } from './loss-marker.ts'
 
 export interface StateFileOptions {
   /** Told where a damaged file was moved. */
@@ -35,7 +35,7 @@ export class JsonFile<Value> {
   readonly #path: string
   readonly #kind: FileKind<Value>
   readonly #durable: boolean
-  readonly #witness: Witness | undefined
+  readonly #witness: LossMarker | undefined
   readonly #options: StateFileOptions
   #last: Promise<void> = Promise.resolve()
 
@@ -43,7 +43,7 @@ export class JsonFile<Value> {
     this.#path = path
     this.#kind = kind
     this.#durable = isDurable(path)
-    this.#witness = Witness.of(path)
+    this.#witness = LossMarker.of(path)
     this.#options = options
   }
 
@@ -81,7 +81,7 @@ export class JsonFile<Value> {
   async save(value: Value): Promise<void> {
     const text = `${JSON.stringify(this.#kind.encode?.(value) ?? value, undefined, 2)}\n`
     const write = async (): Promise<void> => {
-      HeldFolder.checkWritable(this.#path)
+      DataFolderGuard.checkWritable(this.#path)
       try {
         await mkdir(dirname(this.#path), { recursive: true })
         await writeAtomically(this.#path, text, { durable: this.#durable })
@@ -262,5 +262,5 @@ export class SeqFile extends JsonFile<number> {
 }
 
 function isDecimal(text: string): boolean {
-  return unless(DecimalError, () => parseDecimal(text)) !== undefined
+  return tryOrUndefined(DecimalError, () => parseDecimal(text)) !== undefined
 }

@@ -4,8 +4,8 @@
 
 import { dirname } from 'node:path'
 import { syncFolder as sync } from '../../os/atomic-write.ts'
+import { DataFolderGuard } from '../../os/data-folder-guard.ts'
 import { onDisk } from '../../os/disks.ts'
-import { HeldFolder } from '../../os/held-folder.ts'
 import { access, mkdir } from '../../os/user-fs.ts'
 import { diskError } from './disk-error.ts'
 
@@ -15,7 +15,7 @@ export function syncFolder(path: string): Promise<void> {
 
 /** As a recursive `mkdir`, which on Windows fails with EPERM for the root of a drive. */
 export async function ensureFolder(path: string): Promise<string | undefined> {
-  HeldFolder.checkWritable(path)
+  DataFolderGuard.checkWritable(path)
   if (dirname(path) !== path) return await mkdir(path, { recursive: true })
   await access(path)
   return undefined

@@ -10,7 +10,7 @@ import type { FileWriter } from '../../../node/receive/incoming-files.ts'
 import { open, statfs, unlink } from '../../os/user-fs.ts'
 import { diskError } from '../common/disk-error.ts'
 import { ensureFolder } from '../common/sync-folder.ts'
-import { roomFault } from './free-room.ts'
+import { freeSpaceFault } from './free-space-check.ts'
 import type { MountedDisks } from './mounted-disks.ts'
 import { partPath } from './part-file.ts'
 import { placeFile } from './place-file.ts'
@@ -29,7 +29,7 @@ export function addedFileWriter(self: string, disks?: MountedDisks): FileWriter 
       try {
         await disks?.check(folder)
         await ensureFolder(dirname(target))
-        await checkRoom(folder, size ?? 0)
+        await checkFreeSpace(folder, size ?? 0)
         const written = await writePart(part, file)
         const { path } = await placeFile(part, target, 'rename')
         return { path, size: written }
@@ -57,7 +57,7 @@ export async function writePart(
   for await (const chunk of bytes) {
     signal.throwIfAborted()
     if (written - looked >= LOOK_BYTES) {
-      await checkRoom(folder, Math.min(LOOK_BYTES, size - written))
+      await checkFreeSpace(folder, Math.min(LOOK_BYTES, size - written))
       looked = written
     }
     await file.writeFile(chunk)
@@ -70,7 +70,7 @@ export async function writePart(
   return written
 }
 
-export async function checkRoom(folder: string, bytes: number): Promise<void> {
-  const fault = roomFault(folder, bytes, await statfs(folder))
+export async function checkFreeSpace(folder: string, bytes: number): Promise<void> {
+  const fault = freeSpaceFault(folder, bytes, await statfs(folder))
   if (fault !== undefined) throw new NodeError(fault)
 }

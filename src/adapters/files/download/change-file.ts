@@ -7,19 +7,24 @@ import { lstatSync, renameSync, type Stats, unlinkSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { numberedName } from '../../../content/safe-name.ts'
 import { conflict } from '../../../node/api/errors.ts'
-import type { ExpectedFile, MoveOptions, OldFile, Placed } from '../../../node/download/download-ports.ts'
+import type {
+  ExpectedFile,
+  MoveOptions,
+  OldFile,
+  PlaceResult
+} from '../../../node/download/download-ports.ts'
 import { syncFolderSync } from '../../os/atomic-write.ts'
-import { type Exchange, exchangeIn } from '../../os/exchange.ts'
 import { renameFileSync, retryWhileOpen } from '../../os/rename.ts'
+import { fileSwapperIn, type SwapFiles } from '../../os/swap-files.ts'
 import { isMissing } from '../common/disk-error.ts'
 import { tryLink } from './place-file.ts'
-import { looksSame, stampAfterRename, stampOf, statsAt, statsIfExpected, wasEdited } from './stamp.ts'
+import { isSameAfterRename, stampAfterRename, stampOf, statsAt, statsIfExpected, wasEdited } from './stamp.ts'
 
 const CHANGES = { move, remove, restore }
-export type Changes = typeof CHANGES
+export type ChangeFunctions = typeof CHANGES
 
 /** While Windows refuses a rename, the whole step is repeated, with its check. */
-export function applyChange(change: keyof Changes, args: readonly unknown[]): Promise<unknown> {
+export function applyChange(change: keyof ChangeFunctions, args: readonly unknown[]): Promise<unknown> {
   return retryWhileOpen(() => Reflect.apply(CHANGES[change], undefined, args))
 }
 
@@ -30,7 +35,7 @@ export function applyChange(change: keyof Changes, args: readonly unknown[]): Pr
  *   nothing was changed
  */
 export function replace(from: string, target: string, old: OldFile): string | undefined {
-  const exchange = exchangeIn(dirname(from))
+  const exchange = fileSwapperIn(dirname(from))
   const before = statsIfExpected(target, old)
   if (before === undefined) return undefined
   const how = putInTrash(target, old)
@@ -79,7 +84,7 @@ function putInTrash(target: string, old: OldFile): 'linked' | 'moved' | 'changed
  *
  * @returns the path of the displaced file; undefined if the swap failed, and nothing has changed
  */
-function swapIn(from: string, target: string, trashed: string, exchange: Exchange): string | undefined {
+function swapIn(from: string, target: string, trashed: string, exchange: SwapFiles): string | undefined {
   const staged = temporaryBeside(trashed)
   renameSync(from, staged)
   if (exchange(staged, target)) return staged
@@ -90,7 +95,7 @@ function swapIn(from: string, target: string, trashed: string, exchange: Exchang
 /** The last check of a file that has its link in the trash. Everything that may wait for the disk comes before it. */
 function isReadyToReplace(target: string, before: Stats, old: OldFile): boolean {
   const linked = statsAt(target)
-  if (!looksSame(before, linked) || linked.ino !== before.ino) return false
+  if (!isSameAfterRename(before, linked) || linked.ino !== before.ino) return false
   const expected = { ...old, stamp: stampOf(linked) }
   syncFolderSync(dirname(old.trashed))
   try {
@@ -115,7 +120,7 @@ export function remove(path: string, expected: ExpectedFile, trashed?: string): 
 }
 
 /** As `PartFiles.move`. */
-export function move(from: string, to: string, { expected, replaces }: MoveOptions): Placed | undefined {
+export function move(from: string, to: string, { expected, replaces }: MoveOptions): PlaceResult | undefined {
   const before = expected === undefined ? lstatSync(from) : statsIfExpected(from, expected)
   if (before === undefined) return undefined
   if (replaces === undefined && !renameIfFree(from, to)) throw conflict(`${to} already exists`)

@@ -24,7 +24,7 @@ const DATA: readonly DownloadData[] = ['have', 'hashes', 'files', 'fetched', 'in
 /** Ids become file names. */
 const VALID_ID = /^[A-Za-z0-9_-]{1,64}$/
 
-export class DownloadStore implements DownloadStorePort {
+export class DiskDownloadStore implements DownloadStorePort {
   readonly #folder: string
   readonly #onCorrupt: (path: string, error: unknown) => void
   /** Files of one id are written one after the other. */
@@ -82,7 +82,7 @@ export class DownloadStore implements DownloadStorePort {
   /** Migration from data folder format 2, which had a separate queue for replicas in `folder`. Safe to repeat after a crash. */
   async adoptReplicas(folder: string): Promise<void> {
     if (!existsSync(folder)) return
-    for (const { record, have } of await new DownloadStore(folder, this.#onCorrupt).load()) {
+    for (const { record, have } of await new DiskDownloadStore(folder, this.#onCorrupt).load()) {
       if (record.state === 'done') continue
       if (have !== undefined) await this.saveData(record.id, 'have', have)
       await this.save({ ...record, owner: 'replica' })

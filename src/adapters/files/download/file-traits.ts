@@ -42,7 +42,7 @@ export function traitsToSet(
 }
 
 /** FAT and some network disks have no modes, and reject a change. */
-export async function whereModesExist(chmod: Promise<void>): Promise<void> {
+export async function ignoreUnsupportedChmod(chmod: Promise<void>): Promise<void> {
   try {
     await chmod
   } catch (error) {

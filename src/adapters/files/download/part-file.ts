@@ -7,7 +7,7 @@ import { hash } from 'node:crypto'
 import { basename, dirname, join } from 'node:path'
 import { safeName } from '../../../content/safe-name.ts'
 import { NodeError } from '../../../node/api/errors.ts'
-import type { Placed, PlacePolicy, StrayParts } from '../../../node/download/download-ports.ts'
+import type { PlacePolicy, PlaceResult, StrayParts } from '../../../node/download/download-ports.ts'
 import type { FileTraits } from '../../../wire/file-message.ts'
 import { BLOCK_BYTES, MAX_NAME_BYTES } from '../../../wire/limits.ts'
 import type { DiskGate } from '../../os/disk-gate.ts'
@@ -16,8 +16,8 @@ import { type FileHandle, open, readdir, statfs, unlink } from '../../os/user-fs
 import { diskError, errorCode, isMissing } from '../common/disk-error.ts'
 import { makeFolder } from '../common/sync-folder.ts'
 import { applyKey } from './apply-key.ts'
-import { PRIVATE_FILE_MODE, whereModesExist } from './file-traits.ts'
-import { roomFault } from './free-room.ts'
+import { ignoreUnsupportedChmod, PRIVATE_FILE_MODE } from './file-traits.ts'
+import { freeSpaceFault } from './free-space-check.ts'
 import type { WriteThread } from './write-thread.ts'
 
 /** Of a download's id in the name of its part file: enough to tell two downloads of one name apart, and whose it is. */
@@ -57,7 +57,7 @@ function suffixOf(id: string): string {
  *
  * @throws NodeError `disk` when it cannot be written, or when there is too little room
  */
-export async function openPartFile(options: PartFileOptions, thread: WriteThread): Promise<PartFile> {
+export async function openPartFile(options: PartFileOptions, thread: WriteThread): Promise<DiskPartFile> {
   const path = partPath(options.target, options.id)
   try {
     const handle = await openOrCreate(path)
@@ -67,13 +67,13 @@ export async function openPartFile(options: PartFileOptions, thread: WriteThread
       await handle.close()
       throw error
     }
-    return new PartFile(path, options, handle, thread, await gateOf(path, false))
+    return new DiskPartFile(path, options, handle, thread, await gateOf(path, false))
   } catch (error) {
     throw diskError(error, 'write', path)
   }
 }
 
-export class PartFile {
+export class DiskPartFile {
   readonly path: string
   readonly #target: string
   readonly #key: Uint8Array | undefined
@@ -125,7 +125,7 @@ export class PartFile {
   }
 
   async makePrivate(): Promise<void> {
-    await whereModesExist(this.#handle.chmod(PRIVATE_FILE_MODE)).catch(error => {
+    await ignoreUnsupportedChmod(this.#handle.chmod(PRIVATE_FILE_MODE)).catch(error => {
       throw diskError(error, 'write', this.path)
     })
   }
@@ -155,7 +155,7 @@ export class PartFile {
    * @returns where it is now. `placed` is false when something was there and `onExists` is `skip`
    * @throws NodeError `conflict` when something is there and `onExists` is `fail`; the part file stays
    */
-  async finish(size: number, onExists: PlacePolicy, traits: FileTraits = {}): Promise<Placed> {
+  async finish(size: number, onExists: PlacePolicy, traits: FileTraits = {}): Promise<PlaceResult> {
     try {
       await this.#syncing
       await this.close()
@@ -233,6 +233,6 @@ async function checkRoom(handle: FileHandle, path: string, size: number): Promis
   const folder = dirname(path)
   const [free, { blocks }] = await Promise.all([statfs(folder), handle.stat()])
   // stat counts in units of 512 bytes whatever the file system does, and holes take none.
-  const fault = roomFault(folder, size - (blocks ?? 0) * 512, free)
+  const fault = freeSpaceFault(folder, size - (blocks ?? 0) * 512, free)
   if (fault !== undefined) throw new NodeError(fault)
 }

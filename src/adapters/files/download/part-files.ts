@@ -7,7 +7,7 @@ import { basename, dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { blockCount, buildManifest, type Manifest, sha256 } from '../../../content/index.ts'
 import { numberedName, safeName } from '../../../content/safe-name.ts'
-import type { PartFiles, TargetFacts } from '../../../node/download/download-ports.ts'
+import type { PartFiles, TargetStats } from '../../../node/download/download-ports.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import { isHungDisk, rethrowIfHung } from '../../os/disk-gate.ts'
 import { gateOf } from '../../os/disks.ts'
@@ -16,11 +16,11 @@ import { diskError, errorCode, isMissing } from '../common/disk-error.ts'
 import { NO_OPEN_FILES, type OpenFiles } from '../common/open-files.ts'
 import { makeFolder, syncFolder } from '../common/sync-folder.ts'
 import { applyKey } from './apply-key.ts'
-import { PRIVATE_FOLDER_MODE, whereModesExist } from './file-traits.ts'
-import { diskOf } from './free-room.ts'
+import { ignoreUnsupportedChmod, PRIVATE_FOLDER_MODE } from './file-traits.ts'
+import { diskOf } from './free-space-check.ts'
 import type { MountedDisks } from './mounted-disks.ts'
 import { deletePart, deletePartsIn, deleteStrayParts, openPartFile, partPath } from './part-file.ts'
-import { targetFacts } from './stamp.ts'
+import { targetStats } from './stamp.ts'
 import { DiskTrash } from './trash.ts'
 import { WriteThread } from './write-thread.ts'
 
@@ -119,9 +119,9 @@ const FILES: Omit<
 async function factsOf(
   path: string,
   read: (path: string) => Promise<Stats>
-): Promise<TargetFacts | undefined> {
+): Promise<TargetStats | undefined> {
   try {
-    return targetFacts(await read(path))
+    return targetStats(await read(path))
   } catch (error) {
     if (isMissing(error)) return undefined
     throw diskError(error, 'read', path)
@@ -135,7 +135,7 @@ async function openFolder(path: string, isPrivate = false): Promise<{ path: stri
       const facts = await stat(folder).catch(rethrowIfHung)
       if (facts !== undefined && !facts.isDirectory()) continue
       const made = await makeFolder(folder)
-      if (isPrivate && made !== undefined) await whereModesExist(chmod(folder, PRIVATE_FOLDER_MODE))
+      if (isPrivate && made !== undefined) await ignoreUnsupportedChmod(chmod(folder, PRIVATE_FOLDER_MODE))
       return { path: folder, isNew: made !== undefined }
     }
   } catch (error) {

@@ -8,7 +8,7 @@ import { isMainThread } from 'node:worker_threads'
 import { numberedName } from '../../../content/safe-name.ts'
 import type { OnExists } from '../../../node/api/api.ts'
 import { conflict } from '../../../node/api/errors.ts'
-import type { Placed } from '../../../node/download/download-ports.ts'
+import type { PlaceResult } from '../../../node/download/download-ports.ts'
 import { retryWhileOpen } from '../../os/rename.ts'
 import { link, rename, unlink, writeFile } from '../../os/user-fs.ts'
 import { errorCode } from '../common/disk-error.ts'
@@ -35,7 +35,7 @@ export async function placeFile(
   target: string,
   onExists: OnExists,
   isReserved?: (path: string) => boolean
-): Promise<Placed> {
+): Promise<PlaceResult> {
   if (onExists === 'overwrite') {
     await retryWhileOpen(() => disk.rename(from, target), target)
     return { path: target, placed: true }

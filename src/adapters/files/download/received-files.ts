@@ -16,11 +16,11 @@ import { access, constants, unlink, utimes } from '../../os/user-fs.ts'
 import { diskError, isMissing } from '../common/disk-error.ts'
 import { JsonList, type StateFileOptions } from '../common/state-files.ts'
 import { makeFolder, syncFolder } from '../common/sync-folder.ts'
-import { checkRoom, newPartPath, writePart } from './added-file.ts'
+import { checkFreeSpace, newPartPath, writePart } from './added-file.ts'
 import type { MountedDisks } from './mounted-disks.ts'
 import { OriginMarks } from './origin-marks.ts'
 import { placeFile } from './place-file.ts'
-import { findCopy, folded, UploadFolders } from './received-places.ts'
+import { findCopy, foldedPath, UploadFolders } from './upload-destinations.ts'
 
 interface Options extends StateFileOptions {
   self: string
@@ -58,7 +58,7 @@ export class DiskReceivedFiles implements ReceivedFiles {
       await this.#options.disks.check(folder)
       await makeFolder(folder)
       await access(folder, constants.W_OK)
-      await checkRoom(folder, 0)
+      await checkFreeSpace(folder, 0)
     } catch (error) {
       throw diskError(error, 'write', folder)
     }
@@ -72,12 +72,12 @@ export class DiskReceivedFiles implements ReceivedFiles {
     this.#writing.add(part)
     try {
       await this.prepare(folder)
-      await checkRoom(folder, file.size ?? 0)
+      await checkFreeSpace(folder, file.size ?? 0)
       await this.#record(parts => parts.add(part))
       const digests: Uint8Array[] = []
       const size = await writePart(part, { ...file, size: file.size, bytes: hashed(file.bytes, digests) })
       const { root } = buildManifest(digests.slice(0, blockCount(size)), size)
-      const placed = await this.#placing.run(folded(target), () =>
+      const placed = await this.#placing.run(foldedPath(target), () =>
         this.#place(file, { path: part, size }, root)
       )
       return { ...placed, size }
@@ -105,8 +105,8 @@ export class DiskReceivedFiles implements ReceivedFiles {
     for (const reason of this.#marks.mark([part.path])) onError(new Error(reason))
     // Before it is recorded as private: on some file systems that record has the modification time.
     if (modified !== undefined) await utimes(part.path, new Date(), new Date(modified)).catch(onError)
-    const reserved = new Set((await file.beforePlacing(part.path, cid)).map(folded))
-    const isReserved = (path: string): boolean => reserved.has(folded(path))
+    const reserved = new Set((await file.beforePlacing(part.path, cid)).map(foldedPath))
+    const isReserved = (path: string): boolean => reserved.has(foldedPath(path))
     const target = join(await this.#folders.open(folder, subfolders, isReserved), name)
     const moved = target === asked ? undefined : await findCopy(part, target, { signal, onError })
     if (moved !== undefined) return { path: moved, duplicate: true }

@@ -3,13 +3,13 @@
  */
 import { rm } from 'node:fs/promises'
 import * as z from 'zod'
-import type { ReleasedCidList, RestrictedCid } from '../../../node/restricted/ports.ts'
+import type { LegacyCidList, RestrictedCid } from '../../../node/restricted/ports.ts'
 import { JournaledList } from '../common/journaled-list.ts'
 import type { StateFileOptions } from '../common/state-files.ts'
 
 const RESTRICTED_CID = z.object({ cid: z.string(), name: z.string().optional(), peers: z.array(z.string()) })
 
-export function releasedCidList(path: string, options?: StateFileOptions): ReleasedCidList {
+export function legacyCidList(path: string, options?: StateFileOptions): LegacyCidList {
   return {
     load: () =>
       new JournaledList<RestrictedCid>(

@@ -3,18 +3,18 @@
  */
 import { hash } from 'node:crypto'
 import { type BigIntStats, closeSync, lstatSync, openSync, readSync, type Stats } from 'node:fs'
-import type { ExpectedFile, TargetFacts } from '../../../node/download/download-ports.ts'
+import type { ExpectedFile, TargetStats } from '../../../node/download/download-ports.ts'
 import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
-import { lastingOf } from '../../os/disks.ts'
+import { stableAttributesOf } from '../../os/disks.ts'
 import { isMissing } from '../common/disk-error.ts'
 import { traitsOf } from './file-traits.ts'
 
 /** A larger file is not read again after a rename. */
 const MAX_REREAD_BYTES = 4 * BLOCK_BYTES
 
-/** See `TargetFacts.stamp`. Both kinds of stats give the same stamp. */
+/** See `TargetStats.stamp`. Both kinds of stats give the same stamp. */
 export function stampOf(stats: Stats | BigIntStats): string {
-  const lasting = lastingOf(stats)
+  const lasting = stableAttributesOf(stats)
   const [inode, mtimeMs, ctimeMs] =
     'mtimeNs' in stats
       ? [Number(inodeOf(stats)), msOf(stats.mtimeNs), msOf(stats.ctimeNs)]
@@ -34,7 +34,7 @@ function msOf(ns: bigint): number {
   return Number((ns - rest) / second) * 1e3 + Number(rest) / 1e6
 }
 
-export function targetFacts(stats: Stats): TargetFacts {
+export function targetStats(stats: Stats): TargetStats {
   const { size, mtimeMs, mode } = stats
   const traits = {
     ...traitsOf({ mode, mtimeNs: BigInt(Math.round(mtimeMs)) * 1_000_000n }),
@@ -63,20 +63,20 @@ export function statsIfExpected(path: string, { stamp, size, digests }: Expected
 }
 
 /** Ignores what a link or rename changes: the ctime, the link count and, on some disks, the inode number. */
-export function looksSame(before: Stats, now: Stats | undefined): now is Stats {
+export function isSameAfterRename(before: Stats, now: Stats | undefined): now is Stats {
   return now?.size === before.size && now.mtimeMs === before.mtimeMs
 }
 
 /** Whether a file was edited between its check and its rename to `path`. */
 export function wasEdited(path: string, before: Stats, { size, digests }: ExpectedFile): boolean {
-  if (!looksSame(before, statsAt(path))) return true
+  if (!isSameAfterRename(before, statsAt(path))) return true
   return digests !== undefined && size <= MAX_REREAD_BYTES && !hasContent(path, size, digests)
 }
 
 /** The stamp of a file that was just renamed to `path`. Empty, which matches no file, if it has changed already. */
 export function stampAfterRename(path: string, before: Stats): string {
   const now = statsAt(path)
-  return looksSame(before, now) ? stampOf(now) : ''
+  return isSameAfterRename(before, now) ? stampOf(now) : ''
 }
 
 function hasContent(path: string, size: number, digests: Uint8Array): boolean {

@@ -4,30 +4,30 @@
 
 import { dirname } from 'node:path'
 import { NodeError } from '../../../node/api/errors.ts'
-import type { Placed, TargetFacts } from '../../../node/download/download-ports.ts'
-import { AnsweringThread } from '../../os/answering-thread.ts'
+import type { PlaceResult, TargetStats } from '../../../node/download/download-ports.ts'
 import type { DiskGate } from '../../os/disk-gate.ts'
 import { gateOf } from '../../os/disks.ts'
+import { RequestThread } from '../../os/request-thread.ts'
 import { workerScript } from '../../os/workers.ts'
 import { diskError } from '../common/disk-error.ts'
 import { NO_OPEN_FILES, type OpenFiles } from '../common/open-files.ts'
 import { syncFolder } from '../common/sync-folder.ts'
-import type { Changes } from './change-file.ts'
+import type { ChangeFunctions } from './change-file.ts'
 import type {
-  BatchAnswer,
+  BatchResponse,
   BlockToWrite,
-  Fault,
+  FaultResponse,
   FileToPlace,
-  Step,
-  WriteAnswer,
-  WriteRequest
+  StepResult,
+  WriteRequest,
+  WriteResponse
 } from './write-worker.ts'
 
 /** On a slow line or a busy CPU, blocks arrive many seconds apart. Restarting the thread costs more than writing 20 of them. */
 const IDLE_MS = 60_000
 
 export class WriteThread {
-  readonly #threads = new Map<DiskGate | undefined, AnsweringThread<WriteRequest, WriteAnswer>>()
+  readonly #threads = new Map<DiskGate | undefined, RequestThread<WriteRequest, WriteResponse>>()
   readonly #onError: ((error: unknown) => void) | undefined
   readonly #openFiles: OpenFiles
   #isStopped = false
@@ -51,11 +51,11 @@ export class WriteThread {
       Promise.reject(diskError(error, 'write', block.path))
     )
     if (typeof answer === 'boolean') return answer
-    throw new NodeError((answer as Fault).fault)
+    throw new NodeError((answer as FaultResponse).fault)
   }
 
   /** @returns for each where it is, or why not */
-  async place(files: FileToPlace[]): Promise<Array<Placed | NodeError>> {
+  async place(files: FileToPlace[]): Promise<Array<PlaceResult | NodeError>> {
     if (files.length === 0) return []
     try {
       const replaced = files.flatMap(file =>
@@ -72,22 +72,24 @@ export class WriteThread {
   }
 
   /** Calls a function of `change-file.ts`. @throws NodeError `disk` or `conflict` */
-  async change<Name extends keyof Changes>(
+  async change<Name extends keyof ChangeFunctions>(
     change: Name,
-    ...args: Parameters<Changes[Name]>
-  ): Promise<ReturnType<Changes[Name]>> {
+    ...args: Parameters<ChangeFunctions[Name]>
+  ): Promise<ReturnType<ChangeFunctions[Name]>> {
     const paths = args.filter(each => typeof each === 'string')
     const answer = (await this.#openFiles
       .whileClosed(paths, async () => this.#ask(await gateOf(args[0], false), { change, args }))
-      .catch(error => Promise.reject(diskError(error, change, args[0])))) as Step<ReturnType<Changes[Name]>>
+      .catch(error => Promise.reject(diskError(error, change, args[0])))) as StepResult<
+      ReturnType<ChangeFunctions[Name]>
+    >
     if ('fault' in answer) throw new NodeError(answer.fault)
     return answer.value
   }
 
   /** @throws NodeError `disk` */
-  async lstatAll(paths: string[]): Promise<Array<TargetFacts | undefined>> {
+  async lstatAll(paths: string[]): Promise<Array<TargetStats | undefined>> {
     return await byDisk(paths, String, async (gate, lstat) => {
-      const answer = (await this.#ask(gate, { lstat })) as Step<Array<TargetFacts | undefined>>
+      const answer = (await this.#ask(gate, { lstat })) as StepResult<Array<TargetStats | undefined>>
       if ('fault' in answer) throw new NodeError(answer.fault)
       return answer.value
     }).catch(error => Promise.reject(diskError(error, 'read', paths[0] ?? '')))
@@ -99,7 +101,7 @@ export class WriteThread {
     await Promise.all(this.#threads.values().map(thread => thread.stop()))
   }
 
-  async #placeOn(gate: DiskGate | undefined, files: FileToPlace[]): Promise<BatchAnswer['answers']> {
+  async #placeOn(gate: DiskGate | undefined, files: FileToPlace[]): Promise<BatchResponse['answers']> {
     // One buffer is transferred, instead of one being cloned for each file.
     const memory = Buffer.allocUnsafeSlow(files.reduce((sum, { bytes }) => sum + (bytes?.length ?? 0), 0))
     let end = 0
@@ -113,19 +115,19 @@ export class WriteThread {
       bytes: file.bytes && moved(file.bytes),
       isOnNetwork: gate !== undefined
     }))
-    const { answers, unmarked } = (await this.#ask(gate, batch, [memory.buffer])) as BatchAnswer
+    const { answers, unmarked } = (await this.#ask(gate, batch, [memory.buffer])) as BatchResponse
     for (const reason of new Set(unmarked))
       this.#onError?.(new Error(`cannot mark a file as downloaded: ${reason}`))
     return answers
   }
 
-  #ask(gate: DiskGate | undefined, request: WriteRequest, transfer?: ArrayBuffer[]): Promise<WriteAnswer> {
+  #ask(gate: DiskGate | undefined, request: WriteRequest, transfer?: ArrayBuffer[]): Promise<WriteResponse> {
     return this.#threadOf(gate).ask(request, transfer, gate)
   }
 
-  #threadOf(gate: DiskGate | undefined): AnsweringThread<WriteRequest, WriteAnswer> {
+  #threadOf(gate: DiskGate | undefined): RequestThread<WriteRequest, WriteResponse> {
     const thread =
-      this.#threads.get(gate) ?? new AnsweringThread(workerScript('write-worker', import.meta), IDLE_MS)
+      this.#threads.get(gate) ?? new RequestThread(workerScript('write-worker', import.meta), IDLE_MS)
     this.#threads.set(gate, thread)
     if (this.#isStopped) void thread.stop()
     return thread

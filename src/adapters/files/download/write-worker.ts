@@ -24,18 +24,18 @@ import {
 } from 'node:fs'
 import { dirname } from 'node:path'
 import type { NodeFault } from '../../../node/api/errors.ts'
-import type { Placed, PlacePolicy } from '../../../node/download/download-ports.ts'
+import type { PlacePolicy, PlaceResult } from '../../../node/download/download-ports.ts'
 import type { FileTraits } from '../../../wire/file-message.ts'
-import { answerRequests } from '../../os/answering-thread.ts'
 import { retryWhileOpen } from '../../os/rename.ts'
+import { serveRequests } from '../../os/request-thread.ts'
 import { diskError, isMissing } from '../common/disk-error.ts'
 import { applyKey } from './apply-key.ts'
-import { applyChange, type Changes, replace } from './change-file.ts'
+import { applyChange, type ChangeFunctions, replace } from './change-file.ts'
 import { HEAD_BYTES, PRIVATE_FILE_MODE, traitsToSet } from './file-traits.ts'
-import { roomFault } from './free-room.ts'
+import { freeSpaceFault } from './free-space-check.ts'
 import { OriginMarks } from './origin-marks.ts'
 import { placeFile } from './place-file.ts'
-import { stampAfterRename, statsAt, targetFacts } from './stamp.ts'
+import { stampAfterRename, statsAt, targetStats } from './stamp.ts'
 
 /** A block that came. It is written when its sha2-256 is `digest`. */
 export interface BlockToWrite {
@@ -63,40 +63,40 @@ export interface FileToPlace {
 }
 
 export interface FileChange {
-  change: keyof Changes
+  change: keyof ChangeFunctions
   args: [path: string, ...unknown[]]
 }
 
 export type WriteRequest = BlockToWrite | FileToPlace[] | FileChange | { lstat: string[] }
-export interface Fault {
+export interface FaultResponse {
   fault: NodeFault
 }
-export type PlaceAnswer = Placed | Fault
-export interface BatchAnswer {
-  answers: PlaceAnswer[]
+export type PlaceResponse = PlaceResult | FaultResponse
+export interface BatchResponse {
+  answers: PlaceResponse[]
   /** Reasons why files were not marked as downloaded. */
   unmarked: string[]
 }
 /** Of a block: whether it is right. */
-export type WriteAnswer = boolean | Step<unknown> | BatchAnswer
+export type WriteResponse = boolean | StepResult<unknown> | BatchResponse
 
 const marks = new OriginMarks()
 
-answerRequests(async (request: WriteRequest): Promise<WriteAnswer> => {
+serveRequests(async (request: WriteRequest): Promise<WriteResponse> => {
   if (Array.isArray(request)) return await placeAll(request)
   if ('lstat' in request) return lstatAll(request.lstat)
   return 'change' in request ? await changeFile(request) : writeBlock(request)
 })
 
-function lstatAll(paths: string[]): Step<unknown> {
+function lstatAll(paths: string[]): StepResult<unknown> {
   try {
-    return { value: paths.map(statsAt).map(stats => stats && targetFacts(stats)) }
+    return { value: paths.map(statsAt).map(stats => stats && targetStats(stats)) }
   } catch (error) {
     return { fault: diskError(error, 'read', (error as NodeJS.ErrnoException).path ?? '').fault }
   }
 }
 
-async function changeFile({ change, args }: FileChange): Promise<Step<unknown>> {
+async function changeFile({ change, args }: FileChange): Promise<StepResult<unknown>> {
   try {
     return { value: await applyChange(change, args) }
   } catch (error) {
@@ -104,7 +104,7 @@ async function changeFile({ change, args }: FileChange): Promise<Step<unknown>> 
   }
 }
 
-function writeBlock({ fd, path, position, bytes, digest, key }: BlockToWrite): boolean | Fault {
+function writeBlock({ fd, path, position, bytes, digest, key }: BlockToWrite): boolean | FaultResponse {
   try {
     if (!hash('sha256', bytes, 'buffer').equals(digest)) return false
     const plain = applyKey(bytes, position, key)
@@ -119,7 +119,7 @@ function writeBlock({ fd, path, position, bytes, digest, key }: BlockToWrite): b
 }
 
 /** All are written before the first one is synced: then the file system does it together. */
-async function placeAll(files: readonly FileToPlace[]): Promise<BatchAnswer> {
+async function placeAll(files: readonly FileToPlace[]): Promise<BatchResponse> {
   const fault = noRoomFor(files)
   if (fault !== undefined) return { answers: files.map(() => ({ fault })), unmarked: [] }
   const written = files.map(file => attempt(file, () => prepare(file)))
@@ -139,20 +139,24 @@ async function placeAll(files: readonly FileToPlace[]): Promise<BatchAnswer> {
 
 async function place(
   file: FileToPlace,
-  written: Step<number>,
+  written: StepResult<number>,
   failure: Error | undefined
-): Promise<PlaceAnswer> {
+): Promise<PlaceResponse> {
   if ('fault' in written) return written
   if (failure !== undefined) return failed(file, failure)
   return await giveName(file).catch(error => failed(file, error))
 }
 
-async function giveName({ part, target, onExists }: FileToPlace): Promise<Placed> {
+async function giveName({ part, target, onExists }: FileToPlace): Promise<PlaceResult> {
   if (typeof onExists === 'string') return await placeFile(part, target, onExists)
   const { replaces } = onExists
   const before = lstatSync(part)
-  const stamped = (path: string): Placed => ({ path, placed: true, stamp: stampAfterRename(path, before) })
-  const replaceOld = (): Placed | undefined => {
+  const stamped = (path: string): PlaceResult => ({
+    path,
+    placed: true,
+    stamp: stampAfterRename(path, before)
+  })
+  const replaceOld = (): PlaceResult | undefined => {
     const path = replaces && replace(part, target, replaces)
     return path === undefined ? undefined : stamped(path)
   }
@@ -163,17 +167,17 @@ function noRoomFor(files: readonly FileToPlace[]): NodeFault | undefined {
   const bytes = files.reduce((sum, file) => sum + (file.bytes?.length ?? 0), 0)
   const folder = dirname((files[0] as FileToPlace).target)
   try {
-    return bytes === 0 ? undefined : roomFault(folder, bytes, statfsSync(folder))
+    return bytes === 0 ? undefined : freeSpaceFault(folder, bytes, statfsSync(folder))
   } catch {
     // A folder that is not there yet: it will be in one that was asked.
     return undefined
   }
 }
 
-export type Step<T> = { value: T } | Fault
+export type StepResult<T> = { value: T } | FaultResponse
 
 /** One that fails keeps none of the others from its place. */
-function attempt<T>(file: FileToPlace, work: () => T): Step<T> {
+function attempt<T>(file: FileToPlace, work: () => T): StepResult<T> {
   try {
     return { value: work() }
   } catch (error) {
@@ -181,7 +185,7 @@ function attempt<T>(file: FileToPlace, work: () => T): Step<T> {
   }
 }
 
-function failed({ part, target, bytes }: FileToPlace, error: unknown): Fault {
+function failed({ part, target, bytes }: FileToPlace, error: unknown): FaultResponse {
   try {
     if (bytes !== undefined) unlinkSync(part)
   } catch {

@@ -13,7 +13,7 @@ import {
   sha256
 } from '../../../content/index.ts'
 import { NodeError } from '../../../node/api/errors.ts'
-import type { FileFacts, FileReader, HeldFile, OnStale } from '../../../node/holdings/ports.ts'
+import type { FileMetadata, FileReader, HeldFile, OnStale } from '../../../node/holdings/ports.ts'
 import { runInSlices } from '../../../node/timing/run-in-slices.ts'
 import type { ServedFile } from '../../../swarm/ports.ts'
 import type { FileTraits } from '../../../wire/file-message.ts'
@@ -21,9 +21,9 @@ import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
 import { isHungDisk } from '../../os/disk-gate.ts'
 import { gateOfReal } from '../../os/disks.ts'
 import { stat } from '../../os/user-fs.ts'
-import { isMissing, meaning } from '../common/disk-error.ts'
+import { describeDiskError, isMissing } from '../common/disk-error.ts'
 import type { OpenFiles } from '../common/open-files.ts'
-import { isUnchanged, traitsIfUnchanged } from './file-facts.ts'
+import { isUnchanged, traitsIfUnchanged } from './file-metadata.ts'
 import { HandleCache } from './handle-cache.ts'
 import { batched } from './read-thread.ts'
 
@@ -35,13 +35,13 @@ const MAX_GROUPED_BYTES = 64 * 1024
 const traitsInGroup = batched('traits', traitsOnDisk)
 
 /** Block digests of a file in its state, packed. Requested only for files of more than one block. */
-type Digests = (file: FileFacts) => Promise<Uint8Array> | Uint8Array | undefined
+type Digests = (file: FileMetadata) => Promise<Uint8Array> | Uint8Array | undefined
 
 export class DiskReader implements FileReader, OpenFiles {
   readonly locate?: NonNullable<FileReader['locate']>
   readonly #digests: Digests
   readonly #handles = new HandleCache()
-  readonly #readInGroup = batched('content', (file: FileFacts) => this.#read(file, 0))
+  readonly #readInGroup = batched('content', (file: FileMetadata) => this.#read(file, 0))
 
   constructor(digests: Digests, locate?: FileReader['locate']) {
     if (locate !== undefined) this.locate = locate
@@ -70,7 +70,7 @@ export class DiskReader implements FileReader, OpenFiles {
   }
 
   /** Undefined when it is not there, or not as it was. */
-  async #traitsOf(file: FileFacts): Promise<FileTraits | 'unknown' | undefined> {
+  async #traitsOf(file: FileMetadata): Promise<FileTraits | 'unknown' | undefined> {
     try {
       return await currentTraits(file)
     } catch (error) {
@@ -140,7 +140,7 @@ export class DiskReader implements FileReader, OpenFiles {
   }
 
   /** Undefined if the file has changed. */
-  async #read(file: FileFacts, block: number, into?: Uint8Array): Promise<Uint8Array | undefined> {
+  async #read(file: FileMetadata, block: number, into?: Uint8Array): Promise<Uint8Array | undefined> {
     const length = blockLength(file, block)
     return await this.#handles.use(file.absolute, async handle => {
       const bytes = into ?? Buffer.allocUnsafeSlow(length)
@@ -156,15 +156,15 @@ export class DiskReader implements FileReader, OpenFiles {
   }
 }
 
-function isGrouped({ size, absolute }: FileFacts): boolean {
+function isGrouped({ size, absolute }: FileMetadata): boolean {
   return size <= MAX_GROUPED_BYTES && gateOfReal(absolute) === undefined
 }
 
-function currentTraits(file: FileFacts): Promise<FileTraits | undefined> {
+function currentTraits(file: FileMetadata): Promise<FileTraits | undefined> {
   return isGrouped(file) ? traitsInGroup(file) : traitsOnDisk(file)
 }
 
-async function traitsOnDisk(file: FileFacts): Promise<FileTraits | undefined> {
+async function traitsOnDisk(file: FileMetadata): Promise<FileTraits | undefined> {
   return traitsIfUnchanged(file, await stat(file.absolute, { bigint: true }))
 }
 
@@ -172,6 +172,6 @@ async function traitsOnDisk(file: FileFacts): Promise<FileTraits | undefined> {
 function readError(error: unknown, name: string): unknown {
   if (error instanceof ContentError || error instanceof RangeError) return error
   if (isMissing(error)) return new ContentError({ code: 'vanished', name }, { cause: error })
-  const why = isHungDisk(error) ? 'its disk is not responding' : meaning(error)
+  const why = isHungDisk(error) ? 'its disk is not responding' : describeDiskError(error)
   return new NodeError({ code: 'disk', message: `cannot read ${name}: ${why}` }, { cause: error })
 }

@@ -9,11 +9,11 @@ import { availableParallelism } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { blockCount, ContentError } from '../../../content/index.ts'
 import { NodeError } from '../../../node/api/errors.ts'
-import type { FileFacts, FileHasher, HashOptions } from '../../../node/share/share-ports.ts'
+import type { FileHasher, FileMetadata, HashOptions } from '../../../node/share/share-ports.ts'
 import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
 import type { DiskGate } from '../../os/disk-gate.ts'
 import { gateOfReal } from '../../os/disks.ts'
-import { meaning } from '../common/disk-error.ts'
+import { describeDiskError } from '../common/disk-error.ts'
 import { newReadThread, type ReadThread, sharedReadThread } from './read-thread.ts'
 
 /** Blocks of one unit: some 50 ms of work, which is how long a cancelled one goes on. */
@@ -32,12 +32,12 @@ const STOPS = new Error('the node is stopping')
 
 /** A range of blocks of a file in one state. */
 export interface HashUnit {
-  file: FileFacts
+  file: FileMetadata
   firstBlock: number
   blocks: number
 }
 
-export type HashAnswer =
+export type HashResponse =
   | { kind: 'hashed'; digests: Uint8Array }
   | { kind: 'changed' | 'vanished' }
   | { kind: 'failed'; code: string }
@@ -47,7 +47,7 @@ interface Task {
   gate: DiskGate | undefined
   /** A file that failed, or is not wanted any more: the rest of its units need not be hashed. */
   isDead(): boolean
-  resolve(answer: HashAnswer): void
+  resolve(answer: HashResponse): void
 }
 
 export interface HashPoolOptions {
@@ -87,7 +87,7 @@ export class HashPool implements FileHasher {
     return this.#threads.filter(({ isRunning }) => isRunning).length
   }
 
-  hash(file: FileFacts, options: HashOptions): Promise<Uint8Array> {
+  hash(file: FileMetadata, options: HashOptions): Promise<Uint8Array> {
     return new Promise((resolve, reject) => {
       options.signal.throwIfAborted()
       const waiting = this.#waitingFor(options.signal)
@@ -140,7 +140,7 @@ export class HashPool implements FileHasher {
   }
 
   async #hashUnits(
-    file: FileFacts,
+    file: FileMetadata,
     work: { dead: boolean },
     { onProgress, isWanted, likely }: HashOptions
   ): Promise<Uint8Array> {
@@ -175,7 +175,7 @@ export class HashPool implements FileHasher {
     return digests
   }
 
-  #submit(unit: HashUnit, isDead: () => boolean): Promise<HashAnswer> {
+  #submit(unit: HashUnit, isDead: () => boolean): Promise<HashResponse> {
     if (this.#stopping.signal.aborted) return Promise.resolve({ kind: 'failed', code: STOPS.message })
     return new Promise(resolve => {
       this.#queue.push({ unit, gate: gateOfReal(unit.file.absolute), isDead, resolve })
@@ -203,14 +203,14 @@ export class HashPool implements FileHasher {
     const answers = await thread
       .ask({ call: 'hash', items: batch.map(({ unit }) => unit) }, [], batch[0]?.gate)
       .then(({ results }) => results)
-      .catch((error: Error) => batch.map((): HashAnswer => ({ kind: 'failed', code: error.message })))
+      .catch((error: Error) => batch.map((): HashResponse => ({ kind: 'failed', code: error.message })))
     if (isShared) this.#usesSharedThread = false
     // It is stuck on a disk that does not respond.
     if (!isShared && thread.open > 0) {
       this.#threads[this.#threads.indexOf(thread)] = newReadThread()
       await thread.stop()
     }
-    for (const [i, task] of batch.entries()) task.resolve(answers[i] as HashAnswer)
+    for (const [i, task] of batch.entries()) task.resolve(answers[i] as HashResponse)
     const bytes = batch.reduce((sum, { unit }) => sum + bytesOf(unit), 0)
     if (bytes >= MIN_PAUSING_BYTES) await this.#rest(thread, PAUSE_FACTOR * (performance.now() - began))
     this.#dispatch()
@@ -257,7 +257,7 @@ function isSmall({ unit, gate }: Task): boolean {
   return gate === undefined && unit.file.size < SMALL_FILE_BYTES
 }
 
-function* unitsOf(file: FileFacts): Generator<HashUnit> {
+function* unitsOf(file: FileMetadata): Generator<HashUnit> {
   const blocks = blockCount(file.size)
   for (let firstBlock = 0; firstBlock < blocks; firstBlock += UNIT_BLOCKS) {
     yield { file, firstBlock, blocks: Math.min(UNIT_BLOCKS, blocks - firstBlock) }
@@ -268,11 +268,11 @@ function bytesOf({ file, firstBlock, blocks }: HashUnit): number {
   return Math.min(blocks * BLOCK_BYTES, file.size - firstBlock * BLOCK_BYTES)
 }
 
-function answerError(file: FileFacts, answer: Exclude<HashAnswer, { kind: 'hashed' }>): Error {
+function answerError(file: FileMetadata, answer: Exclude<HashResponse, { kind: 'hashed' }>): Error {
   if (answer.kind !== 'failed') return new ContentError({ code: answer.kind, name: file.absolute })
   const cause = Object.assign(new Error(answer.code), { code: answer.code })
   return new NodeError(
-    { code: 'disk', message: `cannot read ${file.absolute}: ${meaning(cause)}` },
+    { code: 'disk', message: `cannot read ${file.absolute}: ${describeDiskError(cause)}` },
     { cause }
   )
 }

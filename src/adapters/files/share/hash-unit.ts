@@ -6,12 +6,12 @@
 import { hash } from 'node:crypto'
 import { closeSync, fstatSync } from 'node:fs'
 import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
-import { isUnchanged, openToRead, readFully } from './file-facts.ts'
-import type { HashAnswer, HashUnit } from './hash-pool.ts'
+import { isUnchanged, openToRead, readFully } from './file-metadata.ts'
+import type { HashResponse, HashUnit } from './hash-pool.ts'
 
 const buffer = Buffer.allocUnsafeSlow(BLOCK_BYTES)
 
-export function hashUnit(unit: HashUnit): HashAnswer {
+export function hashUnit(unit: HashUnit): HashResponse {
   let fd: number | undefined
   try {
     fd = openToRead(unit.file.absolute)
@@ -24,7 +24,7 @@ export function hashUnit(unit: HashUnit): HashAnswer {
   }
 }
 
-function hashRange(fd: number, { file, firstBlock, blocks }: HashUnit): HashAnswer {
+function hashRange(fd: number, { file, firstBlock, blocks }: HashUnit): HashResponse {
   const digests = new Uint8Array(blocks * HASH_BYTES)
   const isNow = (): boolean => isUnchanged(file, fstatSync(fd, { bigint: true }))
   if (!isNow()) return { kind: 'changed' }

@@ -7,7 +7,7 @@ import { join, posix } from 'node:path'
 import ignore, { type Ignore } from 'ignore'
 import { isHiddenName } from '../../../base/hidden-name.ts'
 import { open } from '../../os/user-fs.ts'
-import { isMissing, meaning } from '../common/disk-error.ts'
+import { describeDiskError, isMissing } from '../common/disk-error.ts'
 import { READ_FLAGS } from '../common/read-flags.ts'
 import { type IgnoreLine, ignoreLines } from './ignore-text.ts'
 
@@ -88,7 +88,7 @@ export async function readIgnoreFiles(absolute: string, path: string): Promise<I
         return [{ path: path === '' ? name : `${path}/${name}`, lines }]
       } catch (error) {
         if (isMissing(error)) return []
-        const message = `nothing in this folder is shared while ${name} cannot be read: ${meaning(error)}`
+        const message = `nothing in this folder is shared while ${name} cannot be read: ${describeDiskError(error)}`
         throw new Error(message, { cause: error })
       }
     })

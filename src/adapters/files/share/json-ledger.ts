@@ -4,12 +4,12 @@
  */
 import { existsSync, readFileSync, rmSync, statSync } from 'node:fs'
 import * as z from 'zod'
-import type { PrivateFile, ReleasedLedger } from '../../../node/share/privacy/ports.ts'
+import type { LegacyLedger, PrivateFile } from '../../../node/share/privacy/ports.ts'
 import { privatePathKey } from '../../../node/share/privacy/private-paths.ts'
 import { inData } from '../../../node/stored-state.ts'
 import { setAside, syncFolder } from '../../os/atomic-write.ts'
 import { diskError, isMissing } from '../common/disk-error.ts'
-import { Witness } from '../common/witness.ts'
+import { LossMarker } from '../common/loss-marker.ts'
 
 const STRINGS = z.array(z.string()).optional()
 const RECEIPT = z.object({ at: z.number(), allowedIn: STRINGS })
@@ -30,7 +30,7 @@ const LIST = z.array(z.unknown())
 /** New values by key; null removes. */
 const JOURNAL_LINE = z.array(z.tuple([z.string(), z.unknown()]))
 
-export class JsonLedger implements ReleasedLedger {
+export class JsonLedger implements LegacyLedger {
   readonly #data: string
   readonly #files: string
   readonly #paths: string
@@ -52,7 +52,7 @@ export class JsonLedger implements ReleasedLedger {
       .join(' ')
   }
 
-  read(): ReturnType<ReleasedLedger['read']> {
+  read(): ReturnType<LegacyLedger['read']> {
     const keyOf = ({ inode, born, cid = '' }: PrivateFile): string => `${inode}:${born}:${cid}`
     // A download writes its paths last.
     const paths = this.#list(this.#paths, PRIVATE_PATH, privatePathKey)
@@ -79,9 +79,9 @@ export class JsonLedger implements ReleasedLedger {
     return [...[this.#files, this.#paths].flatMap(list => [list, `${list}.journal`]), this.#marker]
   }
 
-  #witnesses(): Witness[] {
+  #witnesses(): LossMarker[] {
     return [this.#files, this.#paths].flatMap(list =>
-      ['', '.journal', '.versions'].flatMap(suffix => Witness.of(list, suffix) ?? [])
+      ['', '.journal', '.versions'].flatMap(suffix => LossMarker.of(list, suffix) ?? [])
     )
   }
 
@@ -90,8 +90,8 @@ export class JsonLedger implements ReleasedLedger {
     const text = readIfPresent(path)?.toString()
     if (
       text === undefined
-        ? Witness.of(path)?.expectedBytes()
-        : Witness.of(path, '.versions')?.isSuperseded(text)
+        ? LossMarker.of(path)?.expectedBytes()
+        : LossMarker.of(path, '.versions')?.isSuperseded(text)
     )
       this.#damage.set(path, new Error(`${path} is missing, or is an old copy`))
     for (const element of this.#attempt(path, () => LIST.parse(JSON.parse(text ?? '[]'))) ?? []) {
@@ -101,7 +101,7 @@ export class JsonLedger implements ReleasedLedger {
     const journal = `${path}.journal`
     const bytes = readIfPresent(journal) ?? Buffer.alloc(0)
     // A line without its end was never confirmed.
-    if (bytes.lastIndexOf('\n') + 1 < (Witness.of(path, '.journal')?.expectedBytes() ?? 0))
+    if (bytes.lastIndexOf('\n') + 1 < (LossMarker.of(path, '.journal')?.expectedBytes() ?? 0))
       this.#damage.set(journal, new Error(`${journal} is missing or truncated`))
     for (const line of bytes.toString().split('\n').slice(0, -1))
       this.#attempt(journal, () => {

@@ -14,7 +14,7 @@ const MAX_LINKS = 40
  *
  * @param folder - real path that `path` begins at
  */
-export async function pathsAlong(folder: string, path: string): Promise<string[]> {
+export async function symlinkChain(folder: string, path: string): Promise<string[]> {
   const paths: string[] = []
   let at = folder
   let left = path.split(sep)

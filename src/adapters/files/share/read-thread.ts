@@ -2,18 +2,18 @@
  * Threads that read the files of shares.
  */
 
-import { AnsweringThread } from '../../os/answering-thread.ts'
-import { perTurn } from '../../os/per-turn.ts'
+import { batchPerTick } from '../../os/batch-per-tick.ts'
+import { RequestThread } from '../../os/request-thread.ts'
 import { workerScript } from '../../os/workers.ts'
-import type { CallAnswer, CallName, CallRequest } from './read-worker.ts'
+import type { CallName, CallRequest, CallResponse } from './read-worker.ts'
 
 /** Fewer calls are not worth a message, and fewer in total are not worth starting the thread. */
 const MIN_CALLS = { message: 8, start: 500 }
 
-export type ReadThread = AnsweringThread<CallRequest, CallAnswer<unknown>>
+export type ReadThread = RequestThread<CallRequest, CallResponse<unknown>>
 
 export function newReadThread(): ReadThread {
-  return new AnsweringThread(workerScript('read-worker', import.meta))
+  return new RequestThread(workerScript('read-worker', import.meta))
 }
 
 /** For all short calls to local disks in this process, because each thread takes 20 MB. */
@@ -34,7 +34,7 @@ export function batched<Item extends CallRequest['items'][number], Result>(
     callsWithout = sharedReadThread.isRunning ? 0 : callsWithout + calls
     return sharedReadThread.isRunning || callsWithout >= MIN_CALLS.start
   }
-  return perTurn(async (items: Item[]) => {
+  return batchPerTick(async (items: Item[]) => {
     if (alone !== undefined && !isWorthIt(items.length)) {
       const calls = new Map(Array.from(new Set(items), item => [item, alone(item)]))
       return (item: Item) => calls.get(item) as Promise<Result>

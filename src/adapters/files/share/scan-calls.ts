@@ -6,15 +6,15 @@
 import { lstat as lstatWithCallback } from 'node:fs'
 import { promisify } from 'node:util'
 import { isSameState } from '../../../node/share/share-files.ts'
-import type { FileFacts } from '../../../node/share/share-ports.ts'
+import type { FileMetadata } from '../../../node/share/share-ports.ts'
 import { gateOfReal } from '../../os/disks.ts'
 import { limitHeapGrowth } from '../../os/heap.ts'
 import { readdir } from '../../os/user-fs.ts'
 import { isMissing } from '../common/disk-error.ts'
-import { factsOf, type PackedStats, packStats } from './file-facts.ts'
+import { fileMetadataOf, type PackedStats, packStats } from './file-metadata.ts'
 import { type FolderNames, namesOfBytes, namesOfText } from './folder-names.ts'
 import { batched } from './read-thread.ts'
-import type { Peeked } from './read-worker.ts'
+import type { PeekResult } from './read-worker.ts'
 import { isGroupBackup } from './secrets.ts'
 
 /** A shorter scan would end before a worker has started. */
@@ -26,7 +26,7 @@ const fastLstat = promisify(lstatWithCallback)
 const lstatInWorker = batched<string, PackedStats>('lstat')
 const namesInWorker = batched<string, FolderNames>('names')
 const existsInWorker = batched<string, boolean>('exists')
-const peekInWorker = batched<string, Peeked>('peek')
+const peekInWorker = batched<string, PeekResult>('peek')
 
 /** The limit stays, because the share is rescanned regularly. */
 let isHeapLimited = false
@@ -64,11 +64,11 @@ export class ScanCalls {
   }
 
   /** @returns also the digest of a small file, if it was read whole in the state `file` */
-  async peek(file: FileFacts): Promise<{ isGroupBackup: boolean; digest?: Uint8Array | undefined }> {
+  async peek(file: FileMetadata): Promise<{ isGroupBackup: boolean; digest?: Uint8Array | undefined }> {
     const { absolute } = file
     if (!this.isBatched(absolute)) return { isGroupBackup: await isGroupBackup(absolute) }
     const [stats, isBackup, digest] = await peekInWorker(absolute)
-    const now = factsOf(absolute, stats)
+    const now = fileMetadataOf(absolute, stats)
     const isSame = digest !== undefined && isSameState(file, now) && file.status === now.status
     return { isGroupBackup: isBackup, digest: isSame ? Buffer.from(digest, 'hex') : undefined }
   }

@@ -33,7 +33,7 @@ const MAX_LOOK_BYTES = 64 * 1024
 
 /** The first line, and `{"format":` in base64. A note may come before it. */
 const GROUP_BACKUP = /BEGIN P2PNODE GROUP PRIVATE KEY-----\s*eyJmb3JtYXQi/
-export const BACKUP_LOOK_BYTES = 4_000
+export const BACKUP_PREFIX_BYTES = 4_000
 
 /** What files are by their text: RFC 7468 has it so for PKCS #8; OpenSSL, OpenSSH, PGP and ssh.com add words. */
 const BY_TEXT: ReadonlyArray<[RegExp, string]> = [
@@ -90,7 +90,7 @@ export async function secretIn(
 
 /** Whether a file is a group backup, under any name, also after an editor has saved it. @throws when it cannot be read */
 export async function isGroupBackup(absolute: string): Promise<boolean> {
-  return startsGroupBackup(await firstBytes(absolute, BACKUP_LOOK_BYTES))
+  return startsGroupBackup(await firstBytes(absolute, BACKUP_PREFIX_BYTES))
 }
 
 export function startsGroupBackup(bytes: Buffer): boolean {

@@ -3,7 +3,7 @@
  */
 import { dirname } from 'node:path'
 import * as z from 'zod'
-import type { Grant, SavedShare, ShareStore } from '../../../node/share/share-ports.ts'
+import type { AudienceGrant, SavedShare, ShareStore } from '../../../node/share/share-ports.ts'
 import { inData } from '../../../node/stored-state.ts'
 import { JournaledList } from '../common/journaled-list.ts'
 import { JsonFile, type StateFileOptions } from '../common/state-files.ts'
@@ -59,11 +59,11 @@ export class JsonShareStore extends JournaledList<SavedShare> implements ShareSt
     return await super.load()
   }
 
-  isRevoked({ id, to }: Grant): boolean {
+  isRevoked({ id, to }: AudienceGrant): boolean {
     return this.#revoked.has(`${id} ${to}`)
   }
 
-  async setRevoked(grant: Grant, isRevoked: boolean): Promise<void> {
+  async setRevoked(grant: AudienceGrant, isRevoked: boolean): Promise<void> {
     if (isRevoked === this.isRevoked(grant)) return
     this.#revoked[isRevoked ? 'add' : 'delete'](`${grant.id} ${grant.to}`)
     await this.#revokedFile.save([...this.#revoked].slice(-MAX_REVOKED))

@@ -3,8 +3,8 @@
  */
 import { type FSWatcher, watch } from 'node:fs'
 import { isAbsolute } from 'node:path'
-import { AnsweringThread } from '../../os/answering-thread.ts'
 import type { DiskGate } from '../../os/disk-gate.ts'
+import { RequestThread } from '../../os/request-thread.ts'
 import { workerScript } from '../../os/workers.ts'
 
 /** An object, not a closure, because a node may watch a hundred thousand folders. */
@@ -17,7 +17,7 @@ export interface FolderListener {
 export type WatchEvent = [id: number, ...Parameters<FolderListener['onEvent']>]
 
 /** Without `start`, it ends the watch. The answer is an error code, if any. */
-export interface WatchRequest {
+export interface WatchCommand {
   id: number
   start?: [folder: string, recursive: boolean]
 }
@@ -29,7 +29,7 @@ export interface SystemWatch {
 }
 
 interface WatchThread {
-  thread: AnsweringThread<WatchRequest, string | undefined, WatchEvent>
+  thread: RequestThread<WatchCommand, string | undefined, WatchEvent>
   listeners: Map<number, FolderListener>
 }
 
@@ -84,7 +84,7 @@ function addThread(gate: DiskGate): WatchThread {
   const onEvent = ([id, ...event]: WatchEvent): void => listeners.get(id)?.onEvent(...event)
   const added: WatchThread = {
     listeners,
-    thread: new AnsweringThread(workerScript('watch-worker', import.meta), Infinity, onEvent)
+    thread: new RequestThread(workerScript('watch-worker', import.meta), Infinity, onEvent)
   }
   threads.set(gate, added)
   return added

@@ -4,36 +4,36 @@
 import { abortable } from '../../../base/abort.ts'
 import { Counters } from '../../../base/counters.ts'
 import type { MusicFile, TagReader } from '../../../node/share/tags/ports.ts'
-import type { Music } from '../../../wire/tags.ts'
-import { AnsweringThread } from '../../os/answering-thread.ts'
+import type { MusicMetadata } from '../../../wire/tags.ts'
 import type { DiskGate } from '../../os/disk-gate.ts'
 import { gateOfReal } from '../../os/disks.ts'
+import { RequestThread } from '../../os/request-thread.ts'
 import { workerScript } from '../../os/workers.ts'
 
-export interface TagAnswer {
+export interface TagResponse {
   /** As in `TagReader`. */
-  tags: Music | undefined
+  tags: MusicMetadata | undefined
   problem?: string
 }
 
 export class TagThread implements TagReader {
   readonly counts = new Counters<'parsed' | 'damaged' | 'unreadable'>()
-  readonly #threads = new Map<DiskGate | undefined, AnsweringThread<MusicFile[], TagAnswer[]>>()
+  readonly #threads = new Map<DiskGate | undefined, RequestThread<MusicFile[], TagResponse[]>>()
   readonly #onProblem: (path: string, problem: string) => void
 
   constructor(onProblem: (path: string, problem: string) => void) {
     this.#onProblem = onProblem
   }
 
-  async read(files: readonly MusicFile[], signal: AbortSignal): Promise<Array<Music | undefined>> {
-    const read = new Map<MusicFile, Music | undefined>()
+  async read(files: readonly MusicFile[], signal: AbortSignal): Promise<Array<MusicMetadata | undefined>> {
+    const read = new Map<MusicFile, MusicMetadata | undefined>()
     for (const [gate, all] of Map.groupBy(files, ({ file }) => gateOfReal(file.absolute))) {
-      const thread = this.#threads.get(gate) ?? new AnsweringThread(workerScript('tag-worker', import.meta))
+      const thread = this.#threads.get(gate) ?? new RequestThread(workerScript('tag-worker', import.meta))
       this.#threads.set(gate, thread)
       // A gate would take a long request for a hung disk.
       for (const batch of gate === undefined ? [all] : all.map(each => [each])) {
         const answers = await abortable(thread.ask(batch, [], gate), signal)
-        for (const [i, each] of batch.entries()) read.set(each, this.#accept(each, answers[i] as TagAnswer))
+        for (const [i, each] of batch.entries()) read.set(each, this.#accept(each, answers[i] as TagResponse))
       }
     }
     return files.map(each => read.get(each))
@@ -43,7 +43,7 @@ export class TagThread implements TagReader {
     await Promise.all(this.#threads.values().map(thread => thread.stop()))
   }
 
-  #accept({ file }: MusicFile, { tags, problem }: TagAnswer): Music | undefined {
+  #accept({ file }: MusicFile, { tags, problem }: TagResponse): MusicMetadata | undefined {
     this.counts.add(tags === undefined ? 'unreadable' : problem === undefined ? 'parsed' : 'damaged')
     if (problem !== undefined) this.#onProblem(file.absolute, problem)
     return tags

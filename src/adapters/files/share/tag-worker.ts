@@ -6,24 +6,24 @@ import { closeSync, fstatSync } from 'node:fs'
 import { type IAudioMetadata, parseBlob } from 'music-metadata'
 import type { MusicFile } from '../../../node/share/tags/ports.ts'
 import { MAX_TAG_BYTES } from '../../../wire/limits.ts'
-import { ARTIST_SEPARATOR, type Music, soundOf } from '../../../wire/tags.ts'
-import { answerRequests } from '../../os/answering-thread.ts'
-import { isUnchanged, openToRead, readFully } from './file-facts.ts'
-import { type Readable, soundFacts } from './sound-facts.ts'
-import type { TagAnswer } from './tag-thread.ts'
+import { ARTIST_SEPARATOR, audioPropertiesOf, type MusicMetadata } from '../../../wire/tags.ts'
+import { serveRequests } from '../../os/request-thread.ts'
+import { type Readable, readAudioProperties } from './audio-properties.ts'
+import { isUnchanged, openToRead, readFully } from './file-metadata.ts'
+import type { TagResponse } from './tag-thread.ts'
 
 /** Per file. Most formats keep the cover picture among the tags. */
 const MAX_READ_BYTES = 16 * 1024 * 1024
 /** A shorter read is charged as this, which bounds their number. */
 const MIN_READ_BYTES = 512
 
-answerRequests(async (files: MusicFile[]) => {
-  const answers: TagAnswer[] = []
+serveRequests(async (files: MusicFile[]) => {
+  const answers: TagResponse[] = []
   for (const file of files) answers.push(await readTags(file))
   return answers
 })
 
-async function readTags(music: MusicFile): Promise<TagAnswer> {
+async function readTags(music: MusicFile): Promise<TagResponse> {
   let fd: number | undefined
   try {
     fd = openToRead(music.file.absolute)
@@ -37,7 +37,7 @@ async function readTags(music: MusicFile): Promise<TagAnswer> {
 }
 
 /** @throws only errors of the disk */
-async function parse(fd: number, { file, mime }: MusicFile): Promise<TagAnswer> {
+async function parse(fd: number, { file, mime }: MusicFile): Promise<TagResponse> {
   let left = MAX_READ_BYTES
   const read = (start: number, length: number): Buffer<ArrayBuffer> => {
     const bytes = Math.max(0, Math.min(length, file.size - start))
@@ -65,7 +65,7 @@ async function parse(fd: number, { file, mime }: MusicFile): Promise<TagAnswer> 
   return { tags: {}, problem }
 }
 
-function tagsOf({ common, native, format }: IAudioMetadata, file: Readable): Music {
+function tagsOf({ common, native, format }: IAudioMetadata, file: Readable): MusicMetadata {
   // The parser splits the names of these versions at slashes, even AC/DC.
   const frames = native['ID3v2.3'] ?? native['ID3v2.2'] ?? []
   const namesIn = (ids: string[], parsed: readonly string[] = []): readonly string[] => {
@@ -85,12 +85,12 @@ function tagsOf({ common, native, format }: IAudioMetadata, file: Readable): Mus
   const distinct = Map.groupBy(names.filter(Boolean), name => name.toLowerCase()).values()
   const artist = Array.from(distinct, ([name]) => name).join(ARTIST_SEPARATOR)
   const texts = Object.entries({ artist, album: common.album, title: common.title })
-  const { duration, bitrate } = soundFacts(format, file)
+  const { duration, bitrate } = readAudioProperties(format, file)
   return {
     ...Object.fromEntries(
       texts.map(([field, text]) => [field, oneLine(String(text ?? ''))]).filter(([, text]) => text !== '')
     ),
-    ...soundOf({
+    ...audioPropertiesOf({
       duration: asUint32(duration),
       bitrate: asUint32(bitrate),
       disc: asUint32(common.disk.no ?? 0),

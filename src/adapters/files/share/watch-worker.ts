@@ -2,13 +2,13 @@
  * Worker thread: holds the watches on one network disk. Starting a watch is synchronous, and waits for the disk.
  */
 import type { FSWatcher } from 'node:fs'
-import { answerRequests, notify } from '../../os/answering-thread.ts'
+import { notify, serveRequests } from '../../os/request-thread.ts'
 import { errorCode } from '../common/disk-error.ts'
-import { startWatch, type WatchEvent, type WatchRequest } from './system-watch.ts'
+import { startWatch, type WatchCommand, type WatchEvent } from './system-watch.ts'
 
 const watchers = new Map<number, FSWatcher>()
 
-answerRequests(({ id, start }: WatchRequest): string | undefined => {
+serveRequests(({ id, start }: WatchCommand): string | undefined => {
   watchers.get(id)?.close()
   watchers.delete(id)
   try {

@@ -55,7 +55,7 @@ class WatchedFolder implements FolderListener {
   }
 }
 
-export type Changed = (inside: string[] | undefined) => void
+export type ChangeListener = (inside: string[] | undefined) => void
 
 export class Watcher implements ShareWatcher {
   readonly #folders = new FolderWatches()
@@ -70,7 +70,7 @@ export class Watcher implements ShareWatcher {
     return this.#folders.size
   }
 
-  async watch(root: string, changed: Changed, isSelective = false): Promise<ShareWatch> {
+  async watch(root: string, changed: ChangeListener, isSelective = false): Promise<ShareWatch> {
     const stats = await lstat(root)
     const { type } = await this.#statDisk(root)
     const tree = new TreeWatch(root, this.#folders, changed, networkDiskAt(root, type, stats.dev))
@@ -86,7 +86,7 @@ class TreeWatch implements ShareWatch {
   included: Set<string> | undefined
   readonly #root: string
   readonly #folders: FolderWatches
-  readonly #changed: Changed
+  readonly #changed: ChangeListener
   readonly #networkDisk: string | undefined
   /** By path inside, with `/` after each part. */
   readonly #watched = new Map<string, WatchedFolder>()
@@ -102,7 +102,12 @@ class TreeWatch implements ShareWatch {
   #hasGaps = false
   #closed = false
 
-  constructor(root: string, folders: FolderWatches, changed: Changed, networkDisk: string | undefined) {
+  constructor(
+    root: string,
+    folders: FolderWatches,
+    changed: ChangeListener,
+    networkDisk: string | undefined
+  ) {
     this.#root = root
     this.#folders = folders
     this.#changed = changed

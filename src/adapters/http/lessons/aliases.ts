@@ -26,11 +26,11 @@ import { isInside } from '../../../node/share/share-refusals.ts'
 import { parseText } from '../../../typed/parse-target.ts'
 import type { ListedEntry } from '../../../wire/entry.ts'
 import { checkRole, isAtLeast } from '../accounts/rights.ts'
-import { type Answers, collectSearch, each, startDownload } from '../answers.ts'
 import { HttpError } from '../errors.ts'
 import type { Api } from '../operations.ts'
 import { type Callers, logout } from '../page/session-routes.ts'
 import { checkHome, refuseAudience } from '../publishing.ts'
+import { asAsyncIterable, collectSearch, type Responses, startDownload } from '../responses.ts'
 import { routeSchema } from '../route-docs.ts'
 import { leave } from '../routes.ts'
 import { matchFields } from './alias-fields.ts'
@@ -82,7 +82,7 @@ const uploadFields = shareBodySchema
   .partial()
   .extend(homeConfirmation)
 
-export function addAliases(app: Api, node: NodeApi, answers: Answers, callers: Callers): void {
+export function addAliases(app: Api, node: NodeApi, answers: Responses, callers: Callers): void {
   // What curl sends with -d, and with -F.
   app.addContentTypeParser(
     'application/x-www-form-urlencoded',
@@ -257,7 +257,10 @@ async function put(
   signal: AbortSignal
 ): Promise<object> {
   const bytes = Buffer.from(content)
-  const added = await caller.addFile({ path: name, bytes: each([bytes]), size: bytes.length }, { signal })
+  const added = await caller.addFile(
+    { path: name, bytes: asAsyncIterable([bytes]), size: bytes.length },
+    { signal }
+  )
   const share = node.shares().find(({ path }) => isInside(path, added.path))
   if (share !== undefined) await node.scan(share.id, { signal })
   const { cid } = await node.link(added.path)

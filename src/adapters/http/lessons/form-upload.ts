@@ -3,7 +3,7 @@
  */
 import { basename } from 'node:path'
 import type { DropsApi, FileToAdd, NodeApi } from '../../../node/api/api.ts'
-import { listed, NodeError } from '../../../node/api/errors.ts'
+import { formatPathList, NodeError } from '../../../node/api/errors.ts'
 import { isInside } from '../../../node/share/share-refusals.ts'
 
 export class FormUpload {
@@ -34,8 +34,10 @@ export class FormUpload {
       const reasons = leftOut.map(({ path, message }) => `${basename(path)} (${message})`)
       const shared = paths.filter(path => !leftOut.some(left => basename(left.path) === basename(path)))
       const rest =
-        shared.length > 0 ? `; now shared with everyone: ${listed(shared.map(path => basename(path)))}` : ''
-      throw new NodeError({ code: 'incomplete', message: `not shared: ${listed(reasons)}${rest}` })
+        shared.length > 0
+          ? `; now shared with everyone: ${formatPathList(shared.map(path => basename(path)))}`
+          : ''
+      throw new NodeError({ code: 'incomplete', message: `not shared: ${formatPathList(reasons)}${rest}` })
     }
     for (const { id, path } of node.shares())
       if (paths.some(each => isInside(path, each))) await node.scan(id, { signal })

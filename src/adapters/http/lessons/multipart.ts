@@ -9,7 +9,7 @@ import type { FileToAdd } from '../../../node/api/api.ts'
 import { NodeError } from '../../../node/api/errors.ts'
 import { MAX_BODY_BYTES } from '../../../node/api/limits.ts'
 import { HttpError } from '../errors.ts'
-import { whileMoving } from '../page/file-routes.ts'
+import { withIdleTimeout } from '../page/file-routes.ts'
 
 const LIMITS = { fieldSize: MAX_BODY_BYTES, fields: 64, parts: 1_000 }
 
@@ -43,7 +43,7 @@ export async function readMultipart(
         saved = saved.then(() => onFile({ path: path.replaceAll('%22', '"'), bytes })).catch(fail)
       else if (bytes.resume() && path !== '') fields.set(name, path)
     })
-    await pipeline(Readable.from(whileMoving(request.body as Readable)), form, { signal: failure.signal })
+    await pipeline(Readable.from(withIdleTimeout(request.body as Readable)), form, { signal: failure.signal })
   } catch (error) {
     fail(error)
   }

@@ -17,10 +17,10 @@ import { ResumableUploads } from '../../../node/receive/resumable-uploads.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { readdir, stat } from '../../os/user-fs.ts'
 import { checkRole } from '../accounts/rights.ts'
-import type { Answers } from '../answers.ts'
 import { HttpError } from '../errors.ts'
 import { handlers } from '../operations.ts'
 import { containsHome } from '../publishing.ts'
+import type { Responses } from '../responses.ts'
 import type { Callers } from './session-routes.ts'
 
 /** Of one folder. */
@@ -42,7 +42,7 @@ type Body = Omit<FileToAdd, 'path'>
 /** @param owner - stores the copies of an upload, also for a caller that may not put paths of this machine */
 export function fileHandlers(
   owner: NodeApi,
-  answers: Answers,
+  answers: Responses,
   { roleOf, accountOf }: Callers,
   onError: (error: unknown) => void
 ) {
@@ -65,7 +65,7 @@ export function fileHandlers(
     const id = JSON.stringify([accountOf(request), url, size, data['upload-id']])
     if ('upload-cancel' in headers) uploads.cancel(id)
     prune()
-    const piece = { ...bodyOf(request), id, file: id, size, cut: () => cutShort(raw) }
+    const piece = { ...bodyOf(request), id, file: id, size, cut: () => destroyIfIncomplete(raw) }
     // A browser may repeat a request whose response was lost.
     const state = await (offset === undefined || uploads.hasEnded(id)
       ? uploads.get(id)
@@ -109,7 +109,7 @@ export function fileHandlers(
   })
 }
 
-export function cutShort(request: IncomingMessage): void {
+export function destroyIfIncomplete(request: IncomingMessage): void {
   if (!request.complete) request.destroy()
 }
 
@@ -131,7 +131,7 @@ async function ordered(
 }
 
 /** @param chunks - a stream that `body` is piped into @throws HttpError when the sender has gone silent */
-export async function* whileMoving(body: Readable, chunks = body): AsyncGenerator<Uint8Array> {
+export async function* withIdleTimeout(body: Readable, chunks = body): AsyncGenerator<Uint8Array> {
   const still = new HttpError('bad-input', `no data arrived for ${STILL_MS / 1_000} s`)
   using timer = setTimeout(() => body.destroy(still), STILL_MS)
   for await (const chunk of chunks) {
@@ -143,13 +143,13 @@ export async function* whileMoving(body: Readable, chunks = body): AsyncGenerato
 }
 
 /**
- * As `whileMoving`, but each chunk is freed when the next one is requested. Left to V8, about 64 MB of them accumulate between
+ * As `withIdleTimeout`, but each chunk is freed when the next one is requested. Left to V8, about 64 MB of them accumulate between
  * garbage collections.
  */
 export async function* transientChunks(body: Readable): AsyncGenerator<Uint8Array> {
   // Iterating over the body itself would concatenate its chunks, and leave the originals to V8. Errors arrive through `chunks`.
   const chunks = pipeline(body, new PassThrough({ objectMode: true, highWaterMark: 2 }), () => undefined)
-  for await (const chunk of whileMoving(body, chunks)) {
+  for await (const chunk of withIdleTimeout(body, chunks)) {
     yield chunk
     // The HTTP parser gives each chunk its own memory. Other streams may still use theirs.
     const isOwn = body instanceof IncomingMessage && chunk.byteLength === chunk.buffer.byteLength

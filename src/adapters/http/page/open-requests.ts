@@ -2,16 +2,16 @@
  * Ends the running requests of a session when the session ends: event streams, downloads and uploads.
  */
 import type { FastifyReply } from 'fastify'
-import type { Answers } from '../answers.ts'
+import type { Responses } from '../responses.ts'
 import type { Sessions } from './sessions.ts'
 
 export class OpenRequests {
   readonly #sessions: Sessions
-  readonly #answers: Answers
+  readonly #answers: Responses
   /** The hash of the session of each. */
   readonly #open = new Map<FastifyReply, string>()
 
-  constructor(sessions: Sessions, answers: Answers) {
+  constructor(sessions: Sessions, answers: Responses) {
     this.#sessions = sessions
     this.#answers = answers
   }

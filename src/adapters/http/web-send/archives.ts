@@ -6,7 +6,7 @@ import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { Content, GuestApi } from '../../../node/api/api.ts'
 import { NodeError } from '../../../node/api/errors.ts'
 import type { SelectedFile, Selection } from '../../../node/api/listing-shapes.ts'
-import type { OfferedItem } from '../../../node/send/send-ports.ts'
+import type { WebSendItem } from '../../../node/send/send-ports.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import { zipOf } from './zip.ts'
 
@@ -47,7 +47,7 @@ function itemOf(
   { cid, path, size, modified, target }: SelectedFile,
   node: GuestApi,
   signal: AbortSignal
-): OfferedItem {
+): WebSendItem {
   async function* read(range?: { start?: number; end?: number }): AsyncGenerator<Uint8Array> {
     const content = await node.openContent({ target, preview: true }, { signal })
     try {

@@ -12,9 +12,9 @@ import type { InboxListener, UploadResult, WebInbox } from '../../../node/receiv
 import type { UploadBytes, UploadState } from '../../../node/receive/resumable-uploads.ts'
 import { REQUEST_TIMEOUT_MS } from '../constants.ts'
 import { HttpError } from '../errors.ts'
-import { cutShort, transientChunks } from '../page/file-routes.ts'
+import { destroyIfIncomplete, transientChunks } from '../page/file-routes.ts'
 import { languageOf } from './phone-page.ts'
-import { listenSecretly } from './secret-listener.ts'
+import { listenOnSecretPath } from './secret-listener.ts'
 import { uploadPage } from './upload-page.ts'
 
 const MAX_CONNECTIONS = 128
@@ -58,7 +58,7 @@ const STATUS: Record<UploadFailure, number> = {
 
 /** @param address - of this machine, in the LAN */
 export function inboxListener(address: () => string): InboxListener {
-  return { open: async inbox => await listenSecretly(address(), app => addRoutes(app, inbox)) }
+  return { open: async inbox => await listenOnSecretPath(address(), app => addRoutes(app, inbox)) }
 }
 
 function addRoutes(app: FastifyInstance, inbox: WebInbox): void {
@@ -119,7 +119,10 @@ function put(
   const bytes = chunksOf(body, signal)
   if (size === undefined)
     return query.offset > 0 ? Promise.resolve(BROKEN) : uploads.remember(id, save(bytes))
-  return uploads.put({ ...query, id, size, file: fileOf(query), bytes, cut: () => cutShort(body) }, save)
+  return uploads.put(
+    { ...query, id, size, file: fileOf(query), bytes, cut: () => destroyIfIncomplete(body) },
+    save
+  )
 }
 
 /** @throws NodeError `bad-input` when the body stalls or breaks off */

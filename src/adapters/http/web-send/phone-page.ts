@@ -3,7 +3,7 @@
  */
 import { createHash } from 'node:crypto'
 
-export type Language = 'en' | 'es'
+export type PhoneLanguage = 'en' | 'es'
 
 const UNENCRYPTED = {
   en: 'This connection is not encrypted: anyone on this network can intercept it.',
@@ -18,7 +18,7 @@ h1 { font-size: 24px; overflow-wrap: anywhere }
 `
 
 /** The first of our languages in an Accept-Language header, which browsers sort by preference. */
-export function languageOf(accepted: string): Language {
+export function languageOf(accepted: string): PhoneLanguage {
   return /(?:^|,)\s*(en|es)\b/i.exec(accepted)?.[1]?.toLowerCase() === 'es' ? 'es' : 'en'
 }
 
@@ -36,7 +36,12 @@ export function policyFor(style: string, script?: string): string {
 }
 
 /** `title` is text, `body` is HTML. */
-export function phonePage(page: { language: Language; title: string; style: string; body: string }): string {
+export function phonePage(page: {
+  language: PhoneLanguage
+  title: string
+  style: string
+  body: string
+}): string {
   return `<!doctype html>
 <html lang="${page.language}">
 <meta charset="utf-8">

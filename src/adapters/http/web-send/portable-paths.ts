@@ -2,8 +2,8 @@
  * Names the entries of an archive as a folder download names its files, so that no system loses one on extraction.
  */
 import { numberedName, safeName } from '../../../content/safe-name.ts'
-import { named } from '../../../node/download/jobs/folder-listing.ts'
-import type { OfferedItem } from '../../../node/send/send-ports.ts'
+import { withLocalNames } from '../../../node/download/jobs/folder-listing.ts'
+import type { WebSendItem } from '../../../node/send/send-ports.ts'
 
 /** A file or folder under its original name. */
 interface Branch {
@@ -16,9 +16,9 @@ interface Branch {
 }
 
 /** Returns the items in the same order. */
-export function* withPortablePaths(items: readonly OfferedItem[]): Generator<void, OfferedItem[]> {
+export function* withPortablePaths(items: readonly WebSendItem[]): Generator<void, WebSendItem[]> {
   const root: Branch = { name: '', path: '', children: [] }
-  const placed: Array<[OfferedItem, Branch]> = []
+  const placed: Array<[WebSendItem, Branch]> = []
   for (const item of items) {
     const parts = item.path.split('/')
     const file = item.content === undefined ? undefined : parts.pop()
@@ -30,7 +30,7 @@ export function* withPortablePaths(items: readonly OfferedItem[]): Generator<voi
   for (const { path, children } of pending) {
     // A directory node lists its entries in this order, which decides who gets a number.
     children.sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name)))
-    for (const { name, link } of named(children, { safeName, numberedName })) {
+    for (const { name, link } of withLocalNames(children, { safeName, numberedName })) {
       link.path = path === '' ? name : `${path}/${name}`
       if (link.children.length > 0) pending.push(link)
     }

@@ -15,7 +15,7 @@ const PORT = 4802
 const PATH_BYTES = 16
 
 /** @param addRoutes - adds routes that begin with `/:path` */
-export async function listenSecretly(
+export async function listenOnSecretPath(
   host: string,
   addRoutes: (app: FastifyInstance, path: string) => void
 ): Promise<{ url: string } & AsyncDisposable> {

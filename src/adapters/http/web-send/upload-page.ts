@@ -5,7 +5,7 @@
 import { UPLOAD_WORDS } from '../../../node/api/upload-words.ts'
 import { EXPIRY_GRACE_MS, type UploadAudience } from '../../../node/receive/receive-ports.ts'
 import { readPageFile } from '../page/page-files.ts'
-import { asText, BASE_STYLE, type Language, phonePage, policyFor } from './phone-page.ts'
+import { asText, BASE_STYLE, type PhoneLanguage, phonePage, policyFor } from './phone-page.ts'
 
 const STYLE = `${BASE_STYLE}
 body { padding: 24px }
@@ -34,7 +34,7 @@ progress { accent-color: CanvasText }
 export async function uploadPage(
   nickname: string,
   audience: UploadAudience | undefined,
-  language: Language,
+  language: PhoneLanguage,
   remainingMs: number
 ): Promise<{ html: string; policy: string }> {
   const script = String(await readPageFile('upload.js'))

@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto'
 import { constants } from 'node:fs'
 import { crc32 } from 'node:zlib'
-import type { OfferedContent, OfferedItem } from '../../../node/send/send-ports.ts'
+import type { WebSendContent, WebSendItem } from '../../../node/send/send-ports.ts'
 import { runInSlices } from '../../../node/timing/run-in-slices.ts'
 import type { ByteRange } from '../byte-range.ts'
 import { withPortablePaths } from './portable-paths.ts'
@@ -30,20 +30,20 @@ interface Segment {
  * @param maxPrereadBytes - lower for content that is slow to read
  */
 export function zipOf(
-  items: readonly OfferedItem[],
+  items: readonly WebSendItem[],
   name: string,
   now: number,
   maxPrereadBytes = MAX_PREREAD_BYTES
-): Promise<OfferedContent> {
+): Promise<WebSendContent> {
   return runInSlices(layOut(items, name, now, maxPrereadBytes))
 }
 
 function* layOut(
-  items: readonly OfferedItem[],
+  items: readonly WebSendItem[],
   name: string,
   now: number,
   maxPrereadBytes: number
-): Generator<void, OfferedContent> {
+): Generator<void, WebSendContent> {
   const segments: Segment[] = []
   const directory: Segment[] = []
   const identity = createHash('sha256')
@@ -85,7 +85,7 @@ async function* readSegments(segments: readonly Segment[], range: ByteRange): As
 }
 
 function entryOf(
-  { path, mode, modified, content }: OfferedItem,
+  { path, mode, modified, content }: WebSendItem,
   offset: number,
   now: number,
   maxPrereadBytes: number
@@ -115,11 +115,11 @@ function record(encode: (crc: number) => Buffer, data?: EntryData): Segment {
 /** The bytes of one entry. Keeps the checksum of what has been read, so a resumed download does not read it again. */
 class EntryData implements Segment {
   readonly size: number
-  readonly #content: OfferedContent | undefined
+  readonly #content: WebSendContent | undefined
   #crc = 0
   #summedBytes = 0
 
-  constructor(content: OfferedContent | undefined) {
+  constructor(content: WebSendContent | undefined) {
     this.size = content?.size ?? 0
     this.#content = content
   }

@@ -3,7 +3,7 @@
  */
 import type { Connection } from '@libp2p/interface'
 import { backoffMs } from '../../../base/backoff.ts'
-import type { Origin } from '../../../node/peers/access.ts'
+import type { ConnectionOrigin } from '../../../node/peers/access.ts'
 import type { LocalNetwork } from '../../../node/peers/lan-trust.ts'
 import { inSubnets, parseSubnet } from '../../../node/peers/subnet.ts'
 import {
@@ -14,8 +14,8 @@ import {
   isLan,
   isLinkLocal,
   isNeverLocal,
-  reachOf,
-  reachOfIp
+  scopeOf,
+  scopeOfIp
 } from '../host/addresses.ts'
 import { defaultGateway } from '../host/default-route.ts'
 import { socketOf } from '../host/own-addresses.ts'
@@ -160,10 +160,10 @@ export class LocalNetworks {
     return networks === 'this-machine' ? [] : networks.map(({ subnet }) => subnet)
   }
 
-  originOf(connection: Connection): Origin {
+  originOf(connection: Connection): ConnectionOrigin {
     const ip = ipOf(connection.remoteAddr)
     if (ip === undefined)
-      return { ip, networks: reachOf(connection.remoteAddr) === 'memory' ? 'this-machine' : [] }
+      return { ip, networks: scopeOf(connection.remoteAddr) === 'memory' ? 'this-machine' : [] }
     if (isNeverLocal(connection.remoteAddr)) return { ip, networks: [] }
     // Not 0.0.0.0, which stands for the unknown address of a WebRTC peer.
     if (ip.startsWith('127.') || interfaces().some(({ address }) => address === ip))
@@ -210,7 +210,7 @@ function identifying(own: Interface): Interface[] {
 }
 
 function bareNetwork({ address, family, cidr }: Interface): LocalNetwork {
-  const isPublic = family === 'IPv4' && reachOfIp(address) === 'public'
+  const isPublic = family === 'IPv4' && scopeOfIp(address) === 'public'
   return {
     subnet: parseSubnet(cidr ?? address) ?? address,
     scope: isLinkLocal(address) ? 'link-local' : isPublic ? 'public' : 'private',

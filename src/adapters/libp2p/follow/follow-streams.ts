@@ -13,8 +13,8 @@ import {
   decodeFollowMessage,
   encodeFollowMessage,
   type FollowMessage,
-  type VersionAnswer,
-  type VersionRequest
+  type VersionRequest,
+  type VersionResponse
 } from '../../../wire/follow-message.ts'
 import { MAX_FOLLOW_FRAME_BYTES } from '../../../wire/limits.ts'
 import { HostService } from '../host-service.ts'
@@ -32,7 +32,7 @@ export const FOLLOW: RequestProtocol<FollowMessage> = {
 export interface FollowStreamsOptions {
   dial: Libp2p['dialProtocol']
   protocols: Protocols
-  answer(request: VersionRequest, asker: PeerKey, signal: AbortSignal): Promise<VersionAnswer | KeptPage>
+  answer(request: VersionRequest, asker: PeerKey, signal: AbortSignal): Promise<VersionResponse | KeptPage>
 }
 
 export class FollowStreams extends HostService<FollowStreamsOptions> implements VersionLinks {

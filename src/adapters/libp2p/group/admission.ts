@@ -10,7 +10,7 @@ import {
 } from '@libp2p/interface'
 import { byteStream } from '@libp2p/utils'
 import type { PeerKey } from '../../../base/ports.ts'
-import type { Membership, Verdict } from '../../../node/group/membership.ts'
+import type { Membership, MembershipVerdict } from '../../../node/group/membership.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import {
@@ -33,7 +33,7 @@ const MAX_LENGTH_BYTES = 3
 export type EncrypterFactory<Components> = (components: Components) => ConnectionEncrypter
 
 /** Negotiated last, when a member meets a node of the open network. It only gives the dialer a precise error. */
-export function otherNetwork(isInGroup: boolean): () => ConnectionEncrypter {
+export function networkMismatchEncrypter(isInGroup: boolean): () => ConnectionEncrypter {
   const refuse = async (): Promise<never> => {
     throw new Error(
       isInGroup
@@ -44,7 +44,7 @@ export function otherNetwork(isInGroup: boolean): () => ConnectionEncrypter {
   return () => ({ protocol: OTHER_NETWORK, secureInbound: refuse, secureOutbound: refuse })
 }
 
-export class Admission {
+export class GroupAdmission {
   readonly #membership: Membership
   /** Told which removals a peer knows once it is admitted. */
   onAdmitted: (peer: PeerKey, digest: string) => void = () => {}
@@ -124,7 +124,7 @@ export class Admission {
   }
 
   /** A removed member gets the signed list as the reason. A stranger learns nothing. */
-  async #enforce(frames: AdmissionFrames, verdict: Verdict): Promise<void> {
+  async #enforce(frames: AdmissionFrames, verdict: MembershipVerdict): Promise<void> {
     if (verdict === 'member') return
     await frames.write({ isRefused: true, removals: verdict === 'removed' ? this.#membership.removals : [] })
     await frames.untilClosed()

@@ -15,7 +15,7 @@ import {
 } from '../../../wire/group-message.ts'
 import { HostService } from '../host-service.ts'
 import type { Protocols, RequestProtocol } from '../protocols.ts'
-import type { Admission } from './admission.ts'
+import type { GroupAdmission } from './admission.ts'
 
 const GROUP: RequestProtocol<GroupMessage> = {
   id: '/p2pnode/group/1.0.0',
@@ -33,7 +33,7 @@ export interface RemovalExchangeOptions {
   host: Libp2p
   protocols: Protocols
   membership: Membership
-  admission: Admission
+  admission: GroupAdmission
 }
 
 export class RemovalExchange extends HostService<RemovalExchangeOptions> {

@@ -6,7 +6,7 @@ import { BlockList, isIPv4 } from 'node:net'
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
 import { type Multiaddr, multiaddr, registry } from '@multiformats/multiaddr'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
-import type { Reach } from '../../../node/peers/nearness.ts'
+import type { AddressScope } from '../../../node/peers/address-scope.ts'
 import { brieflyCached } from '../../../node/timing/briefly-cached.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 
@@ -91,7 +91,7 @@ export function isCircuit(address: Multiaddr): boolean {
 }
 
 /** Whether it is one end of a path between two routers, which nobody can dial. */
-export function isPath(address: Multiaddr): boolean {
+export function isPunchedPath(address: Multiaddr): boolean {
   return address.getComponents().some(({ name }) => PATH_SUFFIXES.includes(name))
 }
 
@@ -115,8 +115,8 @@ export function isNeverLocal(address: Multiaddr): boolean {
 }
 
 /** Whether anybody can dial it without a relay. */
-export function isPublicPlace(address: Multiaddr): boolean {
-  return reachOf(address) === 'public' && !isCircuit(address)
+export function isPublicDirectAddress(address: Multiaddr): boolean {
+  return scopeOf(address) === 'public' && !isCircuit(address)
 }
 
 /** Whether it begins with the name of an interface, and so has sense on one machine only. */
@@ -124,20 +124,20 @@ export function hasZone(address: Multiaddr): boolean {
   return address.getComponents()[0]?.name === 'ip6zone'
 }
 
-export function reachOf(address: Multiaddr): Reach {
+export function scopeOf(address: Multiaddr): AddressScope {
   if (address.getComponents()[0]?.name === 'memory') return 'memory'
   const ip = dialledIp(address)
-  return ip === undefined ? 'public' : reachOfIp(ip)
+  return ip === undefined ? 'public' : scopeOfIp(ip)
 }
 
-export function reachOfIp(ip: string): Exclude<Reach, 'memory'> {
+export function scopeOfIp(ip: string): Exclude<AddressScope, 'memory'> {
   const family = isIPv4(ip) ? 'ipv4' : 'ipv6'
   if (LOOPBACK.check(ip, family)) return 'loopback'
   return PRIVATE.check(ip, family) ? 'private' : 'public'
 }
 
 /** `203.0.113` of an IPv4 address, `2001:db8:1` of an IPv6 address. */
-export function groupOfIp(ip: string): string {
+export function subnetPrefixOf(ip: string): string {
   if (!ip.includes(':')) return ip.split('.').slice(0, IPV4_GROUP_PARTS).join('.')
   const [head = '', tail] = ip.toLowerCase().split('::')
   const parts = head === '' ? [] : head.split(':')
@@ -203,14 +203,14 @@ export function isInNetworkOf(ip: string, own: readonly Interface[]): boolean {
 
 /** On this machine, or on a LAN that it is on. */
 export function isNear(address: Multiaddr): boolean {
-  if (reachOf(address) === 'memory') return true
+  if (scopeOf(address) === 'memory') return true
   const ip = ipOf(address)
   return ip !== undefined && !isNeverLocal(address) && isOnOurLan(ip)
 }
 
 /** Public addresses dial from anywhere; private and loopback ones only where an interface of ours is in their range. */
 export function isDialable(address: Multiaddr): boolean {
-  const reach = reachOf(address)
+  const reach = scopeOf(address)
   if (reach === 'public' || reach === 'memory') return true
   return isInNetworkOf(dialledIp(address) as string, interfaces())
 }

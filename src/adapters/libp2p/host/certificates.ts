@@ -15,7 +15,7 @@ export function trustedContext(): SecureContext {
   return secureContext
 }
 
-export function untrusted(owner: string, reason: Error, cause: unknown): DialObstacle {
+export function untrustedCertificateError(owner: string, reason: Error, cause: unknown): DialObstacle {
   return new DialObstacle(
     `the certificate of ${owner} is not trusted (${reason})`,
     "check the host name and this machine's clock; for a private certificate authority, stop the node, and start it with NODE_EXTRA_CA_CERTS=FILE",

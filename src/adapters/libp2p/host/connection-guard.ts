@@ -6,7 +6,7 @@
 import type { Connection, Libp2p } from '@libp2p/interface'
 import { Counters } from '../../../base/counters.ts'
 import type { PeerKey } from '../../../base/ports.ts'
-import { fairRoom } from '../../../reach/fair-share.ts'
+import { fairEvictions } from '../../../reach/fair-share.ts'
 import { HostService } from '../host-service.ts'
 import { networkOfAddress } from './networks.ts'
 
@@ -49,7 +49,7 @@ export class ConnectionGuard extends HostService<ConnectionGuardOptions> {
       .filter(({ direction }) => direction === 'inbound')
       .sort((a, b) => a.timeline.open - b.timeline.open)
     const addressOf = ({ remoteAddr }: Connection): string => networkOfAddress(remoteAddr)
-    const [busy] = fairRoom(inbound, 0, addressOf, addressOf(idle ?? connection)) ?? []
+    const [busy] = fairEvictions(inbound, 0, addressOf, addressOf(idle ?? connection)) ?? []
     const isNewcomer = idle === undefined || Date.now() - idle.timeline.open < NEWCOMER_MS
     if (busy !== undefined && isNewcomer) this.#close(busy, 'gave-way')
     else if (idle !== undefined) this.#close(idle, 'idle')

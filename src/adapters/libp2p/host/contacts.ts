@@ -8,16 +8,24 @@ import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import type { PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { ContactView } from '../../../node/node-ports.ts'
-import type { Reach } from '../../../node/peers/nearness.ts'
+import type { AddressScope } from '../../../node/peers/address-scope.ts'
 import type { Contacts } from '../../../node/peers/ports.ts'
 import { MAX_SOURCE_ADDRESSES } from '../../../wire/limits.ts'
 import { HostService } from '../host-service.ts'
-import { hasZone, ipOf, isCircuit, isNear, isPath, isPublicPlace, reachOf } from './addresses.ts'
+import {
+  hasZone,
+  ipOf,
+  isCircuit,
+  isNear,
+  isPublicDirectAddress,
+  isPunchedPath,
+  scopeOf
+} from './addresses.ts'
 import { dialFailure } from './dial-failure.ts'
 import { type DialPolicy, peerAtEnd } from './dial-policy.ts'
 import type { Host } from './host.ts'
-import { forgetOldest, forgetStranger, lastMet, noteMeeting } from './met-peers.ts'
-import { believed, keepTold, reachesFor } from './told-addresses.ts'
+import { forgetIfNeverConnected, forgetOldest, recentPeers, recordConnection } from './recent-peers.ts'
+import { acceptedAddresses, scopesFor, storeReportedAddresses } from './reported-addresses.ts'
 
 /** Peers of earlier runs that are offered again. */
 const MAX_REMEMBERED = 100
@@ -123,7 +131,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
   }
 
   async remembered(): Promise<PeerKey[]> {
-    return (await lastMet(this.options.host, MAX_REMEMBERED)).map(({ id }) => id.toString())
+    return (await recentPeers(this.options.host, MAX_REMEMBERED)).map(({ id }) => id.toString())
   }
 
   async remember(peer: PeerKey, addresses: string[]): Promise<void> {
@@ -133,11 +141,11 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
   }
 
   async learn(peer: PeerKey, addresses: string[], from: PeerKey | 'lan'): Promise<boolean> {
-    return await keepTold(this.options.host, { peer, addresses }, from)
+    return await storeReportedAddresses(this.options.host, { peer, addresses }, from)
   }
 
   async forget(peer: PeerKey): Promise<void> {
-    await forgetStranger(this.options.host, peerIdFromString(peer))
+    await forgetIfNeverConnected(this.options.host, peerIdFromString(peer))
   }
 
   /**
@@ -145,7 +153,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
    * spread over them. Addresses of our LAN go only to a peer on it.
    */
   referrals(count: number, asker: PeerKey): string[] {
-    const reaches = reachesFor(this.options.host, asker)
+    const reaches = scopesFor(this.options.host, asker)
     const relays = [...this.#relays].filter(([peer]) => peer !== asker).slice(0, count)
     for (const [peer, address] of relays) setMostRecent(this.#relays, peer, address, Number.POSITIVE_INFINITY)
     const dialled = this.list()
@@ -161,7 +169,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
    * too.
    */
   async addressesFor(asker: PeerKey, peer: PeerKey): Promise<string[]> {
-    const reaches = reachesFor(this.options.host, asker)
+    const reaches = scopesFor(this.options.host, asker)
     try {
       const { addresses } = await this.options.host.peerStore.get(peerIdFromString(peer))
       return addresses
@@ -194,7 +202,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
 
   /** What cannot be written down is no loss while we are connected. */
   #met(id: PeerId, addresses?: Multiaddr[]): void {
-    noteMeeting(this.options.host, id, addresses).catch(() => undefined)
+    recordConnection(this.options.host, id, addresses).catch(() => undefined)
   }
 
   readonly #onConnect = ({ detail }: CustomEvent<PeerId>): void => {
@@ -216,12 +224,14 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
     const peer = peerId.toString()
     // Of itself, too, it is believed only so far; where we reached it is beyond doubt.
     const said = (detail.signedPeerRecord?.addresses ?? detail.listenAddrs).map(String)
-    const isPlace = connection.direction === 'outbound' && !isPath(connection.remoteAddr)
+    const isPlace = connection.direction === 'outbound' && !isPunchedPath(connection.remoteAddr)
     const reached = isPlace ? [connection.remoteAddr] : []
-    const addresses = [...reached, ...believed(this.options.host, { peer, addresses: said }, peer)]
+    const addresses = [...reached, ...acceptedAddresses(this.options.host, { peer, addresses: said }, peer)]
     this.#met(peerId, addresses)
     // Only at the IP that it connects from: otherwise a peer could send every newcomer to a third machine.
-    const relay = addresses.find(each => isPublicPlace(each) && ipOf(each) === ipOf(connection.remoteAddr))
+    const relay = addresses.find(
+      each => isPublicDirectAddress(each) && ipOf(each) === ipOf(connection.remoteAddr)
+    )
     if (relay !== undefined && detail.protocols.some(each => each === this.options.relayProtocol))
       this.#relays.set(peer, withPeer(relay, peer))
     else if (!isCircuit(connection.remoteAddr)) this.#relays.delete(peer)
@@ -237,8 +247,8 @@ function isBefore(a: Connection, b: Connection): boolean {
 }
 
 /** Zones are names of this machine's interfaces. */
-function mayTell(address: Multiaddr, reaches: readonly Reach[]): boolean {
-  return !hasZone(address) && !isPath(address) && reaches.includes(reachOf(address))
+function mayTell(address: Multiaddr, reaches: readonly AddressScope[]): boolean {
+  return !hasZone(address) && !isPunchedPath(address) && reaches.includes(scopeOf(address))
 }
 
 function withPeer(address: Multiaddr, peer: PeerKey): string {

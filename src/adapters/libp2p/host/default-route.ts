@@ -6,7 +6,7 @@ import { readFile } from 'node:fs/promises'
 import { isIPv4 } from 'node:net'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import { run } from '../../os/programs.ts'
-import { type Interface, ipOf, isInNetworkOf, reachOf } from './addresses.ts'
+import { type Interface, ipOf, isInNetworkOf, scopeOf } from './addresses.ts'
 
 const NETSTAT_TIMEOUT_MS = 3_000
 /** Gateway and metric of a default route in /proc/net/route. */
@@ -48,6 +48,6 @@ export function defaultRouteFirst(
   const rankOf = (address: Multiaddr): number =>
     routed.some(it => it.address === ipOf(address))
       ? 0
-      : { public: 1, private: 2, loopback: 3, memory: 3 }[reachOf(address)]
+      : { public: 1, private: 2, loopback: 3, memory: 3 }[scopeOf(address)]
   return addresses.toSorted((a, b) => rankOf(a) - rankOf(b))
 }

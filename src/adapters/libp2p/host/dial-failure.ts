@@ -3,7 +3,7 @@
  *
  * By text, since libp2p wraps what fails in a handshake into errors of one name. What is not in the table stays as it is.
  */
-import { reachOfIp } from './addresses.ts'
+import { scopeOfIp } from './addresses.ts'
 
 /** macOS 15 and later fails traffic to the LAN with EHOSTUNREACH if the program lacks this permission. */
 export const LOCAL_NETWORK_HINT =
@@ -57,5 +57,5 @@ export function isOtherNetwork(failure: string): boolean {
 /** Node writes `connect EHOSTUNREACH IP:PORT`, with the zone after a link-local IP. */
 function isUnreachableOnLan(text: string): boolean {
   const [, ip] = /EHOSTUNREACH ([\da-f.:]+)(?:%\S+)?:\d+/i.exec(text) ?? []
-  return ip !== undefined && reachOfIp(ip) === 'private'
+  return ip !== undefined && scopeOfIp(ip) === 'private'
 }

@@ -5,7 +5,7 @@
  */
 import type { Peer, PeerData, PeerStore } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
-import { withoutPeer } from './told-addresses.ts'
+import { withoutPeer } from './reported-addresses.ts'
 
 /** A mark that the library sets and does not look at. */
 const FAILED = 'last-dial-failure'

@@ -6,16 +6,16 @@ import { multiaddr } from '@multiformats/multiaddr'
 import type { Clock } from '../../../base/ports.ts'
 import type { Problem, Reason } from '../../../base/reasons.ts'
 import type { ContactView, HostView } from '../../../node/node-ports.ts'
-import type { HostFacts } from '../../../node/reach/reach-view.ts'
+import type { HostStatus } from '../../../node/reach/reach-view.ts'
 import { type DhtRole, DhtRoleRule, ROLE_INTERVAL_MS } from '../../../node/word-index/dht-role.ts'
 import { HostService } from '../host-service.ts'
-import { interfaces, ipOf, isLinkLocal, isPublicPlace, reachOf } from './addresses.ts'
+import { interfaces, ipOf, isLinkLocal, isPublicDirectAddress, scopeOf } from './addresses.ts'
 import type { HostContacts } from './contacts.ts'
 import { defaultGateway, defaultRouteFirst } from './default-route.ts'
 import { DialObstacle, isOtherNetwork } from './dial-failure.ts'
 import { peerAtEnd } from './dial-policy.ts'
 import { type Host, listenAddresses } from './host.ts'
-import { lastMet } from './met-peers.ts'
+import { recentPeers } from './recent-peers.ts'
 
 /** Peers of earlier runs that say whether this node is on the Internet. */
 const MAX_LOOKED_AT = 20
@@ -58,7 +58,7 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
 
   /** Reads the default route, which determines the order of `addresses`. Never rejects. */
   async readRoute(): Promise<void> {
-    if (!listenAddresses(this.options.host).some(address => reachOf(address) === 'private')) return
+    if (!listenAddresses(this.options.host).some(address => scopeOf(address) === 'private')) return
     this.#gateway = await defaultGateway().catch(
       error => void this.options.onDebug?.(error, 'default gateway')
     )
@@ -70,12 +70,12 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
   }
 
   /** @param failures - why bootstrap addresses and members could not be dialled */
-  facts(failures: ReadonlyMap<string, Error> = new Map()): HostFacts {
+  facts(failures: ReadonlyMap<string, Error> = new Map()): HostStatus {
     const own = listenAddresses(this.options.host)
     const outward = interfaces().filter(({ internal, address }) => !internal && !isLinkLocal(address))
     return {
       isIPv6Only: outward.length > 0 && outward.every(({ family }) => family === 'IPv6'),
-      isLoopbackOnly: own.length > 0 && own.every(address => reachOf(address) === 'loopback'),
+      isLoopbackOnly: own.length > 0 && own.every(address => scopeOf(address) === 'loopback'),
       bootstrap: this.options.bootstrap
         .filter(address => !address.endsWith(this.options.host.peerId.toString()))
         .map(address => {
@@ -103,7 +103,7 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
   }
 
   isPublic(): boolean {
-    return this.options.host.getMultiaddrs().some(isPublicPlace)
+    return this.options.host.getMultiaddrs().some(isPublicDirectAddress)
   }
 
   warnings(): Problem[] {
@@ -151,10 +151,10 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
 
   /** Nobody is connected yet, so it goes by who is to be dialled. Where a name leads shows only then. */
   async #willMeetPublicPeers(): Promise<boolean> {
-    const met = await lastMet(this.options.host, MAX_LOOKED_AT)
+    const met = await recentPeers(this.options.host, MAX_LOOKED_AT)
     const known = met.flatMap(({ addresses }) => addresses.map(({ multiaddr: address }) => address))
     return [...this.options.bootstrap.map(text => multiaddr(text)), ...known].some(
-      address => ipOf(address) !== undefined && reachOf(address) === 'public'
+      address => ipOf(address) !== undefined && scopeOf(address) === 'public'
     )
   }
 
@@ -163,7 +163,7 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
     const hasPublicAddress = this.isPublic()
     const knowsPublicPeer =
       willMeetPublicPeers ||
-      this.options.contacts.list().some(({ address }) => reachOf(multiaddr(address)) === 'public')
+      this.options.contacts.list().some(({ address }) => scopeOf(multiaddr(address)) === 'public')
     const role = this.#rule.decide({ hasPublicAddress, knowsPublicPeer }, this.options.clock.now())
     if (dht !== undefined && dht.getMode() !== role) await dht.setMode(role)
     await this.#onRole(role)

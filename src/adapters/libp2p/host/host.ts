@@ -27,14 +27,14 @@ import type { Datastore } from 'interface-datastore'
 import { createLibp2p, type Libp2pOptions } from 'libp2p'
 import { MAX_ANNOUNCEMENT_BYTES } from '../../../wire/limits.ts'
 import { ANNOUNCE_GOSSIP } from '../announce/announce-topic.ts'
-import { type Admission, type EncrypterFactory, otherNetwork } from '../group/admission.ts'
-import { withLines } from '../line/line.ts'
+import { type EncrypterFactory, type GroupAdmission, networkMismatchEncrypter } from '../group/admission.ts'
+import { withPacing } from '../pacing/paced-connection.ts'
+import { addressFilteringDht } from './address-filtering-dht.ts'
 import { hasZone, isWebSocket } from './addresses.ts'
 import type { DialPolicy } from './dial-policy.ts'
 import { cacheReads } from './fewer-reads.ts'
 import { skipIdleWrites } from './fewer-writes.ts'
 import { composeGaters } from './gaters.ts'
-import { heedfulDht } from './heedful-dht.ts'
 import { identifyServices } from './identify.ts'
 import { lanTcp } from './lan-tcp.ts'
 import { hostLogger } from './quiet-logger.ts'
@@ -71,14 +71,14 @@ const MAX_GOSSIP_RPC_BYTES = 16 * MAX_ANNOUNCEMENT_BYTES
 const REPROVIDE = { concurrency: 1 }
 
 /** What it takes to turn a stream that the library has not dialled into a connection of the host. */
-export interface Upgrading {
+export interface UpgradeComponents {
   upgrader: Upgrader
   logger: ComponentLogger
   transportManager: TransportManager
 }
 
 export interface HostServices extends Record<string, unknown> {
-  upgrading: Upgrading
+  upgrading: UpgradeComponents
   /** The library's own; it hides public addresses until somebody vouches for them. */
   addressManager: AddressManager
   identify: Identify
@@ -129,7 +129,7 @@ export interface HostOptions {
   /** TLS; the library's by default. */
   tls?: ReturnType<typeof tls>
   /** In a group: every connection must pass it. */
-  admission?: Admission | undefined
+  admission?: GroupAdmission | undefined
   /** Counts what goes over the connections. */
   traffic: Metrics
   /** Name and version of the program, as peers see it. */
@@ -186,7 +186,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
       ...(onlyInMemory ? [admitted(plaintext())] : []),
       admitted(options.tls ?? tls()),
       admitted(noise()),
-      otherNetwork(admission !== undefined)
+      networkMismatchEncrypter(admission !== undefined)
     ],
     streamMuxers: [muxer()],
     transportManager: {
@@ -202,7 +202,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
       inboundConnectionThreshold: inMemory ? Number.POSITIVE_INFINITY : INBOUND_PER_SECOND_AND_IP,
       maxIncomingPendingConnections: inMemory ? 10_000 : MAX_PENDING_CONNECTIONS
     },
-    // It aborts a connection whose ping waits behind data. LineMonitor takes its place.
+    // It aborts a connection whose ping waits behind data. ConnectionMonitor takes its place.
     connectionMonitor: { enabled: false },
     peerStore: { maxAddressAge: PEER_AGE_MS, maxPeerAge: PEER_AGE_MS },
     connectionGater: composeGaters(
@@ -226,7 +226,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
       }),
       ...(options.dht
         ? {
-            dht: heedfulDht({
+            dht: addressFilteringDht({
               protocol: DHT_PROTOCOL,
               clientMode: false,
               peerInfoMapper: passthroughMapper,
@@ -242,7 +242,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
   return host as unknown as Host
 }
 
-export type BareHost = Libp2p<{ upgrading: Upgrading }>
+export type BareHost = Libp2p<{ upgrading: UpgradeComponents }>
 
 export interface BareHostOptions {
   privateKey: PrivateKey
@@ -267,16 +267,16 @@ export async function createBareHost({
   })
 }
 
-function upgrading({ upgrader, logger, transportManager }: Upgrading): Upgrading {
+function upgrading({ upgrader, logger, transportManager }: UpgradeComponents): UpgradeComponents {
   return { upgrader, logger, transportManager }
 }
 
-function muxer(): ReturnType<typeof withLines> {
+function muxer(): ReturnType<typeof withPacing> {
   const streamOptions = {
     maxStreamWindowSize: STREAM_WINDOW_BYTES,
     maxReadBufferLength: STREAM_READ_BUFFER_BYTES
   }
-  return withLines(yamux({ streamOptions, enableKeepAlive: false }))
+  return withPacing(yamux({ streamOptions, enableKeepAlive: false }))
 }
 
 /** Where a host listens for TCP, by every address of this machine; link-local IPv6 addresses with their zone. Without PeerId. */

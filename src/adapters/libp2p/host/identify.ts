@@ -4,15 +4,15 @@
  */
 import { type IdentifyPushComponents as Components, identify, identifyPush } from '@libp2p/identify'
 import type { StreamHandler } from '@libp2p/interface'
-import { overriding } from '../../../base/overriding.ts'
-import { isWebSocket, reachOf } from './addresses.ts'
+import { withOverrides } from '../../../base/with-overrides.ts'
+import { isWebSocket, scopeOf } from './addresses.ts'
 
 export function identifyServices(): Record<string, (components: Components) => unknown> {
   /** By protocol. libp2p allows one handler for each. */
   const publicHandlers = new Map<string, StreamHandler>()
   const full = (components: Components): Components =>
     viewOf(components, false, {
-      registrar: overriding(components.registrar, {
+      registrar: withOverrides(components.registrar, {
         handle: (protocol, handler, options) =>
           components.registrar.handle(
             protocol,
@@ -27,13 +27,13 @@ export function identifyServices(): Record<string, (components: Components) => u
     })
   const publicOnly = (components: Components): Components =>
     viewOf(components, true, {
-      registrar: overriding(components.registrar, {
+      registrar: withOverrides(components.registrar, {
         handle: async (protocol, handler) => void publicHandlers.set(protocol, handler),
         unhandle: async protocol => void publicHandlers.delete(protocol)
       }),
-      addressManager: overriding(components.addressManager, {
+      addressManager: withOverrides(components.addressManager, {
         getAddresses: () =>
-          components.addressManager.getAddresses().filter(each => reachOf(each) === 'public')
+          components.addressManager.getAddresses().filter(each => scopeOf(each) === 'public')
       })
     })
   return {
@@ -45,7 +45,7 @@ export function identifyServices(): Record<string, (components: Components) => u
 }
 
 function viewOf(components: Components, ofWebSockets: boolean, replaced: Partial<Components>): Components {
-  const connectionManager = overriding(components.connectionManager, {
+  const connectionManager = withOverrides(components.connectionManager, {
     getConnections: peer =>
       components.connectionManager
         .getConnections(peer)

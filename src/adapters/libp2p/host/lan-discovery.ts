@@ -23,14 +23,14 @@ import {
   isInNetworkOf,
   isLan,
   isLinkLocal,
-  reachOf,
+  scopeOf,
   zoneOf
 } from './addresses.ts'
 import { LOCAL_NETWORK_HINT } from './dial-failure.ts'
 import { peerAtEnd } from './dial-policy.ts'
-import { HeardNodes } from './heard-nodes.ts'
-import { LanTurns } from './lan-turns.ts'
-import { withoutPeer } from './told-addresses.ts'
+import { MdnsCache } from './mdns-cache.ts'
+import { MdnsSchedule } from './mdns-schedule.ts'
+import { withoutPeer } from './reported-addresses.ts'
 
 export const LAN_SERVICE = '_p2pnode._udp.local'
 
@@ -80,8 +80,8 @@ export interface LanSystem {
 interface Link {
   own: Interface
   socket: MulticastDNS
-  turns: LanTurns
-  heard: HeardNodes
+  turns: MdnsSchedule
+  heard: MdnsCache
   timer?: NodeJS.Timeout
   /** Why the last packet was not sent. */
   failure?: NodeJS.ErrnoException | undefined
@@ -176,8 +176,8 @@ export class LanDiscovery {
       bind: isV6 ? '::' : '0.0.0.0',
       port: MDNS_PORT
     })
-    const turns = new LanTurns(this.#options.random, performance.now())
-    const link: Link = { own, socket, turns, heard: new HeardNodes(this.#news) }
+    const turns = new MdnsSchedule(this.#options.random, performance.now())
+    const link: Link = { own, socket, turns, heard: new MdnsCache(this.#news) }
     this.#links.set(key, link)
     socket.on('error', err => {
       if (this.#links.get(key) !== link) return this.#options.onDebug(err, `multicast DNS on ${own.address}`)
@@ -307,7 +307,7 @@ function multicastInterfaces(known: Interface[]): Interface[] {
 function isFor(address: Multiaddr, own: Interface): boolean {
   if (hasZone(address)) return own.family === 'IPv6' && address.getComponents()[0]?.value === zoneOf(own)
   // Another machine would dial itself.
-  return own.internal || reachOf(address) !== 'loopback'
+  return own.internal || scopeOf(address) !== 'loopback'
 }
 
 /** The name of our interface says nothing to others. */
@@ -332,7 +332,7 @@ function parseDnsaddr(text: string, own: Interface): Multiaddr[] {
     const ip = ipOf(address)
     if (ip === undefined || hasZone(address)) return []
     const ofLink = interfaces().filter(({ name }) => name === own.name)
-    if (reachOf(address) !== 'public' && !isInNetworkOf(ip, ofLink)) return []
+    if (scopeOf(address) !== 'public' && !isInNetworkOf(ip, ofLink)) return []
     if (!ip.includes(':') || !isLinkLocal(ip)) return [address]
     return own.family === 'IPv6' ? [multiaddr(`/ip6zone/${zoneOf(own)}${address}`)] : []
   } catch {

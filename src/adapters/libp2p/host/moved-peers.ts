@@ -22,7 +22,7 @@ export class MovedPeers extends HostService<{ host: Connected }> {
 
   readonly #onOpen = ({ detail: latest }: CustomEvent<Connection>): void => {
     for (const earlier of this.options.host.getConnections(latest.remotePeer)) {
-      if (ipOf(earlier.remoteAddr) !== ipOf(latest.remoteAddr)) void endIfSilent(earlier)
+      if (ipOf(earlier.remoteAddr) !== ipOf(latest.remoteAddr)) void closeIfSilent(earlier)
     }
   }
 }
@@ -32,7 +32,7 @@ export class MovedPeers extends HostService<{ host: Connected }> {
  *
  * @returns whether it was ended
  */
-export async function endIfSilent(connection: Connection): Promise<boolean> {
+export async function closeIfSilent(connection: Connection): Promise<boolean> {
   const line = socketOf(connection) ?? (connection as { maConn?: { bytesRead?: number } }).maConn
   const heard = line?.bytesRead
   if (heard === undefined) return false

@@ -10,7 +10,7 @@ import type { Connection } from '@libp2p/interface'
 import { HostService } from '../host-service.ts'
 import { interfaces } from './addresses.ts'
 import type { Host } from './host.ts'
-import { withoutPeer } from './told-addresses.ts'
+import { withoutPeer } from './reported-addresses.ts'
 
 /** How often to look, ms: no system tells Node of a change. */
 const LOOK_INTERVAL_MS = 1_000
@@ -58,12 +58,12 @@ export class OwnAddresses extends HostService<OwnAddressesOptions> {
       if (type === 'transport' && !verified)
         addressManager.confirmObservedAddr(multiaddr, { type: 'transport' })
     }
-    await tellAddresses(host)
+    await announceAddresses(host)
   }
 }
 
 /** Tells peers our addresses: the library does so whenever the peer store has others of ourselves. */
-export async function tellAddresses(host: Host): Promise<void> {
+export async function announceAddresses(host: Host): Promise<void> {
   await host.peerStore.patch(host.peerId, { multiaddrs: host.getMultiaddrs().map(withoutPeer) })
 }
 

@@ -8,10 +8,10 @@ import { isIP, type Socket } from 'node:net'
 import { unescape as decode } from 'node:querystring'
 import type { TLSSocket } from 'node:tls'
 import { inSubnets, parseSubnet } from '../../../node/peers/subnet.ts'
-import { trustedContext, untrusted } from './certificates.ts'
+import { trustedContext, untrustedCertificateError } from './certificates.ts'
 import { DialObstacle } from './dial-failure.ts'
 
-export interface Endpoint {
+export interface TunnelEndpoint {
   /** An IPv6 address has no brackets. */
   host: string
   port: number
@@ -19,7 +19,7 @@ export interface Endpoint {
 
 const NEVER_PROXIED = ['localhost', '127.0.0.0/8', '::1']
 
-export function authorityOf({ host, port }: Endpoint): string {
+export function authorityOf({ host, port }: TunnelEndpoint): string {
   return `${host.includes(':') ? `[${host}]` : host}:${port}`
 }
 
@@ -33,7 +33,7 @@ function proxySetting(env: NodeJS.ProcessEnv): { variable: string; named: string
 }
 
 /** Reads the variables as curl does. Undefined for a direct connection. @throws DialObstacle */
-export function proxyFor(to: Endpoint, env: NodeJS.ProcessEnv): URL | undefined {
+export function proxyFor(to: TunnelEndpoint, env: NodeJS.ProcessEnv): URL | undefined {
   const { variable, named } = proxySetting(env)
   const exceptions = (env.no_proxy || env.NO_PROXY || '').toLowerCase().split(/[\s,]+/)
   if (!named || [...NEVER_PROXIED, ...exceptions].some(each => covers(each, to))) return undefined
@@ -46,7 +46,7 @@ export function proxyFor(to: Endpoint, env: NodeJS.ProcessEnv): URL | undefined 
   )
 }
 
-function covers(exception: string, { host, port }: Endpoint): boolean {
+function covers(exception: string, { host, port }: TunnelEndpoint): boolean {
   const subnet = parseSubnet(exception)
   if (subnet !== undefined) return isIP(host) !== 0 && inSubnets([subnet])(host)
   const domain = exception.replace(/^\*?\./, '')
@@ -55,7 +55,7 @@ function covers(exception: string, { host, port }: Endpoint): boolean {
 }
 
 /** @throws DialObstacle */
-export async function tunnel(proxy: URL, to: Endpoint, signal: AbortSignal): Promise<Socket> {
+export async function tunnel(proxy: URL, to: TunnelEndpoint, signal: AbortSignal): Promise<Socket> {
   const target = authorityOf(to)
   const login =
     proxy.username && Buffer.from(`${decode(proxy.username)}:${decode(proxy.password)}`).toString('base64')
@@ -72,7 +72,7 @@ export async function tunnel(proxy: URL, to: Endpoint, signal: AbortSignal): Pro
   const [{ statusCode = 0 }, socket] = (await once(request, 'connect').catch(
     (cause: NodeJS.ErrnoException) => {
       const reason = (request.socket as TLSSocket | null)?.authorizationError
-      if (reason) throw untrusted(`the proxy ${proxy.host}`, reason, cause)
+      if (reason) throw untrustedCertificateError(`the proxy ${proxy.host}`, reason, cause)
       const what = signal.aborted
         ? `did not connect to ${target} in time`
         : `cannot be reached (${cause.code})`

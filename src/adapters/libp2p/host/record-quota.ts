@@ -2,8 +2,8 @@
  * Bounds the provider records that the DHT stores for other peers. kad-dht keeps any number of them for two days.
  */
 import { type Datastore, Key } from 'interface-datastore'
-import { overriding } from '../../../base/overriding.ts'
 import type { PeerKey } from '../../../base/ports.ts'
+import { withOverrides } from '../../../base/with-overrides.ts'
 
 /** Where kad-dht keeps all provider records. The rest of a key is the hash in base32, then the PeerId. */
 export const PROVIDER_RECORDS = '/dht/provider'
@@ -90,5 +90,5 @@ export function withRecordQuota(store: Datastore, { self, max, networkOf }: Reco
       quota.delete(key.toString())
     }
   }
-  return overriding(store, overrides)
+  return withOverrides(store, overrides)
 }

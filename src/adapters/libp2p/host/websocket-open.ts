@@ -9,10 +9,10 @@ import type { Multiaddr } from '@multiformats/multiaddr'
 import { WebSocket } from 'ws'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
-import { isSecureWebSocket, reachOfIp } from './addresses.ts'
-import { trustedContext, untrusted } from './certificates.ts'
+import { isSecureWebSocket, scopeOfIp } from './addresses.ts'
+import { trustedContext, untrustedCertificateError } from './certificates.ts'
 import { DialObstacle, dialFailure } from './dial-failure.ts'
-import { authorityOf, type Endpoint, proxyFor, tunnel } from './proxy-tunnel.ts'
+import { authorityOf, proxyFor, type TunnelEndpoint, tunnel } from './proxy-tunnel.ts'
 import { LIMITS } from './websocket-connection.ts'
 
 /** Below libp2p's timeout for one address, whose error would not say which step is stuck. */
@@ -49,7 +49,7 @@ export async function openWebSocket(
   }
 }
 
-async function connected(socket: Socket, to: Endpoint, signal: AbortSignal): Promise<void> {
+async function connected(socket: Socket, to: TunnelEndpoint, signal: AbortSignal): Promise<void> {
   await once(socket, 'connect', { signal }).catch(cause => {
     throw new DialObstacle(
       `${authorityOf(to)} cannot be reached directly (${dialFailure(cause).message})`,
@@ -63,7 +63,7 @@ async function connected(socket: Socket, to: Endpoint, signal: AbortSignal): Pro
 const publicLookup: LookupFunction = (name, options, done) =>
   lookup(name, options, (error, found, family) => {
     const ips = Array.isArray(found) ? found.map(({ address }) => address) : [found]
-    const isPrivate = error === null && ips.some(ip => reachOfIp(ip) !== 'public')
+    const isPrivate = error === null && ips.some(ip => scopeOfIp(ip) !== 'public')
     done(
       isPrivate
         ? new Error(
@@ -75,7 +75,7 @@ const publicLookup: LookupFunction = (name, options, done) =>
     )
   })
 
-async function secure(socket: Socket, { host }: Endpoint, signal: AbortSignal): Promise<Socket> {
+async function secure(socket: Socket, { host }: TunnelEndpoint, signal: AbortSignal): Promise<Socket> {
   const secureContext = trustedContext()
   const secured = tls.connect({ socket, host, secureContext, ...(isIP(host) === 0 && { servername: host }) })
   try {
@@ -84,7 +84,7 @@ async function secure(socket: Socket, { host }: Endpoint, signal: AbortSignal): 
   } catch (cause) {
     secured.on('error', () => socket.destroy()).destroy()
     if (!secured.authorizationError) throw cause
-    throw untrusted(host, secured.authorizationError, cause)
+    throw untrustedCertificateError(host, secured.authorizationError, cause)
   }
 }
 

@@ -11,7 +11,7 @@ import { abortable } from '../../../base/abort.ts'
 import type { Membership } from '../../../node/group/membership.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
-import { Admission } from '../group/admission.ts'
+import { GroupAdmission } from '../group/admission.ts'
 import { type BareHost, createBareHost } from '../host/host.ts'
 import { webSocketTransport } from '../host/websocket-transport.ts'
 import { Rendezvous } from '../rendezvous/rendezvous.ts'
@@ -35,7 +35,7 @@ export async function probeGroup(options: ProbeOptions): Promise<boolean> {
   const host = await createBareHost({
     privateKey,
     transports: [memory(), tcp(), webSocketTransport({ isNamed: () => true })],
-    encrypter: new Admission(membership).wrap(noise())
+    encrypter: new GroupAdmission(membership).wrap(noise())
   })
   const settled = new AbortController()
   membership.onChange(() => membership.view().isRemoved && settled.abort())

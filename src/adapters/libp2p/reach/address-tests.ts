@@ -7,10 +7,10 @@ import type { Connection, IdentifyResult } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import type { Clock } from '../../../base/ports.ts'
 import { Reachability, type Tester } from '../../../reach/reachability.ts'
-import { ipOf, isNear, isPath, isPublicPlace, isWebSocket } from '../host/addresses.ts'
+import { ipOf, isNear, isPublicDirectAddress, isPunchedPath, isWebSocket } from '../host/addresses.ts'
 import type { Host } from '../host/host.ts'
-import { CALL_PROTOCOL, type Calls, callable } from './calls.ts'
 import { networkOf } from './circuits.ts'
+import { DIAL_BACK_PROTOCOL, type DialBacks, dialableAddressGroups } from './dial-backs.ts'
 
 /** The TCP addresses of one public IP. */
 export interface OwnAddress {
@@ -21,7 +21,7 @@ export interface OwnAddress {
 
 export interface AddressTestsOptions {
   host: Host
-  calls: Pick<Calls, 'ask'>
+  calls: Pick<DialBacks, 'ask'>
   clock: Pick<Clock, 'now'>
   onDebug(error: unknown, what: string): void
 }
@@ -38,7 +38,7 @@ export class AddressTests {
 
   /** IPv4 first. An address that has changed is untested. */
   own(): OwnAddress[] {
-    const own = callable(this.#options.host.getMultiaddrs()).map(addresses => ({
+    const own = dialableAddressGroups(this.#options.host.getMultiaddrs()).map(addresses => ({
       addresses,
       isIPv4: hasIPv4(addresses[0] as Multiaddr),
       reachability: this.#known.get(addresses.join()) ?? new Reachability()
@@ -50,13 +50,18 @@ export class AddressTests {
   onIdentify({ connection, protocols, observedAddr }: IdentifyResult): void {
     // Such a peer may be unable to dial any TCP port.
     if (isWebSocket(connection.remoteAddr)) return
-    if (protocols.includes(CALL_PROTOCOL)) this.#willing.add(connection)
+    if (protocols.includes(DIAL_BACK_PROTOCOL)) this.#willing.add(connection)
     if (observedAddr !== undefined) this.#onDialled(connection, observedAddr)
   }
 
   /** @param dialled - the address that the peer used: behind NAT, a mistyped announced address is another one */
   #onDialled({ direction, remoteAddr, remotePeer }: Connection, dialled: Multiaddr): void {
-    if (direction !== 'inbound' || !isPublicPlace(remoteAddr) || isPath(remoteAddr) || isNear(remoteAddr))
+    if (
+      direction !== 'inbound' ||
+      !isPublicDirectAddress(remoteAddr) ||
+      isPunchedPath(remoteAddr) ||
+      isNear(remoteAddr)
+    )
       return
     const own = this.own().find(({ isIPv4 }) => isIPv4 === hasIPv4(remoteAddr))
     if (own === undefined) return
@@ -87,7 +92,7 @@ export class AddressTests {
     const testers = []
     for (const connection of host.getConnections()) {
       const { remoteAddr, remotePeer } = connection
-      if (!isPublicPlace(remoteAddr) || hasIPv4(remoteAddr) !== own.isIPv4) continue
+      if (!isPublicDirectAddress(remoteAddr) || hasIPv4(remoteAddr) !== own.isIPv4) continue
       // Machines of one home have public IPv6 addresses too, and no firewall between them.
       if (!own.isIPv4 && isNear(remoteAddr)) continue
       if (!this.#willing.has(connection)) continue

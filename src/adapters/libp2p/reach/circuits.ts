@@ -4,47 +4,50 @@
 import type { Connection, Libp2p } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
 import type { PeerKey } from '../../../base/ports.ts'
-import type { Place } from '../../../reach/call-limits.ts'
-import { isCircuit, isPublicPlace } from '../host/addresses.ts'
+import type { IpEndpoint } from '../../../reach/dial-back-limits.ts'
+import { isCircuit, isPublicDirectAddress } from '../host/addresses.ts'
 import { networkOfAddress } from '../host/networks.ts'
-import { tcpPlace } from './direct/tcp-socket.ts'
+import { tcpEndpointOf } from './direct/tcp-socket.ts'
 
 /** What a relay serves. */
 export const HOP_PROTOCOL = '/libp2p/circuit/relay/0.2.0/hop'
 
 /** Somebody on the Internet is connected: else it is ourselves who reach nobody. */
-export function isOnline(host: Pick<Libp2p, 'getConnections'>): boolean {
-  return host.getConnections().some(({ remoteAddr }) => isPublicPlace(remoteAddr))
+export function hasInternetPeer(host: Pick<Libp2p, 'getConnections'>): boolean {
+  return host.getConnections().some(({ remoteAddr }) => isPublicDirectAddress(remoteAddr))
 }
 
 /** The open connection to a peer that goes over no relay. */
-export function directTo(host: Pick<Libp2p, 'getConnections'>, peer: PeerKey): Connection | undefined {
+export function directConnectionTo(
+  host: Pick<Libp2p, 'getConnections'>,
+  peer: PeerKey
+): Connection | undefined {
   return host
     .getConnections(peerIdFromString(peer))
     .find(({ status, remoteAddr }) => status === 'open' && !isCircuit(remoteAddr))
 }
 
-export interface RelayPlace extends Place {
+export interface RelayEndpoint extends IpEndpoint {
   peer: PeerKey
 }
 
 /** The public IPv4 address of the relay under a relayed connection: the one that we dialled, or else one that it advertises. */
-export async function relayPlaceOf(
+export async function relayEndpointOf(
   host: Pick<Libp2p, 'getConnections' | 'peerStore'>,
   { remoteAddr }: Connection
-): Promise<RelayPlace | undefined> {
+): Promise<RelayEndpoint | undefined> {
   const peer = remoteAddr.getComponents().find(({ name }) => name === 'p2p')?.value
   if (peer === undefined) return undefined
-  const connection = directTo(host, peer)
-  const dialled = connection?.direction === 'outbound' ? tcpPlace(connection.remoteAddr) : undefined
+  const connection = directConnectionTo(host, peer)
+  const dialled = connection?.direction === 'outbound' ? tcpEndpointOf(connection.remoteAddr) : undefined
   if (dialled !== undefined) return { ...dialled, peer }
   const { addresses } = await host.peerStore.get(peerIdFromString(peer))
-  const [known] = addresses.flatMap(({ multiaddr }) => tcpPlace(multiaddr) ?? [])
+  const [known] = addresses.flatMap(({ multiaddr }) => tcpEndpointOf(multiaddr) ?? [])
   return known && { ...known, peer }
 }
 
 /** Where somebody is, as far as it cannot be had for nothing: an IPv4 address, or an IPv6 /48. */
 export function networkOf(host: Pick<Libp2p, 'getConnections'>, peer: PeerKey): string {
-  const address = directTo(host, peer)?.remoteAddr
+  const address = directConnectionTo(host, peer)?.remoteAddr
   return address === undefined ? '' : networkOfAddress(address)
 }

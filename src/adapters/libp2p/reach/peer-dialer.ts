@@ -15,19 +15,19 @@ import { TaskLanes } from '../../../node/timing/task-lanes.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { PathRetries } from '../../../reach/path-retries.ts'
 import { directConnection } from '../connected.ts'
-import { isCircuit, isDialable, isPath, isWebSocket } from '../host/addresses.ts'
+import { isCircuit, isDialable, isPunchedPath, isWebSocket } from '../host/addresses.ts'
+import { setRedial } from '../host/connection-monitor.ts'
 import type { DialPolicy } from '../host/dial-policy.ts'
-import { setRedial } from '../host/line-monitor.ts'
-import { endIfSilent } from '../host/moved-peers.ts'
+import { closeIfSilent } from '../host/moved-peers.ts'
 import { socketOf } from '../host/own-addresses.ts'
-import { withoutPeer } from '../host/told-addresses.ts'
+import { withoutPeer } from '../host/reported-addresses.ts'
 import { SEND_PROTOCOL } from '../send/send-streams.ts'
-import type { Calls } from './calls.ts'
-import { directTo, isOnline } from './circuits.ts'
+import { directConnectionTo, hasInternetPeer } from './circuits.ts'
+import type { DialBacks } from './dial-backs.ts'
 import { isIdlePath } from './direct/channel-connection.ts'
 import type { DirectPaths } from './direct/direct-paths.ts'
 import type { TcpPunches } from './direct/tcp-punches.ts'
-import { NoWayError } from './no-way.ts'
+import { NoRouteError } from './no-route.ts'
 
 /** What a relay leaves to those without quota is less than a block. */
 const LEAST_BYTES = 1024 * 1024
@@ -48,7 +48,7 @@ const MAX_RELAYED_DIALS = 2
 export interface PeerDialerOptions {
   host: Pick<Libp2p, 'dial' | 'getConnections' | 'peerStore'>
   policy: Pick<DialPolicy, 'allowRelay'>
-  calls: Pick<Calls, 'ask'>
+  calls: Pick<DialBacks, 'ask'>
   punches: Pick<TcpPunches, 'open'>
   paths: Pick<DirectPaths, 'open'>
   clock: Clock
@@ -83,14 +83,14 @@ export class PeerDialer {
     const left = connection.limits?.bytes
     if (protocols === this.#options.bulk && left !== undefined && left < LEAST_BYTES)
       connection = await abortable(Promise.resolve(this.#upgrades.get(peer)?.direct), signal)
-    if (connection === undefined) throw new NoWayError('relay-used-up')
+    if (connection === undefined) throw new NoRouteError('relay-used-up')
     try {
       return await connection.newStream(protocols, { ...options, runOnLimitedConnection: true })
     } catch (error) {
       const isLost = connection.status !== 'open'
       const isReplaced = isCircuit(connection.remoteAddr)
-        ? isLost || directTo(this.#options.host, peer) !== undefined
-        : isLost && isPath(connection.remoteAddr)
+        ? isLost || directConnectionTo(this.#options.host, peer) !== undefined
+        : isLost && isPunchedPath(connection.remoteAddr)
       if (!isReplaced) throw error
       // A dead path was found out meanwhile, or a circuit has given way to a direct connection.
       const next = await this.#connect(peer, signal)
@@ -113,12 +113,12 @@ export class PeerDialer {
 
   /** Our public address may have changed: replaces the direct paths that have died of it. Never rejects. */
   async renewPaths(): Promise<void> {
-    const paths = this.#options.host.getConnections().filter(({ remoteAddr }) => isPath(remoteAddr))
+    const paths = this.#options.host.getConnections().filter(({ remoteAddr }) => isPunchedPath(remoteAddr))
     using limit = timeLimit(systemClock, CONNECT_MS)
     await Promise.allSettled(
       paths.map(
         async path =>
-          (await endIfSilent(path)) && (await this.#connect(String(path.remotePeer), limit.signal))
+          (await closeIfSilent(path)) && (await this.#connect(String(path.remotePeer), limit.signal))
       )
     )
   }
@@ -144,7 +144,7 @@ export class PeerDialer {
     const { host } = this.#options
     const open = directConnection(host, peer)
     // Nothing ends a path when the peer's address changes, or a path over UDP when the peer is killed.
-    if (open !== undefined && this.#isIdle(open)) await abortable(endIfSilent(open), signal)
+    if (open !== undefined && this.#isIdle(open)) await abortable(closeIfSilent(open), signal)
     const found = directConnection(host, peer) ?? (await this.#dialPatiently(peer, signal))
     if (!isCircuit(found.remoteAddr)) return found
     const attempt = this.#attempts.get(found) ?? {
@@ -154,7 +154,7 @@ export class PeerDialer {
     this.#attempts.set(found, attempt)
     if (this.#isRetryDue(found)) void this.#upgradeOnce(found)
     await abortable(attempt.first, signal)
-    return directTo(host, peer) ?? found
+    return directConnectionTo(host, peer) ?? found
   }
 
   /** Whether it is a path that carries no file, so that an answer on it would come at once. */
@@ -195,9 +195,9 @@ export class PeerDialer {
     ]
     // The peer may be making the same attempts, and closes the circuit if it succeeds first.
     for (const way of ways)
-      if (relayed.status === 'open' && directTo(host, peer) === undefined)
+      if (relayed.status === 'open' && directConnectionTo(host, peer) === undefined)
         await way().catch(error => onDebug(error, `direct path to ${peer}`))
-    const direct = directTo(host, peer)
+    const direct = directConnectionTo(host, peer)
     if (direct !== undefined)
       for (const each of host.getConnections(relayed.remotePeer))
         if (isCircuit(each.remoteAddr)) void this.#retire(each)
@@ -248,7 +248,7 @@ export class PeerDialer {
         return await this.#dial(peer, signal)
       } catch (error) {
         this.#options.onDebug(error, `dialing ${peer}`)
-        const mayReserve = error instanceof NoWayError && this.#options.relays().length > 0
+        const mayReserve = error instanceof NoRouteError && this.#options.relays().length > 0
         if (waitedMs >= (isBusy(error) ? CONNECT_MS : mayReserve ? RESERVE_MS : 0)) throw error
       }
       await wait(RETRY_MS, undefined, { signal })
@@ -269,7 +269,7 @@ export class PeerDialer {
     } catch (error) {
       signal.throwIfAborted()
       const [, cause] = (error as AggregateError).errors
-      throw reasonOf(cause) === 'random-ports' ? new NoWayError('random-ports', { cause }) : cause
+      throw reasonOf(cause) === 'random-ports' ? new NoRouteError('random-ports', { cause }) : cause
     }
   }
 
@@ -298,8 +298,8 @@ export class PeerDialer {
       // Most homes use the same private range, so an address on "our" LAN may belong to another home.
       const fallback = isDirectFirst ? await this.#dialRelayed(peer, places, signal) : undefined
       if (fallback !== undefined) return fallback
-      if ((await ownPlaces()).length > 0 || !isOnline(host)) throw cause
-      throw new NoWayError(places.length > 0 ? 'not-at-relay' : 'behind-router', { cause })
+      if ((await ownPlaces()).length > 0 || !hasInternetPeer(host)) throw cause
+      throw new NoRouteError(places.length > 0 ? 'not-at-relay' : 'behind-router', { cause })
     }
   }
 
@@ -326,7 +326,7 @@ export class PeerDialer {
 }
 
 function isPunched(connection: Connection): boolean {
-  return isPath(connection.remoteAddr) && socketOf(connection) !== undefined
+  return isPunchedPath(connection.remoteAddr) && socketOf(connection) !== undefined
 }
 
 /** A relay knows the peer and could not connect us now. The library gives the relay's status only in its message. */

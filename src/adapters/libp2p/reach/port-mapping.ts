@@ -6,17 +6,24 @@ import { isIPv4 } from 'node:net'
 import type { AddressManager } from '@libp2p/interface-internal'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import type { RouterObstacle } from '../../../node/reach/reach-view.ts'
-import { interfaces, ipOf, isInNetworkOf, isLan, isPublicPlace, isWebSocket } from '../host/addresses.ts'
+import {
+  interfaces,
+  ipOf,
+  isInNetworkOf,
+  isLan,
+  isPublicDirectAddress,
+  isWebSocket
+} from '../host/addresses.ts'
 import { defaultGateway } from '../host/default-route.ts'
 import { type Host, listenAddresses } from '../host/host.ts'
-import { type Home, isHomeRouter } from './router/home.ts'
+import { type Gateway, isHomeRouter } from './router/gateway.ts'
 import { MappingKeeper } from './router/mapping-keeper.ts'
 
 /** The library takes back an address that nobody has confirmed for so long. */
 const FOREVER_MS = 365 * 24 * 60 * 60_000
 
 interface Mapped {
-  home: Home
+  home: Gateway
   ip: string
   port: number
 }
@@ -70,7 +77,7 @@ export class PortMapping {
   async #ask(own: readonly Multiaddr[], now: number): Promise<void> {
     const { signal } = this.#stopped
     // An IPv6 address of our own does not help those who have none.
-    const isPublic = own.some(address => isPublicPlace(address) && isIPv4(ipOf(address) ?? ''))
+    const isPublic = own.some(address => isPublicDirectAddress(address) && isIPv4(ipOf(address) ?? ''))
     const home = isPublic
       ? undefined
       : await homeOf(own, signal).catch((error: unknown) => {
@@ -101,7 +108,7 @@ function placesOf(mapped: Mapped | undefined): string {
 }
 
 /** Where this node listens on the LAN of its router; undefined when there is none. */
-async function homeOf(own: readonly Multiaddr[], signal: AbortSignal): Promise<Home | undefined> {
+async function homeOf(own: readonly Multiaddr[], signal: AbortSignal): Promise<Gateway | undefined> {
   const gateway = await defaultGateway(signal)
   if (gateway === undefined || !isHomeRouter(gateway)) return undefined
   const near = interfaces().filter(it => isLan(it) && isInNetworkOf(gateway, [it]))

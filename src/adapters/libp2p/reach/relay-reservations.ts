@@ -19,13 +19,13 @@ import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { TokenBucket } from '../../../base/token-bucket.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
-import { RELAYED_STRANGERS, RESERVATIONS_PER_GUEST } from '../../../reach/limits.ts'
-import { isPath, isPublicPlace, isWebSocket, reachOf } from '../host/addresses.ts'
+import { RESERVATIONS_PER_CLIENT, UNKNOWN_RELAYED_PEER_RATE } from '../../../reach/limits.ts'
+import { isPublicDirectAddress, isPunchedPath, isWebSocket, scopeOf } from '../host/addresses.ts'
 import type { Host } from '../host/host.ts'
-import { socketOf, tellAddresses } from '../host/own-addresses.ts'
-import { parsed, withoutPeer } from '../host/told-addresses.ts'
+import { announceAddresses, socketOf } from '../host/own-addresses.ts'
+import { parsePeerAddress, withoutPeer } from '../host/reported-addresses.ts'
 import { HostService } from '../host-service.ts'
-import { directTo, HOP_PROTOCOL } from './circuits.ts'
+import { directConnectionTo, HOP_PROTOCOL } from './circuits.ts'
 import { reserve } from './reserve.ts'
 
 /** Renewal interval. Relays grant one or two hours; their expiry time is ignored, because their clock may differ from ours. */
@@ -74,7 +74,7 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
   /** @param options.isKnown - no stranger: it may call as often as it likes */
   constructor(options: RelayReservationsOptions) {
     super(options)
-    this.#callers = new TokenBucket(RELAYED_STRANGERS, options.clock.now())
+    this.#callers = new TokenBucket(UNKNOWN_RELAYED_PEER_RATE, options.clock.now())
   }
 
   readonly transport: RelayTransport = components => {
@@ -128,7 +128,7 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
   relays(): Multiaddr[] {
     const host = this.#host
     return [...this.#offers.keys()].flatMap(peer => {
-      const connection = host && directTo(host, peer)
+      const connection = host && directConnectionTo(host, peer)
       return connection === undefined ? [] : placeOn(connection)
     })
   }
@@ -149,7 +149,7 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
         this.#asking = false
       })
     }
-    if (this.#host !== undefined && this.addresses().join() !== before) await tellAddresses(this.#host)
+    if (this.#host !== undefined && this.addresses().join() !== before) await announceAddresses(this.#host)
   }
 
   async #reserve(): Promise<void> {
@@ -160,8 +160,8 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
     }
     for (const [peer, at] of this.#offers) {
       const host = this.#host
-      if (host === undefined || this.#places.size >= RESERVATIONS_PER_GUEST) return
-      const connection = directTo(host, peer)
+      if (host === undefined || this.#places.size >= RESERVATIONS_PER_CLIENT) return
+      const connection = directConnectionTo(host, peer)
       const [address] = connection === undefined ? [] : placeOn(connection)
       if (address === undefined || this.#places.has(peer) || at > this.options.clock.steadyNow()) continue
       // Its WebSocket peers may be unable to dial even a public node.
@@ -195,9 +195,9 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
     const peer = detail.peerId.toString()
     const { connection, listenAddrs } = detail
     const other = listenAddrs.find(
-      each => isPublicPlace(each) && isWebSocket(each) !== isWebSocket(connection.remoteAddr)
+      each => isPublicDirectAddress(each) && isWebSocket(each) !== isWebSocket(connection.remoteAddr)
     )
-    const [place] = other === undefined ? [] : parsed(String(other), peer)
+    const [place] = other === undefined ? [] : parsePeerAddress(String(other), peer)
     if (place !== undefined) this.#alternatives.set(connection, multiaddr(`${place}/p2p/${peer}/p2p-circuit`))
     if (!detail.protocols.includes(HOP_PROTOCOL)) this.#offers.delete(peer)
     else if (!this.#offers.has(peer)) this.#offers.set(peer, 0)
@@ -216,6 +216,6 @@ export class RelayReservations extends HostService<RelayReservationsOptions> {
 
 /** Where others reach us over that peer; nothing when they may not reach it there themselves. */
 function placeOn({ direction, remoteAddr, remotePeer }: Connection): Multiaddr[] {
-  if (direction !== 'outbound' || reachOf(remoteAddr) !== 'public' || isPath(remoteAddr)) return []
+  if (direction !== 'outbound' || scopeOf(remoteAddr) !== 'public' || isPunchedPath(remoteAddr)) return []
   return [multiaddr(`${withoutPeer(remoteAddr)}/p2p/${remotePeer}/p2p-circuit`)]
 }

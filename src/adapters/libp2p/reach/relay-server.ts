@@ -11,9 +11,9 @@ import {
 } from '@libp2p/circuit-relay-v2'
 import type { Connection, ConnectionGater, PeerId, Stream } from '@libp2p/interface'
 import type { Clock, PeerKey } from '../../../base/ports.ts'
-import { fairRoom } from '../../../reach/fair-share.ts'
+import { fairEvictions } from '../../../reach/fair-share.ts'
 import { MAX_RESERVATIONS } from '../../../reach/limits.ts'
-import { type Circuit, roomFor } from '../../../reach/relay-circuits.ts'
+import { type Circuit, circuitsToEvict } from '../../../reach/relay-circuits.ts'
 import type { RelayQuota } from '../../../reach/relay-quota.ts'
 import { peerFromBytes } from '../../../wire/ids.ts'
 import { watchBytes } from '../host/traffic.ts'
@@ -104,7 +104,7 @@ export class RelayServer {
     if (!this.#options.isOurs(source.toString())) return false
     const network = (peer: PeerId): string => networkOf(connectionManager, peer.toString())
     const others = [...(this.#service?.reservations.keys() ?? [])].filter(other => !other.equals(source))
-    const evicted = fairRoom(others, MAX_RESERVATIONS, network, network(source))
+    const evicted = fairEvictions(others, MAX_RESERVATIONS, network, network(source))
     for (const peer of evicted ?? []) {
       this.onGone(peer)
       // The protocol cannot withdraw a reservation, but a guest knows that it ends with the connection.
@@ -144,7 +144,7 @@ export class RelayServer {
       const ends = [peerFromBytes(options.request.peer.id), options.connection.remotePeer.toString()] as const
       // Here, since several may have been let through at the same moment.
       const [network = ''] = this.#networks(ends)
-      const idle = roomFor({ ends, network }, this.#circuits, this.#options.clock.now())
+      const idle = circuitsToEvict({ ends, network }, this.#circuits, this.#options.clock.now())
       if (idle === undefined) return undefined
       for (const circuit of idle) {
         this.#circuits.delete(circuit)

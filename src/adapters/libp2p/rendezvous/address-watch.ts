@@ -1,7 +1,7 @@
 /**
  * Decides from the replies to regular pings whether a node is still where it joined the DHT. Pure.
  */
-import type { Endpoint, Pong } from './hyperdht.ts'
+import type { DhtEndpoint, Pong } from './hyperdht.ts'
 
 /** With three, one faulty node cannot feign or hide a move. */
 const WITNESSES = 3
@@ -13,14 +13,14 @@ const SUSPENDED_MS = 60_000
 
 export type AddressVerdict = 'unchanged' | 'moved' | 'silent' | 'suspended'
 
-export function hostPort({ host, port }: Endpoint): string {
+export function hostPort({ host, port }: DhtEndpoint): string {
   return `${host}:${port}`
 }
 
 export class AddressWatch {
   #beatMs: number
   #pongs: readonly Pong[] = []
-  #asked: Endpoint[] = []
+  #asked: DhtEndpoint[] = []
   #startedAt: number | undefined
   #judgedAt: number | undefined
 
@@ -35,7 +35,7 @@ export class AddressWatch {
   }
 
   /** The nodes to ping: those that answered last time, and replacements for the others. */
-  choose(known: readonly Endpoint[]): Endpoint[] {
+  choose(known: readonly DhtEndpoint[]): DhtEndpoint[] {
     const asked = new Set(this.#asked.map(hostPort))
     const fresh = known.filter(node => !asked.has(hostPort(node)))
     this.#asked = [...this.#pongs.map(({ from }) => from), ...fresh].slice(0, WITNESSES)

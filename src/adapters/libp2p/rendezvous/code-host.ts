@@ -9,8 +9,8 @@ import { type Problem, problemOf, reasonOf } from '../../../base/reasons.ts'
 import { dhtName } from '../../../base/rendezvous-nodes.ts'
 import { ChangeSignal } from '../../../node/timing/change-signal.ts'
 import { directConnection } from '../connected.ts'
+import { ConnectionMonitor } from '../host/connection-monitor.ts'
 import { type BareHost, type BareHostOptions, createBareHost } from '../host/host.ts'
-import { LineMonitor } from '../host/line-monitor.ts'
 import type { DhtKey, DhtNodeOptions } from './dht-node.ts'
 import { Rendezvous } from './rendezvous.ts'
 
@@ -30,7 +30,7 @@ export class CodeHost implements AsyncDisposable {
   readonly #rendezvous: Rendezvous
   readonly #topic: Uint8Array
   readonly #nodes: readonly string[]
-  readonly #monitor: LineMonitor
+  readonly #monitor: ConnectionMonitor
   /** With the peer that each has turned out to be. */
   readonly #keys = new Map<DhtKey, PeerKey | undefined>()
   /** Why the last lookup failed. */
@@ -41,7 +41,7 @@ export class CodeHost implements AsyncDisposable {
     this.#topic = topic
     this.#nodes = nodes
     this.#rendezvous = new Rendezvous({ nodes, onDebug, upgrading: host.services.upgrading })
-    this.#monitor = new LineMonitor({ host, onDebug })
+    this.#monitor = new ConnectionMonitor({ host, onDebug })
     this.#monitor.start()
   }
 

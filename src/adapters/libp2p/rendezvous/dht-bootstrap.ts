@@ -6,7 +6,7 @@ import { aborted } from '../../../base/abort.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { hostPort } from './address-watch.ts'
-import type { Endpoint, HyperDht } from './hyperdht.ts'
+import type { DhtEndpoint, HyperDht } from './hyperdht.ts'
 
 /** Time without any reply after which the DHT counts as unreachable, ms. */
 const SILENCE_MS = 6_000
@@ -14,7 +14,7 @@ const SILENCE_MS = 6_000
 const GRACE_MS = 500
 
 /** @param node - HOST:PORT, or IP@NAME:PORT as the library writes its own nodes */
-export function endpointsOf(node: string): Endpoint[] {
+export function endpointsOf(node: string): DhtEndpoint[] {
   const [hosts = '', port] = node.split(':')
   return hosts.split('@').map(host => ({ host, port: Number(port) }))
 }
@@ -22,13 +22,13 @@ export function endpointsOf(node: string): Endpoint[] {
 /** Pings all nodes at once. Never rejects. @returns those that have answered, as IP:PORT */
 export async function liveNodes(
   dht: Pick<HyperDht, 'ping'>,
-  nodes: readonly Endpoint[],
+  nodes: readonly DhtEndpoint[],
   signal: AbortSignal,
   onDebug: (error: unknown, what: string) => void
 ): Promise<string[]> {
   const live = new Set<string>()
   const first = Promise.withResolvers<void>()
-  const ping = async ({ host, port }: Endpoint): Promise<void> => {
+  const ping = async ({ host, port }: DhtEndpoint): Promise<void> => {
     const node = { host: (await lookup(host, 4)).address, port }
     await dht.ping(node)
     live.add(hostPort(node))

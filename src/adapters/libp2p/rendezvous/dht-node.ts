@@ -10,9 +10,9 @@ import type { ListenerEvents } from './dht-listener.ts'
 import { DhtSession } from './dht-session.ts'
 import { explainSilence } from './dht-silence.ts'
 import {
+  type DhtEndpoint,
   type DhtQuery,
   type DhtStream,
-  type Endpoint,
   type HyperDht,
   type KeyPair,
   loadHyperDht
@@ -49,7 +49,7 @@ export class DhtNode implements AsyncDisposable {
   /** The current one, and outdated ones that still carry streams. */
   readonly #sessions = new Set<DhtSession>()
   #current: Promise<DhtSession> | undefined
-  #previous: { beatMs: number; nodes: Endpoint[] } | undefined
+  #previous: { beatMs: number; nodes: DhtEndpoint[] } | undefined
   #topic: Uint8Array | undefined
 
   /** @throws NodeError `unreachable` when the package is missing, or the public DHT is disabled */

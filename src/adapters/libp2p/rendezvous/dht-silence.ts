@@ -7,12 +7,12 @@ import { connect } from 'node:net'
 import { type NodeError, unreachable } from '../../../node/api/errors.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
-import type { Endpoint } from './hyperdht.ts'
+import type { DhtEndpoint } from './hyperdht.ts'
 
 const PROBE_MS = 1_000
 
 /** @param dht - its name in messages */
-export async function explainSilence(nodes: readonly Endpoint[], dht: string): Promise<NodeError> {
+export async function explainSilence(nodes: readonly DhtEndpoint[], dht: string): Promise<NodeError> {
   const [first = { host: '', port: 0 }] = nodes
   using limit = timeLimit(systemClock, PROBE_MS)
   const [udp, tcp] = await Promise.all([probeUdp(first, limit.signal), probeTcp(first, limit.signal)])
@@ -35,7 +35,7 @@ export async function explainSilence(nodes: readonly Endpoint[], dht: string): P
 }
 
 /** The code of the error that one datagram causes; ABORT_ERR if there is none. */
-async function probeUdp({ host, port }: Endpoint, signal: AbortSignal): Promise<string | undefined> {
+async function probeUdp({ host, port }: DhtEndpoint, signal: AbortSignal): Promise<string | undefined> {
   const socket = createSocket('udp4')
   try {
     socket.connect(port, host)
@@ -52,7 +52,7 @@ async function probeUdp({ host, port }: Endpoint, signal: AbortSignal): Promise<
 }
 
 /** The code of the error of a connection attempt. A refusal shows that the host is up. */
-async function probeTcp({ host, port }: Endpoint, signal: AbortSignal): Promise<string | undefined> {
+async function probeTcp({ host, port }: DhtEndpoint, signal: AbortSignal): Promise<string | undefined> {
   const socket = connect({ host, port, family: 4 })
   try {
     await once(socket, 'connect', { signal })

@@ -10,7 +10,7 @@ import type { Roster } from '../../../node/group/roster.ts'
 import { MIN_NEIGHBOURS } from '../../../node/peers/supervisor.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
-import { isCircuit, isFromRendezvous, isNear, isPath } from '../host/addresses.ts'
+import { isCircuit, isFromRendezvous, isNear, isPunchedPath } from '../host/addresses.ts'
 import type { DhtKey } from './dht-node.ts'
 import { Rendezvous, type RendezvousOptions } from './rendezvous.ts'
 
@@ -117,7 +117,7 @@ export class GroupRendezvous implements AsyncDisposable {
   #preferTcp({ remotePeer }: Connection): void {
     const { host, onDebug } = this.#options
     const open = host.getConnections(remotePeer).filter(({ status }) => status === 'open')
-    if (open.every(({ remoteAddr }) => isPath(remoteAddr) || isCircuit(remoteAddr))) return
+    if (open.every(({ remoteAddr }) => isPunchedPath(remoteAddr) || isCircuit(remoteAddr))) return
     for (const connection of open.filter(({ remoteAddr }) => isFromRendezvous(remoteAddr)))
       connection.close().catch(error => onDebug(error, 'closing a connection through the DHT'))
   }

@@ -4,15 +4,15 @@
 import { createRequire } from 'node:module'
 import { NodeError } from '../../../node/api/errors.ts'
 
-export interface Endpoint {
+export interface DhtEndpoint {
   host: string
   port: number
 }
 
 export interface Pong {
-  from: Endpoint
+  from: DhtEndpoint
   /** This node's address, as the replying node sees it. */
-  to: Endpoint
+  to: DhtEndpoint
 }
 
 export interface KeyPair {
@@ -54,17 +54,17 @@ export interface DhtServer {
 
 export interface HyperDht {
   readonly defaultKeyPair: KeyPair
-  readonly bootstrapNodes: Endpoint[]
+  readonly bootstrapNodes: DhtEndpoint[]
   /** This node's router gives each destination another port. */
   readonly randomized: boolean
   /** False once the node has been found reachable, even after a move. */
   readonly firewalled: boolean
   fullyBootstrapped(): Promise<void>
-  localAddress(): Endpoint | null
+  localAddress(): DhtEndpoint | null
   /** The routing table, starting with the node that was heard last. */
-  toArray(): Endpoint[]
+  toArray(): DhtEndpoint[]
   /** Rejects after four attempts in 4 s. */
-  ping(node: Endpoint): Promise<Pong>
+  ping(node: DhtEndpoint): Promise<Pong>
   lookup(topic: Uint8Array): DhtQuery
   announce(topic: Uint8Array, keyPair: KeyPair): DhtQuery
   unannounce(topic: Uint8Array, keyPair: KeyPair): Promise<void>

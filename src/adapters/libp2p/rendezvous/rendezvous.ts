@@ -10,8 +10,8 @@ import { setMostRecent } from '../../../base/set-most-recent.ts'
 import { ChangeSignal } from '../../../node/timing/change-signal.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
-import type { Upgrading } from '../host/host.ts'
-import { AnnouncePace, type RoundOutcome, SHORTEST_PAUSE_MS } from './announce-pace.ts'
+import type { UpgradeComponents } from '../host/host.ts'
+import { AnnounceSchedule, MIN_ANNOUNCE_INTERVAL_MS, type RoundOutcome } from './announce-schedule.ts'
 import { DhtConnection } from './dht-connection.ts'
 import type { ListenerEvents } from './dht-listener.ts'
 import { type DhtKey, DhtNode, type DhtNodeOptions } from './dht-node.ts'
@@ -25,7 +25,7 @@ const FIRST_RETRY_MS = 1_000
 const MAX_REMEMBERED_KEYS = 1_000
 
 export interface RendezvousOptions extends DhtNodeOptions {
-  upgrading: Upgrading
+  upgrading: UpgradeComponents
 }
 
 export interface DialOptions {
@@ -70,11 +70,11 @@ export class Rendezvous implements AsyncDisposable {
 
   /** Accepts connections, and keeps them announced under a topic until it is disposed of. Never rejects. */
   async keepAnnounced(topic: Uint8Array, events: AnnounceEvents): Promise<void> {
-    const pace = new AnnouncePace()
+    const pace = new AnnounceSchedule()
     while (!this.closed.aborted) {
       const seen = this.#wakes.count
       using pause = timeLimit(systemClock, pace.after(await this.#announce(topic, events)), this.closed)
-      using shortest = timeLimit(systemClock, SHORTEST_PAUSE_MS, this.closed)
+      using shortest = timeLimit(systemClock, MIN_ANNOUNCE_INTERVAL_MS, this.closed)
       await Promise.all([aborted(shortest.signal), this.#wakes.after(seen, pause.signal)])
       if (this.#wakes.count > seen) pace.restart()
     }

@@ -8,7 +8,7 @@ import type { PeerKey } from '../../../base/ports.ts'
 import type { Access } from '../../../node/peers/access.ts'
 import type { Contacts } from '../../../node/peers/ports.ts'
 import type { ReplicaLinks, ReplicaServer } from '../../../node/replicas/ports.ts'
-import type { Candidate } from '../../../replicas/index.ts'
+import type { HolderCandidate } from '../../../replicas/index.ts'
 import { MAX_CONTACT_ADDRESSES, MAX_CONTROL_FRAME_BYTES } from '../../../wire/limits.ts'
 import {
   decodeReplicaMessage,
@@ -17,7 +17,7 @@ import {
   type ReplicaMessage
 } from '../../../wire/replica-message.ts'
 import { directConnection } from '../connected.ts'
-import { groupOfIp, ipOf } from '../host/addresses.ts'
+import { ipOf, subnetPrefixOf } from '../host/addresses.ts'
 import type { Protocols, RequestProtocol } from '../protocols.ts'
 
 export const REPLICA_PROTOCOL = '/p2pnode/replicas/1.0.0'
@@ -70,9 +70,9 @@ export class ReplicaStreams implements ReplicaLinks {
     )
   }
 
-  async candidates(): Promise<Candidate[]> {
+  async candidates(): Promise<HolderCandidate[]> {
     const { host } = this.#options
-    const found: Candidate[] = []
+    const found: HolderCandidate[] = []
     for (const id of host.getPeers()) {
       const known = await host.peerStore.get(id).catch(() => undefined)
       if (known?.protocols.includes(REPLICA_PROTOCOL) !== true) continue
@@ -107,7 +107,7 @@ export class ReplicaStreams implements ReplicaLinks {
     // All who come over one relay are one group: their own addresses are not known.
     return {
       isNear: this.#options.access.mayStore(peer),
-      group: ip === undefined ? 'relayed' : groupOfIp(ip)
+      group: ip === undefined ? 'relayed' : subnetPrefixOf(ip)
     }
   }
 

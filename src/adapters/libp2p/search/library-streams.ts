@@ -8,7 +8,7 @@ import type { PeerKey } from '../../../base/ports.ts'
 import type { LibraryLinks, LibraryServer } from '../../../node/search/ports.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../node/timing/time-limit.ts'
-import { type FindAnswer, type FindHandlers, Silence } from '../../../search/index.ts'
+import { type FindHandlers, type FindResponse, SilenceDetector } from '../../../search/index.ts'
 import {
   decodeLibraryMessage,
   encodeLibraryMessage,
@@ -19,7 +19,7 @@ import { MAX_LIBRARY_FRAME_BYTES } from '../../../wire/limits.ts'
 import type { ThumbnailRequest } from '../../../wire/thumbnail-message.ts'
 import { directConnection } from '../connected.ts'
 import { HostService } from '../host-service.ts'
-import { lineOf } from '../line/line.ts'
+import { pacedConnectionOf } from '../pacing/paced-connection.ts'
 import type { Inbound, Protocols, RequestProtocol } from '../protocols.ts'
 import { type FrameStream, frame } from '../streams.ts'
 
@@ -81,7 +81,7 @@ export class LibraryStreams extends HostService<LibraryStreamsInit> implements L
     peer: PeerKey,
     request: FindRequest,
     { signal, onSent, dialMs }: Omit<FindHandlers, 'onAnswered'> & { dialMs: number }
-  ): Promise<FindAnswer> {
+  ): Promise<FindResponse> {
     const connection = directConnection(this.options.host, peer) ?? (await this.#dial(peer, dialMs, signal))
     if (connection === undefined) return { kind: 'unreachable' }
     const message = { type: 'find' as const, ...request }
@@ -171,8 +171,8 @@ export class LibraryStreams extends HostService<LibraryStreamsInit> implements L
 /** The signal aborts when the peer has not answered a ping, and nothing else has arrived on the connection. */
 function watchSilence(connection: Connection): { signal: AbortSignal } & Disposable {
   const silent = new AbortController()
-  const line = lineOf(connection)
-  const silence = new Silence(performance.now())
+  const line = pacedConnectionOf(connection)
+  const silence = new SilenceDetector(performance.now())
   const facts = () => ({ rttMs: line?.rttMs ?? null, bytesRead: line?.bytesRead })
   let timer: NodeJS.Timeout | undefined
   let immediate: NodeJS.Immediate | undefined

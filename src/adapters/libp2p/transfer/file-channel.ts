@@ -4,13 +4,13 @@
  */
 import { ContentError, isSendersFault } from '../../../content/index.ts'
 import type {
-  AskOptions,
-  BlockAnswer,
   BlockOptions,
-  HaveAnswer,
-  ManifestAnswer,
+  BlockResponse,
+  HaveResponse,
+  ManifestResponse,
   PieceOptions,
   Refused,
+  RequestOptions,
   SessionEvents
 } from '../../../node/download/download-ports.ts'
 import { StallAwareClock } from '../../../node/timing/stall-aware-clock.ts'
@@ -18,8 +18,8 @@ import { SourceError } from '../../../swarm/index.ts'
 import {
   decodeFileMessage,
   encodeFileMessage,
-  type FileAnswer,
   type FileRequest,
+  type FileResponse,
   type FileTraits,
   type KnownSource
 } from '../../../wire/file-message.ts'
@@ -29,13 +29,13 @@ import {
   MAX_REQUESTS_PER_STREAM,
   MAX_STREAM_BYTES
 } from '../../../wire/limits.ts'
-import { lineOf } from '../line/line.ts'
+import { pacedConnectionOf } from '../pacing/paced-connection.ts'
 import { type FrameStream, isMalformed } from '../streams.ts'
 import { unpack } from './packing.ts'
 import { protocolFault, sourceError } from './source-errors.ts'
 
 /** Silence, in ms, after which a stream with open requests is given up. */
-export const ANSWER_TIMEOUT_MS = 15_000
+export const RESPONSE_TIMEOUT_MS = 15_000
 const WATCH_MS = 1_000
 /** Bytes of the connection between two checks that show the peer at work: our answer may wait in or behind a large frame. */
 const LIFE_BYTES = 512
@@ -49,8 +49,8 @@ export function costOf(length: number | undefined): number {
   return Math.min(length ?? BLOCK_BYTES, BLOCK_BYTES)
 }
 
-function traitsOf(answer: FileAnswer): FileTraits {
-  const { modified, executable, private: isPrivate } = answer as Extract<FileAnswer, { type: 'block' }>
+function traitsOf(answer: FileResponse): FileTraits {
+  const { modified, executable, private: isPrivate } = answer as Extract<FileResponse, { type: 'block' }>
   return { modified, executable, ...(isPrivate === true && { private: true }) }
 }
 
@@ -65,14 +65,14 @@ interface Pending {
   /** Bytes that have arrived since it was cancelled. */
   unwanted?: number
   /** How many raw bytes follow this answer. Throws when it is no answer to this request. */
-  lengthAfter(answer: FileAnswer): number
+  lengthAfter(answer: FileResponse): number
   onBytes(bytes: number): void
   /** The beginning of the block, from an earlier attempt. */
   begun?: Uint8Array | undefined
   onCut?: ((begun: Uint8Array) => void) | undefined
   onRestricted?: (() => void) | undefined
   /** Takes an answer with its bytes; true when it was the last one. */
-  take(answer: FileAnswer, bytes: Uint8Array<ArrayBuffer>): boolean
+  take(answer: FileResponse, bytes: Uint8Array<ArrayBuffer>): boolean
   fail(error: Error): void
 }
 
@@ -83,13 +83,13 @@ type Handler<T> = Pick<Pending, 'lengthAfter' | 'begun' | 'onCut'> & {
   checkPart?(block: number): void
   takeRefused?(refused: Refused): T | undefined
   /** Undefined: more answers follow. */
-  take(answer: FileAnswer, bytes: Uint8Array<ArrayBuffer>): T | undefined
+  take(answer: FileResponse, bytes: Uint8Array<ArrayBuffer>): T | undefined
 }
 
-export type ChannelOptions = AskOptions & Pick<SessionEvents, 'onRestricted'>
+export type ChannelOptions = RequestOptions & Pick<SessionEvents, 'onRestricted'>
 
 /** `onCut`: the stream ended in the middle of the block. */
-export type ResumeOptions = Pick<Pending, 'begun' | 'onCut'>
+export type BlockResumeOptions = Pick<Pending, 'begun' | 'onCut'>
 
 export interface ChannelEvents {
   /** Bytes of an answer, or other bytes of the connection, were received. */
@@ -121,11 +121,11 @@ export class FileChannel {
   readonly #watch: NodeJS.Timeout
 
   /** Takes over the stream at once. */
-  constructor(frames: FrameStream, events: ChannelEvents, timeoutMs = ANSWER_TIMEOUT_MS) {
+  constructor(frames: FrameStream, events: ChannelEvents, timeoutMs = RESPONSE_TIMEOUT_MS) {
     this.#frames = frames
     this.#events = events
     this.#timeoutMs = timeoutMs
-    this.#lineBytes = lineOf(frames.stream)?.bytesRead ?? 0
+    this.#lineBytes = pacedConnectionOf(frames.stream)?.bytesRead ?? 0
     const watchMs = Math.min(WATCH_MS, timeoutMs / 2)
     this.#clock.expect(watchMs)
     this.#watch = setInterval(() => {
@@ -149,10 +149,10 @@ export class FileChannel {
   async block(
     root: string,
     block: number,
-    options: BlockOptions & ChannelOptions & ResumeOptions
-  ): Promise<BlockAnswer> {
+    options: BlockOptions & ChannelOptions & BlockResumeOptions
+  ): Promise<BlockResponse> {
     const { length, onBytes, crowd, begun, onCut } = options
-    const answer = await this.#ask<BlockAnswer>(
+    const answer = await this.#ask<BlockResponse>(
       id => ({ type: 'get-blocks', id, root, blocks: [block], zstd: true, crowd, skip: begun?.length }),
       options,
       {
@@ -184,13 +184,13 @@ export class FileChannel {
     roots: readonly string[],
     cost: number,
     options: PieceOptions & ChannelOptions
-  ): Promise<BlockAnswer[]> {
-    const answers: BlockAnswer[] = []
+  ): Promise<BlockResponse[]> {
+    const answers: BlockResponse[] = []
     let received = 0
     const checkPart = (block: number): void => {
       if (block !== answers.length) throw protocolFault('unasked-block')
     }
-    const answer = await this.#ask<BlockAnswer[]>(
+    const answer = await this.#ask<BlockResponse[]>(
       id => ({ type: 'get-leaves', id, roots: [...roots], zstd: true, crowd: options.crowd }),
       options,
       {
@@ -221,7 +221,7 @@ export class FileChannel {
     root: string,
     onNode: (bytes: Uint8Array) => void,
     { slots, ...options }: ChannelOptions & { slots?: readonly number[] | undefined }
-  ): Promise<ManifestAnswer> {
+  ): Promise<ManifestResponse> {
     let isPrivate = false
     const answer = await this.#ask<true>(id => ({ type: 'get-manifest', id, root, slots }), options, {
       cost: 0,
@@ -241,15 +241,15 @@ export class FileChannel {
     return answer.kind === 'ok' ? { kind: 'end', ...(isPrivate ? { private: true } : {}) } : answer
   }
 
-  async have(root: string, first: number, options: ChannelOptions): Promise<HaveAnswer> {
-    const answer = await this.#ask<HaveAnswer>(id => ({ type: 'get-have', id, root, first }), options, {
+  async have(root: string, first: number, options: ChannelOptions): Promise<HaveResponse> {
+    const answer = await this.#ask<HaveResponse>(id => ({ type: 'get-have', id, root, first }), options, {
       cost: 0,
       lengthAfter(answer) {
         if (answer.type !== 'have' || answer.first !== first) throw protocolFault('wrong-answer')
         return 0
       },
       take(answer) {
-        const { bits, total } = answer as Extract<FileAnswer, { type: 'have' }>
+        const { bits, total } = answer as Extract<FileResponse, { type: 'have' }>
         return { kind: 'have', bits, total }
       }
     })
@@ -263,7 +263,7 @@ export class FileChannel {
         if (answer.type !== 'sources') throw protocolFault('wrong-answer')
         return 0
       },
-      take: answer => (answer as Extract<FileAnswer, { type: 'sources' }>).sources
+      take: answer => (answer as Extract<FileResponse, { type: 'sources' }>).sources
     })
     return answer.kind === 'ok' ? answer.value : []
   }
@@ -365,7 +365,7 @@ export class FileChannel {
         const bytes = await this.#frames.read()
         if (bytes === undefined)
           throw new SourceError({ code: 'closed', reason: 'the peer ended the stream' })
-        await this.#onAnswer(decodeFileMessage(bytes) as FileAnswer)
+        await this.#onAnswer(decodeFileMessage(bytes) as FileResponse)
       }
     } catch (error) {
       if (isMalformed(error)) this.#events.onMalformed?.()
@@ -373,7 +373,7 @@ export class FileChannel {
     }
   }
 
-  async #onAnswer(answer: FileAnswer): Promise<void> {
+  async #onAnswer(answer: FileResponse): Promise<void> {
     const pending = this.#pending.get(answer.id)
     if (pending === undefined) throw protocolFault('unasked')
     if (answer.type === 'packed') return await this.#unpack(answer)
@@ -391,7 +391,7 @@ export class FileChannel {
     this.#events.onChange()
   }
 
-  async #readBytes(pending: Pending, answer: FileAnswer): Promise<Uint8Array<ArrayBuffer>> {
+  async #readBytes(pending: Pending, answer: FileResponse): Promise<Uint8Array<ArrayBuffer>> {
     const length = pending.lengthAfter(answer)
     // Pieces of 16 KiB that are kept until their block is complete grow old, and V8 comes to them late.
     const bytes = new Uint8Array(Buffer.allocUnsafeSlow(length).buffer)
@@ -409,7 +409,7 @@ export class FileChannel {
     }
   }
 
-  async #unpack({ length, unpacked }: Extract<FileAnswer, { type: 'packed' }>): Promise<void> {
+  async #unpack({ length, unpacked }: Extract<FileResponse, { type: 'packed' }>): Promise<void> {
     if (this.#isUnpacking()) throw protocolFault('bad-packing')
     const packed = Buffer.allocUnsafeSlow(length)
     await this.#readInto(packed, count => this.#onHeard(count))
@@ -426,7 +426,7 @@ export class FileChannel {
     this.#readingSince = undefined
   }
 
-  #take(pending: Pending, answer: FileAnswer, bytes: Uint8Array<ArrayBuffer>): boolean {
+  #take(pending: Pending, answer: FileResponse, bytes: Uint8Array<ArrayBuffer>): boolean {
     try {
       return pending.take(answer, bytes)
     } catch (error) {
@@ -459,7 +459,7 @@ export class FileChannel {
 
   #checkSilence(): void {
     const before = this.#lineBytes
-    this.#lineBytes = lineOf(this.#frames.stream)?.bytesRead ?? 0
+    this.#lineBytes = pacedConnectionOf(this.#frames.stream)?.bytesRead ?? 0
     if (this.#open === 0) return void this.#cutUnwanted()
     if (this.#lineBytes - before >= LIFE_BYTES) this.#onHeard(0)
     const silentMs = this.#clock.now() - this.#heardAt

@@ -8,18 +8,18 @@ import { abortable } from '../../../base/abort.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type {
-  AskOptions,
-  BlockAnswer,
   BlockClient,
   BlockOptions,
+  BlockResponse,
   BlockSession,
-  HaveAnswer,
-  ManifestAnswer,
+  BlockSessionOptions,
+  HaveResponse,
+  ManifestResponse,
   PieceOptions,
+  RequestOptions,
   SessionEvents,
-  SessionOptions,
-  WatchAnswer,
-  WatchOptions
+  WatchOptions,
+  WatchResponse
 } from '../../../node/download/download-ports.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 import { TaskLanes } from '../../../node/timing/task-lanes.ts'
@@ -27,7 +27,7 @@ import { timeLimit } from '../../../node/timing/time-limit.ts'
 import { SourceError } from '../../../swarm/index.ts'
 import { encodeFileMessage, type KnownSource, type RejectedBlock } from '../../../wire/file-message.ts'
 import { MAX_CONTROL_FRAME_BYTES } from '../../../wire/limits.ts'
-import { NoWayError } from '../reach/no-way.ts'
+import { NoRouteError } from '../reach/no-route.ts'
 import { FrameStream, isMalformed } from '../streams.ts'
 import { type ChannelOptions, costOf, FileChannel } from './file-channel.ts'
 import { FILE_PROTOCOL } from './file-server.ts'
@@ -68,7 +68,7 @@ export class FileClient implements BlockClient {
     this.#options = options
   }
 
-  async open(peer: PeerKey, options: SessionOptions): Promise<BlockSession> {
+  async open(peer: PeerKey, options: BlockSessionOptions): Promise<BlockSession> {
     const line = this.#lineOf(peer, 'main')
     const session = new Session(line, () => this.#lineOf(peer, 'express'), options, this.#begun)
     line.join(session)
@@ -152,7 +152,7 @@ class PeerLine {
     }
   }
 
-  async watch(root: string, options: WatchOptions): Promise<WatchAnswer> {
+  async watch(root: string, options: WatchOptions): Promise<WatchResponse> {
     try {
       using limit = timeLimit(systemClock, OPEN_TIMEOUT_MS, options.signal)
       return await watchPieces(await this.#dial(HAVE_PROTOCOL, limit.signal), root, options)
@@ -253,7 +253,7 @@ class PeerLine {
       const isNotDialled =
         name === 'DialDeniedError' || (this.#options.dial === false && name === 'NoValidAddressesError')
       const other = isNotDialled ? 'not-dialled' : name === 'TimeoutError' ? 'dial-timeout' : 'closed'
-      const code = cause instanceof NoWayError ? cause.code : other
+      const code = cause instanceof NoRouteError ? cause.code : other
       throw new SourceError({ code, reason: message }, { cause })
     } finally {
       if (this.#dialing === dialing) {
@@ -304,20 +304,20 @@ class Session implements BlockSession {
   manifest(
     root: string,
     onNode: (bytes: Uint8Array) => void,
-    { signal, slots }: AskOptions & { slots?: readonly number[] | undefined }
-  ): Promise<ManifestAnswer> {
+    { signal, slots }: RequestOptions & { slots?: readonly number[] | undefined }
+  ): Promise<ManifestResponse> {
     return this.#ask(0, { signal, isPrompt: true }, (channel, own) =>
       channel.manifest(root, onNode, { ...own, slots })
     )
   }
 
-  have(root: string, first: number, options: AskOptions): Promise<HaveAnswer> {
+  have(root: string, first: number, options: RequestOptions): Promise<HaveResponse> {
     return this.#ask(0, { signal: options.signal, isPrompt: true }, (channel, own) =>
       channel.have(root, first, own)
     )
   }
 
-  block(root: string, block: number, options: BlockOptions): Promise<BlockAnswer> {
+  block(root: string, block: number, options: BlockOptions): Promise<BlockResponse> {
     const key = `${this.#line.peer} ${root} ${block}`
     const onCut = (begun: Uint8Array): void => setMostRecent(this.#begun, key, begun, MAX_BEGUN_BLOCKS)
     return this.#ask(costOf(options.length), options, async (channel, own) => {
@@ -332,13 +332,13 @@ class Session implements BlockSession {
     })
   }
 
-  leaves(roots: readonly string[], expected: number, options: PieceOptions): Promise<BlockAnswer[]> {
+  leaves(roots: readonly string[], expected: number, options: PieceOptions): Promise<BlockResponse[]> {
     return this.#ask(expected, options, (channel, own) =>
       channel.leaves(roots, expected, { ...options, ...own })
     )
   }
 
-  watch(root: string, options: WatchOptions): Promise<WatchAnswer> {
+  watch(root: string, options: WatchOptions): Promise<WatchResponse> {
     return this.#line.watch(root, options)
   }
 
@@ -350,7 +350,7 @@ class Session implements BlockSession {
     return this.#line.bytesRead + (this.#express?.bytesRead ?? 0)
   }
 
-  sources(root: string, options: AskOptions): Promise<KnownSource[]> {
+  sources(root: string, options: RequestOptions): Promise<KnownSource[]> {
     return this.#ask(0, options, (channel, own) => channel.sources(root, own))
   }
 

@@ -12,20 +12,20 @@ import type { Uploads } from '../../../node/upload/uploads.ts'
 import type { ServedFile } from '../../../swarm/index.ts'
 import { WireError } from '../../../wire/errors.ts'
 import {
-  type BlockTerms,
+  type BlockCapabilities,
   decodeFileMessage,
   encodeFileMessage,
-  type FileAnswer,
   type FileMessage,
   type FileRefusal,
   type FileRequest,
+  type FileResponse,
   type KnownSource,
   type RejectedBlock
 } from '../../../wire/file-message.ts'
 import { HAVE_WINDOW_BLOCKS, MAX_REQUESTS_PER_STREAM, MAX_STREAM_BYTES } from '../../../wire/limits.ts'
 import { type FrameStream, frame, StreamError } from '../streams.ts'
-import { AnswerQueue, type Request } from './answer-queue.ts'
-import { type AskedBlock, SentMemory } from './sent-memory.ts'
+import { type Request, ResponseQueue } from './response-queue.ts'
+import { type RequestedBlock, SendBufferPool } from './send-buffer-pool.ts'
 
 /** A stream without any request ends after this time, ms. */
 const IDLE_TIMEOUT_MS = 120_000
@@ -68,8 +68,8 @@ export class FileServerSession {
   readonly #frames: FrameStream
   readonly #peer: PeerKey
   readonly #ports: SessionPorts
-  readonly #queue: AnswerQueue
-  readonly #memory = new SentMemory(HEADER_ROOM_BYTES)
+  readonly #queue: ResponseQueue
+  readonly #memory = new SendBufferPool(HEADER_ROOM_BYTES)
   #askedAt = performance.now()
   #signal = AbortSignal.abort()
   readonly #done = Promise.withResolvers<void>()
@@ -78,7 +78,7 @@ export class FileServerSession {
     this.#frames = frames
     this.#peer = peer
     this.#ports = ports
-    this.#queue = new AnswerQueue(frames, peer, ports.uploads)
+    this.#queue = new ResponseQueue(frames, peer, ports.uploads)
   }
 
   /** Resolves when nothing of this session runs any more. */
@@ -241,7 +241,11 @@ export class FileServerSession {
     )
   }
 
-  #acceptLeaves(request: Request, files: ReadonlyArray<ServedFile | undefined>, terms: BlockTerms): void {
+  #acceptLeaves(
+    request: Request,
+    files: ReadonlyArray<ServedFile | undefined>,
+    terms: BlockCapabilities
+  ): void {
     this.#addBlocks(
       request,
       files.map((file, place) => ({ file: file?.blocks === 1 ? file : undefined, block: 0, place, skip: 0 })),
@@ -249,7 +253,7 @@ export class FileServerSession {
     )
   }
 
-  #addBlocks(request: Request, wanted: readonly WantedBlock[], { crowd = false }: BlockTerms): void {
+  #addBlocks(request: Request, wanted: readonly WantedBlock[], { crowd = false }: BlockCapabilities): void {
     const lengths = wanted.map(({ file, block }) => (file === undefined ? 0 : blockLength(file.size, block)))
     const cost = lengths.reduce((sum, length) => sum + length, 0)
     if (this.#queue.askedBytes + cost > MAX_STREAM_BYTES) throw new ProtocolBreach('too-much-asked')
@@ -265,7 +269,7 @@ export class FileServerSession {
     const asked = this.#memory.ask(request.id, lengths)
     for (const [i, each] of wanted.entries()) {
       const { file, place } = each
-      if (file !== undefined) this.#addBlock(request, file, each, asked[i] as AskedBlock)
+      if (file !== undefined) this.#addBlock(request, file, each, asked[i] as RequestedBlock)
       else this.#tell(request, { type: 'refused', id: request.id, reason: 'not-found', block: place })
     }
   }
@@ -274,7 +278,7 @@ export class FileServerSession {
     request: Request,
     file: ServedFile,
     { block, place, skip }: WantedBlock,
-    asked: AskedBlock
+    asked: RequestedBlock
   ): void {
     const { id } = request
     request.roots.push(file.root)
@@ -305,12 +309,12 @@ export class FileServerSession {
   }
 
   #refuse(request: Request, reason: FileRefusal, position?: number): void {
-    const refused: FileAnswer = { type: 'refused', id: request.id, reason }
+    const refused: FileResponse = { type: 'refused', id: request.id, reason }
     this.#tell(request, position === undefined ? refused : { ...refused, position })
   }
 
   /** An answer that is a frame and nothing more. */
-  #tell(request: Request, message: FileAnswer): void {
+  #tell(request: Request, message: FileResponse): void {
     this.#queue.add({ request, cost: 0, prepare: () => [header(message)] })
   }
 }
@@ -329,7 +333,7 @@ function inGroups(nodes: readonly Uint8Array[]): Uint8Array[][] {
   return groups
 }
 
-function header(message: FileAnswer): Uint8Array {
+function header(message: FileResponse): Uint8Array {
   return frame(encodeFileMessage(message))
 }
 

@@ -13,7 +13,7 @@ import type { Protocol, Protocols } from '../protocols.ts'
 import type { FrameStream } from '../streams.ts'
 import { FileServerSession } from './file-server-session.ts'
 import { HAVE, reportPieces } from './have-streams.ts'
-import { NodeCache } from './node-cache.ts'
+import { InnerNodeCache } from './inner-node-cache.ts'
 import { RejectedBlocks } from './rejected-blocks.ts'
 
 export const FILE_PROTOCOL = '/p2pnode/file/1.0.0'
@@ -42,7 +42,7 @@ export interface FileServerOptions {
 export class FileServer {
   readonly #options: FileServerOptions
   readonly #sessions = new Set<FileServerSession>()
-  readonly #nodes = new NodeCache()
+  readonly #nodes = new InnerNodeCache()
   readonly #rejected = new RejectedBlocks({
     verify: async ({ root, block }, peer) => {
       const file = await this.#find(root, peer)

@@ -3,10 +3,10 @@
  * file stream they would wait behind blocks.
  */
 import { setTimeout as wait } from 'node:timers/promises'
-import type { WatchAnswer, WatchOptions } from '../../../node/download/download-ports.ts'
+import type { WatchOptions, WatchResponse } from '../../../node/download/download-ports.ts'
 import type { PieceLog } from '../../../node/download/sources/piece-log.ts'
 import { WireError } from '../../../wire/errors.ts'
-import { decodeFileMessage, encodeFileMessage, type FileAnswer } from '../../../wire/file-message.ts'
+import { decodeFileMessage, encodeFileMessage, type FileResponse } from '../../../wire/file-message.ts'
 import { MAX_CONTROL_FRAME_BYTES, MAX_PIECE_RUNS } from '../../../wire/limits.ts'
 import type { Protocol } from '../protocols.ts'
 import type { FrameStream } from '../streams.ts'
@@ -44,7 +44,7 @@ export async function reportPieces(
     error => left.abort(error)
   )
   const limit = { signal: left.signal, timeoutMs: TIMEOUT_MS }
-  const send = (answer: FileAnswer): Promise<void> => frames.write(encodeFileMessage(answer), limit)
+  const send = (answer: FileResponse): Promise<void> => frames.write(encodeFileMessage(answer), limit)
   const log = ports.follow(root)
   if (log === undefined)
     await send((await ports.has(root)) ? { type: 'end', id } : { type: 'refused', id, reason: 'not-found' })
@@ -64,7 +64,7 @@ export async function watchPieces(
   frames: FrameStream,
   root: string,
   { total, onPieces, signal }: WatchOptions
-): Promise<WatchAnswer> {
+): Promise<WatchResponse> {
   try {
     await frames.write(encodeFileMessage({ type: 'watch', id: 1, root }), { signal, timeoutMs: TIMEOUT_MS })
     for (let reported: number | undefined; reported !== total; ) {

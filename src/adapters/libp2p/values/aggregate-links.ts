@@ -13,7 +13,7 @@ import { MAX_CONTROL_FRAME_BYTES } from '../../../wire/limits.ts'
 import { openStream } from '../connected.ts'
 import { HostService } from '../host-service.ts'
 import type { Protocol, Protocols } from '../protocols.ts'
-import type { SearchLinks } from '../search/search-links.ts'
+import type { Libp2pSearchLinks } from '../search/search-links.ts'
 import type { FrameStream } from '../streams.ts'
 import { AggregateLink } from './aggregate-link.ts'
 
@@ -34,12 +34,12 @@ const AGGREGATE: Protocol = {
 export interface AggregateLinksInit {
   protocols: Protocols
   host: Libp2p
-  neighbours: SearchLinks
+  neighbours: Libp2pSearchLinks
   timers?: Timers
   log?: (message: string) => void
 }
 
-export class AggregateLinks extends HostService<AggregateLinksInit> implements AggregateLinksPort {
+export class Libp2pAggregateLinks extends HostService<AggregateLinksInit> implements AggregateLinksPort {
   readonly #timers: Timers
   readonly #links = new Map<PeerKey, AggregateLink>()
   readonly #onMessage = new Set<(peer: PeerKey, message: AggregateMessage) => void>()

@@ -12,7 +12,7 @@ import type { PeerKey } from '../../../base/ports.ts'
 import type { ContentRouting } from '../../../node/word-index/ports.ts'
 import type { Host } from '../host/host.ts'
 import { PROVIDER_RECORDS } from '../host/record-quota.ts'
-import { keepTold } from '../host/told-addresses.ts'
+import { storeReportedAddresses } from '../host/reported-addresses.ts'
 
 /** Of one answer: providers whom anybody may have named. */
 const MAX_PROVIDERS = 20
@@ -61,9 +61,14 @@ export class DhtRecords implements ContentRouting {
       if (event.name !== 'PROVIDER') continue
       for (const { id, multiaddrs } of event.providers.slice(0, MAX_PROVIDERS)) {
         const peer = id.toString()
-        await keepTold(this.#host, { peer, addresses: multiaddrs.map(String) }, event.from.toString(), {
-          signal
-        })
+        await storeReportedAddresses(
+          this.#host,
+          { peer, addresses: multiaddrs.map(String) },
+          event.from.toString(),
+          {
+            signal
+          }
+        )
         yield peer
       }
     }

@@ -7,11 +7,11 @@ import { peerIdFromString } from '@libp2p/peer-id'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import type { PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
-import type { Reach } from '../../../node/peers/nearness.ts'
-import type { Contact } from '../../../wire/index-message.ts'
+import type { AddressScope } from '../../../node/peers/address-scope.ts'
+import type { AddressedPeer } from '../../../wire/index-message.ts'
 import { MAX_CONTACT_ADDRESSES } from '../../../wire/limits.ts'
-import { groupOfIp, ipOf, isDialable, reachOf } from '../host/addresses.ts'
-import { believed, parsed, reachesFor, withoutPeer } from '../host/told-addresses.ts'
+import { ipOf, isDialable, scopeOf, subnetPrefixOf } from '../host/addresses.ts'
+import { acceptedAddresses, parsePeerAddress, scopesFor, withoutPeer } from '../host/reported-addresses.ts'
 
 /** Peers with addresses; the one named longest ago makes room. More than the table of servers and the records have room for. */
 const MAX_PEERS = 8_192
@@ -20,7 +20,7 @@ const MAX_KEPT = 4
 
 interface Known {
   address: Multiaddr
-  reach: Reach
+  reach: AddressScope
 }
 
 export class IndexContacts {
@@ -35,13 +35,13 @@ export class IndexContacts {
   add(peer: PeerKey, addresses: readonly string[]): void {
     this.#add(
       peer,
-      addresses.slice(0, MAX_KEPT).flatMap(text => parsed(text, peer))
+      addresses.slice(0, MAX_KEPT).flatMap(text => parsePeerAddress(text, peer))
     )
   }
 
   /** What `from` says of a peer, as far as it is believed. */
-  learn(contact: Contact, from: PeerKey): void {
-    const addresses = believed(this.#host, contact, from)
+  learn(contact: AddressedPeer, from: PeerKey): void {
+    const addresses = acceptedAddresses(this.#host, contact, from)
     if (addresses.length > 0) this.#add(contact.peer, addresses)
   }
 
@@ -61,9 +61,9 @@ export class IndexContacts {
     const connected = this.#connection(peer)?.remoteAddr
     const address =
       connected === undefined ? this.#known(peer).find(({ reach }) => reach === 'public')?.address : connected
-    if (address === undefined || reachOf(address) !== 'public') return undefined
+    if (address === undefined || scopeOf(address) !== 'public') return undefined
     const ip = ipOf(address)
-    return ip === undefined ? undefined : groupOfIp(ip)
+    return ip === undefined ? undefined : subnetPrefixOf(ip)
   }
 
   addressesFor(peer: PeerKey, asker: PeerKey): string[] {
@@ -73,14 +73,14 @@ export class IndexContacts {
   ownAddressesFor(asker: PeerKey): string[] {
     const own = this.#host.getMultiaddrs().map(address => withoutPeer(address))
     return this.#tell(
-      own.map(address => ({ address, reach: reachOf(address) })),
+      own.map(address => ({ address, reach: scopeOf(address) })),
       asker
     )
   }
 
   /** Private addresses are told only to who is on a LAN of ours, our own machine's only to who is on it; nearest first. */
   #tell(known: readonly Known[], asker: PeerKey): string[] {
-    const nearness = reachesFor(this.#host, asker)
+    const nearness = scopesFor(this.#host, asker)
     return known
       .filter(({ reach }) => nearness.includes(reach))
       .sort((a, b) => nearness.indexOf(a.reach) - nearness.indexOf(b.reach))
@@ -90,7 +90,7 @@ export class IndexContacts {
 
   #add(peer: PeerKey, addresses: readonly Multiaddr[]): void {
     const told = new Set(addresses.map(String))
-    const news = addresses.map(address => ({ address, reach: reachOf(address) }))
+    const news = addresses.map(address => ({ address, reach: scopeOf(address) }))
     const earlier = this.#known(peer).filter(({ address }) => !told.has(address.toString()))
     setMostRecent(this.#peers, peer, [...news, ...earlier].slice(0, MAX_KEPT), MAX_PEERS)
   }

@@ -8,14 +8,14 @@ import { Counters } from '../../../base/counters.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import type { IndexLinks, IndexReply, IndexServer } from '../../../node/word-index/ports.ts'
 import {
-  type Contact,
+  type AddressedPeer,
   decodeIndexMessage,
   encodeIndexMessage,
   type IndexMessage
 } from '../../../wire/index-message.ts'
 import { MAX_CONTROL_FRAME_BYTES } from '../../../wire/limits.ts'
 import { directConnection } from '../connected.ts'
-import { keepTold } from '../host/told-addresses.ts'
+import { storeReportedAddresses } from '../host/reported-addresses.ts'
 import { HostService } from '../host-service.ts'
 import type { Protocol, Protocols } from '../protocols.ts'
 import { FrameStream, frame, isMalformed, StreamError } from '../streams.ts'
@@ -133,7 +133,7 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
     return this.#contacts.groupOf(peer)
   }
 
-  contactOf(peer: PeerKey, asker: PeerKey): Contact {
+  contactOf(peer: PeerKey, asker: PeerKey): AddressedPeer {
     return { peer, addresses: this.#contacts.addressesFor(peer, asker) }
   }
 
@@ -141,14 +141,14 @@ export class IndexExchange extends HostService<IndexExchangeInit> implements Ind
     return this.#contacts.ownAddressesFor(asker)
   }
 
-  remember(contact: Contact, from: PeerKey): void {
+  remember(contact: AddressedPeer, from: PeerKey): void {
     this.#contacts.learn(contact, from)
   }
 
-  async introduce(contact: Contact, from: PeerKey): Promise<void> {
+  async introduce(contact: AddressedPeer, from: PeerKey): Promise<void> {
     if (contact.addresses.length === 0 || this.isConnected(contact.peer)) return
     this.#contacts.learn(contact, from)
-    await keepTold(this.options.host, contact, from)
+    await storeReportedAddresses(this.options.host, contact, from)
   }
 
   async remembered(): Promise<PeerKey[]> {

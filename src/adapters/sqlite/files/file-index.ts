@@ -4,24 +4,24 @@
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { PageSet } from '../../../catalog/index.ts'
 import { parseCid } from '../../../content/index.ts'
-import type { BlockPlace, FileFacts } from '../../../node/holdings/ports.ts'
+import type { BlockLocation, FileMetadata } from '../../../node/holdings/ports.ts'
 import { stampOf } from '../../../node/holdings/stamp.ts'
 import type {
+  CachedHash,
   FileIndex,
   HashedFile,
   NewRow,
   PageOrder,
-  Recalled,
   SectionKey
 } from '../../../node/library/ports.ts'
 import type { Entry, EntryKey } from '../../../wire/entry.ts'
 import { BLOCK_BYTES, HASH_BYTES } from '../../../wire/limits.ts'
-import type { Music } from '../../../wire/tags.ts'
-import { type Hashed, hashedOf, inodeKey } from './hash-memory.ts'
+import type { MusicMetadata } from '../../../wire/tags.ts'
+import { type Hashed, hashedOf, inodeKey } from './hash-cache.ts'
 import { IndexReader } from './index-reader.ts'
 import type { StorageOptions } from './index-storage.ts'
 import type { Task, TaskResult } from './index-tasks.ts'
-import { importReleasedIndex } from './released-index.ts'
+import { importLegacyIndex } from './legacy-index.ts'
 import { first48Bits, sectionOf } from './schema.ts'
 import { type Columns, SELECT_ROWS, StoredRow, tagsFrom } from './stored-row.ts'
 
@@ -74,7 +74,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
 
   /** Takes over the hashes that a release has stored in a data folder, and deletes the databases that this one replaces. */
   async importFrom(dataFolder: string): Promise<void> {
-    await importReleasedIndex(dataFolder, {
+    await importLegacyIndex(dataFolder, {
       now: this.#options.now(),
       remember: files => this.#remember(files),
       sync: () => this.storage.sync()
@@ -105,7 +105,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
     await this.#change({ kind: 'entries', section, added, removed }, () => count <= INLINE_ROWS, count)
   }
 
-  async setTags(id: string, tags: ReadonlyArray<[id: number, tags: Music]>): Promise<void> {
+  async setTags(id: string, tags: ReadonlyArray<[id: number, tags: MusicMetadata]>): Promise<void> {
     const section = this.known.get(id)
     if (section === undefined || tags.length === 0) return
     await this.#change(
@@ -166,7 +166,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
     return this.select<[Uint8Array]>('select bytes from page where hash = ?', hash)[0]?.[0]
   }
 
-  recall(file: FileFacts): Recalled | undefined {
+  recall(file: FileMetadata): CachedHash | undefined {
     const all = this.#earlier(file)
     const isHere = ([absolute]: Earlier): boolean => absolute === file.absolute
     const isUntouched = ([, status]: Earlier): boolean => status !== null && status === file.status
@@ -177,12 +177,12 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
     return { cid, since: wasShared ? since : undefined, tags: tagsFrom(tags), isCertain }
   }
 
-  find(file: FileFacts): string | undefined {
+  find(file: FileMetadata): string | undefined {
     const recalled = this.recall(file)
     return recalled?.isCertain ? recalled.cid : undefined
   }
 
-  digests(file: FileFacts): Uint8Array | undefined {
+  digests(file: FileMetadata): Uint8Array | undefined {
     const cid = this.find(file)
     return cid && file.size <= BLOCK_BYTES ? parseCid(cid).digest : cid ? this.digestsOf(cid) : undefined
   }
@@ -191,7 +191,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
     return this.select<[Uint8Array]>('select digests from content where cid = ?', cid)[0]?.[0]
   }
 
-  locate(digest: Uint8Array): BlockPlace[] {
+  locate(digest: Uint8Array): BlockLocation[] {
     const sql = `select cid, number from block cross join content on content.id = content where block.key = ?
       order by content desc limit ${MAX_PLACES}`
     return this.select<[string, number]>(sql, first48Bits(digest)).map(([cid, block]) => ({ cid, block }))
@@ -291,7 +291,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
   }
 
   /** What the index knows about this state of a file, under any name. On a disk that renumbers files, only under its own. */
-  #earlier(file: FileFacts): Earlier[] {
+  #earlier(file: FileMetadata): Earlier[] {
     const [stamp, inode] = [stampOf(file), inodeKey(file)]
     const hashed =
       inode === null

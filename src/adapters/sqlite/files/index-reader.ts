@@ -9,7 +9,7 @@ import type { FileRow, FolderMatch, FolderRow, RowSearch, Section } from '../../
 import { entriesIn } from './folder-nodes.ts'
 import { IndexStorage, type StorageOptions } from './index-storage.ts'
 import { searchRows } from './row-search.ts'
-import { idsOf, keyOf, nameFrom, sectionOf, splitPath, storedName, UNREAD, WITHHELD } from './schema.ts'
+import { idsOf, keyOf, nameFrom, sectionOf, splitPath, storedName, TAGS_UNREAD, WITHHELD } from './schema.ts'
 import { type KnownSection, Sections } from './sections.ts'
 import { type Columns, SELECT_ROWS, StoredRow } from './stored-row.ts'
 
@@ -120,7 +120,7 @@ export class IndexReader {
     const section = this.known.get(id)
     if (section === undefined) return []
     const [first, last] = idsOf(section.number)
-    const where = `f.tags = '${UNREAD}' and f.id > ? and f.id <= ? order by f.id limit +?`
+    const where = `f.tags = '${TAGS_UNREAD}' and f.id > ? and f.id <= ? order by f.id limit +?`
     return this.#rows(section, where, Math.max(first, afterId), last, limit)
   }
 

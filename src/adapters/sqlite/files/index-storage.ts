@@ -1,16 +1,16 @@
 /**
  * Where the index is, and who writes it. Tasks run one at a time: large ones in a thread that all nodes of the process share.
  */
-import { nodeStops } from '../../../node/api/errors.ts'
+import { stoppingError } from '../../../node/api/errors.ts'
 import { runInSlices } from '../../../node/timing/run-in-slices.ts'
-import { AnsweringThread } from '../../os/answering-thread.ts'
+import { RequestThread } from '../../os/request-thread.ts'
 import { workerScript } from '../../os/workers.ts'
 import type { DatabaseFile } from '../database-file.ts'
 import { runTask, type Task, type TaskResult } from './index-tasks.ts'
-import type { WorkerAnswer, WorkerRequest } from './index-worker.ts'
+import type { WorkerRequest, WorkerResponse } from './index-worker.ts'
 import { indexDatabase } from './schema.ts'
 
-const thread = new AnsweringThread<WorkerRequest, WorkerAnswer>(workerScript('index-worker', import.meta))
+const thread = new RequestThread<WorkerRequest, WorkerResponse>(workerScript('index-worker', import.meta))
 
 export interface StorageOptions {
   /** The file is on a network disk, which may lack the shared memory that a second connection needs. */
@@ -73,7 +73,7 @@ export class IndexStorage {
    * @param onDone - called before any other task starts
    */
   run(task: Task, isSmall: () => boolean, onDone?: () => void): Promise<TaskResult> {
-    if (this.#isClosed) return Promise.reject(nodeStops())
+    if (this.#isClosed) return Promise.reject(stoppingError())
     return this.#inTurn(async () => {
       const result = await this.#runAnywhere(task, isSmall)
       onDone?.()

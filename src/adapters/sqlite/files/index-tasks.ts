@@ -3,10 +3,10 @@
  */
 import type { NewRow, PageOrder, SectionKey } from '../../../node/library/ports.ts'
 import type { Entry, EntryKey } from '../../../wire/entry.ts'
-import type { Music } from '../../../wire/tags.ts'
+import type { MusicMetadata } from '../../../wire/tags.ts'
 import type { DatabaseFile } from '../database-file.ts'
 import { buildFolders } from './folder-nodes.ts'
-import { forget, forgetContent, type Hashed, remember } from './hash-memory.ts'
+import { forget, forgetContent, type Hashed, remember } from './hash-cache.ts'
 import { applyOrder, buildPages } from './page-builder.ts'
 import { openSection, RowWriter, type StoredSection } from './row-writer.ts'
 
@@ -15,7 +15,7 @@ const PURGED_AT_ONCE = 5_000
 export type Task =
   | { kind: 'rows'; section: SectionKey; added: readonly NewRow[]; removed: readonly string[]; now: number }
   | { kind: 'entries'; section: SectionKey; added: readonly Entry[]; removed: readonly EntryKey[] }
-  | { kind: 'tags'; section: SectionKey; tags: ReadonlyArray<[id: number, tags: Music]> }
+  | { kind: 'tags'; section: SectionKey; tags: ReadonlyArray<[id: number, tags: MusicMetadata]> }
   | { kind: 'memo'; section: SectionKey; memo: string }
   | { kind: 'folders'; section: SectionKey }
   | { kind: 'drop'; section: SectionKey }

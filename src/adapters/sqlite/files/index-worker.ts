@@ -1,7 +1,7 @@
 /**
  * Worker thread: runs the large tasks of every file index in the process. It keeps no file open between two tasks.
  */
-import { answerRequests } from '../../os/answering-thread.ts'
+import { serveRequests } from '../../os/request-thread.ts'
 import { runTask, type Task, type TaskResult } from './index-tasks.ts'
 import { indexDatabase } from './schema.ts'
 
@@ -14,9 +14,9 @@ export interface WorkerRequest {
 }
 
 /** A cloned Error would lose SQLite's code. */
-export type WorkerAnswer = { result: TaskResult } | { failure: { message: string; errcode: unknown } }
+export type WorkerResponse = { result: TaskResult } | { failure: { message: string; errcode: unknown } }
 
-answerRequests(({ path, task }: WorkerRequest): WorkerAnswer => {
+serveRequests(({ path, task }: WorkerRequest): WorkerResponse => {
   try {
     using database = indexDatabase(path, { isShared: true })
     // A new file would take over the shared memory that the main thread still uses.

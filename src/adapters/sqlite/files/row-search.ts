@@ -7,7 +7,7 @@ import type { RowSearch } from '../../../node/library/ports.ts'
 import type { DatabaseFile } from '../database-file.ts'
 import { indexMatch } from './index-words.ts'
 import { idsOf, keyOf, sectionOf, WITHHELD } from './schema.ts'
-import { addedAt, type KnownSection, moment, type Sections } from './sections.ts'
+import { addedAt, type KnownSection, monotonicMicros, type Sections } from './sections.ts'
 import { type Columns, SELECT_ROWS, StoredRow } from './stored-row.ts'
 
 /** Examined in one step: about 10 ms. */
@@ -68,7 +68,7 @@ export function searchRows(
   const [, cursorRun, ...parts] = CURSOR.exec(cursor ?? '') ?? []
   let section = cursorRun === run ? sections.get(parts.pop() ?? '') : undefined
   // If that section is gone or hidden by now, the search starts again.
-  let [since = 0, until = moment(), below = Infinity] = isIncluded(section)
+  let [since = 0, until = monotonicMicros(), below = Infinity] = isIncluded(section)
     ? parts.map(part => Number.parseInt(part, 36) || 0)
     : []
   if (!isIncluded(section)) section = nextBelow(MAX_SECTIONS)
@@ -84,7 +84,7 @@ export function searchRows(
     }
     if (!sections.all().some(each => addedAt(each, until) < each.added && isIncluded(each))) return undefined
     since = until
-    until = moment()
+    until = monotonicMicros()
     section = nextBelow(MAX_SECTIONS)
   }
 }

@@ -7,20 +7,20 @@ import { fileDagSize, linkBytes, rootSlotOf } from '../../../content/index.ts'
 import { stampOf } from '../../../node/holdings/stamp.ts'
 import type { NewRow, SectionKey } from '../../../node/library/ports.ts'
 import type { Entry, EntryKey } from '../../../wire/entry.ts'
-import type { Music } from '../../../wire/tags.ts'
+import type { MusicMetadata } from '../../../wire/tags.ts'
 import type { DatabaseFile } from '../database-file.ts'
-import { inodeKey, rememberContent, rememberRow } from './hash-memory.ts'
+import { inodeKey, rememberContent, rememberRow } from './hash-cache.ts'
 import { indexWords } from './index-words.ts'
 import {
   idsOf,
   joinPath,
   keyOf,
   NO_FOLDER,
+  RANK_TOO_LONG,
   rankOf,
   splitPath,
   storedName,
-  TOO_LONG,
-  UNREAD,
+  TAGS_UNREAD,
   WITHHELD
 } from './schema.ts'
 import { absoluteOf, type Columns, SELECT_ROWS, StoredRow } from './stored-row.ts'
@@ -95,7 +95,7 @@ export class RowWriter {
 
   changeEntries(added: readonly Entry[], removed: readonly EntryKey[]): void {
     const find = this.#database.rows(
-      `${SELECT_ROWS} where f.key = ? and f.rank in (?, ${TOO_LONG}) and f.name = ? and +f.id between ? and ?`
+      `${SELECT_ROWS} where f.key = ? and f.rank in (?, ${RANK_TOO_LONG}) and f.name = ? and +f.id between ? and ?`
     )
     for (const { cid, path } of [...removed, ...added])
       for (const columns of find.all(
@@ -106,13 +106,13 @@ export class RowWriter {
       ))
         this.#delete(new StoredRow(this.#section, columns as unknown as Columns))
     for (const entry of added) {
-      this.#insert(NO_FOLDER, entry.path, entry, fitsPage(entry) ? rankOf(entry.path) : TOO_LONG, [])
+      this.#insert(NO_FOLDER, entry.path, entry, fitsPage(entry) ? rankOf(entry.path) : RANK_TOO_LONG, [])
       this.#count(entry.size, 1, false, false)
     }
     this.#finish()
   }
 
-  setTags(all: ReadonlyArray<[id: number, tags: Music]>): void {
+  setTags(all: ReadonlyArray<[id: number, tags: MusicMetadata]>): void {
     const rows = all.flatMap(([id, tags]) => {
       const columns = this.#database.rows(`${SELECT_ROWS} where f.id = ?`).get(id) as Columns | undefined
       return columns === undefined ? [] : { row: new StoredRow(this.#section, columns), tags }
@@ -177,7 +177,7 @@ export class RowWriter {
     const entry = { cid, name, path: joinPath(this.#section.name, path), size: file.size, mime, modified }
     const isTrack = isMusic && withheld === undefined
     const tags = isTrack ? (row.tags ?? (replaced?.cid === cid ? replaced.tags : undefined)) : undefined
-    const rank = withheld !== undefined ? WITHHELD : fitsPage(entry) ? rankOf(entry.path) : TOO_LONG
+    const rank = withheld !== undefined ? WITHHELD : fitsPage(entry) ? rankOf(entry.path) : RANK_TOO_LONG
     const facts = [
       stampOf(file),
       file.status ?? null,
@@ -186,7 +186,7 @@ export class RowWriter {
       file.absolute === absoluteOf(this.#section.root, path) ? null : file.absolute,
       row.place ?? null,
       replaced === undefined || replaced.withheld !== undefined ? this.#firstShared(row) : replaced.since,
-      isTrack ? (tags ? JSON.stringify(tags) : UNREAD) : null,
+      isTrack ? (tags ? JSON.stringify(tags) : TAGS_UNREAD) : null,
       withheld ?? null
     ]
     this.#insert(folder.id, name, entry, rank, facts, tags)
@@ -222,7 +222,7 @@ export class RowWriter {
     entry: Entry,
     rank: number,
     facts: Array<string | number | bigint | null>,
-    tags?: Music
+    tags?: MusicMetadata
   ): void {
     const id = idsOf(this.#section.number)[0] + ++this.#section.added
     const { cid, size, mime, modified } = entry
@@ -235,7 +235,7 @@ export class RowWriter {
     this.#buckets.add(Math.floor(key / KEYS_PER_BUCKET))
   }
 
-  #addWords(id: number, entry: Entry, tags: Music | undefined): void {
+  #addWords(id: number, entry: Entry, tags: MusicMetadata | undefined): void {
     this.#database
       .sql('insert into words (rowid, terms) values (?, ?)')
       .run(BigInt(id), indexWords(entry, tags))

@@ -11,12 +11,12 @@ import { rowWords } from '../row-words.ts'
 /** The upper bits of a file's id are the number of its section, so a section is a range of ids. */
 export const IDS_PER_SECTION = 2 ** 32
 /** In place of a rank: the entry is in no page. */
-export const TOO_LONG = -1
+export const RANK_TOO_LONG = -1
 export const WITHHELD = -2
 /** In `file.folder`: no file is behind the entry, and `name` is its whole path. */
 export const NO_FOLDER = 0
 /** In `file.tags`: it is music, and its tags were not read. */
-export const UNREAD = ''
+export const TAGS_UNREAD = ''
 
 const SCHEMA = `
   -- id is null once it is dropped. added: the last id that it gave to a row. is_paged: the pages contain its rows.
@@ -62,7 +62,7 @@ const SCHEMA = `
   create index file_by_inode on file (inode) where inode is not null;
   create index file_linked on file (id) where place is not null;
   create index file_withheld on file (id) where withheld is not null;
-  create index file_untagged on file (id) where tags = '${UNREAD}';
+  create index file_untagged on file (id) where tags = '${TAGS_UNREAD}';
   create virtual table words using fts5 (
     terms, content = '', contentless_delete = 1, detail = none, tokenize = "ascii tokenchars '@/.+-_'"
   );
@@ -100,7 +100,7 @@ const FOLDER_TIMES = `
 
 /** A migration. Stored tags lack disc and track numbers, and may have an extrapolated duration. No file is hashed. */
 const REREAD_TAGS = `
-  update file set tags = '${UNREAD}' where tags is not null;
+  update file set tags = '${TAGS_UNREAD}' where tags is not null;
   update hashed set tags = null where tags is not null;
 `
 

@@ -23,7 +23,7 @@ export interface KnownSection extends Section {
 let lastMoment = 0
 
 /** A time that always increases, in microseconds. */
-export function moment(): number {
+export function monotonicMicros(): number {
   lastMoment = Math.max(lastMoment + 1, Math.round(performance.now() * 1_000))
   return lastMoment
 }
@@ -80,7 +80,7 @@ export class Sections {
 
   #set(row: Record<string, unknown>, history: KnownSection['history'] = []): void {
     const { id, cid, memo, added } = row
-    if (history.at(-1)?.[1] !== added) history.push([moment(), added as number])
+    if (history.at(-1)?.[1] !== added) history.push([monotonicMicros(), added as number])
     const section = {
       ...row,
       id: id ?? '',

@@ -2,11 +2,11 @@
  * A row of the table `file`. Its derived values are computed only when they are needed.
  */
 import { sep } from 'node:path'
-import type { FileFacts } from '../../../node/holdings/ports.ts'
+import type { FileMetadata } from '../../../node/holdings/ports.ts'
 import { stampOf } from '../../../node/holdings/stamp.ts'
 import type { FileRow, SectionKey, Withheld } from '../../../node/library/ports.ts'
 import type { Entry } from '../../../wire/entry.ts'
-import type { Music } from '../../../wire/tags.ts'
+import type { MusicMetadata } from '../../../wire/tags.ts'
 import { joinPath, nameFrom } from './schema.ts'
 
 /** Append `where …`; the file is `f`. With a join instead of the subquery, SQLite prepares it again for each new parameter. */
@@ -68,7 +68,7 @@ export class StoredRow implements FileRow {
     return this.columns[11]
   }
 
-  get tags(): Music | undefined {
+  get tags(): MusicMetadata | undefined {
     return tagsFrom(this.columns[12])
   }
 
@@ -86,7 +86,7 @@ export class StoredRow implements FileRow {
     return { cid, name: path.slice(path.lastIndexOf('/') + 1), path, size, mime, modified }
   }
 
-  get file(): FileFacts | undefined {
+  get file(): FileMetadata | undefined {
     const [, , , cid, size, , , stamp, status, written] = this.columns
     const [, mtimeNs, inode, birthtimeNs = 0] = STAMP.exec(stamp ?? '') ?? []
     if (mtimeNs === undefined) return undefined
@@ -102,7 +102,7 @@ export class StoredRow implements FileRow {
     }
   }
 
-  describes(file: FileFacts): boolean {
+  describes(file: FileMetadata): boolean {
     const [, , , cid, , , , stamp, status, written] = this.columns
     if (this.absolute !== file.absolute) return false
     if (file.written !== undefined) return written === file.written.stamp && cid === file.written.cid
@@ -115,6 +115,6 @@ export function absoluteOf(root: string, path: string): string {
   return (root.endsWith(sep) ? root : root + sep) + (sep === '/' ? path : path.replaceAll('/', sep))
 }
 
-export function tagsFrom(stored: string | null): Music | undefined {
+export function tagsFrom(stored: string | null): MusicMetadata | undefined {
   return stored ? JSON.parse(stored) : undefined
 }

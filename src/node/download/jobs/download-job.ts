@@ -10,19 +10,19 @@ import { abortable } from '../../../base/abort.ts'
 import { Bitset } from '../../../base/bitset.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { buildManifest, type Manifest } from '../../../content/index.ts'
-import type { Reader } from '../../../swarm/index.ts'
+import type { ReaderId } from '../../../swarm/index.ts'
 import { type ServedFile, Swarm } from '../../../swarm/index.ts'
 import type { FileTraits } from '../../../wire/file-message.ts'
 import { NodeError, noSource } from '../../api/errors.ts'
 import { KEEP_ALIVE } from '../../timing/timers.ts'
-import type { BlockAnswer, FileResult, PartFile } from '../download-ports.ts'
+import type { BlockResponse, DownloadedFile, PartFile } from '../download-ports.ts'
 import type { FileTask } from '../download-record.ts'
 import type { JobPorts } from '../job-ports.ts'
 import type { Placement } from '../placing/placement.ts'
 import { BlockFetcher } from '../sources/block-fetcher.ts'
 import { PieceLog } from '../sources/piece-log.ts'
-import { withTraits } from '../sources/source-answers.ts'
 import type { SourcePool } from '../sources/source-pool.ts'
+import { mergeTraits } from '../sources/source-requests.ts'
 import type { SourceView } from '../sources/source-state.ts'
 import type { Job } from './job.ts'
 import { reuseBlocks } from './reused-blocks.ts'
@@ -62,7 +62,7 @@ interface Fetch {
 type Phase = { step: 'finding' } | { step: 'verifying' } | ({ step: 'fetching' } & Fetch)
 
 /** All of the file is in the part file, or was at its destination already. */
-type Complete = Pick<Fetch, 'manifest' | 'part'> | FileResult
+type Complete = Pick<Fetch, 'manifest' | 'part'> | DownloadedFile
 
 export class DownloadJob implements Job {
   readonly #task: Readonly<FileTask>
@@ -72,7 +72,7 @@ export class DownloadJob implements Job {
   readonly #fetcher: BlockFetcher
   readonly pool: SourcePool
   readonly #options: JobOptions
-  readonly #readers = new Map<Reader, number>()
+  readonly #readers = new Map<ReaderId, number>()
   #phase: Phase = { step: 'finding' }
   #preparing: Promise<void> | undefined
   #log: PieceLog | undefined
@@ -191,13 +191,13 @@ export class DownloadJob implements Job {
   }
 
   /** Somebody reads from `block` on, until `endReading`: it is fetched before all else. */
-  readAt(reader: Reader, block: number): void {
+  readAt(reader: ReaderId, block: number): void {
     this.#readers.set(reader, block)
     this.#fetch?.swarm.readAt(reader, block)
     this.#fetcher.pump()
   }
 
-  endReading(reader: Reader): void {
+  endReading(reader: ReaderId): void {
     this.#readers.delete(reader)
     this.#fetch?.swarm.endReading(reader)
     this.#fetcher.pump()
@@ -231,7 +231,7 @@ export class DownloadJob implements Job {
    *
    * @throws NodeError `no-source`, `bad-content`, `disk`, `conflict`; or the reason of `signal`
    */
-  async run(signal: AbortSignal): Promise<FileResult> {
+  async run(signal: AbortSignal): Promise<DownloadedFile> {
     const cancelTimer = this.#ports.clock.timers.every(TICK_MS, () => this.#tick(), KEEP_ALIVE)
     const working = this.#work()
     try {
@@ -275,7 +275,7 @@ export class DownloadJob implements Job {
     await this.#fetch?.blocks.flush()
   }
 
-  async #finish(complete: Complete): Promise<FileResult> {
+  async #finish(complete: Complete): Promise<DownloadedFile> {
     const [{ id }, size] = [this.#task, this.#size]
     const { files } = this.#ports
     const [target, placement] = [this.#target, this.#placement as Placement]
@@ -288,7 +288,7 @@ export class DownloadJob implements Job {
     const how = await placement.makeWay(target, this.#traits)
     const { path, placed, stamp } = await part.finish(size ?? 0, how.onExists, how.traits)
     if (!placed) await files.remove({ id, target })
-    const result: FileResult = {
+    const result: DownloadedFile = {
       path,
       stamp,
       manifest: manifest.blocks === 1 ? buildManifest(manifest.digests, size ?? 0) : manifest,
@@ -384,7 +384,7 @@ export class DownloadJob implements Job {
   }
 
   /** @returns the result, if nothing has to be fetched */
-  async #plan(size: number | null): Promise<FileResult | undefined> {
+  async #plan(size: number | null): Promise<DownloadedFile | undefined> {
     const { name, target, onExists } = this.#task
     // Better now than when all of it has come: waiting does not help.
     if (onExists === 'overwrite' && (await this.#ports.files.stat(target))?.isFolder) {
@@ -436,14 +436,14 @@ export class DownloadJob implements Job {
   async #keep(
     { manifest, part, blocks }: Omit<Fetch, 'swarm'>,
     block: number,
-    { bytes, traits: stated }: Extract<BlockAnswer, { kind: 'block' }>
+    { bytes, traits: stated }: Extract<BlockResponse, { kind: 'block' }>
   ): Promise<boolean> {
     const { length } = bytes
     const traits = this.#task.key === undefined ? stated : { ...stated, private: true }
     if (traits?.private && !this.#traits.private) await part.makePrivate()
     if (!(await part.write(block, bytes, manifest.digest(block)))) return false
     if (blocks.flags.has(block)) return true
-    this.#traits = withTraits(this.#traits, traits)
+    this.#traits = mergeTraits(this.#traits, traits)
     if (manifest.blocks === 1) this.#setSize(length)
     const now = this.#ports.clock.steadyNow()
     this.#bytesDone += length

@@ -5,8 +5,8 @@
 import { Bitset } from '../../../base/bitset.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { blockCount, type Manifest } from '../../../content/index.ts'
-import type { Reader } from '../../../swarm/index.ts'
-import type { FileResult } from '../download-ports.ts'
+import type { ReaderId } from '../../../swarm/index.ts'
+import type { DownloadedFile } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import type { JobPorts } from '../job-ports.ts'
 import { PieceLog } from '../sources/piece-log.ts'
@@ -29,7 +29,7 @@ export class FileJobs {
   readonly #ports: JobPorts
   /** Of large files, for other downloaders. */
   readonly #logs = new Map<WantedFile, PieceLog>()
-  readonly #readers = new Map<string, Map<Reader, number>>()
+  readonly #readers = new Map<string, Map<ReaderId, number>>()
   readonly #given = new Map<PeerKey, SourceView>()
 
   constructor(record: DownloadRecord, pool: SourcePool, ports: JobPorts) {
@@ -64,7 +64,7 @@ export class FileJobs {
     wanted: WantedFile,
     { isNew, placement }: FolderPlan,
     signal: AbortSignal
-  ): Promise<FileResult> {
+  ): Promise<DownloadedFile> {
     const { id, onExists, sequential, sourcePolicy } = this.#record
     const sources = this.#pool.views().map(listedSource)
     const task = { ...wanted, id, onExists, sequential, sourcePolicy, sources, size: null, bytesDone: 0 }
@@ -98,13 +98,13 @@ export class FileJobs {
     }
   }
 
-  readAt(wanted: WantedFile, reader: Reader, block: number): void {
-    const readers = this.#readers.get(wanted.cid) ?? new Map<Reader, number>()
+  readAt(wanted: WantedFile, reader: ReaderId, block: number): void {
+    const readers = this.#readers.get(wanted.cid) ?? new Map<ReaderId, number>()
     this.#readers.set(wanted.cid, readers.set(reader, block))
     this.running.get(wanted)?.readAt(reader, block)
   }
 
-  endReading(wanted: WantedFile, reader: Reader): void {
+  endReading(wanted: WantedFile, reader: ReaderId): void {
     this.#readers.get(wanted.cid)?.delete(reader)
     this.running.get(wanted)?.endReading(reader)
   }

@@ -4,18 +4,18 @@
 import { posix } from 'node:path'
 import { NodeError } from '../../api/errors.ts'
 import {
-  type Copy,
   isFolderRow,
+  type LocalCopy,
   newRow,
   type PlacedIndex,
-  type Row,
+  type PlacedRow,
   type RowState
 } from '../../placed/placed-index.ts'
 import type { DownloadRecord } from '../download-record.ts'
-import { insideFolder, wantedBy } from '../placing/only-patterns.ts'
+import { insideFolder, pathFilterFor } from '../placing/only-patterns.ts'
 import { mayReuse } from '../placing/origins.ts'
-import type { Changes } from '../placing/placement.ts'
-import type { Base, Listing } from './folder-listing.ts'
+import type { VersionChanges } from '../placing/placement.ts'
+import type { FetchListing, LocalVersion } from './folder-listing.ts'
 
 export const MAX_FOLLOWED_FILES = 250_000
 
@@ -26,9 +26,9 @@ const UNSETTLED: readonly RowState[] = [...RETRIED, 'edited', 'conflict', 'orpha
 /** What the listing may rely on. Undefined while the copy has no rows. */
 export function baseOf(
   record: DownloadRecord,
-  copy: Copy | undefined,
+  copy: LocalCopy | undefined,
   placed: PlacedIndex
-): Base | undefined {
+): LocalVersion | undefined {
   if (copy === undefined || !copy.isFolder || Iterator.from(placed.rows(copy.id)).next().done)
     return undefined
   const isDifference =
@@ -51,14 +51,14 @@ export function baseOf(
 /** @throws NodeError `bad-input` when a followed folder has too many files */
 export function changesOf(
   record: DownloadRecord,
-  copy: Copy,
-  listing: Listing,
+  copy: LocalCopy,
+  listing: FetchListing,
   placed: PlacedIndex
-): Changes {
-  const rows = new Map<string, Row>()
+): VersionChanges {
+  const rows = new Map<string, PlacedRow>()
   const hasRows = listing.hasBase
   let { files } = placed.totals(copy.id)
-  const want = (row: Row, wanted: Row['wanted']): void => {
+  const want = (row: PlacedRow, wanted: PlacedRow['wanted']): void => {
     if (!isFolderRow(row)) files += Number(wanted !== null) - Number(row.wanted !== null)
     rows.set(row.source, { ...row, wanted })
   }
@@ -68,9 +68,9 @@ export function changesOf(
   }
   const empty = new Set(listing.folders.flatMap(({ source, isEmpty }) => (isEmpty ? source : [])))
   for (const row of rows.values()) if (isFolderRow(row)) row.note = empty.has(row.source) ? 'empty' : null
-  const isWanted = wantedBy(listing.only)
+  const isWanted = pathFilterFor(listing.only)
   // A file that was kept when the author deleted it stays, whatever the terms are now.
-  const isOpen = (row: Row): boolean =>
+  const isOpen = (row: PlacedRow): boolean =>
     !rows.has(row.source) && row.state !== 'kept' && (isFolderRow(row) || isWanted(row.path, row.source))
   for (const row of goneRows(copy, listing, placed)) if (isOpen(row)) want(row, null)
   if (listing.isDifference)
@@ -104,7 +104,7 @@ export function tooManyFiles(name: string): NodeError {
 }
 
 /** The rows that the listing does not have, or may not have. */
-function* goneRows({ id }: Copy, listing: Listing, placed: PlacedIndex): Iterable<Row> {
+function* goneRows({ id }: LocalCopy, listing: FetchListing, placed: PlacedIndex): Iterable<PlacedRow> {
   if (!listing.isDifference) {
     // What is in an unread subfolder is not known yet.
     if (listing.hasBase && listing.unread.length === 0) yield* placed.rows(id)

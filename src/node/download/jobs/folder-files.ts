@@ -6,9 +6,9 @@ import { posix } from 'node:path'
 import type { FileTraits } from '../../../wire/file-message.ts'
 import { isDiskPause } from '../../api/errors.ts'
 import type { FolderFile } from '../../share/share-ports.ts'
-import type { FileResult } from '../download-ports.ts'
+import type { DownloadedFile } from '../download-ports.ts'
 import type { FolderPlan, WantedFile } from './folder-plan.ts'
-import { isAway } from './folder-result.ts'
+import { isUnavailableError } from './folder-result.ts'
 import { SmallFiles } from './small-files.ts'
 
 export interface FilePorts {
@@ -64,7 +64,7 @@ export class FolderFiles {
     await Promise.allSettled(this.#begun.values())
   }
 
-  onFetched(wanted: WantedFile, result: FileResult, traits?: FileTraits): void {
+  onFetched(wanted: WantedFile, result: DownloadedFile, traits?: FileTraits): void {
     const file = this.plan.placement.onPlaced(wanted.target, result)
     if (file === undefined) return void this.#skipped.add(wanted)
     this.bytesPlaced += file.manifest.size
@@ -78,7 +78,7 @@ export class FolderFiles {
   /** The other files continue. A first download stops for a disk that takes nothing; an update only for one that is away. */
   onFailure(wanted: WantedFile, error: unknown): void {
     this.#ports.signal.throwIfAborted()
-    if (isDiskPause(error) && (!this.#ports.isUpdate || isAway(error))) throw error
+    if (isDiskPause(error) && (!this.#ports.isUpdate || isUnavailableError(error))) throw error
     this.failed.set(wanted, error)
   }
 

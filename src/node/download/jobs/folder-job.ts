@@ -12,7 +12,7 @@ import { blockedContent, hasFault, NodeError, noSource } from '../../api/errors.
 import { servedFolder } from '../../holdings/verified-folder.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import { KEEP_ALIVE, sleep } from '../../timing/timers.ts'
-import type { FolderResult } from '../download-ports.ts'
+import type { DownloadedFolder } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import type { JobPorts } from '../job-ports.ts'
 import type { Placement } from '../placing/placement.ts'
@@ -24,7 +24,7 @@ import type { DownloadJob } from './download-job.ts'
 import { FileJobs } from './file-jobs.ts'
 import { FolderFiles } from './folder-files.ts'
 import { bytesToFetch, type FolderPlan, planFolder, type WantedFile } from './folder-plan.ts'
-import { failureOf, ofMany, resultOf } from './folder-result.ts'
+import { failureOf, multiFileError, resultOf } from './folder-result.ts'
 import { GroupFetcher } from './group-fetcher.ts'
 import type { Job } from './job.ts'
 
@@ -153,7 +153,7 @@ export class FolderJob implements Job {
       this.pool.trouble,
       this.pool.owner
     )
-    return ofMany(
+    return multiFileError(
       this.#files?.plan,
       new NodeError(fault.code === 'no-source' ? { ...fault, missing } : fault),
       missing.length
@@ -207,7 +207,7 @@ export class FolderJob implements Job {
   }
 
   /** @throws NodeError as DownloadJob, after all other files are there; or the reason of `signal` */
-  async run(signal: AbortSignal): Promise<FolderResult> {
+  async run(signal: AbortSignal): Promise<DownloadedFolder> {
     const { files } = this.#ports
     this.#signal = AbortSignal.any([signal, this.#ended.signal])
     this.pool.workFor({ onFault: error => this.#ended.abort(error) })

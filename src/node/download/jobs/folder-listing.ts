@@ -5,12 +5,12 @@
 import { posix } from 'node:path'
 import { cidText, type DirectoryLink, fileSizeOf } from '../../../content/index.ts'
 import { MAX_DIRECTORY_ENTRIES, MAX_PATH_DEPTH, MAX_REQUESTS_PER_STREAM } from '../../../wire/limits.ts'
-import { listed, NodeError } from '../../api/errors.ts'
-import { pathKey, type Row, type StoredNode } from '../../placed/placed-index.ts'
+import { formatPathList, NodeError } from '../../api/errors.ts'
+import { type PlacedRow, pathKey, type StoredNode } from '../../placed/placed-index.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { PartFiles } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
-import { insideFolder, wantedBy } from '../placing/only-patterns.ts'
+import { insideFolder, pathFilterFor } from '../placing/only-patterns.ts'
 import { bySlots, changedLinks, type NodeAt } from './changed-links.ts'
 import type { FolderOrFile } from './folder-reader.ts'
 
@@ -19,34 +19,34 @@ const CONCURRENT_FOLDERS = MAX_REQUESTS_PER_STREAM
 
 type Names = Pick<PartFiles, 'safeName' | 'numberedName'>
 
-export interface Listed extends Pick<Row, 'source' | 'path' | 'isRenamed'> {
+export interface ListedNode extends Pick<PlacedRow, 'source' | 'path' | 'isRenamed'> {
   cid: string
   /** Bytes; near enough until the file is there. */
   size: number
 }
 
-export interface ListedFile extends Listed {
+export interface ListedFile extends ListedNode {
   /** It has more than one block. */
   isLarge: boolean
   /** Of a large file, verified. */
   firstNode?: Uint8Array | undefined
 }
 
-export interface ListedFolder extends Listed {
+export interface ListedFolder extends ListedNode {
   isEmpty: boolean
 }
 
 /** What is here already. Its files keep their names. */
-export interface Base {
-  row(source: string): Row | undefined
-  at(path: string): Row[]
+export interface LocalVersion {
+  row(source: string): PlacedRow | undefined
+  at(path: string): PlacedRow[]
   /** With it, only the difference is listed. */
   node?(folder: string, slots: string): Uint8Array | undefined
   /** The patterns as they applied inside the folder. */
   only?: string[] | undefined
 }
 
-export interface Listing {
+export interface FetchListing {
   hasBase: boolean
   /** Equal files and subtrees are left out. */
   isDifference: boolean
@@ -86,12 +86,12 @@ export async function listFolder(
   },
   read: (cid: string, old?: NodeAt) => Promise<FolderOrFile | undefined>,
   names: Names,
-  base?: Base
-): Promise<Listing> {
+  base?: LocalVersion
+): Promise<FetchListing> {
   const { cid: root, selection } = record
   const fileNames = record.names && new Set(record.names)
   let hasOmitted = false
-  const isSelected = ({ cid, source }: Listed): boolean => {
+  const isSelected = ({ cid, source }: ListedNode): boolean => {
     // A selected name may turn out to be that of a subfolder, whose entries are not selected.
     const isNamed = fileNames === undefined || (fileNames.has(source) && !source.includes('/'))
     if (isNamed && selection?.has(cid) !== false) return true
@@ -99,11 +99,11 @@ export async function listFolder(
     return false
   }
   const tree = new TreeWalk(record, read, names, base)
-  const top: Listed = { source: '', path: '', isRenamed: false, cid: root, size: 0 }
+  const top: ListedNode = { source: '', path: '', isRenamed: false, cid: root, size: 0 }
   let level = base?.node && base.row('')?.wanted?.cid === root ? [] : [top]
   for (let depth = 0; level.length > 0; depth++) {
     if (depth >= MAX_PATH_DEPTH) throw refused(`${root} is more than ${MAX_PATH_DEPTH} folders deep`)
-    const reads = level.map(item => ({ item, files: [] as ListedFile[], below: [] as Listed[] }))
+    const reads = level.map(item => ({ item, files: [] as ListedFile[], below: [] as ListedNode[] }))
     await forEachLimit(reads, CONCURRENT_FOLDERS, ({ item, files, below }) => tree.visit(item, files, below))
     for (const { files } of reads) for (const file of files.filter(isSelected)) tree.found.allFiles.push(file)
     level = reads.flatMap(({ below }) => below).filter(isSelected)
@@ -127,12 +127,12 @@ export async function listFolder(
 function missingNames(names: ReadonlySet<string>, { allFiles, unread }: Walked): string[] {
   const present = new Set([...allFiles.map(({ source }) => source), ...unread])
   if (present.size > 0) return [...names.difference(present)]
-  const message = `the folder has none of the selected files: ${listed([...names])}`
+  const message = `the folder has none of the selected files: ${formatPathList([...names])}`
   throw new NodeError({ code: 'bad-input', field: 'names', message })
 }
 
 type Walked = Omit<
-  Listing,
+  FetchListing,
   'hasBase' | 'isDifference' | 'hasAllFiles' | 'files' | 'folders' | 'only' | 'isFiltered' | 'unmatched'
 >
 
@@ -150,7 +150,7 @@ class TreeWalk {
   readonly #root: string
   readonly #read: Parameters<typeof listFolder>[1]
   readonly #names: Names
-  readonly #base: Base | undefined
+  readonly #base: LocalVersion | undefined
   readonly #apart: ReadonlyMap<string, string>
   #entries = 0
 
@@ -158,7 +158,7 @@ class TreeWalk {
     { cid, apart = {} }: Parameters<typeof listFolder>[0],
     read: Parameters<typeof listFolder>[1],
     names: Names,
-    base: Base | undefined
+    base: LocalVersion | undefined
   ) {
     this.#root = cid
     this.#apart = new Map(Object.entries(apart))
@@ -168,7 +168,7 @@ class TreeWalk {
   }
 
   /** Reads a dag-pb link, which is a large file or a folder. @param below - gets the links that have to be read in turn */
-  async visit(item: Listed, files: ListedFile[], below: Listed[]): Promise<void> {
+  async visit(item: ListedNode, files: ListedFile[], below: ListedNode[]): Promise<void> {
     const { found } = this
     const folder = item.source === '' ? '' : `${item.source}/`
     const node = this.#base?.node
@@ -237,13 +237,13 @@ interface Links {
 function selected(
   { cid, name, sourceName = name, only: typed }: Parameters<typeof listFolder>[0],
   found: Walked,
-  base: Base | undefined
-): Omit<Listing, 'hasAllFiles'> {
+  base: LocalVersion | undefined
+): Omit<FetchListing, 'hasAllFiles'> {
   const { allFiles, privateFolders, unread } = found
   const subfolders = found.allFolders.filter(({ path }) => path !== '')
   const isDifference = base?.node !== undefined
-  const matching = (patterns: string[] | undefined): ((item: Listed) => boolean) => {
-    const isWanted = wantedBy(patterns)
+  const matching = (patterns: string[] | undefined): ((item: ListedNode) => boolean) => {
+    const isWanted = pathFilterFor(patterns)
     return ({ path, source }) => isWanted(path, source.replace(/\/$/, ''))
   }
   const matches = (pattern: string): boolean => [...allFiles, ...subfolders].some(matching([pattern]))
@@ -283,8 +283,8 @@ function placesOf(
   links: readonly DirectoryLink[],
   { folder, path, isGone, apart }: Parent,
   names: Names,
-  base: Base | undefined
-): Array<Pick<Listed, 'source' | 'path' | 'isRenamed'> & { link: DirectoryLink }> {
+  base: LocalVersion | undefined
+): Array<Pick<ListedNode, 'source' | 'path' | 'isRenamed'> & { link: DirectoryLink }> {
   const inside = (name: string): string => (path === '' ? name : `${path}/${name}`)
   const used = new Set<string>()
   const all = links.map((link, i) => {
@@ -295,13 +295,13 @@ function placesOf(
     const row = base?.row(source) ?? base?.row(`${source}/`)
     return { name: apart.get(source) ?? link.name, link, source, path: row?.path }
   })
-  const stays = ({ wanted, source }: Row): boolean =>
+  const stays = ({ wanted, source }: PlacedRow): boolean =>
     wanted === null ? used.has(posix.basename(source)) : !isGone(posix.basename(source))
   // The copy of a conflict does not hold its name: it is renumbered.
   const isTaken = (name: string): boolean =>
     base?.at(inside(name)).some(row => pathKey(row.path) === pathKey(inside(name)) && stays(row)) === true
   const fresh = all.filter(each => each.path === undefined)
-  for (const { name, link: entry } of named(fresh, names, isTaken)) entry.path = inside(name)
+  for (const { name, link: entry } of withLocalNames(fresh, names, isTaken)) entry.path = inside(name)
   return all.map(({ link, source, path = '' }) => ({
     link,
     source,
@@ -325,7 +325,7 @@ export function shownPath(source: string): string {
  * Names for this disk. Some systems take `A` and `a` for the same name, so one of them gets a number. Names that are valid on
  * every disk are given out first: `a:b.txt`, which has to change, must not take the name of `a_b.txt`.
  */
-export function named<Link extends { name: string }>(
+export function withLocalNames<Link extends { name: string }>(
   links: readonly Link[],
   files: Names,
   isTaken: (name: string) => boolean = () => false

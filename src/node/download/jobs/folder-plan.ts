@@ -5,7 +5,7 @@
 import { join, posix, sep } from 'node:path'
 import { parseCid } from '../../../content/index.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
-import type { Row } from '../../placed/placed-index.ts'
+import type { PlacedRow } from '../../placed/placed-index.ts'
 import type { FolderFile } from '../../share/share-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import type { JobPorts } from '../job-ports.ts'
@@ -13,7 +13,7 @@ import type { Placement } from '../placing/placement.ts'
 import type { SourcePool } from '../sources/source-pool.ts'
 import type { NodeAt } from './changed-links.ts'
 import { baseOf, MAX_FOLLOWED_FILES, tooManyFiles } from './folder-changes.ts'
-import { type ListedFile, type Listing, listFolder, shownPath } from './folder-listing.ts'
+import { type FetchListing, type ListedFile, listFolder, shownPath } from './folder-listing.ts'
 import { readFolder } from './folder-reader.ts'
 
 import type { LeafFile } from './small-files.ts'
@@ -27,7 +27,7 @@ export interface WantedFile extends Pick<ListedFile, 'path' | 'cid' | 'size' | '
 }
 
 /** The folder once it is listed and planned. */
-export interface FolderPlan extends Pick<Listing, 'nodes' | 'unread' | 'folders'> {
+export interface FolderPlan extends Pick<FetchListing, 'nodes' | 'unread' | 'folders'> {
   path: string
   /** It was made just now: nothing is in it that was not fetched in this run. */
   isNew: boolean
@@ -94,8 +94,8 @@ export async function planFolder(
   return { ...folder, nodes, unread, folders, isShared, placement, files: wanted, there, bytesThere, leaves }
 }
 
-function wantedFile(row: Row, target: string, firstNodes: ReadonlyMap<string, Uint8Array>): WantedFile {
-  const { cid, size } = row.wanted as NonNullable<Row['wanted']>
+function wantedFile(row: PlacedRow, target: string, firstNodes: ReadonlyMap<string, Uint8Array>): WantedFile {
+  const { cid, size } = row.wanted as NonNullable<PlacedRow['wanted']>
   const isLarge = parseCid(cid).codec !== 'raw'
   const name = posix.basename(row.path)
   const { path, source } = row

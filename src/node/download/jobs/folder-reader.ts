@@ -9,8 +9,8 @@ import { forEachLimit } from '../../timing/for-each-limit.ts'
 import { KEEP_ALIVE } from '../../timing/timers.ts'
 import type { BlockSession } from '../download-ports.ts'
 import { localSession } from '../sources/local-session.ts'
-import { SourceRefused } from '../sources/source-answers.ts'
 import type { SourcePool } from '../sources/source-pool.ts'
+import { SourceRefused } from '../sources/source-requests.ts'
 import { changedShards, type NodeAt, slotsBelow } from './changed-links.ts'
 
 /** Another peer is asked when this time passes without a node, and with fewer bytes than the slowest line delivers. */

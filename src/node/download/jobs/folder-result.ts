@@ -6,7 +6,7 @@ import { basename, join, posix } from 'node:path'
 import { reasonOf } from '../../../base/reasons.ts'
 import type { UpdateReport } from '../../api/api.ts'
 import { NodeError } from '../../api/errors.ts'
-import type { FolderResult } from '../download-ports.ts'
+import type { DownloadedFolder } from '../download-ports.ts'
 import { renamedIn } from '../finished-result.ts'
 import type { JobPorts } from '../job-ports.ts'
 import { shownPath } from './folder-listing.ts'
@@ -20,7 +20,7 @@ export async function resultOf(
   plan: FolderPlan,
   { files, placed }: JobPorts,
   signal: AbortSignal
-): Promise<FolderResult> {
+): Promise<DownloadedFolder> {
   const { path, folders, nodes, placement } = plan
   const { copy } = placement
   const renamed = renamedIn(copy, placed, copy.follow && MAX_LISTED)
@@ -62,11 +62,12 @@ function withTrashed(
 export function failureOf(plan: FolderPlan): NodeError | undefined {
   const all = plan.placement.failures()
   const { question } = plan.placement
-  const first = all.find(isAway) ?? all.find(error => reasonOf(error) === 'disk-full') ?? question ?? all[0]
+  const first =
+    all.find(isUnavailableError) ?? all.find(error => reasonOf(error) === 'disk-full') ?? question ?? all[0]
   if (first === question) return question
   if (!(first instanceof NodeError)) throw first
-  const isLasting = first.fault.code === 'disk' && first.reason !== 'disk-full' && !isAway(first)
-  return ofMany(
+  const isLasting = first.fault.code === 'disk' && first.reason !== 'disk-full' && !isUnavailableError(first)
+  return multiFileError(
     plan,
     isLasting ? new NodeError({ ...first.fault, isLasting }, { cause: first }) : first,
     all.length
@@ -74,11 +75,12 @@ export function failureOf(plan: FolderPlan): NodeError | undefined {
 }
 
 /** @param first - what is wrong with one of `count` files */
-export function ofMany(plan: FolderPlan | undefined, first: NodeError, count: number): NodeError {
+export function multiFileError(plan: FolderPlan | undefined, first: NodeError, count: number): NodeError {
   const all = plan === undefined ? 0 : plan.files.length + plan.there.length + plan.unread.length
   if (all < 2) return first
   const message = `${count} of ${all} files could not be downloaded: ${first.message}`
   return new NodeError({ ...first.fault, message }, { cause: first })
 }
 
-export const isAway = (error: unknown): boolean => error instanceof NodeError && 'isAway' in error.fault
+export const isUnavailableError = (error: unknown): boolean =>
+  error instanceof NodeError && 'isAway' in error.fault

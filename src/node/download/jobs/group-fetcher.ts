@@ -9,8 +9,8 @@ import { TaskLanes } from '../../timing/task-lanes.ts'
 import type { SmallFile } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import type { JobPorts } from '../job-ports.ts'
-import { withTraits } from '../sources/source-answers.ts'
 import type { SourcePool } from '../sources/source-pool.ts'
+import { mergeTraits } from '../sources/source-requests.ts'
 import { SwarmRunner } from '../sources/swarm-runner.ts'
 import type { FolderFiles } from './folder-files.ts'
 import type { WantedFile } from './folder-plan.ts'
@@ -124,7 +124,7 @@ export class GroupFetcher {
     const take = async (file: WantedFile): Promise<void> => {
       const local = await own(file.cid)
       const bytes = await local?.read(0).catch(onError)
-      const leaf = bytes && leafOf({ bytes: new Uint8Array(bytes), traits: withTraits({}, local) })
+      const leaf = bytes && leafOf({ bytes: new Uint8Array(bytes), traits: mergeTraits({}, local) })
       if (leaf && leaf.manifest.root === file.cid) leaves.set(file, leaf)
     }
     await Promise.all(wanted.map(file => take(file).catch(error => this.#files.onFailure(file, error))))

@@ -7,11 +7,11 @@ import type { PeerKey } from '../../../base/ports.ts'
 import { cidText, isDirectoryNode, type Manifest, ManifestVerifier, sha256 } from '../../../content/index.ts'
 import { SourceError } from '../../../swarm/index.ts'
 import { type NodeError, noSource } from '../../api/errors.ts'
-import { KEEP_ALIVE, scoped } from '../../timing/timers.ts'
+import { disposableTimer, KEEP_ALIVE } from '../../timing/timers.ts'
 import type { BlockSession, SourcePorts } from '../download-ports.ts'
 import type { FileTask } from '../download-record.ts'
-import { SourceRefused } from '../sources/source-answers.ts'
-import type { Source, SourcePool } from '../sources/source-pool.ts'
+import type { PooledSource, SourcePool } from '../sources/source-pool.ts'
+import { SourceRefused } from '../sources/source-requests.ts'
 import type { SourceView } from '../sources/source-state.ts'
 import type { Job } from './job.ts'
 
@@ -55,7 +55,9 @@ export class RootJob implements Job {
 
   /** Leaves the pool open for the next job. @throws NodeError `bad-content`, or the reason of `signal` */
   async run({ own }: Pick<SourcePorts, 'own'>, signal: AbortSignal): Promise<Root> {
-    using _retries = scoped(this.pool.clock.timers.every(RETRY_MS, () => this.pool.retry(), KEEP_ALIVE))
+    using _retries = disposableTimer(
+      this.pool.clock.timers.every(RETRY_MS, () => this.pool.retry(), KEEP_ALIVE)
+    )
     this.pool.workFor({
       local: () => own(this.#task.cid),
       onFault: this.#root.reject,
@@ -67,7 +69,7 @@ export class RootJob implements Job {
     return await abortable(this.#root.promise, signal)
   }
 
-  async #ask(source: Source, session: BlockSession): Promise<void> {
+  async #ask(source: PooledSource, session: BlockSession): Promise<void> {
     const { cid } = this.#task
     const signal = AbortSignal.any([source.ended.signal, this.#found.signal])
     signal.throwIfAborted()

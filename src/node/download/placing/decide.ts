@@ -3,7 +3,7 @@
  * nobody has edited since, are replaced or removed. Pure.
  */
 
-import type { Shrinking } from '../../placed/placed-index.ts'
+import type { DeletionSeries } from '../../placed/placed-index.ts'
 
 /** Deletions in a followed folder count together when they are less than this far apart. */
 const SERIES_GAP_MS = 10 * 60_000
@@ -16,31 +16,31 @@ const GUARDED_FILES = 20
  * - `ours`: an unedited file of this copy; `earlier`: one of another download to the same place
  * - `foreign`: anything else
  */
-export interface OnDisk {
+export interface PathContent {
   whose: 'nothing' | 'ours' | 'earlier' | 'foreign'
   cid?: string | undefined
 }
 
-export interface PathFacts {
+export interface PathState {
   /** The cid in the new version; undefined if that does not have the path. */
   wanted: string | undefined
   /** The cid of the author's version that was last put here. */
   written: string | undefined
-  disk: OnDisk
+  disk: PathContent
   /** Updates never write or delete there. */
   isProtected: boolean
   /** The author has the path, but cannot offer it now. */
   isUnavailable: boolean
 }
 
-export interface Terms {
+export interface UpdatePolicy {
   /** An existing file with the wanted content becomes the copy's (`adopt`), stays the user's (`found`), or is not trusted at all. */
   equalFiles: 'adopt' | 'found' | 'fetch'
   keepsDeleted: boolean
 }
 
 /** `conflict`: the local file stays, and the author's version is saved beside it. `forget`: only the row goes. */
-export type Action =
+export type PathAction =
   | 'keep'
   | 'adopt'
   | 'found'
@@ -55,7 +55,7 @@ export type Action =
   | 'unavailable'
   | 'kept'
 
-export function decide(facts: PathFacts, { equalFiles, keepsDeleted }: Terms): Action {
+export function decide(facts: PathState, { equalFiles, keepsDeleted }: UpdatePolicy): PathAction {
   const { wanted, written, disk, isProtected, isUnavailable } = facts
   if (wanted === undefined) {
     if (written === undefined || disk.whose === 'nothing' || isProtected) return 'forget'
@@ -89,16 +89,16 @@ export interface FileCounts {
   added: number
 }
 
-export function removesMost({ recorded, present, removed }: FileCounts): boolean {
+export function removesMostFiles({ recorded, present, removed }: FileCounts): boolean {
   return isMassDeletion(removed, recorded) || isMassDeletion(removed, present)
 }
 
 /** The series of deletions after an update. It measures the net loss, so files that come and go do not add up. */
-export function shrinkingAfter(
-  earlier: Shrinking | undefined,
+export function deletionSeriesAfter(
+  earlier: DeletionSeries | undefined,
   update: FileCounts & { keepsDeleted: boolean },
   now: number
-): Shrinking | undefined {
+): DeletionSeries | undefined {
   const { present, removed, added, keepsDeleted } = update
   const series = earlier !== undefined && (earlier.until ?? now) >= now ? earlier : undefined
   const until = now + SERIES_GAP_MS
@@ -107,12 +107,12 @@ export function shrinkingAfter(
     const { lost = from - present, ...rest } = series
     if (removed === 0) return { ...rest, until, isDeclined: keepsDeleted }
     // New files do not answer an open question.
-    const isOpen = series.isDeclined || 2 * (lost + removed) > series.from || removesMost(update)
+    const isOpen = series.isDeclined || 2 * (lost + removed) > series.from || removesMostFiles(update)
     return isOpen ? { ...rest, lost } : { ...rest, from, until }
   }
   if (removed === 0) return series
   const lost = from - present
   const hasHalved = removed > added && isMassDeletion(lost + removed - added, from)
-  const asks = series?.isDeclined || hasHalved || removesMost(update)
+  const asks = series?.isDeclined || hasHalved || removesMostFiles(update)
   return asks ? { ...series, from, until: null, lost } : { ...series, from, until }
 }

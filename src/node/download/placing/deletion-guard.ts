@@ -3,20 +3,20 @@
  */
 import { formatBytes } from '../../../base/format-bytes.ts'
 import { NodeError } from '../../api/errors.ts'
-import { type Copy, type PlacedIndex, pathKey, placeOf } from '../../placed/placed-index.ts'
+import { type LocalCopy, type PlacedIndex, pathKey, savedPathOf } from '../../placed/placed-index.ts'
 import { foldersAbove } from '../../share/published-paths.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
-import { type FileCounts, removesMost, shrinkingAfter } from './decide.ts'
-import { cidOf, type FoundFile } from './on-disk.ts'
-import type { Step } from './plan.ts'
+import { deletionSeriesAfter, type FileCounts, removesMostFiles } from './decide.ts'
+import { cidOf, type InspectedFile } from './on-disk.ts'
+import type { PlanStep } from './plan.ts'
 import { MAX_TRASH_BYTES } from './trash-rules.ts'
 
 export interface PlannedUpdate {
-  copy: Copy
-  wanted: readonly Step[]
-  gone: readonly Step[]
+  copy: LocalCopy
+  wanted: readonly PlanStep[]
+  gone: readonly PlanStep[]
   /** Those of `gone` that move to another name. */
-  donors: ReadonlySet<Step>
+  donors: ReadonlySet<PlanStep>
   /** Only the files that `only` or `names` selects are counted. */
   isPart: boolean
   now: number
@@ -26,7 +26,7 @@ export class NeedsConfirmation extends NodeError {
   /** The message without its advice. */
   readonly summary: string
 
-  constructor(what: string, { follow }: Copy) {
+  constructor(what: string, { follow }: LocalCopy) {
     const advice = follow
       ? 'Other changes were applied. To confirm or decline, see: p2pnode follows'
       : 'Nothing was changed. To confirm, add --yes'
@@ -41,7 +41,7 @@ export async function holdBack(
   { files, placed }: Pick<DownloadsOptions, 'files' | 'placed'>
 ): Promise<NeedsConfirmation | undefined> {
   const { copy, wanted, gone, donors, now } = update
-  const removals = (): Step[] => gone.filter(step => step.action === 'remove' && !donors.has(step))
+  const removals = (): PlanStep[] => gone.filter(step => step.action === 'remove' && !donors.has(step))
   const lost = lostFiles(update, placed)
   const large = largeDeletion(
     update,
@@ -71,17 +71,17 @@ export async function holdBack(
   return new NeedsConfirmation(reasons.join(', and '), copy)
 }
 
-function hold(steps: readonly Step[]): boolean {
+function hold(steps: readonly PlanStep[]): boolean {
   for (const step of steps) step.action = 'held'
   return steps.length > 0
 }
 
-function sizeOf({ found }: Step): number {
-  return (found as FoundFile).facts.size
+function sizeOf({ found }: PlanStep): number {
+  return (found as InspectedFile).facts.size
 }
 
 /** The removals whose content does not remain under another name. */
-function lostFiles({ copy, wanted, gone }: PlannedUpdate, placed: PlacedIndex): Step[] {
+function lostFiles({ copy, wanted, gone }: PlannedUpdate, placed: PlacedIndex): PlanStep[] {
   const removed = Map.groupBy(
     gone.filter(({ action }) => action === 'remove'),
     ({ found }) => cidOf(found) as string
@@ -96,8 +96,10 @@ function lostFiles({ copy, wanted, gone }: PlannedUpdate, placed: PlacedIndex): 
 }
 
 /** The additions that need the name of a held file, or of its folder. */
-function blockedBy({ wanted, gone }: PlannedUpdate): Step[] {
-  const files = new Set(gone.flatMap(({ row, action }) => (action === 'held' ? pathKey(placeOf(row)) : [])))
+function blockedBy({ wanted, gone }: PlannedUpdate): PlanStep[] {
+  const files = new Set(
+    gone.flatMap(({ row, action }) => (action === 'held' ? pathKey(savedPathOf(row)) : []))
+  )
   const folders = new Set([...files].flatMap(path => foldersAbove(path)))
   return wanted.filter(({ row, action }) => {
     const key = pathKey(row.path)
@@ -134,9 +136,10 @@ function largeDeletion(
   const { id, root, follow, shrinking: stored } = copy
   const { removed, present, duplicates } = counts
   const earlier = stored?.until && duplicates > 0 ? { ...stored, from: stored.from - duplicates } : stored
-  const shrinking = follow && shrinkingAfter(earlier, { ...counts, keepsDeleted: follow.keepsDeleted }, now)
+  const shrinking =
+    follow && deletionSeriesAfter(earlier, { ...counts, keepsDeleted: follow.keepsDeleted }, now)
   if (shrinking !== stored) placed.write(id, { copy: { shrinking } })
-  if (!removesMost(counts) && shrinking?.until !== null) return undefined
+  if (!removesMostFiles(counts) && shrinking?.until !== null) return undefined
   const before = shrinking?.lost ? `, which had ${shrinking.from} files before recent deletions` : ''
   return `would remove ${removed} of ${present} files from ${root}${before}`
 }

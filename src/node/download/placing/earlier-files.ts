@@ -5,11 +5,11 @@ import { join, relative, sep } from 'node:path'
 import type { Manifest } from '../../../content/index.ts'
 import type { ServedFile } from '../../../swarm/index.ts'
 import { servedFolder } from '../../holdings/verified-folder.ts'
-import { type Copy, isFolderRow, placeOf, type Row } from '../../placed/placed-index.ts'
+import { isFolderRow, type LocalCopy, type PlacedRow, savedPathOf } from '../../placed/placed-index.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import { servedFrom } from '../sources/fetched-file.ts'
-import { isIntact, lookAt, manifestOf } from './on-disk.ts'
+import { inspectPath, isIntact, manifestOf } from './on-disk.ts'
 import { mayReuse } from './origins.ts'
 
 /** Copies at one destination that are consulted, newest first. */
@@ -24,7 +24,7 @@ export class EarlierFiles {
   readonly #record: DownloadRecord
   readonly #ports: EarlierPorts
   readonly #signal: AbortSignal
-  readonly #copies: Copy[]
+  readonly #copies: LocalCopy[]
   readonly #trashed = new Map<string, string>()
   /** The last one only: a large file is asked for several times in a row. */
   #last: { key: string; opened: Promise<{ file: ServedFile; manifest: Manifest } | undefined> } | undefined
@@ -41,19 +41,19 @@ export class EarlierFiles {
   }
 
   /** The row of another download that wrote this content at an absolute path. */
-  wrote(path: string, cid: string | undefined): Row | undefined {
+  wrote(path: string, cid: string | undefined): PlacedRow | undefined {
     return this.#rowsIn(this.#copies, path).find(({ written }) => written?.cid === cid)
   }
 
   /** Of other downloads that this update may replace. */
-  rowsAt(path: string): Row[] {
+  rowsAt(path: string): PlacedRow[] {
     return this.#rowsIn(
       this.#copies.filter(({ id }) => this.#ports.replaceable.has(id)),
       path
     )
   }
 
-  #rowsIn(copies: readonly Copy[], path: string): Row[] {
+  #rowsIn(copies: readonly LocalCopy[], path: string): PlacedRow[] {
     const others = copies.filter(({ id }) => id !== this.#record.copy)
     return others
       .flatMap(copy => this.#rowsAt(copy, path))
@@ -92,12 +92,14 @@ export class EarlierFiles {
     return digest => blocks.get(keyOf(digest))?.()
   }
 
-  #rowsAt(copy: Copy, path: string): Row[] {
+  #rowsAt(copy: LocalCopy, path: string): PlacedRow[] {
     const inside = relative(copy.root, path).replaceAll(sep, '/')
-    return this.#ports.placed.at(copy.id, inside).filter(row => placeOf(row) === inside && !isFolderRow(row))
+    return this.#ports.placed
+      .at(copy.id, inside)
+      .filter(row => savedPathOf(row) === inside && !isFolderRow(row))
   }
 
-  #folder(copy: Copy, { source, wanted }: Row): ServedFile | undefined {
+  #folder(copy: LocalCopy, { source, wanted }: PlacedRow): ServedFile | undefined {
     const nodes = mayReuse(copy.origin, this.#record) ? this.#ports.placed.nodes(copy.id, source) : []
     return wanted && nodes.length > 0 ? servedFolder(wanted.cid, source, nodes) : undefined
   }
@@ -115,12 +117,15 @@ export class EarlierFiles {
   }
 
   /** Never rejects. */
-  async #open(copy: Copy, row: Row): Promise<{ file: ServedFile; manifest: Manifest } | undefined> {
+  async #open(
+    copy: LocalCopy,
+    row: PlacedRow
+  ): Promise<{ file: ServedFile; manifest: Manifest } | undefined> {
     const { files, onError } = this.#ports
     if (row.isUsers || !mayReuse(row.origin, this.#record)) return undefined
-    const path = join(copy.root, placeOf(row))
+    const path = join(copy.root, savedPathOf(row))
     const open = async () => {
-      const found = await this.#read(path, at => lookAt(at, row, this.#ports, this.#signal))
+      const found = await this.#read(path, at => inspectPath(at, row, this.#ports, this.#signal))
       if (!isIntact(found, row.written)) return undefined
       const manifest = manifestOf(found.content)
       const reader = {

@@ -4,7 +4,7 @@
 import { basename, dirname, join } from 'node:path'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import { pathKey } from '../../placed/placed-index.ts'
-import type { DownloadsOptions, FileResult, PartFiles } from '../download-ports.ts'
+import type { DownloadedFile, DownloadsOptions, PartFiles } from '../download-ports.ts'
 import type { FileTask } from '../download-record.ts'
 
 /** The last number in a name such as `a (1) (3).txt`. */
@@ -55,7 +55,7 @@ export async function existingCopy(
   paths: readonly string[],
   files: Pick<PartFiles, 'stat' | 'manifestOf'>,
   signal: AbortSignal
-): Promise<FileResult | undefined> {
+): Promise<DownloadedFile | undefined> {
   for (const path of paths) {
     const there = await files.stat(path)
     if (there === undefined) continue

@@ -6,19 +6,19 @@ import { join, posix } from 'node:path'
 import { setImmediate as yieldTurn } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { reasonOf } from '../../../base/reasons.ts'
-import type { FileFacts } from '../../holdings/ports.ts'
+import type { FileMetadata } from '../../holdings/ports.ts'
 import {
-  type Copy,
   isFolderRow,
+  type LocalCopy,
+  type PlacedRow,
   pathKey,
-  placeOf,
-  type Row,
-  type Written
+  savedPathOf,
+  type WrittenContent
 } from '../../placed/placed-index.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
-import { type Found, isIntact, lookAt } from './on-disk.ts'
-import { wantedBy } from './only-patterns.ts'
+import { type InspectedPath, inspectPath, isIntact } from './on-disk.ts'
+import { pathFilterFor } from './only-patterns.ts'
 import { TRASH_FOLDER } from './trash-rules.ts'
 
 const BATCH_ROWS = 500
@@ -30,9 +30,9 @@ export type CheckPorts = Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | '
 
 export interface SeenFile {
   /** As it was before the check. */
-  row: Row
+  row: PlacedRow
   /** Set if the file is what was written. */
-  file?: (FileFacts & Required<Pick<FileFacts, 'written'>>) | undefined
+  file?: (FileMetadata & Required<Pick<FileMetadata, 'written'>>) | undefined
   isEdited?: boolean
   error?: unknown
 }
@@ -49,28 +49,28 @@ interface Monitoring {
  * @param paths - inside; the empty path means everything
  */
 export async function checkFiles(
-  copy: Copy,
+  copy: LocalCopy,
   paths: readonly string[],
   ports: CheckPorts,
   signal: AbortSignal,
   monitoring?: Monitoring
 ): Promise<void> {
-  const isWanted = wantedBy(copy.only?.inside)
-  const isLeftToRun = ({ state, path, source }: Row): boolean =>
+  const isWanted = pathFilterFor(copy.only?.inside)
+  const isLeftToRun = ({ state, path, source }: PlacedRow): boolean =>
     state === 'pending' || state === 'waiting' || state === 'skipped' || !isWanted(path, source)
   const expectsRun = monitoring === undefined || copy.follow !== undefined
-  const look = async (row: Row): Promise<SeenFile & { next: Row | undefined }> => {
-    const path = join(copy.root, placeOf(row))
+  const look = async (row: PlacedRow): Promise<SeenFile & { next: PlacedRow | undefined }> => {
+    const path = join(copy.root, savedPathOf(row))
     if (row.written?.stamp && monitoring?.trusted?.has(path))
       return { row, next: row, file: factsOf(path, row.written, row.written.stamp) }
     // Looking may fill in the cid.
     const own = { ...row, written: row.written && { ...row.written } }
-    const found = await lookAt(path, own, ports, signal)
+    const found = await inspectPath(path, own, ports, signal)
     const file = isIntact(found, own.written) ? factsOf(path, found.content, found.facts.stamp) : undefined
     const isEdited = found !== undefined && file === undefined && row.placing === null
     return { row, file, isEdited, next: await checked(copy, own, found, ports, signal) }
   }
-  const check = async (batch: Row[]): Promise<void> => {
+  const check = async (batch: PlacedRow[]): Promise<void> => {
     const seen: Array<Awaited<ReturnType<typeof look>>> = []
     await forEachLimit(batch, CONCURRENT_FILES, async row => {
       signal.throwIfAborted()
@@ -104,7 +104,7 @@ export async function checkFiles(
     await monitoring?.onSeen(seen)
     await yieldTurn()
   }
-  const batch: Row[] = []
+  const batch: PlacedRow[] = []
   for (const row of rowsIn(copy, paths, ports)) {
     if (isFolderRow(row) || (isLeftToRun(row) && !(monitoring && row.written))) continue
     if (batch.push(row) === BATCH_ROWS) await check(batch.splice(0))
@@ -112,11 +112,15 @@ export async function checkFiles(
   await check(batch)
 }
 
-function isSameRow({ state, written }: Row, next: Row | undefined): boolean {
+function isSameRow({ state, written }: PlacedRow, next: PlacedRow | undefined): boolean {
   return next?.state === state && next.written?.stamp === written?.stamp && next.written?.cid === written?.cid
 }
 
-export function factsOf(absolute: string, { cid, size, digests }: Written, stamp: string): SeenFile['file'] {
+export function factsOf(
+  absolute: string,
+  { cid, size, digests }: WrittenContent,
+  stamp: string
+): SeenFile['file'] {
   const [inode = 0n, , mtimeMs = 0n] = stamp.split(' ').map(part => BigInt(Math.floor(Number(part))))
   return {
     absolute,
@@ -130,22 +134,29 @@ export function factsOf(absolute: string, { cid, size, digests }: Written, stamp
 }
 
 /** Whether every file of a finished download is as it was placed. */
-export async function isUnchanged(copy: Copy, ports: CheckPorts, signal: AbortSignal): Promise<boolean> {
+export async function isUnchanged(copy: LocalCopy, ports: CheckPorts, signal: AbortSignal): Promise<boolean> {
   let isSame = copy.hasFinished === true
   await forEachLimit([...ports.placed.rows(copy.id)], CONCURRENT_FILES, async row => {
-    const path = join(copy.root, placeOf(row))
+    const path = join(copy.root, savedPathOf(row))
     if (!isSame) return
     if (isFolderRow(row))
       isSame = (row.note !== 'empty' || (await ports.files.lstat(path))?.kind === 'folder') && isSame
-    else isSame = isIntact(await lookAt(path, row, ports, signal), row.written) && isSame
+    else isSame = isIntact(await inspectPath(path, row, ports, signal), row.written) && isSame
   })
   return isSame
 }
 
 /** The files at and below a path inside the root that the copy has no row for. */
-export async function* unknownFiles(copy: Copy, inside: string, ports: CheckPorts): AsyncGenerator<string> {
+export async function* unknownFiles(
+  copy: LocalCopy,
+  inside: string,
+  ports: CheckPorts
+): AsyncGenerator<string> {
   for await (const { path, isFolder } of entriesIn(copy.root, inside, ports))
-    if (!isFolder && !ports.placed.at(copy.id, path).some(row => placeOf(row) === path && !isFolderRow(row)))
+    if (
+      !isFolder &&
+      !ports.placed.at(copy.id, path).some(row => savedPathOf(row) === path && !isFolderRow(row))
+    )
       yield path
 }
 
@@ -186,7 +197,7 @@ export async function spellingIn(
   return spellings.size === 0 ? path => path : spell
 }
 
-function* rowsIn({ id }: Copy, paths: readonly string[], { placed }: CheckPorts): Iterable<Row> {
+function* rowsIn({ id }: LocalCopy, paths: readonly string[], { placed }: CheckPorts): Iterable<PlacedRow> {
   if (paths.includes('')) return yield* placed.rows(id)
   const keys = new Set(paths.map(pathKey))
   for (const path of paths) {
@@ -198,17 +209,18 @@ function* rowsIn({ id }: Copy, paths: readonly string[], { placed }: CheckPorts)
 
 /** Undefined when the row describes nothing any more. */
 async function checked(
-  copy: Copy,
-  row: Row,
-  found: Found,
+  copy: LocalCopy,
+  row: PlacedRow,
+  found: InspectedPath,
   ports: CheckPorts,
   signal: AbortSignal
-): Promise<Row | undefined> {
+): Promise<PlacedRow | undefined> {
   const { written, wanted, savedAs } = row
   if (wanted === null) return found && row
   if (!isIntact(found, written))
     return { ...row, state: found === undefined || savedAs !== null ? 'pending' : 'edited' }
-  const local = savedAs === null ? undefined : await lookAt(join(copy.root, row.path), row, ports, signal)
+  const local =
+    savedAs === null ? undefined : await inspectPath(join(copy.root, row.path), row, ports, signal)
   const isSettled = savedAs !== null && (local === undefined || isIntact(local, written))
   return {
     ...row,

@@ -2,10 +2,10 @@
  * Moves the lists that released versions kept beside each download into the index.
  */
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
-import { newRow, type Row } from '../../placed/placed-index.ts'
+import { newRow, type PlacedRow } from '../../placed/placed-index.ts'
 import type { DownloadsOptions } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
-import { SINGLE_FILE } from './copies.ts'
+import { SINGLE_FILE } from './local-copies.ts'
 import { isUntouchedSince } from './on-disk.ts'
 import { originOf } from './origins.ts'
 
@@ -31,7 +31,7 @@ export async function migrate(record: DownloadRecord, ports: Ports): Promise<Dow
   const isFolder = record.isFolder === true
   if (path !== null && record.finish !== 'decrypt') {
     const root = resolve(isFolder ? path : dirname(path))
-    const rows = new Map<string, Row>()
+    const rows = new Map<string, PlacedRow>()
     const listed = state === 'done' ? await listOf(record, ports) : []
     for (const file of listed) {
       const row = await rowOf(record, root, file, ports)
@@ -85,7 +85,7 @@ async function rowOf(
   root: string,
   file: ListedFile,
   { files, onError }: Ports
-): Promise<Row> {
+): Promise<PlacedRow> {
   const [listed, size, placedAt, cid, isForeign, stamp, digests] = file
   const place = listed.replaceAll(sep, '/')
   if (place.endsWith('/')) return { ...newRow(place, place.slice(0, -1)), note: 'empty' }

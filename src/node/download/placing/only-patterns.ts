@@ -12,7 +12,9 @@ import { plainName } from '../../../wire/list-message.ts'
  * Whether a path inside the folder is wanted; everything is without patterns. `shown`: the same path as its provider has it,
  * which searches show, where another one is safe on every disk.
  */
-export function wantedBy(patterns: readonly string[] | undefined): (path: string, shown?: string) => boolean {
+export function pathFilterFor(
+  patterns: readonly string[] | undefined
+): (path: string, shown?: string) => boolean {
   if (patterns === undefined) return () => true
   const globs = patterns.flatMap(pattern => {
     const given = plain(pattern).replaceAll('\\', '/')

@@ -2,14 +2,14 @@
  * Whose content a download may reuse. A manifest can name the hash of any block, so reuse tells its sources what this node has. Pure.
  */
 import type { PeerKey } from '../../../base/ports.ts'
-import type { Origin } from '../../placed/placed-index.ts'
+import type { FileOrigin } from '../../placed/placed-index.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import { hasEnded, stateOf } from '../sources/source-state.ts'
 
 type Download = Pick<DownloadRecord, 'finish' | 'sourcePolicy' | 'peers' | 'sources'>
 
 /** Of the files that a download fetches. */
-export function originOf(download: Download): Origin {
+export function originOf(download: Download): FileOrigin {
   if (download.finish !== 'keep-private') return download.finish === 'hold' ? 'public' : 'local'
   const gave = download.sources.flatMap(source => (hasEnded(stateOf(source)) ? [] : source.peerId))
   const asked = peersOf(download)
@@ -17,7 +17,7 @@ export function originOf(download: Download): Origin {
 }
 
 /** Private content is reused only by a private download from the same peers. */
-export function mayReuse(origin: Origin | undefined, next: Download): boolean {
+export function mayReuse(origin: FileOrigin | undefined, next: Download): boolean {
   if (origin === 'public') return true
   if (origin?.startsWith('from ') !== true || next.finish !== 'keep-private') return false
   const known = origin.split(' ').slice(1)

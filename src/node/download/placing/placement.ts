@@ -10,44 +10,44 @@ import { problemOf } from '../../../base/reasons.ts'
 import type { Manifest } from '../../../content/index.ts'
 import type { FileTraits } from '../../../wire/file-message.ts'
 import type { UpdateReport } from '../../api/api.ts'
-import { listed, NodeError } from '../../api/errors.ts'
+import { formatPathList, NodeError } from '../../api/errors.ts'
 import {
-  type Copy,
-  HELD,
+  AWAITING_CONFIRMATION,
+  type FileOrigin,
   type IndexChange,
   isFolderRow,
-  type Origin,
+  type LocalCopy,
+  type PlacedRow,
   pathKey,
-  placeOf,
   RESTORED,
-  type Row
+  savedPathOf
 } from '../../placed/placed-index.ts'
 import { writeInSlices } from '../../placed/write-in-slices.ts'
 import { foldersAbove } from '../../share/published-paths.ts'
 import type { FolderFile } from '../../share/share-ports.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type {
+  DownloadedFile,
   DownloadsOptions,
-  FileResult,
   OldFile,
-  Placed,
   PlacePolicy,
-  TargetFacts
+  PlaceResult,
+  TargetStats
 } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 import { holdBack, type NeedsConfirmation } from './deletion-guard.ts'
 import type { EarlierFiles } from './earlier-files.ts'
 import {
   cidOf,
-  expectedOf,
-  type FoundFile,
+  expectedContentOf,
+  type InspectedFile,
+  inspectPath,
   isUntouchedSince,
-  lookAt,
   manifestOf,
-  writtenOf
+  writtenContentOf
 } from './on-disk.ts'
 import { mayReuse, originOf } from './origins.ts'
-import { Planner, type Step } from './plan.ts'
+import { Planner, type PlanStep } from './plan.ts'
 import { TRASH_FOLDER } from './trash-rules.ts'
 import { unsharedInside } from './unshared.ts'
 
@@ -65,19 +65,19 @@ export interface PlacementPorts
 }
 
 /** What a new version changes. `rows`: of the files and folders that need attention, with `wanted` as the version has it. */
-export interface Changes extends Pick<IndexChange, 'copy' | 'nodes' | 'cleared'> {
-  rows: Row[]
+export interface VersionChanges extends Pick<IndexChange, 'copy' | 'nodes' | 'cleared'> {
+  rows: PlacedRow[]
 }
 
-interface Settled extends Step {
+interface Settled extends PlanStep {
   /** The wanted content is at the row's place. */
   file?: FolderFile
   /** Undefined for a file that this run has fetched. */
-  origin?: Origin
+  origin?: FileOrigin
 }
 
 export class Placement {
-  readonly copy: Copy
+  readonly copy: LocalCopy
   /** About the steps that are held back. */
   question: NeedsConfirmation | undefined
   readonly #record: DownloadRecord
@@ -93,11 +93,11 @@ export class Placement {
   readonly #trashed = new Map<Settled, string>()
   readonly #touched = new Set<string>()
   #gone: Settled[] = []
-  #folders: Row[] = []
+  #folders: PlacedRow[] = []
   /** This run or an interrupted one replaces files of a version that changed during the download. */
   #replacesOwn = false
 
-  constructor(record: DownloadRecord, copy: Copy, ports: PlacementPorts, signal: AbortSignal) {
+  constructor(record: DownloadRecord, copy: LocalCopy, ports: PlacementPorts, signal: AbortSignal) {
     this.#record = record
     this.copy = copy
     this.#ports = ports
@@ -113,7 +113,7 @@ export class Placement {
    * @param isEmpty - the root was created just now
    * @throws NodeError `conflict` when it needs confirmation, or `disk`
    */
-  async begin({ rows, ...change }: Changes, isEmpty = false): Promise<void> {
+  async begin({ rows, ...change }: VersionChanges, isEmpty = false): Promise<void> {
     this.#folders = rows.filter(isFolderRow)
     const steps = rows.flatMap((row): Settled[] =>
       isFolderRow(row) ? [] : [{ row, action: row.wanted ? 'add' : 'forget', found: undefined }]
@@ -132,24 +132,24 @@ export class Placement {
     const donors = this.#donorsFor(wanted)
     // An interrupted version may have begun these.
     for (const { row } of this.#gone)
-      if (row.state === 'pending' || (row.state === 'waiting' && row.note !== HELD))
+      if (row.state === 'pending' || (row.state === 'waiting' && row.note !== AWAITING_CONFIRMATION))
         await this.#ports.files
-          .remove({ id: this.#record.id, target: this.#absolute(placeOf(row)) })
+          .remove({ id: this.#record.id, target: this.#absolute(savedPathOf(row)) })
           .catch(error => this.#ports.onError?.(error))
     if (await this.#clearTheWay(wanted, donors))
       await this.#planner.examine(wanted.filter(({ action }) => !['add', 'failed', 'held'].includes(action)))
     await this.#planner.nameCopies(wanted)
-    const moves = new Map<Settled, Step>()
+    const moves = new Map<Settled, PlanStep>()
     for (const step of wanted) {
       const { row, action } = step
-      const { cid } = row.wanted as NonNullable<Row['wanted']>
+      const { cid } = row.wanted as NonNullable<PlacedRow['wanted']>
       const donor = action === 'add' || action === 'replace' ? donors.get(cid)?.pop() : undefined
       if (donor !== undefined) moves.set(step, donor)
       // The file that is there must stay recognisable until it is replaced.
-      if (action === 'replace') row.written = (step.found as FoundFile).content ?? null
+      if (action === 'replace') row.written = (step.found as InspectedFile).content ?? null
       if (action === 'replace' || action === 'add') row.isUsers = false
       if (donor !== undefined || (action === 'adopt' && this.copy.follow)) row.placing = cid
-      this.#wanted.set(this.#absolute(placeOf(row)), step)
+      this.#wanted.set(this.#absolute(savedPathOf(row)), step)
     }
     this.#replacesOwn = this.#record.changed === true && steps.some(({ row }) => row.written !== null)
     for (const row of rows)
@@ -162,7 +162,7 @@ export class Placement {
   }
 
   /** The files that are not there yet, with where each belongs. */
-  missing(): Array<{ row: Row; target: string }> {
+  missing(): Array<{ row: PlacedRow; target: string }> {
     return [...this.#wanted].flatMap(([target, { row, action, file }]) =>
       file === undefined && (action === 'add' || action === 'replace') ? { row, target } : []
     )
@@ -202,11 +202,11 @@ export class Placement {
     if (step?.action !== 'replace') return { onExists: update ? { replaces: undefined } : onExists, traits }
     const replaces = await this.#prepareTrash(step)
     // A file that only its owner could read stays that way.
-    const isPrivate = (step.found as FoundFile).facts.traits?.private === true
+    const isPrivate = (step.found as InspectedFile).facts.traits?.private === true
     return { onExists: { replaces }, traits: isPrivate ? { ...traits, private: true } : traits }
   }
 
-  onPlaced(target: string, { path, manifest, outcome, stamp }: FileResult): FolderFile | undefined {
+  onPlaced(target: string, { path, manifest, outcome, stamp }: DownloadedFile): FolderFile | undefined {
     const step = this.#wanted.get(target) as Settled
     this.#touch(path)
     if (outcome === 'skipped') return void Object.assign(step, { action: 'skipped' })
@@ -259,7 +259,7 @@ export class Placement {
       })
     })
     if (changed.length > 0 && this.copy.follow === undefined) {
-      const message = `${listed(changed.sort())} changed or disappeared on this disk during the download; repeat the download`
+      const message = `${formatPathList(changed.sort())} changed or disappeared on this disk during the download; repeat the download`
       throw new NodeError({ code: 'incomplete', message })
     }
     for (const step of this.#gone) if (step.action === 'remove') await this.#remove(step)
@@ -274,7 +274,7 @@ export class Placement {
   async record(): Promise<void> {
     // A failed run has no report, so its retry has to list the orphans.
     const keepsOrphans = this.copy.follow !== undefined || this.failures().length > 0
-    const isDropped = ({ action }: Step): boolean =>
+    const isDropped = ({ action }: PlanStep): boolean =>
       action === 'forget' || action === 'remove' || (action === 'orphan' && !keepsOrphans)
     const steps = [...this.#wanted.values(), ...this.#gone.filter(step => !isDropped(step))]
     const [kept, gone] = [
@@ -301,7 +301,7 @@ export class Placement {
   /** Absolute paths that no longer hold a file of the version. */
   withdrawn(): string[] {
     return [
-      ...this.#gone.map(({ row }) => placeOf(row)),
+      ...this.#gone.map(({ row }) => savedPathOf(row)),
       ...this.#wanted.values().flatMap(({ row }) => (row.savedAs ? [row.path] : []))
     ].map(path => this.#absolute(path))
   }
@@ -320,13 +320,13 @@ export class Placement {
   report(): UpdateReport | undefined {
     if (this.#record.update === undefined) return undefined
     const wanted = [...this.#wanted.values()]
-    const pathOf = ({ row }: Step): string => this.#absolute(row.path)
+    const pathOf = ({ row }: PlanStep): string => this.#absolute(row.path)
     const beside = wanted.filter(({ row, file }) => file && row.savedAs !== null)
     const edited = wanted.filter(({ action }) => action === 'edited').map(pathOf)
     return {
       ...this.#report,
       conflicts: [
-        ...beside.map(step => ({ path: pathOf(step), savedAs: this.#absolute(placeOf(step.row)) })),
+        ...beside.map(step => ({ path: pathOf(step), savedAs: this.#absolute(savedPathOf(step.row)) })),
         ...this.#gone
           .filter(({ action }) => action === 'orphan')
           .map(step => ({ path: pathOf(step), savedAs: null }))
@@ -338,7 +338,7 @@ export class Placement {
   }
 
   /** An update records the unplanned name at once: after an interruption, the file would count as the user's. */
-  #onSavedBeside(row: Row, path: string): void {
+  #onSavedBeside(row: PlacedRow, path: string): void {
     row.savedAs = this.#inside(path)
     try {
       if (this.#record.update) this.#ports.placed.write(this.copy.id, { rows: [row] })
@@ -348,7 +348,7 @@ export class Placement {
   }
 
   /** Removed files whose content is wanted under another name, by cid. */
-  #donorsFor(wanted: readonly Step[]): Map<string, Step[]> {
+  #donorsFor(wanted: readonly PlanStep[]): Map<string, PlanStep[]> {
     const spare = this.#gone.filter(({ action }) => action === 'remove' || action === 'kept')
     const needed = Map.groupBy(
       spare.length > 0 ? wanted.filter(({ action }) => !['keep', 'edited', 'held'].includes(action)) : [],
@@ -360,7 +360,7 @@ export class Placement {
   }
 
   /** @throws NeedsConfirmation, except for a follow, which applies the rest */
-  async #confirm(wanted: readonly Step[]): Promise<void> {
+  async #confirm(wanted: readonly PlanStep[]): Promise<void> {
     const { copy } = this
     const { update, only } = this.#record
     if (copy.shrinking && update?.isConfirmed)
@@ -376,7 +376,7 @@ export class Placement {
   }
 
   /** A file that becomes a folder, the files of a folder that becomes a file, and a name that only changes its case. */
-  async #clearTheWay(wanted: readonly Step[], donors: ReadonlyMap<string, Step[]>): Promise<boolean> {
+  async #clearTheWay(wanted: readonly PlanStep[], donors: ReadonlyMap<string, PlanStep[]>): Promise<boolean> {
     if (this.#gone.length === 0 && this.#folders.every(row => row.wanted)) return false
     const taken = new Set(wanted.map(({ row }) => pathKey(row.path)))
     // After a failed run, only the rows of the failed files are left, without those of their folders.
@@ -390,10 +390,10 @@ export class Placement {
       [path, ...foldersAbove(path)].some(
         at => taken.has(pathKey(at)) || (folders.get(pathKey(at)) ?? at) !== at
       )
-    const isSpare = (step: Step): boolean =>
+    const isSpare = (step: PlanStep): boolean =>
       step.action === 'remove' ||
       (step.action === 'kept' && donors.get(cidOf(step.found) ?? '')?.includes(step) === true)
-    const steps = this.#gone.filter(step => isSpare(step) && isInTheWay(placeOf(step.row)))
+    const steps = this.#gone.filter(step => isSpare(step) && isInTheWay(savedPathOf(step.row)))
     for (const step of steps) await this.#remove(step)
     const emptied = this.#folders.filter(({ path }) => isInTheWay(path))
     await this.#removeFolders(emptied)
@@ -401,11 +401,11 @@ export class Placement {
   }
 
   /** An interrupted run has not recorded where its files came from. One that is now moved or replaced would count as local. */
-  async #recoverOrigin({ row, action, found }: Step): Promise<void> {
+  async #recoverOrigin({ row, action, found }: PlanStep): Promise<void> {
     const cid = cidOf(found)
     if (cid === undefined || cid === row.written?.cid || (action !== 'replace' && row.wanted !== null)) return
     const isPlaced =
-      cid === row.placing && !(await this.#ports.isPrivate?.(this.#absolute(placeOf(row)), cid))
+      cid === row.placing && !(await this.#ports.isPrivate?.(this.#absolute(savedPathOf(row)), cid))
     row.origin = (isPlaced && this.copy.origin) || 'local'
   }
 
@@ -414,9 +414,9 @@ export class Placement {
     const { earlier, holdings, isPrivate } = this.#ports
     const { row, action, found } = step
     if (action !== 'keep' && action !== 'adopt' && action !== 'found') return
-    const { facts, content } = found as FoundFile
+    const { facts, content } = found as InspectedFile
     if (content === undefined) return
-    const placed = this.#absolute(placeOf(row))
+    const placed = this.#absolute(savedPathOf(row))
     const isOld = action === 'keep' && row.written?.cid === content.cid && row.origin !== 'changed'
     const before = earlier.wrote(placed, content.cid)?.origin
     const isTrusted =
@@ -437,23 +437,23 @@ export class Placement {
   }
 
   /** If it fails, the file is fetched like any other. */
-  async #move(donor: Step, step: Settled): Promise<void> {
+  async #move(donor: PlanStep, step: Settled): Promise<void> {
     const { files, onError } = this.#ports
     this.#signal.throwIfAborted()
-    const [from, to] = [this.#absolute(placeOf(donor.row)), this.#absolute(placeOf(step.row))]
+    const [from, to] = [this.#absolute(savedPathOf(donor.row)), this.#absolute(savedPathOf(step.row))]
     const trashed = this.#trashed.get(donor)
-    let moved: Placed | undefined
+    let moved: PlaceResult | undefined
     try {
       const replaces = step.action === 'replace' ? await this.#prepareTrash(step) : undefined
       moved = await files.move(trashed ?? from, to, {
-        expected: expectedOf(donor.found as FoundFile),
+        expected: expectedContentOf(donor.found as InspectedFile),
         replaces
       })
     } catch (error) {
       onError?.(error)
     }
     if (moved === undefined) return
-    const { facts, content } = donor.found as FoundFile
+    const { facts, content } = donor.found as InspectedFile
     const manifest: Manifest = manifestOf(content as NonNullable<typeof content>)
     const { origin } = donor.row
     if (trashed !== undefined) this.#report.removed.splice(this.#report.removed.lastIndexOf(from), 1)
@@ -473,11 +473,11 @@ export class Placement {
     for (const path of [from, to]) this.#touch(path)
   }
 
-  async #remove(step: Step): Promise<void> {
+  async #remove(step: PlanStep): Promise<void> {
     this.#signal.throwIfAborted()
-    const path = this.#absolute(placeOf(step.row))
+    const path = this.#absolute(savedPathOf(step.row))
     try {
-      const old = await this.#oldFile(path, step.found as FoundFile)
+      const old = await this.#oldFile(path, step.found as InspectedFile)
       if (await this.#ports.files.trash.add(this.copy.root, path, old)) {
         this.#trashed.set(step, old.trashed)
         this.#report.removed.push(path)
@@ -500,9 +500,9 @@ export class Placement {
       async step => {
         const { row, file, found } = step
         const trashed = this.#trashed.get(step) as string
-        const [then, now] = [(found as FoundFile).facts, await files.lstat(trashed)]
+        const [then, now] = [(found as InspectedFile).facts, await files.lstat(trashed)]
         if (now === undefined || (now.size === then.size && now.mtimeMs === then.mtimeMs)) return
-        const path = this.#absolute(placeOf(row))
+        const path = this.#absolute(savedPathOf(row))
         for (const list of ['replaced', 'removed'] as const)
           this.#report[list] = this.#report[list].filter(each => each !== path)
         if (file === undefined) {
@@ -522,7 +522,7 @@ export class Placement {
   }
 
   /** Those that the version no longer has, if they are empty; the deepest first. */
-  async #removeFolders(rows: readonly Row[]): Promise<void> {
+  async #removeFolders(rows: readonly PlacedRow[]): Promise<void> {
     const paths = rows.flatMap(({ path, wanted }) => (wanted === null && path !== '' ? path : []))
     const kept = new Set(this.#folders.flatMap(({ path, wanted }) => (wanted ? path : [])))
     for (const path of paths.sort((a, b) => b.length - a.length))
@@ -534,7 +534,7 @@ export class Placement {
   async #check(
     step: Settled,
     file: FolderFile,
-    facts: TargetFacts | undefined,
+    facts: TargetStats | undefined,
     now: number
   ): Promise<boolean> {
     const { placed, manifest, placedAt, stamp } = file
@@ -544,8 +544,8 @@ export class Placement {
     // A later date alone proves nothing: the disk may have its own clock.
     const isIntact =
       isSame ||
-      cidOf(await lookAt(placed, { size: manifest.size }, this.#ports, this.#signal)) === manifest.root
-    step.row.written = writtenOf(manifest, isIntact ? facts : undefined, now)
+      cidOf(await inspectPath(placed, { size: manifest.size }, this.#ports, this.#signal)) === manifest.root
+    step.row.written = writtenContentOf(manifest, isIntact ? facts : undefined, now)
     if (!isIntact) Object.assign(step, { action: facts === undefined ? 'add' : 'edited', file: undefined })
     else if (facts !== undefined && cidOf(step.local) === manifest.root)
       await this.#dropDuplicate(step, file, facts)
@@ -553,19 +553,19 @@ export class Placement {
   }
 
   /** The file that kept the name equals the author's. With the author's date too, it is a copy that this index has forgotten. */
-  async #dropDuplicate(step: Settled, file: FolderFile, fetched: TargetFacts): Promise<void> {
+  async #dropDuplicate(step: Settled, file: FolderFile, fetched: TargetStats): Promise<void> {
     const { row } = step
-    const { facts, content = null } = step.local as FoundFile
+    const { facts, content = null } = step.local as InspectedFile
     const path = this.#absolute(row.path)
     if ((await this.#ports.files.lstat(path))?.stamp !== facts.stamp) return
-    const expected = expectedOf({ facts: fetched, content: row.written ?? undefined })
+    const expected = expectedContentOf({ facts: fetched, content: row.written ?? undefined })
     if (!(await this.#ports.files.unlink(file.placed, expected))) return
     const wasOurs = row.origin !== 'local' || Math.abs(facts.mtimeMs - fetched.mtimeMs) < SAME_DATE_MS
     Object.assign(row, { savedAs: null, written: content, isUsers: !wasOurs })
     Object.assign(file, { placed: path, placedAt: facts.mtimeMs })
   }
 
-  #settled({ row, action, file, origin, error }: Settled): Row {
+  #settled({ row, action, file, origin, error }: Settled): PlacedRow {
     if (file !== undefined) {
       const wanted = { cid: file.manifest.root, size: file.manifest.size }
       const state = row.savedAs === null ? null : 'conflict'
@@ -573,7 +573,7 @@ export class Placement {
     }
     // So that the file is recognised if the user undoes the edit.
     if (action === 'edited') row.written ??= row.wanted && { ...row.wanted, stamp: null, digests: null }
-    if (action === 'held') return { ...row, state: 'waiting', note: HELD }
+    if (action === 'held') return { ...row, state: 'waiting', note: AWAITING_CONFIRMATION }
     if (action === 'failed') return { ...row, state: 'waiting', note: JSON.stringify(problemOf(error)) }
     const state = (['edited', 'skipped', 'orphan', 'unavailable', 'kept'] as const).find(
       each => each === action
@@ -583,19 +583,19 @@ export class Placement {
   }
 
   async #prepareTrash(step: Settled): Promise<OldFile> {
-    const old = await this.#oldFile(this.#absolute(placeOf(step.row)), step.found as FoundFile)
+    const old = await this.#oldFile(this.#absolute(savedPathOf(step.row)), step.found as InspectedFile)
     this.#trashed.set(step, old.trashed)
     return old
   }
 
-  async #oldFile(path: string, found: FoundFile): Promise<OldFile> {
+  async #oldFile(path: string, found: InspectedFile): Promise<OldFile> {
     const { files, earlier } = this.#ports
     const trashed = await files.trash.prepare(this.copy.root, path, {
       at: this.#startedAt,
       size: found.facts.size
     })
     earlier.onTrashed(path, trashed)
-    return { ...expectedOf(found), trashed }
+    return { ...expectedContentOf(found), trashed }
   }
 
   /** Its name, and those of new folders above it, have to be made durable. */

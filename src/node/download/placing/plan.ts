@@ -7,47 +7,54 @@ import { basename, join, posix } from 'node:path'
 import { parseCid } from '../../../content/index.ts'
 import { isMarked } from '../../placed/marks.ts'
 import {
-  type Copy,
   isFolderRow,
-  isRescued,
+  isLostByAuthor,
+  type LocalCopy,
   newRow,
+  type PlacedRow,
   pathKey,
-  placeOf,
   RESTORED,
-  type Row
+  savedPathOf
 } from '../../placed/placed-index.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import type { DownloadsOptions, OldFile } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
-import { type Action, decide, type OnDisk } from './decide.ts'
+import { decide, type PathAction, type PathContent } from './decide.ts'
 import type { EarlierFiles } from './earlier-files.ts'
 import { existingCopy, NumberedFiles } from './existing-copy.ts'
-import { cidOf, type Found, type FoundFile, isIntact, lookAt, writtenOf } from './on-disk.ts'
+import {
+  cidOf,
+  type InspectedFile,
+  type InspectedPath,
+  inspectPath,
+  isIntact,
+  writtenContentOf
+} from './on-disk.ts'
 import { TRASH_FOLDER } from './trash-rules.ts'
 
 const CONCURRENT_FILES = 32
 const PROTECTED_NAMES = new Set(['.git', '.p2pignore', '.p2pignore.txt', TRASH_FOLDER])
 
-export interface Step {
-  row: Row
+export interface PlanStep {
+  row: PlacedRow
   /** `failed`: see `error`. `held`: it needs confirmation. */
-  action: Action | 'failed' | 'held'
+  action: PathAction | 'failed' | 'held'
   /** What is where the author's file belongs. */
-  found: Found
+  found: InspectedPath
   /** For a conflict: the file that keeps the name. */
-  local?: Found
+  local?: InspectedPath
   error?: unknown
 }
 
 export interface PlanPorts extends Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | 'onError'> {
   earlier: EarlierFiles
   /** Makes a place in the trash for a file of the copy. */
-  oldFile(path: string, found: FoundFile): Promise<OldFile>
+  oldFile(path: string, found: InspectedFile): Promise<OldFile>
 }
 
 export class Planner {
   readonly #record: DownloadRecord
-  readonly #copy: Copy
+  readonly #copy: LocalCopy
   readonly #ports: PlanPorts
   readonly #signal: AbortSignal
   readonly #marks: ReadonlySet<string>
@@ -57,7 +64,7 @@ export class Planner {
   readonly #reserved = new Set<string>()
   readonly #numbered: NumberedFiles
 
-  constructor(record: DownloadRecord, copy: Copy, ports: PlanPorts, signal: AbortSignal) {
+  constructor(record: DownloadRecord, copy: LocalCopy, ports: PlanPorts, signal: AbortSignal) {
     this.#record = record
     this.#copy = copy
     this.#ports = ports
@@ -67,7 +74,7 @@ export class Planner {
   }
 
   /** May be repeated for steps whose surroundings have changed. A path that cannot be read fails by itself. */
-  async examine(steps: readonly Step[]): Promise<void> {
+  async examine(steps: readonly PlanStep[]): Promise<void> {
     this.#blocked.clear()
     for (const { row } of steps) if (row.wanted) this.#reserved.add(pathKey(row.path))
     await forEachLimit(steps, CONCURRENT_FILES, async step => {
@@ -82,7 +89,7 @@ export class Planner {
   }
 
   /** Gives each new conflict the name of its copy. */
-  async nameCopies(steps: readonly Step[]): Promise<void> {
+  async nameCopies(steps: readonly PlanStep[]): Promise<void> {
     for (const step of steps.filter(({ action }) => action === 'conflict')) {
       step.row.savedAs ??= await this.freeName(step.row.path)
       this.#reserved.add(pathKey(step.row.savedAs))
@@ -91,12 +98,12 @@ export class Planner {
   }
 
   /** Renumbers the copy of a conflict when the author adds a file or folder with that name. */
-  async freeNames(rows: readonly Row[]): Promise<void> {
+  async freeNames(rows: readonly PlacedRow[]): Promise<void> {
     const { placed, onError } = this.#ports
     const copies = this.#record.update === undefined ? [] : placed.withState(this.#copy.id, ['conflict'])
     if (copies.length === 0) return
     for (const { path, wanted } of rows) if (wanted) this.#reserved.add(pathKey(path))
-    for (const stored of copies.filter(row => this.#reserved.has(pathKey(placeOf(row))))) {
+    for (const stored of copies.filter(row => this.#reserved.has(pathKey(savedPathOf(row))))) {
       // If the copy cannot be moved, the author's new file becomes a conflict with it.
       const savedAs = await this.#renumber(stored).catch(error => void onError?.(error))
       if (savedAs === undefined) continue
@@ -106,11 +113,11 @@ export class Planner {
   }
 
   /** Renumbers a deleted file that is kept when the author adds a folder with its name. It is then the user's, unless it was rescued. */
-  async freeFolderNames(rows: readonly Row[]): Promise<void> {
+  async freeFolderNames(rows: readonly PlacedRow[]): Promise<void> {
     const { files, placed, onError } = this.#ports
     const { id, follow } = this.#copy
     if (this.#record.update === undefined) return
-    const isKept = (row: Row): boolean =>
+    const isKept = (row: PlacedRow): boolean =>
       row.state === 'kept' ||
       (follow?.keepsDeleted === true && !isFolderRow(row) && row.written !== null && !row.isUsers)
     for (const folder of rows.filter(row => isFolderRow(row) && row.wanted !== null)) {
@@ -123,42 +130,42 @@ export class Planner {
       for (const { path } of this.#reserved.size === 0 ? rows : []) this.#reserved.add(pathKey(path))
       const path = await this.#renumber(row).catch(onError)
       if (!path) continue
-      const rescued = follow?.isDiverged || isRescued(row) ? [rescuedRow(path, row)] : []
+      const rescued = follow?.isDiverged || isLostByAuthor(row) ? [rescuedRow(path, row)] : []
       placed.write(id, { dropped: [row.source], rows: rescued })
     }
   }
 
   /** Renumbers the files that would be replaced although their author may have lost them. */
-  async rescueReplaced(steps: readonly Step[]): Promise<void> {
+  async rescueReplaced(steps: readonly PlanStep[]): Promise<void> {
     const { files, placed } = this.#ports
     const { id, follow } = this.#copy
     const wanted = new Set(follow?.isDiverged ? steps.map(({ row }) => row.wanted?.cid) : [])
     for (const step of steps) {
       const { row, action, found } = step
-      if (action !== 'replace' || !(follow?.isDiverged || isRescued(row)) || wanted.has(cidOf(found)))
+      if (action !== 'replace' || !(follow?.isDiverged || isLostByAuthor(row)) || wanted.has(cidOf(found)))
         continue
       this.#signal.throwIfAborted()
       const path = await this.freeName(row.path)
-      const { content: written = null } = found as FoundFile
+      const { content: written = null } = found as InspectedFile
       const origin = written?.cid === row.written?.cid ? row.origin : 'local'
       // First the row: a check drops it if the file has not followed.
       placed.write(id, { rows: [rescuedRow(path, { written, origin })] })
-      await files.move(this.#absolute(placeOf(row)), this.#absolute(path)).then(
+      await files.move(this.#absolute(savedPathOf(row)), this.#absolute(path)).then(
         () => Object.assign(step, { action: 'add', found: undefined }),
         error => {
           placed.write(id, { dropped: [path] })
           // A waiting row has another note, so a retry would replace a file that was rescued earlier.
-          if (isRescued(row)) throw error
+          if (isLostByAuthor(row)) throw error
           Object.assign(step, { action: 'failed', error })
         }
       )
     }
   }
 
-  async #renumber(row: Row): Promise<string | undefined> {
+  async #renumber(row: PlacedRow): Promise<string | undefined> {
     if (await this.isBlocked(posix.dirname(row.path))) return undefined
     const savedAs = await this.freeName(row.path)
-    await this.#ports.files.move(this.#absolute(placeOf(row)), this.#absolute(savedAs))
+    await this.#ports.files.move(this.#absolute(savedPathOf(row)), this.#absolute(savedAs))
     return savedAs
   }
 
@@ -190,7 +197,7 @@ export class Planner {
   }
 
   /** A plain download recognises the files that are there already. It replaces only what it has saved of an earlier version. */
-  async #forDownload(step: Step): Promise<Action> {
+  async #forDownload(step: PlanStep): Promise<PathAction> {
     const { files, earlier, clock } = this.#ports
     const { row } = step
     const { onExists } = this.#record
@@ -206,19 +213,19 @@ export class Planner {
     const maySkip = onExists === 'skip' && this.#copy.isFolder
     if (there === undefined) return maySkip && (await files.stat(target)) ? 'skipped' : 'add'
     const [now, facts] = [clock.now(), await files.lstat(there.path)]
-    step.found = facts && { facts, content: { ...writtenOf(there.manifest, facts, now), stamp: null } }
+    step.found = facts && { facts, content: { ...writtenContentOf(there.manifest, facts, now), stamp: null } }
     if (there.path !== target) row.savedAs = this.#inside(row, there.path)
     if (row.placing === cid || (row.written?.cid === cid && !row.isUsers)) return 'keep'
     return earlier.wrote(there.path, cid) ? 'adopt' : 'found'
   }
 
   /** Looks for the unedited file that this download saved before its folder changed, and makes it the step's. */
-  async #findOutdated(step: Step, paths: readonly string[]): Promise<boolean> {
+  async #findOutdated(step: PlanStep, paths: readonly string[]): Promise<boolean> {
     const { row } = step
     const own = [row.placing, row.isUsers ? null : row.written?.cid].filter(cid => cid != null)
     if (!this.#record.changed || !this.#copy.isFolder || own.length === 0) return false
     for (const path of paths) {
-      const found = await lookAt(path, { written: row.written, isAny: true }, this.#ports, this.#signal)
+      const found = await inspectPath(path, { written: row.written, isAny: true }, this.#ports, this.#signal)
       if (!own.includes(cidOf(found) ?? '')) continue
       step.found = found
       if (path !== paths[0]) row.savedAs = this.#inside(row, path)
@@ -227,20 +234,21 @@ export class Planner {
     return false
   }
 
-  async #forUpdate(step: Step): Promise<Action> {
+  async #forUpdate(step: PlanStep): Promise<PathAction> {
     const { row } = step
     const isProtected = await this.isProtected(row.path)
     const isReachable = !(await this.isBlocked(posix.dirname(row.path)))
     if (isReachable && row.savedAs !== null) await this.#settle(row)
-    step.found = isReachable ? await this.#look(row, placeOf(row)) : undefined
+    step.found = isReachable ? await this.#look(row, savedPathOf(row)) : undefined
     // An interrupted update may have replaced the file with a folder already.
     if (row.wanted === null && step.found === 'other')
-      if ((await this.#ports.files.lstat(this.#absolute(placeOf(row))))?.kind === 'folder') return 'forget'
+      if ((await this.#ports.files.lstat(this.#absolute(savedPathOf(row))))?.kind === 'folder')
+        return 'forget'
     const { follow } = this.#copy
     const isUsers = row.isUsers && !follow?.isAdopting
     // The user's own file is not fetched again for as long as the author's equals it.
     if (isUsers && isIntact(step.found, row.written) && row.written?.cid === row.wanted?.cid) return 'keep'
-    const disk = this.#whose(row, placeOf(row), step.found)
+    const disk = this.#whose(row, savedPathOf(row), step.found)
     const written = row.isUsers ? undefined : (row.written?.cid ?? row.placing ?? undefined)
     const action = decide(
       { wanted: row.wanted?.cid, written, disk, isProtected, isUnavailable: this.#isUnavailable(row) },
@@ -253,7 +261,7 @@ export class Planner {
     return action === 'edited' && !this.#copy.isFolder ? 'conflict' : action
   }
 
-  #isUnavailable({ wanted, source }: Row): boolean {
+  #isUnavailable({ wanted, source }: PlacedRow): boolean {
     const { follow } = this.#copy
     if (wanted !== null || follow === undefined || follow.isDiverged) return false
     // The marks of another version say nothing about this one.
@@ -263,19 +271,19 @@ export class Planner {
   }
 
   /** Ends a conflict if one of its two files is gone, or they no longer differ. */
-  async #settle(row: Row): Promise<void> {
+  async #settle(row: PlacedRow): Promise<void> {
     const { files, oldFile } = this.#ports
-    const [path, beside] = [this.#absolute(row.path), this.#absolute(placeOf(row))]
-    const [local, copy] = [await this.#look(row, row.path), await this.#look(row, placeOf(row))]
-    const hasCopy = this.#whose(row, placeOf(row), copy).whose === 'ours'
+    const [path, beside] = [this.#absolute(row.path), this.#absolute(savedPathOf(row))]
+    const [local, copy] = [await this.#look(row, row.path), await this.#look(row, savedPathOf(row))]
+    const hasCopy = this.#whose(row, savedPathOf(row), copy).whose === 'ours'
     const { whose } = this.#whose(row, row.path, local)
     const isSettled = whose !== 'foreign' && (whose !== 'ours' || row.written !== null)
     if (hasCopy && !isSettled) return
     if (hasCopy && whose === 'ours')
-      await files.trash.add(this.#copy.root, beside, await oldFile(beside, copy as FoundFile))
+      await files.trash.add(this.#copy.root, beside, await oldFile(beside, copy as InspectedFile))
     else if (hasCopy) {
-      const replaces = whose === 'earlier' ? await oldFile(path, local as FoundFile) : undefined
-      if (!isIntact(copy, row.written)) this.#recordWritten(row, copy as FoundFile)
+      const replaces = whose === 'earlier' ? await oldFile(path, local as InspectedFile) : undefined
+      if (!isIntact(copy, row.written)) this.#recordWritten(row, copy as InspectedFile)
       const now = (await files.move(beside, path, { replaces }))?.path ?? beside
       row.savedAs = this.#inside(row, now)
       if (now !== path) return
@@ -286,17 +294,17 @@ export class Planner {
   }
 
   /** `placing` identifies a file only at the row's place, so it would not after a move and a crash. */
-  #recordWritten({ source }: Row, { content }: FoundFile): void {
+  #recordWritten({ source }: PlacedRow, { content }: InspectedFile): void {
     const { placed } = this.#ports
     const stored = placed.row(this.#copy.id, source)
     if (stored)
       placed.write(this.#copy.id, { rows: [{ ...stored, written: content ?? null, origin: 'local' }] })
   }
 
-  async #look(row: Row, inside: string): Promise<Found> {
+  async #look(row: PlacedRow, inside: string): Promise<InspectedPath> {
     const path = this.#absolute(inside)
     const isAny = row.placing !== null || this.#earlierRows(path).length > 0
-    return await lookAt(
+    return await inspectPath(
       path,
       { written: row.written, size: row.wanted?.size, isAny },
       this.#ports,
@@ -304,10 +312,10 @@ export class Planner {
     )
   }
 
-  #whose(row: Row, inside: string, found: Found): OnDisk {
+  #whose(row: PlacedRow, inside: string, found: InspectedPath): PathContent {
     if (found === undefined) return { whose: 'nothing' }
     const cid = cidOf(found)
-    const isPlaced = cid === row.placing && inside === placeOf(row)
+    const isPlaced = cid === row.placing && inside === savedPathOf(row)
     if (cid !== undefined && (isPlaced || (cid === row.written?.cid && !row.isUsers)))
       return { whose: 'ours', cid }
     const isEarlier = this.#earlierRows(this.#absolute(inside)).some(({ written }) => written?.cid === cid)
@@ -315,7 +323,7 @@ export class Planner {
   }
 
   /** A follow never touches the files of another owner. */
-  #earlierRows(path: string): Row[] {
+  #earlierRows(path: string): PlacedRow[] {
     return this.#copy.follow === undefined ? this.#ports.earlier.rowsAt(path) : []
   }
 
@@ -324,12 +332,12 @@ export class Planner {
   }
 
   /** @param path - absolute, in the folder of `row` */
-  #inside(row: Row, path: string): string {
+  #inside(row: PlacedRow, path: string): string {
     return posix.join(posix.dirname(row.path), basename(path))
   }
 }
 
 /** With its origin, the file is reshared again once its author has recovered it. */
-function rescuedRow(path: string, { written, origin }: Pick<Row, 'written' | 'origin'>): Row {
+function rescuedRow(path: string, { written, origin }: Pick<PlacedRow, 'written' | 'origin'>): PlacedRow {
   return { ...newRow(path, path), written, origin, state: 'kept', note: RESTORED }
 }

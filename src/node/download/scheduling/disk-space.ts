@@ -2,7 +2,7 @@
  * The free space of the disks that downloads write to: as last measured, less what they have written since.
  */
 import { setMostRecent } from '../../../base/set-most-recent.ts'
-import { type DiskPorts, diskAt } from '../disk-pause.ts'
+import { type DiskPausePorts, diskAt } from '../disk-pause.ts'
 
 /** Thousands of small downloads into one directory share a measurement for so long, ms. */
 const FRESH_MS = 1_000
@@ -11,10 +11,10 @@ const MAX_DIRECTORIES = 64
 export class DiskSpace {
   /** By disk, without the reserve. */
   readonly freeBytes = new Map<number, number>()
-  readonly #ports: DiskPorts
+  readonly #ports: DiskPausePorts
   readonly #recent = new Map<string, { at: number; id: Promise<number | undefined> }>()
 
-  constructor(ports: DiskPorts) {
+  constructor(ports: DiskPausePorts) {
     this.#ports = ports
   }
 

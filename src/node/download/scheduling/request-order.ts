@@ -9,7 +9,7 @@ export const BULK_INTERVAL_MS = 20_000
 /** Bulk bytes that may be open at a source that has delivered nothing recently. */
 const MIN_OPEN_BYTES = 64 * 1024
 
-export interface RequestFacts {
+export interface PendingRequest {
   /** It is for one of a reader's next blocks, or for a download of at most one block. */
   isPrompt: boolean
   /** The reader of another file lacks one of its next blocks from this source. */
@@ -28,7 +28,7 @@ export interface SourceLoad {
 }
 
 export function mayRequest(
-  { isPrompt, isBehindReader, isAlone }: RequestFacts,
+  { isPrompt, isBehindReader, isAlone }: PendingRequest,
   { openBytes, recentBytes, bulkAt }: SourceLoad,
   now: number
 ): boolean {

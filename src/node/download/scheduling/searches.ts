@@ -1,7 +1,7 @@
 /**
  * Chooses the downloads that search for a source or fetch their listing early. They take turns, and cost nothing in between. Pure.
  */
-import type { DownloadFacts } from './situation.ts'
+import type { DownloadSnapshot } from './scheduler-types.ts'
 
 export const MAX_SEARCHING = 8
 /** No search is interrupted sooner, ms: most sources answer within a second. */
@@ -10,7 +10,7 @@ const MIN_SEARCH_MS = 3_000
 const SEARCH_TURN_MS = 30_000
 
 interface Ranked {
-  download: DownloadFacts
+  download: DownloadSnapshot
   /** The lowest goes first. */
   rank: number
   /** Breaks ties: when it, or the group that it leads, last began a search. */
@@ -18,8 +18,8 @@ interface Ranked {
 }
 
 /** @param wanting - those without a source, and those with a busy source that are not listed yet */
-export function chooseSearches(wanting: readonly DownloadFacts[], now: number): DownloadFacts[] {
-  const isWithin = ({ status, startedAt }: DownloadFacts, ms: number): boolean =>
+export function chooseSearches(wanting: readonly DownloadSnapshot[], now: number): DownloadSnapshot[] {
+  const isWithin = ({ status, startedAt }: DownloadSnapshot, ms: number): boolean =>
     status === 'running' || (status === 'searching' && now - startedAt < ms)
   const byTurn = (a: Ranked, b: Ranked): number =>
     a.rank - b.rank ||
@@ -54,6 +54,6 @@ export function chooseSearches(wanting: readonly DownloadFacts[], now: number): 
 /** `pressing`: the leader of a group that is awaited, or was never searched for. Other leaders gain `lead`. */
 const RANK = { begun: 0, pressing: 1, listing: 3, awaited: 5, other: 7, lead: 1 }
 
-function rankOf({ hasSource, isAwaited }: DownloadFacts): number {
+function rankOf({ hasSource, isAwaited }: DownloadSnapshot): number {
   return hasSource ? RANK.listing : isAwaited ? RANK.awaited : RANK.other
 }

@@ -5,9 +5,9 @@
 import { blockLength, type ManifestVerifier } from '../../../content/index.ts'
 import type { Swarm } from '../../../swarm/index.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
-import type { BlockAnswer, BlockSession, SourcePorts } from '../download-ports.ts'
-import { askHave, askManifest } from './source-answers.ts'
-import type { Source, SourcePool } from './source-pool.ts'
+import type { BlockResponse, BlockSession, SourcePorts } from '../download-ports.ts'
+import type { PooledSource, SourcePool } from './source-pool.ts'
+import { requestHave, requestManifest } from './source-requests.ts'
 import { type FetchedPiece, SwarmRunner } from './swarm-runner.ts'
 
 export interface FetcherPorts extends Omit<SourcePorts, 'files' | 'store'> {
@@ -27,7 +27,7 @@ export interface FilePlan {
   /** Bytes of the file; null while unknown, for a file of one block. */
   size: number | null
   /** A block has come. False: its bytes are wrong. Rejects when it cannot be kept. */
-  keep(block: number, answer: Extract<BlockAnswer, { kind: 'block' }>): Promise<boolean>
+  keep(block: number, answer: Extract<BlockResponse, { kind: 'block' }>): Promise<boolean>
 }
 
 export class BlockFetcher {
@@ -81,7 +81,7 @@ export class BlockFetcher {
         pieces: blocks,
         isInFolder: this.#ports.isInFolder,
         bytesOf: block => lengthOf(block) ?? BLOCK_BYTES,
-        askHave: (session, signal) => askHave(session, cid, { blocks, size }, signal),
+        askHave: (session, signal) => requestHave(session, cid, { blocks, size }, signal),
         async fetch(session, block, options) {
           const answer = await session.block(cid, block, { ...options, length: lengthOf(block) })
           if (answer.kind === 'refused') return answer
@@ -99,13 +99,13 @@ export class BlockFetcher {
     this.#runner?.pump()
   }
 
-  async #getManifest(source: Source, session: BlockSession): Promise<void> {
+  async #getManifest(source: PooledSource, session: BlockSession): Promise<void> {
     let isFirst = true
     const onNode = ({ size }: ManifestVerifier): void => {
       this.#pool.onHeard(source)
       if (isFirst && size !== null) this.#ports.onSize(size)
       isFirst = false
     }
-    await this.#ports.onManifest(await askManifest(session, this.#cid, onNode, source.ended.signal))
+    await this.#ports.onManifest(await requestManifest(session, this.#cid, onNode, source.ended.signal))
   }
 }

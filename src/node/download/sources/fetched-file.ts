@@ -3,7 +3,7 @@
  */
 
 import { blockLength, ContentError, type Manifest, verifyBlock } from '../../../content/index.ts'
-import type { Reader, ServedFile } from '../../../swarm/index.ts'
+import type { ReaderId, ServedFile } from '../../../swarm/index.ts'
 import type { FolderFile } from '../../share/share-ports.ts'
 import type { PartFiles } from '../download-ports.ts'
 
@@ -15,8 +15,8 @@ export interface FetchedFile {
   /** Where it is, once it is there. `manifest`: when it is at hand. */
   placed(): { path: string; manifest?: Manifest } | undefined
   /** Somebody reads from `block` on, until `endReading`: it is fetched before all else. */
-  readAt(reader: Reader, block: number): void
-  endReading(reader: Reader): void
+  readAt(reader: ReaderId, block: number): void
+  endReading(reader: ReaderId): void
 }
 
 /** Serves it from there; each block is verified once more, because anybody can have changed it. */

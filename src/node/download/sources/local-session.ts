@@ -6,8 +6,8 @@
 import { blockLength, ContentError } from '../../../content/index.ts'
 import type { ServedFile } from '../../../swarm/index.ts'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
-import type { BlockAnswer, BlockSession, HaveAnswer } from '../download-ports.ts'
-import { withTraits } from './source-answers.ts'
+import type { BlockResponse, BlockSession, HaveResponse } from '../download-ports.ts'
+import { mergeTraits } from './source-requests.ts'
 
 export function localSession(file: ServedFile): BlockSession {
   return {
@@ -15,7 +15,7 @@ export function localSession(file: ServedFile): BlockSession {
       for (const node of await file.innerNodes()) onNode(node)
       return { kind: 'end', private: file.private }
     },
-    async have(_root, first): Promise<HaveAnswer> {
+    async have(_root, first): Promise<HaveResponse> {
       const count = Math.min(file.blocks - first, 8 * BLOCK_BYTES)
       const bits = new Uint8Array(Math.ceil(count / 8))
       for (let i = 0; i < count; i++) {
@@ -23,13 +23,13 @@ export function localSession(file: ServedFile): BlockSession {
       }
       return { kind: 'have', bits, total: file.size }
     },
-    async block(_root, block, { onBytes }): Promise<BlockAnswer> {
+    async block(_root, block, { onBytes }): Promise<BlockResponse> {
       try {
         // What was read may be a part of memory that others look at, too.
         const bytes = new Uint8Array(await file.read(block))
         onBytes?.(bytes.length)
         if (bytes.length !== blockLength(file.size, block)) return { kind: 'refused', reason: 'changed' }
-        return { kind: 'block', bytes, traits: withTraits(file) }
+        return { kind: 'block', bytes, traits: mergeTraits(file) }
       } catch (error) {
         if (error instanceof ContentError) return { kind: 'refused', reason: 'changed' }
         throw error

@@ -5,7 +5,7 @@ import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { SeenTable } from '../../../base/seen-table.ts'
 import type { ProviderCheck } from '../../search/ports.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
-import type { BlockClient, HaveAnswer } from '../download-ports.ts'
+import type { BlockClient, HaveResponse } from '../download-ports.ts'
 
 /** For one provider, which may have to be dialled, ms. */
 const TIMEOUT_MS = 1_500
@@ -80,7 +80,7 @@ export class ProviderProbe implements ProviderCheck {
   }
 }
 
-function meaningOf(answer: HaveAnswer): boolean | null {
+function meaningOf(answer: HaveResponse): boolean | null {
   if (answer.kind === 'have') return answer.bits.some(byte => byte !== 0)
   // A folder has no blocks to tell of, so it is there.
   if (answer.reason === 'bad-request') return true

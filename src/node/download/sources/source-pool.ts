@@ -9,12 +9,12 @@ import { sample } from '../../../base/random.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import { ContentError, isSendersFault } from '../../../content/index.ts'
 import { type ServedFile, SourceError, type Swarm } from '../../../swarm/index.ts'
-import { NodeError, type SourceTrouble } from '../../api/errors.ts'
+import { NodeError, type NoSourceReason } from '../../api/errors.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
 import type { BlockSession, SourcePorts } from '../download-ports.ts'
 import type { FileTask, SourcePolicy } from '../download-record.ts'
 import { localSession } from './local-session.ts'
-import { SourceRefused } from './source-answers.ts'
+import { SourceRefused } from './source-requests.ts'
 import { SourceRetries } from './source-retries.ts'
 import { SourceSearch } from './source-search.ts'
 import {
@@ -40,11 +40,11 @@ const LOOK_MS = 250
 /** Sources that have delivered nothing for this long no longer prevent dials to others, ms. */
 const ENOUGH_MS = 20_000
 /** One for all: of a thousand small files a stack each would show. */
-export const DROPPED = new SourceError({ code: 'closed', reason: 'dropped' })
+export const SOURCE_DROPPED_ERROR = new SourceError({ code: 'closed', reason: 'dropped' })
 
 const AWAITED_WAYS = ['behind-router', 'not-at-relay'] as const
 
-export interface Source {
+export interface PooledSource {
   readonly peer: PeerKey
   readonly ended: AbortController
   session: BlockSession | undefined
@@ -72,15 +72,15 @@ export interface PoolPorts
       | 'onChange'
       | 'onSource'
     >,
-    PoolUser {
+    PoolClient {
   /** The sources of the folder that the file belongs to. */
   folderPool?: SourcePool | undefined
 }
 
 /** The job for which a pool works. */
-export interface PoolUser {
+export interface PoolClient {
   /** What is done with each source; it leaves with what this throws. Without it, sources wait until they are asked. */
-  use?(source: Source, session: BlockSession): Promise<void>
+  use?(source: PooledSource, session: BlockSession): Promise<void>
   local?: (() => Promise<ServedFile | undefined>) | undefined
   /** It failed. */
   onLeft?(peer: PeerKey): void
@@ -95,7 +95,7 @@ export interface PoolUser {
 export class SourcePool {
   readonly #cid: string
   #ports: PoolPorts
-  readonly #sources = new Map<PeerKey, Source>()
+  readonly #sources = new Map<PeerKey, PooledSource>()
   /** The sources that have left or were banned. */
   readonly #gone = new Map<PeerKey, { bytes: number; state: SourceState }>()
   readonly #guests = new Map<PeerKey, true>()
@@ -216,7 +216,7 @@ export class SourcePool {
   }
 
   /** Why there is none. */
-  get trouble(): SourceTrouble {
+  get trouble(): NoSourceReason {
     if (this.#liars > 0 && this.#honest === 0) return 'lied'
     // One that is tried again has not got better yet.
     const states = this.views()
@@ -243,12 +243,12 @@ export class SourcePool {
     return this.views().flatMap(({ peer }) => this.#ports.nicknameOf?.(peer) ?? [])[0]
   }
 
-  get(peer: PeerKey): Source | undefined {
+  get(peer: PeerKey): PooledSource | undefined {
     return this.#sources.get(peer)
   }
 
   /** Gives `user` the sources found so far, and looks for more until the pool is closed. */
-  workFor(user: PoolUser): void {
+  workFor(user: PoolClient): void {
     this.#ports = { ...this.#ports, local: undefined, ...user }
     const own = this.#sources.get(this.#ports.self)
     if (own !== undefined && user.local === undefined) this.#hangUp(own)
@@ -290,7 +290,7 @@ export class SourcePool {
   }
 
   /** Sources whose session is open. */
-  open(): Array<[Source, BlockSession]> {
+  open(): Array<[PooledSource, BlockSession]> {
     return [...this.#sources.values()].flatMap(source => (source.session ? [[source, source.session]] : []))
   }
 
@@ -339,7 +339,7 @@ export class SourcePool {
     const ready = [...this.#sources.values()].filter(({ session }) => session !== undefined)
     const first = this.#turn++
     for (const i of ready.keys()) {
-      const source = ready[(first + i) % ready.length] as Source
+      const source = ready[(first + i) % ready.length] as PooledSource
       this.#asking++
       try {
         if (await ask(source.session as BlockSession, bytes => this.onGiven(source, bytes))) return true
@@ -364,7 +364,7 @@ export class SourcePool {
   }
 
   /** It gave what it was asked for. It may have left while its last block was being verified. */
-  onGiven(source: Source, bytes: number): void {
+  onGiven(source: PooledSource, bytes: number): void {
     const giver = this.#sources.get(source.peer) ?? this.#gone.get(source.peer) ?? source
     giver.bytes += bytes
     this.#honest++
@@ -374,7 +374,7 @@ export class SourcePool {
   }
 
   /** It can give something. */
-  onHeard(source: Source): void {
+  onHeard(source: PooledSource): void {
     this.#progressAt = this.#now()
     if (source.heard) return
     source.heard = true
@@ -385,7 +385,7 @@ export class SourcePool {
   }
 
   /** A source failed: it is gone, and banned when it broke the rules or lied. */
-  leave(source: Source, error: unknown): void {
+  leave(source: PooledSource, error: unknown): void {
     const { peer } = source
     if (this.#sources.get(peer) !== source) return
     const { onFault, onLeft } = this.#ports
@@ -461,7 +461,7 @@ export class SourcePool {
 
   /** Hangs up on all. Resolves when nothing is done with them any more. */
   async close(): Promise<void> {
-    this.#closing.abort(DROPPED)
+    this.#closing.abort(SOURCE_DROPPED_ERROR)
     for (const source of [...this.#sources.values()]) {
       const { peer, bytes, heard } = source
       if (heard && (bytes > 0 || !source.isGuest))
@@ -496,7 +496,7 @@ export class SourcePool {
     if (this.isClosed || this.#sources.has(peer) || this.#sources.size >= MAX_SESSIONS) return false
     if (this.#isBanned(peer) || !this.#retries.mayTry(peer, this.#now())) return false
     const bytes = this.#gone.get(peer)?.bytes ?? 0
-    const source: Source = {
+    const source: PooledSource = {
       peer,
       ended: new AbortController(),
       session: undefined,
@@ -509,7 +509,7 @@ export class SourcePool {
     return true
   }
 
-  async #use(source: Source, open: (signal: AbortSignal) => Promise<BlockSession>): Promise<void> {
+  async #use(source: PooledSource, open: (signal: AbortSignal) => Promise<BlockSession>): Promise<void> {
     const { signal } = source.ended
     const session = await open(signal)
     if (signal.aborted) return void (await session.close())
@@ -519,9 +519,9 @@ export class SourcePool {
     await this.#ports.use?.(source, session)
   }
 
-  #hangUp(source: Source): void {
+  #hangUp(source: PooledSource): void {
     this.#sources.delete(source.peer)
-    source.ended.abort(DROPPED)
+    source.ended.abort(SOURCE_DROPPED_ERROR)
     if (source.session !== undefined) this.track(source.session.close())
   }
 

@@ -20,7 +20,7 @@ const STRANGERS_AFTER_MS = 5_000
 /** The longest pause until they are asked again, ms: what nobody has is looked for as long as the node runs. */
 const MAX_STRANGERS_PAUSE_MS = 10 * 60_000
 
-export interface SearchPorts extends Pick<SourcePorts, 'finder' | 'clock' | 'secret'> {
+export interface SourceSearchPorts extends Pick<SourcePorts, 'finder' | 'clock' | 'secret'> {
   /** The source policy allows strangers. */
   isOpenToAll(): boolean
   /** Tries a peer; says whether it is a new one. */
@@ -35,13 +35,13 @@ export interface SearchPorts extends Pick<SourcePorts, 'finder' | 'clock' | 'sec
 
 export class SourceSearch {
   readonly #cid: string
-  readonly #ports: SearchPorts
+  readonly #ports: SourceSearchPorts
   #hungrySince: number | undefined
   #strangersAt = 0
   #strangerRounds = 0
   #wake: (() => void) | undefined
 
-  constructor(cid: string, ports: SearchPorts) {
+  constructor(cid: string, ports: SourceSearchPorts) {
     this.#cid = cid
     this.#ports = ports
   }

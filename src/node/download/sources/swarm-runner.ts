@@ -5,13 +5,13 @@
 import { Bitset } from '../../../base/bitset.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { sample } from '../../../base/random.ts'
-import { type Have, RateMeter, type Swarm, type WantedBlock } from '../../../swarm/index.ts'
+import { type BlockAvailability, RateMeter, type Swarm, type WantedBlock } from '../../../swarm/index.ts'
 import type { PieceRun, RejectedBlock } from '../../../wire/file-message.ts'
 import { sleep } from '../../timing/timers.ts'
 import type { BlockSession, PieceOptions, Refused, SourcePorts } from '../download-ports.ts'
 import type { Permit, Requester } from '../scheduling/request-gate.ts'
-import { SourceRefused } from './source-answers.ts'
-import { DROPPED, type Source, type SourcePool } from './source-pool.ts'
+import { type PooledSource, SOURCE_DROPPED_ERROR, type SourcePool } from './source-pool.ts'
+import { SourceRefused } from './source-requests.ts'
 
 /** Polling interval for a partial source that does not report its pieces, ms. */
 const POLL_MS = 5_000
@@ -38,7 +38,7 @@ export interface FetchPlan {
   bytesOf(piece: number): number
   fetch(session: BlockSession, piece: number, options: PieceOptions): Promise<FetchedPiece | Refused>
   /** Undefined for a folder, whose sources count as complete until they report otherwise. */
-  askHave?: ((session: BlockSession, signal: AbortSignal) => Promise<Have>) | undefined
+  askHave?: ((session: BlockSession, signal: AbortSignal) => Promise<BlockAvailability>) | undefined
   /** The folder's download finds the other downloaders. */
   isInFolder?: boolean
   /** Other downloaders would number the pieces differently. */
@@ -98,7 +98,7 @@ export class SwarmRunner {
   }
 
   /** Downloads from a source until it leaves the pool. @throws why it has to leave */
-  async use(source: Source, session: BlockSession): Promise<void> {
+  async use(source: PooledSource, session: BlockSession): Promise<void> {
     const { pieces, askHave, isInFolder } = this.plan
     // A folder finds other downloaders for its large files too, however few its groups are.
     const isShared = pieces > 1 || askHave === undefined
@@ -143,7 +143,7 @@ export class SwarmRunner {
       const { peer } = action
       const source = this.#pool.get(peer)
       if (action.kind === 'cancel') {
-        for (const piece of action.blocks) this.#fetches.get(`${piece} ${peer}`)?.abort(DROPPED)
+        for (const piece of action.blocks) this.#fetches.get(`${piece} ${peer}`)?.abort(SOURCE_DROPPED_ERROR)
       } else if (source?.session === undefined) {
         swarm.removeSource(peer)
       } else if (action.kind === 'request') {
@@ -190,7 +190,7 @@ export class SwarmRunner {
     return this.#ports.clock.steadyNow()
   }
 
-  #add(source: Source, have: Have, roundTripMs?: number): void {
+  #add(source: PooledSource, have: BlockAvailability, roundTripMs?: number): void {
     const { swarm } = this.plan
     source.ended.signal.throwIfAborted()
     if (!swarm.addSource(source.peer, have, this.#now())) throw new SourceRefused({ reason: 'busy' })
@@ -200,12 +200,12 @@ export class SwarmRunner {
   }
 
   /** @param isAdded - the swarm has the source already */
-  async #follow(source: Source, session: BlockSession, isAdded = false): Promise<void> {
+  async #follow(source: PooledSource, session: BlockSession, isAdded = false): Promise<void> {
     const { cid, swarm, pieces, askHave } = this.plan
     const { peer, ended, isGuest } = source
     const { signal } = ended
     let isKnown = isAdded
-    const set = (have: Have): void => {
+    const set = (have: BlockAvailability): void => {
       if (isKnown) swarm.onHave(peer, have)
       else this.#add(source, have)
       isKnown = true
@@ -219,7 +219,7 @@ export class SwarmRunner {
     }
     const answer = await session.watch(cid, { total: pieces, onPieces, signal })
     if (answer.kind === 'ended' && answer.cause !== undefined) this.#ports.onError?.(answer.cause)
-    let have: Have | undefined = answer.kind === 'complete' ? 'all' : undefined
+    let have: BlockAvailability | undefined = answer.kind === 'complete' ? 'all' : undefined
     if (have === undefined && askHave === undefined) {
       if (isGuest || !isFirst) throw new SourceRefused({ reason: 'not-found' })
       return
@@ -234,7 +234,7 @@ export class SwarmRunner {
     }
   }
 
-  async #findOthers({ peer: from, ended: { signal } }: Source, session: BlockSession): Promise<void> {
+  async #findOthers({ peer: from, ended: { signal } }: PooledSource, session: BlockSession): Promise<void> {
     const { introduce, random, onError } = this.#ports
     if (introduce === undefined) return
     for (let turn = 0; ; turn++) {
@@ -254,7 +254,7 @@ export class SwarmRunner {
     }
   }
 
-  async #fetch(source: Source, session: BlockSession, piece: number, permit: Permit): Promise<void> {
+  async #fetch(source: PooledSource, session: BlockSession, piece: number, permit: Permit): Promise<void> {
     const { swarm } = this.plan
     const expectedBytes = this.plan.bytesOf(piece)
     const { limit, onChange } = this.#ports
@@ -298,7 +298,7 @@ export class SwarmRunner {
   }
 
   async #keep(
-    source: Source,
+    source: PooledSource,
     session: BlockSession,
     piece: number,
     { bytes, keep }: FetchedPiece

@@ -5,7 +5,7 @@
 import type { ServedFile } from '../../../swarm/index.ts'
 import { blockedContent } from '../../api/errors.ts'
 import type { BlockClient, DownloadsOptions, Refused } from '../download-ports.ts'
-import type { DownloadRecord, Target } from '../download-record.ts'
+import type { DownloadRecord, DownloadTarget } from '../download-record.ts'
 
 const NOT_FOUND: Refused = { kind: 'refused', reason: 'not-found' }
 
@@ -15,7 +15,10 @@ export interface LocalContent {
   find(cid: string): Promise<ServedFile | undefined>
 }
 
-export function refuseBlocked({ cid, name = cid }: Target, ports: Pick<DownloadsOptions, 'isBlocked'>): void {
+export function refuseBlocked(
+  { cid, name = cid }: DownloadTarget,
+  ports: Pick<DownloadsOptions, 'isBlocked'>
+): void {
   if (ports.isBlocked?.(cid)) throw blockedContent(name)
 }
 

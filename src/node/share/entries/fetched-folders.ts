@@ -3,7 +3,7 @@
  * other files are mixed in. Each is served from its stored directory nodes for as long as the share has all of its files.
  */
 import type { Entry } from '../../../wire/entry.ts'
-import type { Holdings, HoldTerms } from '../../holdings/holdings.ts'
+import type { Holdings, HoldOptions } from '../../holdings/holdings.ts'
 import type { FolderNodes, FolderStore } from '../../holdings/ports.ts'
 import { type VerifiedFolder, verifyFolder } from '../../holdings/verified-folder.ts'
 import type { ListedContent } from '../../library/folder-pages.ts'
@@ -14,7 +14,7 @@ const MAX_FOLDERS = 256
 
 export interface FetchedPorts {
   holdings: Holdings
-  terms: HoldTerms
+  terms: HoldOptions
   folders: FolderStore
   /** `saved` changed. */
   onSaved(): void
@@ -28,7 +28,7 @@ export interface FetchedFolder {
   isUpdate: boolean
 }
 
-export interface WholeFolder extends Pick<Entry, 'cid' | 'size'> {
+export interface FolderEntry extends Pick<Entry, 'cid' | 'size'> {
   /** Inside the share. */
   path: string
   files: number
@@ -76,7 +76,7 @@ export class FetchedFolders {
   refresh({
     folderAt,
     sizeOf
-  }: Pick<ListedContent, 'folderAt'> & { sizeOf(cid: string): number | undefined }): WholeFolder[] {
+  }: Pick<ListedContent, 'folderAt'> & { sizeOf(cid: string): number | undefined }): FolderEntry[] {
     this.release()
     const redundant = [...this.#known.values()].filter(({ path, cid }) => folderAt(path)?.cid === cid)
     if (redundant.length > 0) this.#forget(redundant.map(({ cid }) => cid))

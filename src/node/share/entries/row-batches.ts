@@ -18,7 +18,7 @@ export interface RowChange {
   done?(id: number | undefined, error?: unknown): void
 }
 
-export interface BatchPorts {
+export interface RowBatchPorts {
   index: FileIndex
   clock: Clock
   /** Called after the `done` of each change. */
@@ -27,7 +27,7 @@ export interface BatchPorts {
 
 export class RowBatches {
   readonly #section: SectionKey
-  readonly #ports: BatchPorts
+  readonly #ports: RowBatchPorts
   /** By path. A later change replaces an earlier one. */
   #queued = new Map<string, RowChange>()
   #writing: { changes: Map<string, RowChange>; ended: Promise<void> } | undefined
@@ -35,7 +35,7 @@ export class RowBatches {
   #isDue = false
   #cancelTimer: (() => void) | undefined
 
-  constructor(section: SectionKey, ports: BatchPorts) {
+  constructor(section: SectionKey, ports: RowBatchPorts) {
     this.#section = section
     this.#ports = ports
   }

@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Clock } from '../../../base/ports.ts'
 import { problemOf } from '../../../base/reasons.ts'
-import { unless } from '../../../base/unless.ts'
+import { tryOrUndefined } from '../../../base/try-or-undefined.ts'
 import { fitsPage } from '../../../catalog/index.ts'
 import { checkEntry, type Entry } from '../../../wire/entry.ts'
 import { WireError } from '../../../wire/errors.ts'
@@ -15,13 +15,13 @@ import type { Library } from '../../library/library.ts'
 import type { FileIndex, FileRow, NewRow, SectionKey } from '../../library/ports.ts'
 import { entriesSection } from '../../library/viewers.ts'
 import type { KnownFile, ShareState } from '../share-files.ts'
-import type { FileFacts, ShareScanner } from '../share-ports.ts'
+import type { FileMetadata, ShareScanner } from '../share-ports.ts'
 import { ALSO_PUBLIC } from '../share-summary.ts'
 import { isMusic } from '../tags/share-tags.ts'
-import { FetchedFolders, type FetchedPorts, type WholeFolder } from './fetched-folders.ts'
-import { OldRows } from './old-rows.ts'
+import { FetchedFolders, type FetchedPorts, type FolderEntry } from './fetched-folders.ts'
 import { RowBatches, type RowChange } from './row-batches.ts'
 import { ShareFolder } from './share-folder.ts'
+import { UnconfirmedRows } from './unconfirmed-rows.ts'
 
 /** The row of a changed file stays until its successor replaces it, so that nobody misses the file, but at most so long, ms. */
 const OUTDATED_MS = 2_000
@@ -34,9 +34,9 @@ export interface EntriesPorts extends FetchedPorts {
   mimeOf(name: string): string
 }
 
-export type AnnouncedFolder = Omit<WholeFolder, 'files'>
+export type AnnouncedFolder = Omit<FolderEntry, 'files'>
 
-export interface Originals {
+export interface OriginalFolders {
   root?: AnnouncedFolder | undefined
   others: readonly AnnouncedFolder[]
 }
@@ -44,12 +44,12 @@ export interface Originals {
 export interface EntriesOwner
   extends Pick<ShareState, 'saved' | 'files' | 'signal' | 'onChange'>,
     Partial<Pick<ShareState, 'published'>> {
-  /** See `OldRowsPorts`. */
+  /** See `UnconfirmedRowsPorts`. */
   terms(): string | undefined
   /** Its folder has been built. */
   onAnnounced?(): void
   /** The folders to announce under their author's cid. `root` replaces the cid that the files yield. Default: those that are given. */
-  originals?(fetched: readonly WholeFolder[]): Originals
+  originals?(fetched: readonly FolderEntry[]): OriginalFolders
 }
 
 export class ShareEntries implements ListedContent {
@@ -57,7 +57,7 @@ export class ShareEntries implements ListedContent {
   readonly #ports: EntriesPorts
   readonly #section: SectionKey
   readonly rows: RowBatches
-  readonly oldRows: OldRows
+  readonly oldRows: UnconfirmedRows
   readonly folder: ShareFolder
   readonly fetched: FetchedFolders
   /** As announced: the share's own folder first, then downloaded folders in it. */
@@ -86,7 +86,7 @@ export class ShareEntries implements ListedContent {
       clock,
       onWritten: (...all) => this.#onWritten(...all)
     })
-    this.oldRows = new OldRows(this.#section, {
+    this.oldRows = new UnconfirmedRows(this.#section, {
       ...ports,
       terms: share.terms,
       onChange: () => library.refresh()
@@ -198,7 +198,12 @@ export class ShareEntries implements ListedContent {
   }
 
   /** A file was hashed in the state `file`, and judged. It stays pending until its row is written. */
-  add(known: KnownFile, file: FileFacts, cid: string, more: Pick<NewRow, 'digests' | 'withheld'> = {}): void {
+  add(
+    known: KnownFile,
+    file: FileMetadata,
+    cid: string,
+    more: Pick<NewRow, 'digests' | 'withheld'> = {}
+  ): void {
     const { files, published } = this.#share
     const { path, place, since, earlier } = known
     const shown = path === '' ? this.#section.name : `${this.#section.name}/${path}`
@@ -274,7 +279,7 @@ export class ShareEntries implements ListedContent {
     return { ...view, cid, remarks, ...(this.oldRows.isAway && { files: 0, bytes: 0, hashed: 0 }) }
   }
 
-  /** Every row was confirmed or replaced. @param rules - see `OldRows.onScanned` */
+  /** Every row was confirmed or replaced. @param rules - see `UnconfirmedRows.onScanned` */
   async onScanned(rules: Map<string, string>): Promise<void> {
     this.#isRefilling = false
     await this.oldRows.onScanned(rules)
@@ -373,5 +378,5 @@ export class ShareEntries implements ListedContent {
 
 /** A name may be too long or malformed for an entry. */
 export function isAnnounceable(entry: Entry): boolean {
-  return unless(WireError, () => checkEntry(entry) ?? true) === true
+  return tryOrUndefined(WireError, () => checkEntry(entry) ?? true) === true
 }

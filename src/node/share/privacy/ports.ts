@@ -3,7 +3,7 @@
  */
 
 /** When something was received, and which shares may publish it anyway. */
-export interface Receipt {
+export interface PrivateArrival {
   /** Ms since the epoch. */
   at: number
   /** Ids of the shares in which the owner has released it, or which included received files when it arrived. */
@@ -11,8 +11,8 @@ export interface Receipt {
 }
 
 /** A private download, by identity and content. */
-export interface PrivateFile extends Receipt {
-  /** Empty once the number belongs to another file. On a disk that renumbers its files, the `id` of a `Place`. */
+export interface PrivateFile extends PrivateArrival {
+  /** Empty once the number belongs to another file. On a disk that renumbers its files, the `id` of a `FileLocation`. */
   inode: string
   /** Creation time, or modification time if `isUndated`; ns since the epoch. */
   born: string
@@ -23,7 +23,7 @@ export interface PrivateFile extends Receipt {
 }
 
 /** A path at which every file is private, whatever its identity and content. */
-export interface PrivatePath extends Receipt {
+export interface PrivatePath extends PrivateArrival {
   /**
    * - `file`: of a finished download, because editors save by replacing the file
    * - `follow`: the folder of a restricted follow
@@ -39,7 +39,7 @@ export interface PrivatePath extends Receipt {
 }
 
 /** Where a private file was last seen on a disk that renumbers its files. */
-export interface Place {
+export interface FileLocation {
   /** Real path. */
   path: string
   /** Stands for the inode number in the file's records. Empty until the file has been examined. */
@@ -57,27 +57,27 @@ export interface Place {
 }
 
 /** Why the ledger may lack records: its file was damaged or lost, or it comes from a backup. */
-export type Doubt = 'damaged' | 'restored'
+export type LedgerGap = 'damaged' | 'restored'
 
 export interface LedgerRecords {
   files: readonly PrivateFile[]
   /** With the cids that an unfinished download is fetching. */
   paths: ReadonlyArray<PrivatePath & { expected?: string[] | undefined }>
-  places?: readonly Place[]
+  places?: readonly FileLocation[]
 }
 
 /** The files in which versions up to 0.4.0 keep their ledger. */
-export interface ReleasedLedger {
+export interface LegacyLedger {
   /** Changes with its files. Empty if there are none. */
   stamp(): string
   /** All readable records. @throws NodeError `disk` */
-  read(): LedgerRecords & { doubt: Doubt | undefined; hasPaths: boolean }
+  read(): LedgerRecords & { doubt: LedgerGap | undefined; hasPaths: boolean }
   /** Sets damaged files aside. Whatever a crash leaves reads as undamaged. */
   remove(onCorrupt: (path: string, error: unknown) => void): Promise<void>
 }
 
 /** The data folder is a copy, so it may lack the latest private downloads. */
-export interface DataCopy {
+export interface DataFolderCopy {
   /** The last commit of its ledger, or else the first start; ms since the epoch. */
   markedAt: number
   /** It has overwritten a later state of the same folder. */
@@ -90,24 +90,24 @@ export interface LedgerEvidence {
   expectedCommits(): Promise<number>
   /** Call it once they are durable. */
   expect(commits: number): Promise<void>
-  detectCopy(): DataCopy | undefined
+  detectCopy(): DataFolderCopy | undefined
   markOriginal(): void
-  releasedIn(data: string): ReleasedLedger
+  releasedIn(data: string): LegacyLedger
 }
 
 /** A change is effective at once, even on a full disk, and durable after `flush`. Every method may throw NodeError `disk`. */
 export interface LedgerStore {
   /** Changes with every record. It is stored with them. */
   readonly revision: string
-  readonly doubt: Doubt | undefined
+  readonly doubt: LedgerGap | undefined
   /** No earlier version's downloads are left to import from the placed index. */
   readonly hasPaths: boolean
 
   open(): Promise<void>
   flush(): Promise<void>
   close(): Promise<void>
-  detectCopy(): Promise<DataCopy | undefined>
-  setDoubt(doubt: Doubt): void
+  detectCopy(): Promise<DataFolderCopy | undefined>
+  setDoubt(doubt: LedgerGap): void
   confirm(): Promise<void>
   markPathsImported(): void
   /** Adds the records that are missing, and an unexamined place for each new file path. */
@@ -120,7 +120,7 @@ export interface LedgerStore {
   /** Oldest first. */
   filesAt(inode: string): PrivateFile[]
   /** One for each different set of shares that may publish the content, with the earliest time. */
-  receiptsOf(cid: string): Receipt[]
+  receiptsOf(cid: string): PrivateArrival[]
   putFile(record: PrivateFile): void
   deleteFile(record: PrivateFile): void
   /** Removes the inode number from one undated record with this time, preferably one with this number. */
@@ -149,11 +149,11 @@ export interface LedgerStore {
   /** The disks that have places. */
   disks(): string[]
   hasUnexamined(disk: string): boolean
-  placeAt(path: string): Place | undefined
+  placeAt(path: string): FileLocation | undefined
   /** Those with this path or number, or lost with this name. */
-  findPlaces(path: string, number: string, name: string): Place[]
+  findPlaces(path: string, number: string, name: string): FileLocation[]
   /** Those that are not lost come first, by descending number. */
-  placesOn(disk: string, limit?: number): Place[]
-  putPlace(place: Place): void
+  placesOn(disk: string, limit?: number): FileLocation[]
+  putPlace(place: FileLocation): void
   deletePlace(path: string): void
 }

@@ -10,22 +10,22 @@ import type { Problem } from '../../../base/reasons.ts'
 import { NodeError } from '../../api/errors.ts'
 import type { Destinations } from '../../destinations.ts'
 import type { Holdings } from '../../holdings/holdings.ts'
-import type { FileFacts } from '../../holdings/ports.ts'
+import type { FileMetadata } from '../../holdings/ports.ts'
 import { storedInode } from '../../holdings/stamp.ts'
-import type { Recalled } from '../../library/ports.ts'
+import type { CachedHash } from '../../library/ports.ts'
 import type { PlacedIndex } from '../../placed/placed-index.ts'
 import { forEachLimit } from '../../timing/for-each-limit.ts'
 import { inBatches } from '../../timing/run-in-slices.ts'
 import { futureRealPath } from '../share-lookup.ts'
 import type { HashCache, SavedShare, ShareScanner } from '../share-ports.ts'
 import { containsReal, overlapsReal } from '../share-refusals.ts'
-import { Places } from './places.ts'
-import type { Doubt, LedgerStore, PrivateFile, PrivatePath, Receipt } from './ports.ts'
-import { type HashedAs, isDated, PrivateFiles } from './private-files.ts'
+import { FileLocations } from './file-locations.ts'
+import { pathsListedIn, pathsPlacedIn } from './legacy-records.ts'
+import type { LedgerGap, LedgerStore, PrivateArrival, PrivateFile, PrivatePath } from './ports.ts'
+import { type FileWithCid, hasStableIdentity, PrivateFiles } from './private-files.ts'
 import { PrivatePaths } from './private-paths.ts'
-import { isAllowedIn, isReleasedIn, type ShareTerms } from './receipts.ts'
-import { pathsListedIn, pathsPlacedIn } from './released-records.ts'
-import { type Verdict, WITHHELD } from './verdicts.ts'
+import { isAllowedIn, isReleasedIn, type SharePrivacy } from './publish-permission.ts'
+import { type PrivacyVerdict, WITHHELD } from './verdicts.ts'
 
 const CONCURRENT_STATS = 32
 const NOTHING: Known = { records: [], copies: [], expected: [], path: undefined }
@@ -43,8 +43,8 @@ export interface LedgerPorts {
 }
 
 /** A file, and what its share knows about it. */
-export interface Candidate {
-  file: FileFacts
+export interface FileToPublish {
+  file: FileMetadata
   /** Empty if it is not hashed. */
   cid: string
   /** The owner has shared this very file, not a folder that contains it. */
@@ -64,8 +64,8 @@ interface Known {
   /** By its identity. */
   records: PrivateFile[]
   /** By its cid: of finished downloads, and of unfinished ones. */
-  copies: Receipt[]
-  expected: Receipt[]
+  copies: PrivateArrival[]
+  expected: PrivateArrival[]
   path: PrivatePath | undefined
 }
 
@@ -75,7 +75,7 @@ export class PrivateLedger {
   readonly #ports: LedgerPorts
   readonly #files: PrivateFiles
   readonly #paths: PrivatePaths
-  readonly #places: Places
+  readonly #places: FileLocations
   readonly #stopping = new AbortController()
   /** Destinations of the follows and downloads that have run since the start. They stay private even while they are missing. */
   readonly #active = new Set<string>()
@@ -90,7 +90,7 @@ export class PrivateLedger {
   constructor(ports: LedgerPorts) {
     this.#ports = ports
     this.#paths = new PrivatePaths(ports.store)
-    this.#places = new Places(ports, this.#paths, this.#stopping.signal)
+    this.#places = new FileLocations(ports, this.#paths, this.#stopping.signal)
     this.#files = new PrivateFiles(ports.store, this.#places, cid => ports.holdings.isPublic(cid))
   }
 
@@ -126,12 +126,12 @@ export class PrivateLedger {
   }
 
   /** While it is set, any file may be private, and shares publish only what they have published before. */
-  get doubt(): Doubt | undefined {
+  get doubt(): LedgerGap | undefined {
     return this.#ports.store.doubt
   }
 
   /** As `doubt`, for one share. */
-  doubtIn(share: ShareTerms): Doubt | undefined {
+  doubtIn(share: SharePrivacy): LedgerGap | undefined {
     return this.doubt ?? share.doubt
   }
 
@@ -155,11 +155,13 @@ export class PrivateLedger {
   }
 
   /** A file that turns out to be private is recorded, so that it is still recognised after a move. */
-  judge(share: ShareTerms, candidate: Candidate): Verdict {
+  judge(share: SharePrivacy, candidate: FileToPublish): PrivacyVerdict {
     const { file, cid, isNamed, isContribution, wasPublished } = candidate
     const known = this.#known(file, cid)
-    const certain = isDated(file) ? known.records : known.records.filter(record => record.cid === cid)
-    const isReleased = (receipt: Receipt): boolean => isReleasedIn(share, receipt)
+    const certain = hasStableIdentity(file)
+      ? known.records
+      : known.records.filter(record => record.cid === cid)
+    const isReleased = (receipt: PrivateArrival): boolean => isReleasedIn(share, receipt)
     const isCopy = !isNamed && this.#isCopy(share, candidate, known)
     if (!isCopy && certain.some(isReleased)) return 'released'
     const isAllowed = certain.some(record => isAllowedIn(share, record))
@@ -177,7 +179,7 @@ export class PrivateLedger {
     return doubt === undefined || isExempt || wasPublished('anywhere') ? 'own' : doubt
   }
 
-  #known(file: FileFacts, cid: string): Known {
+  #known(file: FileMetadata, cid: string): Known {
     const { store } = this.#ports
     const mayHavePlace = file.isRenumbered && store.disks().length > 0
     if (!mayHavePlace && !store.mentions(storedInode(file.inode), cid, file.absolute)) return NOTHING
@@ -189,7 +191,7 @@ export class PrivateLedger {
     }
   }
 
-  #doubtAbout({ absolute, birthtimeNs, status = '' }: FileFacts): Doubt | undefined {
+  #doubtAbout({ absolute, birthtimeNs, status = '' }: FileMetadata): LedgerGap | undefined {
     const gap = this.#unrecorded
     if (gap === undefined) return undefined
     const [bornAt, changedAt] = [Number(birthtimeNs) / 1e6, Number.parseInt(status, 10) / 1e6]
@@ -200,7 +202,7 @@ export class PrivateLedger {
   }
 
   /** Whether a file is a private download or a copy of one, whatever the shares allow. */
-  has(file: FileFacts, cid = this.#recall(file)): boolean {
+  has(file: FileMetadata, cid = this.#recall(file)): boolean {
     const { records, copies, path } = this.#known(file, cid)
     return (
       records.length > 0 || path !== undefined || (copies.length > 0 && !this.#wasHereFirst({ file, cid }))
@@ -252,7 +254,7 @@ export class PrivateLedger {
     const { store, scanner, holdings } = this.#ports
     const real = await futureRealPath(target, scanner)
     const receipt = this.#receiptAt(target, real)
-    const files: HashedAs[] = []
+    const files: FileWithCid[] = []
     const realPath = this.#realPaths()
     await forEachLimit(written, CONCURRENT_STATS, async ({ path, cid }) => {
       const file = await scanner.facts(await realPath(path))
@@ -291,7 +293,7 @@ export class PrivateLedger {
   }
 
   /** Lets one share publish these files. @throws NodeError `disk` */
-  async release(share: string, files: readonly HashedAs[]): Promise<void> {
+  async release(share: string, files: readonly FileWithCid[]): Promise<void> {
     this.#files.add(files, { at: this.#ports.clock.now(), allowedIn: [share] })
     const paths = files.flatMap(({ file }) => this.#paths.get({ kind: 'file', path: file.absolute }) ?? [])
     for (const each of paths) this.#paths.put({ ...each, allowedIn: [...(each.allowedIn ?? []), share] })
@@ -328,7 +330,7 @@ export class PrivateLedger {
   }
 
   /** @param unpublished - files that an interrupted download may have written */
-  expire(records: readonly PrivatePath[], unpublished: readonly FileFacts[]): void {
+  expire(records: readonly PrivatePath[], unpublished: readonly FileMetadata[]): void {
     const used = new Set(unpublished.flatMap(({ absolute }) => this.#paths.writersAt(absolute)))
     for (const record of records) {
       if (this.#active.has(record.path) || used.has(record)) continue
@@ -374,7 +376,7 @@ export class PrivateLedger {
   }
 
   /** Records the present identity, content and path of a private file. */
-  #track({ file, cid }: HashedAs): void {
+  #track({ file, cid }: FileWithCid): void {
     const { store, clock, onError } = this.#ports
     const { revision } = store
     const receipt = { at: clock.now() }
@@ -385,31 +387,39 @@ export class PrivateLedger {
     if (store.revision !== revision) store.flush().catch(onError)
   }
 
-  #isInRestrictedFollow({ absolute }: FileFacts): boolean {
+  #isInRestrictedFollow({ absolute }: FileMetadata): boolean {
     return this.#paths.writersAt(absolute).some(({ kind }) => kind === 'follow')
   }
 
   /** By its path or its inode. */
-  #isDownload(share: ShareTerms, { file, cid, isNamed, wasPublished }: Candidate, known: Known): boolean {
+  #isDownload(
+    share: SharePrivacy,
+    { file, cid, isNamed, wasPublished }: FileToPublish,
+    known: Known
+  ): boolean {
     const { path } = known
     if (path !== undefined && !isAllowedIn(share, path)) return true
     const records = isNamed ? [] : known.records
     if (records.length === 0 || records.some(record => isAllowedIn(share, record))) return false
     // Without a lasting identity, the records may be those of another file.
-    return isDated(file) || records.some(record => record.cid === cid) || !wasPublished('here')
+    return hasStableIdentity(file) || records.some(record => record.cid === cid) || !wasPublished('here')
   }
 
-  #isCopy(share: ShareTerms, candidate: Candidate, known: Known): boolean {
+  #isCopy(share: SharePrivacy, candidate: FileToPublish, known: Known): boolean {
     const receipts = [...known.copies, ...known.expected]
     if (receipts.length === 0 || receipts.some(receipt => isAllowedIn(share, receipt))) return false
     return !candidate.wasPublished('anywhere') && !this.#wasHereFirst(candidate)
   }
 
   /** Whether a file had its content before that first arrived privately. Its mtime proves nothing: downloads keep the author's. */
-  #wasHereFirst({ file, cid, since }: Pick<Candidate, 'file' | 'cid' | 'since'>): boolean {
+  #wasHereFirst({ file, cid, since }: Pick<FileToPublish, 'file' | 'cid' | 'since'>): boolean {
     const arrivedAt = this.#ports.store.arrivalOf(cid) ?? -Infinity
     const ctimeNs = Number.parseInt(file.status ?? '', 10)
-    if (isDated(file) && ctimeNs > 0 && Math.max(ctimeNs, Number(file.birthtimeNs)) / 1e6 < arrivedAt)
+    if (
+      hasStableIdentity(file) &&
+      ctimeNs > 0 &&
+      Math.max(ctimeNs, Number(file.birthtimeNs)) / 1e6 < arrivedAt
+    )
       return true
     const indexed = this.#indexed(file)
     const foundAt = indexed === undefined ? since : indexed.cid === cid ? (indexed.since ?? since) : undefined
@@ -417,8 +427,8 @@ export class PrivateLedger {
   }
 
   #mayBeIncoming(
-    share: ShareTerms,
-    { file, cid, isFirstScan, wasPublished }: Candidate,
+    share: SharePrivacy,
+    { file, cid, isFirstScan, wasPublished }: FileToPublish,
     known: Known
   ): boolean {
     const mayBeOwn = isFirstScan && known.expected.length === 0 && known.records.length === 0
@@ -428,7 +438,7 @@ export class PrivateLedger {
   }
 
   /** No share includes what arrives in a followed folder. */
-  #receiptAt(...spellings: string[]): Receipt {
+  #receiptAt(...spellings: string[]): PrivateArrival {
     const isInFollow = (path: string): boolean =>
       this.#ports.destinations.follows.has(path) || (dirname(path) !== path && isInFollow(dirname(path)))
     const isIncluded = this.includedIn.length > 0 && !spellings.some(isInFollow)
@@ -451,12 +461,12 @@ export class PrivateLedger {
   }
 
   /** Empty if the file is not in the hash cache. */
-  #recall(file: FileFacts): string {
+  #recall(file: FileMetadata): string {
     const indexed = this.#indexed(file)
     return indexed?.isCertain ? indexed.cid : ''
   }
 
-  #indexed(file: FileFacts): Recalled | undefined {
+  #indexed(file: FileMetadata): CachedHash | undefined {
     try {
       return this.#ports.cache.recall(file)
     } catch (error) {

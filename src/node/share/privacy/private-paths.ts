@@ -4,7 +4,7 @@
 import { dirname } from 'node:path'
 import { MultiMap } from '../../../base/multi-map.ts'
 import { containsReal } from '../share-refusals.ts'
-import type { LedgerStore, PrivatePath, Receipt } from './ports.ts'
+import type { LedgerStore, PrivateArrival, PrivatePath } from './ports.ts'
 
 /** The suffix of a download that is saved beside an existing name. */
 const NUMBER = / \(\d+\)/g
@@ -31,7 +31,7 @@ export class PrivatePaths {
   }
 
   /** Of the unfinished downloads that are fetching a cid. */
-  expecting(cid: string): Receipt[] {
+  expecting(cid: string): PrivateArrival[] {
     if (this.byDownload.size === 0) return []
     return this.#store.downloadsOf(cid).flatMap(download => this.byDownload.get(download))
   }

@@ -1,9 +1,9 @@
 /**
  * Keeps the directory of a restricted share out of a share with a wider audience, wherever on its disk it is moved.
  */
-import type { RootFacts, SavedShare, ScanOptions } from '../share-ports.ts'
+import type { RootMetadata, SavedShare, ScanOptions } from '../share-ports.ts'
 
-type Directory = Pick<RootFacts, 'inode' | 'birthtimeNs'>
+type Directory = Pick<RootMetadata, 'inode' | 'birthtimeNs'>
 type Outer = Pick<SavedShare, 'to' | 'network' | 'keptOut'>
 
 /** Undefined without a birth time, because inode numbers are reused. */

@@ -3,10 +3,10 @@
  */
 import type { Reason } from '../../../base/reasons.ts'
 import type { ShareError } from '../../api/api.ts'
-import type { Doubt } from './ports.ts'
+import type { LedgerGap } from './ports.ts'
 
 /** `own` and `released` files are published; the latter only because the owner has allowed it. */
-export type Verdict = 'own' | 'released' | 'private' | Doubt
+export type PrivacyVerdict = 'own' | 'released' | 'private' | LedgerGap
 
 export const RECEIVED_PRIVATELY = 'it was received privately'
 
@@ -39,6 +39,6 @@ export function withheldIn(
   return { reason, message: verdict === 'private' ? message : `${message} ${share}` }
 }
 
-export function isWithheld(verdict: Verdict): verdict is keyof typeof WITHHELD {
+export function isWithheld(verdict: PrivacyVerdict): verdict is keyof typeof WITHHELD {
   return verdict in WITHHELD
 }

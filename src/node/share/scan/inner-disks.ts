@@ -4,7 +4,7 @@
 import { foldersAbove } from '../published-paths.ts'
 import type { SavedShare, ShareScanner } from '../share-ports.ts'
 
-export interface DiskPorts {
+export interface InnerDiskPorts {
   scanner: Pick<ShareScanner, 'mountPoints'>
   /** `saved` changed. */
   onSaved(): void
@@ -12,12 +12,12 @@ export interface DiskPorts {
 
 export class InnerDisks {
   readonly #saved: SavedShare
-  readonly #ports: DiskPorts
+  readonly #ports: InnerDiskPorts
   #missing = new Set<string>()
   /** Folders in which files were found since the last `update`. */
   #folders = new Set<string>()
 
-  constructor(saved: SavedShare, ports: DiskPorts) {
+  constructor(saved: SavedShare, ports: InnerDiskPorts) {
     this.#saved = saved
     this.#ports = ports
   }

@@ -4,7 +4,7 @@
 
 import { dirname } from 'node:path'
 import type { ShareError } from '../../api/api.ts'
-import type { RootFacts, SavedShare, ShareScanner } from '../share-ports.ts'
+import type { RootMetadata, SavedShare, ShareScanner } from '../share-ports.ts'
 
 /** How long the entries of a share stay when its folder is missing: a drive that is away for a moment, ms. */
 export const MISSING_GRACE_MS = 60 * 60_000
@@ -21,9 +21,9 @@ export interface RootPorts {
   onSaved(): void
 }
 
-export type Absence = 'missing' | 'replaced' | 'unreadable' | 'special'
+export type RootFailure = 'missing' | 'replaced' | 'unreadable' | 'special'
 
-export function missingRoot(how: Absence): ShareError {
+export function missingRoot(how: RootFailure): ShareError {
   if (how === 'replaced')
     return {
       path: '',
@@ -35,14 +35,14 @@ export function missingRoot(how: Absence): ShareError {
     : { path: '', message: 'it cannot be read' }
 }
 
-function bornOf({ kind, birthtimeNs = 0n }: RootFacts): string | undefined {
+function bornOf({ kind, birthtimeNs = 0n }: RootMetadata): string | undefined {
   return kind === 'folder' ? String(birthtimeNs) : undefined
 }
 
 export class ShareRoot {
   readonly #saved: SavedShare
   readonly #ports: RootPorts
-  #facts: RootFacts | undefined
+  #facts: RootMetadata | undefined
   /** When it was found missing, by `uptime`; before its beginning when that was in an earlier run. */
   #missingSince: number | undefined
 
@@ -57,7 +57,7 @@ export class ShareRoot {
   }
 
   /** Undefined until it was found. */
-  get kind(): RootFacts['kind'] | undefined {
+  get kind(): RootMetadata['kind'] | undefined {
     return this.#facts?.kind
   }
 
@@ -75,7 +75,7 @@ export class ShareRoot {
     return await this.#ports.scanner.inspect(this.#saved.path)
   }
 
-  isSame(root: RootFacts): boolean {
+  isSame(root: RootMetadata): boolean {
     const known = this.#facts
     return (
       !this.isMissing &&
@@ -92,13 +92,13 @@ export class ShareRoot {
   }
 
   /** Whether the files were in another directory. An unmounted drive, for example, leaves an empty one. */
-  isReplacement(folder: RootFacts): boolean {
+  isReplacement(folder: RootMetadata): boolean {
     const { inode, born = bornOf(folder) } = this.#saved
     return inode !== undefined && (inode !== String(folder.inode) || born !== bornOf(folder))
   }
 
   /** As `isReplacement`, for any root, and only if that is certain. */
-  isOther(root: RootFacts): boolean {
+  isOther(root: RootMetadata): boolean {
     return root.kind === 'folder' && !root.isRenumbered && this.isReplacement(root)
   }
 
@@ -108,7 +108,7 @@ export class ShareRoot {
   }
 
   /** It was looked through. */
-  async onFound(root: RootFacts, hasFiles: boolean): Promise<void> {
+  async onFound(root: RootMetadata, hasFiles: boolean): Promise<void> {
     this.#facts = root
     this.#missingSince = undefined
     const inode = hasFiles ? await this.#folderInode(root) : this.#saved.inode
@@ -144,7 +144,7 @@ export class ShareRoot {
   }
 
   /** Of the folder that the files lie in: the root, or that of a file. */
-  async #folderInode({ kind, real, inode }: RootFacts): Promise<string | undefined> {
+  async #folderInode({ kind, real, inode }: RootMetadata): Promise<string | undefined> {
     if (kind === 'folder') return String(inode)
     const folder = await this.#ports.scanner.inspect(dirname(real))
     return typeof folder === 'string' ? undefined : String(folder.inode)

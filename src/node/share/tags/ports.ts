@@ -1,8 +1,8 @@
 /**
  * What the tags of shares need from the disk.
  */
-import type { Music } from '../../../wire/tags.ts'
-import type { FileFacts } from '../share-ports.ts'
+import type { MusicMetadata } from '../../../wire/tags.ts'
+import type { FileMetadata } from '../share-ports.ts'
 
 export interface TagPorts {
   reader: TagReader
@@ -10,11 +10,11 @@ export interface TagPorts {
 }
 
 export interface MusicFile {
-  file: FileFacts
+  file: FileMetadata
   mime: string
 }
 
 export interface TagReader {
   /** For each file its tags, which are empty if they are absent, damaged or huge. Undefined: it has changed, or cannot be read now. */
-  read(files: readonly MusicFile[], signal: AbortSignal): Promise<Array<Music | undefined>>
+  read(files: readonly MusicFile[], signal: AbortSignal): Promise<Array<MusicMetadata | undefined>>
 }

@@ -5,12 +5,12 @@
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { Clock } from '../../../base/ports.ts'
 import type { ListingState } from '../../../wire/listing.ts'
-import type { Music } from '../../../wire/tags.ts'
+import type { MusicMetadata } from '../../../wire/tags.ts'
 import type { Share } from '../../api/api.ts'
 import type { FileIndex, FileRow } from '../../library/ports.ts'
 import { DelayedTask } from '../../timing/delayed-task.ts'
 import type { ShareState } from '../share-files.ts'
-import type { FileFacts } from '../share-ports.ts'
+import type { FileMetadata } from '../share-ports.ts'
 import type { TagPorts } from './ports.ts'
 
 /** Files per request to the reader, and per transaction. */
@@ -114,10 +114,10 @@ export class ShareTags {
   async #read(rows: readonly FileRow[]): Promise<void> {
     const { saved, signal } = this.#share
     this.#after = rows.at(-1)?.id ?? this.#after
-    const files = rows.map(({ file, entry }) => ({ file: file as FileFacts, mime: entry.mime }))
+    const files = rows.map(({ file, entry }) => ({ file: file as FileMetadata, mime: entry.mime }))
     const read = await this.#ports.tags.reader.read(files, signal)
     this.#hasFailed ||= read.includes(undefined)
-    const tags = rows.flatMap(({ id }, i): Array<[number, Music]> => (read[i] ? [[id, read[i]]] : []))
+    const tags = rows.flatMap(({ id }, i): Array<[number, MusicMetadata]> => (read[i] ? [[id, read[i]]] : []))
     await this.#ports.index.setTags(saved.id, tags)
   }
 }

@@ -3,12 +3,12 @@
  */
 import type { ComponentChildren } from 'preact'
 import { useEffect, useId, useRef, useState } from 'preact/hooks'
-import { islandPath } from '../../ui/shapes.ts'
+import { avatarPath } from '../../ui/shapes.ts'
 import { isWide } from '../../ui/wide.ts'
 import { boxAround, LABEL_HEIGHT } from './labels.ts'
-import type { MapLayout, Point, Size } from './layout.ts'
-import { type Label, nameOfSea, type Text } from './names.ts'
-import { seaPath } from './paths.ts'
+import type { MapLayout, MapSize, Point } from './layout.ts'
+import { type Label, ringLabelY, type Text } from './names.ts'
+import { ringPath } from './paths.ts'
 import { mapWords } from './words.ts'
 
 const SEED = 2.4
@@ -35,7 +35,7 @@ export function useSize() {
     if (box.current !== null) watcher.observe(box.current)
     return () => watcher.disconnect()
   }, [])
-  return { box, size: { width, height, isNarrow: !isWide.value } satisfies Size }
+  return { box, size: { width, height, isNarrow: !isWide.value } satisfies MapSize }
 }
 
 export function Chart({
@@ -51,7 +51,7 @@ export function Chart({
   children
 }: {
   title: string
-  size: Size
+  size: MapSize
   layout: MapLayout
   labels: readonly Label[]
   /** From the nearest. */
@@ -69,10 +69,10 @@ export function Chart({
   const seaTexts = seaNames.map((text, i) => ({
     ...text,
     x: middle.x,
-    y: nameOfSea(middle.y, seas[i]?.ry ?? 0),
+    y: ringLabelY(middle.y, seas[i]?.ry ?? 0),
     width: widthOf(text)
   }))
-  const paths = seas.map(sea => seaPath(middle, sea, SEED))
+  const paths = seas.map(sea => ringPath(middle, sea, SEED))
   return (
     <svg width={width} height={height} role="img" aria-label={title}>
       <mask id={mask} maskUnits="userSpaceOnUse" x="0" y="0" width={width} height={height}>
@@ -99,7 +99,7 @@ export function Chart({
       ))}
       {children}
       <g transform={`translate(${middle.x} ${middle.y})`}>
-        <path d={islandPath(you.peer, you.radius)} class="land" />
+        <path d={avatarPath(you.peer, you.radius)} class="land" />
         <text class="you" y={own === '' ? 0 : -8}>
           {mapWords.value.map.you}
         </text>

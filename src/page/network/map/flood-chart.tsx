@@ -3,28 +3,34 @@
  */
 
 import { useEffect, useMemo } from 'preact/hooks'
-import type { Copy } from '../../../base/flood-plan.ts'
+import type { QueryDelivery } from '../../../base/flood-plan.ts'
 import { isViewer } from '../../api/client.ts'
-import { downloads, isMoving, peers, shownName, status } from '../../api/live.ts'
+import { downloads, isTransferring, peers, shownName, status } from '../../api/live.ts'
 import type { Flood } from '../../search/floods.ts'
-import { go } from '../../ui/places.ts'
+import { navigate } from '../../ui/routes.ts'
 import { Chart, useSize, widthOf } from './chart.tsx'
-import { SEAS } from './fold.ts'
+import { HOP_RINGS } from './collapse.ts'
 import { type MapLayout, type Mark, mapLayout } from './layout.ts'
 import { type Label, labelsFor, shortName, type Text } from './names.ts'
 import { arrowPath, crossPath, diamondPath, linesPath } from './paths.ts'
 import { hop, moment } from './player.ts'
-import { askedTwice, between, frameAt, wasAsked } from './replay.ts'
+import { duplicateDeliveries, frameAt, interpolate, wasReached } from './replay.ts'
 import { mapWords } from './words.ts'
 
-export function FloodChart({ flood, copies }: { flood: Flood | undefined; copies: readonly Copy[] }) {
+export function FloodChart({
+  flood,
+  copies
+}: {
+  flood: Flood | undefined
+  copies: readonly QueryDelivery[]
+}) {
   const w = mapWords.value
   const { box, size } = useSize()
   useEffect(() => {
     // The map is one picture to a screen reader; the tables have the same links for the keyboard.
     const browse = ({ target }: MouseEvent): void => {
       const at = (target as Element).closest('[data-peer]')?.getAttribute('data-peer')
-      if (at && !isViewer.value) go('browse', { at })
+      if (at && !isViewer.value) navigate('browse', { at })
     }
     box.current?.addEventListener('click', browse)
   }, [])
@@ -52,7 +58,7 @@ export function FloodChart({ flood, copies }: { flood: Flood | undefined; copies
   // Who has not been asked has not said what it has.
   const told = (label: Label): Label[] => {
     const mark = layout.marks.find(({ peer }) => peer === label.key)
-    if (mark === undefined || wasAsked(mark, hop.value)) return [label]
+    if (mark === undefined || wasReached(mark, hop.value)) return [label]
     return mark.hops === 1 && !isNarrow ? [{ ...label, rest: '' }] : []
   }
   const asked = copies.filter(({ again }) => !again)
@@ -69,7 +75,7 @@ export function FloodChart({ flood, copies }: { flood: Flood | undefined; copies
           layout={layout}
           labels={flood === undefined ? labels : labels.flatMap(told)}
           seaNames={flood === undefined ? [] : seaNames(flood.ttl, deepest, isNarrow)}
-          {...(flood !== undefined && deepest >= flood.ttl && { lastAsked: Math.min(SEAS, deepest) })}
+          {...(flood !== undefined && deepest >= flood.ttl && { lastAsked: Math.min(HOP_RINGS, deepest) })}
           holes={folded}
           lines={
             <>
@@ -93,7 +99,7 @@ export function nicknames(flood: Flood | undefined): Map<string, string> {
 
 /** With which number the question came to each sea. */
 function seaNames(ttl: number, deepest: number, isNarrow: boolean): Text[] {
-  const seas = Math.min(SEAS, deepest)
+  const seas = Math.min(HOP_RINGS, deepest)
   return Array.from({ length: seas }, (_, i) => {
     const first = ttl - i
     const last = i === seas - 1 ? ttl - deepest + 1 : first
@@ -102,14 +108,22 @@ function seaNames(ttl: number, deepest: number, isNarrow: boolean): Text[] {
   })
 }
 
-function Ways({ layout, copies, isRest }: { layout: MapLayout; copies: readonly Copy[]; isRest: boolean }) {
-  const twice = useMemo(() => askedTwice(layout, copies), [layout, copies])
+function Ways({
+  layout,
+  copies,
+  isRest
+}: {
+  layout: MapLayout
+  copies: readonly QueryDelivery[]
+  isRest: boolean
+}) {
+  const twice = useMemo(() => duplicateDeliveries(layout, copies), [layout, copies])
   const { went, ahead, back } = frameAt(layout, isRest ? Number.POSITIVE_INFINITY : moment.value)
   const dropped = twice.filter(({ hops }) => hops <= hop.value)
   return (
     <>
       <path class="twice" d={linesPath(dropped)} />
-      <path class="cross" d={dropped.map(({ from, to }) => crossPath(between(from, to, 0.5))).join('')} />
+      <path class="cross" d={dropped.map(({ from, to }) => crossPath(interpolate(from, to, 0.5))).join('')} />
       <path class="ahead" d={linesPath(ahead)} />
       <path class="went" d={linesPath(went)} />
       <path class="back" d={linesPath(back)} />
@@ -132,7 +146,7 @@ function Marks({
     <>
       {marks.map(mark => {
         const { peer, x, y, radius, count, hits } = mark
-        const isAsked = wasAsked(mark, now)
+        const isAsked = wasReached(mark, now)
         if (count > 1)
           return (
             <text key={peer} x={x} y={y} class={isAsked ? 'folded value' : 'folded value waiting'}>
@@ -168,7 +182,7 @@ function Moving({ layout }: { layout: MapLayout }) {
 function Pieces({ layout: { you, marks } }: { layout: MapLayout }) {
   const giving = new Set(
     downloads.value
-      .filter(isMoving)
+      .filter(isTransferring)
       .flatMap(({ sources }) => sources.filter(({ rate }) => rate > 0).map(({ peerId }) => peerId))
   )
   const lines = marks.filter(({ peer }) => giving.has(peer)).map(mark => ({ from: mark, to: you }))

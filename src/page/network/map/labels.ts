@@ -8,7 +8,7 @@ export interface Box extends Point {
   height: number
 }
 
-export interface Wish {
+export interface LabelRequest {
   key: string
   at: Point
   /** Of the dot. */
@@ -16,7 +16,7 @@ export interface Wish {
   width: number
 }
 
-export interface Line {
+export interface Segment {
   from: Point
   to: Point
 }
@@ -42,8 +42,8 @@ const PLACES = [
  * @param lines - what a name had better not cover
  */
 export function placeLabels(
-  wishes: readonly Wish[],
-  { taken, lines, within }: { taken: readonly Box[]; lines: readonly Line[]; within: Box }
+  wishes: readonly LabelRequest[],
+  { taken, lines, within }: { taken: readonly Box[]; lines: readonly Segment[]; within: Box }
 ): Map<string, Box> {
   const full = [...taken]
   const labels = new Map<string, Box>()
@@ -62,7 +62,7 @@ export function placeLabels(
   return labels
 }
 
-function boxAt({ at, radius, width }: Wish, right: number, down: number): Box {
+function boxAt({ at, radius, width }: LabelRequest, right: number, down: number): Box {
   const isCorner = right !== 0 && down !== 0
   const gap = (radius + BESIDE) * (isCorner ? 0.7 : 1)
   const x = right === 0 ? at.x - width / 2 : right > 0 ? at.x + gap : at.x - gap - width
@@ -71,7 +71,7 @@ function boxAt({ at, radius, width }: Wish, right: number, down: number): Box {
 }
 
 /** Those that have room in their own place, the first ones first. */
-export function withRoom<Item extends Point & { width: number }>(items: readonly Item[]): Item[] {
+export function withoutOverlaps<Item extends Point & { width: number }>(items: readonly Item[]): Item[] {
   const full: Box[] = []
   return items.filter(item => {
     const box = boxAround(item, item.width, LABEL_HEIGHT - 4)
@@ -99,7 +99,7 @@ function isInside(box: Box, within: Box): boolean {
 }
 
 /** Cuts the line down to the part inside the box, one side after the other. */
-export function crosses({ from, to }: Line, box: Box): boolean {
+export function crosses({ from, to }: Segment, box: Box): boolean {
   const [dx, dy] = [to.x - from.x, to.y - from.y]
   let [start, end] = [0, 1]
   for (const [way, room] of [

@@ -2,21 +2,21 @@
  * Where everybody lies on the map: you in the middle, each hop in its own sea, nobody above the middle, where the seas have their
  * names. One pass, and the same for the same input. Pure.
  */
-import { type Copy, floodPlan } from '../../../base/flood-plan.ts'
-import { type Branch, fold, SEAS } from './fold.ts'
+import { floodPlan, type QueryDelivery } from '../../../base/flood-plan.ts'
+import { type CollapsedBranch, collapseTrace, HOP_RINGS } from './collapse.ts'
 
 export interface Point {
   x: number
   y: number
 }
 
-export interface Mark extends Branch, Point {
+export interface Mark extends CollapsedBranch, Point {
   radius: number
   /** Who passed the question on to it; undefined: the trace does not say. */
   parent: Mark | undefined
 }
 
-export interface Sea {
+export interface HopRing {
   rx: number
   ry: number
 }
@@ -24,12 +24,12 @@ export interface Sea {
 export interface MapLayout {
   middle: Point
   /** From the nearest. There are always three: a small network lies in the near ones. */
-  seas: Sea[]
+  seas: HopRing[]
   you: Mark
   marks: Mark[]
 }
 
-export interface Size {
+export interface MapSize {
   width: number
   height: number
   /** A phone: higher than wide, and with counts instead of names. */
@@ -57,7 +57,7 @@ const DEPTHS = [[0.46], [0.32, 0.65], [0.315, 0.61, 0.87]] as const
 const FURTHER = [0.8, 0.93] as const
 
 /** @param copies - as the trace tells of them */
-export function mapLayout(asker: string, copies: readonly Copy[], size: Size): MapLayout {
+export function mapLayout(asker: string, copies: readonly QueryDelivery[], size: MapSize): MapLayout {
   const { width, height } = size
   const middle = { x: width / 2, y: height / 2 }
   const whole = wholeSea(size)
@@ -65,9 +65,9 @@ export function mapLayout(asker: string, copies: readonly Copy[], size: Size): M
     most: Math.min(MAX_DOTS, Math.floor(Math.min(whole.rx, whole.ry) * 0.5)),
     mostFolded: Math.floor(Math.min(whole.rx * 0.276, whole.ry * 0.376))
   }
-  const branches = fold(asker, copies, room)
+  const branches = collapseTrace(asker, copies, room)
   const deepest = Math.max(1, ...branches.map(({ hops }) => hops))
-  const ends = ENDS[Math.min(SEAS, deepest) - 1] as readonly number[]
+  const ends = ENDS[Math.min(HOP_RINGS, deepest) - 1] as readonly number[]
   const seas = ends.map(end => ({ rx: whole.rx * end, ry: whole.ry * end }))
 
   const you: Mark = {
@@ -101,7 +101,7 @@ export function mapLayout(asker: string, copies: readonly Copy[], size: Size): M
   return { middle, seas, you, marks }
 }
 
-function wholeSea({ width, height, isNarrow }: Size): Sea {
+function wholeSea({ width, height, isNarrow }: MapSize): HopRing {
   const margin = isNarrow ? MARGIN.narrow : MARGIN.wide
   const [half, high] = [Math.max(40, width / 2 - margin), Math.max(40, height / 2 - margin)]
   const shape = Math.max(SHAPE.narrow, Math.min(SHAPE.wide, half / high))
@@ -110,9 +110,9 @@ function wholeSea({ width, height, isNarrow }: Size): Sea {
 }
 
 function depthOf(hops: number, deepest: number): number {
-  if (deepest <= SEAS) return DEPTHS[deepest - 1]?.[hops - 1] ?? 1
-  if (hops < SEAS) return DEPTHS[SEAS - 1]?.[hops - 1] ?? 1
-  return FURTHER[0] + ((FURTHER[1] - FURTHER[0]) * (hops - SEAS)) / (deepest - SEAS)
+  if (deepest <= HOP_RINGS) return DEPTHS[deepest - 1]?.[hops - 1] ?? 1
+  if (hops < HOP_RINGS) return DEPTHS[HOP_RINGS - 1]?.[hops - 1] ?? 1
+  return FURTHER[0] + ((FURTHER[1] - FURTHER[0]) * (hops - HOP_RINGS)) / (deepest - HOP_RINGS)
 }
 
 function nearest(mark: Mark, marks: readonly Mark[]): number {

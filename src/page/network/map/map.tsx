@@ -5,11 +5,11 @@
 import { shownName, status } from '../../api/live.ts'
 import type { Flood } from '../../search/floods.ts'
 import { BrowseLink } from '../../ui/browse-link.tsx'
-import { About } from './about.tsx'
-import { useAround } from './around.ts'
 import { FloodChart, nicknames } from './flood-chart.tsx'
+import { MapLegend } from './legend.tsx'
 import { shown, usePlayer } from './player.ts'
 import { Timeline } from './timeline.tsx'
+import { useTwoHopPeers } from './two-hop-peers.ts'
 import { mapWords } from './words.ts'
 
 export { ValueChart } from './value-chart.tsx'
@@ -17,12 +17,12 @@ export { ValueChart } from './value-chart.tsx'
 export function NetworkMap() {
   usePlayer()
   const flood = shown.value
-  const around = useAround(flood === undefined)
+  const around = useTwoHopPeers(flood === undefined)
   return (
     <div class="sea-map">
       <FloodChart flood={flood} copies={flood?.visits ?? around} />
       {flood !== undefined && <Timeline flood={flood} />}
-      <About flood={flood} />
+      <MapLegend flood={flood} />
       {flood !== undefined && <InWords flood={flood} />}
     </div>
   )

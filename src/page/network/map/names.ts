@@ -1,8 +1,8 @@
 /**
  * Which computers have their name beside them, and where it stands. Pure but for the width of letters, which is given.
  */
-import { type Box, boxAround, LABEL_HEIGHT, type Line, placeLabels } from './labels.ts'
-import type { MapLayout, Mark, Size } from './layout.ts'
+import { type Box, boxAround, LABEL_HEIGHT, placeLabels, type Segment } from './labels.ts'
+import type { MapLayout, MapSize, Mark } from './layout.ts'
 
 export interface Text {
   /** Bold. */
@@ -27,7 +27,7 @@ export const shortName = (name: string): string => {
 /** @param textOf - undefined: it needs none */
 export function labelsFor(
   { you, middle, seas, marks }: MapLayout,
-  { width, height, isNarrow }: Size,
+  { width, height, isNarrow }: MapSize,
   textOf: (mark: Mark) => Text | undefined,
   widthOf: (text: Text) => number
 ): Label[] {
@@ -37,13 +37,13 @@ export function labelsFor(
     if (text !== undefined) texts.set(mark.peer, text)
   }
   const byWeight = marks.toSorted((a, b) => Number(b.hits > 0) - Number(a.hits > 0))
-  const seaNames = seas.map(({ ry }) => ({ x: middle.x, y: nameOfSea(middle.y, ry) }))
+  const seaNames = seas.map(({ ry }) => ({ x: middle.x, y: ringLabelY(middle.y, ry) }))
   const taken = [
     boxAround(you, 2 * you.radius + 8),
     ...marks.map(mark => boxAround(mark, 2 * mark.radius + 4)),
     ...seaNames.map(at => boxAround(at, isNarrow ? SEA_NAME_WIDTH / 2 : SEA_NAME_WIDTH, LABEL_HEIGHT))
   ]
-  const lines = marks.flatMap((mark): Line[] =>
+  const lines = marks.flatMap((mark): Segment[] =>
     mark.parent === undefined ? [] : [{ from: mark.parent, to: mark }]
   )
   const labels: Label[] = []
@@ -72,6 +72,6 @@ export function labelsFor(
 }
 
 /** The middle of its line. */
-export function nameOfSea(middle: number, ry: number): number {
+export function ringLabelY(middle: number, ry: number): number {
   return middle - ry + 24
 }

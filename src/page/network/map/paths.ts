@@ -1,13 +1,13 @@
 /**
  * Many marks of one kind as the path of one element. Pure.
  */
-import type { Line } from './labels.ts'
-import type { Point, Sea } from './layout.ts'
+import type { Segment } from './labels.ts'
+import type { HopRing, Point } from './layout.ts'
 import type { Frame } from './replay.ts'
 
 const n = (value: number): string => value.toFixed(1)
 
-export function linesPath(lines: readonly Line[]): string {
+export function linesPath(lines: readonly Segment[]): string {
   return lines.map(({ from, to }) => `M${n(from.x)} ${n(from.y)}L${n(to.x)} ${n(to.y)}`).join('')
 }
 
@@ -32,7 +32,7 @@ export function arrowPath({ at, turn }: Frame['questions'][number], size = 12): 
 }
 
 /** An ellipse that two slow sines bend, as a coast is. */
-export function seaPath(middle: Point, { rx, ry }: Sea, seed: number): string {
+export function ringPath(middle: Point, { rx, ry }: HopRing, seed: number): string {
   const points = Array.from({ length: 90 }, (_, i) => {
     const angle = (i / 90) * 2 * Math.PI
     const bent = 1 + 0.025 * Math.sin(2 * angle + seed) + 0.026 * Math.sin(3 * angle + 2 * seed + 1)

@@ -23,14 +23,14 @@ export const end = computed(() => lastMoment(shown.value?.visits ?? []))
 export const hop = computed(() => Math.floor(moment.value))
 
 /** Somebody asked for a page that does not move by itself. */
-export const isStill = matchMedia('(prefers-reduced-motion: reduce)')
+export const prefersReducedMotion = matchMedia('(prefers-reduced-motion: reduce)')
 
 /** From its beginning, or at its end where nothing may move by itself. */
 export function replay(flood: Flood): void {
   batch(() => {
     shown.value = flood
-    moment.value = isStill.matches ? end.value : 0
-    isPlaying.value = !isStill.matches
+    moment.value = prefersReducedMotion.matches ? end.value : 0
+    isPlaying.value = !prefersReducedMotion.matches
   })
 }
 

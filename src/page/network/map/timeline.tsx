@@ -10,9 +10,9 @@ import {
   end,
   goTo,
   isPlaying,
-  isStill,
   moment,
   playOrPause,
+  prefersReducedMotion,
   replay,
   SPEEDS,
   shown,
@@ -29,13 +29,13 @@ export function Timeline({ flood }: { flood: Flood }) {
   const latest = floods.value.at(-1) ?? flood
   return (
     <section class="timeline" aria-label={w.moment}>
-      {!isStill.matches && (
+      {!prefersReducedMotion.matches && (
         <button type="button" class="main" onClick={playOrPause}>
           {isPlaying.value ? w.pause : w.play}
         </button>
       )}
       <Minutes flood={flood} />
-      {!isStill.matches && (
+      {!prefersReducedMotion.matches && (
         <select
           aria-label={w.speed}
           value={speed.value}

@@ -7,11 +7,11 @@ import { peers, shownName, status } from '../../api/live.ts'
 import { floods } from '../../search/floods.ts'
 import { Chart, useSize, widthOf } from './chart.tsx'
 import { nicknames } from './flood-chart.tsx'
-import { withRoom } from './labels.ts'
+import { inferRoutes } from './infer-routes.ts'
+import { withoutOverlaps } from './labels.ts'
 import { type Mark, mapLayout } from './layout.ts'
 import { labelsFor, shortName, type Text } from './names.ts'
 import { linesPath } from './paths.ts'
-import { waysTo } from './ways.ts'
 import { mapWords } from './words.ts'
 
 /** Of a number, in digits. */
@@ -26,7 +26,7 @@ export function ValueChart({ answer }: { answer: AggregateAnswer | undefined }) 
   const flood = floods.value.at(-1)
   const values = new Map(answer?.contributions?.map(({ peerId, value }) => [peerId, value ?? '–']))
   const layout = useMemo(
-    () => mapLayout(me, waysTo(me, neighbours, flood?.visits ?? [], answer), size),
+    () => mapLayout(me, inferRoutes(me, neighbours, flood?.visits ?? [], answer), size),
     [me, neighbours.join(), flood, answer, width, height, isNarrow]
   )
   const names = nicknames(flood)
@@ -44,7 +44,7 @@ export function ValueChart({ answer }: { answer: AggregateAnswer | undefined }) 
   )
   const isSilent = (mark: Mark): boolean => answer !== undefined && !values.has(mark.peer)
   const textAt = ({ peer, count }: Mark): string => (count > 1 ? `+${w.f.number(count)}` : valueAt(peer))
-  const texts = withRoom(
+  const texts = withoutOverlaps(
     layout.marks
       .filter(({ hops, count }) => hops > 1 || count > 1)
       .map(mark => ({ ...mark, width: widthOf({ name: textAt(mark), rest: '' }) }))

@@ -3,7 +3,7 @@ import { hash } from 'node:crypto'
 import fs from 'node:fs'
 import { move, remove, replace } from '../../../../src/adapters/files/download/change-file.ts'
 import { stampOf } from '../../../../src/adapters/files/download/stamp.ts'
-import { exchangeIn } from '../../../../src/adapters/os/exchange.ts'
+import { fileSwapperIn } from '../../../../src/adapters/os/swap-files.ts'
 import type { OldFile } from '../../../../src/node/download/download-ports.ts'
 import { replaceBuiltin, stopPretending } from '../../../support/pretend.ts'
 import { SAVES, save } from '../../../support/saves.ts'
@@ -82,7 +82,7 @@ describe('A file that is saved before any one system call of an update', () => {
   ] as const)
     it(`${what} after the last check`, async function () {
       await using folder = await temporaryFolder()
-      if (exchangeIn(folder.path) === undefined) {
+      if (fileSwapperIn(folder.path) === undefined) {
         this.test!.title += ' [skipped: this disk cannot swap files]'
         this.skip()
       }

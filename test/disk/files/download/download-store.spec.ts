@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { readdir } from 'node:fs/promises'
-import { DownloadStore } from '../../../../src/adapters/files/index.ts'
+import { DiskDownloadStore } from '../../../../src/adapters/files/index.ts'
 import type { DownloadRecord } from '../../../../src/node/download/download-record.ts'
 import { newRecord } from '../../../../src/node/download/download-record.ts'
 import { temporaryFolder } from '../temporary.ts'
@@ -9,16 +9,16 @@ function record(id: string, name: string): DownloadRecord {
   return newRecord(id, { target: { cid: 'bafy' } }, { name, target: `/files/${name}` }, 0)
 }
 
-describe('DownloadStore', () => {
+describe('DiskDownloadStore', () => {
   it('gives back what was saved last', async () => {
     await using folder = await temporaryFolder()
-    const store = new DownloadStore(folder.join('downloads'))
+    const store = new DiskDownloadStore(folder.join('downloads'))
     assert.deepEqual(await store.load(), [])
     await Promise.all([store.save(record('a', '1')), store.save(record('a', '2'))])
     await store.save(record('b', '3'))
     await store.saveData('a', 'have', Uint8Array.from([5]))
     await store.saveData('a', 'have', Uint8Array.from([7, 1]))
-    const loaded = await new DownloadStore(folder.join('downloads')).load()
+    const loaded = await new DiskDownloadStore(folder.join('downloads')).load()
     loaded.sort((x, y) => (x.record.id < y.record.id ? -1 : 1))
     assert.deepEqual(
       loaded.map(({ record, have }) => [record.name, have == null ? null : [...have]]),
@@ -31,7 +31,7 @@ describe('DownloadStore', () => {
 
   it('forgets what is removed', async () => {
     await using folder = await temporaryFolder()
-    const store = new DownloadStore(folder.path)
+    const store = new DiskDownloadStore(folder.path)
     await store.save(record('a', '1'))
     for (const kind of ['have', 'hashes', 'files'] as const) {
       await store.saveData('a', kind, Buffer.from(kind))
@@ -55,7 +55,7 @@ describe('DownloadStore', () => {
     await folder.write('lonely.files', 'x')
     await folder.write('good.json.tmp', '{')
     const corrupt: string[] = []
-    const store = new DownloadStore(folder.path, path => corrupt.push(path))
+    const store = new DiskDownloadStore(folder.path, path => corrupt.push(path))
     assert.deepEqual(
       (await store.load()).map(({ record }) => record.id),
       ['good']
@@ -67,7 +67,7 @@ describe('DownloadStore', () => {
 
   it('takes no id that leads out of its folder', async () => {
     await using folder = await temporaryFolder()
-    const store = new DownloadStore(folder.path)
+    const store = new DiskDownloadStore(folder.path)
     await assert.rejects(store.save(record('../x', '')), TypeError)
   })
 })

@@ -3,7 +3,7 @@ import fs from 'node:fs'
 import { open, readdir, readFile, writeFile } from 'node:fs/promises'
 import { syncBuiltinESMExports } from 'node:module'
 import { basename } from 'node:path'
-import { deleteStrayParts, PartFile } from '../../../../src/adapters/files/download/part-file.ts'
+import { DiskPartFile, deleteStrayParts } from '../../../../src/adapters/files/download/part-file.ts'
 import { WriteThread } from '../../../../src/adapters/files/download/write-thread.ts'
 import { deletePart, openPartFile, partPath } from '../../../../src/adapters/files/index.ts'
 import { sha256 } from '../../../../src/content/index.ts'
@@ -16,11 +16,11 @@ import { type TemporaryFolder, temporaryFolder } from '../temporary.ts'
 const ID = '0123456789abcdef'
 const thread = new WriteThread()
 
-const opened = (options: Parameters<typeof openPartFile>[0]): Promise<PartFile> =>
+const opened = (options: Parameters<typeof openPartFile>[0]): Promise<DiskPartFile> =>
   openPartFile(options, thread)
 
 /** Writes it as what it is. */
-async function write(part: PartFile, block: number, content: string | Uint8Array): Promise<void> {
+async function write(part: DiskPartFile, block: number, content: string | Uint8Array): Promise<void> {
   const bytes = new Uint8Array(Buffer.from(content))
   assert.equal(await part.write(block, bytes, sha256(bytes)), true)
 }
@@ -56,7 +56,7 @@ describe('part files that no download knows', () => {
   })
 })
 
-describe('PartFile', () => {
+describe('DiskPartFile', () => {
   after(() => thread.stop())
 
   it('survives a power cut with the folders that were made for it', async function () {
@@ -163,7 +163,7 @@ describe('PartFile', () => {
       syncs++
       throw Object.assign(new Error('EIO: i/o error, fdatasync'), { code: 'EIO' })
     }
-    const part = new PartFile(partPath(target, ID), { target, id: ID }, handle, thread)
+    const part = new DiskPartFile(partPath(target, ID), { target, id: ID }, handle, thread)
     for (let block = 0; block < 33; block++) await write(part, block, new Uint8Array(BLOCK_BYTES))
     await assert.rejects(part.finish(33 * BLOCK_BYTES, 'rename'), { code: 'disk', reason: 'disk-failing' })
     assert.equal(syncs, 1)

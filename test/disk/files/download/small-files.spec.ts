@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { on } from 'node:events'
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { Worker } from 'node:worker_threads'
-import type { FileToPlace, PlaceAnswer } from '../../../../src/adapters/files/download/write-worker.ts'
+import type { FileToPlace, PlaceResponse } from '../../../../src/adapters/files/download/write-worker.ts'
 import { diskPartFiles, partPath } from '../../../../src/adapters/files/index.ts'
 import type { OnExists } from '../../../../src/node/api/api.ts'
 import { NodeError } from '../../../../src/node/api/errors.ts'
@@ -84,7 +84,7 @@ describe('small files', () => {
 })
 
 /** What a worker asked of the disk, in order, and its answers. */
-async function placedBy(files: FileToPlace[]): Promise<{ calls: string[]; answers: PlaceAnswer[] }> {
+async function placedBy(files: FileToPlace[]): Promise<{ calls: string[]; answers: PlaceResponse[] }> {
   const script = new URL('../../../../src/adapters/files/download/write-worker.ts', import.meta.url)
   const recorder = new URL('small-write-calls.ts', import.meta.url)
   const worker = new Worker(script, { execArgv: ['--import', recorder.href] })

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { rmSync, statSync, writeFileSync } from 'node:fs'
 import { mock } from 'node:test'
 import { DiskReader } from '../../../../src/adapters/files/share/disk-reader.ts'
-import { factsOf } from '../../../../src/adapters/files/share/file-facts.ts'
+import { fileMetadataOf } from '../../../../src/adapters/files/share/file-metadata.ts'
 import { sharedReadThread } from '../../../../src/adapters/files/share/read-thread.ts'
 import { temporaryFolder } from '../temporary.ts'
 
@@ -11,7 +11,10 @@ describe('A group of small files', () => {
     await using folder = await temporaryFolder()
     const paths = Array.from({ length: 20 }, (_, i) => folder.join(String(i)))
     for (const path of paths) writeFileSync(path, path)
-    const held = paths.map(path => ({ cid: '', file: factsOf(path, statSync(path, { bigint: true })) }))
+    const held = paths.map(path => ({
+      cid: '',
+      file: fileMetadataOf(path, statSync(path, { bigint: true }))
+    }))
     const reader = new DiskReader(() => undefined)
     const stale: string[] = []
     sharedReadThread.start()

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import type { MultiaddrConnection, Stream } from '@libp2p/interface'
 import { multiaddrConnectionPair } from '@libp2p/utils'
 import { yamux } from '@libp2p/yamux'
-import { lineOf, withLines } from '../../../../src/adapters/libp2p/line/line.ts'
+import { pacedConnectionOf, withPacing } from '../../../../src/adapters/libp2p/pacing/paced-connection.ts'
 import { FrameStream } from '../../../../src/adapters/libp2p/streams.ts'
 import { eventually } from '../../../../src/testnet/index.ts'
 
@@ -11,7 +11,7 @@ const YAMUX_HEADER_BYTES = 12
 
 function connected() {
   const [here, there] = multiaddrConnectionPair({ delay: 0 }) as [MultiaddrConnection, MultiaddrConnection]
-  const muxers = withLines(yamux({ enableKeepAlive: false }))()
+  const muxers = withPacing(yamux({ enableKeepAlive: false }))()
   return {
     here,
     there,
@@ -36,7 +36,7 @@ describe('a line', () => {
       await sender.write(new Uint8Array(1_000))
       assert.equal((await receiver.read())?.length, 1_000)
     }
-    const answers = lineOf(sender.stream)!.bytesRead / YAMUX_HEADER_BYTES
+    const answers = pacedConnectionOf(sender.stream)!.bytesRead / YAMUX_HEADER_BYTES
     assert.ok(answers < frames / 2, `${answers} answers`)
   })
 

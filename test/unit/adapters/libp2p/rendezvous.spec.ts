@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict'
 import { AddressWatch } from '../../../../src/adapters/libp2p/rendezvous/address-watch.ts'
-import { AnnouncePace, type RoundOutcome } from '../../../../src/adapters/libp2p/rendezvous/announce-pace.ts'
+import {
+  AnnounceSchedule,
+  type RoundOutcome
+} from '../../../../src/adapters/libp2p/rendezvous/announce-schedule.ts'
 
 const nodes = [1, 2, 3, 4].map(port => ({ host: '192.0.2.1', port }))
 /** The replies of nodes that see these ports; 0 for a silent one. */
@@ -49,23 +52,23 @@ describe('AddressWatch', () => {
   })
 })
 
-describe('AnnouncePace', () => {
-  const seconds = (pace: AnnouncePace, outcome: RoundOutcome, length: number) =>
+describe('AnnounceSchedule', () => {
+  const seconds = (pace: AnnounceSchedule, outcome: RoundOutcome, length: number) =>
     Array.from({ length }, () => pace.after(outcome) / 1_000)
 
   it('repeats quickly after a start or restart, and then only renews', () => {
-    const pace = new AnnouncePace()
+    const pace = new AnnounceSchedule()
     assert.deepEqual(seconds(pace, 'settled', 6), [1, 2, 4, 8, 600, 600])
     pace.restart()
     assert.deepEqual(seconds(pace, 'settled', 2), [1, 2])
   })
 
   it('keeps looking while a member is not connected', () => {
-    assert.deepEqual(seconds(new AnnouncePace(), 'seeking', 10), [1, 2, 4, 8, 16, 32, 64, 128, 256, 300])
+    assert.deepEqual(seconds(new AnnounceSchedule(), 'seeking', 10), [1, 2, 4, 8, 16, 32, 64, 128, 256, 300])
   })
 
   it('retries often during an outage, and starts over after it', () => {
-    const pace = new AnnouncePace()
+    const pace = new AnnounceSchedule()
     seconds(pace, 'settled', 6)
     assert.deepEqual(seconds(pace, 'failed', 6), [1, 2, 4, 8, 15, 15])
     assert.deepEqual(seconds(pace, 'settled', 2), [1, 2])

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { type CatalogLinks, HeadOpener, KnownCatalog } from '../../../../src/catalog/index.ts'
 import { browse, byPath, type PageReader, readPages } from '../../../../src/node/announce/browse.ts'
-import { CatalogAnswers } from '../../../../src/node/announce/catalog-answers.ts'
+import { CatalogResponder } from '../../../../src/node/announce/catalog-responder.ts'
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 import type { CatalogMessage } from '../../../../src/wire/catalog-message.ts'
 import { encodePage, pageHash } from '../../../../src/wire/page.ts'
@@ -19,7 +19,7 @@ async function offering(count: number) {
   own.change(entries(count, 'ana'), [])
   await publishAll(own, now)
   const known = new KnownCatalog({ self: ANA, store: new MemoryEntryStore(), now })
-  const answers = new CatalogAnswers({ self: ANA, own, known, clock: completeClock({ now: () => now }) })
+  const answers = new CatalogResponder({ self: ANA, own, known, clock: completeClock({ now: () => now }) })
   const requests: CatalogMessage['type'][] = []
   const links: CatalogLinks = {
     neighbours: () => [ANA],

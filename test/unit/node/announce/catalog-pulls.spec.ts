@@ -8,8 +8,8 @@ import {
   type OwnCatalog
 } from '../../../../src/catalog/index.ts'
 import type { KnownCatalogInit } from '../../../../src/catalog/known-catalog.ts'
-import { CatalogAnswers } from '../../../../src/node/announce/catalog-answers.ts'
 import { CatalogPulls } from '../../../../src/node/announce/catalog-pulls.ts'
+import { CatalogResponder } from '../../../../src/node/announce/catalog-responder.ts'
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 import { eventually } from '../../../../src/testnet/eventually.ts'
 import type { CatalogMessage } from '../../../../src/wire/catalog-message.ts'
@@ -38,7 +38,7 @@ async function puller(
 
   const store = new MemoryEntryStore()
   const known = new KnownCatalog({ self: SELF, store, now: NOW, limits })
-  const answers = new CatalogAnswers({ self: ANA, own, known, clock })
+  const answers = new CatalogResponder({ self: ANA, own, known, clock })
   const tellers = answering(request => answers.answer(SELF, request, new AbortController().signal), own)
   const links: CatalogLinks = {
     neighbours: () => Object.keys(tellers),
@@ -212,7 +212,7 @@ describe('CatalogPulls', () => {
         hub.onPage(provider, own.pageBytes(hashes[0]!)!)
         known.onHead(signed, 1, BOB, NOW)
       }
-      const answers = new CatalogAnswers({ self: BOB, own: ownCatalog('bob'), known: hub, clock })
+      const answers = new CatalogResponder({ self: BOB, own: ownCatalog('bob'), known: hub, clock })
       const stop = new AbortController()
       let requests = 0
       const request: CatalogLinks['request'] = (_, message, signal) => {
@@ -302,14 +302,14 @@ describe('CatalogPulls of many providers', () => {
   })
 })
 
-describe('CatalogAnswers', () => {
+describe('CatalogResponder', () => {
   it('holds pages back when a peer took its burst @slow', async () => {
     let now = NOW
     const own = ownCatalog('ana')
     own.change(entries(256), [])
     await publishAll(own, NOW)
     const known = new KnownCatalog({ self: ANA, store: new MemoryEntryStore(), now: NOW })
-    const answers = new CatalogAnswers({ self: ANA, own, known, clock: completeClock({ now: () => now }) })
+    const answers = new CatalogResponder({ self: ANA, own, known, clock: completeClock({ now: () => now }) })
     const request: CatalogMessage = { type: 'get-pages', provider: ANA, hashes: own.pageList()?.hashes ?? [] }
     const stopping = new AbortController()
     const take = async (from: string) => {
@@ -332,7 +332,7 @@ describe('CatalogAnswers', () => {
   it('answers what is no request with unknown', async () => {
     const known = new KnownCatalog({ self: ANA, store: new MemoryEntryStore(), now: NOW })
     const own = ownCatalog('ana')
-    const answers = new CatalogAnswers({ self: ANA, own, known, clock })
+    const answers = new CatalogResponder({ self: ANA, own, known, clock })
     const signal = new AbortController().signal
     for (const request of [{ type: 'end' }, { type: 'get-page-list', provider: BOB }] as CatalogMessage[]) {
       assert.deepEqual((await answers.answer(SELF, request, signal).next()).value, { type: 'unknown' })

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import type { CatalogServer, Published } from '../../../../src/catalog/index.ts'
+import type { CatalogServer, PublishedHead } from '../../../../src/catalog/index.ts'
 import {
   CatalogSync,
   type CatalogSyncInit,
@@ -77,7 +77,7 @@ async function alone(options: Partial<CatalogSyncInit> = {}) {
     /** The files and the listing state of each. */
     listings: async () => (await heads()).map(({ files, listing = 'whole' }) => `${files} ${listing}`),
     /** Its provider itself brings it by the topic. */
-    hear: async ({ signed, announcement }: Published) =>
+    hear: async ({ signed, announcement }: PublishedHead) =>
       await onAnnouncement?.(announcement, signed.head.provider),
     /** Half a minute passes, in which the time of day moves by `ms`. */
     async tick(ms: number) {
@@ -91,7 +91,7 @@ async function alone(options: Partial<CatalogSyncInit> = {}) {
 }
 
 /** Heads of ana: with nothing, then with three entries as a delta. */
-async function headsOfAna(): Promise<Published[]> {
+async function headsOfAna(): Promise<PublishedHead[]> {
   const own = ownCatalog('ana', HEAD_TTL_S)
   const first = await own.publish(NOW - 1_000)
   own.change(entries(3), [])
@@ -186,7 +186,7 @@ describe('CatalogSync', () => {
 
   it('is joining until a neighbour has told its last heads', async () => {
     await using node = await alone()
-    const { signed } = (await headsOfAna())[1] as Published
+    const { signed } = (await headsOfAna())[1] as PublishedHead
     node.sync.onNeighbourJoined(ANA)
     await node.onHeads(ANA, { type: 'heads', heads: [] })
     assert.equal(node.sync.census().isJoining, true)

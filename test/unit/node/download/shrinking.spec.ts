@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { shrinkingAfter } from '../../../../src/node/download/placing/decide.ts'
-import type { Shrinking } from '../../../../src/node/placed/placed-index.ts'
+import { deletionSeriesAfter } from '../../../../src/node/download/placing/decide.ts'
+import type { DeletionSeries } from '../../../../src/node/placed/placed-index.ts'
 
 const MINUTE_MS = 60_000
 
@@ -14,10 +14,10 @@ const update = (total: number, lost: number) => ({
 
 /** The index of the first update of a folder of 100 files that needs confirmation, or -1. */
 function firstQuestion(losses: number[], gapMs: number): number {
-  let series: Shrinking | undefined
+  let series: DeletionSeries | undefined
   let total = 100
   return losses.findIndex((lost, i) => {
-    series = shrinkingAfter(series, update(total, lost), i * gapMs)
+    series = deletionSeriesAfter(series, update(total, lost), i * gapMs)
     total -= lost
     return series?.until === null
   })
@@ -40,18 +40,22 @@ describe('a series of deletions', () => {
 
   it('does not expire while it needs confirmation', () => {
     const asked = { from: 100, until: null, lost: 40 }
-    assert.deepEqual(shrinkingAfter(asked, update(60, 20), 1e12), asked)
+    assert.deepEqual(deletionSeriesAfter(asked, update(60, 20), 1e12), asked)
   })
 
   it('still needs confirmation after the author has added other files', () => {
     const asked = { from: 100, until: null, lost: 40 }
-    assert.deepEqual(shrinkingAfter(asked, { ...update(60, 20), added: 30 }, 0), asked)
-    assert.deepEqual(shrinkingAfter(asked, update(200, 20), 0), asked)
+    assert.deepEqual(deletionSeriesAfter(asked, { ...update(60, 20), added: 30 }, 0), asked)
+    assert.deepEqual(deletionSeriesAfter(asked, update(200, 20), 0), asked)
   })
 
   it('needs confirmation for any deletion in the ten minutes after a decline', () => {
-    const declined = shrinkingAfter({ from: 100, until: null }, { ...update(100, 0), keepsDeleted: true }, 0)
-    assert.equal(shrinkingAfter(declined, update(100, 1), 9 * MINUTE_MS)?.until, null)
-    assert.equal(shrinkingAfter(declined, update(100, 1), 11 * MINUTE_MS)?.until, 21 * MINUTE_MS)
+    const declined = deletionSeriesAfter(
+      { from: 100, until: null },
+      { ...update(100, 0), keepsDeleted: true },
+      0
+    )
+    assert.equal(deletionSeriesAfter(declined, update(100, 1), 9 * MINUTE_MS)?.until, null)
+    assert.equal(deletionSeriesAfter(declined, update(100, 1), 11 * MINUTE_MS)?.until, 21 * MINUTE_MS)
   })
 })

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
-import { continues, FIRST_RUN } from '../../../../src/node/follow/history.ts'
+import { continuesHistory, FIRST_RUN } from '../../../../src/node/follow/history.ts'
 import { OwnHistory, type SavedHistory } from '../../../../src/node/follow/own-history.ts'
-import type { RunMark, Version } from '../../../../src/wire/follow-message.ts'
+import type { FolderVersion, HistoryPoint } from '../../../../src/wire/follow-message.ts'
 
 describe('OwnHistory', () => {
   let saved: SavedHistory
@@ -20,7 +20,8 @@ describe('OwnHistory', () => {
       pathOf: () => path,
       isShared: () => true
     })
-  const knows = (history: RunMark[], [earlier]: RunMark[]) => continues({ history } as Version, earlier!)
+  const knows = (history: HistoryPoint[], [earlier]: HistoryPoint[]) =>
+    continuesHistory({ history } as FolderVersion, earlier!)
   beforeEach(() => {
     saved = { firstRunSeq: 5, shares: [] }
     path = '/photos'

@@ -7,11 +7,11 @@ import type { SavedFollow } from '../../../../src/node/follow/ports.ts'
 import { VersionWatch } from '../../../../src/node/follow/version-watch.ts'
 import { ChangeSignal } from '../../../../src/node/timing/change-signal.ts'
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
-import { encodeVersion, type Version } from '../../../../src/wire/follow-message.ts'
+import { encodeVersion, type FolderVersion } from '../../../../src/wire/follow-message.ts'
 import { CID } from '../../../support/api-samples.ts'
 
 const [ana, mallory] = await Promise.all([generateKeyPair('Ed25519'), generateKeyPair('Ed25519')])
-const VERSION: Version = {
+const VERSION: FolderVersion = {
   share: 's',
   path: '',
   seq: 5,
@@ -20,7 +20,7 @@ const VERSION: Version = {
   restricted: false,
   unreadable: []
 }
-const signed = (key: PrivateKey, version: Partial<Version>, purpose = FOLDER_VERSION) =>
+const signed = (key: PrivateKey, version: Partial<FolderVersion>, purpose = FOLDER_VERSION) =>
   new EnvelopeSeal(key, purpose).seal(encodeVersion({ ...VERSION, ...version }))
 
 /** One round in which the author is offline, and a neighbour responds with `envelope`. */

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { CROSSING_MS, ownLinkStays, refusalOf } from '../../../../src/node/peers/link-rules.ts'
+import { CROSSING_MS, keepsOwnLink, refusalOf } from '../../../../src/node/peers/link-rules.ts'
 
 describe('who becomes a neighbour', () => {
   const facts = { isStruckOut: false, isNeighbour: false, neighbours: 0, maxNeighbours: 2 }
@@ -16,12 +16,12 @@ describe('who becomes a neighbour', () => {
 
   it('keeps exactly one of two links that crossed', () => {
     const crossed = { isAsked: true, age: undefined }
-    assert.deepEqual([ownLinkStays('a', 'b', crossed), ownLinkStays('b', 'a', crossed)], [true, false])
-    assert.equal(ownLinkStays('a', 'b', { isAsked: false, age: CROSSING_MS - 1 }), true)
+    assert.deepEqual([keepsOwnLink('a', 'b', crossed), keepsOwnLink('b', 'a', crossed)], [true, false])
+    assert.equal(keepsOwnLink('a', 'b', { isAsked: false, age: CROSSING_MS - 1 }), true)
   })
 
   it('takes a new link for one that the peer has lost', () => {
-    assert.equal(ownLinkStays('a', 'b', { isAsked: false, age: CROSSING_MS }), false)
-    assert.equal(ownLinkStays('a', 'b', { isAsked: false, age: undefined }), false)
+    assert.equal(keepsOwnLink('a', 'b', { isAsked: false, age: CROSSING_MS }), false)
+    assert.equal(keepsOwnLink('a', 'b', { isAsked: false, age: undefined }), false)
   })
 })

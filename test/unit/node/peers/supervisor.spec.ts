@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict'
 import type { PeerKey } from '../../../../src/base/ports.ts'
 import { seededRandom } from '../../../../src/base/random.ts'
-import type { Contact, LinkAnswer } from '../../../../src/node/peers/ports.ts'
+import type { ConnectedPeer, LinkOutcome } from '../../../../src/node/peers/ports.ts'
 import { Supervisor } from '../../../../src/node/peers/supervisor.ts'
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 
 /** A small world: peers that answer are connected by dialling, and linked by asking. */
 class World {
   now = 0
-  readonly contacts = new Map<PeerKey, Contact>()
+  readonly contacts = new Map<PeerKey, ConnectedPeer>()
   readonly linked = new Set<PeerKey>()
   readonly alive = new Set<PeerKey>()
   readonly dialled: string[] = []
@@ -16,7 +16,7 @@ class World {
   readonly told: Array<{ from: PeerKey | 'lan'; addresses: string[] }> = []
   readonly forgotten: PeerKey[] = []
   isBelieved: (from: PeerKey) => boolean = () => true
-  answer: (peer: PeerKey) => LinkAnswer = () => 'neighbour'
+  answer: (peer: PeerKey) => LinkOutcome = () => 'neighbour'
   remembered: PeerKey[] = []
   readonly supervisor: Supervisor
   readonly #stop = new AbortController()
@@ -60,7 +60,7 @@ class World {
     })
   }
 
-  meet(peer: PeerKey, direction: Contact['direction'], path: Contact['path'] = 'direct'): void {
+  meet(peer: PeerKey, direction: ConnectedPeer['direction'], path: ConnectedPeer['path'] = 'direct'): void {
     this.contacts.set(peer, { peer, direction, since: this.now, speaks: true, path })
   }
 

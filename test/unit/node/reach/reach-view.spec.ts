@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict'
 import type { Status } from '../../../../src/node/api/api.ts'
 import { networkChecks } from '../../../../src/node/reach/network-checks.ts'
-import { quotaWarnings, type ReachFacts, reachView } from '../../../../src/node/reach/reach-view.ts'
+import { quotaWarnings, type ReachStatus, reachView } from '../../../../src/node/reach/reach-view.ts'
 import { RelayQuota } from '../../../../src/reach/relay-quota.ts'
 
 const NOW = 10 * 60_000
 const test = { by: 'ben', at: NOW - 5 * 60_000, succeeded: true }
-const none: ReachFacts = { hasAddress: false, relays: [], findsPaths: true, isOnline: false }
+const none: ReachStatus = { hasAddress: false, relays: [], findsPaths: true, isOnline: false }
 
-const CASES: Array<[facts: Partial<ReachFacts>, by: string, detail: string, advice: RegExp | null]> = [
+const CASES: Array<[facts: Partial<ReachStatus>, by: string, detail: string, advice: RegExp | null]> = [
   [{}, 'lan', 'from this LAN only', /--bootstrap/],
   [
     { hasAddress: true, bootstrap: [{ address: '/ip4/11.1.0.1/tcp/4801', isConnected: false }] },
@@ -71,7 +71,7 @@ describe('how a node is reached', () => {
 describe('doctor names the obstacle', () => {
   const bootstrap = [{ address: '/ip4/11.1.0.1/tcp/4801', isConnected: false }]
   const online = { isOnline: true, relays: ['cy'] }
-  const cases: Array<[what: string, facts: Partial<ReachFacts>, expected: RegExp, absent: RegExp]> = [
+  const cases: Array<[what: string, facts: Partial<ReachStatus>, expected: RegExp, absent: RegExp]> = [
     ['no mapping', online, /forward TCP and UDP port 4801/, /refused/],
     [
       'a refusal',

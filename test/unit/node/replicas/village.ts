@@ -3,11 +3,11 @@
  */
 
 import { seededRandom } from '../../../../src/base/random.ts'
-import type { CopyFiles } from '../../../../src/node/replicas/copy-files.ts'
-import type { KeptFileStore, OrderSeal, ReplicaServer } from '../../../../src/node/replicas/ports.ts'
-import { Replicas, type ReplicasPorts } from '../../../../src/node/replicas/replicas.ts'
+import type { OrderSeal, ReplicaServer, ReplicatedFileStore } from '../../../../src/node/replicas/ports.ts'
+import { ReplicaService, type ReplicaServicePorts } from '../../../../src/node/replicas/replica-service.ts'
+import type { ReplicaFiles } from '../../../../src/node/replicas/replica-storage.ts'
 import { systemClock } from '../../../../src/node/timing/system-clock.ts'
-import { type KeptFile, keyOf } from '../../../../src/replicas/index.ts'
+import { keyOf, type ReplicatedFile } from '../../../../src/replicas/index.ts'
 import { eventually } from '../../../../src/testnet/eventually.ts'
 import { cidFromBytes, peerFromBytes } from '../../../../src/wire/ids.ts'
 import type { ReplicaMessage } from '../../../../src/wire/replica-message.ts'
@@ -16,13 +16,13 @@ const TIMES = { pollMs: 10, repairAfterMs: 100, checkMs: 50, reserveMs: 2_000 }
 
 export interface Villager {
   peer: string
-  replicas: Replicas
+  replicas: ReplicaService
   /** Cids of which it has all. */
   has: Set<string>
   isOnline: boolean
   /** What it says instead of what is true. */
   lie?: (request: ReplicaMessage) => ReplicaMessage | undefined
-  saved: KeptFile[]
+  saved: ReplicatedFile[]
   freeBytes: number
   /** Files that never come. */
   stuck: boolean
@@ -40,13 +40,13 @@ export class Village implements AsyncDisposable {
   readonly #random = seededRandom(1)
 
   async add(
-    given: Partial<ReplicasPorts> = {},
-    saved: KeptFile[] = [],
+    given: Partial<ReplicaServicePorts> = {},
+    saved: ReplicatedFile[] = [],
     peer = this.#newPeer()
   ): Promise<Villager> {
     const ended = new AbortController()
     const has = new Set(saved.filter(({ copy }) => copy?.hasAll).map(({ order }) => order.cid))
-    const store: KeptFileStore = {
+    const store: ReplicatedFileStore = {
       load: async () => structuredClone(saved),
       update: async (changed, removed) => {
         const stale = new Set([...removed, ...changed.map(({ order }) => keyOf(order))])
@@ -65,7 +65,7 @@ export class Village implements AsyncDisposable {
         payload: envelope.subarray(peer.length)
       })
     }
-    const replicas = new Replicas({
+    const replicas = new ReplicaService({
       self: peer,
       links: this.#links(peer),
       seals: { order: seal, revocation: seal },
@@ -115,13 +115,13 @@ export class Village implements AsyncDisposable {
   }
 
   /** Orders copies of a file that the author has. */
-  async order(author: Villager, copies: number, size = 10): Promise<KeptFile> {
+  async order(author: Villager, copies: number, size = 10): Promise<ReplicatedFile> {
     const cid = cidFromBytes(Uint8Array.from([1, 0x55, 0x12, 32, ...this.#random.bytes(32)]))
     author.has.add(cid)
     return await author.replicas.orders.issue({ path: '/a.txt', cid, name: 'a.txt', size, copies })
   }
 
-  holdersOf({ order }: KeptFile): Villager[] {
+  holdersOf({ order }: ReplicatedFile): Villager[] {
     return [...this.#villagers.values()].filter(
       ({ peer, has, isOnline }) => peer !== order.author && isOnline && has.has(order.cid)
     )
@@ -135,7 +135,7 @@ export class Village implements AsyncDisposable {
     return peerFromBytes(Uint8Array.from([0, 36, 8, 1, 18, 32, ...this.#random.bytes(32)]))
   }
 
-  #links(self: string): ReplicasPorts['links'] {
+  #links(self: string): ReplicaServicePorts['links'] {
     const servers = this.#servers
     const groupOf = (peer: string): string | undefined =>
       this.strangers.has(peer) || this.strangers.has(self) ? peer : undefined
@@ -161,7 +161,7 @@ export class Village implements AsyncDisposable {
     }
   }
 
-  #disk(self: string): CopyFiles {
+  #disk(self: string): ReplicaFiles {
     const own = (): Villager => this.#villagers.get(self) as Villager
     return {
       start: async () => [],

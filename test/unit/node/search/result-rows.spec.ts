@@ -3,7 +3,7 @@ import { albumOf, nameIn } from '../../../../src/base/hit-folders.ts'
 import { parseQuery } from '../../../../src/catalog/index.ts'
 import type { Hit } from '../../../../src/node/api/api.ts'
 import { type Numbering, resultRows, rowFolders } from '../../../../src/node/search/result-rows.ts'
-import { withPauses } from '../../../../src/node/timing/with-pauses.ts'
+import { withFlushMarks } from '../../../../src/node/timing/with-flush-marks.ts'
 import { aHit } from '../../../support/api-samples.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
@@ -128,7 +128,7 @@ describe('Result rows', () => {
       yield 'hit'
       yield await promise
     }
-    const paused = withPauses(events(), clock, 400)
+    const paused = withFlushMarks(events(), clock, 400)
     assert.equal((await paused.next()).value, 'hit')
     const next = paused.next()
     await clock.advance(400)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import type { NodeError } from '../../../../src/node/api/errors.ts'
-import type { FindAnswer } from '../../../../src/search/index.ts'
-import type { Receipt } from '../../../../src/wire/receipt.ts'
+import type { FindResponse } from '../../../../src/search/index.ts'
+import type { SearchReceipt } from '../../../../src/wire/receipt.ts'
 import type { SearchMessage } from '../../../../src/wire/search-message.ts'
 import { entries, entry } from '../../catalog/fixtures.ts'
 import { type Edge, line, star } from '../../search/flood/virtual-network.ts'
@@ -271,7 +271,7 @@ describe('Searches: gaps', () => {
 })
 
 describe('Searches: receipts', () => {
-  const changeReceipt = (change: Partial<Receipt>) => (message: HitsMessage) => ({
+  const changeReceipt = (change: Partial<SearchReceipt>) => (message: HitsMessage) => ({
     ...message,
     receipt: message.receipt && { ...message.receipt, ...change }
   })
@@ -449,7 +449,7 @@ describe('Searches: limits', () => {
     await using net = netOf([0, 0])
     net.node(1).share(entries(1_000, `${'a'.repeat(250)}/${'b'.repeat(250)}/song`))
     const { finds } = net.node(0).searches
-    const ask = (): Promise<FindAnswer> =>
+    const ask = (): Promise<FindResponse> =>
       finds.findInBackground(net.node(1).id, { ...SONG, limit: 1_000 }, new AbortController().signal)
     const answers = await net.until(Promise.all(Array.from({ length: 15 }, ask)))
     const found = answers.filter(answer => answer.kind === 'found')

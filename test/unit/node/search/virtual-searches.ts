@@ -8,11 +8,15 @@ import type { PeerKey } from '../../../../src/base/ports.ts'
 import { seededRandom } from '../../../../src/base/random.ts'
 import type { KnownProvider } from '../../../../src/catalog/index.ts'
 import type { Hit, SearchEvent, SearchQuery } from '../../../../src/node/api/api.ts'
-import { AnswerCpuBudget, type AnswerKind } from '../../../../src/node/peers/answer-cpu-budget.ts'
+import { ResponseCpuBudget, type ResponseKind } from '../../../../src/node/peers/response-cpu-budget.ts'
 import type { LibraryLinks, LibraryServer, SearchLinks } from '../../../../src/node/search/ports.ts'
-import { type RunOptions, Searches, type SearchesOptions } from '../../../../src/node/search/searches.ts'
+import {
+  type InternalSearchOptions,
+  Searches,
+  type SearchesOptions
+} from '../../../../src/node/search/searches.ts'
 import { systemClock } from '../../../../src/node/timing/system-clock.ts'
-import type { Census, FindAnswer, SearchDone } from '../../../../src/search/index.ts'
+import type { Census, FindResponse, SearchDone } from '../../../../src/search/index.ts'
 import { EventHeap } from '../../../../src/sim/event-heap.ts'
 import type { Entry } from '../../../../src/wire/entry.ts'
 import {
@@ -57,12 +61,12 @@ export interface SentFind extends FindRequest {
 }
 
 /** Real processor time would make runs differ. */
-class UnmeasuredBudget extends AnswerCpuBudget {
+class UnmeasuredBudget extends ResponseCpuBudget {
   override charge<Answer>(
     _peer: PeerKey,
     work: () => Answer,
     _now: () => number,
-    _kind?: AnswerKind
+    _kind?: ResponseKind
   ): Answer {
     return work()
   }
@@ -71,7 +75,7 @@ class UnmeasuredBudget extends AnswerCpuBudget {
 export class VirtualNode {
   readonly id: PeerKey
   readonly store = new MemoryEntryStore()
-  readonly budget: AnswerCpuBudget
+  readonly budget: ResponseCpuBudget
   readonly neighbours = new Set<number>()
   /** Nodes that it has dialled. */
   readonly connected = new Set<number>()
@@ -223,12 +227,12 @@ export class VirtualSearches implements AsyncDisposable {
   }
 
   /** A search of node 0. */
-  search(request: SearchQuery, options: Partial<RunOptions> = {}): Promise<Searched> {
+  search(request: SearchQuery, options: Partial<InternalSearchOptions> = {}): Promise<Searched> {
     return this.until(this.begin(request, options))
   }
 
   /** Like `search`, but the caller lets the time pass. */
-  async begin(request: SearchQuery, options: Partial<RunOptions> = {}): Promise<Searched> {
+  async begin(request: SearchQuery, options: Partial<InternalSearchOptions> = {}): Promise<Searched> {
     const { signal } = new AbortController()
     const events = await Array.fromAsync(this.node(0).searches.search(request, { signal, ...options }))
     const hits = events.filter(event => event.type === 'hit')
@@ -341,7 +345,7 @@ export class VirtualSearches implements AsyncDisposable {
       canDial,
       isConnected: peer => isConnected(this.#numberOf(peer)),
       serve: server => Object.assign(node, { server }),
-      find: async (peer, request, { onSent, dialMs }): Promise<FindAnswer> => {
+      find: async (peer, request, { onSent, dialMs }): Promise<FindResponse> => {
         const to = this.#numberOf(peer)
         const [provider, latencyMs] = [this.node(to), this.#latencyMs(number, to)]
         this.finds.push({ ...request, to, isDial: !isConnected(to), at: this.now })

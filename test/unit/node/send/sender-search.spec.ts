@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { seededRandom } from '../../../../src/base/random.ts'
 import type { SendStream } from '../../../../src/node/send/send-ports.ts'
-import { MAX_ANSWERERS, SenderSearch } from '../../../../src/node/send/sender-search.ts'
+import { MAX_RESPONDERS, SenderSearch } from '../../../../src/node/send/sender-search.ts'
 import { ChangeSignal } from '../../../../src/node/timing/change-signal.ts'
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
 import { CodeGuard, EXAMPLE_CODE, readCode } from '../../../../src/send/index.ts'
@@ -51,7 +51,7 @@ describe('who asks with a code', () => {
       reason: 'wrong-code',
       message: /the code is wrong/
     })
-    assert.equal(tested.length, MAX_ANSWERERS)
-    assert.equal(new Set(tested).size, MAX_ANSWERERS)
+    assert.equal(tested.length, MAX_RESPONDERS)
+    assert.equal(new Set(tested).size, MAX_RESPONDERS)
   })
 })

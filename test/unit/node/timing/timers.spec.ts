@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { completeClock, nodeClock, systemClock } from '../../../../src/node/timing/system-clock.ts'
-import { scoped, sleep } from '../../../../src/node/timing/timers.ts'
+import { disposableTimer, sleep } from '../../../../src/node/timing/timers.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
 describe('the timers of a clock', () => {
@@ -56,7 +56,7 @@ describe('the clock of a node', () => {
         task()
       })
     const clock = nodeClock({ now: Date.now, timers: { ...systemClock.timers, every } })
-    using _ticks = scoped(clock.timers.every(10, () => fired++))
+    using _ticks = disposableTimer(clock.timers.every(10, () => fired++))
     while (supplied < 10) await sleep(systemClock, 10)
     assert.ok(fired < supplied * 1.5, `${fired} for ${supplied}`)
   })
@@ -74,7 +74,7 @@ describe('sleep', () => {
   it('keeps the process alive, unlike a plain timer, and can be aborted', async () => {
     const alive = (): number => process.getActiveResourcesInfo().filter(type => type === 'Timeout').length
     const before = alive()
-    using _plain = scoped(systemClock.timers.after(60_000, assert.fail))
+    using _plain = disposableTimer(systemClock.timers.after(60_000, assert.fail))
     const stop = new AbortController()
     const sleeping = sleep(systemClock, 60_000, { signal: stop.signal })
     assert.equal(alive(), before + 1)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import type { Offer } from '../../../../src/catalog/index.ts'
-import { knownSources, type SourceFacts } from '../../../../src/node/upload/known-sources.ts'
+import type { ProviderEntry } from '../../../../src/catalog/index.ts'
+import { knownSources, type SourceInfo } from '../../../../src/node/upload/known-sources.ts'
 import type { ServedFile } from '../../../../src/swarm/index.ts'
 
 const FILE = {} as ServedFile
@@ -13,10 +13,10 @@ function facts({
   announcers?: string[]
   maySee?: boolean
   hidden?: string[]
-}): SourceFacts {
+}): SourceInfo {
   return {
     self: 'me',
-    store: { byCid: () => announcers.map(provider => ({ provider }) as Offer) },
+    store: { byCid: () => announcers.map(provider => ({ provider }) as ProviderEntry) },
     uploads: { onFetching: () => undefined, fetchersOf: () => ['cleo'] },
     downloads: { find: async () => (maySee ? FILE : undefined), sourcesOf: () => ['bob'] },
     own: { find: async () => undefined },

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
-import { figureOf } from '../../../../src/aggregate/index.ts'
+import { summarize } from '../../../../src/aggregate/index.ts'
 import { parseDecimal } from '../../../../src/base/decimal.ts'
 import { seededRandom } from '../../../../src/base/random.ts'
 import type { AggregateRequest } from '../../../../src/node/api/api.ts'
 import { NodeError } from '../../../../src/node/api/errors.ts'
 import { completeClock } from '../../../../src/node/timing/system-clock.ts'
-import { Aggregates, factFigure, MAX_RUNNING_QUESTIONS } from '../../../../src/node/values/aggregates.ts'
+import { Aggregates, builtInSummary, MAX_RUNNING_QUESTIONS } from '../../../../src/node/values/aggregates.ts'
 import type { AggregateLinks } from '../../../../src/node/values/ports.ts'
 import {
   type AggregateMessage,
@@ -61,8 +61,8 @@ class Row {
         verify: async (peer, bytes, given) => Buffer.from(given).equals(signature(peer, bytes))
       },
       figure: name =>
-        factFigure(name, () => ({ files: i, bytes: 10 * i })) ??
-        figureOf((this.held[i] as string[]).map(text => parseDecimal(text))),
+        builtInSummary(name, () => ({ files: i, bytes: 10 * i })) ??
+        summarize((this.held[i] as string[]).map(text => parseDecimal(text))),
       clock: tickingClock(
         () => this.now,
         (_ms, task) => {
@@ -321,7 +321,7 @@ describe('questions of a node', () => {
       neighbours: new TestLinks(peerId(0), () => {}),
       links: undefined,
       seal: { sign: () => new Uint8Array(64), verify: async () => true },
-      figure: () => figureOf([]),
+      figure: () => summarize([]),
       clock: completeClock({ now: () => 0 }),
       random: seededRandom(1)
     })

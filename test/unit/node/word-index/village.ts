@@ -4,13 +4,13 @@
 import { setImmediate as turn } from 'node:timers/promises'
 import { seededRandom } from '../../../../src/base/random.ts'
 import { matches, parseQuery } from '../../../../src/catalog/index.ts'
-import { AnswerCpuBudget } from '../../../../src/node/peers/answer-cpu-budget.ts'
+import { ResponseCpuBudget } from '../../../../src/node/peers/response-cpu-budget.ts'
 import type { IndexLinks, IndexReply, IndexServer } from '../../../../src/node/word-index/ports.ts'
 import { WordIndex } from '../../../../src/node/word-index/word-index.ts'
 import type { LookupHandlers } from '../../../../src/search/index.ts'
 import type { Entry } from '../../../../src/wire/entry.ts'
 import {
-  type Contact,
+  type AddressedPeer,
   decodeIndexMessage,
   encodeIndexMessage,
   type IndexHit,
@@ -31,7 +31,7 @@ export class Village {
   readonly nodes: WordIndex[] = []
   readonly links: VillageLinks[] = []
   readonly stores: MemoryEntryStore[] = []
-  readonly answerTimes: AnswerCpuBudget[] = []
+  readonly answerTimes: ResponseCpuBudget[] = []
   readonly requests: IndexMessage[] = []
   /** Who was asked, in order. */
   readonly asked: string[] = []
@@ -50,7 +50,7 @@ export class Village {
     const number = this.nodes.length
     const links = new VillageLinks(number, this)
     const store = new MemoryEntryStore()
-    const answerBudget = new AnswerCpuBudget(this.now)
+    const answerBudget = new ResponseCpuBudget(this.now)
     const node = new WordIndex({
       self: peerId(number),
       nickname: `n${number}`,
@@ -197,7 +197,7 @@ export class VillageLinks implements IndexLinks {
     return undefined
   }
 
-  contactOf(peer: string): Contact {
+  contactOf(peer: string): AddressedPeer {
     return { peer, addresses: ['/memory/x'] }
   }
 

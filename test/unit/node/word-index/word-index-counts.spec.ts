@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { NEIGHBOUR_ANSWER_TIME } from '../../../../src/node/peers/answer-cpu-budget.ts'
+import { NEIGHBOUR_RESPONSE_CPU_RATE } from '../../../../src/node/peers/response-cpu-budget.ts'
 import { wordKey } from '../../../../src/search/word-index/index.ts'
 import type { IndexMessage } from '../../../../src/wire/index-message.ts'
 import { peerId } from '../../search/flood/virtual-network.ts'
@@ -87,7 +87,7 @@ describe('WordIndex: what it counts', () => {
     const village = await shared()
     const find = (text: string): IndexMessage => ({ type: 'find', key: wordKey(['whale']), text })
     const time = village.answerTimes[2]
-    time?.spent(peerId(1), NEIGHBOUR_ANSWER_TIME.burst + 10, village.now)
+    time?.spent(peerId(1), NEIGHBOUR_RESPONSE_CPU_RATE.burst + 10, village.now)
     assert.deepEqual(await request(village, 1, 2, find('whale')), { type: 'declined', reason: 'over-rate' })
     assert.equal(count(village, 2, 'no-time'), 1)
     // Naming servers takes no time, and nobody pays for another.

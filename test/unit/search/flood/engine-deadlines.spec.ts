@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict'
 import { seededRandom } from '../../../../src/base/random.ts'
-import { type NeighbourFacts, type SearchAction, SearchEngine } from '../../../../src/search/index.ts'
-import { entriesDigest, type Receipt } from '../../../../src/wire/receipt.ts'
+import { type NeighbourInfo, type SearchAction, SearchEngine } from '../../../../src/search/index.ts'
+import { entriesDigest, type SearchReceipt } from '../../../../src/wire/receipt.ts'
 import { engine, feedHits, hitsSent, many, query, report, sentTo } from './engine-fixture.ts'
 import { peerId, sizeOf } from './virtual-network.ts'
 
 const ASK = { text: 'file', ttl: 7, budget: 512, ownOnly: true, report: true, waitMs: 10_000 }
 
 /** Its one neighbour has a round trip of 100 ms. */
-function asker(link: Partial<NeighbourFacts> = {}): SearchEngine<number> {
+function asker(link: Partial<NeighbourInfo> = {}): SearchEngine<number> {
   const linkOf = () => ({ rttMs: 100, hasLibrary: true, ...link })
   const node = new SearchEngine<number>({ answer: () => [], sizeOf, random: seededRandom(1), linkOf }, 0)
   node.addNeighbour(1, 0)
@@ -84,7 +84,7 @@ describe('SearchEngine: deadlines', () => {
 })
 
 describe('SearchEngine: receipts', () => {
-  const receiptOf = (node: number): Receipt => ({
+  const receiptOf = (node: number): SearchReceipt => ({
     provider: peerId(node),
     count: 0,
     digest: entriesDigest([]),

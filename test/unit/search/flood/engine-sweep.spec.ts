@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { seededRandom } from '../../../../src/base/random.ts'
 import { canSweep } from '../../../../src/search/flood/sweep.ts'
 import { isFeeder, type SearchAction, SearchEngine } from '../../../../src/search/index.ts'
-import type { Receipt } from '../../../../src/wire/receipt.ts'
+import type { SearchReceipt } from '../../../../src/wire/receipt.ts'
 import { type QueryMessage, query, strikes } from './engine-fixture.ts'
 import { peerId, sizeOf } from './virtual-network.ts'
 
@@ -66,7 +66,7 @@ describe('A sweep', () => {
     const [engine, asked] = [node(), sweep(3)]
     engine.onMessage(3, asked, 0)
     const said = { count: 0, digest: '00'.repeat(16), busy: false, listing: 'whole', files: 1 } as const
-    const receipt: Receipt = { ...said, provider: peerId(9), signature: new Uint8Array(64) }
+    const receipt: SearchReceipt = { ...said, provider: peerId(9), signature: new Uint8Array(64) }
     const actions = Array.from({ length: 25_000 }, () =>
       engine.onMessage(1, { type: 'hits', id: asked.id, hits: [], receipt }, 0)
     ).flat()

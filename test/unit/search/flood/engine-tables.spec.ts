@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { StrikeList } from '../../../../src/node/peers/strike-list.ts'
 import {
+  DEPARTED_PEER_MS,
   FLOOD_LIMITS,
+  MAX_DEPARTED_PEERS,
   MAX_OWN_QUERIES,
   QUERY_RATE,
-  REMEMBER_LEAVER_MS,
-  REMEMBERED_LEAVERS,
   SEEN_QUERIES,
   SEEN_QUERY_MS,
   type SearchAction,
@@ -125,19 +125,19 @@ describe('SearchEngine: neighbours that left', () => {
   it('are remembered with what they used up, 128 of them at least and 256 at most', () => {
     const node = engine(0)
     leaveEmpty(node, 1, 0)
-    for (let peer = 2; peer <= REMEMBERED_LEAVERS / 2; peer++) leaveEmpty(node, peer, 0)
+    for (let peer = 2; peer <= MAX_DEPARTED_PEERS / 2; peer++) leaveEmpty(node, peer, 0)
     assert.ok(!isTaken(node, 1, 0))
     node.removeNeighbour(1, 0)
-    for (let peer = 1_000; peer <= 1_000 + REMEMBERED_LEAVERS; peer++) leaveEmpty(node, peer, 0)
+    for (let peer = 1_000; peer <= 1_000 + MAX_DEPARTED_PEERS; peer++) leaveEmpty(node, peer, 0)
     assert.ok(isTaken(node, 1, 0))
   })
 
   it('get no more than came in since when they come back', () => {
     const node = engine(0)
     leaveEmpty(node, 1, 0)
-    assert.ok(!isTaken(node, 1, REMEMBER_LEAVER_MS / 10))
+    assert.ok(!isTaken(node, 1, DEPARTED_PEER_MS / 10))
     const half = query({ budget: QUERY_RATE.perSecond * 6 - 1 })
-    assert.equal(strikes(node.onMessage(1, half, REMEMBER_LEAVER_MS / 10)), 0)
+    assert.equal(strikes(node.onMessage(1, half, DEPARTED_PEER_MS / 10)), 0)
     assert.equal(node.drops.get('over-rate'), 1)
   })
 })

@@ -7,7 +7,7 @@ import { CID } from 'multiformats/cid'
 import * as Digest from 'multiformats/hashes/digest'
 import type { Random } from '../../../../src/base/ports.ts'
 import { seededRandom } from '../../../../src/base/random.ts'
-import { type Ask, type SearchAction, SearchEngine } from '../../../../src/search/index.ts'
+import { type FloodRequest, type SearchAction, SearchEngine } from '../../../../src/search/index.ts'
 import {
   encodeSearchMessage,
   type FloodReport,
@@ -122,7 +122,7 @@ export class VirtualNetwork {
     return this.engines[node] as SearchEngine<number>
   }
 
-  ask(node: number, ask: Partial<Ask<number>> = {}): string {
+  ask(node: number, ask: Partial<FloodRequest<number>> = {}): string {
     const full = { text: 'file', ttl: 7, budget: 512, ownOnly: false, report: true, ...ask }
     const asked = this.engine(node).ask(full, this.now)
     this.apply(node, asked.actions)

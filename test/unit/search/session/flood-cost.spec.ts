@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { noteReach, peersByHop } from '../../../../src/search/session/flood-cost.ts'
+import { peersByHop, recordReach } from '../../../../src/search/session/flood-cost.ts'
 import type { StageReport } from '../../../../src/search/session/stages.ts'
 import type { FloodReport, Visit } from '../../../../src/wire/search-message.ts'
 
@@ -22,7 +22,7 @@ function charged(given: Partial<FloodReport>, asked: number): StageReport {
     peersByHop: [asked]
   }
   const report = { nodes: 0, queries: 0, answers: 0, bytes: 0, duplicates: 0, truncated: false, ...given }
-  noteReach(flood, report)
+  recordReach(flood, report)
   return flood
 }
 

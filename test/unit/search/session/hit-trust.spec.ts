@@ -10,9 +10,9 @@ import {
 } from '../../../../src/search/constants.ts'
 import { HitTrust, type StageHit } from '../../../../src/search/session/hit-trust.ts'
 import { Reputation } from '../../../../src/search/session/reputation.ts'
-import type { Stage } from '../../../../src/search/session/results.ts'
+import type { SearchStage } from '../../../../src/search/session/results.ts'
 
-function hit(cid: string, from: string, stage: Stage): StageHit {
+function hit(cid: string, from: string, stage: SearchStage): StageHit {
   const entry = { cid, name: cid, path: cid, size: 1, mime: '', modified: 0 }
   const providers = [{ peerId: 'p', nickname: '', how: 'known' as const, confirmed: false }]
   return { stage, entry, providers, from }
@@ -28,7 +28,7 @@ function search(reputation = new Reputation(0)) {
   return {
     trust,
     reputation,
-    send: (cid: string, from: string, now = 100, stage: Stage = 'index') =>
+    send: (cid: string, from: string, now = 100, stage: SearchStage = 'index') =>
       cids(trust.onHit(hit(cid, from, stage), WAYS[stage], 0, now)),
     due: (now: number, isFinalRound = false) => trust.due(now, isFinalRound).map(({ peer }) => peer),
     answer: (peer: string, hits: number | null, now = 500) => cids(trust.onAnswer(peer, hits, now)),

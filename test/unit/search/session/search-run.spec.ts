@@ -10,8 +10,8 @@ import {
   type SearchPorts,
   SearchProgress,
   SearchRun,
-  type SessionEvent,
-  type SessionOptions
+  type SearchSessionOptions,
+  type SessionEvent
 } from '../../../../src/search/index.ts'
 import type { Entry } from '../../../../src/wire/entry.ts'
 import type { IndexHit } from '../../../../src/wire/index-message.ts'
@@ -31,7 +31,7 @@ function searchOf({
   answer = (_decoy: string): IndexHit[] | null => null,
   hasIndex = false,
   hasLeft = false,
-  strategy = 'auto' as SessionOptions['strategy']
+  strategy = 'auto' as SearchSessionOptions['strategy']
 } = {}) {
   let now = 1_000
   const engine = new SearchEngine<string>(

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import type { Hit } from '../../../../src/search/index.ts'
-import { done, facts, hitOf, SELF, type Step, session, some } from './session-fixture.ts'
+import { done, facts, hitOf, SELF, type SessionStep, session, some } from './session-fixture.ts'
 
 describe('SearchSession: confirmation', () => {
   const canConfirm = (neighbours = 3) => ({ ...facts([], neighbours), canConfirm: true })
@@ -11,7 +11,7 @@ describe('SearchSession: confirmation', () => {
     return claim
   }
 
-  const confirmsOf = ({ commands }: Step) =>
+  const confirmsOf = ({ commands }: SessionStep) =>
     commands.flatMap(command => {
       if (command.kind !== 'confirm') return []
       return [{ cid: command.cid, peer: command.peer }]
@@ -112,7 +112,7 @@ describe('SearchSession: confirmation', () => {
     const search = session()
     search.begin(canConfirm())
     search.hits([claims('a', 'p1', 'p2', 'p3')], 10, 5)
-    const shown = (step: Step) =>
+    const shown = (step: SessionStep) =>
       step.events.flatMap(event =>
         event.type === 'hit-updated' ? event.providers.map(p => `${p.peerId}${p.confirmed ? '!' : ''}`) : []
       )

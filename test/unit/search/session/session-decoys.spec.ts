@@ -1,14 +1,15 @@
 import assert from 'node:assert/strict'
 import { DECOY_DELAY_MS } from '../../../../src/search/index.ts'
-import { asks, done, facts, hitOf, report, SELF, type Step, session, some } from './session-fixture.ts'
+import { asks, done, facts, hitOf, report, SELF, type SessionStep, session, some } from './session-fixture.ts'
 
 describe('SearchSession: decoys', () => {
   const withIndex = { ...facts(), hasIndex: true }
-  const triesOf = ({ commands }: Step) =>
+  const triesOf = ({ commands }: SessionStep) =>
     commands.flatMap(command =>
       command.kind === 'decoy' ? [{ peer: command.peer, way: command.way, stage: command.stage }] : []
     )
-  const shownOf = ({ events }: Step) => events.flatMap(event => (event.type === 'hit' ? [event.cid] : []))
+  const shownOf = ({ events }: SessionStep) =>
+    events.flatMap(event => (event.type === 'hit' ? [event.cid] : []))
   const mallory = { peer: 'mallory', way: 'probe' as const, stage: 'neighbours' as const }
   const holder = { peer: 'stranger', way: 'index' as const, stage: 'index' as const }
 
@@ -121,7 +122,7 @@ describe('SearchSession: decoys', () => {
 })
 
 describe('SearchSession: drops', () => {
-  const stagesOf = (step: Step) =>
+  const stagesOf = (step: SessionStep) =>
     Object.fromEntries((done(step)?.stages ?? []).map(report => [report.stage, report]))
 
   it('tells which hits it did not show, and why', () => {

@@ -2,17 +2,17 @@
  * The session of a search in a large network, and what it is told and tells. Small networks: node/search/search-coverage.spec.ts.
  */
 import {
-  Absences,
   type Hit,
+  MissingProviders,
   Reputation,
   SearchProgress,
-  type SessionOptions
+  type SearchSessionOptions
 } from '../../../../src/search/index.ts'
 import { SearchSession } from '../../../../src/search/session/session.ts'
-import type { OpenQuery, Step, Surroundings } from '../../../../src/search/session/session-steps.ts'
+import type { NetworkView, OpenQuery, SessionStep } from '../../../../src/search/session/session-steps.ts'
 import type { FloodReport } from '../../../../src/wire/search-message.ts'
 
-export type { Step }
+export type { SessionStep }
 
 export const SELF = 'me'
 
@@ -41,16 +41,24 @@ export const some = (count: number, from: string): Hit[] =>
 /** Deliverers that were tried a moment ago, and are believed. What becomes of the others: hit-trust.spec.ts. */
 const TRIED = ['ann', 'bob', 'teller', 'holder', 'a', 'b', 'c', 'd', 'e']
 
-export function optionsOf(given: Partial<SessionOptions> = {}): SessionOptions {
+export function optionsOf(given: Partial<SearchSessionOptions> = {}): SearchSessionOptions {
   const reputation = new Reputation(0)
   for (const peer of TRIED) reputation.note(peer, 'passed', 0)
   const query = { text: 'x', wholeText: 'x', strategy: 'auto' as const, ttl: 7, wide: false }
   const page = { limit: 50, timeoutMs: 10_000 }
-  return { self: SELF, nickname: SELF, reputation, absences: new Absences(), ...query, ...page, ...given }
+  return {
+    self: SELF,
+    nickname: SELF,
+    reputation,
+    absences: new MissingProviders(),
+    ...query,
+    ...page,
+    ...given
+  }
 }
 
 /** No head is known. */
-export const SURROUNDINGS: Surroundings = {
+export const SURROUNDINGS: NetworkView = {
   census: () => ({ own: { files: 0, listing: 'whole' }, providers: [], isJoining: false, hasHorizon: false }),
   neighbours: () => [],
   restrictedProviders: () => [],
@@ -72,21 +80,21 @@ export const facts = (hits: Hit[] = [], neighbours = 3, rttMs: number | null = 1
 
 /** Reads the catalog at once, and takes hits and reports as those of the latest query. */
 class DrivenSession extends SearchSession {
-  readonly #around: Surroundings
+  readonly #around: NetworkView
   #query!: OpenQuery
 
-  constructor(options: SessionOptions, around = { ...SURROUNDINGS }) {
+  constructor(options: SearchSessionOptions, around = { ...SURROUNDINGS }) {
     super(options, around, new SearchProgress(), 0)
     this.#around = around
   }
 
-  begin({ hits, cursor, ...around }: Partial<Surroundings> & { hits: Hit[]; cursor?: string }): Step {
+  begin({ hits, cursor, ...around }: Partial<NetworkView> & { hits: Hit[]; cursor?: string }): SessionStep {
     Object.assign(this.#around, around)
     this.start(0)
     return this.#noted(this.onRead({ hits, cursor }, 0))
   }
 
-  override tick(now: number): Step {
+  override tick(now: number): SessionStep {
     return this.#noted(super.tick(now))
   }
 
@@ -94,23 +102,26 @@ class DrivenSession extends SearchSession {
     this.onAsked(this.#query, cost)
   }
 
-  hits(hits: Hit[], bytes: number, now: number): Step {
+  hits(hits: Hit[], bytes: number, now: number): SessionStep {
     return this.onHits(this.#query, { hits, bytes, receipts: [] }, now)
   }
 
-  ended(report: FloodReport, now: number): Step {
+  ended(report: FloodReport, now: number): SessionStep {
     return this.onEnded(this.#query, report, now)
   }
 
-  #noted(step: Step): Step {
+  #noted(step: SessionStep): SessionStep {
     this.#query = step.commands.findLast(command => command.kind === 'ask')?.query ?? this.#query
     return step
   }
 }
 
-export const session = (given?: Partial<SessionOptions>): DrivenSession => new DrivenSession(optionsOf(given))
+export const session = (given?: Partial<SearchSessionOptions>): DrivenSession =>
+  new DrivenSession(optionsOf(given))
 
-export function asks(step: Step): Array<{ ttl: number; budget: number; report: boolean; ownOnly: boolean }> {
+export function asks(
+  step: SessionStep
+): Array<{ ttl: number; budget: number; report: boolean; ownOnly: boolean }> {
   return step.commands.flatMap(command => {
     if (command.kind !== 'ask') return []
     const { ttl, budget, report, ownOnly } = command.query.ask
@@ -118,7 +129,7 @@ export function asks(step: Step): Array<{ ttl: number; budget: number; report: b
   })
 }
 
-export function done(step: Step) {
+export function done(step: SessionStep) {
   const last = step.events.at(-1)
   return last?.type === 'done' ? last : undefined
 }

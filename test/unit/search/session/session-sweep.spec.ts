@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict'
-import { Absences, SearchProgress, type SessionOptions } from '../../../../src/search/index.ts'
+import { MissingProviders, SearchProgress, type SearchSessionOptions } from '../../../../src/search/index.ts'
 import { SearchSession } from '../../../../src/search/session/session.ts'
-import type { OpenQuery, Surroundings } from '../../../../src/search/session/session-steps.ts'
-import { done, optionsOf, type Step, SURROUNDINGS, some } from './session-fixture.ts'
+import type { NetworkView, OpenQuery } from '../../../../src/search/session/session-steps.ts'
+import { done, optionsOf, type SessionStep, SURROUNDINGS, some } from './session-fixture.ts'
 
-const AROUND: Surroundings = {
+const AROUND: NetworkView = {
   ...SURROUNDINGS,
   neighbours: () => [{ peer: 'n0', rttMs: 10, hasLibrary: true, wantsSweeps: true }]
 }
 
-const floodOf = ({ commands }: Step) =>
+const floodOf = ({ commands }: SessionStep) =>
   commands.flatMap(each => (each.kind === 'ask' && each.query.stage === 'flood' ? each.query : []))[0]
 
 function page(
-  given: Partial<SessionOptions> = {},
-  around: Partial<Surroundings> = {},
+  given: Partial<SearchSessionOptions> = {},
+  around: Partial<NetworkView> = {},
   progress = new SearchProgress()
 ) {
   const session = new SearchSession(
@@ -67,7 +67,7 @@ describe('SearchSession: sweeps', () => {
   it('name a provider that sent no receipt, but do not remember it as absent', () => {
     const far = { peer: 'far', nickname: 'far', seq: 1, files: 9_000, listing: 'whole', hops: 3 } as const
     const providers = [{ ...far, isReleased: false, via: 'n0', cacheStamp: undefined }]
-    const absences = new Absences()
+    const absences = new MissingProviders()
     const { session, flood } = page({ absences }, { census: () => ({ ...AROUND.census(), providers }) })
     session.onAsked(flood, { queries: 1, bytes: 50 })
     assert.deepEqual(

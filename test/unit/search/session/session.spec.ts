@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import type { Hit } from '../../../../src/search/index.ts'
-import { asks, done, facts, hitOf, report, SELF, type Step, session, some } from './session-fixture.ts'
+import { asks, done, facts, hitOf, report, SELF, type SessionStep, session, some } from './session-fixture.ts'
 
 describe('SearchSession: stages', () => {
   it('shows what it knows at once, then asks the neighbours with ttl 1', () => {
@@ -117,7 +117,7 @@ describe('SearchSession: the word index', () => {
     ...facts(hits, neighbours),
     hasIndex: true
   })
-  const looksUp = (step: Step): boolean => step.commands.some(({ kind }) => kind === 'lookup')
+  const looksUp = (step: SessionStep): boolean => step.commands.some(({ kind }) => kind === 'lookup')
 
   it('is asked at once, beside the neighbours, when nothing is known', () => {
     const step = session().begin(withIndex())

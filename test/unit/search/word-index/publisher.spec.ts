@@ -3,7 +3,7 @@ import {
   MAX_PUBLISHED_ITEMS,
   MAX_PUBLISHED_KEYS,
   MAX_PUBLISHED_PAIRS,
-  MAX_TAKERS
+  MAX_REMEMBERED_HOLDERS
 } from '../../../../src/search/word-index/index.ts'
 import { type Command, FACTS, type Item, item, MINUTE, Press, REFRESH } from './press.ts'
 
@@ -257,7 +257,7 @@ describe('IndexPublisher', () => {
     assert.equal(new Set(press.stores.map(({ to }) => to)).size, 1 + 16)
     press.remove(gone)
     press.run(5_000)
-    assert.equal(press.withdrawn.length, MAX_TAKERS)
+    assert.equal(press.withdrawn.length, MAX_REMEMBERED_HOLDERS)
     assert.ok(press.withdrawn.some(({ to }) => to === 0))
     assert.ok(press.withdrawn.every(({ to }) => to !== 501 && to !== 502))
   })

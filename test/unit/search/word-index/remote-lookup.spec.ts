@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { askTimeoutMs, lookupKeys, RemoteLookup } from '../../../../src/search/word-index/index.ts'
+import { lookupKeys, RemoteLookup, requestTimeoutMs } from '../../../../src/search/word-index/index.ts'
 import { type Machine, space, VirtualServers } from './virtual-servers.ts'
 
 const WORD = 0x1111_1111
@@ -161,7 +161,7 @@ describe('lookupKeys', () => {
   }
 })
 
-describe('askTimeoutMs', () => {
+describe('requestTimeoutMs', () => {
   const cases = [
     { isWarm: true, rttMs: null, ms: 300 },
     { isWarm: true, rttMs: 20, ms: 300 },
@@ -171,7 +171,7 @@ describe('askTimeoutMs', () => {
   ]
   for (const { isWarm, rttMs, ms } of cases) {
     it(`is ${ms} ms for a ${isWarm ? 'warm' : 'cold'} contact with a round trip of ${rttMs} ms`, () => {
-      assert.equal(askTimeoutMs({ isWarm, rttMs }), ms)
+      assert.equal(requestTimeoutMs({ isWarm, rttMs }), ms)
     })
   }
 })

@@ -6,7 +6,7 @@ import {
   indexWords,
   isIndexed,
   lookupWords,
-  peerPlace,
+  peerPosition,
   rarestFirst,
   refreshMs,
   SessionMedian,
@@ -103,7 +103,7 @@ describe('keys of the index', () => {
     const space = new XorSpace(PEER)
     const key = wordKey(['whale'])
     const distance = (peer: string): bigint =>
-      BigInt(`0x${key}`) ^ BigInt(`0x${Buffer.from(peerPlace(peer)).toString('hex')}`)
+      BigInt(`0x${key}`) ^ BigInt(`0x${Buffer.from(peerPosition(peer)).toString('hex')}`)
     const expected = [...peers].sort((a, b) => (distance(a) < distance(b) ? -1 : 1))
     assert.deepEqual(
       [...peers].sort((a, b) => space.compare(key, a, b)),

@@ -11,23 +11,23 @@ import { multiaddr } from '@multiformats/multiaddr'
 import type { Clock } from '../../../../base/ports.ts'
 import { systemClock } from '../../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../../node/timing/time-limit.ts'
-import { CallLimits, type Place } from '../../../../reach/call-limits.ts'
+import { DialBackLimits, type IpEndpoint } from '../../../../reach/dial-back-limits.ts'
 import {
   type DirectMessage,
   type DirectRefusal,
   decodeDirectMessage,
   encodeDirectMessage,
-  type PathEnd
+  type IceParameters
 } from '../../../../wire/direct-message.ts'
 import { MAX_DIRECT_FRAME_BYTES } from '../../../../wire/limits.ts'
 import { isCircuit } from '../../host/addresses.ts'
 import { HostService } from '../../host-service.ts'
 import type { Protocols, RequestProtocol } from '../../protocols.ts'
 import type { FrameStream } from '../../streams.ts'
-import { relayPlaceOf } from '../circuits.ts'
+import { relayEndpointOf } from '../circuits.ts'
 import { ChannelConnection } from './channel-connection.ts'
-import { NearEnd } from './near-end.ts'
-import { placesOf } from './session-description.ts'
+import { LocalIceAgent } from './local-ice-agent.ts'
+import { publicEndpointsOf } from './session-description.ts'
 
 export const DIRECT_PROTOCOL = '/p2pnode/direct/1.0.0'
 
@@ -78,8 +78,8 @@ export function canFindPaths(from: string = import.meta.url): boolean {
 }
 
 export class DirectPaths extends HostService<DirectPathsOptions> {
-  readonly #limits = new CallLimits()
-  readonly #ends = new Set<NearEnd>()
+  readonly #limits = new DialBackLimits()
+  readonly #ends = new Set<LocalIceAgent>()
 
   async start(): Promise<void> {
     await this.accept(this.options.protocols, DIRECT, (frames, { connection }) =>
@@ -98,7 +98,7 @@ export class DirectPaths extends HostService<DirectPathsOptions> {
     const near = await this.#near(relayed)
     try {
       const answer = await this.#ask(relayed, await near.offer(limit.signal), limit.signal)
-      near.meet(answer, placesOf(answer))
+      near.meet(answer, publicEndpointsOf(answer))
       const connection = await this.#connect(near, relayed, 'outbound', limit.signal)
       return await this.options.components.upgrader.upgradeOutbound(connection, {
         ...asProved(relayed),
@@ -110,7 +110,7 @@ export class DirectPaths extends HostService<DirectPathsOptions> {
     }
   }
 
-  async #ask(relayed: Connection, end: PathEnd, signal: AbortSignal): Promise<PathEnd> {
+  async #ask(relayed: Connection, end: IceParameters, signal: AbortSignal): Promise<IceParameters> {
     const answer = await this.options.protocols.request(relayed, DIRECT, { type: 'offer', end }, signal)
     if (answer.type === 'answer') return answer.end
     throw new Error(`no path: ${answer.type === 'declined' ? answer.reason : answer.type}`)
@@ -118,7 +118,7 @@ export class DirectPaths extends HostService<DirectPathsOptions> {
 
   async #serve(frames: FrameStream, relayed: Connection): Promise<void> {
     using limit = timeLimit(systemClock, OPEN_MS)
-    let near: NearEnd | undefined
+    let near: LocalIceAgent | undefined
     try {
       const bytes = await frames.read({ timeoutMs: OPEN_MS })
       // The peer gave up before its offer, which breaks no rule.
@@ -146,9 +146,9 @@ export class DirectPaths extends HostService<DirectPathsOptions> {
   }
 
   /** Where that peer may have us send packets: the rules for those who ask to be called. */
-  #allowed(relayed: Connection, offer: PathEnd): Place[] | DirectRefusal {
+  #allowed(relayed: Connection, offer: IceParameters): IpEndpoint[] | DirectRefusal {
     if (!this.options.dial || !isCircuit(relayed.remoteAddr)) return 'unwilling'
-    const verdicts = placesOf(offer).map(place => ({
+    const verdicts = publicEndpointsOf(offer).map(place => ({
       place,
       verdict: this.#limits.take([place], this.options.clock.now())
     }))
@@ -157,10 +157,10 @@ export class DirectPaths extends HostService<DirectPathsOptions> {
     return verdicts.some(({ verdict }) => verdict === 'over-rate') ? 'over-rate' : 'unwilling'
   }
 
-  async #near(relayed: Connection): Promise<NearEnd> {
+  async #near(relayed: Connection): Promise<LocalIceAgent> {
     // A relay answers STUN on the UDP port with the number of its TCP port.
-    const relay = await relayPlaceOf(this.options.host, relayed)
-    const near = new NearEnd(
+    const relay = await relayEndpointOf(this.options.host, relayed)
+    const near = new LocalIceAgent(
       await import('node-datachannel'),
       relay && { hostname: relay.ip, port: relay.port }
     )
@@ -170,7 +170,7 @@ export class DirectPaths extends HostService<DirectPathsOptions> {
   }
 
   async #connect(
-    near: NearEnd,
+    near: LocalIceAgent,
     { remotePeer }: Connection,
     direction: 'inbound' | 'outbound',
     signal: AbortSignal

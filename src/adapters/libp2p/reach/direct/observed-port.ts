@@ -7,9 +7,9 @@
 import { identify } from '@libp2p/identify'
 import type { ComponentLogger, PrivateKey, Upgrader } from '@libp2p/interface'
 import { createLibp2p } from 'libp2p'
-import type { Place } from '../../../../reach/call-limits.ts'
-import type { RelayPlace } from '../circuits.ts'
-import { connectFrom, reset, tcpPlace } from './tcp-socket.ts'
+import type { IpEndpoint } from '../../../../reach/dial-back-limits.ts'
+import type { RelayEndpoint } from '../circuits.ts'
+import { connectFrom, reset, tcpEndpointOf } from './tcp-socket.ts'
 
 export interface PunchComponents {
   privateKey: PrivateKey
@@ -19,7 +19,7 @@ export interface PunchComponents {
 
 export interface ObservedPort {
   localPort: number
-  place: Place
+  place: IpEndpoint
   /** Two successive connections from the local port had different public addresses, so `place` is of no use. */
   hasRandomPorts: boolean
 }
@@ -27,7 +27,7 @@ export interface ObservedPort {
 /** The local port is free again when this resolves. */
 export async function observePort(
   { privateKey, upgrader, logger }: PunchComponents,
-  relay: RelayPlace,
+  relay: RelayEndpoint,
   signal: AbortSignal
 ): Promise<ObservedPort> {
   signal.throwIfAborted()
@@ -49,7 +49,7 @@ export async function observePort(
       raw.remoteAddr = raw.remoteAddr.encapsulate(`/p2p/${relay.peer}`)
       const connection = await host.services.own.upgrader.upgradeOutbound(raw, { signal })
       const { observedAddr } = await host.services.identify.identify(connection, { signal })
-      const place = observedAddr && tcpPlace(observedAddr)
+      const place = observedAddr && tcpEndpointOf(observedAddr)
       if (place === undefined) throw new Error('the relay sees no public IPv4 address of this node')
       return { localPort, place }
     } finally {

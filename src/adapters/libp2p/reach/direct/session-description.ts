@@ -5,8 +5,8 @@
  */
 import { isIPv4 } from 'node:net'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
-import type { PathEnd } from '../../../../wire/direct-message.ts'
-import { ipOf, reachOf, reachOfIp } from '../../host/addresses.ts'
+import type { IceParameters } from '../../../../wire/direct-message.ts'
+import { ipOf, scopeOf, scopeOfIp } from '../../host/addresses.ts'
 
 /** Bytes of one message. Small ones cost more: each is a call between the threads of the library and ours. */
 export const MAX_MESSAGE_BYTES = 256 * 1024
@@ -16,10 +16,10 @@ const FIRST_FREE_PORT = 1_024
 const PRIORITY = 1_686_109_951
 
 /** What others may know of our end: of addresses those on the Internet, one of each family. */
-export function endOf(description: string): PathEnd {
+export function iceParametersOf(description: string): IceParameters {
   const found = (form: RegExp): string => form.exec(description)?.[1] ?? ''
   const places = [...description.matchAll(/^a=candidate:\S+ 1 UDP \d+ (\S+) (\d+) typ/gim)]
-  const open = places.filter(([, ip]) => reachOfIp(ip as string) === 'public')
+  const open = places.filter(([, ip]) => scopeOfIp(ip as string) === 'public')
   const ofEach = [open.find(([, ip]) => isIPv4(ip as string)), open.find(([, ip]) => !isIPv4(ip as string))]
   return {
     ufrag: found(/^a=ice-ufrag:(\S+)/m),
@@ -34,18 +34,18 @@ export function endOf(description: string): PathEnd {
 }
 
 /** Where the other end says it is, as far as somebody on the Internet can be there. */
-export function placesOf({ addresses }: PathEnd): { ip: string; port: number }[] {
+export function publicEndpointsOf({ addresses }: IceParameters): { ip: string; port: number }[] {
   return addresses.flatMap(text => {
     const address = parsed(text)
     const [ip, udp, ...rest] = address?.getComponents() ?? []
     const port = udp?.name === 'udp' && rest.length === 0 ? Number(udp.value) : 0
-    const isPlace = address !== undefined && ipOf(address) !== undefined && reachOf(address) === 'public'
+    const isPlace = address !== undefined && ipOf(address) !== undefined && scopeOf(address) === 'public'
     return isPlace && port >= FIRST_FREE_PORT ? { ip: ip?.value as string, port } : []
   })
 }
 
 export function descriptionOf(
-  end: PathEnd,
+  end: IceParameters,
   places: readonly { ip: string; port: number }[],
   type: 'offer' | 'answer'
 ): string {

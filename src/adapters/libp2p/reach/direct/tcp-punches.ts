@@ -10,24 +10,24 @@ import type { RandomPorts } from '../../../../node/reach/reach-view.ts'
 import { systemClock } from '../../../../node/timing/system-clock.ts'
 import { TaskLanes } from '../../../../node/timing/task-lanes.ts'
 import { timeLimit } from '../../../../node/timing/time-limit.ts'
-import { CallLimits, isFreePort, type Place } from '../../../../reach/call-limits.ts'
+import { DialBackLimits, type IpEndpoint, isFreePort } from '../../../../reach/dial-back-limits.ts'
 import {
   type DirectRefusal,
   decodePunchMessage,
   encodePunchMessage,
-  type PunchEnd,
+  type PunchEndpoint,
   type PunchMessage
 } from '../../../../wire/direct-message.ts'
 import { MAX_DIRECT_FRAME_BYTES } from '../../../../wire/limits.ts'
 import { isCircuit } from '../../host/addresses.ts'
 import type { DialPolicy } from '../../host/dial-policy.ts'
-import { parsed } from '../../host/told-addresses.ts'
+import { parsePeerAddress } from '../../host/reported-addresses.ts'
 import { HostService } from '../../host-service.ts'
 import type { Inbound, Protocols, RequestProtocol } from '../../protocols.ts'
 import { FrameStream } from '../../streams.ts'
-import { directTo, relayPlaceOf } from '../circuits.ts'
+import { directConnectionTo, relayEndpointOf } from '../circuits.ts'
 import { type ObservedPort, observePort, type PunchComponents } from './observed-port.ts'
-import { openSimultaneously, tcpAddress, tcpPlace } from './tcp-socket.ts'
+import { openSimultaneously, tcpAddress, tcpEndpointOf } from './tcp-socket.ts'
 
 /** For one side to learn its address, and for the security handshake: each takes about five round trips. */
 const STEP_MS = 8_000
@@ -55,7 +55,7 @@ export interface TcpPunchesOptions {
 
 export class TcpPunches extends HostService<TcpPunchesOptions> {
   /** Not shared with WebRTC, which must still be allowed after a failure here. */
-  readonly #limits = new CallLimits()
+  readonly #limits = new DialBackLimits()
   readonly #observations = new TaskLanes<'all'>(MAX_OBSERVATIONS)
   /** For a relayed connection: whose router had random ports at the last attempt. */
   readonly #obstacles = new WeakMap<Connection, RandomPorts['router']>()
@@ -71,7 +71,7 @@ export class TcpPunches extends HostService<TcpPunchesOptions> {
       const router = this.#obstacles.get(relayed)
       if (router === undefined) return []
       const peer = relayed.remotePeer.toString()
-      return directTo(host, peer) === undefined ? { router, peer } : []
+      return directConnectionTo(host, peer) === undefined ? { router, peer } : []
     })
     return found.find(({ router }) => router === 'own') ?? found[0]
   }
@@ -122,7 +122,7 @@ export class TcpPunches extends HostService<TcpPunchesOptions> {
   }
 
   /** Where the initiator may have us connect, by the rules for dial-backs. */
-  #allowed(relayed: Connection, message: PunchMessage): Place | DirectRefusal {
+  #allowed(relayed: Connection, message: PunchMessage): IpEndpoint | DirectRefusal {
     if (!this.options.dial || !isCircuit(relayed.remoteAddr) || message.type !== 'offer') return 'unwilling'
     if (message.end.hasRandomPorts) {
       if (!this.#obstacles.has(relayed)) this.#obstacles.set(relayed, 'peer')
@@ -134,15 +134,15 @@ export class TcpPunches extends HostService<TcpPunchesOptions> {
     return verdict === 'call' ? place : verdict
   }
 
-  #placeOf(end: PunchEnd, peer: PeerKey): Place | undefined {
-    const [address] = parsed(end.address, peer)
-    const place = address && !this.options.policy.isBlocked(address) ? tcpPlace(address) : undefined
+  #placeOf(end: PunchEndpoint, peer: PeerKey): IpEndpoint | undefined {
+    const [address] = parsePeerAddress(end.address, peer)
+    const place = address && !this.options.policy.isBlocked(address) ? tcpEndpointOf(address) : undefined
     return place !== undefined && isFreePort(place.port) ? place : undefined
   }
 
   async #observe(relayed: Connection, signal: AbortSignal): Promise<ObservedPort> {
     const { host, components } = this.options
-    const relay = await relayPlaceOf(host, relayed)
+    const relay = await relayEndpointOf(host, relayed)
     if (relay === undefined) throw new Error('no TCP path: the relay has no public IPv4 address')
     using limit = timeLimit(systemClock, STEP_MS, signal)
     const observing = this.#observations.run('all', () => observePort(components, relay, limit.signal))
@@ -156,7 +156,7 @@ export class TcpPunches extends HostService<TcpPunchesOptions> {
   async #connect(
     { remotePeer }: Connection,
     { localPort }: ObservedPort,
-    place: Place,
+    place: IpEndpoint,
     direction: 'inbound' | 'outbound',
     signal: AbortSignal
   ): Promise<Connection | undefined> {
@@ -176,6 +176,6 @@ export class TcpPunches extends HostService<TcpPunchesOptions> {
   }
 }
 
-function endOf({ place, hasRandomPorts }: ObservedPort): PunchEnd {
+function endOf({ place, hasRandomPorts }: ObservedPort): PunchEndpoint {
   return { address: tcpAddress(place).toString(), hasRandomPorts }
 }

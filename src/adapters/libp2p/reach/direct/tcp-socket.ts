@@ -8,8 +8,8 @@ import { tcp } from '@libp2p/tcp'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import { systemClock } from '../../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../../node/timing/time-limit.ts'
-import type { Place } from '../../../../reach/call-limits.ts'
-import { reachOfIp } from '../../host/addresses.ts'
+import type { IpEndpoint } from '../../../../reach/dial-back-limits.ts'
+import { scopeOfIp } from '../../host/addresses.ts'
 
 /** Long enough for two retransmissions of a SYN. */
 const CONNECT_MS = 5_000
@@ -19,22 +19,22 @@ const MAX_PAUSE_MS = 100
 
 export type SocketConnection = MultiaddrConnection & { socket: Socket }
 
-export function tcpAddress({ ip, port }: Place): Multiaddr {
+export function tcpAddress({ ip, port }: IpEndpoint): Multiaddr {
   return multiaddr(`/ip4/${ip}/tcp/${port}`)
 }
 
 /** The public IPv4 address and TCP port of a direct address; undefined for any other. */
-export function tcpPlace(address: Multiaddr): Place | undefined {
+export function tcpEndpointOf(address: Multiaddr): IpEndpoint | undefined {
   const [ip, port, ...rest] = address.getComponents()
   if (ip?.name !== 'ip4' || port?.name !== 'tcp' || rest.some(({ name }) => name !== 'p2p')) return undefined
   const place = { ip: ip.value as string, port: Number(port.value) }
-  return reachOfIp(place.ip) === 'public' ? place : undefined
+  return scopeOfIp(place.ip) === 'public' ? place : undefined
 }
 
 /** @param localPort - 0 takes a port that no other socket uses */
 export async function connectFrom(
   localPort: number,
-  to: Place,
+  to: IpEndpoint,
   logger: ComponentLogger,
   signal: AbortSignal
 ): Promise<SocketConnection> {
@@ -49,7 +49,7 @@ export async function connectFrom(
 /** Connects to a peer that is connecting to `localPort` at the same time (TCP simultaneous open, RFC 9293, 3.5). */
 export async function openSimultaneously(
   localPort: number,
-  to: Place,
+  to: IpEndpoint,
   logger: ComponentLogger,
   signal: AbortSignal
 ): Promise<SocketConnection> {

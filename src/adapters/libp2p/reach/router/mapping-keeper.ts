@@ -5,8 +5,8 @@ import { isIPv4 } from 'node:net'
 import type { RouterObstacle } from '../../../../node/reach/reach-view.ts'
 import { systemClock } from '../../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../../node/timing/time-limit.ts'
-import { reachOfIp } from '../../host/addresses.ts'
-import { type FindRouter, type Home, LEASE_S, NoPublicAddress, RouterRefusal } from './home.ts'
+import { scopeOfIp } from '../../host/addresses.ts'
+import { type FindRouter, type Gateway, LEASE_S, NoPublicAddress, RouterRefusal } from './gateway.ts'
 import { type Mapping, mapPort, releaseMapping } from './mapping.ts'
 import { findNatPmp } from './nat-pmp.ts'
 import { findUpnp } from './upnp.ts'
@@ -21,7 +21,7 @@ const REQUEST_TIMEOUT_MS = 15_000
 const RELEASE_TIMEOUT_MS = 1_000
 
 export interface HeldMapping extends Mapping {
-  home: Home
+  home: Gateway
   find: FindRouter
   expiresAt: number
 }
@@ -45,7 +45,7 @@ export class MappingKeeper {
   }
 
   /** @param home - undefined: there is no router to ask */
-  async refresh(home: Home | undefined, now: number, signal: AbortSignal): Promise<void> {
+  async refresh(home: Gateway | undefined, now: number, signal: AbortSignal): Promise<void> {
     const before = this.held?.home
     // The previous gateway's address may belong to any machine on a new network.
     if (before?.gateway !== home?.gateway) this.held = undefined
@@ -60,7 +60,7 @@ export class MappingKeeper {
     if (held !== undefined) await this.#release(held)
   }
 
-  async #request(home: Home, now: number, signal: AbortSignal): Promise<RouterObstacle | undefined> {
+  async #request(home: Gateway, now: number, signal: AbortSignal): Promise<RouterObstacle | undefined> {
     using limit = timeLimit(systemClock, REQUEST_TIMEOUT_MS, signal)
     let obstacle: RouterObstacle | undefined
     for (const find of this.held === undefined ? this.#protocols : [this.held.find]) {
@@ -84,9 +84,9 @@ export class MappingKeeper {
     return obstacle
   }
 
-  async #map(find: FindRouter, home: Home, now: number, signal: AbortSignal): Promise<Mapping> {
+  async #map(find: FindRouter, home: Gateway, now: number, signal: AbortSignal): Promise<Mapping> {
     const router = await find(home, signal, this.#onDebug)
-    if (!isIPv4(router.ip) || reachOfIp(router.ip) !== 'public') throw new NoPublicAddress(router.ip)
+    if (!isIPv4(router.ip) || scopeOfIp(router.ip) !== 'public') throw new NoPublicAddress(router.ip)
     const before = this.held
     const request = { port: this.#port ?? home.port, isRenewal: before !== undefined, onDebug: this.#onDebug }
     const mapping = await mapPort(router, request, signal)

@@ -3,13 +3,13 @@
  * be equal.
  */
 import { randomInt } from 'node:crypto'
-import { type Lease, PortTaken, type Protocol, type Router } from './home.ts'
+import { type MappedProtocol, type PortLease, PortTaken, type Router } from './gateway.ts'
 
 /** External ports to try when others are taken. */
 const MAX_PORTS = 3
 const FIRST_FREE_PORT = 1_024
 
-export interface Mapping extends Lease {
+export interface Mapping extends PortLease {
   router: Router
   /** False: the router mapped TCP only. */
   hasUdp: boolean
@@ -50,12 +50,12 @@ export async function mapPort(
 
 /** Also releases UDP without `hasUdp`: an earlier request may have mapped it. */
 export async function releaseMapping({ router, port }: Mapping, signal: AbortSignal): Promise<void> {
-  const protocols: Protocol[] = ['TCP', 'UDP']
+  const protocols: MappedProtocol[] = ['TCP', 'UDP']
   const results = await Promise.allSettled(protocols.map(protocol => router.remove(protocol, port, signal)))
   for (const result of results) if (result.status === 'rejected') throw result.reason
 }
 
-async function addUdp(router: Router, port: number, signal: AbortSignal): Promise<Lease> {
+async function addUdp(router: Router, port: number, signal: AbortSignal): Promise<PortLease> {
   const lease = await router.add('UDP', port, signal)
   if (lease.port === port) return lease
   await router.remove('UDP', lease.port, signal)

@@ -3,18 +3,18 @@
  * speak this, too.
  */
 import {
-  askRouter,
-  type Home,
+  type Gateway,
   LEASE_S,
+  type MappedProtocol,
   NoPublicAddress,
-  type Protocol,
   type Router,
-  RouterRefusal
-} from './home.ts'
+  RouterRefusal,
+  requestFromRouter
+} from './gateway.ts'
 
 const PORT = 5351
 const ADDRESS = 0
-const MAP: Record<Protocol, number> = { UDP: 1, TCP: 2 }
+const MAP: Record<MappedProtocol, number> = { UDP: 1, TCP: 2 }
 /** Result codes (RFC 6886, 3.5). */
 const NETWORK_FAILURE = 3
 const REASONS: Record<number, string> = {
@@ -26,7 +26,7 @@ const ANSWER = 128
 const HEADER_BYTES = 8
 const RESULT_OFFSET = 2
 
-export async function findNatPmp(home: Home, signal: AbortSignal): Promise<Router> {
+export async function findNatPmp(home: Gateway, signal: AbortSignal): Promise<Router> {
   const address = await ask(home, Buffer.from([0, ADDRESS]), 4, signal)
   return {
     ip: address.subarray(0, 4).join('.'),
@@ -44,7 +44,7 @@ export async function findNatPmp(home: Home, signal: AbortSignal): Promise<Route
   }
 }
 
-function mapRequest(protocol: Protocol, port: number, wanted: number, leaseS: number): Buffer {
+function mapRequest(protocol: MappedProtocol, port: number, wanted: number, leaseS: number): Buffer {
   const request = Buffer.alloc(12)
   request.writeUInt8(MAP[protocol], 1)
   request.writeUInt16BE(port, 4)
@@ -54,7 +54,7 @@ function mapRequest(protocol: Protocol, port: number, wanted: number, leaseS: nu
 }
 
 /** @returns what follows the header of the answer, `bytes` long */
-async function ask(home: Home, request: Buffer, bytes: number, signal: AbortSignal): Promise<Buffer> {
+async function ask(home: Gateway, request: Buffer, bytes: number, signal: AbortSignal): Promise<Buffer> {
   const read = (message: Buffer): Buffer | undefined => {
     if (message.length < HEADER_BYTES || message[0] !== 0 || message[1] !== (request[1] as number) + ANSWER)
       return undefined
@@ -66,5 +66,5 @@ async function ask(home: Home, request: Buffer, bytes: number, signal: AbortSign
     }
     return message.length < HEADER_BYTES + bytes ? undefined : message.subarray(HEADER_BYTES)
   }
-  return await askRouter(home, { request, port: PORT, read }, signal)
+  return await requestFromRouter(home, { request, port: PORT, read }, signal)
 }

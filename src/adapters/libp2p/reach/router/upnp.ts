@@ -7,17 +7,17 @@
 import { isIPv4 } from 'node:net'
 import { systemClock } from '../../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../../node/timing/time-limit.ts'
-import { reachOfIp } from '../../host/addresses.ts'
+import { scopeOfIp } from '../../host/addresses.ts'
 import {
-  askRouter,
-  type Home,
+  type Gateway,
   LEASE_S,
-  type Lease,
+  type MappedProtocol,
+  type PortLease,
   PortTaken,
-  type Protocol,
   type Router,
-  RouterRefusal
-} from './home.ts'
+  RouterRefusal,
+  requestFromRouter
+} from './gateway.ts'
 
 const SEARCH = { port: 1900, group: '239.255.255.250' }
 const DEVICE = 'urn:schemas-upnp-org:device:InternetGatewayDevice:1'
@@ -42,7 +42,7 @@ interface Service {
 }
 
 export async function findUpnp(
-  home: Home,
+  home: Gateway,
   signal: AbortSignal,
   onDebug: (error: unknown, what: string) => void
 ): Promise<Router> {
@@ -59,14 +59,14 @@ export async function findUpnp(
         add: (protocol, port, signal) => add(service, home, protocol, port, signal),
         remove: (protocol, port, signal) => remove(service, home, protocol, port, signal)
       }
-      if (isIPv4(ip) && reachOfIp(ip) === 'public') return router
+      if (isIPv4(ip) && scopeOfIp(ip) === 'public') return router
       routers.push(router)
     } catch (error) {
       onDebug(error, 'UPnP WAN service')
       failure = error
     }
   }
-  const router = routers.find(({ ip }) => isIPv4(ip) && reachOfIp(ip) === 'private') ?? routers[0]
+  const router = routers.find(({ ip }) => isIPv4(ip) && scopeOfIp(ip) === 'private') ?? routers[0]
   if (router === undefined) throw failure
   return router
 }
@@ -86,11 +86,11 @@ async function externalIp(service: Service, signal: AbortSignal): Promise<string
 
 async function add(
   service: Service,
-  home: Home,
-  protocol: Protocol,
+  home: Gateway,
+  protocol: MappedProtocol,
   port: number,
   signal: AbortSignal
-): Promise<Lease> {
+): Promise<PortLease> {
   const request = (leaseS: number): Promise<string> => {
     const values = {
       ...keyOf(protocol, port),
@@ -119,8 +119,8 @@ async function add(
 
 async function remove(
   service: Service,
-  home: Home,
-  protocol: Protocol,
+  home: Gateway,
+  protocol: MappedProtocol,
   port: number,
   signal: AbortSignal
 ): Promise<void> {
@@ -131,8 +131,8 @@ async function remove(
 
 async function ownerOf(
   service: Service,
-  home: Home,
-  protocol: Protocol,
+  home: Gateway,
+  protocol: MappedProtocol,
   port: number,
   signal: AbortSignal
 ): Promise<'self' | 'other' | 'unknown'> {
@@ -142,7 +142,7 @@ async function ownerOf(
   return client === home.own && Number(element(entry, 'NewInternalPort')) === home.port ? 'self' : 'other'
 }
 
-function keyOf(protocol: Protocol, port: number): Record<string, string | number> {
+function keyOf(protocol: MappedProtocol, port: number): Record<string, string | number> {
   return { NewRemoteHost: '', NewExternalPort: port, NewProtocol: protocol }
 }
 
@@ -157,7 +157,7 @@ function refusal(code: number): Error {
   return new RouterRefusal(code in REASONS ? `UPnP error ${code}: ${REASONS[code]}` : `UPnP error ${code}`)
 }
 
-async function findServices(home: Home, signal: AbortSignal): Promise<Service[]> {
+async function findServices(home: Gateway, signal: AbortSignal): Promise<Service[]> {
   const request = [
     'M-SEARCH * HTTP/1.1',
     `HOST: ${SEARCH.group}:${SEARCH.port}`,
@@ -167,7 +167,7 @@ async function findServices(home: Home, signal: AbortSignal): Promise<Service[]>
   ]
   const read = (message: Buffer): URL | undefined =>
     urlOf(home, /^location:[ \t]*(\S+)/im.exec(message.toString('latin1'))?.[1])
-  const place = await askRouter(
+  const place = await requestFromRouter(
     home,
     { ...SEARCH, request: Buffer.from(`${request.join('\r\n')}\r\n\r\n`), read },
     signal
@@ -185,7 +185,7 @@ async function findServices(home: Home, signal: AbortSignal): Promise<Service[]>
 }
 
 /** Undefined when it does not lead to the router itself. */
-function urlOf({ gateway }: Home, text: string | undefined, base?: URL): URL | undefined {
+function urlOf({ gateway }: Gateway, text: string | undefined, base?: URL): URL | undefined {
   const url = text === undefined || text.length > MAX_URL_CHARS ? null : URL.parse(text, base?.href)
   return url?.protocol === 'http:' && url.hostname === gateway ? url : undefined
 }

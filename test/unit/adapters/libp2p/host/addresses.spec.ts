@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import { multiaddr } from '@multiformats/multiaddr'
 import {
-  groupOfIp,
   type Interface,
   isDialable,
   isOnOurLan,
-  reachOf,
-  reachOfIp
+  scopeOf,
+  scopeOfIp,
+  subnetPrefixOf
 } from '../../../../../src/adapters/libp2p/host/addresses.ts'
 
 describe('addresses', () => {
@@ -27,7 +27,7 @@ describe('addresses', () => {
     ['/memory/x', 'memory']
   ]
   for (const [address, reach] of cases) {
-    it(`${address} is ${reach}`, () => assert.equal(reachOf(multiaddr(address)), reach))
+    it(`${address} is ${reach}`, () => assert.equal(scopeOf(multiaddr(address)), reach))
   }
 
   /** A first and a last address of each range; what comes after it, where that is in use. */
@@ -54,13 +54,13 @@ describe('addresses', () => {
   ]
   for (const { range, first, last, next } of special) {
     it(`${range} is no public range`, () => {
-      assert.deepEqual([first, last].map(reachOfIp), ['private', 'private'])
-      if (next !== undefined) assert.equal(reachOfIp(next), 'public')
+      assert.deepEqual([first, last].map(scopeOfIp), ['private', 'private'])
+      if (next !== undefined) assert.equal(scopeOfIp(next), 'public')
     })
   }
 
   it('an IPv4 address written as IPv6 (RFC 4291, section 2.5.5.2) is where that is', () => {
-    assert.deepEqual(['::ffff:127.0.0.1', '::ffff:a01:101'].map(reachOfIp), ['loopback', 'private'])
+    assert.deepEqual(['::ffff:127.0.0.1', '::ffff:a01:101'].map(scopeOfIp), ['loopback', 'private'])
   })
 
   it('dials a private address only where an interface of ours is in its range', () => {
@@ -111,7 +111,7 @@ function interfacesOf(name: string, networks: string, mac: string): Interface[] 
     })
 }
 
-describe('groupOfIp', () => {
+describe('subnetPrefixOf', () => {
   const cases: Array<[ip: string, group: string]> = [
     ['203.0.113.9', '203.0.113'],
     ['2001:db8:1:2::3', '2001:db8:1'],
@@ -120,5 +120,5 @@ describe('groupOfIp', () => {
     ['::1', '0:0:0'],
     ['2001:db8::', '2001:db8:0']
   ]
-  for (const [ip, group] of cases) it(`of ${ip} is ${group}`, () => assert.equal(groupOfIp(ip), group))
+  for (const [ip, group] of cases) it(`of ${ip} is ${group}`, () => assert.equal(subnetPrefixOf(ip), group))
 })

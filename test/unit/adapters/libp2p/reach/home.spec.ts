@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { multiaddr } from '@multiformats/multiaddr'
 import type { Interface } from '../../../../../src/adapters/libp2p/host/addresses.ts'
 import { defaultRouteFirst, gatewayIn } from '../../../../../src/adapters/libp2p/host/default-route.ts'
-import { isHomeRouter } from '../../../../../src/adapters/libp2p/reach/router/home.ts'
+import { isHomeRouter } from '../../../../../src/adapters/libp2p/reach/router/gateway.ts'
 
 const LINUX = `Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask
 tun0\t00000000\t00000000\t0001\t0\t0\t0\t00000080

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import {
   descriptionOf,
-  endOf,
-  placesOf
+  iceParametersOf,
+  publicEndpointsOf
 } from '../../../../../src/adapters/libp2p/reach/direct/session-description.ts'
 
 const FINGERPRINT = 'ab'.repeat(32)
@@ -21,7 +21,7 @@ describe('the description of an end', () => {
       places.map((ip, i) => ({ ip, port: 5_000 + i })),
       'offer'
     )
-    assert.deepEqual(endOf(text), end('/ip4/11.2.0.1/udp/5001', '/ip6/2a00:1::2/udp/5003'))
+    assert.deepEqual(iceParametersOf(text), end('/ip4/11.2.0.1/udp/5001', '/ip6/2a00:1::2/udp/5003'))
   })
 
   it('leads nobody to a LAN, to this machine, to a service or to a name', () => {
@@ -37,7 +37,7 @@ describe('the description of an end', () => {
       '/ip4/11.2.0.1/udp/5000/quic-v1',
       '/nonsense'
     ]
-    assert.deepEqual(placesOf(end(...told, ...odd, '/ip4/11.2.0.1/udp/5000')), [
+    assert.deepEqual(publicEndpointsOf(end(...told, ...odd, '/ip4/11.2.0.1/udp/5000')), [
       { ip: '11.2.0.1', port: 5_000 }
     ])
   })

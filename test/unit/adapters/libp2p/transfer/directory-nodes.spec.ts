@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import type { Libp2p } from '@libp2p/interface'
 import { FileClient } from '../../../../../src/adapters/libp2p/transfer/file-client.ts'
 import { FileServerSession } from '../../../../../src/adapters/libp2p/transfer/file-server-session.ts'
-import { NodeCache } from '../../../../../src/adapters/libp2p/transfer/node-cache.ts'
+import { InnerNodeCache } from '../../../../../src/adapters/libp2p/transfer/inner-node-cache.ts'
 import { Counters } from '../../../../../src/base/counters.ts'
 import { ContentError } from '../../../../../src/content/index.ts'
 import { systemClock } from '../../../../../src/node/timing/system-clock.ts'
@@ -39,7 +39,7 @@ const sharded: ServedFile = {
 /** The nodes that a server of `folder` sends to a client, or its refusal. */
 async function ask(folder: ServedFile, slots?: number[]): Promise<unknown> {
   const [stream, frames] = await pair()
-  const cache = new NodeCache()
+  const cache = new InnerNodeCache()
   const stop = new AbortController()
   const served = new FileServerSession(frames, peerId(1), {
     uploads: new Uploads({ clock: systemClock }),
@@ -94,7 +94,7 @@ describe('requests for single directory nodes', () => {
   })
 
   it('are answered from the cache for large nodes, apart from the whole manifest', async () => {
-    const cache = new NodeCache()
+    const cache = new InnerNodeCache()
     const folder: ServedFile = { ...whole, directoryNode: async () => new Uint8Array(10_000) }
     const node = await cache.at(folder, [])
     assert.equal(await cache.at(folder, []), node)

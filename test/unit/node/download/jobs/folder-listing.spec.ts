@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict'
 import { numberedName, safeName } from '../../../../../src/adapters/files/index.ts'
 import { parseCid } from '../../../../../src/content/index.ts'
-import { type Base, listFolder } from '../../../../../src/node/download/jobs/folder-listing.ts'
+import { type LocalVersion, listFolder } from '../../../../../src/node/download/jobs/folder-listing.ts'
 import { newRow } from '../../../../../src/node/placed/placed-index.ts'
 
 const ROOT = 'bafybeihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku'
 const { digest } = parseCid(ROOT)
 
 /** Paths of what is fetched of a folder with files of these names. */
-async function pathsOf(names: string[], only?: string[], base?: Base): Promise<string[]> {
+async function pathsOf(names: string[], only?: string[], base?: LocalVersion): Promise<string[]> {
   const entries = names.map(name => ({ name, codec: 'raw' as const, digest, dagSize: 1 }))
   const read = async () => ({ kind: 'folder' as const, entries, nodes: [] })
   const record = only === undefined ? { cid: ROOT } : { cid: ROOT, only }
@@ -45,7 +45,7 @@ describe('what is fetched of a folder', () => {
   }))
     it(`does not number a file to the name of one that ${what}`, async () => {
       const rows = [{ ...newRow('a (2)', 'a (2)'), ...state }]
-      const base: Base = {
+      const base: LocalVersion = {
         row: source => rows.find(row => row.source === source),
         at: path => rows.filter(row => row.path === path)
       }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { wantedBy } from '../../../../../src/node/download/placing/only-patterns.ts'
+import { pathFilterFor } from '../../../../../src/node/download/placing/only-patterns.ts'
 
 describe('patterns of what is wanted of a folder', () => {
   const cases: Array<[patterns: string[] | undefined, path: string, wanted: boolean]> = [
@@ -29,13 +29,13 @@ describe('patterns of what is wanted of a folder', () => {
   ]
   for (const [patterns, path, wanted] of cases) {
     it(`${patterns?.join(' ') ?? 'none'}: ${path} is ${wanted ? 'wanted' : 'left out'}`, () => {
-      assert.equal(wantedBy(patterns)(path), wanted)
+      assert.equal(pathFilterFor(patterns)(path), wanted)
     })
   }
 
   it('finds a name as its provider has it, and as it is on this disk', () => {
     for (const pattern of ['a:b.txt', 'a_b.txt', 'x?y/a:b.txt', 'x?y'])
-      assert.equal(wantedBy([pattern])('x_y/a_b.txt', 'x?y/a:b.txt'), true, pattern)
-    assert.equal(wantedBy(['a:c.txt'])('x_y/a_b.txt', 'x?y/a:b.txt'), false)
+      assert.equal(pathFilterFor([pattern])('x_y/a_b.txt', 'x?y/a:b.txt'), true, pattern)
+    assert.equal(pathFilterFor(['a:c.txt'])('x_y/a_b.txt', 'x?y/a:b.txt'), false)
   })
 })

@@ -10,10 +10,10 @@ import {
 } from '../../../../../src/node/download/scheduling/request-gate.ts'
 import { type Schedule, schedule } from '../../../../../src/node/download/scheduling/scheduler.ts'
 import type {
-  DownloadFacts,
   DownloadKind,
-  Situation
-} from '../../../../../src/node/download/scheduling/situation.ts'
+  DownloadSnapshot,
+  SchedulerInput
+} from '../../../../../src/node/download/scheduling/scheduler-types.ts'
 import { BLOCK_BYTES } from '../../../../../src/wire/limits.ts'
 
 export const STEP_MS = 1_000
@@ -40,7 +40,7 @@ interface Block {
 
 export interface Download
   extends Pick<
-    DownloadFacts,
+    DownloadSnapshot,
     'id' | 'account' | 'isFirst' | 'kind' | 'status' | 'isListed' | 'turns' | 'path' | 'startedAt'
   > {
   blocks: Block[]
@@ -98,7 +98,7 @@ export class Evening {
     this.freeBytes.set(disk, (this.freeBytes.get(disk) as number) + blocks * BLOCK_BYTES)
   }
 
-  decide(): [Situation, Schedule] {
+  decide(): [SchedulerInput, Schedule] {
     this.#close(({ peer }) => !this.online.has(peer))
     const downloads = Object.freeze(this.downloads.map(each => Object.freeze(this.#facts(each))))
     const situation = { downloads, freeBytes: new Map(this.freeBytes), servedAt: new Map(this.#servedAt) }
@@ -192,7 +192,7 @@ export class Evening {
     this.#open = this.#open.filter(request => !isMeant(request))
   }
 
-  #facts(download: Download): DownloadFacts {
+  #facts(download: Download): DownloadSnapshot {
     const {
       id,
       account,

@@ -3,10 +3,13 @@ import { join, sep } from 'node:path'
 import fc from 'fast-check'
 import { seededRandom } from '../../../../../src/base/random.ts'
 import { type Schedule, schedule } from '../../../../../src/node/download/scheduling/scheduler.ts'
-import type { DownloadFacts, Situation } from '../../../../../src/node/download/scheduling/situation.ts'
+import type {
+  DownloadSnapshot,
+  SchedulerInput
+} from '../../../../../src/node/download/scheduling/scheduler-types.ts'
 import { Evening } from './evening.ts'
 
-function download(id: string, sources: string, more: Partial<DownloadFacts> = {}): DownloadFacts {
+function download(id: string, sources: string, more: Partial<DownloadSnapshot> = {}): DownloadSnapshot {
   return {
     id,
     account: '',
@@ -27,13 +30,13 @@ function download(id: string, sources: string, more: Partial<DownloadFacts> = {}
   }
 }
 
-const many = (name: string, sources: string, count: number, more?: Partial<DownloadFacts>) =>
+const many = (name: string, sources: string, count: number, more?: Partial<DownloadSnapshot>) =>
   Array.from({ length: count }, (_, i) => download(`${name} ${i}`, sources, more))
 const running = { status: 'running' } as const
 const claim = (bytes: number, isPromised = false) => ({ disk: { id: 1, bytes, isPromised } })
 
 /** For each download: `run`, `search`, or the reason for which it waits. */
-function outcomes(downloads: DownloadFacts[], servedAt: Record<string, number> = {}): string[] {
+function outcomes(downloads: DownloadSnapshot[], servedAt: Record<string, number> = {}): string[] {
   const situation = { downloads, freeBytes: new Map([[1, 65]]), servedAt: new Map(Object.entries(servedAt)) }
   const { decisions } = schedule(situation, 100_000)
   return downloads
@@ -42,7 +45,7 @@ function outcomes(downloads: DownloadFacts[], servedAt: Record<string, number> =
 }
 
 describe('the download scheduler', () => {
-  const cases: Record<string, [DownloadFacts[], string, Record<string, number>?]> = {
+  const cases: Record<string, [DownloadSnapshot[], string, Record<string, number>?]> = {
     'serves one folder beside four files at a source': [
       [...many('album', 'a', 2), ...many('film', 'a', 5)],
       'run source-busy run run run run source-busy'
@@ -191,7 +194,7 @@ describe('the download scheduler', () => {
   })
 })
 
-function assertRules({ downloads, freeBytes }: Situation, { decisions }: Schedule): void {
+function assertRules({ downloads, freeBytes }: SchedulerInput, { decisions }: Schedule): void {
   const decided = downloads.flatMap(facts =>
     facts.status === 'ending' ? [] : { ...facts, decision: decisions.get(facts.id)! }
   )
@@ -204,7 +207,7 @@ function assertRules({ downloads, freeBytes }: Situation, { decisions }: Schedul
   const holders = (peer: string, kind: string) =>
     runs.filter(each => each.kind === kind && 'turns' in each.decision && each.decision.turns.includes(peer))
   const ending = downloads.filter(({ status }) => status === 'ending')
-  const overlaps = ({ id, path, status, hasSource }: DownloadFacts) =>
+  const overlaps = ({ id, path, status, hasSource }: DownloadSnapshot) =>
     [...holding, ...(status === 'running' && hasSource ? [] : ending)].some(
       other =>
         other.id !== id &&
@@ -215,7 +218,7 @@ function assertRules({ downloads, freeBytes }: Situation, { decisions }: Schedul
           [other.path, path]
         ].some(([a, b]) => `${a}${sep}`.startsWith(`${b}${sep}`))
     )
-  const promised = (some: DownloadFacts[], id: number) =>
+  const promised = (some: DownloadSnapshot[], id: number) =>
     some.reduce((sum, { disk }) => sum + (disk?.id === id ? disk.bytes : 0), 0)
 
   assert.ok(counted <= 16, `${counted} run`)

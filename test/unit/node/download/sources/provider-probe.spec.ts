@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import type { BlockSession, HaveAnswer } from '../../../../../src/node/download/download-ports.ts'
+import type { BlockSession, HaveResponse } from '../../../../../src/node/download/download-ports.ts'
 import { ProviderProbe } from '../../../../../src/node/download/sources/provider-probe.ts'
 import { completeClock } from '../../../../../src/node/timing/system-clock.ts'
 import { ManualClock } from '../../../../support/manual-clock.ts'
@@ -7,7 +7,7 @@ import { ManualClock } from '../../../../support/manual-clock.ts'
 const NEVER = new AbortController().signal
 
 /** A provider that answers `have` like this, and whether its session was closed. */
-function provider(answer: HaveAnswer | Error) {
+function provider(answer: HaveResponse | Error) {
   const state = { isClosed: false, reached: [] as string[] }
   const session = {
     have: async () => {
@@ -28,13 +28,13 @@ function provider(answer: HaveAnswer | Error) {
   return { check, state }
 }
 
-const refused = (reason: 'not-found' | 'changed' | 'busy' | 'not-allowed' | 'bad-request'): HaveAnswer => ({
+const refused = (reason: 'not-found' | 'changed' | 'busy' | 'not-allowed' | 'bad-request'): HaveResponse => ({
   kind: 'refused',
   reason
 })
 
 describe('ProviderProbe', () => {
-  const cases: Array<{ name: string; answer: HaveAnswer | Error; has: boolean | null }> = [
+  const cases: Array<{ name: string; answer: HaveResponse | Error; has: boolean | null }> = [
     { name: 'blocks', answer: { kind: 'have', bits: Uint8Array.of(4), total: 9 }, has: true },
     { name: 'no block yet', answer: { kind: 'have', bits: Uint8Array.of(0), total: 9 }, has: false },
     { name: 'a folder', answer: refused('bad-request'), has: true },

@@ -6,18 +6,18 @@ import {
   HashQueue,
   type HashQueuePorts
 } from '../../../../../src/node/share/hashing/hash-queue.ts'
-import type { FileFacts } from '../../../../../src/node/share/share-ports.ts'
+import type { FileMetadata } from '../../../../../src/node/share/share-ports.ts'
 import { completeClock, systemClock } from '../../../../../src/node/timing/system-clock.ts'
 
 const digests = new Uint8Array(32)
 const hasher: HashQueuePorts['hasher'] = { hash: async () => digests, pause: () => {}, resume: () => {} }
 const clock = completeClock({ now: () => 1_000_000 })
 const signal = new AbortController().signal
-const old: FileFacts = { absolute: '/s/old', size: 1, mtimeNs: 0n, inode: 1n, birthtimeNs: 0n }
+const old: FileMetadata = { absolute: '/s/old', size: 1, mtimeNs: 0n, inode: 1n, birthtimeNs: 0n }
 /** Written this moment. */
-const fresh: FileFacts = { ...old, absolute: '/s/fresh', mtimeNs: 1_000_000n * 1_000_000n }
+const fresh: FileMetadata = { ...old, absolute: '/s/fresh', mtimeNs: 1_000_000n * 1_000_000n }
 
-function outcomeOf(queue: HashQueue, file: FileFacts): Promise<HashOutcome> {
+function outcomeOf(queue: HashQueue, file: FileMetadata): Promise<HashOutcome> {
   return new Promise(done => queue.add({ file, signal, done, onProgress: () => {} }))
 }
 

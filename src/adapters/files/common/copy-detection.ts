@@ -1,0 +1,48 @@
+/**
+ * Detects that the whole data folder was copied, as when it is restored from a backup. A file states when it was written, and its
+ * own identity: a copy is created or written later. A new owner or mode changes only its ctime, which decides alone on disks
+ * without birth times. Each mark creates a new file, so that an earlier one does not match even if it is copied in place.
+ */
+import { mkdirSync, readFileSync, rmSync, type Stats, statSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import type { DataFolderCopy } from '../../../node/share/privacy/ports.ts'
+import { inData } from '../../../node/stored-state.ts'
+
+/** FAT stores times in steps of two seconds. */
+const TOLERANCE_MS = 3_000
+
+/** Undefined for the original. A folder without a mark gets one. */
+export function detectDataFolderCopy(data: string): DataFolderCopy | undefined {
+  const path = pathIn(data)
+  const stats = statSync(path, { throwIfNoEntry: false })
+  if (!stats?.size) return void markOriginal(data)
+  const { ctimeMs, mtimeMs, birthtimeMs } = stats
+  // Earlier releases stated only the time, or no folder.
+  const [time, identity, folder] = readFileSync(path, 'utf8').split(' ')
+  const markedAt = Number(time)
+  const isOther = identity === undefined ? birthtimeMs > markedAt : identity !== identityOf(stats)
+  const differs = (time: number): boolean => Math.abs(time - markedAt) > TOLERANCE_MS
+  const isBornLater = markedAt < birthtimeMs && birthtimeMs <= ctimeMs
+  const isCopy = differs(ctimeMs) ? differs(mtimeMs) || birthtimeMs === 0 || isOther : isOther && isBornLater
+  if (!isCopy) return undefined
+  return { markedAt, isInPlace: isOther && folder === identityOf(statSync(dirname(path))) }
+}
+
+export function markOriginal(data: string): void {
+  const path = pathIn(data)
+  mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
+  rmSync(path, { force: true })
+  // A network disk has its own clock.
+  writeFileSync(path, '', { mode: 0o600 })
+  const stats = statSync(path)
+  writeFileSync(path, `${stats.ctimeMs} ${identityOf(stats)} ${identityOf(statSync(dirname(path)))}`)
+}
+
+/** On macOS and Windows, a copy can keep the birth time. */
+function identityOf({ ino, birthtimeMs }: Stats): string {
+  return `${ino}-${birthtimeMs}`
+}
+
+function pathIn(data: string): string {
+  return join(inData(data, 'witnesses'), 'original')
+}

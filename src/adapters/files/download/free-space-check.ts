@@ -1,0 +1,28 @@
+/**
+ * Whether a disk has room for what is to come.
+ */
+
+import { dirname } from 'node:path'
+import type { NodeFault } from '../../../node/api/errors.ts'
+import { diskFull, RESERVE_BYTES } from '../../../node/download/disk-full.ts'
+import type { Disk } from '../../../node/download/download-ports.ts'
+import { freeBytes, type StatfsResult } from '../../os/free-space.ts'
+import { stat, statfs } from '../../os/user-fs.ts'
+import { isMissing } from '../common/disk-error.ts'
+
+/** Why `bytes` more are too many for the disk of `folder`, if they are. */
+export function freeSpaceFault(folder: string, bytes: number, space: StatfsResult): NodeFault | undefined {
+  const free = freeBytes(space) - RESERVE_BYTES
+  return bytes <= free ? undefined : diskFull(folder, bytes, free)
+}
+
+/** The disk of a path, or of the nearest folder above it that is there. */
+export async function diskOf(path: string): Promise<Disk> {
+  try {
+    const [{ dev }, space] = await Promise.all([stat(path), statfs(path)])
+    return { id: dev, freeBytes: freeBytes(space) - RESERVE_BYTES }
+  } catch (error) {
+    if (!isMissing(error) || dirname(path) === path) throw error
+    return await diskOf(dirname(path))
+  }
+}

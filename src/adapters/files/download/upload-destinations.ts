@@ -1,0 +1,102 @@
+/**
+ * Where an upload belongs: in a file that already has its content, or in a folder that uploads have created.
+ */
+
+import { basename, dirname, join } from 'node:path'
+import { setMostRecent } from '../../../base/set-most-recent.ts'
+import { numberedName } from '../../../content/safe-name.ts'
+import { NodeError } from '../../../node/api/errors.ts'
+import { lstat, mkdir, open, readdir } from '../../os/user-fs.ts'
+import { errorCode } from '../common/disk-error.ts'
+import { syncFolder } from '../common/sync-folder.ts'
+
+const MAX_NUMBER = 10_000
+const MAX_REMEMBERED = 10_000
+const COMPARE_BYTES = 256 * 1024
+
+/**
+ * An upload never enters a folder that it finds in the inbox: that may be a group folder, the data folder, a link, or a place
+ * from which the system runs programs.
+ */
+export class UploadFolders {
+  /** The inode of each top-level folder that was created for uploads, by path. */
+  readonly #created = new Map<string, bigint>()
+
+  /** Creates what is missing of the folders `names` inside `inbox`. A name that is taken gets a number. */
+  async open(
+    inbox: string,
+    names: readonly string[],
+    isReserved: (path: string) => boolean
+  ): Promise<string> {
+    let folder = inbox
+    for (const name of names) folder = await this.#openOne(folder, name, folder === inbox, isReserved)
+    return folder
+  }
+
+  async #openOne(
+    parent: string,
+    name: string,
+    isTop: boolean,
+    isReserved: (path: string) => boolean
+  ): Promise<string> {
+    for (let number = 1; number <= MAX_NUMBER; number++) {
+      const path = join(parent, number === 1 ? name : numberedName(name, number))
+      if (isReserved(path)) continue
+      const isNew = await mkdir(path).then(
+        () => true,
+        error => (errorCode(error) === 'EEXIST' ? false : Promise.reject(error))
+      )
+      const facts = await lstat(path, { bigint: true })
+      const identity = facts.ino
+      if (isNew) await syncFolder(parent)
+      if (isNew && isTop) setMostRecent(this.#created, path, identity, MAX_REMEMBERED)
+      if (facts.isDirectory() && (!isTop || this.#created.get(path) === identity)) return path
+    }
+    const message = `${join(parent, name)} already exists, and so do ${MAX_NUMBER} numbered copies`
+    throw new NodeError({ code: 'conflict', message })
+  }
+}
+
+/** The file at `target`, or under a numbered form of that name, that has the same bytes as `part`. */
+export async function findCopy(
+  part: { path: string; size: number },
+  target: string,
+  options: { signal: AbortSignal; onError(error: unknown): void }
+): Promise<string | undefined> {
+  const [folder, name] = [dirname(target), basename(target)]
+  const names = await readdir(folder).catch(error => {
+    if (errorCode(error) !== 'ENOENT') options.onError(error)
+    return []
+  })
+  for (const other of names) {
+    const number = /\((\d+)\)[^(]*$/.exec(other)?.[1]
+    const forms = number === undefined ? [name] : [name, numberedName(name, Number(number))]
+    if (!forms.some(form => foldedPath(form) === foldedPath(other))) continue
+    const path = join(folder, other)
+    if (await isCopy(part, path, options.signal).catch(options.onError)) return path
+  }
+  return undefined
+}
+
+/** Some file systems ignore case and normalization. */
+export function foldedPath(path: string): string {
+  return path.normalize('NFC').toLowerCase()
+}
+
+async function isCopy(
+  part: { path: string; size: number },
+  path: string,
+  signal: AbortSignal
+): Promise<boolean> {
+  const facts = await lstat(path)
+  if (!facts.isFile() || facts.size !== part.size) return false
+  await using ours = await open(part.path)
+  await using theirs = await open(path)
+  const [a, b] = [Buffer.alloc(COMPARE_BYTES), Buffer.alloc(COMPARE_BYTES)]
+  for (;;) {
+    signal.throwIfAborted()
+    const [first, second] = await Promise.all([ours.read(a), theirs.read(b)])
+    if (!a.subarray(0, first.bytesRead).equals(b.subarray(0, second.bytesRead))) return false
+    if (first.bytesRead === 0) return true
+  }
+}

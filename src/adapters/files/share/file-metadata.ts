@@ -1,0 +1,101 @@
+/**
+ * The state of a file, by which a change of its content is noticed.
+ */
+
+import { type BigIntStats, constants, openSync, readSync } from 'node:fs'
+import type { FileMetadata, RootMetadata } from '../../../node/share/share-ports.ts'
+import type { FileTraits } from '../../../wire/file-message.ts'
+import { stableAttributesOf } from '../../os/disks.ts'
+import { READ_FLAGS } from '../common/read-flags.ts'
+import { traitsOf } from '../download/file-traits.ts'
+import { inodeOf, stampOf } from '../download/stamp.ts'
+
+/** What a scan needs of `BigIntStats`. An array is the cheapest to pass between threads. */
+export type PackedStats = [
+  mode: number,
+  modified: number,
+  size: number,
+  mtimeNs: bigint,
+  inode: bigint,
+  birthtimeNs: bigint,
+  status: string,
+  isRenumbered: boolean
+]
+
+export function packStats(stats: BigIntStats): PackedStats {
+  const { size, mtimeMs, mtimeNs, birthtimeNs, ctimeNs, mode, nlink, uid, gid } = stats
+  const lasting = stableAttributesOf(stats)
+  // Joined, because a concatenation would keep all its parts in memory.
+  const status = [lasting.ctime ? ctimeNs : 0, `${mode}-${nlink}-${uid}-${gid}`].join(' ')
+  const isRenumbered = !lasting.inode
+  return [
+    Number(mode),
+    Number(mtimeMs),
+    Number(size),
+    mtimeNs,
+    inodeOf(stats),
+    birthtimeNs,
+    status,
+    isRenumbered
+  ]
+}
+
+export function fileMetadataOf(absolute: string, stats: BigIntStats | PackedStats): FileMetadata {
+  const [, , size, mtimeNs, inode, birthtimeNs, status, isRenumbered] = Array.isArray(stats)
+    ? stats
+    : packStats(stats)
+  const file: FileMetadata = { absolute, size, mtimeNs, inode, birthtimeNs, status }
+  if (isRenumbered) file.isRenumbered = true
+  return file
+}
+
+/** Permission bits, and the modification time in ms since the epoch. */
+export function metadataOf({ mode, mtimeMs }: BigIntStats): { mode: number; modified: number } {
+  return { mode: Number(mode) & 0o777, modified: Number(mtimeMs) }
+}
+
+/** Whether `stats` are those of `file`, as far as can be told without reading it. */
+export function isUnchanged(file: FileMetadata, stats: BigIntStats): boolean {
+  if (file.written !== undefined) return file.written.stamp === stampOf(stats)
+  return (
+    stats.isFile() &&
+    stats.mtimeNs === file.mtimeNs &&
+    Number(stats.size) === file.size &&
+    (file.isRenumbered === true || (inodeOf(stats) === file.inode && stats.birthtimeNs === file.birthtimeNs))
+  )
+}
+
+export function traitsIfUnchanged(file: FileMetadata, stats: BigIntStats): FileTraits | undefined {
+  return isUnchanged(file, stats) ? traitsOf(stats) : undefined
+}
+
+/** Undefined if it is neither a file nor a folder. */
+export function rootMetadataOf(real: string, stats: BigIntStats): RootMetadata | undefined {
+  if (!stats.isFile() && !stats.isDirectory()) return undefined
+  return {
+    kind: stats.isFile() ? 'file' : 'folder',
+    real,
+    inode: stats.ino,
+    birthtimeNs: stats.birthtimeNs,
+    ...(!stableAttributesOf(stats).inode && { isRenumbered: true })
+  }
+}
+
+export function neededAccess({ kind }: RootMetadata): number {
+  return kind === 'file' ? constants.R_OK : constants.R_OK | constants.X_OK
+}
+
+/** Opens a file to read it. Whether it is one, `isUnchanged` tells. */
+export function openToRead(path: string): number {
+  return openSync(path, READ_FLAGS)
+}
+
+/** Fills `into` from `position` of a file on; waits for the disk. False when the file ends before. */
+export function readFully(fd: number, into: Uint8Array, position: number): boolean {
+  for (let read = 0; read < into.length; ) {
+    const bytes = readSync(fd, into, read, into.length - read, position + read)
+    if (bytes === 0) return false
+    read += bytes
+  }
+  return true
+}

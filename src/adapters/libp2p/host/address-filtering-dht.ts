@@ -1,0 +1,144 @@
+/**
+ * The library's DHT, which believes of others no more than the rest of this node does.
+ *
+ * By itself it takes every address that an answer names into the peer store, and dials it. Which peer answered, it tells
+ * only whoever traces its requests.
+ */
+
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { InvalidMessageError, type PeerDiscovery, type PeerId, type PeerInfo } from '@libp2p/interface'
+import { type KadDHTComponents, type KadDHTInit, kadDHT, MessageType, type QueryEvent } from '@libp2p/kad-dht'
+import { peerIdFromString } from '@libp2p/peer-id'
+import { multiaddr } from '@multiformats/multiaddr'
+import { sha256 } from 'multiformats/hashes/sha2'
+import type { PeerKey } from '../../../base/ports.ts'
+import { withOverrides } from '../../../base/with-overrides.ts'
+import { isWebSocket, scopeOf } from './addresses.ts'
+import { networkOfAddress } from './networks.ts'
+import { MAX_PROVIDER_RECORDS, UNKNOWN_NETWORK, withRecordQuota } from './record-quota.ts'
+import { acceptedAddresses } from './reported-addresses.ts'
+
+type Dht = ReturnType<ReturnType<typeof kadDHT>>
+type Request = (to: PeerId, ...rest: unknown[]) => AsyncGenerator<QueryEvent>
+
+interface DhtMessage {
+  type: MessageType
+  key?: Uint8Array
+  providers: DhtPeer[]
+  closer: DhtPeer[]
+}
+
+interface DhtPeer {
+  multiaddrs: Uint8Array[]
+}
+
+/** Private kad-dht APIs that we depend on. */
+interface DhtInternals {
+  rpc: { handleMessage(from: PeerId, message: DhtMessage): Promise<DhtMessage | undefined> }
+}
+
+const SHA256_BYTES = 32
+/** What the library calls the function that asks one peer. */
+const REQUEST = 'libp2p.kadDHT.sendRequest'
+/** The same without a response, for our provider records. */
+const MESSAGE = 'libp2p.kadDHT.sendMessage'
+
+export function addressFilteringDht(
+  init: KadDHTInit,
+  maxRecords: number = MAX_PROVIDER_RECORDS
+): (components: KadDHTComponents) => Dht {
+  return components => {
+    const answering = new AsyncLocalStorage<PeerKey>()
+    const host = {
+      getConnections: (peer?: PeerId) => components.connectionManager.getConnections(peer)
+    }
+    const heed = (told: PeerInfo, from: PeerKey | undefined): void => {
+      const addresses = told.multiaddrs.map(String)
+      told.multiaddrs =
+        from === undefined ? [] : acceptedAddresses(host, { peer: told.id.toString(), addresses }, from)
+    }
+    const disclose = (message: DhtMessage, to: PeerId): DhtMessage => {
+      const limited = (peers: DhtPeer[] = []): DhtPeer[] =>
+        peers.map(peer => ({
+          ...peer,
+          multiaddrs: peer.multiaddrs.filter(each => scopeOf(multiaddr(each)) === 'public')
+        }))
+      const isLimited = host.getConnections(to).some(({ remoteAddr }) => isWebSocket(remoteAddr))
+      return isLimited
+        ? { ...message, providers: limited(message.providers), closer: limited(message.closer) }
+        : message
+    }
+    const traceFunction = (name: string, run: Request): Request => {
+      if (name === MESSAGE)
+        return (to, message, ...rest) => run(to, disclose(message as DhtMessage, to), ...rest)
+      if (name !== REQUEST) return run
+      return async function* (to, ...rest) {
+        const from = to.toString()
+        const events = run(to, ...rest)
+        try {
+          for (;;) {
+            const { done, value: event } = await answering.run(from, () => events.next())
+            if (done === true) return
+            if (event.name === 'PEER_RESPONSE') {
+              for (const told of [...event.closer, ...event.providers]) heed(told, from)
+            }
+            yield event
+          }
+        } finally {
+          await events.return(undefined)
+        }
+      }
+    }
+    const metrics = Object.create(components.metrics ?? null, { traceFunction: { value: traceFunction } })
+    // Who asks us to keep a record says where it is itself.
+    const peerStore = withOverrides(components.peerStore, {
+      merge(id, { multiaddrs, ...data }, options) {
+        const told = { id, multiaddrs: multiaddrs ?? [] }
+        heed(told, id.toString())
+        return components.peerStore.merge(
+          id,
+          multiaddrs === undefined ? data : { ...data, multiaddrs: told.multiaddrs },
+          options
+        )
+      }
+    })
+    const datastore = withRecordQuota(components.datastore, {
+      self: components.peerId.toString(),
+      max: maxRecords,
+      networkOf: provider => {
+        const [connection] = host.getConnections(peerIdFromString(provider))
+        return connection === undefined ? UNKNOWN_NETWORK : networkOfAddress(connection.remoteAddr)
+      }
+    })
+    const dht = kadDHT(init)(
+      Object.create(components, {
+        metrics: { value: metrics },
+        peerStore: { value: peerStore },
+        datastore: { value: datastore }
+      })
+    )
+    limitResponses(dht, disclose)
+    // Before the host hears of it, which writes it down.
+    const discovery = dht as unknown as PeerDiscovery
+    discovery.addEventListener('peer', ({ detail }) => heed(detail, answering.getStore()))
+    return dht
+  }
+}
+
+/** kad-dht resets the stream of a request whose handler throws. */
+function limitResponses(dht: Dht, disclose: (message: DhtMessage, to: PeerId) => DhtMessage): void {
+  const { rpc } = dht as unknown as DhtInternals
+  const handle = rpc.handleMessage.bind(rpc)
+  rpc.handleMessage = async (from, message) => {
+    if (!isServed(message)) throw new InvalidMessageError(`this ${message.type} request is not served`)
+    const response = await handle(from, message)
+    return response && disclose(response, from)
+  }
+}
+
+/** Only what p2pnode sends. kad-dht would store any number of values, and provider keys of up to 4 MiB. */
+function isServed({ type, key, providers }: DhtMessage): boolean {
+  if (type === MessageType.FIND_NODE || type === MessageType.GET_PROVIDERS) return true
+  const isSha256 = key?.length === 2 + SHA256_BYTES && key[0] === sha256.code && key[1] === SHA256_BYTES
+  return type === MessageType.ADD_PROVIDER && isSha256 && providers.length === 1
+}

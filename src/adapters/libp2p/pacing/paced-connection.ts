@@ -1,0 +1,158 @@
+/**
+ * Yamux with a send window for the whole connection. On the wire it is ordinary yamux: frames of any size, and pings.
+ */
+import type { Connection, Stream, StreamMuxerFactory } from '@libp2p/interface'
+import type { AbstractMessageStream, AbstractStream, SendResult } from '@libp2p/utils'
+import type { Uint8ArrayList } from 'uint8arraylist'
+import type { ConnectionActivity } from '../../../node/pacing/liveness.ts'
+import { SendWindow } from '../../../node/pacing/send-window.ts'
+
+/** Yamux grows a stream's receive window only when frames are less than four round trips apart, which a LAN would never meet. */
+const MIN_YAMUX_RTT_MS = 25
+
+/** Received bytes that a stream does not yet report in a window update. Yamux would answer every request with a packet of its own. */
+const UNREPORTED_BYTES = 4 * 1024
+
+/** Private yamux APIs that we depend on. */
+interface YamuxInternals {
+  rtt: number
+  sendPing(id: number): void
+  handlePingResponse(id: number): void
+  _newStream(...args: unknown[]): YamuxStream
+}
+
+interface YamuxStream extends AbstractStream {
+  recvWindow: number
+  recvWindowCapacity: number
+  sendWindowUpdate(): void
+}
+
+/** By muxer, and by each of its streams. */
+const lines = new WeakMap<object, PacedConnection>()
+
+/** @param yamux - without its own keep-alive: the line owns the pings */
+export function withPacing(yamux: () => StreamMuxerFactory): () => StreamMuxerFactory {
+  return () => {
+    const factory = yamux()
+    const create = factory.createStreamMuxer.bind(factory)
+    factory.createStreamMuxer = transport => {
+      const muxer = create(transport)
+      lines.set(
+        muxer,
+        new PacedConnection(muxer as unknown as YamuxInternals, transport as AbstractMessageStream)
+      )
+      return muxer
+    }
+    return factory
+  }
+}
+
+/** Undefined on a host whose muxer is not `withPacing`. */
+export function pacedConnectionOf(of: Connection | Stream): PacedConnection | undefined {
+  return lines.get((of as { muxer?: object }).muxer ?? of)
+}
+
+export class PacedConnection implements ConnectionActivity {
+  readonly openedAt = performance.now()
+  bytesRead = 0
+  bytesSent = 0
+  readonly #muxer: YamuxInternals
+  readonly #transport: AbstractMessageStream
+  readonly #window = new SendWindow()
+  /** Streams that wait for the window. */
+  readonly #waiting = new Set<AbstractStream>()
+  #pings = 0
+  #answers = 0
+
+  constructor(muxer: YamuxInternals, transport: AbstractMessageStream) {
+    this.#muxer = muxer
+    this.#transport = transport
+    transport.addEventListener('message', ({ data }) => {
+      this.bytesRead += data.byteLength
+    })
+    const refuse = muxer.handlePingResponse.bind(muxer)
+    muxer.handlePingResponse = id =>
+      id === this.#answers && id < this.#pings ? this.#onAnswer() : refuse(id)
+    const newStream = muxer._newStream.bind(muxer)
+    muxer._newStream = (...args) => this.#pace(this.#withFewerUpdates(newStream(...args)))
+    // The upgrade of the connection is not complete before the next turn.
+    setImmediate(() => this.ping())
+  }
+
+  get probedAt(): number | undefined {
+    return this.#window.probedAt
+  }
+
+  get rttMs(): number | undefined {
+    return this.#window.rttMs
+  }
+
+  /** Bytes/s that the peer recently acknowledged; near 0 after a pause. */
+  get sendRate(): number {
+    return this.#window.rate(performance.now())
+  }
+
+  /** Does nothing on a connection that is closing. */
+  ping(): void {
+    this.#sendControlFrame(() => {
+      this.#window.onProbe(performance.now())
+      this.#muxer.sendPing(this.#pings++)
+    })
+  }
+
+  /** Pings and window updates are sent from timers and microtasks, where nothing would catch an error. */
+  #sendControlFrame(send: () => void): void {
+    if (this.#transport.writeStatus !== 'writable') return
+    try {
+      send()
+    } catch (error) {
+      this.#transport.abort(error as Error)
+    }
+  }
+
+  #withFewerUpdates(stream: YamuxStream): YamuxStream {
+    const update = stream.sendWindowUpdate.bind(stream)
+    // The first update opens or acknowledges the stream.
+    let isFirst = true
+    stream.sendWindowUpdate = () => {
+      if (isFirst || stream.recvWindow - stream.recvWindowCapacity > UNREPORTED_BYTES)
+        this.#sendControlFrame(update)
+      isFirst = false
+    }
+    return stream
+  }
+
+  #pace(stream: YamuxStream): YamuxStream {
+    lines.set(stream, this)
+    const send = stream.sendData.bind(stream)
+    stream.sendData = (data: Uint8ArrayList): SendResult => {
+      const allowed = this.#window.allow(data.byteLength)
+      if (allowed === 0) {
+        this.#waiting.add(stream)
+        return { sentBytes: 0, canSendMore: false }
+      }
+      const result = send(allowed === data.byteLength ? data : data.sublist(0, allowed))
+      this.bytesSent += result.sentBytes
+      this.#window.onSent(result.sentBytes)
+      this.#probeIfDue()
+      return result
+    }
+    stream.addEventListener('close', () => this.#waiting.delete(stream))
+    return stream
+  }
+
+  #probeIfDue(): void {
+    if (this.#window.isProbeDue) this.ping()
+  }
+
+  #onAnswer(): void {
+    this.#answers++
+    this.#window.onAnswer(performance.now())
+    this.#muxer.rtt = Math.max(MIN_YAMUX_RTT_MS, this.#window.rttMs ?? 0)
+    this.#probeIfDue()
+    const waiting = [...this.#waiting]
+    this.#waiting.clear()
+    // The first one to wake may take all the room, so they take turns at being first.
+    for (const i of waiting.keys()) waiting[(i + 1) % waiting.length]?.onMuxerDrain()
+  }
+}

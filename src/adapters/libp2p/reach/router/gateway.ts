@@ -1,0 +1,125 @@
+/**
+ * A home router: what UPnP and NAT-PMP have in common, and how to exchange a datagram with it. Other LAN hosts are ignored.
+ */
+import { createSocket, type RemoteInfo } from 'node:dgram'
+import { BlockList, isIPv4 } from 'node:net'
+import { abortable } from '../../../../base/abort.ts'
+import { systemClock } from '../../../../node/timing/system-clock.ts'
+import { timeLimit } from '../../../../node/timing/time-limit.ts'
+
+/** When a question is asked, ms: RFC 6886, 3.1, begins like this. Most routers answer at once, or never. */
+const ASK_AT_MS = [0, 250, 750, 1_750]
+const ANSWER_MS = 3_000
+
+/** Networks of homes and offices (RFC 1918). Elsewhere, as in a data centre, nobody is asked for a port. */
+const HOME_NETWORKS = new BlockList()
+HOME_NETWORKS.addSubnet('10.0.0.0', 8)
+HOME_NETWORKS.addSubnet('172.16.0.0', 12)
+HOME_NETWORKS.addSubnet('192.168.0.0', 16)
+
+export interface Gateway {
+  /** IPv4 address of the router. */
+  gateway: string
+  /** IPv4 address and TCP port of this node on the router's LAN. */
+  own: string
+  port: number
+}
+
+/** The lifetime to request. It frees the port of a node that was killed. */
+export const LEASE_S = 60 * 60
+
+export type MappedProtocol = 'TCP' | 'UDP'
+
+/** What the router granted. */
+export interface PortLease {
+  port: number
+  leaseS: number
+}
+
+export interface Router {
+  /** Its external address, as it reports it; not validated. */
+  ip: string
+  /** Mappings are identified by their internal port, so a new one replaces the previous one. */
+  replacesMappings: boolean
+  /** Maps an external port to the port of this node. @throws RouterRefusal */
+  add(protocol: MappedProtocol, port: number, signal: AbortSignal): Promise<PortLease>
+  remove(protocol: MappedProtocol, port: number, signal: AbortSignal): Promise<void>
+}
+
+/** @throws when the router does not support the protocol */
+export type FindRouter = (
+  home: Gateway,
+  signal: AbortSignal,
+  onDebug: (error: unknown, what: string) => void
+) => Promise<Router>
+
+/** The message is shown to the user, so it contains no text from the router. */
+export class RouterRefusal extends Error {}
+
+export class PortTaken extends RouterRefusal {
+  constructor() {
+    super('the requested ports are mapped to other devices')
+  }
+}
+
+/** The router is behind another NAT, or offline. */
+export class NoPublicAddress extends Error {
+  /** Its private external address, if it reports one. */
+  readonly ip: string | undefined
+
+  constructor(ip = '') {
+    super('the router has no public address')
+    this.ip = isIPv4(ip) && ip !== '0.0.0.0' ? ip : undefined
+  }
+}
+
+/** Whether a gateway may be the router of a home. */
+export function isHomeRouter(gateway: string): boolean {
+  return HOME_NETWORKS.check(gateway)
+}
+
+export interface RouterRequest<T> {
+  request: Buffer
+  port: number
+  /** A multicast address that is asked besides. */
+  group?: string
+  /** Undefined: this is no answer. */
+  read(message: Buffer): T | undefined
+}
+
+/** @throws when no answer came in time, or `read` does */
+export async function requestFromRouter<T>(
+  { gateway, own }: Gateway,
+  { request, port, group, read }: RouterRequest<T>,
+  signal: AbortSignal
+): Promise<T> {
+  const { promise, resolve, reject } = Promise.withResolvers<T>()
+  const socket = createSocket('udp4', (message: Buffer, { address }: RemoteInfo) => {
+    if (address !== gateway) return
+    try {
+      const answer = read(message)
+      if (answer !== undefined) resolve(answer)
+    } catch (error) {
+      reject(error)
+    }
+  })
+  socket.on('error', reject)
+  const timers: NodeJS.Timeout[] = []
+  using limit = timeLimit(systemClock, ANSWER_MS, signal)
+  const ask = (): void => {
+    // What is not sent is not answered.
+    const onSent = (): void => undefined
+    socket.send(request, port, gateway, onSent)
+    if (group !== undefined) socket.send(request, port, group, onSent)
+  }
+  socket.bind(0, own, () => {
+    if (group !== undefined) socket.setMulticastInterface(own)
+    for (const at of ASK_AT_MS) timers.push(setTimeout(ask, at))
+  })
+  try {
+    return await abortable(promise, limit.signal)
+  } finally {
+    for (const timer of timers) clearTimeout(timer)
+    socket.close()
+  }
+}

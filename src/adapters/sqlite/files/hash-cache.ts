@@ -1,0 +1,95 @@
+/**
+ * The hashes of files that have no row, and the block digests of all files.
+ */
+import type { FileMetadata } from '../../../node/holdings/ports.ts'
+import { stampOf } from '../../../node/holdings/stamp.ts'
+import type { HashedFile } from '../../../node/library/ports.ts'
+import { HASH_BYTES } from '../../../wire/limits.ts'
+import type { DatabaseFile } from '../database-file.ts'
+import { first48Bits, keyOf } from './schema.ts'
+import type { StoredRow } from './stored-row.ts'
+
+const PUT = 'insert or replace into hashed values (?, ?, ?, ?, ?, ?, ?, ?, ?)'
+
+/** The columns of the table `hashed` that a file determines, and its digests. */
+export interface Hashed {
+  absolute: string
+  stamp: string
+  status: string | null
+  inode: bigint | null
+  cid: string
+  digests: Uint8Array | undefined
+  at: number | null
+}
+
+export function hashedOf({ file, root, digests }: HashedFile, at: number): Hashed {
+  const { absolute, status = null } = file
+  return { absolute, stamp: stampOf(file), status, inode: inodeKey(file), cid: root, digests, at }
+}
+
+/** Null if the number does not identify the file. The stamp of a download is not comparable with that of a scan. */
+export function inodeKey(file: FileMetadata | undefined): bigint | null {
+  return file === undefined || file.isRenumbered || file.written ? null : BigInt.asIntN(64, file.inode)
+}
+
+export function remember(database: DatabaseFile, files: readonly Hashed[]): void {
+  for (const { absolute, stamp, status, inode, cid, digests, at } of files) {
+    database.sql(PUT).run(absolute, stamp, status, inode, cid, Number(at === null), null, null, at)
+    rememberContent(database, cid, digests)
+  }
+}
+
+/** Call it when a row is deleted: a rename looks like that at first. */
+export function rememberRow(database: DatabaseFile, row: StoredRow, now: number): void {
+  const { file, cid, since, withheld, columns } = row
+  if (file === undefined || file.written !== undefined) return
+  const wasShared = Number(withheld === undefined)
+  database
+    .sql(PUT)
+    .run(
+      file.absolute,
+      stampOf(file),
+      file.status ?? null,
+      inodeKey(file),
+      cid,
+      wasShared,
+      since,
+      columns[12],
+      now
+    )
+}
+
+export function rememberContent(database: DatabaseFile, cid: string, digests: Uint8Array | undefined): void {
+  if (digests === undefined || digests.length <= HASH_BYTES) return
+  const added = database
+    .sql('insert or ignore into content values (null, ?, ?, ?)')
+    .run(cid, keyOf(cid), digests)
+  if (added.changes === 0) return
+  for (let at = 0; at < digests.length; at += HASH_BYTES)
+    database
+      .sql('insert or ignore into block values (?, ?, ?)')
+      .run(first48Bits(digests, at), added.lastInsertRowid, at / HASH_BYTES)
+}
+
+export function forget(
+  database: DatabaseFile,
+  files: ReadonlyArray<[absolute: string, stamp: string]>
+): void {
+  for (const key of files) database.sql('delete from hashed where absolute = ? and stamp = ?').run(...key)
+}
+
+/** Deletes the digests that no file has any more. */
+export function* forgetContent(database: DatabaseFile): Generator<void, void> {
+  const unused = database
+    .rows(
+      `select id from content c where not exists (select 1 from file where key = c.key) and cid not in (select cid from hashed)`
+    )
+    .all() as unknown as Array<[number]>
+  for (const [id] of unused) {
+    const digests = database.sql('delete from content where id = ? returning digests').get(id)
+      ?.digests as Uint8Array
+    for (let at = 0; at < digests.length; at += HASH_BYTES)
+      database.sql('delete from block where key = ? and content = ?').run(first48Bits(digests, at), id)
+    yield
+  }
+}

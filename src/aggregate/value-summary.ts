@@ -1,0 +1,34 @@
+/**
+ * Adding up what nodes hold.
+ */
+import { addDecimals, compareDecimals, type Decimal, ZERO } from '../base/decimal.ts'
+import type { ValueSummary } from '../wire/aggregate-message.ts'
+
+export const NO_VALUES: ValueSummary = { values: 0, sum: ZERO, min: null, max: null }
+
+export function summarize(values: Iterable<Decimal>): ValueSummary {
+  let figure = NO_VALUES
+  for (const value of values) figure = addSummaries(figure, { values: 1, sum: value, min: value, max: value })
+  return figure
+}
+
+export function addSummaries(a: ValueSummary, b: ValueSummary): ValueSummary {
+  if (a.values === 0) return b
+  if (b.values === 0) return a
+  return {
+    values: a.values + b.values,
+    sum: addDecimals(a.sum, b.sum),
+    min: extreme(a.min, b.min, -1),
+    max: extreme(a.max, b.max, 1)
+  }
+}
+
+/** Figures of several names, name by name. Both lists are as long. */
+export function addSummaryLists(a: readonly ValueSummary[], b: readonly ValueSummary[]): ValueSummary[] {
+  return a.map((figure, i) => addSummaries(figure, b[i] as ValueSummary))
+}
+
+function extreme(a: Decimal | null, b: Decimal | null, sign: 1 | -1): Decimal | null {
+  if (a === null || b === null) return a ?? b
+  return sign * compareDecimals(a, b) >= 0 ? a : b
+}

@@ -1,0 +1,39 @@
+/**
+ * A file or folder that is named by itself is shared even if it looks like a secret, so its owner gets a warning.
+ */
+
+import { basename, sep } from 'node:path'
+import { holdsCredentials, secretIn } from '../adapters/files/share/secrets.ts'
+import { stat } from '../adapters/os/user-fs.ts'
+import { realPathOrOriginal } from '../adapters/system/home-folder.ts'
+import type { Context } from './context.ts'
+import { quoted } from './invocation.ts'
+import { t } from './language/language.ts'
+import { safe } from './render/safe-text.ts'
+
+/** What kind of secret a path seems to be. Undefined for a path that cannot be read: the node reports it. */
+export async function secretAt(path: string): Promise<string | undefined> {
+  const stats = await stat(path).catch(() => undefined)
+  if (stats === undefined) return undefined
+  const paths = [path, await realPathOrOriginal(path)]
+  const isCredential = paths.some(each => holdsCredentials(each.replaceAll(sep, '/'), stats.isDirectory()))
+  if (!stats.isFile()) return isCredential ? 'a credentials folder' : undefined
+  const secret = await secretIn(
+    path,
+    paths.map(each => basename(each)),
+    true
+  ).catch(() => undefined)
+  return secret ?? (isCredential ? 'a credentials file' : undefined)
+}
+
+export async function warnIfSecret({ out, world }: Context, path: string): Promise<void> {
+  const secret = await secretAt(path)
+  if (secret !== undefined)
+    out.note(
+      t`${safe(path)} looks like ${secret}; to stop sharing it: p2pnode unshare ${quoted(safe(path), world)}`
+    )
+}
+
+export async function warnOfSecrets(context: Context, paths: readonly string[]): Promise<void> {
+  for (const path of paths) await warnIfSecret(context, path)
+}

@@ -1,0 +1,216 @@
+/**
+ * Moves a data folder between the open network and a group.
+ *
+ * One atomic write decides each switch: `group.json` to enter, `group-leaving.json` to leave. The other steps can be repeated,
+ * and every start completes them before it builds a host.
+ */
+
+import { existsSync } from 'node:fs'
+import { readdir, rm, statfs } from 'node:fs/promises'
+import { basename, join } from 'node:path'
+import * as z from 'zod'
+import { GroupFile, type SavedGroup } from '../../adapters/files/common/group-file.ts'
+import { JsonFile, type StateFileOptions } from '../../adapters/files/common/state-files.ts'
+import { makeFolder, syncFolder } from '../../adapters/files/common/sync-folder.ts'
+import { DiskDownloadStore, JsonShareStore, JsonWantStore } from '../../adapters/files/index.ts'
+import { JsonConfiguredShareStore } from '../../adapters/files/share/configured-share-store.ts'
+import { isGroupIdentity, markIdentity } from '../../adapters/libp2p/host/identity.ts'
+import { freeBytes } from '../../adapters/os/free-space.ts'
+import { renameFile } from '../../adapters/os/rename.ts'
+import { SqlitePlacedIndex } from '../../adapters/sqlite/index.ts'
+import type { DataFolder } from '../../adapters/system/data-folder.ts'
+import type { PeerKey } from '../../base/ports.ts'
+import { NodeError } from '../../node/api/errors.ts'
+import type { GroupState } from '../../node/group/group-ports.ts'
+import { OPEN_NETWORK } from '../../node/share/share-ports.ts'
+import { inData, type NameIn, namesIn, type StateName, withCompanions } from '../../node/stored-state.ts'
+import type { Log } from './options.ts'
+
+const LEAVING = 'group-leaving.json'
+const ARCHIVE = 'left-groups'
+/** With less free space, a node that stops for a switch may be unable to open its databases again. */
+const SWITCH_MIB = 2
+
+/** Paths that `--share` and the config file may not share again by themselves. */
+export function withheldShares(data: string, options: StateFileOptions): JsonFile<string[]> {
+  return new JsonFile(
+    inData(data, 'withheld-shares.json'),
+    { schema: z.array(z.string()), empty: [] },
+    options
+  )
+}
+
+export class GroupStorage {
+  readonly file: GroupFile
+  readonly #path: string
+
+  constructor(path: string) {
+    this.#path = path
+    this.file = new GroupFile(this.#in('group.json'))
+  }
+
+  async isInGroup(): Promise<boolean> {
+    return existsSync(this.file.path) || (await isGroupIdentity(this.#in('key')))
+  }
+
+  isLeaving(): boolean {
+    return existsSync(this.#in(LEAVING))
+  }
+
+  /** @throws NodeError `disk` when the disk is too full for a switch */
+  async checkSpace(log: Log): Promise<void> {
+    const space = await statfs(this.#path).catch(err => void log.debug({ err }, 'free space'))
+    // Some network disks report no size.
+    if (space === undefined || space.blocks === 0 || freeBytes(space) >= SWITCH_MIB * 1024 * 1024) return
+    const message = `cannot switch networks: the disk is full; free at least ${SWITCH_MIB} MiB for ${this.#path}`
+    throw new NodeError({ code: 'disk', reason: 'disk-full', message })
+  }
+
+  /** Decides a switch, which the next start completes. The node must be stopped. */
+  async switchTo(state: GroupState | undefined): Promise<void> {
+    if (state !== undefined)
+      return await this.file.save({ ...state, isEntering: !existsSync(this.file.path) })
+    await this.#leaving({}).save(String(Date.now()))
+  }
+
+  /** The state in which this folder last left a group: its removals, and the founder's key. */
+  async earlier(group: PeerKey, log: Log): Promise<GroupState | undefined> {
+    const names = existsSync(this.#in(ARCHIVE)) ? await readdir(this.#in(ARCHIVE)) : []
+    for (const name of names.sort().reverse()) {
+      const file = new GroupFile(join(this.#in(ARCHIVE), name, 'group.json'))
+      const state = await file.load().catch(err => void log.debug({ err }, 'archived group'))
+      if (state?.id === group) return state
+    }
+    return undefined
+  }
+
+  /**
+   * Completes a switch, and returns the group of the folder.
+   *
+   * @param configured - the `shares` option
+   * @throws NodeError `disk` when the folder belongs to a group whose file is missing or damaged
+   */
+  async settle(data: DataFolder, configured: readonly string[], log: Log): Promise<SavedGroup | undefined> {
+    const files = {
+      onCorrupt: (path: string, err: unknown) => log.error({ err }, `a damaged file was moved to ${path}`)
+    }
+    if (existsSync(this.#in(LEAVING))) {
+      await this.#forgetNetwork(data, 'leave', files)
+      await this.#leave(configured, files)
+    }
+    const saved = await this.file.load()
+    if (saved === undefined) {
+      if (await this.isInGroup()) throw this.file.unusable('is missing')
+      return undefined
+    }
+    const { isEntering, ...state } = saved
+    const hasKey = existsSync(this.#in('key'))
+    if (!hasKey && state.founder === undefined) throw this.file.lacksIdentity()
+    // The file may have been copied into a folder of the open network.
+    const wasOpen = hasKey && !(await isGroupIdentity(this.#in('key')))
+    await markIdentity(this.#in('key'), 'group')
+    if (isEntering || wasOpen) {
+      await this.#forgetNetwork(data, 'enter', files)
+      await this.#moveShares(state.id, files)
+      await this.file.save(state)
+    }
+    return state
+  }
+
+  async #forgetNetwork(
+    data: DataFolder,
+    move: 'enter' | 'leave',
+    files: Required<Pick<StateFileOptions, 'onCorrupt'>>
+  ): Promise<void> {
+    const edits: Record<NameIn<'edited'>, () => Promise<void>> = {
+      peers: () => data.peers.clear(),
+      downloads: () => this.#pauseDownloads(move, files),
+      'placed.db': async () => (move === 'leave' ? this.#keepPlacedPrivate(files) : undefined),
+      'wants.json': () => this.#forgetMatches(files)
+    }
+    for (const edit of Object.values(edits)) await edit()
+    for (const name of namesIn('learned')) await this.#delete(name)
+  }
+
+  /** Shares of another group stay where they are. */
+  async #moveShares(group: PeerKey, files: StateFileOptions): Promise<void> {
+    const store = new JsonShareStore(this.#in('shares.json'), files)
+    const open = (await store.load()).filter(({ network = OPEN_NETWORK }) => network === OPEN_NETWORK)
+    await store.update(open.map(share => ({ ...share, network: group })))
+    await store.compact()
+  }
+
+  async #pauseDownloads(
+    move: 'enter' | 'leave',
+    files: Required<Pick<StateFileOptions, 'onCorrupt'>>
+  ): Promise<void> {
+    // Resuming a download would ask the new network for its cid.
+    const downloads = new DiskDownloadStore(this.#in('downloads'), files.onCorrupt)
+    for (const { record } of await downloads.load()) {
+      if (move === 'leave' && record.owner === 'replica') await downloads.remove(record.id)
+      else if (record.state === 'unfinished' || (move === 'leave' && record.finish === 'hold'))
+        await downloads.save({
+          ...record,
+          state: record.state === 'unfinished' ? 'paused' : record.state,
+          finish: move === 'leave' && record.finish === 'hold' ? 'keep-private' : record.finish
+        })
+    }
+  }
+
+  /** What came from the group is neither reshared nor reused in the open network. */
+  #keepPlacedPrivate({ onCorrupt }: Required<Pick<StateFileOptions, 'onCorrupt'>>): void {
+    const placed = new SqlitePlacedIndex(this.#in('placed.db'), onCorrupt)
+    try {
+      for (const { id } of placed.copies()) {
+        const rows = [...placed.rows(id)].map(row => ({ ...row, origin: 'local' as const, placing: null }))
+        placed.write(id, { copy: { origin: 'local' }, rows, isDurable: true })
+      }
+    } finally {
+      placed.close()
+    }
+  }
+
+  async #forgetMatches(files: StateFileOptions): Promise<void> {
+    const wants = new JsonWantStore(this.#in('wants.json'), files)
+    const saved = await wants.load()
+    if (saved.length > 0) await wants.save(saved.map(want => ({ ...want, matches: [] })))
+  }
+
+  async #leave(configured: readonly string[], files: StateFileOptions): Promise<void> {
+    const archive = join(this.#in(ARCHIVE), (await this.#leaving(files).load()) || String(Date.now()))
+    await makeFolder(archive)
+    const withheld = withheldShares(this.#path, files)
+    const shares = [
+      ...(await new JsonShareStore(this.#in('shares.json'), files).load()).filter(
+        ({ kind }) => kind === 'share'
+      ),
+      ...(await new JsonConfiguredShareStore(this.#in('configured-shares.json'), files).load())
+    ]
+    await withheld.save([
+      ...new Set([...(await withheld.load()), ...configured, ...shares.map(({ path }) => path)])
+    ])
+    for (const path of namesIn('served').flatMap(name => withCompanions(this.#in(name)))) {
+      if (!existsSync(path)) continue
+      const archived = join(archive, basename(path))
+      await renameFile(path, existsSync(archived) ? `${archived}.${Date.now()}` : archived)
+    }
+    await syncFolder(archive)
+    await syncFolder(this.#path)
+    await markIdentity(this.#in('key'), 'open')
+    await rm(this.#in(LEAVING), { force: true })
+    await syncFolder(this.#path)
+  }
+
+  /** Holds the name of the archive folder. */
+  #leaving(options: StateFileOptions): JsonFile<string> {
+    return new JsonFile(this.#in(LEAVING), { schema: z.string().regex(/^\d+$/), empty: '' }, options)
+  }
+
+  async #delete(name: StateName): Promise<void> {
+    for (const path of withCompanions(this.#in(name))) await rm(path, { force: true })
+  }
+
+  #in(name: StateName): string {
+    return inData(this.#path, name)
+  }
+}

@@ -1,0 +1,101 @@
+/**
+ * Answers to those who pull pages from this node, its own and those it knows of others.
+ */
+
+import { Counters } from '../../base/counters.ts'
+import { PeerBuckets } from '../../base/peer-buckets.ts'
+import type { Clock, PeerKey } from '../../base/ports.ts'
+import type { KeptCatalog, KnownCatalog, OwnCatalog, PageList } from '../../catalog/index.ts'
+import type { CatalogMessage } from '../../wire/catalog-message.ts'
+import { HASH_BYTES } from '../../wire/limits.ts'
+import { sleep } from '../timing/timers.ts'
+
+/** What one peer can pull: at once the catalog of a small network, then a little, delayed and never punished. */
+export const PULL_RATE = { burst: 8 * 1024 * 1024, perSecond: 64 * 1024 }
+/** Peers with a bucket of their own; the one silent longest makes room and starts afresh. */
+const MAX_PULLERS = 512
+
+export interface CatalogResponderInit {
+  self: PeerKey
+  own: OwnCatalog
+  known: KnownCatalog
+  /** Only in a group. */
+  kept?: KeptCatalog | undefined
+  clock: Clock
+}
+
+type Others = Pick<KnownCatalog, 'pageList' | 'pageBytes'> | undefined
+
+export class CatalogResponder {
+  readonly #init: CatalogResponderInit
+  readonly #buckets = new PeerBuckets(PULL_RATE, MAX_PULLERS)
+  readonly counts = new Counters<'page-lists' | 'pages' | 'page-bytes' | 'unknown' | 'unexpected'>()
+
+  constructor(init: CatalogResponderInit) {
+    this.#init = init
+  }
+
+  /** Answers to one request, each when its asker may have it. */
+  async *answer(from: PeerKey, request: CatalogMessage, signal: AbortSignal): AsyncGenerator<CatalogMessage> {
+    const others = 'kept' in request && request.kept ? this.#init.kept : this.#init.known
+    switch (request.type) {
+      case 'get-page-list':
+        yield await this.#pageList(from, this.#listOf(request.provider, others), signal)
+        break
+      case 'get-pages':
+        for (const [provider, hash] of this.#requested(request, others)) {
+          const bytes = this.#pageBytes(provider, hash, others)
+          if (bytes == null) continue
+          await this.#pay(from, bytes.length, signal)
+          this.counts.add('pages')
+          this.counts.add('page-bytes', bytes.length)
+          yield { type: 'page', bytes }
+        }
+        yield { type: 'end' }
+        break
+      default:
+        this.counts.add('unexpected')
+        yield { type: 'unknown' }
+    }
+  }
+
+  *#requested(
+    { provider, hashes, single }: Extract<CatalogMessage, { type: 'get-pages' }>,
+    others: Others
+  ): Generator<[PeerKey, string]> {
+    for (const hash of new Set(hashes)) yield [provider, hash]
+    for (const other of new Set(single)) {
+      const [only, second] = this.#listOf(other, others)?.hashes ?? []
+      if (only !== undefined && second === undefined) yield [other, only]
+    }
+  }
+
+  #listOf(provider: PeerKey, others: Others): PageList | undefined {
+    const { self, own } = this.#init
+    return provider === self ? own.pageList() : others?.pageList(provider)
+  }
+
+  async #pageList(from: PeerKey, list: PageList | undefined, signal: AbortSignal): Promise<CatalogMessage> {
+    if (list == null) {
+      this.counts.add('unknown')
+      return { type: 'unknown' }
+    }
+    await this.#pay(from, list.envelope.length + list.hashes.length * HASH_BYTES, signal)
+    this.counts.add('page-lists')
+    return { type: 'page-list', ...list }
+  }
+
+  #pageBytes(provider: PeerKey, hash: string, others: Others): Uint8Array | undefined {
+    const { self, own } = this.#init
+    return provider === self ? own.pageBytes(hash) : others?.pageBytes(provider, hash)
+  }
+
+  async #pay(from: PeerKey, bytes: number, signal: AbortSignal): Promise<void> {
+    const { self, clock } = this.#init
+    if (from === self) return
+    const bucket = this.#buckets.of(from, clock.now())
+    while (!bucket.take(bytes, clock.now())) {
+      await sleep(clock, Math.max(1, bucket.waitMs(bytes, clock.now())), { signal, keepAlive: false })
+    }
+  }
+}

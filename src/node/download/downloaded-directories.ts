@@ -1,0 +1,242 @@
+/**
+ * Which downloaded folders are, or will be, in a directory, and what they contain.
+ */
+
+import { basename, dirname, join, sep } from 'node:path'
+import type { PeerKey } from '../../base/ports.ts'
+import { reasonOf } from '../../base/reasons.ts'
+import { MAX_DIRECTORY_ENTRIES } from '../../wire/limits.ts'
+import { isFolderRow } from '../placed/placed-index.ts'
+import { containsReal, pathInside } from '../share/share-refusals.ts'
+import { timeLimit } from '../timing/time-limit.ts'
+import type { DownloadsOptions } from './download-ports.ts'
+import { copyOf, type DownloadRecord, identityOf, type RemotePath } from './download-record.ts'
+
+/** The content of a folder that cannot be listed in this time is unknown, ms. */
+const LIST_MS = 10_000
+
+export type DownloadedDirectoryPorts = Pick<
+  DownloadsOptions,
+  'files' | 'placed' | 'remotePaths' | 'clock' | 'onError'
+>
+
+/** The files of a folder, at any depth. */
+export class FolderContents {
+  /** In the source. */
+  readonly name: string
+  /** By their names on this disk. */
+  readonly folders = new Map<string, FolderContents>()
+  readonly cids = new Set<string>()
+  bytes = 0
+
+  constructor(name = '') {
+    this.name = name
+  }
+
+  /** @param source - the folders above the file, as the source names them @param local - the same on this disk */
+  add(
+    source: readonly string[],
+    local: readonly string[],
+    file: { cid: string; size: number },
+    depth = 0
+  ): void {
+    this.cids.add(file.cid)
+    this.bytes += file.size
+    const name = local[depth]
+    if (name === undefined) return
+    const folder = this.folders.get(name) ?? new FolderContents(source[depth])
+    this.folders.set(name, folder)
+    folder.add(source, local, file, depth + 1)
+  }
+}
+
+/** A folder and where it comes from. */
+export interface SourceFolder extends Pick<DownloadRecord, 'place' | 'identity'> {
+  /** Unknown for a subfolder. */
+  cid?: string | undefined
+  /** Undefined if it cannot be listed. Never rejects. */
+  contents(): Promise<FolderContents | undefined>
+}
+
+/** A downloaded folder, or one of its subfolders. The download may be queued, or may have left the list. */
+export interface DownloadedDirectory extends SourceFolder, Pick<DownloadRecord, 'target' | 'madeFolder'> {
+  /** Later downloads have higher numbers. */
+  order: number
+  isDone: boolean
+  /** Some of its subfolders may have another name on this disk. */
+  hasRenamed: boolean
+  /** It saves no subfolders. */
+  isSelection?: boolean | undefined
+}
+
+type FolderDownload = Omit<DownloadedDirectory, 'contents' | 'order' | 'hasRenamed'> &
+  Pick<DownloadRecord, 'apart'> & {
+    /** Undefined if the index has only a part of the folder. */
+    copy: string | undefined
+  }
+
+/** Serves one request, for which it lists each remote folder at most once. */
+export class DownloadedDirectories {
+  readonly #records: readonly DownloadRecord[]
+  readonly #ports: DownloadedDirectoryPorts
+  readonly #listed = new Map<string, Promise<FolderContents | undefined>>()
+  readonly #unreachable = new Set<PeerKey>()
+
+  constructor(records: readonly DownloadRecord[], ports: DownloadedDirectoryPorts) {
+    this.#records = records
+    this.#ports = ports
+  }
+
+  /** Those at and below `target`, and at and below its siblings whose names begin with its name. */
+  async near(target: string): Promise<DownloadedDirectory[]> {
+    const [parent, prefix] = [dirname(target), target.toLowerCase()]
+    const isNear = (other: { target: string }): boolean => other.target.toLowerCase().startsWith(prefix)
+    const found: DownloadedDirectory[] = []
+    for (const [order, download] of this.#downloads().entries()) {
+      if (isNear(download)) found.push(this.#occupant(download, order))
+      else if (!download.isSelection && containsReal(download.target, parent)) {
+        const outer = this.#occupant(download, order, pathInside(download.target, parent))
+        for (const part of await partsBeside(target, outer)) if (isNear(part)) found.push(part)
+      }
+    }
+    return found
+  }
+
+  /** Asks the owner. Undefined if that fails. Never rejects. @param apart - see `DownloadRecord.apart` */
+  list(place: RemotePath, apart: DownloadRecord['apart'] = {}): Promise<FolderContents | undefined> {
+    const key = JSON.stringify([place.peer, place.pinned ?? place.path, apart])
+    const listed = this.#listed.get(key) ?? this.#list(place, new Map(Object.entries(apart)))
+    this.#listed.set(key, listed)
+    return listed
+  }
+
+  async #list(place: RemotePath, apart: ReadonlyMap<string, string>): Promise<FolderContents | undefined> {
+    const { files, remotePaths, clock, onError } = this.#ports
+    if (this.#unreachable.has(place.peer)) return undefined
+    using limit = timeLimit(clock, LIST_MS)
+    const tree = new FolderContents()
+    let count = 0
+    try {
+      for await (const file of remotePaths?.filesAt(place, limit.signal) ?? []) {
+        if (++count > MAX_DIRECTORY_ENTRIES) return undefined
+        const source = foldersOf(file.path)
+        const local = localNames(source, apart).map(name => files.safeName(name))
+        tree.add(source, local, file)
+      }
+    } catch (error) {
+      onError?.(error)
+      if (reasonOf(error) === 'path-missing') return tree
+      this.#unreachable.add(place.peer)
+      return undefined
+    }
+    return tree
+  }
+
+  /** Oldest first. */
+  #downloads(): FolderDownload[] {
+    const listed = new Set(this.#records.map(copyOf))
+    const unlisted = this.#ports.placed
+      .copies()
+      .filter(({ id, isFolder, follow }) => isFolder && follow === undefined && !listed.has(id))
+      .map(({ id, cid, root, identity, isSelection }) => ({
+        cid,
+        target: root,
+        identity,
+        copy: id,
+        isDone: true,
+        isSelection
+      }))
+    const folders = this.#records.filter(
+      ({ cid, owner, isFolder, place }) => cid !== '' && owner !== 'replica' && (isFolder || place?.isFolder)
+    )
+    return [
+      ...unlisted,
+      ...folders.map(record => ({
+        ...record,
+        // Released versions recorded only the path.
+        place: record.place ?? (record.places?.length === 1 ? record.places[0] : undefined),
+        copy: record.filtered ? undefined : copyOf(record),
+        isDone: record.state === 'done',
+        isSelection: record.names !== undefined
+      }))
+    ]
+  }
+
+  /** @param inside - only the files below this path are needed */
+  #occupant(download: FolderDownload, order: number, inside = ''): DownloadedDirectory {
+    const { placed } = this.#ports
+    const { copy = '', place, apart } = download
+    const load = async (): Promise<FolderContents | undefined> => {
+      if (place !== undefined && placed.totals(copy).files === 0) return await this.list(place, apart)
+      const tree = new FolderContents()
+      for (const row of placed.below(copy, inside))
+        if (!isFolderRow(row) && row.wanted !== null)
+          tree.add(foldersOf(row.source), foldersOf(row.path), row.wanted)
+      return tree
+    }
+    let contents: ReturnType<typeof load> | undefined
+    const hasRenamed = apart !== undefined || placed.renamed(copy, 1).length > 0
+    return { ...download, order, hasRenamed, contents: () => (contents ??= load()) }
+  }
+}
+
+/** The subfolders that an occupant is known to save. */
+export async function partsOf(outer: DownloadedDirectory): Promise<DownloadedDirectory[]> {
+  const tree = outer.isSelection ? undefined : await outer.contents()
+  return Array.from(tree?.folders ?? [], ([local, folder]) => partOf(outer, local, folder))
+}
+
+/** The subfolder `name` of a folder. */
+export function subfolderOf(
+  { place, identity }: SourceFolder,
+  name: string,
+  tree: FolderContents | undefined
+): SourceFolder {
+  const [from, share, path]: string[] = JSON.parse(identity ?? '[]')
+  return {
+    cid: undefined,
+    place: place && {
+      peer: place.peer,
+      path: `${place.path}/${name}`,
+      pinned: place.pinned && `${place.pinned}/${name}`
+    },
+    identity: share && identityOf({ from, folder: { share, path: path ? `${path}/${name}` : name } }),
+    contents: async () => tree
+  }
+}
+
+/** The parts of a subfolder's path, with the names of `DownloadRecord.apart`. */
+export function localNames(source: readonly string[], apart: ReadonlyMap<string, string>): string[] {
+  return source.map((name, i) => apart.get(source.slice(0, i + 1).join('/')) ?? name)
+}
+
+/** The name of the entry of `directory` that is, or contains, an occupant. */
+export function entryName(directory: string, { target }: DownloadedDirectory): string {
+  return target.slice(join(directory, sep).length).split(sep)[0] as string
+}
+
+/** The subfolders of a larger download in the directory of `target`. One that cannot be listed may have any, so it has `target`. */
+async function partsBeside(target: string, outer: DownloadedDirectory): Promise<DownloadedDirectory[]> {
+  let tree = await outer.contents()
+  const isListed = tree !== undefined
+  let parent = outer
+  for (const name of foldersOf(pathInside(outer.target, target))) {
+    tree = tree?.folders.get(name)
+    parent = partOf(parent, name, tree)
+  }
+  return isListed ? await partsOf(parent) : [partOf(parent, basename(target), undefined)]
+}
+
+function partOf(
+  outer: DownloadedDirectory,
+  local: string,
+  tree: FolderContents | undefined
+): DownloadedDirectory {
+  const { target, order, madeFolder, isDone, hasRenamed } = outer
+  const source = subfolderOf(outer, tree?.name ?? local, tree)
+  return { ...source, target: join(target, local), order, madeFolder, isDone, hasRenamed }
+}
+
+function foldersOf(path: string): string[] {
+  return path.split('/').slice(0, -1)
+}

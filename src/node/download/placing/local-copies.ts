@@ -1,0 +1,98 @@
+/**
+ * Which copy a download writes, and when a copy is forgotten.
+ */
+
+import { basename, dirname, resolve } from 'node:path'
+import { type LocalCopy, newRow, UNKNOWN_SHARE } from '../../placed/placed-index.ts'
+import type { DownloadsOptions } from '../download-ports.ts'
+import type { DownloadRecord } from '../download-record.ts'
+import { Placement, type PlacementPorts } from './placement.ts'
+import { inheritedUnshare } from './unshared.ts'
+
+/** The source of the only row of a single file. */
+export const SINGLE_FILE = '.'
+
+/** An update continues the copy that its record names. Any other download has its own. @param isNew - its folder was created just now */
+export function openCopy(
+  record: DownloadRecord,
+  { placed, reshares }: Pick<DownloadsOptions, 'placed' | 'reshares'>,
+  folder?: string,
+  isNew = false
+): LocalCopy {
+  const isFolder = folder !== undefined
+  const root = resolve(folder ?? dirname(record.target))
+  const fits = (copy: LocalCopy | undefined): copy is LocalCopy =>
+    copy?.isFolder === isFolder && copy.root === root
+  const known = [record.copy ?? record.id, record.id].map(id => placed.copy(id)).find(fits)
+  const isLost = record.copy !== undefined && record.copy !== record.id && !placed.copy(record.copy)
+  if (known !== undefined) return known
+  // Something unrelated may take the name of a deleted download.
+  const isEarlier = (each: LocalCopy): boolean => {
+    if (each.target === '' && each.root === record.target && !isFolder) return true
+    if (each.isFolder ? each.root !== root : each.target !== record.target) return false
+    const isInPlace = each.isFolder ? !isNew : record.update !== undefined || record.onExists === 'overwrite'
+    return (
+      isInPlace ||
+      each.cid === record.cid ||
+      (each.identity !== undefined && each.identity === record.identity)
+    )
+  }
+  const share = isLost
+    ? { id: UNKNOWN_SHARE, real: root }
+    : inheritedUnshare(root, isEarlier, { placed, reshares })
+  const copy = { id: record.id, target: record.target, root, isFolder, identity: record.identity, share }
+  placed.drop(copy.id)
+  placed.create(copy)
+  return copy
+}
+
+/** Plans the download of a single file. @param size - null for at most one block */
+export async function planSingleFile(
+  record: DownloadRecord,
+  copy: LocalCopy,
+  size: number | null,
+  ports: PlacementPorts,
+  signal: AbortSignal
+): Promise<Placement> {
+  const row = ports.placed.row(copy.id, SINGLE_FILE) ?? newRow(SINGLE_FILE, basename(record.target))
+  const placement = new Placement(record, copy, ports, signal)
+  await placement.begin({ rows: [{ ...row, wanted: { cid: record.cid, size: size ?? 0 } }] })
+  return placement
+}
+
+/** Remembers where the files of a cancelled download came from, so that another folder of its name is not merged with them. */
+export function keepOrigin(
+  { id, root, identity }: LocalCopy,
+  { placed }: Pick<DownloadsOptions, 'placed'>
+): void {
+  if (identity === undefined || placed.copy(id) !== undefined) return
+  for (const other of placed.copies()) if (isOrigin(other) && other.root === root) placed.drop(other.id)
+  placed.create({ id, target: '', root, isFolder: true, identity })
+}
+
+/** A copy without rows, from `keepOrigin`. */
+function isOrigin({ target, share, identity, cid }: LocalCopy): boolean {
+  return target === '' && share === undefined && cid === undefined && identity !== undefined
+}
+
+/** Forgets those of `copies` that no download, follow or share refers to. */
+export function dropUnused(
+  copies: readonly LocalCopy[],
+  records: Iterable<DownloadRecord>,
+  { placed, destinations, reshares }: Pick<DownloadsOptions, 'placed' | 'destinations' | 'reshares'>
+): void {
+  const used = new Set([...records].map(({ copy, id }) => copy ?? id))
+  for (const copy of copies) {
+    const { id, target, follow, root, isFolder, share } = copy
+    if (used.has(id) || isOrigin(copy) || (follow !== undefined && destinations.follows.has(target))) continue
+    const isUnshared = isFolder && reshares?.isUnshared(id) === true
+    if (reshares?.uses(copy) === true) {
+      // The files are still reshared, but nothing owns their folder.
+      if (target !== '') placed.write(id, { copy: { target: '' } })
+    } else if (!isUnshared || target !== '' || copy.hasFinished) {
+      placed.drop(id)
+      // Only the user's choice remains.
+      if (isUnshared) placed.create({ id, target: '', root, isFolder, share })
+    }
+  }
+}

@@ -1,0 +1,108 @@
+import type { ListedEntry } from '../wire/entry.ts'
+import type { AskOptions, Content, GetEvent, GetRequest } from './api/api.ts'
+import { badInput, type NodeError } from './api/errors.ts'
+import type { ReadRequest } from './api/requests.ts'
+import { openContent } from './download/content-reader.ts'
+import type { PartFiles } from './download/download-ports.ts'
+import type { DownloadTarget } from './download/download-record.ts'
+import type { Downloads } from './download/downloads.ts'
+import type { Holdings } from './holdings/holdings.ts'
+import type { DownloadedFiles } from './listings/downloaded-files.ts'
+import type { PeerFolders } from './listings/peer-folders.ts'
+import type { Previews } from './previews.ts'
+import { EncryptedFiles } from './replicas/encrypted-files.ts'
+import { isInside } from './share/share-refusals.ts'
+import { checkedTarget, type ResolveOptions, type Targets } from './targets.ts'
+
+export interface FetchRequestsPorts {
+  self: string
+  data: string
+  downloadsFolder: string
+  targets: Targets
+  holdings: Holdings
+  downloads: Downloads
+  previews: Previews
+  downloaded: Pick<DownloadedFiles, 'open'>
+  files: Pick<PartFiles, 'safeName' | 'stat' | 'readBlock'>
+  peerFolders: Pick<PeerFolders, 'entries'>
+  mimeOf(name: string): string
+  onUserWaits?(): void
+}
+
+export class FetchRequests {
+  readonly #ports: FetchRequestsPorts
+
+  constructor(ports: FetchRequestsPorts) {
+    this.#ports = ports
+  }
+
+  async *get(request: GetRequest, options: AskOptions & ResolveOptions): AsyncGenerator<GetEvent> {
+    const { downloads } = this.#ports
+    this.check(request)
+    const { kind, text } = checkedTarget(request.target)
+    if (kind === 'encrypted') return yield* this.#encrypted.get({ ...request, target: text }, options.signal)
+    const { gaps, ...target } = await this.#ports.targets.resolve(request.target, {
+      ...options,
+      findsName: true,
+      ifShown: request.ifShown,
+      mayWait: request.update !== true
+    })
+    if (request.names !== undefined && !mayBeFolder(target)) throw namesNeedFolder()
+    if (options.publicOnly && target.place) target.place.publicOnly = true
+    const entriesOf = (peer: string, path: string): AsyncIterable<ListedEntry> =>
+      this.#ports.peerFolders.entries(peer, path, { signal: options.signal })
+    for await (const event of downloads.get({ ...request, target, entriesOf }, options))
+      yield gaps ? { ...event, gaps } : event
+  }
+
+  async openContent(request: ReadRequest, { signal, terminal, publicOnly }: AskOptions): Promise<Content> {
+    const { holdings: own, self, mimeOf, downloads, previews } = this.#ports
+    const typed = checkedTarget(request.target)
+    const read = { ...request, target: typed.text }
+    if (typed.kind === 'download') return await this.#ports.downloaded.open(typed, publicOnly === true)
+    if (typed.kind === 'encrypted')
+      return await this.#encrypted.open(read, inner => this.openContent(inner, { signal }))
+    const target = await this.#ports.targets.resolve(request.target, { terminal, signal })
+    const ports = {
+      own,
+      self,
+      mimeOf,
+      onRead: () => this.#ports.onUserWaits?.(),
+      download: request.preview
+        ? (request.sparse ? previews.readSparsely : previews.read).bind(previews)
+        : downloads.read.bind(downloads)
+    }
+    return await openContent({ ...request, target }, ports, signal)
+  }
+
+  /** The checks that need no peer. @throws NodeError `bad-input` */
+  check({ target, output, names, only, update }: GetRequest): void {
+    if (names !== undefined) {
+      if (only !== undefined || update)
+        throw badInput('names', 'names cannot be combined with only or update')
+      if (names.length === 0 || names.some(name => name.includes('/')))
+        throw badInput('names', 'names must be one or more file names, without slashes')
+      if (['code', 'encrypted'].includes(checkedTarget(target).kind)) throw namesNeedFolder()
+    }
+    const { data, downloadsFolder } = this.#ports
+    // With `overwrite` it could be our key.
+    if (output !== undefined && isInside(data, output) && !isInside(downloadsFolder, output)) {
+      const message = `${output} is inside the data folder of this node`
+      throw badInput('output', message, 'data-folder')
+    }
+  }
+
+  get #encrypted(): EncryptedFiles {
+    const remember = async (link: string): Promise<void> => void (await this.#ports.targets.resolve(link))
+    return new EncryptedFiles({ ...this.#ports, remember })
+  }
+}
+
+/** The kind of a path is unknown while its owner is offline. */
+function mayBeFolder({ cid, place }: DownloadTarget): boolean {
+  return cid === '' || place?.isFolder === true
+}
+
+function namesNeedFolder(): NodeError {
+  return badInput('names', 'names requires a target that is a folder of a peer, such as PEER/PATH')
+}

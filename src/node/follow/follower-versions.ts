@@ -1,0 +1,60 @@
+/**
+ * Asks a follower what it has of the versions that this node has forgotten.
+ */
+import type { Clock, PeerKey } from '../../base/ports.ts'
+import type { HeadSeal } from '../../catalog/index.ts'
+import { decodeVersion, type FolderId, type FolderVersion, MAX_KEPT_CIDS } from '../../wire/follow-message.ts'
+import { MAX_UNREADABLE_PATHS } from '../../wire/limits.ts'
+import { MAX_FOLLOWED_FILES } from '../download/jobs/folder-changes.ts'
+import { timeLimit } from '../timing/time-limit.ts'
+import { MAX_FORGOTTEN_VERSIONS } from './kept-versions.ts'
+import type { VersionLinks } from './ports.ts'
+import type { FollowerVersion } from './recovery-plan.ts'
+import { isSameFolder } from './version-rules.ts'
+
+/** For all requests to one follower, which checks each file that it offers. */
+const TIMEOUT_MS = 120_000
+/** Allows as many folders as files. */
+const MAX_PAGES = (2 * MAX_FOLLOWED_FILES) / MAX_KEPT_CIDS
+
+export interface FollowerVersionPorts {
+  clock: Clock
+  self: PeerKey
+  links: VersionLinks
+  seal: Pick<HeadSeal, 'open'>
+  versions: { hasForgotten(version: FolderVersion): Promise<boolean> }
+}
+
+/** Rejects if the peer cannot be reached, or sends a version that this node has not signed for this folder. */
+export async function fetchFollowerVersions(
+  peer: PeerKey,
+  folder: FolderId,
+  { self, links, seal, versions, clock }: FollowerVersionPorts,
+  signal: AbortSignal
+): Promise<FollowerVersion[]> {
+  using limit = timeLimit(clock, TIMEOUT_MS, signal)
+  const request = { author: self, folder, after: 0, wait: false, maxUnreadable: MAX_UNREADABLE_PATHS }
+  const listCids = async (): Promise<string[] | undefined> => {
+    const cids: string[] = []
+    for (let keptPage = 1; keptPage <= MAX_PAGES; keptPage++) {
+      const page = await links.ask(peer, { ...request, keptPage }, limit.signal)
+      if (page.type === 'newer') return undefined
+      if (page.type !== 'kept') break
+      cids.push(...page.cids)
+      if (!page.hasMore) return cids
+    }
+    throw new Error(`${peer} sent an incomplete list of kept files`)
+  }
+  const offers: FollowerVersion[] = []
+  for (let count = 0; count <= MAX_FORGOTTEN_VERSIONS; count++) {
+    const answer = await links.ask(peer, request, limit.signal)
+    if (answer.type !== 'newer') break
+    const opened = await seal.open(answer.envelope)
+    const version = opened?.signer === self ? decodeVersion(opened.payload) : undefined
+    if (version === undefined || !isSameFolder(version, folder) || version.seq <= request.after)
+      throw new Error(`${peer} sent a version that was not requested`)
+    if (await versions.hasForgotten(version)) offers.push({ peer, version, cids: await listCids() })
+    request.after = version.seq
+  }
+  return offers
+}

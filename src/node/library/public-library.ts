@@ -1,0 +1,138 @@
+/**
+ * The public part of the library, as the catalog, gossip and floods use it. They cannot name another viewer.
+ */
+
+import type { PeerKey } from '../../base/ports.ts'
+import type {
+  FoundEntries,
+  OwnPages,
+  PageSet,
+  ParsedQuery,
+  ProviderEntry,
+  SearchRange
+} from '../../catalog/index.ts'
+import { EVERYTHING } from '../../catalog/index.ts'
+import type { Entry } from '../../wire/entry.ts'
+import type { ListingState } from '../../wire/listing.ts'
+import type { Library } from './library.ts'
+import type { FileIndex } from './ports.ts'
+import { collectionOf } from './viewers.ts'
+
+export interface PublicLibraryPorts {
+  self: PeerKey
+  library: Library
+  index: FileIndex
+  blockedCids(): string[]
+  /** About `count` entries have changed. @param isWithdrawal - a whole share is no longer public, or a cid was blocked */
+  onChanged(count: number, isWithdrawal: boolean): void
+}
+
+export class PublicLibrary implements OwnPages {
+  readonly #ports: PublicLibraryPorts
+  /** The announced sections, each with its number of rows. */
+  #sections = new Map<string, number>()
+  #count = 0
+  #withdrawals = 0
+  #isRefreshDue = false
+
+  constructor(ports: PublicLibraryPorts) {
+    this.#ports = ports
+    ports.index.onChanged((section, count) => this.#onRows(section, count))
+    ports.index.onLost(() => this.#refreshSoon())
+    ports.library.onRefresh(() => this.#refreshSoon())
+  }
+
+  search(query: ParsedQuery, range: SearchRange): FoundEntries {
+    return this.#ports.library.search('public', query, range)
+  }
+
+  byCid(cid: string): ProviderEntry[] {
+    const { self, library } = this.#ports
+    return library.entriesWith('public', cid).map(entry => ({ provider: self, entry }))
+  }
+
+  /** Files and folders. */
+  count(): number {
+    return this.#count
+  }
+
+  /** Entries that are folders of shares. */
+  folders(): number {
+    return this.#sections.entries().reduce((sum, [id, rows]) => sum + (collectionOf(id)[1] ? 0 : rows), 0)
+  }
+
+  entries(): Entry[] {
+    return [...this.#ports.library.matching('public', EVERYTHING)].flat()
+  }
+
+  listing(): ListingState {
+    return this.#ports.library.listing('public')
+  }
+
+  /** Ids of the shares that have tags. */
+  taggedShares(): string[] {
+    return this.#ports.library.shelves('public').flatMap(({ id, hasTags }) => (hasTags ? id : []))
+  }
+
+  /** Some share is about to decide whether it offers its rows from an earlier run. */
+  isUndecided(): boolean {
+    return this.#ports.library.shelves('public').some(({ isUndecided }) => isUndecided)
+  }
+
+  onBlocksChanged(): void {
+    this.#withdrawals++
+    this.#ports.onChanged(1, true)
+  }
+
+  /** Nothing that was withdrawn while the pages were built is in the result. */
+  async update(keep: string[]): Promise<PageSet> {
+    const { index, blockedCids } = this.#ports
+    for (;;) {
+      this.#refresh()
+      // The stored pages stay as they are, in case the shares return.
+      if (this.#count === 0) return []
+      const withdrawals = this.#withdrawals
+      const pages = await index.updatePages({
+        sections: [...this.#sections.keys()],
+        blocked: blockedCids(),
+        keep
+      })
+      this.#refresh()
+      if (withdrawals === this.#withdrawals) return pages
+    }
+  }
+
+  page(hash: string): Uint8Array | undefined {
+    return this.#ports.index.page(hash)
+  }
+
+  #onRows(section: string, count: number): void {
+    const { library, index, onChanged } = this.#ports
+    if (!library.isAnnounced(section)) return
+    const files = index.section(section)?.files ?? 0
+    this.#count += files - (this.#sections.get(section) ?? 0)
+    this.#sections.set(section, files)
+    onChanged(count, false)
+  }
+
+  /** A start adds thousands of shares in one turn. */
+  #refreshSoon(): void {
+    if (this.#isRefreshDue) return
+    this.#isRefreshDue = true
+    queueMicrotask(() => this.#refresh())
+  }
+
+  #refresh(): void {
+    const { library, index, onChanged } = this.#ports
+    const before = this.#sections
+    this.#isRefreshDue = false
+    this.#sections = new Map()
+    for (const { id, files } of index.sections()) if (library.isAnnounced(id)) this.#sections.set(id, files)
+    const rowsOnlyIn = (some: Map<string, number>, others: Map<string, number>): number =>
+      some.entries().reduce((sum, [id, files]) => sum + (others.has(id) ? 0 : files), 0)
+    const [added, removed] = [rowsOnlyIn(this.#sections, before), rowsOnlyIn(before, this.#sections)]
+    this.#count = rowsOnlyIn(this.#sections, new Map())
+    if (removed > 0) this.#withdrawals++
+    if (added + removed > 0) onChanged(added + removed, removed > 0)
+  }
+}

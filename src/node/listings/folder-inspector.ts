@@ -1,0 +1,189 @@
+/**
+ * Finds out what the folders of a search really hold: from the cache where that is enough, and otherwise from their providers.
+ */
+import { setImmediate as yieldToOthers } from 'node:timers/promises'
+import type { Clock, PeerKey } from '../../base/ports.ts'
+import { type CachedFolder, type EntryStore, EVERYTHING } from '../../catalog/index.ts'
+import type { Census } from '../../search/index.ts'
+import { type Item, isFolder, needsUniquePath, uniquePath } from '../../wire/list-message.ts'
+import type { AskOptions } from '../api/api.ts'
+import { FOLDER_MIME } from '../library/folder-pages.ts'
+import { type HitFolder, possibleDuplicates, type RemoteFolder } from '../search/folder-results.ts'
+import { forEachLimit } from '../timing/for-each-limit.ts'
+import { timeLimit } from '../timing/time-limit.ts'
+import type { PeerFolders } from './peer-folders.ts'
+
+/** For all requests, ms, plus one for each folder. Folders that are not known by then have no totals. */
+const WAIT_MS = 2_000
+const OPEN_REQUESTS = 16
+/** Larger folders are copies only if their totals are equal, or most of their files are hits. */
+const MAX_COMPARED_FILES = 500
+/** A folder that shows no sign of a copy is compared with this node's files if it is small, and cached or among the first. */
+const MAX_CHECKED_FILES = 100
+const MAX_CHECKED_FOLDERS = 16
+const MAX_SHARES = 1_000
+/** Cached folders that are read before other work gets a turn. */
+const READ_AT_ONCE = 50
+
+export interface FolderInspectorPorts {
+  cache: Pick<EntryStore, 'search'> & { folder(provider: PeerKey, path: string): CachedFolder | undefined }
+  census(): Pick<Census, 'providers'>
+  restrictedProviders(): PeerKey[]
+  isConnected(peer: PeerKey): boolean
+  peerFolders: Pick<PeerFolders, 'pages' | 'items'> & Partial<Pick<PeerFolders, 'offlineOwner'>>
+  clock: Clock
+  onError(error: unknown): void
+}
+
+export interface InspectOptions extends AskOptions {
+  /** The peers that the search could not reach, although they may be connected. */
+  absent: ReadonlySet<PeerKey>
+  /** Also reads the cids that tell how much of each folder this node has. */
+  isOwn?: (cid: string) => boolean
+}
+
+export class FolderInspector {
+  readonly #ports: FolderInspectorPorts
+
+  constructor(ports: FolderInspectorPorts) {
+    this.#ports = ports
+  }
+
+  /** Leaves out the folders that no longer exist. */
+  async of(folders: readonly HitFolder[], given: InspectOptions): Promise<RemoteFolder[]> {
+    const { signal, publicOnly, offline, absent, isOwn } = given
+    const { census, restrictedProviders, clock, onError } = this.#ports
+    using limit = timeLimit(clock, WAIT_MS + folders.length, signal)
+    const options = { signal: limit.signal, publicOnly, offline }
+    const cached = new Set(
+      census().providers.flatMap(({ peer, cacheStamp, listing }) =>
+        cacheStamp !== undefined && listing === 'whole' ? peer : []
+      )
+    )
+    const restricted = new Set(publicOnly ? [] : restrictedProviders())
+    const byPeer = Map.groupBy(folders, ({ provider }) => provider.peerId)
+    const places = new Map<PeerKey, RemoteFolder[]>()
+    const fromCache = new Map<RemoteFolder, CachedFolder>()
+    await forEachLimit([...byPeer], OPEN_REQUESTS, async ([peer, named]) => {
+      const namesakes = cached.has(peer) ? this.#namesakesOf(peer) : undefined
+      const isInCache = ({ path, hits }: HitFolder): boolean =>
+        namesakes?.has(path.split('/', 1)[0] as string) === false && !hits.some(({ hit }) => hit.restricted)
+      const isOnline = this.#ports.isConnected(peer) && !absent.has(peer)
+      // A restricted share may have the name of a cached one.
+      const asked = restricted.has(peer) && isOnline ? named : named.filter(each => !isInCache(each))
+      const isKept = this.#ports.peerFolders.offlineOwner?.(peer, options) !== undefined
+      const items = await this.#itemsOf(peer, absent.has(peer) && !isKept ? [] : asked, options)
+      const isSilent = asked.length > 0 && items.size === 0
+      const found: RemoteFolder[] = []
+      for (const [i, folder] of named.entries()) {
+        const place = {
+          ...folder,
+          isReachable: !absent.has(peer) && (folder.provider.confirmed || (isOnline && !isSilent))
+        }
+        const totals =
+          items.has(folder.path) || !isInCache(folder)
+            ? undefined
+            : this.#ports.cache.folder(peer, folder.path)
+        if (items.has(folder.path))
+          found.push(...listedPlaces(folder, items).map(each => ({ ...each, isReachable: !isKept })))
+        else if (totals === undefined) found.push(place)
+        else {
+          fromCache.set(Object.assign(place, { files: totals.files, size: totals.size }), totals)
+          found.push(place)
+        }
+        if (i % READ_AT_ONCE === READ_AT_ONCE - 1) await yieldToOthers()
+      }
+      places.set(peer, found)
+    })
+    const all = [...byPeer.keys()].flatMap(peer => places.get(peer) ?? [])
+    const undecided = isOwn
+      ? unlistedPlaces(all, isOwn, fromCache)
+      : possibleDuplicates(all).filter(
+          ({ files = 0, hits }) => files <= MAX_COMPARED_FILES && hits.length < files
+        )
+    await forEachLimit(undecided, OPEN_REQUESTS, async place => {
+      const cids =
+        fromCache.get(place)?.cids(MAX_COMPARED_FILES) ?? (await this.#cidsOf(place, options).catch(onError))
+      place.cids = cids ? new Set(cids) : undefined
+    })
+    signal.throwIfAborted()
+    return all
+  }
+
+  /** The names that several cached shares of a provider have. Undefined if it has too many to tell. */
+  #namesakesOf(provider: PeerKey): Set<string> | undefined {
+    const { offers, cursor } = this.#ports.cache.search(
+      { ...EVERYTHING, mimes: [FOLDER_MIME] },
+      { provider, limit: MAX_SHARES }
+    )
+    const byName = Map.groupBy(offers, ({ entry }) => entry.path)
+    return cursor === undefined ? new Set(byName.keys().filter(name => byName.get(name)?.[1])) : undefined
+  }
+
+  /** By path. Where several shares have a folder, also the items of its hits, which tell whose they are. Never rejects. */
+  async #itemsOf(
+    peer: PeerKey,
+    folders: readonly HitFolder[],
+    options: AskOptions
+  ): Promise<Map<string, Item[]>> {
+    const { peerFolders, onError } = this.#ports
+    const items = new Map<string, Item[]>()
+    const read = async (paths: string[]): Promise<void> => {
+      const missing = [...new Set(paths)].filter(path => !items.has(path))
+      for await (const [path, found] of peerFolders.items(peer, missing, options)) items.set(path, found)
+    }
+    try {
+      await read(folders.map(({ path }) => path))
+      await read(folders.flatMap(({ path, hits }) => (items.get(path)?.[1] ? hits.map(hit => hit.path) : [])))
+    } catch (error) {
+      onError(error)
+    }
+    return items
+  }
+
+  async #cidsOf({ provider, path }: RemoteFolder, options: AskOptions): Promise<string[]> {
+    const cids: string[] = []
+    for await (const { items } of this.#ports.peerFolders.pages(provider.peerId, path, 'all', options))
+      if (cids.push(...items.flatMap(item => (isFolder(item) ? [] : (item.cid ?? [])))) > MAX_COMPARED_FILES)
+        break
+    return cids
+  }
+}
+
+/** The places whose hits are not all of their files, and that are worth listing. */
+function unlistedPlaces(
+  places: readonly RemoteFolder[],
+  isOwn: (cid: string) => boolean,
+  cached: ReadonlyMap<RemoteFolder, unknown>
+): RemoteFolder[] {
+  return places
+    .filter(
+      ({ files = 0, hits }) =>
+        files <= MAX_COMPARED_FILES && hits.filter(({ hit }) => !isFolder(hit)).length < files
+    )
+    .filter(
+      (place, i) =>
+        place.hits.some(({ hit }) => hit.providers.length > 1 || isOwn(hit.cid)) ||
+        ((place.files ?? 0) <= MAX_CHECKED_FILES && (i < MAX_CHECKED_FOLDERS || cached.has(place)))
+    )
+}
+
+/** One for each share that has the folder and some of its hits. */
+function listedPlaces(folder: HitFolder, items: ReadonlyMap<string, Item[]>): RemoteFolder[] {
+  const shares = items.get(folder.path)?.filter(isFolder) ?? []
+  return shares.flatMap(item => {
+    const isIts = ({ hit, path }: HitFolder['hits'][number]): boolean =>
+      items
+        .get(path)
+        ?.some(
+          ({ share, cid, entries }) =>
+            share === item.share && [cid, ...entries.map(each => each.cid)].includes(hit.cid)
+        ) === true
+    const hits = shares.length === 1 ? folder.hits : folder.hits.filter(isIts)
+    const { files, size, restricted, cid } = item
+    // A peer does not list the files of its copy of a group folder.
+    const totals = files > 0 && { files, size, cid }
+    const path = needsUniquePath(item) ? uniquePath(item) : folder.path
+    return hits.length === 0 ? [] : { ...folder, path, hits, ...totals, restricted, isReachable: true }
+  })
+}

@@ -1,0 +1,111 @@
+/**
+ * Finds the downloaded files that no public share lists, for the owner's searches.
+ */
+import { basename, join } from 'node:path'
+import { abortable } from '../../base/abort.ts'
+import {
+  BLOCK_ENTRIES,
+  filterOf,
+  filterTest,
+  matches,
+  type ParsedQuery,
+  type WordFilter
+} from '../../catalog/index.ts'
+import type { ListedEntry } from '../../wire/entry.ts'
+import {
+  isFolderRow,
+  isPrivateCopy,
+  type LocalCopy,
+  type PlacedRow,
+  type RowBlock,
+  savedPathOf
+} from '../placed/placed-index.ts'
+import { timeLimit } from '../timing/time-limit.ts'
+import type { DownloadedPorts } from './downloaded-files.ts'
+
+/** After waiting this long for a disk, a search uses the recorded state of the files. */
+export const DISK_TIMEOUT_MS = 2_000
+
+/** The date of the entry is not known yet, and the size of a new file is an estimate. */
+interface Candidate {
+  row: PlacedRow
+  entry: ListedEntry
+}
+
+export class LocalCopySearch {
+  readonly #ports: DownloadedPorts
+  /** The name of the root is among the words. */
+  readonly #filters = new WeakMap<RowBlock, { root: string; filter: WordFilter }>()
+
+  constructor(ports: DownloadedPorts) {
+    this.#ports = ports
+  }
+
+  /** Yields after each block of rows that it has read, also without a match. */
+  async *matching(query: ParsedQuery): AsyncGenerator<ListedEntry[]> {
+    let isDiskSilent = false
+    for (const copy of this.#copies())
+      for (const candidates of this.#candidates(copy, query)) {
+        const found = candidates.filter(({ entry }) => matches(query, entry))
+        const present: ListedEntry[] | undefined = isDiskSilent ? undefined : await this.#onDisk(copy, found)
+        isDiskSilent = present === undefined
+        yield present ?? found.flatMap(asRecorded)
+        if (this.#ports.stopped.aborted) return
+      }
+  }
+
+  /** A finished download is found through its reshare, or not at all. */
+  #copies(): LocalCopy[] {
+    const { placed, downloads } = this.#ports
+    const listed = new Set(
+      downloads.list().flatMap(({ id, path, state }) => (state === 'done' ? [] : [id, path]))
+    )
+    return placed.copies().filter(copy => copy.follow || listed.has(copy.id) || listed.has(copy.target))
+  }
+
+  *#candidates(copy: LocalCopy, query: ParsedQuery): Generator<Candidate[]> {
+    const { placed, reshares } = this.#ports
+    const { id, root } = copy
+    const pending = reshares.isPublic(copy) ? placed.withState(id, ['pending'], BLOCK_ENTRIES) : undefined
+    if (pending !== undefined && pending.length < BLOCK_ENTRIES) return yield this.#describe(copy, pending)
+    const mayMatch = filterTest(query)
+    for (const block of placed.blocks(id)) {
+      const known = this.#filters.get(block)
+      if (known?.root === root && !mayMatch(known.filter)) continue
+      const all = this.#describe(copy, placed.rowsIn(id, block))
+      const filter = known?.root === root ? known.filter : filterOf(all.map(({ entry }) => entry))
+      this.#filters.set(block, { root, filter })
+      yield mayMatch(filter) ? all.filter(({ row }) => pending === undefined || row.state === 'pending') : []
+    }
+  }
+
+  #describe(copy: LocalCopy, rows: readonly PlacedRow[]): Candidate[] {
+    return rows.flatMap(row => {
+      const isNew = row.placing === row.wanted?.cid
+      const { cid, size = 0 } = (isNew ? row.wanted : row.written) ?? {}
+      if (!cid || isFolderRow(row) || row.state === 'edited') return []
+      const path = `${copy.isFolder ? `${basename(copy.root)}/` : ''}${savedPathOf(row)}`.normalize()
+      const name = basename(path)
+      const entry: ListedEntry = { cid, name, path, size, mime: this.#ports.mimeOf(name), modified: Infinity }
+      if (isPrivateCopy(copy) || (!isNew && row.origin !== 'public')) entry.restricted = true
+      return { row, entry }
+    })
+  }
+
+  /** Undefined: the disk has not answered in time. */
+  async #onDisk({ root }: LocalCopy, candidates: readonly Candidate[]): Promise<ListedEntry[] | undefined> {
+    if (candidates.length === 0) return []
+    const { files, clock, stopped, onError } = this.#ports
+    using limit = timeLimit(clock, DISK_TIMEOUT_MS, stopped)
+    const looks = candidates.map(async ({ row, entry }) => {
+      const facts = await files.lstat(join(root, savedPathOf(row))).catch(onError)
+      return facts?.kind === 'file' ? { ...entry, size: facts.size, modified: Math.round(facts.mtimeMs) } : []
+    })
+    return (await abortable(Promise.all(looks), limit.signal).catch(onError))?.flat()
+  }
+}
+
+/** Its date is unknown. */
+function asRecorded({ row, entry }: Candidate): ListedEntry[] {
+  return row.written?.cid === entry.cid ? [{ ...entry, modified: 0 }] : []
+}

@@ -1,0 +1,336 @@
+/**
+ * The holder's side: accepts offers, answers polls, and ends copies.
+ */
+
+import type { PeerKey } from '../../base/ports.ts'
+import {
+  AUDIT_SAMPLES,
+  addHolder,
+  checkCapacity,
+  expiryReasonOf,
+  isSurplus,
+  isVerified,
+  MAX_REPLICAS_HELD,
+  type OwnReplica,
+  type ReplicatedFile,
+  type StorageQuota,
+  sizeOf,
+  unaudited
+} from '../../replicas/index.ts'
+import type {
+  DropItem,
+  HolderContact,
+  KeepItem,
+  KeptItem,
+  ReplicaMessage,
+  ReplicaRefusal
+} from '../../wire/replica-message.ts'
+import type { OrderKey, ReplicaOrder } from '../../wire/replica-order.ts'
+import { TaskLanes } from '../timing/task-lanes.ts'
+import type {} from './ports.ts'
+import type { ReplicaContext } from './replica-context.ts'
+import { ReplicaJobs } from './replica-jobs.ts'
+import type { ReplicaFiles } from './replica-storage.ts'
+import type { FileWithReplica } from './replicated-files.ts'
+import type { Tombstones } from './tombstones.ts'
+
+/** The author's last contact is stored this many times per `keepMs`, rather than at each poll. */
+const CONTACTS_STORED = 100
+
+type SignedOrder = Pick<ReplicatedFile, 'order' | 'envelope'>
+
+export interface HeldReplicasPorts extends ReplicaContext {
+  disk: ReplicaFiles
+  tombstones: Tombstones
+  pledge: StorageQuota
+  /** Authors that the owner named, whoever offers their files. */
+  named: ReadonlySet<PeerKey>
+  isBlocked(id: string): boolean
+}
+
+export class HeldReplicas {
+  readonly #ports: HeldReplicasPorts
+  readonly #jobs: ReplicaJobs
+  readonly #removals = new TaskLanes<ReplicatedFile | 'surplus'>(1)
+  /** Copies whose offer is being saved. */
+  readonly #accepting = new Set<ReplicatedFile>()
+  #arrivalsAtTick = 0
+
+  constructor(ports: HeldReplicasPorts) {
+    this.#ports = ports
+    this.#jobs = new ReplicaJobs({
+      ...ports,
+      onUnfetchable: file => void this.end(file).catch(ports.onError)
+    })
+  }
+
+  get used(): number {
+    return sizeOf(this.#ports.files.copies().map(({ order }) => order))
+  }
+
+  /** Serves the copies on disk, including those that a damaged list has lost. */
+  async start(): Promise<void> {
+    const { files, disk, signers, self, signal } = this.#ports
+    for (const envelope of await disk.start(files.copies(), signal)) {
+      const order = await signers.order.open(envelope)
+      if (order !== undefined && order.author !== self && files.get(order) === undefined)
+        this.#add({ order, envelope }, { isRepair: true })
+    }
+    for (const file of files.copies()) {
+      // Its completion may have been acknowledged, but not stored before a crash.
+      if (!file.copy.hasAll && (await disk.has(file.order))) file.copy.isRepair = true
+    }
+  }
+
+  async idle(): Promise<void> {
+    await this.#jobs.idle()
+    await this.#removals.idle()
+  }
+
+  /** Resumes unfinished fetches and failed repairs, and rehashes the copies that nobody audits. */
+  review(): void {
+    const { files, clock, options } = this.#ports
+    const copies = files.copies()
+    for (const file of copies) if (!file.copy.hasAll && !this.#removals.isBusy(file)) this.#resume(file)
+    for (const file of unaudited(copies, clock.now(), options.checkMs))
+      if (this.#jobs.rehashState(file) !== 'running') this.#jobs.rehash(file)
+  }
+
+  /** Cancels the first fetch of each copy whose author is excluded. Complete copies stay. */
+  endExcluded(): void {
+    const { files, isExcluded, onError } = this.#ports
+    for (const file of files.copies())
+      if (!file.copy.hasAll && file.copy.isRepair !== true && isExcluded(file.order.author))
+        this.end(file).catch(onError)
+  }
+
+  async onOffer(
+    from: PeerKey,
+    envelope: Uint8Array,
+    holders: readonly HolderContact[]
+  ): Promise<ReplicaMessage> {
+    const { signers, self, options, isExcluded } = this.#ports
+    const order = await signers.order.open(envelope)
+    const reason =
+      order === undefined || order.author === self || isExcluded(order.author)
+        ? 'unwilling'
+        : await this.#take(from, { order, envelope }, holders)
+    if (reason !== undefined) return { type: 'refused', reason }
+    return { type: 'accepted', leaseS: Math.max(1, Math.floor(options.leaseMs / 1000)) }
+  }
+
+  async onKeep(from: PeerKey, item: KeepItem): Promise<KeptItem> {
+    const file = this.#copyOf(item)
+    const isTrusted = file !== undefined && isMember(file, from)
+    if (isTrusted) {
+      this.#renew(file, from, item.renew)
+      this.#addHolders(file, item.holders)
+      if (item.rehash !== true && this.#jobs.rehashState(file) !== 'running') await this.#jobs.inspect(file)
+      await this.#learn(from, item.holders)
+    }
+    if (file === undefined || this.#copyOf(item) !== file) {
+      const revocation = this.#ports.tombstones.get(item)?.envelope
+      return { state: 'gone', bytes: 0, ...(revocation && { revocation }) }
+    }
+    if (isTrusted && item.rehash === true) this.#jobs.rehash(file)
+    const { hasAll, bytes } = file.copy
+    return {
+      state: hasAll ? 'here' : 'coming',
+      bytes: hasAll ? file.order.size : bytes,
+      ...(isTrusted && { rehash: this.#jobs.rehashState(file) })
+    }
+  }
+
+  async onDrop(from: PeerKey, items: readonly DropItem[]): Promise<void> {
+    for (const item of items) {
+      const file = this.#copyOf(item)
+      if (file === undefined) continue
+      if (item.revocation !== undefined) await this.#ports.tombstones.receive(item.revocation)
+      else if (from === item.author) await this.end(file)
+    }
+  }
+
+  /** @param elapsedMs - uptime since the last tick */
+  tick(elapsedMs: number): void {
+    const { files, options, clock, onError } = this.#ports
+    const isMoving = this.#jobs.arrivals !== this.#arrivalsAtTick
+    this.#arrivalsAtTick = this.#jobs.arrivals
+    for (const file of files.copies()) {
+      file.authorAwayMs += elapsedMs
+      // A copy that is queued behind others is not stalled.
+      const isQueued = isMoving && file.copy.bytes === 0
+      if (!file.copy.hasAll && !isQueued) file.copy.stillMs += elapsedMs
+      if (expiryReasonOf(file, clock.now(), options) !== undefined && !this.#removals.isBusy(file))
+        this.end(file).catch(onError)
+    }
+  }
+
+  /** @param isRefused - by the owner of this node: it is not accepted again */
+  async end(file: ReplicatedFile, isRefused = false): Promise<void> {
+    const { files, disk } = this.#ports
+    await this.#removals.run(file, async () => {
+      if (!files.isActive(file)) return
+      // Content first: a copy without a record would be adopted at the next start.
+      if (file.copy !== undefined) await this.#jobs.cancel(file, () => disk.remove(file.order))
+      if (isRefused) {
+        files.changed(Object.assign(file, { copy: undefined, holders: [] }))
+        for (const oldest of files.refused().slice(0, -MAX_REPLICAS_HELD)) files.delete(oldest)
+      } else files.delete(file)
+      await files.save()
+    })
+  }
+
+  #copyOf(key: OrderKey): FileWithReplica | undefined {
+    const file = this.#ports.files.get(key)
+    return file?.copy === undefined || this.#removals.isBusy(file) ? undefined : (file as FileWithReplica)
+  }
+
+  /** Fetches from every holder and the author. A new copy is skipped: it starts with one source, so that the author uploads once. */
+  #resume(file: FileWithReplica): void {
+    if (!this.#accepting.has(file)) this.#jobs.fetch(file)
+  }
+
+  /** @returns why the offer is refused, if it is */
+  async #take(
+    from: PeerKey,
+    signed: SignedOrder,
+    holders: readonly HolderContact[]
+  ): Promise<ReplicaRefusal | undefined> {
+    const { files, disk, links, named, tombstones, onError } = this.#ports
+    const { order } = signed
+    await this.#learn(from, holders)
+    const freeBytes = await disk.freeBytes()
+    // No await from here until it is counted, or concurrent offers would each find the same room.
+    const known = files.get(order)
+    if (known !== undefined && this.#removals.isBusy(known)) return 'busy'
+    if (this.#ports.isExcluded(order.author)) return 'unwilling'
+    if (tombstones.isRevoked(order) || this.#ports.isBlocked(order.cid)) return 'dropped'
+    if (known !== undefined)
+      return known.copy === undefined ? 'dropped' : await this.#retake(known as FileWithReplica, from, signed)
+    const standing = links.standing(from)
+    const isKnown = standing.isNear || named.has(order.author)
+    const group = isKnown ? undefined : standing.group
+    const refusal = this.#judge(order, { isKnown, group }, freeBytes)
+    if (refusal !== undefined) return refusal
+    const file = this.#add(signed, { group })
+    this.#addHolders(file, [{ peer: from }, ...holders])
+    this.#accepting.add(file)
+    try {
+      await files.save()
+      await tombstones.lift(order)
+    } catch (error) {
+      // What a crash would forget cannot be promised.
+      onError(error)
+      files.delete(file)
+      return 'full'
+    } finally {
+      this.#accepting.delete(file)
+    }
+    if (files.isActive(file)) this.#jobs.fetch(file, [holders.at(-1)?.peer ?? from])
+    return undefined
+  }
+
+  /** An offer of a copy that is already here updates its order, and has it verified. */
+  async #retake(file: FileWithReplica, from: PeerKey, signed: SignedOrder): Promise<undefined> {
+    const { files, clock } = this.#ports
+    const { issuedAt = 0, size, name } = signed.order
+    // The size was counted against the pledge, and the name is that on disk.
+    if (issuedAt > (file.order.issuedAt ?? 0) && size === file.order.size && name === file.order.name)
+      files.setOrder(signed, clock.now())
+    if (isMember(file, from)) {
+      if (file.copy.hasAll) this.#jobs.rehash(file)
+      else this.#resume(file)
+    }
+    await files.save()
+  }
+
+  #judge(
+    { author, size }: ReplicaOrder,
+    standing: { isKnown: boolean; group: string | undefined },
+    freeBytes: number
+  ): ReplicaRefusal | undefined {
+    const { files, pledge, onError } = this.#ports
+    const copies = files.copies()
+    const claims = copies.map(({ order, copy }) => ({
+      author: order.author,
+      size: order.size,
+      group: copy.group
+    }))
+    const promisedBytes = copies.reduce(
+      (sum, { order, copy }) => sum + (copy.hasAll ? 0 : order.size - copy.bytes),
+      0
+    )
+    const verdict = checkCapacity({ author, size, ...standing }, claims, pledge, freeBytes - promisedBytes)
+    // The next offer may find room.
+    if (verdict === 'full' && standing.isKnown && !this.#removals.isBusy('surplus'))
+      this.#removals.run('surplus', () => this.#removeSurplus(size)).catch(onError)
+    return verdict === 'accept' ? undefined : verdict
+  }
+
+  #add(signed: SignedOrder, facts: Pick<OwnReplica, 'group' | 'isRepair'>): FileWithReplica {
+    const { files, clock, options } = this.#ports
+    const now = clock.now()
+    const copy = {
+      hasAll: false,
+      since: now,
+      leaseUntil: now + options.leaseMs,
+      bytes: 0,
+      stillMs: 0,
+      ...facts
+    }
+    return Object.assign(files.setOrder(signed, now), { copy })
+  }
+
+  #renew(file: FileWithReplica, from: PeerKey, isNeeded: boolean): void {
+    const { files, clock, options } = this.#ports
+    const now = clock.now()
+    if (from === file.order.author) {
+      const periodOf = (time: number): number => Math.floor((time * CONTACTS_STORED) / options.keepMs)
+      if (periodOf(now) !== periodOf(file.authorHeardAt)) files.changed(file)
+      Object.assign(file, { authorAwayMs: 0, authorHeardAt: now })
+    }
+    if (isNeeded && file.copy.leaseUntil - now < options.leaseMs / 2) {
+      file.copy.leaseUntil = now + options.leaseMs
+      files.changed(file)
+    }
+  }
+
+  #addHolders(file: ReplicatedFile, others: ReadonlyArray<{ peer: PeerKey }>): void {
+    const { files, self, clock } = this.#ports
+    for (const { peer } of others) {
+      if (peer === self || isMember(file, peer) || file.holders.length >= 2 * file.order.copies) continue
+      addHolder(file, peer, clock.now())
+      files.changed(file)
+    }
+  }
+
+  async #learn(from: PeerKey, contacts: readonly HolderContact[]): Promise<void> {
+    const { links, self } = this.#ports
+    for (const contact of contacts)
+      if (contact.peer !== self && contact.addresses.length > 0) await links.learn(contact, from)
+  }
+
+  /** Makes room by deleting copies that enough other holders prove to have. */
+  async #removeSurplus(bytes: number): Promise<void> {
+    const { files, proofs, clock, signal } = this.#ports
+    let freed = 0
+    for (const file of files.copies()) {
+      if (freed >= bytes) return
+      if (!isSurplus(file, clock.now())) continue
+      const { order, holders } = file
+      const answers = await Promise.all(
+        holders
+          .filter(isVerified)
+          .map(({ peer }) => proofs.ask(peer, order.cid, { sample: AUDIT_SAMPLES.wide, signal }))
+      )
+      if (answers.filter(({ verdict }) => verdict === 'passed').length < order.copies) continue
+      freed += order.size
+      await this.end(file)
+    }
+  }
+}
+
+/** Whether a peer is the author of a file or one of its holders. */
+function isMember({ order, holders }: ReplicatedFile, peer: PeerKey): boolean {
+  return peer === order.author || holders.some(holder => holder.peer === peer)
+}

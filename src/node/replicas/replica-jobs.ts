@@ -1,0 +1,166 @@
+/**
+ * Disk work on the copies that this node keeps: fetching, rehashing and repairing them.
+ */
+
+import type { PeerKey } from '../../base/ports.ts'
+import type { ReplicatedFile } from '../../replicas/index.ts'
+import type { RehashState } from '../../wire/replica-message.ts'
+import { TaskLanes } from '../timing/task-lanes.ts'
+import { sleep } from '../timing/timers.ts'
+import type {} from './ports.ts'
+import type { ReplicaContext } from './replica-context.ts'
+import type { ReplicaFiles } from './replica-storage.ts'
+import type { FileWithReplica } from './replicated-files.ts'
+
+/** Larger copies are rehashed in a lane of their own, so that small ones do not wait for them. */
+const LARGE_BYTES = 256 * 1024 ** 2
+
+export interface ReplicaJobsPorts extends ReplicaContext {
+  disk: ReplicaFiles
+  /** The first fetch of a copy has failed for good. */
+  onUnfetchable(file: ReplicatedFile): void
+}
+
+interface Jobs {
+  /** Aborts when the copy ends. */
+  ended: AbortController
+  fetch?: Promise<void> | undefined
+  /** Rehashes that are queued or running. */
+  rehashes: number
+  isRehashQueued: boolean
+  /** Every byte was verified in this run. */
+  hasPassed: boolean
+}
+
+export class ReplicaJobs {
+  readonly #ports: ReplicaJobsPorts
+  readonly #jobs = new Map<ReplicatedFile, Jobs>()
+  readonly #rehashes = new TaskLanes<'small' | 'large'>(1)
+  /** Counts progress of any fetch. */
+  #arrivals = 0
+
+  constructor(ports: ReplicaJobsPorts) {
+    this.#ports = ports
+  }
+
+  get arrivals(): number {
+    return this.#arrivals
+  }
+
+  async idle(): Promise<void> {
+    await this.#rehashes.idle()
+    await Promise.all(this.#jobs.values().map(({ fetch }) => fetch))
+  }
+
+  /** Ends all work on a copy while `remove` runs. */
+  async cancel(file: ReplicatedFile, remove: () => Promise<void>): Promise<void> {
+    const { ended, fetch } = this.#of(file)
+    ended.abort(new Error('the copy has ended'))
+    await fetch
+    await remove().finally(() => this.#jobs.delete(file))
+  }
+
+  /** Completes a copy in the background. */
+  fetch(file: FileWithReplica, sources: readonly PeerKey[] = sourcesOf(file)): void {
+    const jobs = this.#of(file)
+    jobs.fetch ??= this.#fetch(file, jobs, sources).finally(() => {
+      jobs.fetch = undefined
+    })
+  }
+
+  /** Starts a repair if files of a complete copy are missing or modified. */
+  async inspect(file: FileWithReplica): Promise<void> {
+    if (file.copy.hasAll && !(await this.#ports.disk.has(file.order))) this.#repair(file)
+  }
+
+  rehashState(file: ReplicatedFile): RehashState {
+    const jobs = this.#jobs.get(file)
+    if (jobs !== undefined && jobs.rehashes > 0) return 'running'
+    return jobs?.hasPassed === true ? 'passed' : 'none'
+  }
+
+  /** Verifies every byte of a complete copy, starting after this call, and repairs what is damaged. */
+  rehash(file: FileWithReplica): void {
+    const jobs = this.#of(file)
+    if (!file.copy.hasAll || jobs.isRehashQueued) return
+    jobs.isRehashQueued = true
+    jobs.rehashes++
+    const { uptime, signal, onError } = this.#ports
+    const lane = file.order.size > LARGE_BYTES ? 'large' : 'small'
+    const task = async (): Promise<void> => {
+      const begun = uptime()
+      await this.#rehash(file, jobs)
+      // However often peers ask, a lane uses the disk for half of the time at most.
+      await sleep(this.#ports.clock, uptime() - begun, { signal })
+    }
+    this.#rehashes.run(lane, task).catch(onError)
+  }
+
+  #of(file: ReplicatedFile): Jobs {
+    const jobs = this.#jobs.get(file) ?? {
+      ended: new AbortController(),
+      rehashes: 0,
+      isRehashQueued: false,
+      hasPassed: false
+    }
+    this.#jobs.set(file, jobs)
+    return jobs
+  }
+
+  async #rehash(file: FileWithReplica, jobs: Jobs): Promise<void> {
+    const signal = AbortSignal.any([jobs.ended.signal, this.#ports.signal])
+    jobs.isRehashQueued = false
+    jobs.hasPassed = false
+    try {
+      if (signal.aborted || !file.copy.hasAll) return
+      jobs.hasPassed = await this.#ports.disk.verify(file.order, signal)
+      signal.throwIfAborted()
+      if (!jobs.hasPassed) return this.#repair(file)
+      file.copy.rehashedAt = this.#ports.clock.now()
+      this.#ports.files.changed(file)
+    } catch (error) {
+      if (signal.aborted) return
+      this.#ports.onError(error)
+      this.#repair(file)
+    } finally {
+      jobs.rehashes--
+    }
+  }
+
+  #repair(file: FileWithReplica): void {
+    const { files, onError } = this.#ports
+    if (!files.isActive(file) || !file.copy.hasAll || this.#of(file).ended.signal.aborted) return
+    onError(new Error(`the copy of ${file.order.cid} is damaged; repairing it`))
+    Object.assign(file.copy, { hasAll: false, isRepair: true, bytes: 0, stillMs: 0 })
+    files.changed(file)
+    this.fetch(file)
+  }
+
+  async #fetch(file: FileWithReplica, jobs: Jobs, sources: readonly PeerKey[]): Promise<void> {
+    const { disk, files, onError, onUnfetchable } = this.#ports
+    const { copy, order, envelope } = file
+    const signal = AbortSignal.any([jobs.ended.signal, this.#ports.signal])
+    const onBytes = (bytes: number): void => {
+      if (bytes <= copy.bytes) return
+      Object.assign(copy, { bytes, stillMs: 0 })
+      this.#arrivals++
+    }
+    try {
+      signal.throwIfAborted()
+      await disk.fetch(order, { envelope, sources, onBytes, signal })
+      signal.throwIfAborted()
+      Object.assign(copy, { hasAll: true, isRepair: undefined })
+      jobs.hasPassed = true
+      files.changed(file)
+    } catch (error) {
+      if (signal.aborted) return
+      onError(error)
+      if (copy.isRepair !== true) onUnfetchable(file)
+    }
+  }
+}
+
+/** Also holders with damaged copies: their damage is likely to be elsewhere. */
+function sourcesOf({ order, holders }: ReplicatedFile): PeerKey[] {
+  return [...holders.map(({ peer }) => peer), order.author]
+}

@@ -1,0 +1,174 @@
+/**
+ * Finds holders for files that have too few.
+ */
+import type { PeerKey } from '../../base/ports.ts'
+import {
+  addHolder,
+  chooseHolders,
+  type HolderCandidate,
+  type ReplicatedFile,
+  repairPlanOf
+} from '../../replicas/index.ts'
+import { MAX_COPIES } from '../../wire/limits.ts'
+import { TaskLanes } from '../timing/task-lanes.ts'
+import type { ReplicaContext } from './replica-context.ts'
+import type { Tombstones } from './tombstones.ts'
+
+const CONCURRENT_FILES = 4
+/** How long a peer that did not answer an offer gets no other, ms. */
+const SILENT_MS = 10_000
+
+/** Why a user waits for a file. On `leave`, the copy on this node does not count. */
+export type PlacementTrigger = 'put' | 'leave'
+
+export class ReplicaPlacer {
+  readonly #ports: ReplicaContext & { tombstones: Tombstones }
+  readonly #lane = new TaskLanes<'files'>(CONCURRENT_FILES)
+  /** Files that are queued or being placed, and whether they need another pass. */
+  readonly #queued = new Map<ReplicatedFile, boolean>()
+  readonly #urgent = new WeakMap<ReplicatedFile, PlacementTrigger[]>()
+  /** The smallest size that each peer has refused since the last `retryAll`. */
+  readonly #refusedSizes = new Map<PeerKey, number>()
+  /** Peers that get no offers until an uptime. */
+  readonly #avoided = new Map<PeerKey, number>()
+  /** Peers that accepted a file and then gave it up, since the last `retryAll`. */
+  readonly #gaveUp = new Map<ReplicatedFile, Set<PeerKey>>()
+
+  constructor(ports: ReplicaContext & { tombstones: Tombstones }) {
+    this.#ports = ports
+  }
+
+  async idle(): Promise<void> {
+    await this.#lane.idle()
+  }
+
+  /** Whether holders are being sought for a waiting user. Periodic retries do not count. */
+  isPlacing(file: ReplicatedFile): boolean {
+    return this.#queued.has(file) && this.#isUrgent(file)
+  }
+
+  wasGivenUp(file: ReplicatedFile): boolean {
+    return this.#gaveUp.has(file)
+  }
+
+  duties(file: ReplicatedFile): ReturnType<typeof repairPlanOf> {
+    const { self, options } = this.#ports
+    const urgencies = this.#urgent.get(file) ?? []
+    return repairPlanOf(
+      file,
+      self,
+      urgencies.length > 0 ? { repairAfterMs: 1 } : options,
+      urgencies.includes('leave')
+    )
+  }
+
+  /** Until disposed, a silent holder of the file is replaced at once. Peers that refused are asked again. */
+  urge(file: ReplicatedFile, urgency: PlacementTrigger): Disposable {
+    const urgencies = this.#urgent.get(file) ?? []
+    urgencies.push(urgency)
+    this.#urgent.set(file, urgencies)
+    this.#refusedSizes.clear()
+    this.#gaveUp.delete(file)
+    this.request(file)
+    return { [Symbol.dispose]: () => void urgencies.splice(urgencies.indexOf(urgency), 1) }
+  }
+
+  /** Orders the missing copies in the background, if that is up to this node. */
+  request(file: ReplicatedFile): void {
+    if (!this.#needsHolder(file)) return
+    const isQueued = this.#queued.has(file)
+    this.#queued.set(file, true)
+    if (!isQueued) this.#lane.run('files', () => this.#work(file)).catch(this.#ports.onError)
+  }
+
+  retryAll(): void {
+    const { files, uptime } = this.#ports
+    this.#refusedSizes.clear()
+    for (const file of this.#gaveUp.keys()) if (!this.#isUrgent(file)) this.#gaveUp.delete(file)
+    for (const [peer, until] of this.#avoided) if (until <= uptime()) this.#avoided.delete(peer)
+    for (const file of files.active()) this.request(file)
+  }
+
+  avoid(peer: PeerKey, forMs: number): void {
+    this.#avoided.set(peer, this.#ports.uptime() + forMs)
+  }
+
+  onGaveUp(file: ReplicatedFile, peer: PeerKey): void {
+    this.#gaveUp.set(file, (this.#gaveUp.get(file) ?? new Set<PeerKey>()).add(peer))
+  }
+
+  #isUrgent(file: ReplicatedFile): boolean {
+    return (this.#urgent.get(file)?.length ?? 0) > 0
+  }
+
+  #needsHolder(file: ReplicatedFile): boolean {
+    // A holder that was not polled yet may have the file, or its revocation.
+    if (!this.#ports.files.isActive(file) || file.holders.some(({ polledAt }) => polledAt === undefined))
+      return false
+    const { isMine, missing } = this.duties(file)
+    return isMine && missing > 0
+  }
+
+  async #work(file: ReplicatedFile): Promise<void> {
+    try {
+      while (this.#queued.get(file) === true && !this.#ports.signal.aborted) {
+        this.#queued.set(file, false)
+        await this.#place(file)
+      }
+    } finally {
+      this.#queued.delete(file)
+      this.#ports.files.notify(file)
+    }
+  }
+
+  async #place(file: ReplicatedFile): Promise<void> {
+    const candidates = (await this.#ports.links.candidates()).filter(each => this.#isEligible(file, each))
+    const taken = new Set(
+      file.holders.flatMap(({ group, verdict }) => (verdict === 'failed' ? [] : (group ?? [])))
+    )
+    for (const candidate of chooseHolders(file.order, candidates, taken)) {
+      if (!this.#needsHolder(file)) return
+      await this.#offer(file, candidate)
+    }
+  }
+
+  #isEligible(file: ReplicatedFile, { peer, group }: HolderCandidate): boolean {
+    const { order, copy, holders } = file
+    return (
+      // Our LAN would take a stranger's file for one of ours.
+      (copy?.group === undefined || group !== undefined) &&
+      peer !== order.author &&
+      !holders.some(holder => holder.peer === peer) &&
+      this.#gaveUp.get(file)?.has(peer) !== true &&
+      order.size < (this.#refusedSizes.get(peer) ?? Infinity) &&
+      (this.#avoided.get(peer) ?? 0) <= this.#ports.uptime()
+    )
+  }
+
+  async #offer(file: ReplicatedFile, { peer, group }: HolderCandidate): Promise<void> {
+    const { links, client, files, tombstones, clock, uptime, options } = this.#ports
+    // The peer fetches from the last one: a complete copy, or else the previous holder. So the author uploads only once.
+    const others = file.holders
+      .filter(({ awayMs, verdict }) => awayMs === 0 && verdict !== 'failed')
+      .sort((a, b) => Number(a.hasAll) - Number(b.hasAll))
+      .slice(-MAX_COPIES)
+    const holders = await Promise.all(others.map(holder => links.contactOf(holder.peer, peer)))
+    const { order, envelope } = file
+    const begunAt = clock.now()
+    const answer = await client.request(peer, { type: 'offer', order: envelope, holders })
+    if (answer?.type === 'refused') {
+      if (answer.reason !== 'dropped') this.#refusedSizes.set(peer, answer.reason === 'full' ? order.size : 0)
+      return
+    }
+    if (answer?.type !== 'accepted') {
+      if (links.isConnected(peer)) this.avoid(peer, Math.min(SILENT_MS, options.pollMs))
+      return
+    }
+    if (!files.isActive(file) || tombstones.isRevoked(file.order)) return await tombstones.recall(order, peer)
+    const holder = addHolder(file, peer, begunAt)
+    Object.assign(holder, { group, polledAt: uptime(), needsOrder: envelope !== file.envelope })
+    // An accepted offer makes the holder verify every byte, whether it fetches the file or already has it.
+    holder.audit = { begunAt, step: 'await-rehash' }
+    files.changed(file)
+  }
+}

@@ -1,0 +1,352 @@
+/**
+ * The replica service: what other nodes keep for this one, and what it keeps for them.
+ */
+
+import { abortable } from '../../base/abort.ts'
+import { PeerBuckets } from '../../base/peer-buckets.ts'
+import type { Clock, PeerKey, Random } from '../../base/ports.ts'
+import type { Problem } from '../../base/reasons.ts'
+import {
+  REPLICA_DEFAULTS,
+  type ReplicaOptions,
+  type ReplicatedFile,
+  remoteReplicaCount,
+  type StorageQuota
+} from '../../replicas/index.ts'
+import type { BlockSource } from '../../swarm/index.ts'
+import type { Entry } from '../../wire/entry.ts'
+import type { KeptItem, ReplicaMessage } from '../../wire/replica-message.ts'
+import { decodeOrder, decodeRevocation, encodeOrder, encodeRevocation } from '../../wire/replica-order.ts'
+import type { Replica, Replicas as ReplicaList } from '../api/api.ts'
+import { notFound, stoppingError } from '../api/errors.ts'
+import { timeLimit } from '../timing/time-limit.ts'
+import { sleep } from '../timing/timers.ts'
+import { HeldReplicas } from './held-replicas.ts'
+import { OrderLists } from './order-lists.ts'
+import { OwnOrders } from './own-orders.ts'
+import type {
+  ErrorReporter,
+  ListStore,
+  OrderSeal,
+  Proofs,
+  ReplicaLinks,
+  ReplicaServer,
+  ReplicatedFileStore
+} from './ports.ts'
+import { ReplicaClient } from './replica-client.ts'
+import type { ReplicaContext } from './replica-context.ts'
+import { ReplicaMaintainer } from './replica-maintainer.ts'
+import type { ReplicaFiles } from './replica-storage.ts'
+import { isLost, LOST_REASON, type ViewPorts, viewOf } from './replica-view.ts'
+import { ReplicatedFiles } from './replicated-files.ts'
+import { signer } from './signer.ts'
+import { type Tombstone, Tombstones } from './tombstones.ts'
+
+/** Interval between two ticks when nothing happens, and while something does, ms. */
+const IDLE_TICK_MS = 1_000
+const BUSY_TICK_MS = 50
+/** A tick visits every file. With many files, the pause after it is this many times its duration. */
+const TICK_PAUSE_FACTOR = 50
+/** Requests of one peer. Each put is an offer of its own. */
+const REQUEST_RATE = { perSecond: 100, burst: 1_000 }
+const MAX_LIMITED_PEERS = 1_024
+
+export interface ReplicaServicePorts extends ErrorReporter {
+  self: PeerKey
+  links: ReplicaLinks
+  seals: { order: OrderSeal; revocation: OrderSeal }
+  store: ReplicatedFileStore
+  tombstoneStore: ListStore<Tombstone>
+  disk: ReplicaFiles
+  proofs: Proofs
+  /** What this node serves. */
+  own: BlockSource
+  /** Undefined: this node offers no room. */
+  pledge: (StorageQuota & { peers: readonly PeerKey[] }) | undefined
+  options?: Partial<ReplicaOptions> | undefined
+  nicknameOf(peer: PeerKey): string | undefined
+  /** @param id - a PeerId or a cid */
+  isBlocked(id: string): boolean
+  /** From the group. */
+  isRemoved?(peer: PeerKey): boolean
+  pathIdOf(path: string): string
+  onUpdated(cid: string): void
+  clock: Clock
+  random: Random
+}
+
+export class ReplicaService implements ReplicaServer {
+  readonly files: ReplicatedFiles
+  readonly orders: OwnOrders
+  readonly lists: OrderLists
+  readonly caretaker: ReplicaMaintainer
+  readonly #ports: ReplicaServicePorts
+  readonly #context: ReplicaContext
+  readonly #viewPorts: ViewPorts
+  readonly #tombstones: Tombstones
+  readonly #copies: HeldReplicas
+  readonly #rates = new PeerBuckets(REQUEST_RATE, MAX_LIMITED_PEERS)
+  readonly #stopping = new AbortController()
+  readonly #ready = Promise.withResolvers<void>()
+  /** Possible holders that have appeared since the last tick. */
+  readonly #newcomers = new Set<PeerKey>()
+  #running: Promise<void> = Promise.resolve()
+  #lost: ReplicatedFile[] = []
+  #handOvers = 0
+
+  constructor(ports: ReplicaServicePorts) {
+    const { self, own, disk, pledge, random, pathIdOf, nicknameOf } = ports
+    const context = contextOf(ports, this.stopping)
+    const tombstones = new Tombstones({
+      ...context,
+      store: ports.tombstoneStore,
+      end: file => this.#copies.end(file)
+    })
+    const isServed = async ({ order, copy }: ReplicatedFile): Promise<boolean> => {
+      if (copy !== undefined) return copy.hasAll
+      const served = await own.find(order.cid, self)
+      return served !== undefined && served.restricted !== true
+    }
+    this.#ports = ports
+    this.#context = context
+    this.#tombstones = tombstones
+    this.#copies = new HeldReplicas({
+      ...context,
+      tombstones,
+      disk,
+      pledge: pledge ?? { size: 0, forAll: false },
+      isBlocked: ports.isBlocked,
+      named: new Set(pledge?.peers)
+    })
+    this.lists = new OrderLists({ ...context, tombstones })
+    this.files = context.files
+    this.orders = new OwnOrders({ ...context, tombstones, random, pathIdOf })
+    this.caretaker = new ReplicaMaintainer({ ...context, tombstones, isServed })
+    this.#viewPorts = { files: this.files, caretaker: this.caretaker, isServed, nicknameOf }
+  }
+
+  /** Aborts when the node stops. */
+  get stopping(): AbortSignal {
+    return this.#stopping.signal
+  }
+
+  /** Call before the host starts, so that identify reports the protocol. */
+  async serve(): Promise<void> {
+    await this.files.load()
+    await this.#tombstones.load()
+    await this.#serveIfHolder()
+  }
+
+  start(signal: AbortSignal): void {
+    signal.addEventListener('abort', () => this.#stopping.abort(stoppingError()), { once: true })
+    this.#running = this.#run().catch(this.#context.onError)
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort(stoppingError())
+    await this.#running
+    await this.#ports.links.serve(undefined)
+    for (const part of [this.caretaker, this.lists, this.#tombstones, this.#copies]) await part.idle()
+    await this.#ports.disk.stop()
+    await this.files.close()
+  }
+
+  /** Resolves when the copies on disk are known. */
+  async ready(signal: AbortSignal): Promise<void> {
+    await abortable(this.#ready.promise, signal)
+  }
+
+  /** A node that is leaving accepts no offers, until this is disposed. */
+  refuseOffers(): Disposable {
+    this.#handOvers++
+    return { [Symbol.dispose]: () => void this.#handOvers-- }
+  }
+
+  /** Whether any connected peer keeps files for others. */
+  async hasCandidates(): Promise<boolean> {
+    return (await this.#ports.links.candidates()).length > 0
+  }
+
+  async answer(from: PeerKey, request: ReplicaMessage): Promise<ReplicaMessage | undefined> {
+    const now = this.#ports.clock.now()
+    if (!this.#rates.of(from, now).take(1, now)) return { type: 'refused', reason: 'busy' }
+    await this.ready(this.stopping)
+    switch (request.type) {
+      case 'offer':
+        if (this.#handOvers > 0) return { type: 'refused', reason: 'unwilling' }
+        return await this.#copies.onOffer(from, request.order, request.holders)
+      case 'keep': {
+        const items: KeptItem[] = []
+        for (const item of request.items) items.push(await this.#copies.onKeep(from, item))
+        return { type: 'kept', items }
+      }
+      case 'drop':
+        await this.#copies.onDrop(from, request.items)
+        return { type: 'kept', items: request.items.map(() => ({ state: 'gone', bytes: 0 })) }
+      case 'list':
+        return { type: 'listed', items: this.lists.page(from, request.after) }
+      default:
+        return undefined
+    }
+  }
+
+  /** The catalog reveals holders that this node neither knows nor is connected to. */
+  onEntries(provider: PeerKey, entries: readonly Entry[]): void {
+    if (this.lists.noteAnnounced(provider, entries)) this.#newcomers.add(provider)
+  }
+
+  /** Peers may have become eligible as holders, or have been excluded. */
+  onAccessChanged(): void {
+    this.caretaker.discountExcluded()
+    this.#copies.endExcluded()
+    this.caretaker.onConnected(new Set())
+  }
+
+  warnings(): Problem[] {
+    return this.#lost
+      .filter(file => this.files.isActive(file) && remoteReplicaCount(file) === 0)
+      .map(({ order }) => ({ reason: 'copies-lost', message: `${order.name} is lost: ${LOST_REASON}` }))
+  }
+
+  view(file: ReplicatedFile): Promise<Replica> {
+    return viewOf(file, this.#viewPorts)
+  }
+
+  async list(cid?: string): Promise<ReplicaList> {
+    const { pledge } = this.#ports
+    const replicas: Replica[] = []
+    for (const file of this.files.active())
+      if (cid === undefined || file.order.cid === cid) replicas.push(await this.view(file))
+    const room = pledge && { size: pledge.size, used: this.#copies.used, forAll: pledge.forAll }
+    return { replicas, pledge: room ?? null }
+  }
+
+  /**
+   * Ends copies: of a cid, of an author, or `all` that this node keeps for others.
+   *
+   * @returns what was dropped; holders that could not be told yet are `away`
+   * @throws NodeError `not-found`
+   */
+  async drop(target: string): Promise<Replica[]> {
+    await this.ready(this.stopping)
+    const dropped = this.files
+      .active()
+      .filter(
+        ({ order, copy }) =>
+          order.cid === target || (copy !== undefined && (target === 'all' || order.author === target))
+      )
+    if (dropped.length === 0 && target !== 'all') {
+      const message = `this node has no copies for ${target}; see: p2pnode replicas`
+      throw notFound(message)
+    }
+    const views: Replica[] = []
+    for (const file of dropped) {
+      const view = await this.view(file)
+      if (file.order.author === this.#ports.self) {
+        const pending = await this.#tombstones.revoke(file)
+        for (const holder of view.holders) if (pending.includes(holder.peerId)) holder.state = 'away'
+      } else await this.#copies.end(file, true)
+      views.push(view)
+    }
+    return views
+  }
+
+  /** Also without a pledge, while it has copies from a run with one. */
+  async #serveIfHolder(): Promise<void> {
+    if (this.#ports.pledge !== undefined || this.files.copies().length > 0)
+      await this.#ports.links.serve(this)
+  }
+
+  async #run(): Promise<void> {
+    const { links, files, options, uptime, signal, onError } = this.#context
+    using _watching = links.onCandidate(peer => {
+      this.#newcomers.add(peer)
+      files.changes.notify()
+    })
+    await this.#open().catch(onError)
+    this.#ready.resolve()
+    const idleMs = Math.min(IDLE_TICK_MS, options.pollMs)
+    const chores = [
+      every(idleMs, uptime, elapsedMs => this.#copies.tick(Math.min(elapsedMs, options.pollMs))),
+      every(options.pollMs, uptime, () => this.#review()),
+      every(options.checkMs, uptime, async () => {
+        for (const { peer } of await links.candidates()) this.lists.readInBackground(peer)
+      })
+    ]
+    while (!signal.aborted) {
+      const seen = files.changes.count
+      this.#greetNewcomers()
+      for (const chore of chores) await chore().catch(onError)
+      const begun = uptime()
+      const isBusy = this.caretaker.tick()
+      using idle = timeLimit(this.#ports.clock, idleMs, signal)
+      const pauseMs = Math.max(BUSY_TICK_MS, (uptime() - begun) * TICK_PAUSE_FACTOR)
+      await sleep(this.#ports.clock, Math.min(pauseMs, idleMs), { signal })
+      if (!isBusy) await files.changes.after(seen, idle.signal)
+    }
+  }
+
+  async #open(): Promise<void> {
+    await this.#copies.start()
+    // A crash may have come between a revocation and its effect.
+    for (const file of this.files.active())
+      if (this.#tombstones.isRevoked(file.order)) await this.#copies.end(file)
+    await this.#serveIfHolder()
+  }
+
+  #greetNewcomers(): void {
+    if (this.#newcomers.size === 0) return
+    this.#tombstones.deliver(this.#newcomers)
+    this.caretaker.onConnected(this.#newcomers)
+    for (const peer of this.#newcomers) this.lists.readInBackground(peer)
+    this.#newcomers.clear()
+  }
+
+  async #review(): Promise<void> {
+    this.#copies.endExcluded()
+    this.#copies.review()
+    this.#tombstones.deliver()
+    this.caretaker.review()
+    const lost: ReplicatedFile[] = []
+    for (const file of this.files.active())
+      if (file.holders.length > 0 && (await isLost(file, this.#viewPorts))) lost.push(file)
+    this.#lost = lost
+  }
+}
+
+function contextOf(ports: ReplicaServicePorts, signal: AbortSignal): ReplicaContext {
+  const { self, links, proofs, seals, clock, onDebug } = ports
+  return {
+    self,
+    links,
+    proofs,
+    clock,
+    uptime: () => clock.timers.uptime(),
+    signal,
+    isExcluded: peer => ports.isBlocked(peer) || ports.isRemoved?.(peer) === true,
+    files: new ReplicatedFiles(ports),
+    client: new ReplicaClient({ links, clock, signal, onDebug }),
+    signers: {
+      order: signer(seals.order, { encode: encodeOrder, decode: decodeOrder }, onDebug),
+      revocation: signer(seals.revocation, { encode: encodeRevocation, decode: decodeRevocation }, onDebug)
+    },
+    options: { ...REPLICA_DEFAULTS, ...ports.options },
+    onDebug,
+    onError: error => (signal.aborted ? onDebug(error, 'stopping') : ports.onError(error))
+  }
+}
+
+/** Returns a function that runs `task` at its first call, and then whenever the interval has passed. */
+function every(
+  intervalMs: number,
+  uptime: () => number,
+  task: (elapsedMs: number) => void | Promise<void>
+): () => Promise<void> {
+  let ranAt: number | undefined
+  return async () => {
+    const elapsedMs = ranAt === undefined ? 0 : uptime() - ranAt
+    if (ranAt !== undefined && elapsedMs < intervalMs) return
+    ranAt = uptime()
+    await task(elapsedMs)
+  }
+}

@@ -1,0 +1,136 @@
+/**
+ * Works out which parts of a replica are on disk. Files are matched by cid, so their names on this disk do not matter and no list
+ * of them has to be stored.
+ */
+import { buildManifest, ContentError } from '../../content/index.ts'
+import type { ServedFile } from '../../swarm/index.ts'
+import type { OrderKey, ReplicaOrder } from '../../wire/replica-message.ts'
+import { NodeError } from '../api/errors.ts'
+import type { FolderStore, HeldFile } from '../holdings/ports.ts'
+import { type VerifiedFolder, verifyFolder } from '../holdings/verified-folder.ts'
+import { FolderTree } from '../share/entries/folder-tree.ts'
+import type { FileHasher, HashCache, HashedFile, ShareScanner } from '../share/share-ports.ts'
+import { forEachLimit } from '../timing/for-each-limit.ts'
+import { runInSlices } from '../timing/run-in-slices.ts'
+
+const CONCURRENT_HASHES = 16
+
+/** The folders that contain replicas, and the signed order of each. All methods may throw NodeError `disk`. */
+export interface ReplicaFolders {
+  /** The folder that contains one replica and nothing else. */
+  pathOf(key: OrderKey): string
+  /** Its finished files. `path` is inside the replica, and empty when the replica is a file. */
+  files(key: OrderKey): Promise<Array<{ path: string; absolute: string }>>
+  /** Durable when it resolves. */
+  saveOrder(key: OrderKey, envelope: Uint8Array): Promise<void>
+  /** Unverified envelopes, by `replicaId`. */
+  orders(): Promise<Map<string, Uint8Array>>
+  remove(key: OrderKey): Promise<void>
+  freeBytes(): Promise<number>
+}
+
+export interface StoredReplicaPorts {
+  disk: ReplicaFolders
+  folders: FolderStore
+  scanner: Pick<ShareScanner, 'facts'>
+  hasher: Pick<FileHasher, 'hash'>
+  cache: Pick<HashCache, 'find' | 'put'>
+  onError(error: unknown): void
+}
+
+type CopyFile = HeldFile & { path: string }
+
+export interface StoredReplica {
+  /** Intact files, with the author's paths. */
+  files: CopyFile[]
+  folders: ServedFile[]
+  isWhole: boolean
+}
+
+export interface ReplicaReadOptions {
+  signal: AbortSignal
+  /** Read every byte instead of trusting the hash cache. */
+  rehash?: boolean
+}
+
+/** Valid as a file name. */
+export function replicaId({ cid, author }: OrderKey): string {
+  return `${cid}.${author}`
+}
+
+export async function readReplica(
+  order: ReplicaOrder,
+  ports: StoredReplicaPorts,
+  options: ReplicaReadOptions
+): Promise<StoredReplica> {
+  const found = await hashFiles(order, ports, options)
+  const single = found.find(({ cid }) => cid === order.cid)
+  if (single !== undefined) return { files: [{ ...single, path: '' }], folders: [], isWhole: true }
+  const inside = found.filter(({ path }) => path !== '')
+  const folder = (await storedFolder(order, ports)) ?? (await rebuiltFolder(order, inside, ports))
+  if (folder === undefined) return { files: inside, folders: [], isWhole: false }
+  const byCid = Map.groupBy(inside, ({ cid }) => cid)
+  const files = folder.files.flatMap(({ cid, path }) => {
+    const match = byCid.get(cid)?.pop()
+    return match === undefined ? [] : { ...match, path }
+  })
+  return { files, folders: folder.folders, isWhole: files.length === folder.files.length }
+}
+
+/** Unreadable files are left out. */
+async function hashFiles(
+  order: ReplicaOrder,
+  { disk, scanner, hasher, cache, onError }: StoredReplicaPorts,
+  { signal, rehash }: ReplicaReadOptions
+): Promise<CopyFile[]> {
+  const found: CopyFile[] = []
+  const changed: HashedFile[] = []
+  await forEachLimit(await disk.files(order), CONCURRENT_HASHES, async ({ path, absolute }) => {
+    const file = await scanner.facts(absolute)
+    if (file === undefined) return
+    const cached = cache.find(file)
+    if (cached !== undefined && !rehash) return void found.push({ path, file, cid: cached })
+    try {
+      const digests = await hasher.hash(file, { signal })
+      const { root } = buildManifest(digests, file.size)
+      if (root !== cached) changed.push({ file, root, digests })
+      found.push({ path, file, cid: root })
+    } catch (error) {
+      signal.throwIfAborted()
+      if (!(error instanceof ContentError || error instanceof NodeError)) throw error
+      onError(error)
+    }
+  })
+  await cache.put(changed)
+  return found
+}
+
+async function storedFolder(
+  order: ReplicaOrder,
+  { folders, onError }: StoredReplicaPorts
+): Promise<VerifiedFolder | undefined> {
+  try {
+    const nodes = await folders.load(replicaId(order))
+    return nodes && (await verifyFolder(order.cid, nodes))
+  } catch (error) {
+    onError(error)
+    return undefined
+  }
+}
+
+/** Recovers directory nodes that are damaged, or that data folder format 2 did not store. Works if no file had to be renamed. */
+async function rebuiltFolder(
+  order: ReplicaOrder,
+  files: readonly CopyFile[],
+  { folders, onError }: StoredReplicaPorts
+): Promise<VerifiedFolder | undefined> {
+  const built: ServedFile[] = []
+  const tree = new FolderTree(each => built.push(...each))
+  for (const { path, cid, file } of files) tree.set(path, { cid, size: file.size })
+  await runInSlices(tree.build())
+  if (!built.some(({ root }) => root === order.cid)) return undefined
+  const nodes = new Map<string, Uint8Array[]>()
+  for (const folder of built) nodes.set(folder.root, await folder.innerNodes())
+  await folders.save(replicaId(order), nodes).catch(onError)
+  return await verifyFolder(order.cid, nodes)
+}

@@ -1,0 +1,62 @@
+/**
+ * Answers a peer that lists or searches the restricted shares it may fetch.
+ */
+
+import { setImmediate as yieldToOthers } from 'node:timers/promises'
+import { PeerBuckets } from '../../base/peer-buckets.ts'
+import type { Clock, PeerKey } from '../../base/ports.ts'
+import type { BucketRate } from '../../base/token-bucket.ts'
+import { EVERYTHING, parseQuery } from '../../catalog/index.ts'
+import type { Entry } from '../../wire/entry.ts'
+import type { ListRequest } from '../../wire/restricted-message.ts'
+import type { Library } from '../library/library.ts'
+import type { ResponseCpuBudget } from '../peers/response-cpu-budget.ts'
+import { sleep } from '../timing/timers.ts'
+import { workTime } from '../timing/work-time.ts'
+
+/** Requests of one peer. The burst covers all the searches that a node runs at once. */
+const REQUEST_RATE: BucketRate = { perSecond: 10, burst: 64 }
+const MAX_PEERS = 512
+/** Work before others get a turn. */
+const SLICE_MS = 8
+
+export interface ListingResponderPorts {
+  library: Pick<Library, 'matching'>
+  budget: ResponseCpuBudget
+  clock: Clock
+}
+
+export class ListingResponder {
+  readonly #ports: ListingResponderPorts
+  readonly #rates = new PeerBuckets(REQUEST_RATE, MAX_PEERS)
+
+  constructor(ports: ListingResponderPorts) {
+    this.#ports = ports
+  }
+
+  /** @throws QueryError */
+  async *answer(
+    peer: PeerKey,
+    { text, limit, tags }: ListRequest,
+    signal: AbortSignal
+  ): AsyncGenerator<Entry> {
+    const { library, budget, clock } = this.#ports
+    const now = (): number => clock.now()
+    await sleep(clock, this.#rates.of(peer, now()).reserve(1, now()), { signal })
+    const query = text === '' ? undefined : parseQuery(text, now())
+    const steps = library.matching({ peer }, query ?? EVERYTHING, { usesTags: tags, isUnannounced: true })
+    for (let left = limit, slice = workTime(); left > 0; ) {
+      // A whole list costs only as much as the peer reads.
+      while (query && !budget.isLeft(peer, now(), 'request'))
+        await sleep(clock, budget.waitMs(peer, now()), { signal })
+      const { done, value } = query ? budget.charge(peer, () => steps.next(), now, 'request') : steps.next()
+      if (done) return
+      const entries = value.slice(0, left)
+      left -= entries.length
+      yield* entries
+      if (workTime() - slice < SLICE_MS) continue
+      await yieldToOthers(undefined, { signal })
+      slice = workTime()
+    }
+  }
+}

@@ -1,0 +1,115 @@
+/**
+ * Answers the queries and requests of other nodes, within the processor time and the rates that each may use.
+ */
+
+import type { Counters } from '../../base/counters.ts'
+import { PeerRates } from '../../base/peer-buckets.ts'
+import type { Clock, PeerKey } from '../../base/ports.ts'
+import { type BucketRate, TokenBucket } from '../../base/token-bucket.ts'
+import { bytesOf } from '../../catalog/index.ts'
+import { BUSY_RETRY_MS, type OwnResponses, type ReceiptQuery, type StoreSearch } from '../../search/index.ts'
+import type { FindRequest, LibraryMessage } from '../../wire/library-message.ts'
+import type { FolderPage, FolderRequest } from '../../wire/list-message.ts'
+import type { WireHit } from '../../wire/search-message.ts'
+import { itemBytes } from '../library/folder-pages.ts'
+import type { ResponseCpuBudget } from '../peers/response-cpu-budget.ts'
+import type { SuggestionPorts } from './search-suggestions.ts'
+
+/** Of one requester. The burst covers all the searches that a node runs at once. */
+const REQUEST_RATE: BucketRate = { perSecond: 20, burst: 64 }
+const BYTE_RATE: BucketRate = { perSecond: 1024 * 1024, burst: 2 * 1024 * 1024 }
+const MAX_REQUESTERS = 512
+
+export interface SearchResponderPorts extends Pick<SuggestionPorts, 'near'> {
+  self: PeerKey
+  store: Pick<StoreSearch, 'answer' | 'parse'>
+  own: OwnResponses
+  /** The answer to a query for something that is sent with a code: it stands in no catalog. */
+  sent?: ((text: string) => WireHit | undefined) | undefined
+  folderPage?: ((from: PeerKey, request: FolderRequest) => FolderPage) | undefined
+  budget: ResponseCpuBudget
+  counts: Counters
+  clock: Clock
+}
+
+export class SearchResponder {
+  readonly #ports: SearchResponderPorts
+  readonly #rates = new PeerRates(
+    now => ({ requests: new TokenBucket(REQUEST_RATE, now), bytes: new TokenBucket(BYTE_RATE, now) }),
+    MAX_REQUESTERS
+  )
+
+  constructor(ports: SearchResponderPorts) {
+    this.#ports = ports
+  }
+
+  /** Undefined: there is no time for it. */
+  toQuery(
+    text: string,
+    ownOnly: boolean,
+    limit: number,
+    from: PeerKey,
+    onCut: () => void
+  ): WireHit[] | undefined {
+    const { store, sent, budget, counts, clock } = this.#ports
+    const hit = sent?.(text)
+    if (hit !== undefined) return [hit]
+    if (!budget.isLeft(from, clock.now())) return undefined
+    const hits = budget.charge(
+      from,
+      () => store.answer(text, ownOnly, limit, onCut),
+      () => clock.now()
+    )
+    counts.add(hits === undefined ? 'query-unreadable' : 'query-answered')
+    return hits ?? []
+  }
+
+  withReceipt(query: ReceiptQuery, from: PeerKey): ReturnType<OwnResponses['flooded']> {
+    const { self, own, sent, budget, counts, clock } = this.#ports
+    const hit = query.only === undefined ? sent?.(query.text) : undefined
+    if (hit !== undefined) return { hits: [hit] }
+    const kind = query.only === self ? 'request' : 'query'
+    const isBusy = !budget.isLeft(from, clock.now(), kind)
+    counts.add(isBusy ? 'query-busy' : 'query-answered')
+    return budget.charge(
+      from,
+      () => own.flooded(query, isBusy),
+      () => clock.now(),
+      kind
+    )
+  }
+
+  toRequest(from: PeerKey, request: LibraryMessage): LibraryMessage {
+    if (request.type !== 'find' && request.type !== 'list') return { type: 'unsupported' }
+    const { folderPage, budget, counts, clock } = this.#ports
+    const now = clock.now()
+    const { requests, bytes } = this.#rates.of(from, now)
+    const retryMs = Math.max(requests.waitMs(1, now), bytes.waitMs(1, now), budget.waitMs(from, now))
+    counts.add(`${request.type}-${retryMs > 0 ? 'busy' : 'answered'}`)
+    if (retryMs > 0) return { type: 'busy', retryMs }
+    requests.charge(1, now)
+    const page = budget.charge(
+      from,
+      () => (request.type === 'find' ? this.#find(from, request) : folderPage?.(from, request)),
+      () => clock.now(),
+      'request'
+    )
+    if (page === 'unreadable' || page === undefined) return { type: 'unsupported' }
+    if (page === 'failed') return { type: 'busy', retryMs: BUSY_RETRY_MS }
+    if ('items' in page) {
+      for (const item of page.items) bytes.charge(itemBytes(item), now)
+      return { type: 'listed', ...page }
+    }
+    bytes.charge(bytesOf(page.entries), now)
+    return { type: 'found', ...page }
+  }
+
+  #find(from: PeerKey, request: FindRequest): ReturnType<OwnResponses['find']> {
+    const { own, store, near } = this.#ports
+    const page = own.find(request)
+    const query = request.suggest && store.parse(request.text)
+    if (typeof page === 'string' || page.entries.length > 0 || query === undefined) return page
+    const entries = near?.(request.suggest === 'public' ? 'public' : { peer: from }, query, false) ?? []
+    return entries.length === 0 ? page : { ...page, near: { entries } }
+  }
+}

@@ -1,0 +1,255 @@
+/**
+ * Receives what somebody sends with a code, from that peer alone: as a download, or as a stream of bytes.
+ */
+
+import { join } from 'node:path'
+import type { Clock, PeerKey } from '../../base/ports.ts'
+import type { Proposal } from '../../wire/offer-message.ts'
+import type { SentItem } from '../../wire/send-message.ts'
+import type { Content, GetEvent, GetRequest } from '../api/api.ts'
+import { badInput, hasFault } from '../api/errors.ts'
+import type { ReadRequest } from '../api/requests.ts'
+import { contentOf } from '../download/content-reader.ts'
+import type { DownloadRecord, DownloadRequest } from '../download/download-record.ts'
+import type { Downloads } from '../download/downloads.ts'
+import { isInside } from '../share/share-refusals.ts'
+import { timeLimit } from '../timing/time-limit.ts'
+import { senderStopped } from './errors.ts'
+import { Receipts, receiptOf } from './receipts.ts'
+import type { SenderLink } from './sender-link.ts'
+import { type LinkLease, SenderLinks, type SenderLinksPorts } from './sender-links.ts'
+import { CODE_MS } from './sends.ts'
+import { withWaitingReason } from './waiting-reason.ts'
+
+/** How long a caller waits by default for a sender that stopped responding, ms: a laptop whose lid was closed briefly. */
+const PATIENCE_MS = 5 * 60_000
+/** After a failure, the sender has this long to name a changed file as its cause, ms. */
+const EXPLANATION_MS = 2_000
+/** How long to wait for the sender of an offer that was just accepted, ms. */
+const OFFERED_MS = 20_000
+
+type Wanted = GetRequest & Pick<DownloadRequest, 'offer'> & { item?: SentItem }
+
+export interface CodeReceiverPorts extends SenderLinksPorts {
+  downloads: Pick<Downloads, 'get' | 'add' | 'watch' | 'read' | 'cancel' | 'withCode' | 'endSend' | 'list'>
+  /** Private folder that buffers files for readers. */
+  spool: string
+  /** Creates a folder in `parent` that is deleted even if this process is killed. */
+  scratchFolder(parent: string): Promise<{ path: string } & AsyncDisposable>
+  /** Deletes a file or folder that may not exist. */
+  remove(path: string): Promise<void>
+  mimeOf(name: string): string
+}
+
+export interface SentContent extends Content {
+  /** Tells the sender that the file has arrived. @throws NodeError `incomplete` when it has changed there */
+  confirm(): Promise<void>
+}
+
+export function isSentContent(content: Content): content is SentContent {
+  return 'confirm' in content
+}
+
+export class CodeReceiver {
+  readonly #ports: CodeReceiverPorts
+  readonly #links: SenderLinks
+  readonly #receipts: Receipts
+
+  constructor(ports: CodeReceiverPorts) {
+    this.#ports = ports
+    this.#links = new SenderLinks(ports)
+    this.#receipts = new Receipts(ports)
+  }
+
+  /** Resumes the receipts of downloads from an earlier run. */
+  async start(): Promise<void> {
+    await this.#discard(this.#ports.spool)
+    for (const record of this.#ports.downloads.withCode())
+      await this.#restore(record, true).catch(this.#ports.onError)
+  }
+
+  /** Call it before a download is resumed: it may have lost the link to its sender. @throws NodeError `unreachable`, or `no-source` when its send is over */
+  async reconnect(id: string): Promise<void> {
+    const { downloads } = this.#ports
+    const record = downloads.withCode().find(each => each.id === id)
+    if (record !== undefined) await this.#restore(record, false)
+    if (downloads.list().some(each => each.id === id && each.reason === 'sender-stopped'))
+      throw senderStopped()
+  }
+
+  async #restore(record: DownloadRecord, isReserved: boolean): Promise<void> {
+    const { id, code, sourcePolicy, createdAt, codeAt = createdAt } = record
+    if (code === undefined || sourcePolicy === undefined || !('only' in sourcePolicy)) return
+    if (this.#ports.clock.now() > codeAt + CODE_MS)
+      return await this.#ports.downloads.endSend(id, code, senderStopped())
+    using lease = await this.#links.restore(code, sourcePolicy.only, record, isReserved)
+    this.#receipts.follow(id, lease)
+  }
+
+  async stop(): Promise<void> {
+    await this.#links.stop()
+    await this.#receipts.stop()
+    await this.#discard(this.#ports.spool)
+  }
+
+  /** @throws NodeError as a download; `no-source` when nobody sends with this code; `incomplete` when a file changes */
+  async *get(request: GetRequest, { signal }: { signal: AbortSignal }): AsyncGenerator<GetEvent> {
+    using lease = await this.#links.open(request.target, request, signal)
+    yield* this.#receive(request, lease, signal)
+  }
+
+  /** Downloads exactly what was proposed, whatever the sender names later. @throws as `get` */
+  async *getOffered(from: PeerKey, proposal: Proposal, signal: AbortSignal): AsyncGenerator<GetEvent> {
+    const { code, size } = proposal
+    using lease = await this.#links.restore(code, from, {}, false)
+    await lease.link.offer(OFFERED_MS, signal)
+    yield* this.#receive({ target: code, item: proposal, offer: { from, size } }, lease, signal)
+  }
+
+  async *#receive(request: Wanted, lease: LinkLease, signal: AbortSignal): AsyncGenerator<GetEvent> {
+    const left = new AbortController()
+    try {
+      yield* withWaitingReason(
+        this.#ports.clock,
+        this.#download(request, lease, AbortSignal.any([signal, left.signal, lease.link.failed]))
+      )
+    } catch (error) {
+      signal.throwIfAborted()
+      lease.link.reportFailure(error)
+      await acknowledged(this.#ports.clock, lease.link, EXPLANATION_MS, signal)
+      throw error
+    } finally {
+      left.abort()
+    }
+  }
+
+  /** Opens a sent file without keeping it. Reading all of it confirms it, unless `request.confirm` is false. @throws as `get` */
+  async open(request: ReadRequest, signal: AbortSignal): Promise<SentContent> {
+    const { timeoutMs = PATIENCE_MS } = request
+    using opening = await this.#links.open(request.target, request, signal)
+    const { link } = opening
+    const item = await link.offer(timeoutMs, signal)
+    const { cid, name, size } = item
+    const lease = opening.renew()
+    const closed = new AbortController()
+    const reading = AbortSignal.any([signal, closed.signal, link.failed])
+    const cleanUp = new AsyncDisposableStack()
+    const spool = async (): Promise<Content> => {
+      const { path } = cleanUp.use(await this.#ports.scratchFolder(this.#ports.spool))
+      cleanUp.defer(() => this.#discard(path))
+      return await this.#spool(item, lease, { output: join(path, 'content'), timeoutMs }, reading)
+    }
+    const confirm = async (): Promise<void> => {
+      link.report({ bytes: size, all: true, outcome: 'saved' })
+      await acknowledged(this.#ports.clock, link, timeoutMs, signal)
+    }
+    let spooled: Promise<Content> | undefined
+    let readBytes = 0
+    return {
+      cid,
+      name,
+      size,
+      mime: this.#ports.mimeOf(name),
+      confirm,
+      async *read({ start = 0, end = size } = {}) {
+        spooled ??= spool()
+        yield* (await spooled).read({ start, end })
+        if (start <= readBytes) readBytes = Math.max(readBytes, end)
+        if (readBytes >= size && request.confirm !== false) await confirm()
+      },
+      close: () => {
+        closed.abort()
+        lease[Symbol.dispose]()
+        void spooled
+          ?.then(content => content.close(), this.#ports.onError)
+          .then(() => cleanUp.disposeAsync())
+          .catch(this.#ports.onError)
+      }
+    }
+  }
+
+  async *#download(
+    { item, ...request }: Wanted,
+    lease: LinkLease,
+    signal: AbortSignal
+  ): AsyncGenerator<GetEvent> {
+    const { downloads, clock } = this.#ports
+    const { link, code } = lease
+    const { timeoutMs = PATIENCE_MS } = request
+    const wanted = { ...request, ...fromSender(item ?? (await link.offer(timeoutMs, signal)), link), code }
+    let bytesDone = -1
+    let movedAt = clock.steadyNow()
+    for (;;) {
+      const before = { bytesDone, outages: link.outages }
+      try {
+        for await (const event of downloads.get(wanted, { signal })) {
+          if (event.bytesDone > bytesDone) [bytesDone, movedAt] = [event.bytesDone, clock.steadyNow()]
+          if (event.type === 'progress') this.#receipts.follow(event.id, lease)
+          else {
+            // The caller may stop this node as soon as it sees `done`.
+            link.report(receiptOf(event, link))
+            await acknowledged(this.#ports.clock, link, timeoutMs, signal)
+            await this.#receipts.settle(event.id, lease)
+            signal.throwIfAborted()
+          }
+          yield event
+        }
+        return
+      } catch (error) {
+        // The download continues without its caller, even if it has reported no progress yet.
+        if (signal.aborted && bytesDone < 0)
+          for (const each of downloads.withCode())
+            if (each.code === code) this.#receipts.follow(each.id, lease)
+        const leftMs = movedAt + timeoutMs - clock.steadyNow()
+        // A sender that was reachable all along and delivered nothing is not asleep.
+        const isFutile = bytesDone === before.bytesDone && link.outages === before.outages
+        if (signal.aborted || !hasFault(error, 'no-source') || isFutile || leftMs <= 0) throw error
+        await link.reconnect(leftMs, signal)
+      }
+    }
+  }
+
+  async #spool(
+    item: SentItem,
+    lease: LinkLease,
+    { output, timeoutMs }: { output: string; timeoutMs: number },
+    signal: AbortSignal
+  ): Promise<Content> {
+    const { downloads } = this.#ports
+    signal.throwIfAborted()
+    const id = await downloads.add({ ...fromSender(item, lease.link), output, sequential: true })
+    this.#receipts.follow(id, lease, true)
+    try {
+      return contentOf(await downloads.read(item, { id, timeoutMs, signal }), item.cid, this.#ports, signal)
+    } catch (error) {
+      if (!hasFault(error, 'bad-input')) throw error
+      throw badInput(
+        'target',
+        `${item.name} is a folder, and only files can be printed; save the folder with: p2pnode get CODE`,
+        error
+      )
+    }
+  }
+
+  /** Deletes a path in the spool, with its downloads. Never rejects. */
+  async #discard(path: string): Promise<void> {
+    const { downloads, remove, onError } = this.#ports
+    for (const download of downloads.list())
+      if (isInside(path, download.path)) await downloads.cancel(download.id).catch(onError)
+    await remove(path).catch(onError)
+  }
+}
+
+function fromSender({ cid, name }: SentItem, { peer }: SenderLink): DownloadRequest {
+  return { target: { cid, name, restricted: true }, sources: { only: peer } }
+}
+
+async function acknowledged(
+  clock: Clock,
+  link: SenderLink,
+  withinMs: number,
+  signal: AbortSignal
+): Promise<void> {
+  using limit = timeLimit(clock, withinMs, signal)
+  await link.acknowledged(limit.signal)
+}

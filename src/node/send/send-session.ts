@@ -1,0 +1,254 @@
+/**
+ * One send: who has proved its code, what each receiver has saved, and when it ends.
+ */
+
+import type { Clock, PeerKey } from '../../base/ports.ts'
+import type { Problem } from '../../base/reasons.ts'
+import {
+  type CodeGuard,
+  classifyReceipt,
+  type DeliveryVerdict,
+  formatCode,
+  MAX_WRONG_TAGS,
+  type SendCode
+} from '../../send/index.ts'
+import { RateMeter } from '../../swarm/index.ts'
+import { peerName } from '../../typed/peer-name.ts'
+import type { DeliveryReceipt, SentItem } from '../../wire/send-message.ts'
+import type { SendProgress } from '../api/api.ts'
+import { formatPathList, NodeError, unreachable } from '../api/errors.ts'
+import { ChangeSignal } from '../timing/change-signal.ts'
+import type { RecipientDevice } from './recipient.ts'
+import { emptyFolders } from './selection.ts'
+import type { SentFiles } from './sent-files.ts'
+
+/**
+ * How long a send stays open once nothing happens, after a transfer that did not prove arrival, ms. Phones request a
+ * file again after asking their user, and a receiver that skipped files may want the rest.
+ */
+export const IDLE_MS = 30_000
+/** Left-out paths repeated in each progress event. The first and the last event list all. */
+const MAX_REPEATED_ERRORS = 100
+const MODES_IGNORED =
+  "the receiver's older version of p2pnode ignores private file permissions, so other users of that machine may be able to read the files"
+
+type OfferState = NonNullable<SendProgress['offer']>['state']
+
+interface Receiver {
+  /** Remembered, because the peer may disconnect. */
+  nickname: string | null
+  bytes: number
+  /** Undefined before its first report. For a browser, `arrived` only means that every byte was sent. */
+  verdict: DeliveryVerdict | undefined
+  hasStarted: boolean
+  /** Its version ignores private modes. */
+  isOlder?: boolean
+  /** Open streams or requests. */
+  streams: number
+  isBrowser: boolean
+  meter: RateMeter
+}
+
+export interface SendSessionOptions {
+  code: SendCode
+  guard: CodeGuard
+  files: SentFiles
+  keep: boolean
+  /** The only device that may receive it. */
+  to?: RecipientDevice | undefined
+  /** ms since the epoch. */
+  endsAt: number
+  /** Aborts when the send ends, with the reason. */
+  ended: AbortSignal
+  clock: Clock
+  nicknameOf(peer: PeerKey): string | undefined
+}
+
+export class SendSession {
+  readonly code: SendCode
+  readonly guard: CodeGuard
+  readonly files: SentFiles
+  readonly ended: AbortSignal
+  readonly changes = new ChangeSignal()
+  readonly #options: SendSessionOptions
+  readonly #receivers = new Map<PeerKey, Receiver>()
+  readonly #emptyFolders: string[]
+  #item: Promise<SentItem> | undefined
+  #isHashed = false
+  #activeAt = 0
+  #obstacle: Problem | undefined
+  #offerState: OfferState = 'connecting'
+
+  constructor(options: SendSessionOptions) {
+    this.code = options.code
+    this.guard = options.guard
+    this.files = options.files
+    this.ended = options.ended
+    this.#options = options
+    const { items, root } = options.files.selection
+    this.#emptyFolders = emptyFolders(items).filter(path => path !== root)
+  }
+
+  /** Resolves when everything is hashed and served. */
+  item(): Promise<SentItem> {
+    this.#item ??= this.files
+      .serve(asker => this.guard.isFor(asker))
+      .then(item => {
+        this.#isHashed = true
+        this.changes.notify()
+        return item
+      })
+    return this.#item
+  }
+
+  isOpenTo(peer: PeerKey): boolean {
+    const { to } = this.#options
+    return to === undefined || to.peerId === peer
+  }
+
+  onObstacle(obstacle: Problem | undefined): void {
+    this.#obstacle = obstacle
+    this.changes.notify()
+  }
+
+  onOfferState(state: OfferState): void {
+    this.#offerState = state
+    this.changes.notify()
+  }
+
+  /** Restarts the idle period. */
+  onActivity(): void {
+    this.#activeAt = this.#options.clock.now()
+    this.changes.notify()
+  }
+
+  /** A peer has proved the code, or a browser has requested the file. Dispose of the result when it disconnects. */
+  onReceiver(peer: PeerKey, isBrowser = false): Disposable {
+    const { nicknameOf, clock } = this.#options
+    const receiver = this.#receivers.get(peer) ?? {
+      nickname: nicknameOf(peer) ?? null,
+      bytes: 0,
+      verdict: undefined,
+      hasStarted: false,
+      streams: 0,
+      isBrowser,
+      meter: new RateMeter(clock.now())
+    }
+    this.#receivers.set(peer, receiver)
+    receiver.streams++
+    this.onActivity()
+    return {
+      [Symbol.dispose]: () => {
+        receiver.streams--
+        this.onActivity()
+      }
+    }
+  }
+
+  /** @throws FilesChanged when the receiver's copy is no longer what the user has */
+  async onReceipt(peer: PeerKey, receipt: DeliveryReceipt): Promise<void> {
+    const receiver = this.#receivers.get(peer)
+    if (receiver === undefined || receiver.verdict === 'arrived') return
+    const { size } = this.files
+    const { hasStarted } = receiver
+    const verdict = classifyReceipt(receipt, {
+      size,
+      hasStarted,
+      hasEmptyFolders: this.#emptyFolders.length > 0
+    })
+    if (verdict !== 'receiving') await this.files.checkUnchanged()
+    if (receipt.outcome === 'corrupt') await this.files.rehash()
+    if (this.#offerState !== 'needs-code') this.#offerState = 'accepted'
+    receiver.nickname ??= this.#options.nicknameOf(peer) ?? null
+    receiver.isOlder = receipt.all && receipt.outcome === undefined
+    const bytes = Math.min(receipt.bytes, size)
+    receiver.meter.add(Math.max(0, bytes - receiver.bytes), this.#options.clock.now())
+    Object.assign(receiver, { bytes, verdict, hasStarted: hasStarted || verdict === 'receiving' })
+    this.onActivity()
+  }
+
+  view(): SendProgress {
+    const now = this.#options.clock.now()
+    const { name, leftOut } = this.files.selection
+    const receivers = [...this.#receivers].map(([peerId, receiver]) => {
+      const problem = this.#problemOf(receiver)
+      return {
+        peerId,
+        nickname: receiver.nickname,
+        bytes: receiver.bytes,
+        rate: receiver.verdict === 'receiving' ? Math.round(receiver.meter.rate(now)) : 0,
+        hasAll: receiver.verdict === 'arrived',
+        isThere: receiver.streams > 0,
+        ...(receiver.isBrowser && { isBrowser: true as const }),
+        ...(problem !== undefined && { problem }),
+        ...(receiver.verdict === 'failed' && { reason: 'receiver-failed' as const }),
+        ...(receiver.isOlder && this.files.hasPrivate && { warning: MODES_IGNORED })
+      }
+    })
+    const isSending = receivers.some(({ hasAll, isThere }) => isThere && !hasAll)
+    return {
+      code: formatCode(this.code),
+      name,
+      size: this.#isHashed ? this.files.size : null,
+      state: !this.#isHashed ? 'hashing' : isSending ? 'sending' : 'waiting',
+      hashing: this.#isHashed ? null : this.files.hashing,
+      ...(!this.#isHashed && this.files.isPaused && { isPaused: true }),
+      ...(this.#options.to && { offer: { ...this.#options.to, state: this.#offerState } }),
+      receivers,
+      ...(this.#obstacle && { obstacle: this.#obstacle }),
+      wrongCodes: this.guard.wrong,
+      errors: leftOut.slice(0, MAX_REPEATED_ERRORS)
+    }
+  }
+
+  /** Whether the send has succeeded. @throws NodeError when it has ended in another way */
+  isFinished(): boolean {
+    const { keep, clock, endsAt, to } = this.#options
+    this.ended.throwIfAborted()
+    if (!keep && this.#isDelivered()) return true
+    const { isGuessed } = this.guard
+    if (clock.now() < endsAt && !isGuessed) return false
+    if (to !== undefined && !isGuessed)
+      throw unreachable(
+        `${peerName(to)} did not receive the files within 24 hours; send them again`,
+        'code-expired'
+      )
+    const why = isGuessed
+      ? `${MAX_WRONG_TAGS} wrong codes were tried: somebody may be guessing`
+      : 'it expired after 24 hours'
+    throw unreachable(`the code no longer works, because ${why}; send again to get a new one`, 'code-expired')
+  }
+
+  /** @throws NodeError `incomplete` when the receiver has settled for less than everything */
+  #isDelivered(): boolean {
+    const receivers = [...this.#receivers.values()]
+    const isIdle =
+      receivers.every(({ streams }) => streams === 0) && this.#options.clock.now() >= this.#activeAt + IDLE_MS
+    if (receivers.some(({ verdict, isBrowser }) => verdict === 'arrived' && (isIdle || !isBrowser)))
+      return true
+    const short = receivers.find(
+      ({ verdict }) =>
+        verdict === 'no-empty-folders' || (isIdle && (verdict === 'partial' || verdict === 'unverified'))
+    )
+    if (short === undefined) return false
+    const message = `${this.files.selection.name} was not delivered completely: ${this.#problemOf(short)}`
+    throw new NodeError({ code: 'incomplete', message })
+  }
+
+  #problemOf({ verdict }: Receiver): string | undefined {
+    switch (verdict) {
+      case 'failed':
+        // The reply to the offer has the cause.
+        if (this.#options.to !== undefined && this.#offerState !== 'needs-code') return undefined
+        return 'the download failed; the receiver can retry with the same code'
+      case 'partial':
+        return 'the receiver did not save every file (they used --only, --on-exists skip or --update)'
+      case 'unverified':
+        return 'the receiver kept an existing file, and its older version of p2pnode does not report whether the file is identical'
+      case 'no-empty-folders':
+        return `the receiver saved every file, but its older version of p2pnode skips empty folders: ${formatPathList(this.#emptyFolders)}`
+      default:
+        return undefined
+    }
+  }
+}

@@ -1,0 +1,62 @@
+/**
+ * Converts between the ledger's paths and the lists in each share that group backups and earlier versions contain.
+ */
+import { join } from 'node:path'
+import { isFolderRow, type PlacedIndex, savedPathOf } from '../../placed/placed-index.ts'
+import type { SavedShare } from '../share-ports.ts'
+import { containsReal, pathInside } from '../share-refusals.ts'
+import type { PrivatePath } from './ports.ts'
+import { isAllowedIn } from './publish-permission.ts'
+
+/** The id of an `incoming` entry that names no download. Versions 0.3.0 and 0.4.0 wrote it. */
+const GUARD = 'needs-newer-version'
+const FOLLOW = 'follow:'
+
+/** The paths that a share's own record lists. */
+export function pathsListedIn({
+  path: root,
+  withheld = [],
+  incoming = [],
+  privateUntil = 0
+}: SavedShare): PrivatePath[] {
+  const at = privateUntil + 1
+  return [
+    ...withheld.map((path): PrivatePath => ({ kind: 'file', path: join(root, path), at })),
+    ...incoming
+      .filter(({ id }) => id !== GUARD)
+      .map(
+        ({ id, path, shared }): PrivatePath => ({
+          ...(id.startsWith(FOLLOW) ? { kind: 'follow' } : { kind: 'download', download: id }),
+          path: join(root, path),
+          shared,
+          at
+        })
+      )
+  ]
+}
+
+/** A share's record that lists those of `paths` that it must withhold, and no others. */
+export function listingPaths(share: SavedShare, paths: readonly PrivatePath[]): SavedShare {
+  const withheld: string[] = []
+  const incoming: NonNullable<SavedShare['incoming']> = []
+  for (const record of paths) {
+    if (!containsReal(share.path, record.path) || (record.kind !== 'follow' && isAllowedIn(share, record)))
+      continue
+    const path = pathInside(share.path, record.path).normalize()
+    if (record.kind === 'file') withheld.push(path)
+    else incoming.push({ id: record.download ?? FOLLOW + path, path, shared: record.shared ?? [] })
+  }
+  return { ...share, withheld, incoming }
+}
+
+/** Those versions recorded no path outside a share, but the index knows where private downloads were saved. */
+export function* pathsPlacedIn(placed: PlacedIndex): Generator<PrivatePath> {
+  for (const { id, root, origin, follow } of placed.copies()) {
+    if (!origin?.startsWith('from ')) continue
+    if (follow !== undefined) yield { kind: 'follow', path: root, at: 0 }
+    else
+      for (const row of placed.rows(id))
+        if (row.written !== null && !row.isUsers && !isFolderRow(row))
+          yield { kind: 'file', path: join(root, savedPathOf(row)), at: 0 }
+  }
+}

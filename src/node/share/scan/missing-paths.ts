@@ -1,0 +1,49 @@
+/**
+ * Published paths that are absent because another directory has replaced the share's top folder. Nobody has deleted them.
+ */
+import type { SavedShare } from '../share-ports.ts'
+
+export class MissingPaths {
+  readonly #saved: SavedShare
+  readonly #onSaved: () => void
+  #paths = new Set<string>()
+
+  constructor(saved: SavedShare, onSaved: () => void) {
+    this.#saved = saved
+    this.#onSaved = onSaved
+  }
+
+  get warning(): string | undefined {
+    const [first] = this.#paths
+    return (
+      first &&
+      `this folder was replaced and is missing ${this.#paths.size} of its published files, such as ${first}; followers keep their copies. Put the files back, or publish them as deleted with: p2pnode shares --confirm ${this.#saved.id}`
+    )
+  }
+
+  has(path: string): boolean {
+    return this.#paths.has(path)
+  }
+
+  /** Once most paths were absent, even the last one waits: the owner may still be copying them back. */
+  compare(published: number, absent: readonly string[]): void {
+    if (this.#saved.isLacking || absent.length > published / 2) this.#set(absent)
+  }
+
+  onFile(path: string): void {
+    if (this.#paths.delete(path) && this.#paths.size === 0) this.#set([])
+  }
+
+  /** They count as deleted from now on. @returns them */
+  confirm(): string[] {
+    const paths = [...this.#paths]
+    if (paths.length > 0) this.#set([])
+    return paths
+  }
+
+  #set(paths: readonly string[]): void {
+    this.#paths = new Set(paths)
+    this.#saved.isLacking = paths.length > 0 || undefined
+    this.#onSaved()
+  }
+}

@@ -1,0 +1,36 @@
+/**
+ * Holds callers for a moment, and releases them together.
+ */
+import type { Clock } from '../../base/ports.ts'
+import { KEEP_ALIVE } from './timers.ts'
+
+export interface BatchBarrierLimits {
+  size: number
+  /** From the first caller to the release. */
+  waitMs: number
+}
+
+export class BatchBarrier {
+  readonly #clock: Clock
+  readonly #limits: BatchBarrierLimits
+  readonly #waiting: Array<() => void> = []
+  #cancelTimer: (() => void) | undefined
+
+  constructor(clock: Clock, limits: BatchBarrierLimits) {
+    this.#clock = clock
+    this.#limits = limits
+  }
+
+  join(expectsMore: boolean): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>()
+    if (this.#waiting.push(resolve) >= this.#limits.size || !expectsMore) this.release()
+    else this.#cancelTimer ??= this.#clock.timers.after(this.#limits.waitMs, () => this.release(), KEEP_ALIVE)
+    return promise
+  }
+
+  release(): void {
+    this.#cancelTimer?.()
+    this.#cancelTimer = undefined
+    for (const resolve of this.#waiting.splice(0)) resolve()
+  }
+}

@@ -1,0 +1,228 @@
+/**
+ * The serving side of the word index: requests of others, answered by the holder's rules.
+ */
+import { Counters } from '../../base/counters.ts'
+import type { Clock, PeerKey } from '../../base/ports.ts'
+import {
+  type FoundEntries,
+  matches,
+  type ParsedQuery,
+  parseQuery,
+  QueryError,
+  wordCount
+} from '../../catalog/index.ts'
+import {
+  IndexHolder,
+  indexWords,
+  MAX_CLOSER,
+  MAX_FOUND,
+  MemoryRecordStore,
+  type ServerTable,
+  type WordKey,
+  wordKey,
+  type XorSpace
+} from '../../search/word-index/index.ts'
+import type { Entry } from '../../wire/entry.ts'
+import { WireError } from '../../wire/errors.ts'
+import { type AddressedPeer, type IndexHit, type IndexMessage, partBytes } from '../../wire/index-message.ts'
+import { packFound } from '../../wire/index-packing.ts'
+import { MAX_QUERY_WORDS } from '../../wire/limits.ts'
+import type { ResponseCpuBudget } from '../peers/response-cpu-budget.ts'
+import type { IndexLinks, IndexServer } from './ports.ts'
+
+type Request<Type extends IndexMessage['type']> = Extract<IndexMessage, { type: Type }>
+
+const OVER_RATE: IndexMessage = { type: 'declined', reason: 'over-rate' }
+
+export interface IndexResponderOptions {
+  self: PeerKey
+  nickname: string
+  space: XorSpace
+  table: ServerTable<PeerKey, WordKey>
+  links: IndexLinks
+  clock: Clock
+  /** For all answers of this node, of whatever protocol. */
+  answerBudget: ResponseCpuBudget
+  /** A peer asks so much more than it may that it is no carelessness. */
+  onFlood?: ((peer: PeerKey) => void) | undefined
+  /** This network is large enough for providers to publish their words. */
+  isPublished(): boolean
+  /** Own entries that fit: who is asked for a word answers for itself, too. */
+  ownEntries(query: ParsedQuery, limit: number): FoundEntries
+}
+
+export class IndexResponder implements IndexServer {
+  readonly counts = new Counters<'finds' | 'stores' | 'withdraws' | 'unreadable' | 'no-time'>()
+  readonly #options: IndexResponderOptions
+  readonly #holder: IndexHolder<PeerKey, WordKey, Entry>
+  readonly #nicknames = new Map<PeerKey, string>()
+
+  constructor(options: IndexResponderOptions) {
+    this.#options = options
+    this.#holder = new IndexHolder({
+      store: new MemoryRecordStore({
+        idOf: entry => `${entry.cid} ${entry.path}`,
+        cidOf: entry => entry.cid,
+        sizeOf: entry => partBytes.entry(entry),
+        matches
+      }),
+      onFlood: options.onFlood,
+      rankOf: (key, most) => this.#rankOf(key, most)
+    })
+  }
+
+  /** @throws WireError for what is no request */
+  answer(from: PeerKey, request: IndexMessage): IndexMessage {
+    switch (request.type) {
+      case 'find':
+        return this.#find(from, request)
+      case 'store':
+        return this.#put(from, request)
+      case 'withdraw':
+        return this.#withdraw(from, request)
+      case 'hand-over':
+        return { type: 'taken', records: 0 }
+      default:
+        throw new WireError({ code: 'unknown-message', field: 'frame' })
+    }
+  }
+
+  /** What this node keeps itself of what a query looks for. */
+  find(key: WordKey, query: ParsedQuery): IndexHit[] {
+    return this.#holder.found(key, query, MAX_FOUND).map(hit => this.#told(hit))
+  }
+
+  /** Records whose time is over go. */
+  expire(): void {
+    this.#holder.expire(this.#now())
+    for (const peer of this.#nicknames.keys()) if (!this.#holder.hasOf(peer)) this.#nicknames.delete(peer)
+  }
+
+  /** Forgets everything: this node is a server no more. */
+  clear(): void {
+    this.#holder.clear()
+    this.#nicknames.clear()
+  }
+
+  stats(): Record<string, number> {
+    const { count, bytes } = this.#holder.sizes
+    return {
+      records: count,
+      'record-bytes': bytes,
+      ...this.counts.toJSON(),
+      ...this.#holder.drops.toJSON()
+    }
+  }
+
+  #find(from: PeerKey, request: Request<'find'>): IndexMessage {
+    const { answerBudget } = this.#options
+    if (request.text !== '' && !answerBudget.isLeft(from, this.#now())) {
+      this.counts.add('no-time')
+      return OVER_RATE
+    }
+    return answerBudget.charge(
+      from,
+      () => this.#found(from, request),
+      () => this.#now()
+    )
+  }
+
+  #found(from: PeerKey, { key, text }: Request<'find'>): IndexMessage {
+    const { self, nickname, links } = this.#options
+    const now = this.#now()
+    const query = text === '' ? undefined : this.#parse(text)
+    const found = this.#holder.find({ from, key, query }, now)
+    if (found === 'over-rate') return OVER_RATE
+    this.counts.add('finds')
+    const own = query === undefined ? [] : this.#options.ownEntries(query, MAX_FOUND).offers
+    const ours = own.map(({ entry }) => ({ entry, providers: [{ peer: self, nickname }] }))
+    const hits = [...ours, ...found.hits.map(hit => this.#told(hit))]
+    const closer = this.#closer(key, from)
+    // A released node would take an empty answer as proof, and skip its flood.
+    const full = found.full || (query !== undefined && !this.#options.isPublished())
+    return packFound({ hits, full, closer }, peer => links.contactOf(peer, from))
+  }
+
+  #put(from: PeerKey, store: Request<'store'>): IndexMessage {
+    const { links } = this.#options
+    const key = wordKey(store.words)
+    const verdicts = this.#holder.put(
+      {
+        from,
+        key,
+        items: store.entries,
+        lifeMs: store.lifeS * 1_000,
+        belongs: ({ path }) => hasWords(path, store.words)
+      },
+      this.#now()
+    )
+    if (verdicts === 'over-rate') return OVER_RATE
+    this.counts.add('stores')
+    if (verdicts.includes('stored')) {
+      this.#nicknames.set(from, store.nickname)
+      links.remember({ peer: from, addresses: store.addresses }, from)
+    }
+    return {
+      type: 'stored',
+      verdicts,
+      closer: this.#closer(key, from)
+    }
+  }
+
+  #withdraw(from: PeerKey, { words, entries }: Request<'withdraw'>): IndexMessage {
+    const key = words.length === 0 ? undefined : wordKey(words)
+    const items = entries.length === 0 ? undefined : (entries as Entry[])
+    const records = this.#holder.withdraw({ from, key, items }, this.#now())
+    if (records === 'over-rate') return OVER_RATE
+    this.counts.add('withdraws')
+    return { type: 'taken', records }
+  }
+
+  #told({ item, providers }: { item: Entry; providers: PeerKey[] }): IndexHit {
+    return {
+      entry: item,
+      providers: providers.map(peer => ({ peer, nickname: this.#nicknames.get(peer) ?? '' }))
+    }
+  }
+
+  /** Servers near a key that the asker can be sent to. */
+  #closer(key: WordKey, asker: PeerKey): AddressedPeer[] {
+    const { table, links } = this.#options
+    return table
+      .nearest(key, 2 * MAX_CLOSER)
+      .filter(peer => peer !== asker)
+      .map(peer => links.contactOf(peer, asker))
+      .filter(({ addresses }) => addresses.length > 0)
+      .slice(0, MAX_CLOSER)
+  }
+
+  /** Known servers nearer to a key than this node; at most `most`. */
+  #rankOf(key: WordKey, most: number): number {
+    const { self, space, table } = this.#options
+    let rank = 0
+    for (const other of table.peers()) {
+      if (rank >= most) return rank
+      if (space.compare(key, other, self) < 0) rank++
+    }
+    return rank
+  }
+
+  #parse(text: string): ParsedQuery | undefined {
+    try {
+      if (wordCount(text) <= MAX_QUERY_WORDS) return parseQuery(text, this.#now())
+    } catch (err) {
+      if (!(err instanceof QueryError)) throw err
+    }
+    this.counts.add('unreadable')
+    return undefined
+  }
+
+  #now(): number {
+    return this.#options.clock.now()
+  }
+}
+
+function hasWords(path: string, words: readonly string[]): boolean {
+  const all = indexWords(path)
+  return words.every(word => all.includes(word))
+}

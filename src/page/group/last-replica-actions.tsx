@@ -1,0 +1,46 @@
+/**
+ * The actions that keep a last copy from being stranded.
+ */
+import { useState } from 'preact/hooks'
+import { stream } from '../api/client.ts'
+import { status } from '../api/live.ts'
+import { useAction } from '../ui/attempt.ts'
+import { ErrorMessage } from '../ui/loaded.tsx'
+import { Wave } from '../ui/parts.tsx'
+import { words } from '../words/words.ts'
+
+/** @param kind - `restore` gets this node's files back; `handOver` passes on what it holds for others */
+export function LastReplicaActions({ kind, onDone }: { kind: 'restore' | 'handOver'; onDone(): void }) {
+  const w = words.value.group
+  const { trouble, isBusy, run } = useAction()
+  const [outcome, setOutcome] = useState('')
+  const restore = async (): Promise<void> => {
+    const folder = `${status.value?.downloads}/restored`
+    for await (const _ of stream('POST /replicas/restore', { body: { folder } }));
+    setOutcome(w.restored(folder))
+    onDone()
+  }
+  const handOver = async (): Promise<void> => {
+    for await (const { data } of stream('POST /hand-over', { body: {} })) {
+      if (data.type !== 'done') continue
+      setOutcome(data.missing.length === 0 ? w.handedOver : w.notHandedOver(words.value.items(data.missing)))
+      if (data.missing.length === 0) onDone()
+    }
+  }
+  return (
+    <>
+      <div class="acts">
+        <button
+          type="button"
+          aria-disabled={isBusy}
+          onClick={() => run(kind === 'restore' ? restore : handOver)}
+        >
+          {w[kind]}
+        </button>
+        {isBusy && <Wave />}
+        <bdi role="status">{outcome}</bdi>
+      </div>
+      <ErrorMessage text={trouble} />
+    </>
+  )
+}

@@ -1,0 +1,102 @@
+/**
+ * The confirmation before the node changes its network.
+ */
+import { useState } from 'preact/hooks'
+import type { GroupPreview, Stranded } from '../../node/api/group-shapes.ts'
+import { ApiError } from '../api/client.ts'
+import { refresh } from '../api/live.ts'
+import { clear as clearSearch } from '../search/search.ts'
+import { Confirm, type ConfirmProps } from '../ui/confirm.tsx'
+import { words } from '../words/words.ts'
+import { LastReplicaActions } from './last-replica-actions.tsx'
+
+const SHOWN = 10
+
+interface SwitchProps extends Omit<ConfirmProps, 'run'> {
+  run(force: boolean): Promise<void>
+  /** Known beforehand only for a join. */
+  stranded?: readonly Stranded[]
+}
+
+export function NetworkSwitchDialog({ run, stranded = [], children, ...rest }: SwitchProps) {
+  const w = words.value.group
+  const [isRefused, setRefused] = useState(false)
+  const [force, setForce] = useState(false)
+  const [isRescued, setRescued] = useState(false)
+  // A refusal does not say whose files they are.
+  const rescues = (['restore', 'handOver'] as const).filter(
+    kind => stranded.length === 0 || stranded.some(({ isOwn }) => isOwn === (kind === 'restore'))
+  )
+  const change = async (): Promise<void> => {
+    await run(force).catch(error => {
+      if (error instanceof ApiError && error.field === 'force') setRefused(true)
+      throw error
+    })
+    clearSearch()
+    await refresh().catch(error => console.debug('the state could not be read after a switch', error))
+  }
+  return (
+    <Confirm {...rest} run={change}>
+      {children}
+      {(isRefused || stranded.length > 0) && (
+        <>
+          <p class="trouble">{w.stranding}</p>
+          <Some lines={stranded.map(({ name, isOwn }) => (isOwn ? w.strandedOwn : w.strandedHeld)(name))} />
+          {rescues.map(kind => (
+            <LastReplicaActions key={kind} kind={kind} onDone={() => setRescued(true)} />
+          ))}
+          <label class="choice">
+            <input type="checkbox" required={!isRescued} checked={force} onChange={() => setForce(!force)} />
+            {w.force}
+          </label>
+        </>
+      )}
+    </Confirm>
+  )
+}
+
+/** What the members of a group will see of this node. */
+export function ExposedContent({
+  shares,
+  values = []
+}: {
+  shares: readonly GroupPreview['shares'][number][]
+  values?: string[]
+}) {
+  const w = words.value.group
+  const note = (to: unknown): string => (to === 'all' ? '' : ` (${to === 'lan' ? w.onlyLan : w.onlyNamed})`)
+  return (
+    <>
+      <p>
+        <b>{shares.length === 0 ? w.seeNothing : w.willSee}</b>
+      </p>
+      <Some lines={shares.map(({ path, to }) => path + note(to))} />
+      {values.length > 0 && (
+        <p>
+          <bdi>{w.values(words.value.f.list(values))}</bdi>
+        </p>
+      )}
+    </>
+  )
+}
+
+function Some({ lines }: { lines: readonly string[] }) {
+  const [isAll, setAll] = useState(false)
+  if (lines.length === 0) return null
+  return (
+    <ul class="bullets">
+      {(isAll ? lines : lines.slice(0, SHOWN)).map((line, i) => (
+        <li key={i}>
+          <bdi>{line}</bdi>
+        </li>
+      ))}
+      {lines.length > SHOWN && (
+        <li>
+          <button type="button" class="link" aria-expanded={isAll} onClick={() => setAll(!isAll)}>
+            {words.value.group.showAll(lines.length)}
+          </button>
+        </li>
+      )}
+    </ul>
+  )
+}

@@ -1,0 +1,40 @@
+/**
+ * Asks the whole network, so that something can be seen.
+ */
+
+import { signal } from '@preact/signals'
+import type { Hit } from '../../../node/api/api.ts'
+import { stream } from '../../api/client.ts'
+import { keepFlood, MAX_TTL } from '../../search/floods.ts'
+import { type Explanation, explain } from '../../ui/attempt.ts'
+import { divertInvitation } from '../../ui/invitation.ts'
+import { readTyped } from '../../ui/typed.ts'
+import { words } from '../../words/words.ts'
+
+/** The question is not called back when some have answered. */
+const ALL = 1_000
+
+export const isQuerying = signal(false)
+export const queryError = signal<Explanation>('')
+
+export async function queryNetwork(text: string, ttl: number): Promise<void> {
+  if (divertInvitation(text)) return
+  if (readTyped(text).action === 'fetch') {
+    queryError.value = words.value.notAQuery
+    return
+  }
+  isQuerying.value = true
+  queryError.value = ''
+  const hits = new Map<number, Hit>()
+  const query = { text, ttl: Math.min(MAX_TTL, ttl), strategy: 'flood', trace: true, limit: ALL } as const
+  try {
+    for await (const { data } of stream('GET /search', { query })) {
+      if (data.type !== 'done') hits.set(data.row, data)
+      else keepFlood({ text, ttl }, hits.values(), data)
+    }
+  } catch (error) {
+    queryError.value = explain(error)
+  } finally {
+    isQuerying.value = false
+  }
+}

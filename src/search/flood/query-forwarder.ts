@@ -1,0 +1,112 @@
+/**
+ * Sends the copies of a query: as many as budget and rates allow, and divides what is left among them.
+ */
+import type { Random } from '../../base/ports.ts'
+import { sample } from '../../base/random.ts'
+import type { Query, SearchMessage } from '../../wire/search-message.ts'
+import { SWEEP_FULL_HOPS, SWEEP_RECEIPTS } from '../constants.ts'
+import { budgetShare } from './budget.ts'
+import type { Neighbours } from './neighbours.ts'
+import type { FloodRound, QueryState } from './query-state.ts'
+import { forwardedWaitMs } from './rules.ts'
+import { costOf, isSweep } from './sweep.ts'
+
+/** What the copies of one round have in common; `budget` is that of all together. */
+export type ForwardedFields = Pick<Query, 'ttl' | 'hops' | 'budget'>
+
+export interface QueryForwarderOptions<Peer> {
+  onDropped: (query: QueryState<Peer>, reason: 'send-rate' | 'no-budget', count: number) => void
+  neighbours: Neighbours<Peer>
+  random: Random
+  /** Returns the bytes of what it sends. */
+  send: (to: Peer, message: SearchMessage) => number
+}
+
+/** A link that affords less budget than this is short because of recent floods: an idle one affords 1,300. */
+const RATE_LIMITED_BELOW = 1_024
+
+export class QueryForwarder<Peer> {
+  readonly #options: QueryForwarderOptions<Peer>
+
+  constructor(options: QueryForwarderOptions<Peer>) {
+    this.#options = options
+  }
+
+  /** With fewer budget than targets a random part of them is chosen, and the round is marked as truncated. */
+  spread(round: FloodRound<Peer>, copy: ForwardedFields, targets: readonly Peer[], now: number): void {
+    if (isSweep(round.query)) return void this.#sweep(round, copy, targets, now)
+    const { onDropped, neighbours, random } = this.#options
+    const { rates } = neighbours
+    const open: Peer[] = []
+    for (const peer of targets) {
+      if ((rates.get(peer)?.sendable(round.query.ours, now) ?? 0) > 0) open.push(peer)
+    }
+    const chosen = open.length <= copy.budget ? open : sample(open, copy.budget, random)
+    if (open.length < targets.length) onDropped(round.query, 'send-rate', targets.length - open.length)
+    if (chosen.length < open.length) onDropped(round.query, 'no-budget', open.length - chosen.length)
+    if (chosen.length < targets.length) round.totals.truncated = true
+    if (open.length < targets.length) round.totals.busy = true
+
+    const { silent = [], others = [] } = Object.groupBy(chosen, peer =>
+      neighbours.isSilent(peer) ? 'silent' : 'others'
+    )
+    // They may answer for themselves.
+    for (const peer of silent) this.#sendOne(round, peer, copy, 0, now)
+    let isShort = false
+    for (const [i, peer] of others.entries()) {
+      const affordable = (rates.get(peer)?.sendable(round.query.ours, now) ?? 1) - 1
+      const share = budgetShare(copy.budget - silent.length, others.length, i)
+      isShort ||= copy.ttl > 1 && affordable < Math.min(share, RATE_LIMITED_BELOW)
+      this.#sendOne(round, peer, copy, copy.ttl === 1 ? 0 : Math.min(share, affordable), now)
+    }
+    round.isRateLimited = isShort
+  }
+
+  #sweep(round: FloodRound<Peer>, copy: ForwardedFields, targets: readonly Peer[], now: number): void {
+    const { onDropped, neighbours } = this.#options
+    const { query } = round
+    const cost = costOf({ ...copy, budget: 0, receipts: query.receipts })
+    for (const peer of targets) {
+      if (copy.hops >= SWEEP_FULL_HOPS && neighbours.link(peer).wantsSweeps === false) continue
+      if ((neighbours.get(peer)?.sendable(query.ours, now) ?? 0) < cost) onDropped(query, 'send-rate', 1)
+      else this.#sendOne(round, peer, copy, 0, now)
+    }
+    // No report will come.
+    round.waiting.clear()
+  }
+
+  #sendOne(
+    round: FloodRound<Peer>,
+    to: Peer,
+    { ttl, hops }: ForwardedFields,
+    budget: number,
+    now: number
+  ): void {
+    const { query, totals, wantsReport: report, isTraced: trace, waitMs } = round
+    const { id, nonce, text, ownOnly, receipts } = query
+    const { neighbours } = this.#options
+    const { rttMs, hasLibrary } = neighbours.link(to)
+    neighbours.get(to)?.spend(costOf({ budget, hops, receipts }), now)
+    if (receipts !== undefined && !hasLibrary) totals.released = true
+    const link = query.link(to)
+    link.sentTtl = Math.max(link.sentTtl, ttl)
+    link.given += isSweep(query) ? SWEEP_RECEIPTS : budget
+    query.spent += 1 + budget
+    round.waiting.set(to, budget)
+    totals.queries++
+    totals.bytes += this.#options.send(to, {
+      type: 'query',
+      id,
+      nonce,
+      text,
+      ttl,
+      hops,
+      budget,
+      ownOnly,
+      report,
+      ...(trace && { trace }),
+      ...(waitMs !== undefined && { waitMs: forwardedWaitMs(waitMs, rttMs) }),
+      ...(receipts && { receipts })
+    })
+  }
+}

@@ -1,0 +1,64 @@
+/**
+ * Providers that did not answer. Later searches report them at once instead of waiting again. Pure.
+ */
+import { backoffMs } from '../../base/backoff.ts'
+import type { PeerKey } from '../../base/ports.ts'
+import { setMostRecent } from '../../base/set-most-recent.ts'
+
+const MAX_PEERS = 1_024
+const FAILED_DIAL_MS = 60_000
+/** Pauses between retries in the background: the first and the longest, ms. */
+const FIRST_RETRY_MS = 5_000
+const LONGEST_RETRY_MS = 5 * 60_000
+
+export interface MissingProvider {
+  /** Of the provider's head at the time. A later head shows that it is back. */
+  seq: number
+  reason: 'unreachable' | 'horizon'
+}
+
+export class MissingProviders {
+  readonly #absent = new Map<PeerKey, MissingProvider & { since: number; retries: number; retryAt: number }>()
+  readonly #failedDials = new Map<PeerKey, number>()
+
+  of(peer: PeerKey, seq: number): MissingProvider | undefined {
+    const absence = this.#absent.get(peer)
+    return absence?.seq === seq ? absence : undefined
+  }
+
+  onFailed(peer: PeerKey, absence: MissingProvider, now: number): void {
+    if (this.of(peer, absence.seq) === undefined)
+      setMostRecent(
+        this.#absent,
+        peer,
+        { ...absence, since: now, retries: 0, retryAt: now + FIRST_RETRY_MS },
+        MAX_PEERS
+      )
+  }
+
+  onDialFailed(peer: PeerKey, now: number): void {
+    setMostRecent(this.#failedDials, peer, now, MAX_PEERS)
+  }
+
+  hasFailedDial(peer: PeerKey, now: number): boolean {
+    return now < (this.#failedDials.get(peer) ?? Number.NEGATIVE_INFINITY) + FAILED_DIAL_MS
+  }
+
+  /** It has answered, or is no provider any more. */
+  forget(peer: PeerKey): void {
+    this.#absent.delete(peer)
+  }
+
+  /** A neighbour has come or recovered, and may lead to any of them. */
+  forgetAll(): void {
+    this.#absent.clear()
+  }
+
+  /** The provider that has waited longest for its retry, if one is due. Its next retry is scheduled. */
+  takeDue(now: number): (MissingProvider & { peer: PeerKey; since: number }) | undefined {
+    const [peer, due] = [...this.#absent].sort(([, a], [, b]) => a.retryAt - b.retryAt)[0] ?? []
+    if (peer === undefined || due === undefined || due.retryAt > now) return undefined
+    due.retryAt = now + backoffMs(++due.retries, FIRST_RETRY_MS, LONGEST_RETRY_MS)
+    return { peer, seq: due.seq, reason: due.reason, since: due.since }
+  }
+}

@@ -1,0 +1,25 @@
+import * as form from './form.ts'
+import { codecOf } from './frame.ts'
+import * as pb from './generated/call.js'
+import { MAX_DIAL_BACK_ADDRESSES, MAX_DIAL_BACK_FRAME_BYTES } from './limits.ts'
+
+/** Why nobody called; numbers on the wire: place in the list, from 1. */
+const REASONS = ['unreachable', 'over-rate', 'unwilling'] as const
+
+export type DialBackRefusal = (typeof REASONS)[number]
+
+export type DialBackMessage =
+  /** Addresses of the sender, with one IP. */
+  { type: 'call'; addresses: string[] } | { type: 'called' } | { type: 'declined'; reason: DialBackRefusal }
+
+const MESSAGE = form.oneOf<DialBackMessage, pb.CallMessage>({
+  call: form.record({ addresses: form.list(form.address, MAX_DIAL_BACK_ADDRESSES) }),
+  called: form.record({}),
+  declined: form.record({ reason: form.word(REASONS) })
+})
+
+export const [encodeCallMessage, decodeCallMessage] = codecOf(
+  pb.CallMessage,
+  MESSAGE,
+  MAX_DIAL_BACK_FRAME_BYTES
+)

@@ -1,0 +1,46 @@
+import assert from 'node:assert/strict'
+import { ClockSkewEstimate } from '../../../src/catalog/clock-skew-estimate.ts'
+
+const NOW = 1_750_000_000_000
+const MINUTE_MS = 60_000
+
+describe('ClockSkewEstimate', () => {
+  /** `minutes`: how far the clock of each neighbour is ahead; the others are silent. */
+  const cases: Array<{ name: string; minutes: number[]; neighbours: number; expect: number }> = [
+    { name: 'nobody', minutes: [], neighbours: 0, expect: 0 },
+    { name: 'the only neighbour', minutes: [11], neighbours: 1, expect: 11 },
+    { name: 'one of many', minutes: [11], neighbours: 9, expect: 0 },
+    { name: 'a few whose clocks are ahead', minutes: [11, 12, 13], neighbours: 9, expect: 12 },
+    { name: 'a few whose clocks are behind', minutes: [-60, -62, -61], neighbours: 9, expect: -61 },
+    { name: 'a few whose clocks differ a little', minutes: [10, 9, -10], neighbours: 9, expect: 0 },
+    { name: 'as many who agree as do not', minutes: [11, 11, 0, 0], neighbours: 9, expect: 0 },
+    { name: 'clocks that are wrong each in its way', minutes: [-99, 11, 12, -50], neighbours: 9, expect: 0 },
+    { name: 'many that are no neighbours', minutes: [0, 11, 11, 11], neighbours: 1, expect: 0 }
+  ]
+  for (const { name, minutes, neighbours, expect } of cases) {
+    it(`takes the clock for ${expect === 0 ? 'right' : 'wrong'} after hearing ${name}`, () => {
+      const clocks = new ClockSkewEstimate()
+      for (const [i, ahead] of minutes.entries()) clocks.onHead(`p${i}`, NOW + ahead * MINUTE_MS, NOW, true)
+      const peers = Array.from({ length: neighbours }, (_, i) => `p${i}`)
+      assert.equal(clocks.differenceMs(peers), expect * MINUTE_MS)
+    })
+  }
+
+  it('does not take a head that may be old for a clock that is behind', () => {
+    const clocks = new ClockSkewEstimate()
+    clocks.onHead('ana', NOW - 11 * MINUTE_MS, NOW, false)
+    assert.equal(clocks.differenceMs(['ana']), 0)
+    clocks.onHead('ana', NOW + 11 * MINUTE_MS, NOW, false)
+    assert.equal(clocks.differenceMs(['ana']), 11 * MINUTE_MS)
+  })
+
+  it('goes by the last word of each, and by none from before the clock was set', () => {
+    const clocks = new ClockSkewEstimate()
+    clocks.onHead('ana', NOW + 11 * MINUTE_MS, NOW, true)
+    clocks.onHead('ana', NOW, NOW, true)
+    assert.equal(clocks.differenceMs(['ana']), 0)
+    clocks.onHead('ana', NOW + 11 * MINUTE_MS, NOW, true)
+    clocks.forget()
+    assert.equal(clocks.differenceMs(['ana']), 0)
+  })
+})

@@ -1,0 +1,49 @@
+import assert from 'node:assert/strict'
+import { Liveness } from '../../../../src/node/pacing/liveness.ts'
+
+/** The second of the first verdict of each kind, on a connection whose pings are never answered. */
+function verdicts(
+  bytesAt: (second: number) => number,
+  seconds = Array.from({ length: 120 }, (_, i) => i + 1)
+) {
+  const liveness = new Liveness(0)
+  const first: Record<string, number> = {}
+  let probedAt: number | undefined
+  for (const second of seconds) {
+    const verdict = liveness.check({ bytesRead: bytesAt(second), bytesSent: 0, probedAt }, second * 1_000)
+    if (verdict === 'ping') probedAt = second * 1_000
+    if (verdict !== 'alive') first[verdict] ??= second
+  }
+  return first
+}
+
+describe('Liveness', () => {
+  it('pings an idle connection, and closes it when nothing comes', () => {
+    assert.deepEqual(
+      verdicts(() => 0),
+      { ping: 15, dead: 40 }
+    )
+  })
+
+  it('notices a stalled transfer within seconds', () => {
+    assert.deepEqual(
+      verdicts(second => Math.min(second, 10) * 100_000),
+      { ping: 12, stalled: 16, dead: 37 }
+    )
+  })
+
+  it('counts any byte as life while a ping is unanswered', () => {
+    assert.deepEqual(
+      verdicts(second => Math.max(0, second - 20)),
+      { ping: 15 }
+    )
+  })
+
+  it('does not blame the peer for a pause of this process', () => {
+    const seconds = [...Array.from({ length: 16 }, (_, i) => i + 1), 200, 201]
+    assert.deepEqual(
+      verdicts(() => 0, seconds),
+      { ping: 15 }
+    )
+  })
+})

@@ -1,0 +1,65 @@
+import assert from 'node:assert/strict'
+import { SendWindow } from '../../../../src/node/pacing/send-window.ts'
+
+/** Sends nonstop for 60 s over a line with an unlimited queue. Reports the second half. */
+function saturate(rateAt: (now: number) => number, rttAt: (now: number) => number) {
+  const window = new SendWindow()
+  const answers: number[] = []
+  let [freeAt, bytes, capacity, queueMs] = [0, 0, 0, 0]
+  window.onProbe(0)
+  answers.push(rttAt(0))
+  for (let now = 0; now < 60_000; now += 5) {
+    while ((answers[0] ?? Infinity) <= now) {
+      answers.shift()
+      window.onAnswer(now)
+    }
+    for (let frame = window.allow(1 << 20); frame > 0; frame = window.allow(1 << 20)) {
+      window.onSent(frame)
+      freeAt = Math.max(freeAt, now) + (1_000 * frame) / rateAt(now)
+      if (freeAt > 30_000 && freeAt < 60_000) bytes += frame
+      if (!window.isProbeDue) continue
+      window.onProbe(now)
+      answers.push(freeAt + rttAt(now))
+    }
+    if (now < 30_000) continue
+    capacity += rateAt(now) / 200
+    queueMs = Math.max(queueMs, freeAt - now)
+  }
+  return { used: bytes / capacity, queueMs, window }
+}
+
+describe('SendWindow', () => {
+  for (const rate of [16_000, 125_000, 6_000_000])
+    for (const rttMs of [1, 40, 300])
+      it(`fills ${rate} bytes/s at ${rttMs} ms with a short queue`, () => {
+        const { used, queueMs } = saturate(
+          () => rate,
+          () => rttMs
+        )
+        assert.ok(used > 0.95, `${used} of the line`)
+        assert.ok(queueMs < (rate < 100_000 ? 3_000 : 1_500), `${queueMs} ms`)
+      })
+
+  it('shrinks when the line slows down, and reports the lower rate', () => {
+    const { queueMs, window } = saturate(
+      now => (now < 10_000 ? 4_000_000 : 250_000),
+      () => 40
+    )
+    assert.ok(queueMs < 1_000, `${queueMs} ms`)
+    assert.ok(window.rate(60_000) < 300_000, `${window.rate(60_000)}`)
+  })
+
+  it('is not starved by a queue that other traffic has filled', () => {
+    const { used } = saturate(
+      () => 500_000,
+      now => (now < 5_000 ? 20 : 1_500)
+    )
+    assert.ok(used > 0.7, `${used} of the line`)
+  })
+
+  it('lets a control message pass when it is full', () => {
+    const window = new SendWindow()
+    window.onSent(1 << 20)
+    assert.deepEqual([window.allow(100_000), window.allow(200)], [0, 200])
+  })
+})

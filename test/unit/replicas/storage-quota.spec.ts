@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict'
+import fc from 'fast-check'
+import { checkCapacity, type StorageClaim, sizeOf } from '../../../src/replicas/index.ts'
+
+const PLEDGE = { size: 1_000, forAll: true }
+const anyOffer = fc.record({
+  author: fc.constantFrom('ann', 'bob', 'eve'),
+  size: fc.nat(400),
+  group: fc.constantFrom('1.2.3', '4.5.6', '7.8.9'),
+  isKnown: fc.boolean()
+})
+
+/** Accepts what may be accepted, one offer after the other. */
+function taken(
+  offers: readonly (StorageClaim & { isKnown: boolean })[],
+  freeBytes = 1e9
+): (StorageClaim & { isKnown: boolean })[] {
+  const claims: (StorageClaim & { isKnown: boolean })[] = []
+  for (const offer of offers) {
+    const { isKnown } = offer
+    const claim = isKnown ? { ...offer, group: undefined } : offer
+    if (checkCapacity(claim, claims, PLEDGE, freeBytes) === 'accept') claims.push(claim)
+  }
+  return claims
+}
+
+describe('a pledge', () => {
+  it('never holds more than its size, and of a stranger or a strange network a tenth', () => {
+    fc.assert(
+      fc.property(fc.array(anyOffer, { maxLength: 60 }), offers => {
+        const claims = taken(offers)
+        assert.ok(sizeOf(claims) <= PLEDGE.size)
+        const strange = claims.filter(({ isKnown }) => !isKnown)
+        for (const key of [({ author }: StorageClaim) => author, ({ group }: StorageClaim) => group])
+          for (const part of Map.groupBy(strange, key).values()) assert.ok(sizeOf(part) <= PLEDGE.size / 10)
+      })
+    )
+  })
+
+  it('is for those whom its owner knows, unless it is for all', () => {
+    const offer = { author: 'eve', size: 10, group: '1.2.3' }
+    const closed = { size: 1_000, forAll: false }
+    assert.equal(checkCapacity({ ...offer, isKnown: false }, [], closed, 1_000), 'unwilling')
+    assert.equal(checkCapacity({ ...offer, isKnown: true }, [], closed, 1_000), 'accept')
+  })
+
+  it('takes nothing that the disk has no room for', () => {
+    const offer = { author: 'ann', size: 10, group: undefined, isKnown: true }
+    assert.equal(checkCapacity(offer, [], PLEDGE, 9), 'full')
+  })
+})

@@ -1,0 +1,60 @@
+import assert from 'node:assert/strict'
+import fc from 'fast-check'
+import { parseQuery, QueryError, wordCount } from '../../../../src/catalog/index.ts'
+import { wireQueryText } from '../../../../src/search/index.ts'
+
+const NOW = Date.UTC(2026, 5, 1)
+const none = () => 0
+
+describe('the text that other nodes are asked', () => {
+  const cases: Array<{ typed: string; asked: string }> = [
+    { typed: 'Beach "summer tour" -live ext:jpg', asked: 'Beach "summer tour" -live ext:jpg' },
+    { typed: 'beach “summer tour', asked: 'beach "summer tour"' },
+    { typed: 'beach size:>1 MB', asked: 'beach size:>1MB' },
+    { typed: 'SIZE: >= 1.5 GiB ext:*.JPG, png', asked: 'size:>=1.5GiB ext:jpg ext:png' },
+    { typed: 'newer:7 Days size:<5 bytes', asked: 'newer:7D size:<5b' },
+    { typed: 'newer:7 size:<5', asked: 'newer:7s size:<5b' },
+    { typed: 'Summer ☀️ - party', asked: 'Summer party' },
+    { typed: 'كتاب کتاب ۱۲', asked: 'كتاب کتاب ۱۲' },
+    { typed: 'holid* beach -live', asked: 'beach' },
+    { typed: 'beach holid* ext:jpg', asked: 'beach ext:jpg' },
+    { typed: 'holid* ext:jpg', asked: 'holid* ext:jpg' },
+    {
+      typed: 'The Lord of the Rings The Fellowship of the Ring Extended Edition 2001 size:>1 GB',
+      asked: 'fellowship size:>1GB extended edition rings 2001 lord ring the'
+    }
+  ]
+  for (const { typed, asked } of cases) {
+    it(`is ${asked} for ${typed}`, () => {
+      assert.equal(wireQueryText(parseQuery(typed, NOW), none), asked)
+    })
+  }
+
+  it('has the words that the fewest entries have', () => {
+    const title = 'one two three four five six seven eight nine ten'
+    const frequency = (word: string) => title.split(' ').indexOf(word)
+    assert.equal(wireQueryText(parseQuery(title, NOW), frequency), 'one two three four five six seven eight')
+  })
+
+  it('has all values of a filter, or none', () => {
+    const exts = Array.from({ length: 20 }, (_, i) => `ending${i}`)
+    assert.equal(
+      wireQueryText(parseQuery(`beach ext:${exts.join(',')} size:>1MB`, NOW), none),
+      'beach size:>1MB'
+    )
+  })
+
+  it('is never more than the wire takes, and can be read', () => {
+    const words = fc.array(fc.string({ unit: 'grapheme', maxLength: 60 }), { maxLength: 20 })
+    fc.assert(
+      fc.property(words, given => {
+        try {
+          const text = wireQueryText(parseQuery(given.join(' '), NOW), none)
+          assert.ok(text !== '' && Buffer.byteLength(text) <= 128 && wordCount(text) <= 8, text)
+        } catch (error) {
+          assert.ok(error instanceof QueryError)
+        }
+      })
+    )
+  })
+})

@@ -1,0 +1,45 @@
+import assert from 'node:assert/strict'
+import {
+  type DialBackMessage,
+  decodeCallMessage,
+  encodeCallMessage
+} from '../../../src/wire/dial-back-message.ts'
+import type { WireFault } from '../../../src/wire/errors.ts'
+import * as pb from '../../../src/wire/generated/call.js'
+import { fault } from './faults.ts'
+
+// A change here is a change of the wire format: SPEC.md, "Versions".
+const GOLDEN: Array<[DialBackMessage, string]> = [
+  [{ type: 'call', addresses: ['/ip4/5.6.7.8/tcp/4801'] }, `0a170a15${hex('/ip4/5.6.7.8/tcp/4801')}`],
+  [{ type: 'called' }, '1200'],
+  [{ type: 'declined', reason: 'over-rate' }, '1a020802']
+]
+
+const utf8 = (text: string) => new TextEncoder().encode(text)
+const read = (message: pb.CallMessage) => decodeCallMessage(pb.CallMessage.encode(message))
+const call = (...addresses: string[]) => read({ call: { addresses: addresses.map(utf8) } })
+
+const REFUSED: Array<[name: string, code: WireFault['code'], field: string, decode: () => unknown]> = [
+  ['a frame of over 2 KiB', 'too-long', 'frame', () => decodeCallMessage(new Uint8Array(2_049))],
+  ['no message', 'unknown-message', 'frame', () => decodeCallMessage(new Uint8Array())],
+  ['four addresses', 'too-many', 'addresses', () => call('/a', '/b', '/c', '/d')],
+  ['an address that is none', 'malformed', 'addresses', () => call('5.6.7.8:4801')],
+  ['an address of over 512 bytes', 'too-long', 'addresses', () => call(`/${'a'.repeat(512)}`)],
+  ['a refusal for no known reason', 'out-of-range', 'reason', () => read({ declined: { reason: 4 } })]
+]
+
+describe('messages of the call protocol', () => {
+  for (const [message, golden] of GOLDEN) {
+    it(`have a stable form: ${message.type}`, () => {
+      assert.equal(Buffer.from(encodeCallMessage(message)).toString('hex'), golden)
+      assert.deepEqual(decodeCallMessage(Buffer.from(golden, 'hex')), message)
+    })
+  }
+  for (const [name, code, field, decode] of REFUSED) {
+    it(`are refused with ${name}`, () => assert.throws(decode, fault(code, field)))
+  }
+})
+
+function hex(text: string): string {
+  return Buffer.from(text).toString('hex')
+}
