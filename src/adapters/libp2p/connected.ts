@@ -1,5 +1,5 @@
 /**
- * Peers that are connected: requests to them wait for no dial.
+ * Opens streams on existing connections, so that a request never waits for a dial.
  */
 
 import type { Connection, Libp2p } from '@libp2p/interface'
@@ -14,13 +14,17 @@ const OPEN_TIMEOUT_MS = 10_000
 
 type Connected = Pick<Libp2p, 'getConnections'>
 
-/** An open connection to a peer; a direct one before a relayed one. */
+/** Returns an open connection to `peer`, preferring a direct one to a relayed one. */
 export function directConnection(host: Connected, peer: PeerKey): Connection | undefined {
   const open = host.getConnections(peerIdFromString(peer)).filter(({ status }) => status === 'open')
   return open.find(({ limits }) => limits == null) ?? open[0]
 }
 
-/** A stream on such a connection. @throws StreamError `closed` when there is none */
+/**
+ * Opens a stream on an existing connection to `peer`.
+ *
+ * @throws StreamError `closed` if the peer is not connected
+ */
 export async function openStream(
   host: Connected,
   peer: PeerKey,

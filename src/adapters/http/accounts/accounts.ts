@@ -1,5 +1,5 @@
 /**
- * People who may use this node from elsewhere, each with a password and a role.
+ * Accounts for remote users of this node, each with a password and a role.
  */
 
 import { createHash, createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
@@ -11,22 +11,22 @@ import { conflict, notFound } from '../../../node/api/errors.ts'
 import { HttpError } from '../errors.ts'
 import { Passwords } from './passwords.ts'
 
-/** Wrong passwords in a minute: for one account, and from one address. */
+/** Failed logins allowed per minute, both per account and per client address. */
 export const MAX_TRIES = 5
-const TRIES = { perSecond: MAX_TRIES / 60, burst: MAX_TRIES }
-/** Names and addresses of which tries are remembered. */
-const MAX_REMEMBERED = 10_000
+const LOGIN_RATE = { perSecond: MAX_TRIES / 60, burst: MAX_TRIES }
+/** The maximum number of account names, and of addresses, whose login attempts are tracked. */
+const MAX_TRACKED = 10_000
 export const MAX_ACCOUNTS = 256
 
 export interface Account {
   name: string
   role: Role
-  /** ms since the epoch. */
+  /** Creation time, in ms since the epoch. */
   createdAt: number
 }
 
 export interface SavedAccount extends Account {
-  /** Hash of the password, as `Passwords` gives it. */
+  /** The password hash, as returned by `Passwords.hash`. */
   password: string
 }
 
@@ -34,10 +34,12 @@ export class Accounts {
   readonly #store: StoredList<SavedAccount>
   readonly #now: () => number
   readonly #passwords: Passwords
-  readonly #byAccount = new PeerBuckets(TRIES, MAX_REMEMBERED)
-  readonly #byAddress = new PeerBuckets(TRIES, MAX_REMEMBERED)
-  /** Passwords that were right, hashed with a key that is in no file: a monitor shows its own every few seconds. */
-  readonly #right = new WeakMap<SavedAccount, Buffer>()
+  readonly #byAccount = new PeerBuckets(LOGIN_RATE, MAX_TRACKED)
+  readonly #byAddress = new PeerBuckets(LOGIN_RATE, MAX_TRACKED)
+  /**
+   * Cache of verified passwords, as HMACs under an in-memory key, because a monitoring tool sends its password every few seconds.
+   */
+  readonly #verified = new WeakMap<SavedAccount, Buffer>()
   readonly #key = randomBytes(32)
   #accounts: SavedAccount[]
 
@@ -58,15 +60,15 @@ export class Accounts {
   }
 
   list(): Account[] {
-    return this.#accounts.map(shown)
+    return this.#accounts.map(toPublicAccount)
   }
 
-  /** `stamp` changes with the password and the role, and reveals neither. */
+  /** Returns the named account. Its `stamp` changes with the password and the role, and reveals neither. */
   find(name: string): (Account & { stamp: string }) | undefined {
     const saved = this.#accounts.find(account => account.name === name)
     return (
       saved && {
-        ...shown(saved),
+        ...toPublicAccount(saved),
         stamp: createHash('sha256')
           .update(saved.password + saved.role)
           .digest('base64url')
@@ -83,14 +85,14 @@ export class Accounts {
       throw conflict(`a node can have at most ${MAX_ACCOUNTS} accounts; remove one first`)
     const account = { name, role, createdAt: this.#now(), password: hash }
     await this.#save([...this.#accounts, account])
-    return shown(account)
+    return toPublicAccount(account)
   }
 
   /** @throws NodeError `not-found` */
   async remove(name: string): Promise<Account> {
-    const gone = this.#find(name)
-    await this.#save(this.#accounts.filter(account => account !== gone))
-    return shown(gone)
+    const removed = this.#find(name)
+    await this.#save(this.#accounts.filter(account => account !== removed))
+    return toPublicAccount(removed)
   }
 
   /** @throws NodeError `not-found` */
@@ -99,11 +101,11 @@ export class Accounts {
     const hash = await this.#passwords.hash(password)
     const account = { ...this.#find(name), password: hash }
     await this.#save(this.#accounts.map(other => (other.name === name ? account : other)))
-    return shown(account)
+    return toPublicAccount(account)
   }
 
   /**
-   * @param address - from which somebody tries
+   * @param address - the client's IP address
    * @throws HttpError `not-authorised`, `too-many-tries`
    */
   async login(name: string, password: string, address: string): Promise<Account> {
@@ -117,16 +119,16 @@ export class Accounts {
     for (const bucket of buckets) bucket.take(1, now)
     const saved = this.#accounts.find(account => account.name === name)
     const digest = createHmac('sha256', this.#key).update(password).digest()
-    const known = saved && this.#right.get(saved)
-    const isRight =
+    const known = saved && this.#verified.get(saved)
+    const isCorrect =
       (known !== undefined && timingSafeEqual(known, digest)) ||
       (await this.#passwords.matches(password, saved?.password))
-    // It may have been removed or changed in the meantime.
-    if (!isRight || saved === undefined || !this.#accounts.includes(saved))
+    // The account may have been removed or changed while the password was being hashed.
+    if (!isCorrect || saved === undefined || !this.#accounts.includes(saved))
       throw new HttpError('not-authorised', 'incorrect name or password')
-    this.#right.set(saved, digest)
+    this.#verified.set(saved, digest)
     for (const bucket of buckets) bucket.giveBack(1, this.#now())
-    return shown(saved)
+    return toPublicAccount(saved)
   }
 
   #find(name: string): SavedAccount {
@@ -147,11 +149,11 @@ export class Accounts {
   }
 }
 
-function shown({ name, role, createdAt }: SavedAccount): Account {
+function toPublicAccount({ name, role, createdAt }: SavedAccount): Account {
   return { name, role, createdAt }
 }
 
-/** Whoever has one address of IPv6 has all of its /64. */
+/** Returns the /64 prefix of an IPv6 address, because one client controls the entire prefix. Other addresses are unchanged. */
 function networkOf(address: string): string {
   if (!isIPv6(address) || address.startsWith('::ffff:')) return address
   const [head = '', tail] = address.split('::')

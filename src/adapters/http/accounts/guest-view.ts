@@ -2,7 +2,10 @@ import type { NodeApi } from '../../../node/api/api.ts'
 import { buildApi, methodOf } from '../../../node/api/methods.ts'
 import { OPERATIONS } from '../../../node/api/operations.ts'
 
-/** The node for an account without administrator rights: filtered where it has a filter, and without the methods of administrators. */
+/**
+ * Returns the node API for a non-admin account: methods are filtered where a guest version exists, and admin-only methods are
+ * omitted.
+ */
 export function guestView(node: NodeApi, account: string): NodeApi {
   const guest = node.asGuest(account)
   return buildApi(

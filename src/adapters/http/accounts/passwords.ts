@@ -1,5 +1,5 @@
 /**
- * Passwords as they are stored: scrypt (RFC 7914), in the form that the PHC string format gives to hashes.
+ * Password hashing with scrypt (RFC 7914). Hashes are stored in the PHC string format.
  */
 
 import { randomBytes, type ScryptOptions, scrypt, timingSafeEqual } from 'node:crypto'
@@ -7,14 +7,14 @@ import { promisify } from 'node:util'
 import { TaskLanes } from '../../../node/timing/task-lanes.ts'
 import { HttpError } from '../errors.ts'
 
-/** One hash takes 32 MiB, and room besides. */
+/** One hash needs 32 MiB of memory, plus overhead. */
 const COST = { N: 2 ** 15, r: 8, p: 3 }
 const MAX_MEMORY = 64 * 1024 * 1024
 const SALT_BYTES = 16
 const HASH_BYTES = 32
-/** At the same time: the threads that hash also read files. */
+/** The maximum number of concurrent hashes, because hashing shares its thread pool with file I/O. */
 const MAX_RUNNING = 2
-/** That wait for their turn, at 0.3 s each. */
+/** The maximum number of queued hashes. Each takes 0.3 s. */
 const MAX_WAITING = 16
 
 const derive = promisify<string, Buffer, number, ScryptOptions, Buffer>(scrypt)
@@ -34,7 +34,7 @@ export class Passwords {
     return `${this.#prefix}${encoded(salt)}$${encoded(await this.#derive(password, salt))}`
   }
 
-  /** Takes as long without `saved`, so that the time does not tell which accounts there are. */
+  /** Verifies a password. Takes equally long without `saved`, so that the timing does not reveal which accounts exist. */
   async matches(password: string, saved: string | undefined): Promise<boolean> {
     const [salt = '', hash = ''] = saved?.startsWith(this.#prefix)
       ? saved.slice(this.#prefix.length).split('$')
@@ -52,7 +52,7 @@ export class Passwords {
   }
 }
 
-/** Without the padding, as PHC strings have it. */
+/** Encodes as base64 without padding, as the PHC string format requires. */
 function encoded(bytes: Buffer): string {
   return bytes.toString('base64').replace(/=+$/, '')
 }

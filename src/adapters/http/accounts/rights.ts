@@ -1,14 +1,14 @@
 /**
- * The least role for each route. A route without one is for administrators, so a new route is closed until it is opened.
+ * The minimum role for each route. A route without one requires `admin`, so a new route is restricted by default.
  *
- * The role `user` works with files of the network, never with paths of this machine: those would expose all of it.
+ * The role `user` may work with files on the network, but never with local paths, which would expose the entire machine.
  */
 import { ROLES, type Role } from '../../../node/api/account-shapes.ts'
 import { OPERATIONS, type Operation } from '../../../node/api/operations.ts'
 import { HttpError } from '../errors.ts'
 
-/** Outside of the API, where each address takes all methods alike. */
-const ELSEWHERE: Readonly<Record<string, Role>> = {
+/** Minimum roles for the routes outside the API prefix. They apply to every HTTP method. */
+const ROOT_ROUTE_ROLES: Readonly<Record<string, Role>> = {
   '/metrics': 'viewer',
   '/logout': 'viewer',
   '/index': 'viewer',
@@ -20,30 +20,37 @@ const ELSEWHERE: Readonly<Record<string, Role>> = {
   '/search': 'user',
   '/search_file': 'user',
   '/put': 'user',
-  // With a path of this machine, its handler demands `admin`.
+  // The handler requires `admin` if the request contains a local path.
   '/upload_file': 'user',
   '/get': 'user',
   '/download_file': 'user'
 }
 
-/** @param url - of the route; @param prefix - of the API */
+/**
+ * @param url - the route's URL pattern
+ * @param prefix - the API's path prefix
+ */
 export function leastRole(method: string, url: string, prefix: string): Role {
-  if (!url.startsWith(`${prefix}/`)) return ELSEWHERE[url] ?? 'admin'
+  if (!url.startsWith(`${prefix}/`)) return ROOT_ROUTE_ROLES[url] ?? 'admin'
   const operations: Partial<Record<string, Operation>> = OPERATIONS
   return operations[`${method === 'HEAD' ? 'GET' : method} ${url.slice(prefix.length)}`]?.role ?? 'admin'
 }
 
-export function isAtLeast(role: Role, least: Role): boolean {
-  return ROLES.indexOf(role) >= ROLES.indexOf(least)
+export function isAtLeast(role: Role, minimum: Role): boolean {
+  return ROLES.indexOf(role) >= ROLES.indexOf(minimum)
 }
 
 /** @throws HttpError `forbidden` */
-export function checkRole(role: Role, least: Role): void {
-  if (!isAtLeast(role, least))
-    throw new HttpError('forbidden', `this action requires the role ${least}; your role is ${role}`)
+export function checkRole(role: Role, minimum: Role): void {
+  if (!isAtLeast(role, minimum))
+    throw new HttpError('forbidden', `this action requires the role ${minimum}; your role is ${role}`)
 }
 
-/** Where a download goes is a path of this machine. @throws HttpError `forbidden` */
+/**
+ * Allows only an admin to choose a download's destination, which is a local path, or to overwrite files.
+ *
+ * @throws HttpError `forbidden`
+ */
 export function checkDownload(role: Role, request: { output?: unknown; onExists?: unknown }): void {
   if (role === 'admin') return
   if (request.output !== undefined || request.onExists === 'overwrite')

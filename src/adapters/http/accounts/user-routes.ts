@@ -1,5 +1,5 @@
 /**
- * The accounts of this node, for administrators.
+ * Account management routes, for administrators.
  */
 import type { DropsApi } from '../../../node/api/api.ts'
 import { handlers } from '../operations.ts'
@@ -10,7 +10,7 @@ export function accountKey({ name, createdAt }: { name: string; createdAt: numbe
   return `${name} ${createdAt}`
 }
 
-/** @param endSessions - of an account whose password is not good any more */
+/** @param endSessions - ends the sessions of an account that was removed or whose password changed */
 export function userHandlers(
   accounts: Accounts,
   drops: Pick<DropsApi, 'sharedBy'>,

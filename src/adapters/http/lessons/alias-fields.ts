@@ -1,5 +1,5 @@
 /**
- * Maps the fields that a caller sent to those of an alias, and lists the rest.
+ * Maps the field names in a request to the field names of an alias route, and lists the unrecognised fields.
  */
 import { isIP } from 'node:net'
 

@@ -37,16 +37,16 @@ import { matchFields } from './alias-fields.ts'
 import { FormUpload } from './form-upload.ts'
 import { readMultipart } from './multipart.ts'
 
-/** How long to look for a source of a file, and to wait for the files of a neighbour, ms. */
-const WAIT_MS = 10_000
-/** Files of one neighbour that `update_neighbors` lists. */
+/** Timeout for finding a source of a file, and for listing a neighbour's files, in ms. */
+const TIMEOUT_MS = 10_000
+/** The maximum number of files that `update_neighbors` lists per neighbour. */
 const MAX_LISTED = 1_000
 
 interface Call {
   signal: AbortSignal
   request: FastifyRequest
   reply: FastifyReply
-  /** The node as the caller may see it. */
+  /** The node API, restricted to the caller's permissions. */
   caller: GuestApi
   /** Files of a multipart form. They are private until they are shared. */
   upload: FormUpload | undefined
@@ -60,7 +60,7 @@ interface AliasOptions {
   takesFiles?: true
 }
 
-const nothing = z.object({})
+const noParams = z.object({})
 const query = z.object({ query: queryText })
 const file = z.object({
   file: getBodySchema.shape.target.meta({ description: 'a cid, a link or a name', examples: ['lake.txt'] })
@@ -82,8 +82,8 @@ const uploadFields = shareBodySchema
   .partial()
   .extend(homeConfirmation)
 
-export function addAliases(app: Api, node: NodeApi, answers: Responses, callers: Callers): void {
-  // What curl sends with -d, and with -F.
+export function addAliases(app: Api, node: NodeApi, responses: Responses, callers: Callers): void {
+  // The content types that curl sends with -d and with -F.
   app.addContentTypeParser(
     'application/x-www-form-urlencoded',
     { parseAs: 'string' },
@@ -95,7 +95,7 @@ export function addAliases(app: Api, node: NodeApi, answers: Responses, callers:
     name: string,
     summary: string,
     params: S,
-    run: (given: z.output<S>, call: Call) => object | Promise<object>,
+    run: (input: z.output<S>, call: Call) => object | Promise<object>,
     { status, isPostOnly, takesFiles }: AliasOptions = {}
   ): void => {
     const known = Object.keys(params.shape)
@@ -112,10 +112,10 @@ export function addAliases(app: Api, node: NodeApi, answers: Responses, callers:
           ...(known.length > 0 && { [part]: params })
         }),
         preValidation: async (request, reply) => {
-          const upload = takesFiles && new FormUpload(node.drops, answers.signal(reply))
+          const upload = takesFiles && new FormUpload(node.drops, responses.signal(reply))
           const body = await postedFields(request, upload && (file => upload.add(file)))
           await refuseAudience({ query: request.query, body })
-          // A password in a URL would stay in logs and histories.
+          // POST-only routes ignore the query string, because a password in a URL would end up in logs and histories.
           const { fields, ignored } = matchFields(
             { ...(!isPostOnly && (request.query as object)), ...body },
             upload?.hasFiles ? [] : known
@@ -125,9 +125,9 @@ export function addAliases(app: Api, node: NodeApi, answers: Responses, callers:
         },
         handler: async (request, reply) => {
           const { ignored = [], upload } = extras.get(request) ?? {}
-          const given = request[part] as z.output<S>
+          const input = request[part] as z.output<S>
           const call = {
-            signal: answers.signal(reply),
+            signal: responses.signal(reply),
             request,
             reply,
             // Lazy, because `login` has no caller yet.
@@ -137,7 +137,7 @@ export function addAliases(app: Api, node: NodeApi, answers: Responses, callers:
             upload,
             ignored
           }
-          const result = await run(given, call)
+          const result = await run(input, call)
           reply.code(status ?? 200)
           return ignored.length === 0 ? result : { ...result, ignored }
         }
@@ -147,10 +147,10 @@ export function addAliases(app: Api, node: NodeApi, answers: Responses, callers:
   const files = (): object => ({ files: node.entries() })
   const search = ({ query: text }: { query: string }, { caller, signal }: Call): Promise<object> =>
     collectSearch(caller.search({ text }, { signal, terminal: '' }))
-  const putOrUpload = async (given: Partial<z.infer<typeof named>>, call: Call): Promise<object> => {
+  const putOrUpload = async (input: Partial<z.infer<typeof named>>, call: Call): Promise<object> => {
     const { upload, request, caller, signal } = call
     if (upload !== undefined) return { files: await upload.share(node, callers.accountOf(request)) }
-    const { name, content } = given
+    const { name, content } = input
     if (name !== undefined && content !== undefined) return await put(node, caller, { name, content }, signal)
     const field = name === undefined ? 'name' : 'content'
     throw badInput(
@@ -163,21 +163,21 @@ export function addAliases(app: Api, node: NodeApi, answers: Responses, callers:
     'login',
     'exchange a name and password for a token',
     credentialsSchema,
-    (given, { request }) => callers.loginWithPassword(request, given),
+    (input, { request }) => callers.loginWithPassword(request, input),
     { isPostOnly: true }
   )
-  alias('logout', 'end the current session', nothing, (_, { request }) => logout(callers, request))
-  alias('shutdown', 'stop the node', nothing, (_, { request, reply }) => leave(node, request, reply), {
+  alias('logout', 'end the current session', noParams, (_, { request }) => logout(callers, request))
+  alias('shutdown', 'stop the node', noParams, (_, { request, reply }) => leave(node, request, reply), {
     status: 202
   })
-  alias('index', 'list the files that this node shares', nothing, files)
-  alias('show_files', 'list the files that this node shares', nothing, files)
+  alias('index', 'list the files that this node shares', noParams, files)
+  alias('show_files', 'list the files that this node shares', noParams, files)
   alias('search', 'search all nodes', query, search)
   alias('search_file', 'search all nodes', query, search)
   alias('register_peer', 'connect to a node', connectBodySchema, ({ address }, { signal }) =>
     node.connect(address, { signal })
   )
-  alias('update_neighbors', 'list the current neighbours and their files', nothing, async (_, call) => {
+  alias('update_neighbors', 'list the current neighbours and their files', noParams, async (_, call) => {
     const neighbors = node.peers().filter(({ neighbour }) => neighbour)
     if (!isAtLeast(callers.roleOf(call.request), 'user')) return { neighbors }
     return { neighbors: await Promise.all(neighbors.map(peer => withEntries(peer, call))) }
@@ -185,8 +185,8 @@ export function addAliases(app: Api, node: NodeApi, answers: Responses, callers:
   alias('put', 'save and share text or an uploaded file', named.partial(), putOrUpload, {
     takesFiles: true
   })
-  alias('get', 'return the contents of a text file', file, (given, { caller, signal }) =>
-    read(caller, given.file, signal)
+  alias('get', 'return the contents of a text file', file, (input, { caller, signal }) =>
+    read(caller, input.file, signal)
   )
   alias(
     'upload_file',
@@ -207,23 +207,25 @@ export function addAliases(app: Api, node: NodeApi, answers: Responses, callers:
     },
     { takesFiles: true }
   )
-  alias('download_file', 'download a file in the background', file, async (given, { caller, signal }) => {
-    const { target, more } = await targetOf(caller, given.file, signal)
+  alias('download_file', 'download a file in the background', file, async (input, { caller, signal }) => {
+    const { target, more } = await targetOf(caller, input.file, signal)
     return {
-      ...(await startDownload(caller.get({ target }, { signal: answers.closing, terminal: '' }))),
+      ...(await startDownload(caller.get({ target }, { signal: responses.closing, terminal: '' }))),
       ...more
     }
   })
-  alias('finger_table', 'return the DHT routing table', nothing, () => node.dht.table())
-  alias('get_predecessor', 'return the known peer that precedes this node in id order', nothing, () => ({
+  alias('finger_table', 'return the DHT routing table', noParams, () => node.dht.table())
+  alias('get_predecessor', 'return the known peer that precedes this node in id order', noParams, () => ({
     predecessor: node.dht.ring().predecessor
   }))
-  alias('get_successor', 'return the known peer that follows this node in id order', nothing, () => ({
+  alias('get_successor', 'return the known peer that follows this node in id order', noParams, () => ({
     successor: node.dht.ring().successor
   }))
 }
 
-/** A body that is no object, such as a JSON list, counts as one field named `body`. */
+/**
+ * Returns the fields of the request body. A body that is not an object, such as a JSON array, counts as one field named `body`.
+ */
 async function postedFields(
   request: FastifyRequest,
   onFile?: (file: FileToAdd) => Promise<void>
@@ -234,10 +236,13 @@ async function postedFields(
   return typeof body === 'object' && !Array.isArray(body) ? body : { body }
 }
 
-/** A neighbour that does not respond gets an `error`, and fails no other. */
+/**
+ * Adds a neighbour's catalog entries to its record. If the neighbour does not respond, sets `error` instead of failing the
+ * request.
+ */
 async function withEntries(peer: Peer, { caller, signal }: Call): Promise<object> {
   const entries: ListedEntry[] = []
-  const options = { signal: AbortSignal.any([signal, AbortSignal.timeout(WAIT_MS)]), terminal: UNLISTED }
+  const options = { signal: AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]), terminal: UNLISTED }
   try {
     for await (const entry of caller.browse(peer.peerId, options)) {
       if (entries.length === MAX_LISTED) return { ...peer, entries, truncated: true }
@@ -249,7 +254,7 @@ async function withEntries(peer: Peer, { caller, signal }: Call): Promise<object
   }
 }
 
-/** Answers when others can find it. */
+/** Saves and shares a text file. Resolves once peers can find it. */
 async function put(
   node: NodeApi,
   caller: GuestApi,
@@ -269,9 +274,9 @@ async function put(
 
 async function read(node: GuestApi, wanted: string, signal: AbortSignal): Promise<object> {
   const { target, first, more } = await targetOf(node, wanted, signal)
-  // Before it is opened, which starts a download.
+  // Checks the size first, because opening the content starts a download.
   if (first !== undefined) checkTextSize(first)
-  const content = await node.openContent({ target, timeoutMs: WAIT_MS }, { signal, terminal: '' })
+  const content = await node.openContent({ target, timeoutMs: TIMEOUT_MS }, { signal, terminal: '' })
   try {
     const { cid, size } = content
     const { name } = first ?? content
@@ -298,7 +303,10 @@ function checkTextSize({ cid, name, size }: { cid: string; name: string; size: n
     )
 }
 
-/** A cid or a link as it is; for a name, the first file that has it, and in `more` the cids of the others. */
+/**
+ * Resolves `wanted` to a download target. A cid or a link is returned unchanged. A name resolves to the first matching file, and
+ * `more` lists the cids of the other matches.
+ */
 async function targetOf(
   node: GuestApi,
   wanted: string,

@@ -1,5 +1,5 @@
 /**
- * The files of one multipart form. They wait in a drop, so that a form that is refused or breaks off publishes nothing.
+ * The files of one multipart form. They are staged in a drop, so that a rejected or interrupted form publishes nothing.
  */
 import { basename } from 'node:path'
 import type { DropsApi, FileToAdd, NodeApi } from '../../../node/api/api.ts'
@@ -11,7 +11,7 @@ export class FormUpload {
   readonly #signal: AbortSignal
   #id: string | undefined
 
-  /** @param signal - deletes what was not shared */
+  /** @param signal - aborting it deletes the files that have not been shared */
   constructor(drops: DropsApi, signal: AbortSignal) {
     this.#drops = drops
     this.#signal = signal
@@ -26,7 +26,11 @@ export class FormUpload {
     await this.#drops.add(this.#id, file, { signal: this.#signal })
   }
 
-  /** Resolves when peers can find the files. @throws NodeError `incomplete` when one was not shared */
+  /**
+   * Shares the files, and resolves when peers can find them.
+   *
+   * @throws NodeError `incomplete` if any file was not shared
+   */
   async share(node: NodeApi, account: string | undefined): Promise<object[]> {
     const signal = this.#signal
     const { paths, leftOut } = await this.#drops.share(this.#id as string, { to: 'all', account, signal })

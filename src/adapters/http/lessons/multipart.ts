@@ -38,7 +38,7 @@ export async function readMultipart(
     form.on('file', (name, bytes, path = '') => {
       bytes.on('error', fail)
       failure.signal.addEventListener('abort', () => bytes.destroy(failure.signal.reason))
-      // A browser sends a nameless file for an input in which none was chosen.
+      // A browser sends a nameless file for a file input that was left empty.
       if (onFile !== undefined && path !== '')
         saved = saved.then(() => onFile({ path: path.replaceAll('%22', '"'), bytes })).catch(fail)
       else if (bytes.resume() && path !== '') fields.set(name, path)

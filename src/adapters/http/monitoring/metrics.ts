@@ -1,5 +1,5 @@
 /**
- * The state of a node in the text format 0.0.4 of Prometheus.
+ * Renders the node's state in the Prometheus text format, version 0.0.4.
  */
 import type { Download, NodeApi } from '../../../node/api/api.ts'
 
@@ -8,8 +8,8 @@ export const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8'
 type Labels = Readonly<Record<string, string>>
 type Sample = readonly [labels: Labels, value: number]
 
-/** Parts of the statistics in which all numbers only grow. */
-const COUNTING = [
+/** The sections of the statistics that contain only monotonic counters. */
+const COUNTER_SECTIONS = [
   'search',
   'links',
   'connections',
@@ -35,12 +35,14 @@ export function metricsText(node: NodeApi): string {
   const downloads = Map.groupBy(node.downloads(), ({ state }) => state)
   const { user, system } = process.cpuUsage()
   const gauge = (name: string, help: string, value: number | Sample[]): string =>
-    family(name, 'gauge', help, typeof value === 'number' ? [[{}, value]] : value)
+    metricFamily(name, 'gauge', help, typeof value === 'number' ? [[{}, value]] : value)
   const counter = (name: string, help: string, samples: Sample[]): string =>
-    family(name, 'counter', help, samples)
-  const traffic = (way: string): Sample[] =>
+    metricFamily(name, 'counter', help, samples)
+  const traffic = (direction: string): Sample[] =>
     Object.entries(stats.traffic ?? {}).flatMap(([name, bytes]) =>
-      name.startsWith(`${way} `) ? [[{ protocol: name.slice(way.length + 1) }, bytes] as const] : []
+      name.startsWith(`${direction} `)
+        ? [[{ protocol: name.slice(direction.length + 1) }, bytes] as const]
+        : []
     )
   return [
     gauge('p2pnode_info', 'Version of the node.', [[{ version: status.version }, 1]]),
@@ -71,7 +73,7 @@ export function metricsText(node: NodeApi): string {
     counter(
       'p2pnode_events_total',
       'Internal counters, mostly of dropped messages by reason.',
-      COUNTING.flatMap(part =>
+      COUNTER_SECTIONS.flatMap(part =>
         Object.entries(stats[part] ?? {}).map(([event, value]) => [{ part, event }, value] as const)
       )
     ),
@@ -85,16 +87,21 @@ export function metricsText(node: NodeApi): string {
   ].join('')
 }
 
-function family(name: string, type: 'gauge' | 'counter', help: string, samples: readonly Sample[]): string {
+function metricFamily(
+  name: string,
+  type: 'gauge' | 'counter',
+  help: string,
+  samples: readonly Sample[]
+): string {
   const lines = samples.map(([labels, value]) => `${name}${labelText(labels)} ${value}\n`)
   return `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n${lines.join('')}`
 }
 
 function labelText(labels: Labels): string {
-  const pairs = Object.entries(labels).map(([name, value]) => `${name}="${escaped(value)}"`)
+  const pairs = Object.entries(labels).map(([name, value]) => `${name}="${escapeLabelValue(value)}"`)
   return pairs.length === 0 ? '' : `{${pairs.join(',')}}`
 }
 
-function escaped(value: string): string {
+function escapeLabelValue(value: string): string {
   return value.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n')
 }

@@ -1,5 +1,5 @@
 /**
- * What only a browser needs of files: to give some to the node, and to choose one of the node's machine.
+ * File routes that only the web interface needs: uploading files, and browsing the folders on the node's machine.
  */
 
 import { IncomingMessage } from 'node:http'
@@ -23,11 +23,11 @@ import { containsHome } from '../publishing.ts'
 import type { Responses } from '../responses.ts'
 import type { Callers } from './session-routes.ts'
 
-/** Of one folder. */
+/** The maximum number of entries in a folder listing. */
 const MAX_ENTRIES = 1_000
-/** A body of which nothing came for so long has ended, ms. */
-const STILL_MS = 60_000
-/** How long a paused upload waits, ms. */
+/** A request body is aborted when no data has arrived for this long, in ms. */
+const IDLE_TIMEOUT_MS = 60_000
+/** How long a paused upload is retained, in ms. */
 const MAX_PAUSE_MS = 60 * 60_000
 
 const count = z.coerce.number().int().min(0)
@@ -39,37 +39,39 @@ const resumeSchema = z.object({
 
 type Body = Omit<FileToAdd, 'path'>
 
-/** @param owner - stores the copies of an upload, also for a caller that may not put paths of this machine */
+/**
+ * @param owner - the unrestricted node API. It orders the replicas of an upload, even for a caller that may not put local paths
+ */
 export function fileHandlers(
   owner: NodeApi,
-  answers: Responses,
+  responses: Responses,
   { roleOf, accountOf }: Callers,
   onError: (error: unknown) => void
 ) {
-  const uploads = new ResumableUploads<object>({ clock: systemClock, signal: answers.closing, onError })
+  const uploads = new ResumableUploads<object>({ clock: systemClock, signal: responses.closing, onError })
   const prune = (): void => uploads.abandonOverdue(since => since + MAX_PAUSE_MS)
-  const timer = setInterval(prune, STILL_MS).unref()
-  answers.closing.addEventListener('abort', () => clearInterval(timer))
+  const timer = setInterval(prune, IDLE_TIMEOUT_MS).unref()
+  responses.closing.addEventListener('abort', () => clearInterval(timer))
 
-  /** With an `Upload-Id`, saving outlasts the request. */
+  /** Saves the request body. With an `Upload-Id` header the upload is resumable, and saving outlives the request. */
   async function upload<Saved extends object>(
     request: FastifyRequest,
     reply: FastifyReply,
     save: (body: Body, signal: AbortSignal) => Promise<Saved>
   ): Promise<Saved> {
     const { headers, url, raw } = request
-    if (headers['upload-id'] === undefined) return await save(bodyOf(request), answers.signal(reply))
+    if (headers['upload-id'] === undefined) return await save(bodyOf(request), responses.signal(reply))
     const { data, error } = resumeSchema.safeParse(headers)
     if (data === undefined) throw badInput('headers', `${error.issues[0]?.path}: ${error.issues[0]?.message}`)
     const { 'upload-length': size, 'upload-offset': offset } = data
     const id = JSON.stringify([accountOf(request), url, size, data['upload-id']])
     if ('upload-cancel' in headers) uploads.cancel(id)
     prune()
-    const piece = { ...bodyOf(request), id, file: id, size, cut: () => destroyIfIncomplete(raw) }
+    const chunk = { ...bodyOf(request), id, file: id, size, cut: () => destroyIfIncomplete(raw) }
     // A browser may repeat a request whose response was lost.
     const state = await (offset === undefined || uploads.hasEnded(id)
       ? uploads.get(id)
-      : uploads.put({ ...piece, offset }, bytes => save({ bytes, size }, answers.closing)))
+      : uploads.put({ ...chunk, offset }, bytes => save({ bytes, size }, responses.closing)))
     if (state !== undefined && !('offset' in state)) return state as Saved
     reply.header('upload-offset', state?.offset ?? 0)
     throw new HttpError(
@@ -79,14 +81,14 @@ export function fileHandlers(
   }
 
   return handlers({
-    'GET /folders': ({ query }) => listing(query.path ?? homedir()),
+    'GET /folders': ({ query }) => listFolder(query.path ?? homedir()),
     'POST /drops/:id/share': (request, reply, node) => {
       const { to } = request.body
       if (to !== 'all') checkRole(roleOf(request), 'admin')
       return node.drops.share(request.params.id, {
         to,
         account: accountOf(request),
-        signal: answers.signal(reply)
+        signal: responses.signal(reply)
       })
     },
     'PUT /drops/:id/files': (request, reply, node) =>
@@ -103,7 +105,7 @@ export function fileHandlers(
       return await upload(request, reply, async (body, signal) => {
         const added = await node.addFile({ ...file, ...body }, { signal })
         if (replicas === undefined) return added
-        return { ...added, replica: await ordered(owner, { path: added.path, replicas }, signal) }
+        return { ...added, replica: await orderReplicas(owner, { path: added.path, replicas }, signal) }
       })
     }
   })
@@ -119,8 +121,8 @@ function bodyOf({ headers, body }: FastifyRequest): Body {
   return { bytes, size: length === undefined ? undefined : Number(length) }
 }
 
-/** The node goes on with the copies by itself. */
-async function ordered(
+/** Starts a put and returns its first progress report. The node continues to replicate in the background. */
+async function orderReplicas(
   node: NodeApi,
   request: PutRequest,
   signal: AbortSignal
@@ -130,21 +132,26 @@ async function ordered(
   return undefined
 }
 
-/** @param chunks - a stream that `body` is piped into @throws HttpError when the sender has gone silent */
+/**
+ * Yields the chunks of a request body.
+ *
+ * @param chunks - a stream that `body` is piped into
+ * @throws HttpError if no data arrives for `IDLE_TIMEOUT_MS`
+ */
 export async function* withIdleTimeout(body: Readable, chunks = body): AsyncGenerator<Uint8Array> {
-  const still = new HttpError('bad-input', `no data arrived for ${STILL_MS / 1_000} s`)
-  using timer = setTimeout(() => body.destroy(still), STILL_MS)
+  const idleError = new HttpError('bad-input', `no data arrived for ${IDLE_TIMEOUT_MS / 1_000} s`)
+  using timer = setTimeout(() => body.destroy(idleError), IDLE_TIMEOUT_MS)
   for await (const chunk of chunks) {
     timer.refresh()
     yield chunk as Buffer
-    // The disk may have been slow.
+    // Restarts the timer, so that a slow disk write does not count against the sender.
     timer.refresh()
   }
 }
 
 /**
- * As `withIdleTimeout`, but each chunk is freed when the next one is requested. Left to V8, about 64 MB of them accumulate between
- * garbage collections.
+ * Like `withIdleTimeout`, but frees each chunk when the next one is requested. Left to V8, about 64 MB of chunks accumulate
+ * between garbage collections.
  */
 export async function* transientChunks(body: Readable): AsyncGenerator<Uint8Array> {
   // Iterating over the body itself would concatenate its chunks, and leave the originals to V8. Errors arrive through `chunks`.
@@ -157,18 +164,22 @@ export async function* transientChunks(body: Readable): AsyncGenerator<Uint8Arra
   }
 }
 
-/** Folders first, without what is hidden. @throws NodeError `bad-input` when it cannot be read */
-async function listing(given: string): Promise<Folder> {
-  const path = resolve(given)
+/**
+ * Lists a local folder, with subfolders first and without hidden entries.
+ *
+ * @throws NodeError `bad-input` if the folder cannot be read
+ */
+async function listFolder(requestedPath: string): Promise<Folder> {
+  const path = resolve(requestedPath)
   const found = await readdir(path, { withFileTypes: true }).catch(cause => {
     throw badInput('path', `${path} cannot be read: ${(cause as Error).message}`, cause as Error)
   })
-  const shown = found.filter(({ name }) => !isHiddenName(name))
+  const visible = found.filter(({ name }) => !isHiddenName(name))
   const entries = await Promise.all(
-    shown.slice(0, MAX_ENTRIES).map(async ({ name }) => {
-      const facts = await stat(join(path, name)).catch(() => undefined)
-      if (!facts?.isDirectory() && !facts?.isFile()) return []
-      return [{ name, path: join(path, name), isFolder: facts.isDirectory(), size: facts.size }]
+    visible.slice(0, MAX_ENTRIES).map(async ({ name }) => {
+      const stats = await stat(join(path, name)).catch(() => undefined)
+      if (!stats?.isDirectory() && !stats?.isFile()) return []
+      return [{ name, path: join(path, name), isFolder: stats.isDirectory(), size: stats.size }]
     })
   )
   const parent = dirname(path)
@@ -180,6 +191,6 @@ async function listing(given: string): Promise<Folder> {
     entries: entries
       .flat()
       .sort((a, b) => Number(b.isFolder) - Number(a.isFolder) || a.name.localeCompare(b.name)),
-    more: Math.max(0, shown.length - MAX_ENTRIES)
+    more: Math.max(0, visible.length - MAX_ENTRIES)
   }
 }

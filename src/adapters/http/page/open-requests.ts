@@ -7,13 +7,13 @@ import type { Sessions } from './sessions.ts'
 
 export class OpenRequests {
   readonly #sessions: Sessions
-  readonly #answers: Responses
-  /** The hash of the session of each. */
+  readonly #responses: Responses
+  /** The session hash of each open request. */
   readonly #open = new Map<FastifyReply, string>()
 
-  constructor(sessions: Sessions, answers: Responses) {
+  constructor(sessions: Sessions, responses: Responses) {
     this.#sessions = sessions
-    this.#answers = answers
+    this.#responses = responses
   }
 
   add(reply: FastifyReply, session: string): void {
@@ -28,6 +28,6 @@ export class OpenRequests {
 
   endOrphans(): void {
     const live = new Set(this.#sessions.hashes)
-    for (const [reply, session] of this.#open) if (!live.has(session)) this.#answers.cut(reply)
+    for (const [reply, session] of this.#open) if (!live.has(session)) this.#responses.cut(reply)
   }
 }

@@ -1,5 +1,5 @@
 /**
- * The page that people use in a browser. It holds nothing of this node and nothing secret, so whoever may knock gets it.
+ * Serves the web interface. Its files contain no node data and no secrets, so they require no authentication.
  */
 import { readFile } from 'node:fs/promises'
 import nodeModule from 'node:module'
@@ -8,7 +8,7 @@ import { gzipSync } from 'node:zlib'
 import { HttpError } from '../errors.ts'
 import type { Api } from '../operations.ts'
 
-/** What `scripts/page.mjs` makes: path in the address, file, type. */
+/** The output of `scripts/page.mjs`: URL path, file name and content type. */
 const FILES = [
   ['/', 'index.html', 'text/html; charset=utf-8'],
   ['/page.js', 'page.js', 'text/javascript; charset=utf-8'],
@@ -37,7 +37,7 @@ const POLICY = [
   "frame-ancestors 'none'"
 ].join('; ')
 
-/** @param folder - where the built page lies; that of this package when undefined */
+/** @param folder - the folder that contains the built page; defaults to this package's `dist/page` */
 export function addPage(app: Api, folder = builtFolder()): void {
   for (const [path, file, type] of FILES) {
     app.get(path, { schema: { hide: true } as object }, async (request, reply) => {
@@ -45,8 +45,8 @@ export function addPage(app: Api, folder = builtFolder()): void {
       if (part !== undefined && !PART.test(part))
         throw new HttpError('not-found', 'no such file in the web interface')
       const body = await readPageFile(join(file, part ?? ''), folder)
-      const isSmall = /\bgzip\b/.test(String(request.headers['accept-encoding']))
-      if (isSmall) reply.header('content-encoding', 'gzip')
+      const acceptsGzip = /\bgzip\b/.test(String(request.headers['accept-encoding']))
+      if (acceptsGzip) reply.header('content-encoding', 'gzip')
       return reply
         .header('vary', 'accept-encoding')
         .header('content-type', type)
@@ -55,7 +55,7 @@ export function addPage(app: Api, folder = builtFolder()): void {
         .header('cross-origin-opener-policy', 'same-origin')
         .header('cross-origin-resource-policy', 'same-origin')
         .header('cache-control', 'no-cache')
-        .send(isSmall ? gzipSync(body) : body)
+        .send(acceptsGzip ? gzipSync(body) : body)
     })
   }
 }

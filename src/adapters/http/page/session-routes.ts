@@ -1,5 +1,5 @@
 /**
- * How a browser comes in and leaves again, and what it shows to players, which can send no header.
+ * Routes for browser login and logout, and tickets for media players, which cannot send an authorization header.
  */
 import type { FastifyRequest } from 'fastify'
 import type { z } from 'zod'
@@ -12,17 +12,23 @@ import type { NewSession, Sessions } from './sessions.ts'
 export interface Callers {
   sessions: Sessions
   roleOf(request: FastifyRequest): Role
-  /** The node as the caller may see it. Handlers receive it; aliases must ask for it. */
+  /**
+   * Returns the node API restricted to the caller's permissions. Handlers receive it as an argument; alias routes call this
+   * method.
+   */
   nodeFor(request: FastifyRequest): GuestApi
   /** The `accountKey` of the caller; undefined without an account. */
   accountOf(request: FastifyRequest): string | undefined
-  /** The hash of the session that asks; undefined for the token of the node. */
+  /** Returns the hash of the caller's session, or undefined if the caller used the node's token. */
   sessionOf(request: FastifyRequest): string | undefined
-  /** Where a browser finds the page. */
+  /** Returns the URL of the web interface. */
   pageAddress(request: FastifyRequest): string
-  /** A session for who has an account. */
-  loginWithPassword(request: FastifyRequest, given: z.infer<typeof credentialsSchema>): Promise<NewSession>
-  /** Path of a content, with a ticket that is good for as long as the caller's token. */
+  /** Verifies an account's name and password, and starts a session. */
+  loginWithPassword(
+    request: FastifyRequest,
+    credentials: z.infer<typeof credentialsSchema>
+  ): Promise<NewSession>
+  /** Returns the URL path of the content, with a ticket that is valid for as long as the caller's token. */
   contentPath(request: FastifyRequest, target: string): string
 }
 
@@ -41,7 +47,7 @@ export function sessionHandlers(callers: Callers) {
   })
 }
 
-/** The token of the node stays good: it is no session. */
+/** Ends the caller's session. The node's token is not a session, and stays valid. */
 export async function logout(
   { sessions, sessionOf }: Callers,
   request: FastifyRequest

@@ -1,5 +1,5 @@
 /**
- * `sessions.json` in the data folder: the browsers that may come back.
+ * Stores browser sessions in `sessions.json` in the data folder.
  */
 
 import { readFile } from 'node:fs/promises'
@@ -30,7 +30,7 @@ export class SessionsFile implements StoredList<SavedSession> {
     this.#path = inData(dataFolder, 'sessions.json')
   }
 
-  /** None when it cannot be read: `p2pnode open` makes new ones. */
+  /** Returns no sessions if the file cannot be read, because `p2pnode open` can create new ones. */
   async load(): Promise<SavedSession[]> {
     try {
       return sessionsSchema.parse(JSON.parse(await readFile(this.#path, 'utf8')))
@@ -39,7 +39,7 @@ export class SessionsFile implements StoredList<SavedSession> {
     }
   }
 
-  /** In the order of the calls. */
+  /** Writes are serialised in call order. */
   async save(sessions: readonly SavedSession[]): Promise<void> {
     const write = (): Promise<void> =>
       writeAtomically(this.#path, `${JSON.stringify(sessions)}\n`, { durable: false })

@@ -1,7 +1,7 @@
 /**
- * Browsers that may talk to the API. A command of the owner gets a code, which the page trades once for a token of its own.
+ * Browser sessions for the API. The owner's CLI obtains a one-time login code, which the page exchanges for a session token.
  *
- * No cookie: a browser sends it to every port of the host. Of a token only the hash is kept.
+ * Cookies are not used, because a browser sends them to every port of the host. Only the hash of a token is stored.
  */
 
 import { createHash, randomBytes } from 'node:crypto'
@@ -11,29 +11,29 @@ import { type Accounts, MAX_ACCOUNTS } from '../accounts/accounts.ts'
 import { TOKEN_BYTES } from '../constants.ts'
 import { HttpError } from '../errors.ts'
 
-/** Random bytes of a code. */
+/** The number of random bytes in a login code. */
 const CODE_BYTES = 16
-/** Life of a code, ms: a browser has to start. */
+/** The lifetime of a login code, in ms. It allows time for a browser to start. */
 export const CODE_MS = 60_000
-/** Codes that wait for their page; the oldest goes. */
+/** The maximum number of unused login codes. The oldest is evicted. */
 const MAX_CODES = 16
-/** Life of a session, ms. */
+/** The lifetime of a session, in ms. */
 export const SESSION_MS = 30 * 24 * 60 * 60_000
-/** Browsers of the owner at the same time; the session that ends first goes. */
+/** The maximum number of concurrent owner sessions. The session that expires first is evicted. */
 export const MAX_SESSIONS = 64
-/** The same for each account: nobody pushes out others. */
+/** The maximum number of sessions per account, so that one account cannot evict the sessions of another. */
 export const MAX_USER_SESSIONS = 4
 export const MAX_ALL_SESSIONS = MAX_SESSIONS + MAX_ACCOUNTS * MAX_USER_SESSIONS
 
 export interface SavedSession {
-  /** Of its token. */
+  /** The hash of the session token. */
   hash: string
-  /** ms since the epoch. */
+  /** Expiry time, in ms since the epoch. */
   endsAt: number
-  /** Whose account it is, and what it may do; neither for the owner's. */
+  /** The account's name and role. Both are undefined for an owner session. */
   user?: string | undefined
   role?: Role | undefined
-  /** Of the account at login. Sessions of earlier versions have none. */
+  /** The account's `stamp` at login. Absent in sessions created by earlier versions. */
   stamp?: string | undefined
 }
 
@@ -46,7 +46,7 @@ export interface NewSession {
 export class Sessions {
   readonly #store: StoredList<SavedSession>
   readonly #now: () => number
-  /** When each code ends, by its hash: nothing that opens the node is compared letter by letter. */
+  /** The expiry time of each login code, keyed by its hash so that secrets are never compared character by character. */
   readonly #codes = new Map<string, number>()
   #sessions: SavedSession[]
   #onChange: (() => void) | undefined
@@ -65,12 +65,12 @@ export class Sessions {
     return new Sessions(store, await store.load())
   }
 
-  /** Hashes of all tokens that are good now. */
+  /** The hashes of all currently valid tokens. */
   get hashes(): string[] {
     return this.#live().map(({ hash }) => hash)
   }
 
-  /** A code for one page, good once. */
+  /** Creates a single-use login code. */
   newCode(): string {
     const code = randomBytes(CODE_BYTES).toString('base64url')
     this.#codes.set(hashOf(code), this.#now() + CODE_MS)
@@ -78,7 +78,7 @@ export class Sessions {
     return code
   }
 
-  /** @throws HttpError `not-authorised` for a code that was used, is too old or never was */
+  /** @throws HttpError `not-authorised` if the code is unknown, expired or already used */
   async login(code: string): Promise<NewSession> {
     const hash = hashOf(code)
     const codeEndsAt = this.#codes.get(hash) ?? 0
@@ -91,25 +91,25 @@ export class Sessions {
     return await this.begin()
   }
 
-  /** @param account - whose password was right; none for the owner */
+  /** @param account - the authenticated account; undefined for the owner */
   async begin(account?: { user: string; role: Role; stamp?: string | undefined }): Promise<NewSession> {
     const token = randomBytes(TOKEN_BYTES).toString('base64url')
     const endsAt = this.#now() + SESSION_MS
-    const most = account === undefined ? MAX_SESSIONS : MAX_USER_SESSIONS
+    const limit = account === undefined ? MAX_SESSIONS : MAX_USER_SESSIONS
     const live = this.#live()
     const others = live.filter(({ user }) => user !== account?.user)
     const own = live.filter(({ user }) => user === account?.user)
-    await this.#keep([...others, ...[...own, { hash: hashOf(token), endsAt, ...account }].slice(-most)])
+    await this.#replace([...others, ...[...own, { hash: hashOf(token), endsAt, ...account }].slice(-limit)])
     return { token, endsAt, role: account?.role ?? 'admin' }
   }
 
-  /** The hash of a token that is good now. */
+  /** Returns the hash of `token` if it belongs to a valid session. */
   find(token: string): string | undefined {
     const hash = hashOf(token)
     return this.#live().find(session => session.hash === hash)?.hash
   }
 
-  /** @throws HttpError `not-authorised` when it has ended */
+  /** @throws HttpError `not-authorised` if the session has ended */
   get(hash: string): SavedSession {
     const session = this.#live().find(each => each.hash === hash)
     if (session === undefined) throw new HttpError('not-authorised', 'this session has ended: log in again')
@@ -122,25 +122,25 @@ export class Sessions {
   }
 
   async end(hash: string): Promise<void> {
-    await this.#keep(this.#live().filter(session => session.hash !== hash))
+    await this.#replace(this.#live().filter(session => session.hash !== hash))
   }
 
   async endAllOf(account: string): Promise<void> {
-    await this.#keep(this.#live().filter(({ user }) => user !== account))
+    await this.#replace(this.#live().filter(({ user }) => user !== account))
   }
 
-  /** Ends the sessions of accounts that were lost or changed while the node was not running. */
+  /** Ends the sessions of accounts that were removed or changed while the node was not running. */
   async endStale(accounts: Pick<Accounts, 'find'>): Promise<void> {
     const valid = this.#sessions.filter(({ user, stamp }) => {
       if (user === undefined) return true
       const account = accounts.find(user)
       return account !== undefined && (stamp === undefined || stamp === account.stamp)
     })
-    if (valid.length < this.#sessions.length) await this.#keep(valid)
+    if (valid.length < this.#sessions.length) await this.#replace(valid)
   }
 
-  /** Takes effect even if it cannot be saved. */
-  async #keep(sessions: SavedSession[]): Promise<void> {
+  /** Replaces the session list. The change takes effect even if it cannot be saved. */
+  async #replace(sessions: SavedSession[]): Promise<void> {
     this.#sessions = sessions
     this.#onChange?.()
     await this.#store.save(sessions)

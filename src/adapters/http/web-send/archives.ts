@@ -1,5 +1,6 @@
 /**
- * ZIP archives of a selection in a listing. The selection is too long for a URL, so it is kept under a short target.
+ * ZIP archives of the files selected in a listing. A selection is too long for a URL, so it is stored under a short target
+ * string.
  */
 import { randomBytes } from 'node:crypto'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
@@ -24,7 +25,11 @@ export class Archives {
     return target
   }
 
-  /** Lists and reads with the rights of `node`. @returns undefined for any other kind of target */
+  /**
+   * Opens an archive, listing and reading its files with the permissions of `node`.
+   *
+   * @returns undefined if `target` is not an archive target
+   */
   async open(target: string, node: GuestApi, signal: AbortSignal): Promise<Content | undefined> {
     if (!target.startsWith(PREFIX)) return undefined
     const selection = this.#selections.get(target)

@@ -18,9 +18,9 @@ import { listenOnSecretPath } from './secret-listener.ts'
 import { uploadPage } from './upload-page.ts'
 
 const MAX_CONNECTIONS = 128
-/** The upload is incomplete, and continues at the offset in the response. */
+/** The HTTP status for an incomplete upload, which resumes at the offset in the response. */
 const PAUSED = 409
-/** Characters. Longer than any file system allows; a saved name is shortened to 255 bytes. */
+/** In characters. This exceeds the limit of any file system; a saved name is shortened to 255 bytes. */
 const MAX_NAME_LENGTH = 1_024
 const MAX_DEPTH = 32
 
@@ -33,9 +33,9 @@ const querySchema = z.object({
     .transform(path => path.split('/').filter(Boolean))
     .pipe(z.array(z.string()).max(MAX_DEPTH))
     .default([]),
-  /** A date that cannot be used is no reason to refuse the file. */
+  /** The modification time. An invalid value is ignored instead of failing the upload. */
   modified: count.optional().catch(undefined),
-  /** Of the whole file. With it, the upload can be resumed. */
+  /** The size of the complete file, in bytes. Required for a resumable upload. */
   size: count.optional(),
   offset: count.default(0),
   /** The id of a paused upload that this one takes over. */
@@ -56,7 +56,7 @@ const STATUS: Record<UploadFailure, number> = {
   full: 507
 }
 
-/** @param address - of this machine, in the LAN */
+/** @param address - returns this machine's LAN address */
 export function inboxListener(address: () => string): InboxListener {
   return { open: async inbox => await listenOnSecretPath(address(), app => addRoutes(app, inbox)) }
 }
@@ -78,10 +78,10 @@ function addRoutes(app: FastifyInstance, inbox: WebInbox): void {
     reply.header('content-security-policy', policy).type('text/html; charset=utf-8')
     return html
   })
-  // After a reload, the page continues a paused upload of the same path and size if the checksum fits its file.
+  // After a reload, the page resumes a paused upload of the same path and size if the checksum matches its file.
   app.get('/:path/paused', ({ query }) => {
     const { data } = querySchema.safeParse(query)
-    const found = data && uploads.paused().find(({ piece }) => piece.file === fileOf(data))
+    const found = data && uploads.paused().find(({ piece }) => piece.file === fileKey(data))
     return found ? { id: found.piece.id, offset: found.offset, checksum: found.checksum } : {}
   })
   app.route<{ Params: { id: string } }>({
@@ -98,11 +98,11 @@ function addRoutes(app: FastifyInstance, inbox: WebInbox): void {
 function put(
   inbox: WebInbox,
   id: string,
-  given: unknown,
+  rawQuery: unknown,
   body: IncomingMessage
 ): Promise<UploadState<UploadResult>> {
   const { uploads, signal } = inbox
-  const { data: query, error } = querySchema.safeParse(given)
+  const { data: query, error } = querySchema.safeParse(rawQuery)
   if (query === undefined) {
     const isPath = error.issues.some(({ path: [field] }) => field === 'name' || field === 'folder')
     return uploads.remember(id, Promise.resolve({ failure: isPath ? 'name' : 'broken' }))
@@ -120,27 +120,27 @@ function put(
   if (size === undefined)
     return query.offset > 0 ? Promise.resolve(BROKEN) : uploads.remember(id, save(bytes))
   return uploads.put(
-    { ...query, id, size, file: fileOf(query), bytes, cut: () => destroyIfIncomplete(body) },
+    { ...query, id, size, file: fileKey(query), bytes, cut: () => destroyIfIncomplete(body) },
     save
   )
 }
 
-/** @throws NodeError `bad-input` when the body stalls or breaks off */
+/** @throws NodeError `bad-input` if the body stalls or is interrupted */
 async function* chunksOf(body: IncomingMessage, signal: AbortSignal): AsyncGenerator<Uint8Array> {
-  const cut = (): void => void body.destroy()
+  const destroyBody = (): void => void body.destroy()
   signal.throwIfAborted()
-  signal.addEventListener('abort', cut)
+  signal.addEventListener('abort', destroyBody)
   try {
     yield* transientChunks(body)
   } catch (error) {
     const message = error instanceof HttpError ? error.message : 'the connection was lost during the upload'
     throw badInput('body', message, error as Error)
   } finally {
-    signal.removeEventListener('abort', cut)
+    signal.removeEventListener('abort', destroyBody)
   }
 }
 
-function fileOf({ folder, name, size }: Query): string {
+function fileKey({ folder, name, size }: Query): string {
   return JSON.stringify([folder, name, size])
 }
 

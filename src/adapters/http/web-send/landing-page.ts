@@ -1,17 +1,17 @@
 /**
- * What somebody sees who scans the QR code of a send: who sends what, and a button that saves it.
+ * The page that the QR code of `send --web` opens. It shows the sender, the file name and a download button.
  */
 import { formatBytes } from '../../../base/format-bytes.ts'
 import { asText, BASE_STYLE, languageOf, phonePage, policyFor } from './phone-page.ts'
 
 export interface Landing {
-  /** Who sends. */
+  /** The sender's nickname. */
   nickname: string
   name: string
-  /** Bytes. */
+  /** The file size, in bytes. */
   size: number
   link: string
-  /** As a browser says which ones it wants. */
+  /** The value of the Accept-Language header. */
   language: string
 }
 

@@ -1,5 +1,5 @@
 /**
- * What the pages of `send --web` and `receive` have in common: language, frame, and content security policy.
+ * Code shared by the pages of `send --web` and `receive`: language selection, HTML template and content security policy.
  */
 import { createHash } from 'node:crypto'
 
@@ -17,12 +17,12 @@ h1 { font-size: 24px; overflow-wrap: anywhere }
 .button { display: block; padding: 16px; border-radius: 8px; background: CanvasText; color: Canvas; text-align: center; font-weight: 600; text-decoration: none }
 `
 
-/** The first of our languages in an Accept-Language header, which browsers sort by preference. */
+/** Returns the first supported language in an Accept-Language header, which browsers sort by preference. */
 export function languageOf(accepted: string): PhoneLanguage {
   return /(?:^|,)\s*(en|es)\b/i.exec(accepted)?.[1]?.toLowerCase() === 'es' ? 'es' : 'en'
 }
 
-/** Allows only this inline style and script. The script may call its own server. */
+/** Returns a content security policy that allows only this inline style and script. The script may connect to its own origin. */
 export function policyFor(style: string, script?: string): string {
   const hash = (text: string): string => `'sha256-${createHash('sha256').update(text).digest('base64')}'`
   return [

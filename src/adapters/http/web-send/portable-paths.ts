@@ -1,5 +1,5 @@
 /**
- * Names the entries of an archive as a folder download names its files, so that no system loses one on extraction.
+ * Gives archive entries the same portable names as a folder download would, so that no platform loses a file on extraction.
  */
 import { numberedName, safeName } from '../../../content/safe-name.ts'
 import { withLocalNames } from '../../../node/download/jobs/folder-listing.ts'
@@ -8,27 +8,27 @@ import type { WebSendItem } from '../../../node/send/send-ports.ts'
 /** A file or folder under its original name. */
 interface Branch {
   name: string
-  /** Portable. */
+  /** The portable path. */
   path: string
   children: Branch[]
-  /** By original name. A file never merges with a folder or with another file. */
+  /** The subfolders, by original name. A file never merges with a folder or with another file. */
   folders?: Map<string, Branch>
 }
 
 /** Returns the items in the same order. */
 export function* withPortablePaths(items: readonly WebSendItem[]): Generator<void, WebSendItem[]> {
   const root: Branch = { name: '', path: '', children: [] }
-  const placed: Array<[WebSendItem, Branch]> = []
+  const itemBranches: Array<[WebSendItem, Branch]> = []
   for (const item of items) {
     const parts = item.path.split('/')
     const file = item.content === undefined ? undefined : parts.pop()
     const folder = parts.reduce(subfolder, root)
-    placed.push([item, file === undefined ? folder : addChild(folder, file)])
+    itemBranches.push([item, file === undefined ? folder : addChild(folder, file)])
     yield
   }
   const pending = [root]
   for (const { path, children } of pending) {
-    // A directory node lists its entries in this order, which decides who gets a number.
+    // Sorts as a directory node does, because the order determines which of two colliding names gets a numeric suffix.
     children.sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name)))
     for (const { name, link } of withLocalNames(children, { safeName, numberedName })) {
       link.path = path === '' ? name : `${path}/${name}`
@@ -36,7 +36,7 @@ export function* withPortablePaths(items: readonly WebSendItem[]): Generator<voi
     }
     yield
   }
-  return placed.map(([item, { path }]) => ({ ...item, path }))
+  return itemBranches.map(([item, { path }]) => ({ ...item, path }))
 }
 
 function subfolder(parent: Branch, name: string): Branch {

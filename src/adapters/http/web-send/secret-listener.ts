@@ -1,8 +1,8 @@
 /**
- * A server of its own for a phone without p2pnode, shared by `send --web` and `receive`.
+ * A separate HTTP server for phones without p2pnode, used by `send --web` and `receive`.
  *
- * It speaks plain HTTP, since no browser trusts a certificate of ours: anyone on the LAN can intercept it. So it is separate
- * from the API, and responds only below a secret path.
+ * It uses plain HTTP, because browsers would not trust this node's certificate, so any host on the LAN can intercept the traffic.
+ * It is therefore separate from the API, and responds only under a secret path.
  */
 import { randomBytes } from 'node:crypto'
 import type { AddressInfo } from 'node:net'
@@ -10,7 +10,7 @@ import fastify, { type FastifyInstance } from 'fastify'
 import { sameToken } from '../guard.ts'
 import { close } from '../server.ts'
 
-/** One that a firewall can be opened for; when it is taken, any. */
+/** A fixed port, so that a firewall rule can allow it. If it is in use, the server uses an ephemeral port. */
 const PORT = 4802
 const PATH_BYTES = 16
 
@@ -25,7 +25,7 @@ export async function listenOnSecretPath(
     const [, given = ''] = request.url.split(/[/?]/)
     if (!sameToken(given, path)) return await reply.code(404).send('')
     reply.header('referrer-policy', 'no-referrer').header('x-content-type-options', 'nosniff')
-    // A connection that is kept alive would keep the server open.
+    // A keep-alive connection would prevent the server from closing.
     reply.header('connection', 'close')
   })
   addRoutes(app, path)

@@ -1,9 +1,9 @@
 /**
- * The bytes of a file that one browser was sent. Download managers request ranges in any order.
+ * Tracks which bytes of a file have been sent to one browser. Download managers request ranges in any order.
  */
 import type { ByteRange } from '../byte-range.ts'
 
-/** Disjoint ranges that are remembered; further ones are not counted. */
+/** The maximum number of disjoint ranges that are tracked. Further ranges are not counted. */
 const MAX_RANGES = 256
 
 export class SentRanges {
@@ -15,14 +15,14 @@ export class SentRanges {
 
   add(added: ByteRange): void {
     const merged = { ...added }
-    const apart: ByteRange[] = []
+    const disjoint: ByteRange[] = []
     for (const range of this.#ranges) {
-      if (range.end < added.start || added.end < range.start) apart.push(range)
+      if (range.end < added.start || added.end < range.start) disjoint.push(range)
       else {
         merged.start = Math.min(merged.start, range.start)
         merged.end = Math.max(merged.end, range.end)
       }
     }
-    if (apart.length < MAX_RANGES) this.#ranges = [...apart, merged]
+    if (disjoint.length < MAX_RANGES) this.#ranges = [...disjoint, merged]
   }
 }

@@ -1,5 +1,5 @@
 /**
- * What somebody sees who scans the QR code of `receive`: a file picker, a text field, and the progress of each upload.
+ * The page that the QR code of `receive` opens: a file picker, a text field, and the progress of each upload.
  */
 
 import { UPLOAD_WORDS } from '../../../node/api/upload-words.ts'

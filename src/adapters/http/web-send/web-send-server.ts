@@ -1,5 +1,5 @@
 /**
- * The routes of `send --web`: a landing page, and the one thing that is sent.
+ * The routes of `send --web`: a landing page, and the file or archive that is being sent.
  */
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { WebSend, WebSendContent, WebSendServer } from '../../../node/send/send-ports.ts'
@@ -9,23 +9,23 @@ import { listenOnSecretPath } from './secret-listener.ts'
 import { SentRanges } from './sent-ranges.ts'
 import { zipOf } from './zip.ts'
 
-/** That fetch the same thing: whoever reads along has the path, too. */
+/** The maximum number of browsers whose progress is tracked. There may be many, because an eavesdropper also learns the path. */
 const MAX_BROWSERS = 64
-/** A response that nobody reads is dropped after this time, ms: it would keep the send open. */
+/** A response that the browser stops reading is aborted after this many ms, because it would keep the send open. */
 const STALLED_MS = 120_000
 
-/** @param address - of this machine, in the LAN */
+/** @param address - returns this machine's LAN address */
 export function webSendServer(address: () => string): WebSendServer {
   return {
-    open: async offer => await listenOnSecretPath(address(), (app, path) => addRoutes(app, offer, path))
+    open: async send => await listenOnSecretPath(address(), (app, path) => addRoutes(app, send, path))
   }
 }
 
-function addRoutes(app: FastifyInstance, offer: WebSend, path: string): void {
-  /** By IP address. */
+function addRoutes(app: FastifyInstance, send: WebSend, path: string): void {
+  /** The ranges sent to each browser, by IP address. */
   const browsers = new Map<string, SentRanges>()
-  let made: Promise<WebSendContent> | undefined
-  app.addHook('onRequest', async () => offer.onRequest())
+  let contentPromise: Promise<WebSendContent> | undefined
+  app.addHook('onRequest', async () => send.onRequest())
   app.setErrorHandler((error, _, reply) =>
     reply
       .code(503)
@@ -36,36 +36,36 @@ function addRoutes(app: FastifyInstance, offer: WebSend, path: string): void {
     const { name, size } = await content()
     const language = String(request.headers['accept-language'])
     reply.header('content-security-policy', POLICY).type('text/html; charset=utf-8')
-    return landingPage({ nickname: offer.nickname, name, size, link: `/${path}/file`, language })
+    return landingPage({ nickname: send.nickname, name, size, link: `/${path}/file`, language })
   })
   app.route({
     method: ['GET', 'HEAD'],
     url: '/:path/file',
     handler: async (request, reply) => {
-      const whole = await content()
-      await offer.checkUnchanged()
+      const fullContent = await content()
+      await send.checkUnchanged()
       // Without a media type the browser saves the file instead of showing it.
       return await sendContent(request, reply, {
-        ...counted(whole, request, reply),
+        ...withProgress(fullContent, request, reply),
         mime: '',
         close: () => undefined
       })
     }
   })
 
-  /** Made once, so that every range comes from the same bytes. */
+  /** Returns the content. It is built once, so that every range is read from the same bytes. */
   function content(): Promise<WebSendContent> {
-    made ??= offer.items().then(items => {
+    contentPromise ??= send.items().then(items => {
       const [only, another] = items
       return only?.content !== undefined && another === undefined
         ? only.content
-        : zipOf(items, offer.name, Date.now())
+        : zipOf(items, send.name, Date.now())
     })
-    return made
+    return contentPromise
   }
 
-  /** Reports how much of the content this browser was sent, over all its requests. */
-  function counted(
+  /** Wraps `content` to report how much of it has been sent to this browser, across all its requests. */
+  function withProgress(
     content: WebSendContent,
     { socket, method }: FastifyRequest,
     reply: FastifyReply
@@ -76,7 +76,7 @@ function addRoutes(app: FastifyInstance, offer: WebSend, path: string): void {
     if (!browsers.has(ip) && browsers.size >= MAX_BROWSERS) return content
     const sent = browsers.get(ip) ?? new SentRanges()
     browsers.set(ip, sent)
-    const receiver = offer.onReceiver(ip)
+    const receiver = send.onReceiver(ip)
     socket.setTimeout(STALLED_MS)
     reply.raw.once('close', () => receiver[Symbol.dispose]())
     return {
@@ -88,9 +88,9 @@ function addRoutes(app: FastifyInstance, offer: WebSend, path: string): void {
           yield bytes
           end += bytes.byteLength
           sent.add({ start, end })
-          offer.onProgress(ip, sent.bytes / content.size)
+          send.onProgress(ip, sent.bytes / content.size)
         }
-        reply.raw.once('finish', () => sent.bytes === content.size && offer.onSent(ip))
+        reply.raw.once('finish', () => sent.bytes === content.size && send.onSent(ip))
       }
     }
   }

@@ -12,16 +12,16 @@ const VERSION_ZIP64 = 45
 const MADE_ON_UNIX = 0x0300 | VERSION_ZIP64
 
 export interface ZipEntry {
-  /** UTF-8; ends with a slash for a folder. */
+  /** The path in UTF-8. A folder's path ends with a slash. */
   name: Buffer
   size: number
   /** Unix file type and permission bits. */
   mode: number
-  /** In 1980 or later. */
+  /** The modification time. Must be in 1980 or later. */
   modified: Date
-  /** Of its local header in the archive. */
+  /** The offset of the entry's local header in the archive. */
   offset: number
-  /** The checksum follows the data instead of preceding it. */
+  /** Whether the checksum follows the data instead of preceding it. */
   hasDescriptor: boolean
 }
 
@@ -77,7 +77,7 @@ function commonFields(
   ])
 }
 
-/** The values that exceed 32 bits, and the modification time in UTC. */
+/** Encodes the extra fields: ZIP64 for the values that exceed 32 bits, and the modification time in UTC. */
 function extraFields({ modified }: ZipEntry, large: number[]): Buffer {
   const zip64 = large.length === 0 ? [] : [u16(0x0001, 8 * large.length), u64(...large)]
   return Buffer.concat([...zip64, u16(0x5455, 5), Buffer.of(1), u32(Math.floor(modified.getTime() / 1_000))])

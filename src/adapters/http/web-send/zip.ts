@@ -24,10 +24,10 @@ interface Segment {
 }
 
 /**
- * The `cid` of the result identifies its exact bytes.
+ * Builds a ZIP archive of `items`. The `cid` of the result identifies its exact bytes.
  *
- * @param now - ms since the epoch; later dates are replaced by it
- * @param maxPrereadBytes - lower for content that is slow to read
+ * @param now - the current time, in ms since the epoch; later modification times are clamped to it
+ * @param maxPrereadBytes - the largest file that is read twice; lower it for content that is slow to read
  */
 export function zipOf(
   items: readonly WebSendItem[],
