@@ -1,14 +1,14 @@
 /**
- * Decides from the replies to regular pings whether a node is still where it joined the DHT. Pure.
+ * Decides from the replies to regular pings whether a node still has the public address with which it joined the DHT. Pure.
  */
 import type { DhtEndpoint, Pong } from './hyperdht.ts'
 
-/** With three, one faulty node cannot feign or hide a move. */
+/** The number of DHT nodes to ping. With three, one faulty node cannot fake or hide an address change. */
 const WITNESSES = 3
-/** Pause between two pings of one node, ms. Most routers keep an idle UDP mapping for 30 s or more. */
-const LONGEST_BEAT_MS = 15_000
-const SHORTEST_BEAT_MS = 3_000
-/** A gap between two rounds from which the machine was suspended, and its records may have expired, ms. */
+/** Bounds of the interval between pings of one node, in ms. Most routers keep an idle UDP mapping for 30 s or more. */
+const MAX_PING_INTERVAL_MS = 15_000
+const MIN_PING_INTERVAL_MS = 3_000
+/** A longer gap between two rounds means that the machine was suspended, and its records may have expired. In ms. */
 const SUSPENDED_MS = 60_000
 
 export type AddressVerdict = 'unchanged' | 'moved' | 'silent' | 'suspended'
@@ -18,28 +18,28 @@ export function hostPort({ host, port }: DhtEndpoint): string {
 }
 
 export class AddressWatch {
-  #beatMs: number
+  #intervalMs: number
   #pongs: readonly Pong[] = []
-  #asked: DhtEndpoint[] = []
+  #pinged: DhtEndpoint[] = []
   #startedAt: number | undefined
-  #judgedAt: number | undefined
+  #classifiedAt: number | undefined
 
-  /** @param beatMs - that of the previous watch */
-  constructor(beatMs: number = LONGEST_BEAT_MS) {
-    this.#beatMs = beatMs
+  /** @param intervalMs - the ping interval of the previous watch */
+  constructor(intervalMs: number = MAX_PING_INTERVAL_MS) {
+    this.#intervalMs = intervalMs
   }
 
-  /** Pause between two rounds. It shrinks behind a router that forgets its mappings sooner. */
+  /** The interval between two rounds of pings. It shrinks behind a router whose mappings expire sooner. */
   get beatMs(): number {
-    return this.#beatMs
+    return this.#intervalMs
   }
 
-  /** The nodes to ping: those that answered last time, and replacements for the others. */
+  /** Returns the nodes to ping: the nodes that responded in the last round, and replacements for the rest. */
   choose(known: readonly DhtEndpoint[]): DhtEndpoint[] {
-    const asked = new Set(this.#asked.map(hostPort))
-    const fresh = known.filter(node => !asked.has(hostPort(node)))
-    this.#asked = [...this.#pongs.map(({ from }) => from), ...fresh].slice(0, WITNESSES)
-    return this.#asked
+    const pinged = new Set(this.#pinged.map(hostPort))
+    const fresh = known.filter(node => !pinged.has(hostPort(node)))
+    this.#pinged = [...this.#pongs.map(({ from }) => from), ...fresh].slice(0, WITNESSES)
+    return this.#pinged
   }
 
   /** @param now - wall-clock time, which also advances during a suspend */
@@ -50,17 +50,17 @@ export class AddressWatch {
       const before = earlier.get(hostPort(from))
       return before === undefined ? [] : { before, to }
     })
-    const gapMs = now - (this.#judgedAt ?? now)
+    const gapMs = now - (this.#classifiedAt ?? now)
     this.#startedAt ??= now
-    this.#judgedAt = now
+    this.#classifiedAt = now
     this.#pongs = pongs
     if (gapMs > SUSPENDED_MS) return 'suspended'
     if ((earlier.size > 0 ? pairs : pongs).length === 0) return 'silent'
     const changed = pairs.filter(({ before, to }) => hostPort(before) !== hostPort(to))
     if (2 * changed.length <= pairs.length) return 'unchanged'
-    if (changed.some(({ before, to }) => before.host !== to.host)) this.#beatMs = LONGEST_BEAT_MS
-    else if (now - this.#startedAt < 4 * this.#beatMs)
-      this.#beatMs = Math.max(SHORTEST_BEAT_MS, this.#beatMs / 2)
+    if (changed.some(({ before, to }) => before.host !== to.host)) this.#intervalMs = MAX_PING_INTERVAL_MS
+    else if (now - this.#startedAt < 4 * this.#intervalMs)
+      this.#intervalMs = Math.max(MIN_PING_INTERVAL_MS, this.#intervalMs / 2)
     return 'moved'
   }
 }

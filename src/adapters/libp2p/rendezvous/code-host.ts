@@ -14,10 +14,10 @@ import { type BareHost, type BareHostOptions, createBareHost } from '../host/hos
 import type { DhtKey, DhtNodeOptions } from './dht-node.ts'
 import { Rendezvous } from './rendezvous.ts'
 
-/** Keys under one topic that are dialled. Only the sender should be there. */
+/** The maximum number of keys dialled under one topic. Only the sender is expected to announce there. */
 const MAX_KEYS = 16
-/** Longest pause between two dials of a sender that does not answer, ms. */
-const MAX_PAUSE_MS = 15_000
+/** Maximum backoff between dials of an unresponsive sender, in ms. */
+const MAX_BACKOFF_MS = 15_000
 
 export interface CodeHostOptions extends BareHostOptions, Pick<DhtNodeOptions, 'nodes' | 'onDebug'> {
   topic: Uint8Array
@@ -31,7 +31,7 @@ export class CodeHost implements AsyncDisposable {
   readonly #topic: Uint8Array
   readonly #nodes: readonly string[]
   readonly #monitor: ConnectionMonitor
-  /** With the peer that each has turned out to be. */
+  /** The dialled keys, each with its peer once a dial has succeeded. */
   readonly #keys = new Map<DhtKey, PeerKey | undefined>()
   /** Why the last lookup failed. */
   #outage: Problem | undefined
@@ -45,7 +45,7 @@ export class CodeHost implements AsyncDisposable {
     this.#monitor.start()
   }
 
-  /** @throws as `Rendezvous` */
+  /** @throws the errors of the `Rendezvous` constructor */
   static async create(options: CodeHostOptions): Promise<CodeHost> {
     const host = await createBareHost(options)
     try {
@@ -60,7 +60,7 @@ export class CodeHost implements AsyncDisposable {
     return this.#host.peerId.toString()
   }
 
-  /** @throws as `DhtNode.check` */
+  /** @throws the errors of `DhtNode.check` */
   check(signal: AbortSignal): Promise<void> {
     return this.#rendezvous.dht.check(signal)
   }
@@ -77,7 +77,7 @@ export class CodeHost implements AsyncDisposable {
     }
   }
 
-  /** Why no sender is connected. */
+  /** Returns the reason why no sender is connected, or undefined if one is. */
   obstacle(): Problem | undefined {
     if (this.#host.getPeers().length > 0) return undefined
     if (this.#outage !== undefined) return this.#outage
@@ -96,7 +96,7 @@ export class CodeHost implements AsyncDisposable {
     }
   }
 
-  /** Reconnects if necessary. */
+  /** Opens a stream to the peer, reconnecting if necessary. */
   readonly dialProtocol: Libp2p['dialProtocol'] = async (id, protocols, options = {}): Promise<Stream> => {
     const peer = String(id)
     const signal = options.signal ?? this.#rendezvous.closed
@@ -110,7 +110,7 @@ export class CodeHost implements AsyncDisposable {
     await this.#rendezvous[Symbol.asyncDispose]()
   }
 
-  /** Finds nothing during an outage, so that the receiver keeps trying. */
+  /** Looks up the topic. During a DHT outage it yields nothing instead of throwing, so that the receiver keeps trying. */
   async *#lookup(signal: AbortSignal): AsyncGenerator<DhtKey> {
     try {
       yield* this.#rendezvous.dht.lookup(this.#topic, signal)
@@ -135,17 +135,17 @@ export class CodeHost implements AsyncDisposable {
     }
   }
 
-  /** `Rendezvous` logs the failure. */
+  /** Dials a key and records its peer. `Rendezvous` logs a failure. */
   async #dial(key: DhtKey): Promise<Connection> {
     const before = this.#rendezvous.failureOf(key)
     this.#keys.set(key, this.#keys.get(key))
     try {
-      const connection = await this.#rendezvous.dial(key, { maxPauseMs: MAX_PAUSE_MS })
+      const connection = await this.#rendezvous.dial(key, { maxPauseMs: MAX_BACKOFF_MS })
       this.#keys.set(key, connection.remotePeer.toString())
       this.changes.notify()
       return connection
     } catch (error) {
-      // The same error means that the dial was skipped for its backoff.
+      // An identical error means that the dial was skipped because of its backoff.
       if (error !== before) this.changes.notify()
       throw error
     }

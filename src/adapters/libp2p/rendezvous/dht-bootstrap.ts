@@ -1,5 +1,5 @@
 /**
- * Finds the bootstrap nodes that answer. The library would try them in turn, and wait 4 s for each dead one.
+ * Finds the bootstrap nodes that respond. HyperDHT would try them in turn, and wait 4 s for each dead one.
  */
 import { lookup } from 'node:dns/promises'
 import { aborted } from '../../../base/abort.ts'
@@ -10,7 +10,7 @@ import type { DhtEndpoint, HyperDht } from './hyperdht.ts'
 
 /** Time without any reply after which the DHT counts as unreachable, ms. */
 const SILENCE_MS = 6_000
-/** Time for the other nodes after the first reply, ms. */
+/** Extra time for the remaining nodes to respond after the first reply, in ms. */
 const GRACE_MS = 500
 
 /** @param node - HOST:PORT, or IP@NAME:PORT as the library writes its own nodes */
@@ -19,7 +19,11 @@ export function endpointsOf(node: string): DhtEndpoint[] {
   return hosts.split('@').map(host => ({ host, port: Number(port) }))
 }
 
-/** Pings all nodes at once. Never rejects. @returns those that have answered, as IP:PORT */
+/**
+ * Pings all nodes concurrently. Never rejects.
+ *
+ * @returns the nodes that responded, as IP:PORT
+ */
 export async function liveNodes(
   dht: Pick<HyperDht, 'ping'>,
   nodes: readonly DhtEndpoint[],

@@ -1,5 +1,5 @@
 /**
- * A HyperDHT stream as a libp2p connection.
+ * Adapts a HyperDHT stream to a libp2p connection.
  */
 import type { AbortOptions, Logger } from '@libp2p/interface'
 import { AbstractMultiaddrConnection, type SendResult } from '@libp2p/utils'
@@ -8,19 +8,22 @@ import type { Uint8ArrayList } from 'uint8arraylist'
 import { abortable } from '../../../base/abort.ts'
 import type { DhtStream } from './hyperdht.ts'
 
-/** The stream delivers a message only when it is complete, and a slow line must not look silent meanwhile. */
+/** Messages are small because the stream delivers only complete ones, and a slow link must not appear idle in the meantime. */
 const MAX_MESSAGE_BYTES = 32 * 1024
 
 export class DhtConnection extends AbstractMultiaddrConnection {
-  /** As a socket counts them. */
+  /** The number of bytes received, like `net.Socket.bytesRead`. */
   bytesRead = 0
   readonly #stream: DhtStream
 
-  /** @param stream - open @param peer - if it is known, the handshake must prove it */
+  /**
+   * @param stream - an open stream
+   * @param peer - the expected peer, if known; the handshake must authenticate it
+   */
   constructor(stream: DhtStream, direction: 'inbound' | 'outbound', log: Logger, peer?: string) {
     const { remoteHost = '0.0.0.0', remotePort = 0 } = stream.rawStream ?? {}
-    const place = `/ip4/${remoteHost}/udp/${remotePort}/hyperdht`
-    const remoteAddr = multiaddr(peer === undefined ? place : `${place}/p2p/${peer}`)
+    const address = `/ip4/${remoteHost}/udp/${remotePort}/hyperdht`
+    const remoteAddr = multiaddr(peer === undefined ? address : `${address}/p2p/${peer}`)
     super({ remoteAddr, direction, log, maxMessageSize: MAX_MESSAGE_BYTES })
     this.#stream = stream
     stream

@@ -1,45 +1,48 @@
 /**
- * Accepts streams through the DHT, and notices callers that cannot get through.
+ * Accepts streams through the DHT, and detects dialling peers that fail to connect.
  */
 import type { Problem } from '../../../base/reasons.ts'
 import { RANDOM_PORTS } from '../../../node/api/errors.ts'
 import type { DhtServer, DhtStream, HyperDht } from './hyperdht.ts'
 
-/** Time from a handshake within which a caller with a compatible router starts to punch, ms. */
+/** Time after a handshake within which a dialling peer with a compatible router starts hole punching, in ms. */
 const PUNCH_START_MS = 8_000
-/** Just under five minutes, after which the library would spend another query on its routing table. */
+/**
+ * Interval between renewals of the announcement: just under five minutes, after which HyperDHT would spend another query on its
+ * routing table.
+ */
 const RENEW_MS = 280_000
 
-/** A caller does not say why it gives up. */
-const CALLER_GAVE_UP: Problem = {
+/** The presumed problem when a dialling peer gives up; the peer does not send its reason. */
+const DIALER_GAVE_UP: Problem = {
   reason: 'random-ports',
   message: `a receiver could not connect, probably because ${RANDOM_PORTS}`
 }
 
 export interface ListenerEvents {
   onStream(stream: DhtStream): void
-  /** Why a caller could not connect; undefined once one can. */
+  /** Called with the reason why a peer could not connect, and with undefined once a peer can. */
   onObstacle?: ((obstacle: Problem | undefined) => void) | undefined
 }
 
 export class DhtListener {
-  /** Resolves when others can connect. */
+  /** Resolves when peers can connect. */
   readonly ready: Promise<void>
   readonly #server: DhtServer
-  #caller: NodeJS.Timeout | undefined
+  #punchTimer: NodeJS.Timeout | undefined
   #renewal: NodeJS.Timeout | undefined
   #isStopped = false
 
-  /** @param beatMs - pause between two pings of the relays, which keep the router open for them */
-  constructor(dht: HyperDht, beatMs: number, { onStream, onObstacle }: ListenerEvents) {
+  /** @param pingIntervalMs - interval between pings of the relays, which keep the NAT mappings to them open */
+  constructor(dht: HyperDht, pingIntervalMs: number, { onStream, onObstacle }: ListenerEvents) {
     const firewall = (): boolean => {
       if (dht.randomized)
-        this.#caller ??= setTimeout(() => onObstacle?.(CALLER_GAVE_UP), PUNCH_START_MS).unref()
+        this.#punchTimer ??= setTimeout(() => onObstacle?.(DIALER_GAVE_UP), PUNCH_START_MS).unref()
       return this.#isStopped
     }
     const onProgress = (): true => {
-      clearTimeout(this.#caller)
-      this.#caller = undefined
+      clearTimeout(this.#punchTimer)
+      this.#punchTimer = undefined
       onObstacle?.(undefined)
       return true
     }
@@ -47,10 +50,12 @@ export class DhtListener {
       onProgress()
       onStream(stream)
     })
-    this.ready = this.#server.listen().then(() => (this.#isStopped ? this.stop() : this.#slowDown(beatMs)))
+    this.ready = this.#server
+      .listen()
+      .then(() => (this.#isStopped ? this.stop() : this.#slowDown(pingIntervalMs)))
   }
 
-  /** A renewal has failed, and the library does not retry it. */
+  /** Whether a renewal has failed and left no relays. HyperDHT does not retry it. */
   get hasLostRelays(): boolean {
     return this.#renewal !== undefined && this.#server._announcer?.relays.length === 0
   }
@@ -60,10 +65,10 @@ export class DhtListener {
     return this.#server.close()
   }
 
-  /** Does not withdraw the key, which could erase the record of a successor. */
+  /** Stops listening without withdrawing the key, which could erase the record of the next session. */
   stop(): void {
     this.#isStopped = true
-    clearTimeout(this.#caller)
+    clearTimeout(this.#punchTimer)
     clearInterval(this.#renewal)
     const announcer = this.#server._announcer
     if (announcer === null) return
@@ -71,10 +76,12 @@ export class DhtListener {
     announcer._sleeper.resume()
   }
 
-  /** The library pings every 3 s and renews after 100 pings, and has no option for either. */
-  #slowDown(beatMs: number): void {
+  /**
+   * Lengthens the ping and renewal intervals. HyperDHT pings every 3 s and renews after 100 pings, and has no option for either.
+   */
+  #slowDown(pingIntervalMs: number): void {
     const sleeper = this.#server._announcer?._sleeper
-    if (sleeper !== undefined) sleeper.pause = sleeper.pause.bind(sleeper, beatMs)
+    if (sleeper !== undefined) sleeper.pause = sleeper.pause.bind(sleeper, pingIntervalMs)
     this.#renewal = setInterval(() => this.#server.refresh(), RENEW_MS)
   }
 }

@@ -18,13 +18,16 @@ import {
   loadHyperDht
 } from './hyperdht.ts'
 
-/** A DHT node returns at most 20 keys, but any number of nodes may answer. */
+/** Limit on the keys of one query. A DHT node returns at most 20 keys, but any number of nodes may respond. */
 const MAX_KEYS = 64
-/** Nodes of the previous session that are tried beside the bootstrap nodes. */
+/** The number of DHT nodes from the previous session that are tried in addition to the bootstrap nodes. */
 const REMEMBERED_NODES = 3
-/** Longer than the pause between the host's own pings, which already keep a connection open, ms. */
+/** Keep-alive interval, in ms. It is longer than that of the host's own pings, which already keep a connection open. */
 const KEEP_ALIVE_MS = 20_000
-/** Pause between two connections through a router with random ports, ms. The library's 20 s would delay each further member. */
+/**
+ * Interval between connections through a router with random ports, in ms. HyperDHT's default of 20 s would delay each further
+ * member.
+ */
 const RANDOM_PUNCH_MS = 5_000
 const LOOPBACK = /^(127\.[\d.]+|localhost):/
 
@@ -34,19 +37,19 @@ export type DhtKey = string
 export interface DhtNodeOptions {
   /** Bootstrap nodes as HOST:PORT; empty for the public DHT. */
   nodes: readonly string[]
-  /** Of the key pair. Default: a random one. */
+  /** The seed of the key pair. Default: a random seed. */
   seed?: Uint8Array | undefined
   onDebug(error: unknown, what: string): void
 }
 
 export class DhtNode implements AsyncDisposable {
   readonly key: DhtKey
-  /** Called after a change of network. Until `listen` and `announce` are repeated, nobody finds this node. */
+  /** Called after a change of network. Peers cannot find this node until `listen` and `announce` are called again. */
   onMoved: () => void = () => {}
   readonly #options: DhtNodeOptions
   readonly #keyPair: KeyPair
   readonly #closed = new AbortController()
-  /** The current one, and outdated ones that still carry streams. */
+  /** The current session, and outdated sessions that still carry streams. */
   readonly #sessions = new Set<DhtSession>()
   #current: Promise<DhtSession> | undefined
   #previous: { beatMs: number; nodes: DhtEndpoint[] } | undefined
@@ -65,29 +68,36 @@ export class DhtNode implements AsyncDisposable {
     this.key = this.#keyPair.publicKey.toString('hex')
   }
 
-  /** Resolves when the DHT has answered. @throws NodeError `unreachable` that names the cause */
+  /**
+   * Resolves when the DHT has responded.
+   *
+   * @throws NodeError `unreachable` that names the cause
+   */
   async check(signal: AbortSignal): Promise<void> {
     if (this.#current !== undefined) await abortable((await this.#session(signal)).verify(), signal)
     await this.#session(signal)
   }
 
-  /** Resolves when others can connect to `key`. */
+  /** Resolves when peers can connect to `key`. */
   async listen(events: ListenerEvents, signal: AbortSignal): Promise<void> {
     await abortable((await this.#session(signal)).listen(events), signal)
   }
 
-  /** The other keys that are announced under a topic. */
+  /** Yields the keys announced under a topic, except this node's own. */
   lookup(topic: Uint8Array, signal: AbortSignal): AsyncGenerator<DhtKey> {
     return this.#keysOf(dht => dht.lookup(topic), signal)
   }
 
-  /** As `lookup`. When it has been read to its end, `key` is announced for at least 13 minutes. */
+  /**
+   * Announces `key` under a topic and yields the other keys, like `lookup`. Once the generator has finished, the announcement
+   * lasts at least 13 minutes.
+   */
   announce(topic: Uint8Array, signal: AbortSignal): AsyncGenerator<DhtKey> {
     this.#topic = topic
     return this.#keysOf(dht => dht.announce(topic, this.#keyPair), signal)
   }
 
-  /** @throws as `check` and `DhtSession.connect` */
+  /** @throws the errors of `check` and `DhtSession.connect` */
   async connect(key: DhtKey, signal: AbortSignal): Promise<DhtStream> {
     return await (await this.#session(signal)).connect(key, signal)
   }
@@ -110,9 +120,9 @@ export class DhtNode implements AsyncDisposable {
   async #join(signal: AbortSignal): Promise<DhtSession> {
     const { nodes, onDebug } = this.#options
     const given = (nodes.length > 0 ? nodes : loadHyperDht().BOOTSTRAP).flatMap(endpointsOf)
-    const scout = this.#create([])
-    const live = await liveNodes(scout, [...given, ...(this.#previous?.nodes ?? [])], signal, onDebug)
-    await scout.destroy({ force: true })
+    const probe = this.#create([])
+    const live = await liveNodes(probe, [...given, ...(this.#previous?.nodes ?? [])], signal, onDebug)
+    await probe.destroy({ force: true })
     signal.throwIfAborted()
     if (live.length === 0) throw await explainSilence(given, dhtName(nodes))
     const session: DhtSession = new DhtSession(this.#create(live), {
@@ -135,15 +145,15 @@ export class DhtNode implements AsyncDisposable {
       bootstrap,
       host: nodes.length > 0 && nodes.every(node => LOOPBACK.test(node)) ? '127.0.0.1' : undefined,
       keyPair: this.#keyPair,
-      // Otherwise a reachable node starts to store the records of strangers.
+      // Otherwise a reachable node starts to store records for unknown peers.
       ephemeral: true,
       connectionKeepAlive: KEEP_ALIVE_MS,
       randomPunchInterval: RANDOM_PUNCH_MS
     })
   }
 
-  async *#keysOf(ask: (dht: HyperDht) => DhtQuery, signal: AbortSignal): AsyncGenerator<DhtKey> {
-    const query = ask((await this.#session(signal)).dht)
+  async *#keysOf(startQuery: (dht: HyperDht) => DhtQuery, signal: AbortSignal): AsyncGenerator<DhtKey> {
+    const query = startQuery((await this.#session(signal)).dht)
     const seen = new Set([this.key])
     const cancel = (): void => query.destroy()
     signal.addEventListener('abort', cancel)

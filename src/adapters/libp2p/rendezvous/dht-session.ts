@@ -11,13 +11,13 @@ import { AddressWatch, hostPort } from './address-watch.ts'
 import { DhtListener, type ListenerEvents } from './dht-listener.ts'
 import type { DhtStream, HyperDht } from './hyperdht.ts'
 
-/** Time to withdraw the announcements, ms. */
-const GOODBYE_MS = 1_000
+/** Timeout for withdrawing the announcements, in ms. */
+const WITHDRAW_TIMEOUT_MS = 1_000
 
 export interface DhtSessionOptions {
-  /** That of the previous session. */
+  /** The ping interval of the previous session. */
   beatMs: number | undefined
-  /** The network has changed. Open streams continue for as long as they work. */
+  /** Called when the network has changed. Open streams continue for as long as they work. */
   onOutdated(): void
   onDestroyed(): void
   onDebug(error: unknown, what: string): void
@@ -29,9 +29,9 @@ export class DhtSession {
   readonly #watch: AddressWatch
   readonly #ended = new AbortController()
   readonly #streams = new Set<DhtStream>()
-  /** Resolves once the first address is known. Bootstrapping decides which of its two sockets the library uses. */
+  /** Resolves once the first address is known. Bootstrapping decides which of its two sockets HyperDHT uses. */
   readonly #ready: Promise<void>
-  readonly #beat: NodeJS.Timeout
+  readonly #pingTimer: NodeJS.Timeout
   #listener: DhtListener | undefined
   #localHost: string | undefined
   #verifying: Promise<void> | undefined
@@ -41,13 +41,13 @@ export class DhtSession {
     this.dht = dht
     this.#options = options
     this.#watch = new AddressWatch(options.beatMs)
-    // Each dial listens.
+    // Each dial adds an abort listener.
     setMaxListeners(0, this.ended)
     this.#ready = this.verify()
-    this.#beat = setInterval(() => void this.verify(), this.beatMs)
+    this.#pingTimer = setInterval(() => void this.verify(), this.beatMs)
   }
 
-  /** Aborts when it is outdated or closed. */
+  /** Aborts when the session is outdated or closed. */
   get ended(): AbortSignal {
     return this.#ended.signal
   }
@@ -66,7 +66,7 @@ export class DhtSession {
     return this.#verifying
   }
 
-  /** Resolves when others can connect. The events of the first call apply. */
+  /** Resolves when peers can connect. Only the callbacks of the first call are used. */
   async listen(events: ListenerEvents): Promise<void> {
     await abortable(this.#ready, this.ended)
     this.#listener ??= new DhtListener(this.dht, this.beatMs, {
@@ -78,7 +78,8 @@ export class DhtSession {
 
   /** @throws NodeError `unreachable` when both routers use random ports; otherwise the library's error */
   async connect(key: string, signal: AbortSignal): Promise<DhtStream> {
-    // A node that finds itself reachable in the middle of a punch makes the peer abort it, and the stream opens but stays silent.
+    // Waits for bootstrapping: if the node finds itself reachable during a hole punch, the peer aborts the punch, and the stream
+    // opens but carries no data.
     await abortable(this.#ready, signal)
     this.ended.throwIfAborted()
     let isCompatible = false
@@ -97,23 +98,23 @@ export class DhtSession {
       return this.#track(stream)
     } catch (cause) {
       stream.destroy()
-      // The library has a code for two such routers, but reports the abort that follows it.
+      // HyperDHT has an error code for two routers with random ports, but reports the subsequent abort instead.
       const isAborted = String((cause as { code?: unknown }).code).startsWith('HOLEPUNCH_')
       if (!isAborted || isCompatible || !this.dht.randomized) throw cause
       throw new NodeError({ code: 'unreachable', reason: 'random-ports', message: RANDOM_PORTS }, { cause })
     }
   }
 
-  /** @param topic - to withdraw */
+  /** @param topic - the topic whose announcement is withdrawn */
   async close(topic: Uint8Array | undefined): Promise<void> {
     if (!this.ended.aborted) {
       const { dht } = this
       this.#end(new Error('this node has left the DHT'))
-      // The end of the last stream must not interrupt the goodbye.
+      // Closing the last stream must not destroy the DHT while the announcements are being withdrawn.
       this.#streams.clear()
-      using limit = timeLimit(systemClock, GOODBYE_MS)
-      const goodbye = [this.#listener?.withdraw(), topic && dht.unannounce(topic, dht.defaultKeyPair)]
-      await abortable(Promise.all(goodbye), limit.signal).catch(error =>
+      using limit = timeLimit(systemClock, WITHDRAW_TIMEOUT_MS)
+      const withdrawals = [this.#listener?.withdraw(), topic && dht.unannounce(topic, dht.defaultKeyPair)]
+      await abortable(Promise.all(withdrawals), limit.signal).catch(error =>
         this.#options.onDebug(error, 'leaving the DHT')
       )
     }
@@ -154,7 +155,7 @@ export class DhtSession {
 
   #end(reason: unknown): void {
     this.#ended.abort(reason)
-    clearInterval(this.#beat)
+    clearInterval(this.#pingTimer)
     this.#listener?.stop()
   }
 

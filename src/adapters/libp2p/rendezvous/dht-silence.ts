@@ -1,5 +1,5 @@
 /**
- * Finds out why the DHT does not answer. It contacts only a bootstrap node that has just been tried.
+ * Diagnoses why the DHT does not respond. Contacts only a bootstrap node that has just been tried.
  */
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
@@ -11,7 +11,7 @@ import type { DhtEndpoint } from './hyperdht.ts'
 
 const PROBE_MS = 1_000
 
-/** @param dht - its name in messages */
+/** @param dht - the name of the DHT in error messages */
 export async function explainSilence(nodes: readonly DhtEndpoint[], dht: string): Promise<NodeError> {
   const [first = { host: '', port: 0 }] = nodes
   using limit = timeLimit(systemClock, PROBE_MS)
@@ -34,7 +34,7 @@ export async function explainSilence(nodes: readonly DhtEndpoint[], dht: string)
   return unreachable(message, 'rendezvous-unreachable')
 }
 
-/** The code of the error that one datagram causes; ABORT_ERR if there is none. */
+/** Sends one datagram and returns the code of the resulting error; ABORT_ERR if neither an error nor a reply arrives. */
 async function probeUdp({ host, port }: DhtEndpoint, signal: AbortSignal): Promise<string | undefined> {
   const socket = createSocket('udp4')
   try {
@@ -51,7 +51,7 @@ async function probeUdp({ host, port }: DhtEndpoint, signal: AbortSignal): Promi
   }
 }
 
-/** The code of the error of a connection attempt. A refusal shows that the host is up. */
+/** Tries a TCP connection and returns the error code, if any. A refusal shows that the host is up. */
 async function probeTcp({ host, port }: DhtEndpoint, signal: AbortSignal): Promise<string | undefined> {
   const socket = connect({ host, port, family: 4 })
   try {

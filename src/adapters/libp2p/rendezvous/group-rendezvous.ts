@@ -14,9 +14,9 @@ import { isCircuit, isFromRendezvous, isNear, isPunchedPath } from '../host/addr
 import type { DhtKey } from './dht-node.ts'
 import { Rendezvous, type RendezvousOptions } from './rendezvous.ts'
 
-/** Longest pauses between two dials of a member that is believed to be offline, and of one that is needed and online, ms. */
-const OFFLINE_PAUSE_MS = 5 * 60_000
-const ONLINE_PAUSE_MS = 5_000
+/** Maximum dial backoff for a member that is presumed offline, and for a member that is needed and online, in ms. */
+const OFFLINE_BACKOFF_MS = 5 * 60_000
+const ONLINE_BACKOFF_MS = 5_000
 const MAX_DIALS = 16
 const LAN_DIAL_MS = 5_000
 
@@ -24,7 +24,11 @@ export interface GroupRendezvousOptions extends RendezvousOptions {
   host: Libp2p
   topic: Uint8Array
   roster: Pick<Roster, 'peerWithKey' | 'keyOf' | 'isOnline'>
-  /** False for a peer that is removed, blocked or disconnected by the user. @param peer - undefined for an unknown key */
+  /**
+   * Returns false for a peer that the user has removed, blocked or disconnected.
+   *
+   * @param peer - undefined for an unknown key
+   */
   mayDial(peer: PeerKey | undefined): boolean
 }
 
@@ -34,7 +38,11 @@ export class GroupRendezvous implements AsyncDisposable {
   readonly #triedOnLan = new WeakSet<Connection>()
   readonly #running: Promise<void>
 
-  /** Starts at once. @throws as `Rendezvous` */
+  /**
+   * Starts announcing immediately.
+   *
+   * @throws the errors of the `Rendezvous` constructor
+   */
   constructor(options: GroupRendezvousOptions) {
     this.#options = options
     this.#rendezvous = new Rendezvous(options)
@@ -53,16 +61,22 @@ export class GroupRendezvous implements AsyncDisposable {
     return this.#rendezvous.dht.key
   }
 
-  /** Undefined for a peer that has no known key. */
+  /** Dials a member through the DHT. Returns undefined if the peer has no known key or may not be dialled. */
   dial(peer: PeerKey): Promise<Connection> | undefined {
     const { roster, mayDial } = this.#options
     const key = roster.keyOf(peer)
     if (key === undefined || !mayDial(peer)) return undefined
     const isPromising = roster.isOnline(peer) && !this.#hasRandomPorts(key)
-    return this.#rendezvous.dial(key, { peer, maxPauseMs: isPromising ? ONLINE_PAUSE_MS : OFFLINE_PAUSE_MS })
+    return this.#rendezvous.dial(key, {
+      peer,
+      maxPauseMs: isPromising ? ONLINE_BACKOFF_MS : OFFLINE_BACKOFF_MS
+    })
   }
 
-  /** Members without a connection, whose last dial failed because both routers use random ports; undefined for an unknown one. */
+  /**
+   * Returns the unconnected members whose last dial failed because both routers use random ports. An element is undefined if its
+   * key belongs to no known member.
+   */
   cutOff(): Array<PeerKey | undefined> {
     const { host, roster } = this.#options
     return this.#rendezvous.failedKeys
@@ -71,12 +85,17 @@ export class GroupRendezvous implements AsyncDisposable {
       .filter(peer => peer === undefined || host.getConnections(peerIdFromString(peer)).length === 0)
   }
 
-  /** This node has a new address, so earlier failures say nothing. */
+  /**
+   * Forgets dial failures and announces again. Called when this node has a new address, which makes earlier failures irrelevant.
+   */
   retry(): void {
     this.#rendezvous.retry()
   }
 
-  /** A member was heard on the LAN. Only a TCP connection makes it a local peer. Never rejects. */
+  /**
+   * Dials a member discovered on the LAN that is connected only through the DHT, because only a TCP connection makes it a local
+   * peer. Never rejects.
+   */
   async onLanPeer(peer: PeerKey, addresses: Multiaddr[]): Promise<void> {
     const { host, onDebug } = this.#options
     const [first, ...others] = host.getConnections(peerIdFromString(peer))
@@ -101,11 +120,11 @@ export class GroupRendezvous implements AsyncDisposable {
     const peer = roster.peerWithKey(key)
     const direct = host.getConnections().filter(({ remoteAddr }) => !isCircuit(remoteAddr))
     if (!mayDial(peer) || direct.some(({ remotePeer }) => String(remotePeer) === peer)) return false
-    // Neighbours on the LAN do not count: two large LANs must still meet.
+    // Neighbours on the LAN do not count, because two large LANs must still connect to each other.
     if (direct.filter(({ remoteAddr }) => !isNear(remoteAddr)).length >= MIN_NEIGHBOURS) return false
     if (busy.has(key) || busy.size >= MAX_DIALS) return true
     // `dial` logs its failure.
-    this.#rendezvous.dial(key, { maxPauseMs: OFFLINE_PAUSE_MS }).catch(() => undefined)
+    this.#rendezvous.dial(key, { maxPauseMs: OFFLINE_BACKOFF_MS }).catch(() => undefined)
     return true
   }
 

@@ -40,7 +40,7 @@ export interface DhtQuery extends AsyncIterable<{ peers: KeyPair[] }> {
 }
 
 export interface DhtServer {
-  /** Private. Keeps the server's key at three relays: DHT nodes that pass handshakes on to it. */
+  /** Private API of HyperDHT. Keeps the server's key registered at three relays, the DHT nodes that forward handshakes to it. */
   readonly _announcer: {
     readonly relays: unknown[]
     readonly _sleeper: { pause(ms: number): Promise<void>; resume(): void }
@@ -55,25 +55,25 @@ export interface DhtServer {
 export interface HyperDht {
   readonly defaultKeyPair: KeyPair
   readonly bootstrapNodes: DhtEndpoint[]
-  /** This node's router gives each destination another port. */
+  /** Whether this node's router uses a different port for each destination. */
   readonly randomized: boolean
-  /** False once the node has been found reachable, even after a move. */
+  /** False once the node has been found reachable, even after a change of network. */
   readonly firewalled: boolean
   fullyBootstrapped(): Promise<void>
   localAddress(): DhtEndpoint | null
-  /** The routing table, starting with the node that was heard last. */
+  /** Returns the routing table, with the most recently seen node first. */
   toArray(): DhtEndpoint[]
   /** Rejects after four attempts in 4 s. */
   ping(node: DhtEndpoint): Promise<Pong>
   lookup(topic: Uint8Array): DhtQuery
   announce(topic: Uint8Array, keyPair: KeyPair): DhtQuery
   unannounce(topic: Uint8Array, keyPair: KeyPair): Promise<void>
-  /** @param hooks - `firewall` can refuse each handshake; `holepunch` is asked when the caller starts to punch */
+  /** @param hooks - `firewall` can refuse each handshake; `holepunch` is called when the dialling peer starts hole punching */
   createServer(
     hooks: { firewall(): boolean; holepunch(): boolean },
     onStream: (stream: DhtStream) => void
   ): DhtServer
-  /** @param options.holepunch - asked once the two routers have been found compatible */
+  /** @param options.holepunch - called once the two routers have been found compatible */
   connect(publicKey: Buffer, options: { holepunch(): boolean }): DhtStream
   destroy(options: { force: boolean }): Promise<void>
 }
@@ -91,7 +91,7 @@ export interface HyperDhtClass {
   new (options: HyperDhtOptions): HyperDht
   /** The public bootstrap nodes. */
   readonly BOOTSTRAP: readonly string[]
-  /** Random without a seed. */
+  /** Derives a key pair from the seed, or generates a random one without a seed. */
   keyPair(seed: Uint8Array | undefined): KeyPair
 }
 
@@ -105,7 +105,7 @@ export function loadHyperDht(from: string = import.meta.url): HyperDhtClass {
   }
 }
 
-/** The system loader's error is the innermost cause. */
+/** Describes why the package failed to load, from the innermost cause, which is the system loader's error. */
 function loadFailure({ cause, code, message }: NodeJS.ErrnoException): string {
   if (cause instanceof Error) return loadFailure(cause)
   if (code === 'MODULE_NOT_FOUND') return 'is missing; reinstall p2pnode without --omit=optional'

@@ -17,7 +17,7 @@ import type { ListenerEvents } from './dht-listener.ts'
 import { type DhtKey, DhtNode, type DhtNodeOptions } from './dht-node.ts'
 import type { DhtStream } from './hyperdht.ts'
 
-/** Through a router with random ports, the library sends probes for up to 35 s. */
+/** Dial timeout. Through a router with random ports, HyperDHT sends probes for up to 35 s. */
 const DIAL_MS = 45_000
 const HANDSHAKE_MS = 15_000
 const QUERY_MS = 30_000
@@ -51,14 +51,14 @@ export class Rendezvous implements AsyncDisposable {
   readonly #open = new Map<DhtConnection, DhtKey>()
   readonly #wakes = new ChangeSignal()
 
-  /** @throws as `DhtNode` */
+  /** @throws the errors of the `DhtNode` constructor */
   constructor(options: RendezvousOptions) {
     this.#options = options
     this.dht = new DhtNode(options)
     this.dht.onMoved = () => this.retry()
   }
 
-  /** Aborts when it is disposed of. */
+  /** Aborts when this object is disposed. */
   get closed(): AbortSignal {
     return this.#closed.signal
   }
@@ -68,15 +68,19 @@ export class Rendezvous implements AsyncDisposable {
     return new Set([...this.#open.values(), ...this.#dials.keys()])
   }
 
-  /** Accepts connections, and keeps them announced under a topic until it is disposed of. Never rejects. */
+  /** Accepts connections, and keeps this node announced under a topic until disposal. Never rejects. */
   async keepAnnounced(topic: Uint8Array, events: AnnounceEvents): Promise<void> {
-    const pace = new AnnounceSchedule()
+    const schedule = new AnnounceSchedule()
     while (!this.closed.aborted) {
       const seen = this.#wakes.count
-      using pause = timeLimit(systemClock, pace.after(await this.#announce(topic, events)), this.closed)
+      using interval = timeLimit(
+        systemClock,
+        schedule.after(await this.#announce(topic, events)),
+        this.closed
+      )
       using shortest = timeLimit(systemClock, MIN_ANNOUNCE_INTERVAL_MS, this.closed)
-      await Promise.all([aborted(shortest.signal), this.#wakes.after(seen, pause.signal)])
-      if (this.#wakes.count > seen) pace.restart()
+      await Promise.all([aborted(shortest.signal), this.#wakes.after(seen, interval.signal)])
+      if (this.#wakes.count > seen) schedule.restart()
     }
   }
 
@@ -84,13 +88,16 @@ export class Rendezvous implements AsyncDisposable {
     this.#wakes.notify()
   }
 
-  /** Joins a dial that is in progress. It ends by itself, so that an impatient caller does not restart the hole punching. */
-  async dial(key: DhtKey, { peer, maxPauseMs }: DialOptions): Promise<Connection> {
+  /**
+   * Dials a key, or joins a dial that is in progress. Callers cannot abort the dial, so that a caller with a short timeout does
+   * not restart the hole punching.
+   */
+  async dial(key: DhtKey, { peer, maxPauseMs: maxBackoffMs }: DialOptions): Promise<Connection> {
     const failure = this.#failures.get(key)
-    const isPaused =
+    const isBackingOff =
       failure !== undefined &&
-      performance.now() - failure.at < backoffMs(failure.count - 1, FIRST_RETRY_MS, maxPauseMs)
-    if (isPaused && !this.#dials.has(key)) throw failure.error
+      performance.now() - failure.at < backoffMs(failure.count - 1, FIRST_RETRY_MS, maxBackoffMs)
+    if (isBackingOff && !this.#dials.has(key)) throw failure.error
     const dialing = this.#dials.get(key) ?? this.#dial(key, peer).finally(() => this.#dials.delete(key))
     this.#dials.set(key, dialing)
     return await dialing
@@ -106,7 +113,9 @@ export class Rendezvous implements AsyncDisposable {
     return this.#failures.get(key)?.error
   }
 
-  /** This node has a new address, so earlier failures say nothing. */
+  /**
+   * Forgets dial failures and announces again. Called when this node has a new address, which makes earlier failures irrelevant.
+   */
   retry(): void {
     this.#failures.clear()
     this.announceSoon()
@@ -122,7 +131,7 @@ export class Rendezvous implements AsyncDisposable {
   async #announce(topic: Uint8Array, { onKey, onObstacle }: AnnounceEvents): Promise<RoundOutcome> {
     try {
       await this.dht.check(this.closed)
-      // Dials that failed during an outage say nothing about their peers.
+      // Dials that failed during a DHT outage do not show that their peers are unreachable.
       if (this.problem !== undefined) this.#failures.clear()
       await this.dht.listen({ onStream: stream => void this.#accept(stream), onObstacle }, this.closed)
       using limit = timeLimit(systemClock, QUERY_MS, this.closed)
@@ -158,7 +167,7 @@ export class Rendezvous implements AsyncDisposable {
     }
   }
 
-  /** Never rejects. */
+  /** Upgrades an inbound stream. Never rejects. */
   async #accept(stream: DhtStream): Promise<void> {
     const raw = this.#wrap(stream, 'inbound')
     try {

@@ -1,5 +1,5 @@
 /**
- * `/p2pnode/replicas`: one request and its answer for each stream.
+ * `/p2pnode/replicas`: one request and its response per stream.
  */
 
 import type { Connection, IdentifyResult, Libp2p } from '@libp2p/interface'
@@ -35,7 +35,7 @@ const WITH_LIST: RequestProtocol<ReplicaMessage> = { ...REPLICAS, id: '/p2pnode/
 export interface ReplicaStreamsOptions {
   host: Pick<Libp2p, 'getPeers' | 'getConnections' | 'peerStore' | 'addEventListener' | 'removeEventListener'>
   dialer: Pick<Libp2p, 'dialProtocol'>
-  contacts: Pick<Contacts, 'learn'> & { addressesFor(asker: PeerKey, peer: PeerKey): Promise<string[]> }
+  contacts: Pick<Contacts, 'learn'> & { addressesFor(requester: PeerKey, peer: PeerKey): Promise<string[]> }
   protocols: Protocols
   access: Pick<Access, 'mayStore' | 'mayHold'>
 }
@@ -104,15 +104,15 @@ export class ReplicaStreams implements ReplicaLinks {
     const address = directConnection(this.#options.host as Libp2p, peer)?.remoteAddr
     if (address === undefined) return { isNear: false, group: undefined }
     const ip = ipOf(address)
-    // All who come over one relay are one group: their own addresses are not known.
+    // All relayed peers form one group, because their own addresses are unknown.
     return {
       isNear: this.#options.access.mayStore(peer),
       group: ip === undefined ? 'relayed' : subnetPrefixOf(ip)
     }
   }
 
-  async contactOf(peer: PeerKey, asker: PeerKey): Promise<HolderContact> {
-    const addresses = await this.#options.contacts.addressesFor(asker, peer)
+  async contactOf(peer: PeerKey, requester: PeerKey): Promise<HolderContact> {
+    const addresses = await this.#options.contacts.addressesFor(requester, peer)
     return { peer, addresses: addresses.slice(0, MAX_CONTACT_ADDRESSES) }
   }
 

@@ -26,12 +26,12 @@ export const RESTRICTED: Protocol = {
   maxStreams: 64,
   maxFrameBytes: MAX_RESTRICTED_FRAME_BYTES
 }
-const SILENCE_MS = 30_000
-/** A provider that has disconnected is remembered as long as the head of a public one lives, ms. */
+const IDLE_TIMEOUT_MS = 30_000
+/** How long a disconnected provider is remembered, in ms: the lifetime of a public provider's head. */
 const ABSENT_MS = 90 * 60_000
 const MAX_ABSENT = 256
 
-type Answer = (peer: PeerKey, request: ListRequest, signal: AbortSignal) => AsyncIterable<Entry>
+type ListHandler = (peer: PeerKey, request: ListRequest, signal: AbortSignal) => AsyncIterable<Entry>
 
 interface RestrictedStreamsOptions {
   host: Libp2p
@@ -41,9 +41,9 @@ interface RestrictedStreamsOptions {
 
 export class RestrictedStreams extends HostService<RestrictedStreamsOptions> implements ListingClient {
   readonly #providers = new Set<PeerKey>()
-  /** When each disconnected. */
+  /** The time at which each absent provider disconnected. */
   readonly #absent = new Map<PeerKey, number>()
-  #answer: Answer | undefined
+  #handler: ListHandler | undefined
   #listingFor: ((peer: PeerKey) => ListingState) | undefined
 
   async start(): Promise<void> {
@@ -54,9 +54,9 @@ export class RestrictedStreams extends HostService<RestrictedStreamsOptions> imp
     )
   }
 
-  /** Until this is called, every listing is empty. */
-  serve(answer: Answer, listingFor?: (peer: PeerKey) => ListingState): void {
-    this.#answer = answer
+  /** Sets the handler of list requests. Until this is called, every listing is empty. */
+  serve(handler: ListHandler, listingFor?: (peer: PeerKey) => ListingState): void {
+    this.#handler = handler
     this.#listingFor = listingFor
   }
 
@@ -82,7 +82,7 @@ export class RestrictedStreams extends HostService<RestrictedStreamsOptions> imp
     try {
       await write(frames, { type: 'notice' }, signal)
       await frames.close({ signal })
-      await frames.read({ signal, timeoutMs: SILENCE_MS })
+      await frames.read({ signal, timeoutMs: IDLE_TIMEOUT_MS })
     } finally {
       frames.abort('the notice has ended')
     }
@@ -121,14 +121,14 @@ export class RestrictedStreams extends HostService<RestrictedStreamsOptions> imp
   }
 
   async #onStream(frames: FrameStream, { peer, connection, signal }: Inbound): Promise<void> {
-    const gone = new AbortController()
-    frames.stream.addEventListener('close', () => gone.abort(), { once: true })
+    const closed = new AbortController()
+    frames.stream.addEventListener('close', () => closed.abort(), { once: true })
     const message = await read(frames, signal)
     if (message.type === 'listed') throw new WireError({ code: 'unknown-message', field: 'frame' })
     if (message.type === 'list')
       await writePages(
         frames,
-        this.#answer?.(peer, message, gone.signal) ?? [],
+        this.#handler?.(peer, message, closed.signal) ?? [],
         this.#listingFor?.(peer) ?? 'whole',
         signal
       )
@@ -171,11 +171,11 @@ async function writePages(
 }
 
 async function read(frames: FrameStream, signal: AbortSignal): Promise<RestrictedMessage> {
-  const bytes = await frames.read({ signal, timeoutMs: SILENCE_MS })
+  const bytes = await frames.read({ signal, timeoutMs: IDLE_TIMEOUT_MS })
   if (bytes === undefined) throw new StreamError({ code: 'truncated', message: 'the stream ended early' })
   return decodeRestrictedMessage(bytes)
 }
 
 function write(frames: FrameStream, message: RestrictedMessage, signal: AbortSignal): Promise<void> {
-  return frames.write(encodeRestrictedMessage(message), { signal, timeoutMs: SILENCE_MS })
+  return frames.write(encodeRestrictedMessage(message), { signal, timeoutMs: IDLE_TIMEOUT_MS })
 }

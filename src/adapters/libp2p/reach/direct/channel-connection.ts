@@ -1,5 +1,5 @@
 /**
- * A data channel of WebRTC as a connection of the host.
+ * Adapts a WebRTC data channel to a libp2p connection.
  */
 import type { Connection, Logger } from '@libp2p/interface'
 import { AbstractMultiaddrConnection, type SendResult } from '@libp2p/utils'
@@ -8,14 +8,14 @@ import type { DataChannel } from 'node-datachannel'
 import type { Uint8ArrayList } from 'uint8arraylist'
 import { MAX_MESSAGE_BYTES } from './session-description.ts'
 
-/** What may wait in the library before we wait, and how little is left when we go on. */
-const FULL_BYTES = 4 * 1024 * 1024
-const LOW_BYTES = 1024 * 1024
-/** A message of this size is part of a file, and the line may be full for so long after it. */
+/** High and low water marks of the channel's send buffer: writing pauses at the first and resumes at the second. */
+const HIGH_WATER_BYTES = 4 * 1024 * 1024
+const LOW_WATER_BYTES = 1024 * 1024
+/** A message of at least `BULK_BYTES` counts as file data, and the link may stay congested for `BULK_MS` after it. */
 const BULK_BYTES = 4 * 1024
 const BULK_MS = 20_000
 
-/** Whether a connection is a data channel that carries no file, so that an answer on it would come at once. */
+/** Whether a connection is a data channel that has carried no file data recently, so that a response would arrive promptly. */
 export function isIdlePath(connection: Connection): boolean {
   const { maConn } = connection as { maConn?: unknown }
   return maConn instanceof ChannelConnection && performance.now() - maConn.bulkAt > BULK_MS
@@ -26,14 +26,14 @@ export interface ChannelConnectionOptions {
   remoteAddr: Multiaddr
   direction: 'inbound' | 'outbound'
   log: Logger
-  /** Ends the path under it. */
+  /** Closes the underlying WebRTC connection. */
   end(): void
 }
 
 export class ChannelConnection extends AbstractMultiaddrConnection {
-  /** As a socket counts them. */
+  /** The number of bytes received, like `net.Socket.bytesRead`. */
   bytesRead = 0
-  /** When a part of a file last went either way. */
+  /** The time at which file data was last sent or received. */
   bulkAt = Number.NEGATIVE_INFINITY
   readonly #channel: DataChannel
   readonly #end: () => void
@@ -42,7 +42,7 @@ export class ChannelConnection extends AbstractMultiaddrConnection {
     super({ ...rest, maxMessageSize: MAX_MESSAGE_BYTES })
     this.#channel = channel
     this.#end = end
-    channel.setBufferedAmountLowThreshold(LOW_BYTES)
+    channel.setBufferedAmountLowThreshold(LOW_WATER_BYTES)
     channel.onBufferedAmountLow(() => this.safeDispatchEvent('drain'))
     channel.onMessage(message => {
       if (typeof message === 'string') return
@@ -55,7 +55,7 @@ export class ChannelConnection extends AbstractMultiaddrConnection {
   sendData(data: Uint8ArrayList): SendResult {
     if (data.byteLength >= BULK_BYTES) this.bulkAt = performance.now()
     this.#channel.sendMessageBinary(data.subarray())
-    return { sentBytes: data.byteLength, canSendMore: this.#channel.bufferedAmount() < FULL_BYTES }
+    return { sentBytes: data.byteLength, canSendMore: this.#channel.bufferedAmount() < HIGH_WATER_BYTES }
   }
 
   async sendClose(): Promise<void> {
@@ -66,7 +66,7 @@ export class ChannelConnection extends AbstractMultiaddrConnection {
     this.#end()
   }
 
-  /** The library has no way to make the other side wait; the muxer's windows do. */
+  /** Does nothing: node-datachannel cannot pause the sender, so backpressure relies on the muxer's windows. */
   sendPause(): void {}
   sendResume(): void {}
 }

@@ -1,5 +1,5 @@
 /**
- * `/p2pnode/direct/1.0.0`: two peers that nobody can call, and that are connected over a relay, agree on a path between them.
+ * `/p2pnode/direct/1.0.0`: two unreachable peers that are connected through a relay negotiate a direct connection.
  *
  * This is the WebRTC path, for when TCP hole punching fails or the peer does not support it. The relayed connection has
  * authenticated the peer, and carries the fingerprint of the certificate that the new connection must present.
@@ -31,14 +31,14 @@ import { publicEndpointsOf } from './session-description.ts'
 
 export const DIRECT_PROTOCOL = '/p2pnode/direct/1.0.0'
 
-/** From the offer to the path. Routers that let it through do so within a second. */
-const OPEN_MS = 6_000
+/** Timeout from the offer to the open connection. With routers that allow the path, it opens within a second. */
+const OPEN_TIMEOUT_MS = 6_000
 
 const DIRECT: RequestProtocol<DirectMessage> = {
   id: DIRECT_PROTOCOL,
   maxStreams: 2,
   maxFrameBytes: MAX_DIRECT_FRAME_BYTES,
-  timeoutMs: OPEN_MS,
+  timeoutMs: OPEN_TIMEOUT_MS,
   encode: encodeDirectMessage,
   decode: decodeDirectMessage
 }
@@ -47,7 +47,7 @@ export interface DirectPathsOptions {
   host: Pick<Libp2p, 'getConnections' | 'peerStore'>
   components: { upgrader: Upgrader; logger: ComponentLogger }
   clock: Pick<Clock, 'now'>
-  /** False: this node calls nobody who was not named by its user. */
+  /** If false, this node dials only addresses that its user names. */
   dial: boolean
   protocols: Protocols
 }
@@ -79,7 +79,7 @@ export function canFindPaths(from: string = import.meta.url): boolean {
 
 export class DirectPaths extends HostService<DirectPathsOptions> {
   readonly #limits = new DialBackLimits()
-  readonly #ends = new Set<LocalIceAgent>()
+  readonly #agents = new Set<LocalIceAgent>()
 
   async start(): Promise<void> {
     await this.accept(this.options.protocols, DIRECT, (frames, { connection }) =>
@@ -89,111 +89,116 @@ export class DirectPaths extends HostService<DirectPathsOptions> {
 
   override async stop(): Promise<void> {
     await super.stop()
-    for (const end of this.#ends) end.end()
+    for (const agent of this.#agents) agent.end()
   }
 
   /** @throws when no path could be found */
   async open(relayed: Connection, signal: AbortSignal): Promise<Connection> {
-    using limit = timeLimit(systemClock, OPEN_MS, signal)
-    const near = await this.#near(relayed)
+    using limit = timeLimit(systemClock, OPEN_TIMEOUT_MS, signal)
+    const agent = await this.#createAgent(relayed)
     try {
-      const answer = await this.#ask(relayed, await near.offer(limit.signal), limit.signal)
-      near.meet(answer, publicEndpointsOf(answer))
-      const connection = await this.#connect(near, relayed, 'outbound', limit.signal)
+      const answer = await this.#sendOffer(relayed, await agent.offer(limit.signal), limit.signal)
+      agent.meet(answer, publicEndpointsOf(answer))
+      const connection = await this.#connect(agent, relayed, 'outbound', limit.signal)
       return await this.options.components.upgrader.upgradeOutbound(connection, {
-        ...asProved(relayed),
+        ...asAuthenticated(relayed),
         signal: limit.signal
       })
     } catch (error) {
-      near.end()
+      agent.end()
       throw error
     }
   }
 
-  async #ask(relayed: Connection, end: IceParameters, signal: AbortSignal): Promise<IceParameters> {
+  async #sendOffer(relayed: Connection, end: IceParameters, signal: AbortSignal): Promise<IceParameters> {
     const answer = await this.options.protocols.request(relayed, DIRECT, { type: 'offer', end }, signal)
     if (answer.type === 'answer') return answer.end
     throw new Error(`no path: ${answer.type === 'declined' ? answer.reason : answer.type}`)
   }
 
   async #serve(frames: FrameStream, relayed: Connection): Promise<void> {
-    using limit = timeLimit(systemClock, OPEN_MS)
-    let near: LocalIceAgent | undefined
+    using limit = timeLimit(systemClock, OPEN_TIMEOUT_MS)
+    let agent: LocalIceAgent | undefined
     try {
-      const bytes = await frames.read({ timeoutMs: OPEN_MS })
-      // The peer gave up before its offer, which breaks no rule.
+      const bytes = await frames.read({ timeoutMs: OPEN_TIMEOUT_MS })
+      // The peer gave up before sending its offer, which is not a protocol violation.
       if (bytes === undefined) return frames.abort('no offer')
       const message = decodeDirectMessage(bytes)
-      const places = message.type === 'offer' ? this.#allowed(relayed, message.end) : 'unwilling'
-      if (message.type !== 'offer' || typeof places === 'string') {
-        const reason = places as DirectRefusal
-        await frames.write(encodeDirectMessage({ type: 'declined', reason }), { timeoutMs: OPEN_MS })
+      const endpoints = message.type === 'offer' ? this.#allowedEndpoints(relayed, message.end) : 'unwilling'
+      if (message.type !== 'offer' || typeof endpoints === 'string') {
+        const reason = endpoints as DirectRefusal
+        await frames.write(encodeDirectMessage({ type: 'declined', reason }), { timeoutMs: OPEN_TIMEOUT_MS })
         return await frames.close()
       }
-      near = await this.#near(relayed)
-      const end = await near.answer(message.end, places, limit.signal)
-      await frames.write(encodeDirectMessage({ type: 'answer', end }), { timeoutMs: OPEN_MS })
+      agent = await this.#createAgent(relayed)
+      const end = await agent.answer(message.end, endpoints, limit.signal)
+      await frames.write(encodeDirectMessage({ type: 'answer', end }), { timeoutMs: OPEN_TIMEOUT_MS })
       await frames.close()
-      const connection = await this.#connect(near, relayed, 'inbound', limit.signal)
+      const connection = await this.#connect(agent, relayed, 'inbound', limit.signal)
       await this.options.components.upgrader.upgradeInbound(connection, {
-        ...asProved(relayed),
+        ...asAuthenticated(relayed),
         signal: limit.signal
       })
     } catch (error) {
-      near?.end()
+      agent?.end()
       throw error
     }
   }
 
-  /** Where that peer may have us send packets: the rules for those who ask to be called. */
-  #allowed(relayed: Connection, offer: IceParameters): IpEndpoint[] | DirectRefusal {
+  /** Returns the offered endpoints that this node may send packets to under the dial-back limits, or the reason for refusing. */
+  #allowedEndpoints(relayed: Connection, offer: IceParameters): IpEndpoint[] | DirectRefusal {
     if (!this.options.dial || !isCircuit(relayed.remoteAddr)) return 'unwilling'
-    const verdicts = publicEndpointsOf(offer).map(place => ({
-      place,
-      verdict: this.#limits.take([place], this.options.clock.now())
+    const verdicts = publicEndpointsOf(offer).map(endpoint => ({
+      place: endpoint,
+      verdict: this.#limits.take([endpoint], this.options.clock.now())
     }))
-    const allowed = verdicts.filter(({ verdict }) => verdict === 'call').map(({ place }) => place)
+    const allowed = verdicts
+      .filter(({ verdict }) => verdict === 'call')
+      .map(({ place: endpoint }) => endpoint)
     if (allowed.length > 0) return allowed
     return verdicts.some(({ verdict }) => verdict === 'over-rate') ? 'over-rate' : 'unwilling'
   }
 
-  async #near(relayed: Connection): Promise<LocalIceAgent> {
+  async #createAgent(relayed: Connection): Promise<LocalIceAgent> {
     // A relay answers STUN on the UDP port with the number of its TCP port.
     const relay = await relayEndpointOf(this.options.host, relayed)
-    const near = new LocalIceAgent(
+    const agent = new LocalIceAgent(
       await import('node-datachannel'),
       relay && { hostname: relay.ip, port: relay.port }
     )
-    this.#ends.add(near)
-    near.onEnd = () => void this.#ends.delete(near)
-    return near
+    this.#agents.add(agent)
+    agent.onEnd = () => void this.#agents.delete(agent)
+    return agent
   }
 
   async #connect(
-    near: LocalIceAgent,
+    agent: LocalIceAgent,
     { remotePeer }: Connection,
     direction: 'inbound' | 'outbound',
     signal: AbortSignal
   ): Promise<ChannelConnection> {
-    const channel = await near.opened(signal)
-    const { ip, port } = near.place() ?? { ip: '0.0.0.0', port: 0 }
+    const channel = await agent.opened(signal)
+    const { ip, port } = agent.place() ?? { ip: '0.0.0.0', port: 0 }
     const connection = new ChannelConnection({
       channel,
       direction,
       remoteAddr: multiaddr(`/ip${ip.includes(':') ? 6 : 4}/${ip}/udp/${port}/webrtc/p2p/${remotePeer}`),
       log: this.options.components.logger.forComponent('p2pnode:direct'),
-      end: near.end
+      end: agent.end
     })
-    near.onEnd = () => {
-      this.#ends.delete(near)
+    agent.onEnd = () => {
+      this.#agents.delete(agent)
       connection.onTransportClosed()
     }
     return connection
   }
 }
 
-/** The relayed connection has proved who is there, and the certificate of the new one is encrypted with it. */
-function asProved({ remotePeer }: Connection): {
+/**
+ * Returns upgrade options that skip encryption: the relayed connection has authenticated the peer and carried the fingerprint of
+ * the new connection's certificate.
+ */
+function asAuthenticated({ remotePeer }: Connection): {
   skipEncryption: true
   skipProtection: true
   remotePeer: Connection['remotePeer']

@@ -20,11 +20,11 @@ export interface PunchComponents {
 export interface ObservedPort {
   localPort: number
   place: IpEndpoint
-  /** Two successive connections from the local port had different public addresses, so `place` is of no use. */
+  /** Whether two successive connections from the local port had different public addresses, which makes `endpoint` useless. */
   hasRandomPorts: boolean
 }
 
-/** The local port is free again when this resolves. */
+/** Returns a fresh local port and its public address as the relay sees it. The port is free again when this resolves. */
 export async function observePort(
   { privateKey, upgrader, logger }: PunchComponents,
   relay: RelayEndpoint,
@@ -49,9 +49,9 @@ export async function observePort(
       raw.remoteAddr = raw.remoteAddr.encapsulate(`/p2p/${relay.peer}`)
       const connection = await host.services.own.upgrader.upgradeOutbound(raw, { signal })
       const { observedAddr } = await host.services.identify.identify(connection, { signal })
-      const place = observedAddr && tcpEndpointOf(observedAddr)
-      if (place === undefined) throw new Error('the relay sees no public IPv4 address of this node')
-      return { localPort, place }
+      const endpoint = observedAddr && tcpEndpointOf(observedAddr)
+      if (endpoint === undefined) throw new Error('the relay sees no public IPv4 address of this node')
+      return { localPort, place: endpoint }
     } finally {
       await reset(raw)
     }
@@ -60,8 +60,8 @@ export async function observePort(
     await host.unhandle(host.getProtocols())
     const first = await observe(0)
     // A router that changes the port may still change it in the same way each time.
-    const { place } = first.place.port === first.localPort ? first : await observe(first.localPort)
-    return { ...first, hasRandomPorts: place.port !== first.place.port || place.ip !== first.place.ip }
+    const { place: endpoint } = first.place.port === first.localPort ? first : await observe(first.localPort)
+    return { ...first, hasRandomPorts: endpoint.port !== first.place.port || endpoint.ip !== first.place.ip }
   } finally {
     await host.stop()
   }

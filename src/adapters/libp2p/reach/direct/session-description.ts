@@ -1,52 +1,58 @@
 /**
- * Between what peers tell each other of a path and the session descriptions (RFC 8829) that the library reads and writes.
+ * Converts between the ICE parameters that peers exchange and the session descriptions (SDP, RFC 8829) that node-datachannel
+ * uses.
  *
- * Never does it read what a peer wrote: its fields were checked, and stand in a text of ours.
+ * The library never parses SDP written by a peer: the peer's fields are validated and inserted into a local template.
  */
 import { isIPv4 } from 'node:net'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import type { IceParameters } from '../../../../wire/direct-message.ts'
 import { ipOf, scopeOf, scopeOfIp } from '../../host/addresses.ts'
 
-/** Bytes of one message. Small ones cost more: each is a call between the threads of the library and ours. */
+/** Maximum size of a message. Small messages cost more, because each is a call between node-datachannel's threads and ours. */
 export const MAX_MESSAGE_BYTES = 256 * 1024
-/** Below are the ports of services; no router gives them to a machine behind it. */
-const FIRST_FREE_PORT = 1_024
-/** Any will do, where no two have one type. */
+/** Lower ports are reserved for services; routers do not assign them to NAT mappings. */
+const FIRST_UNPRIVILEGED_PORT = 1_024
+/** Candidate priority. The value is arbitrary, because all candidates have the same type. */
 const PRIORITY = 1_686_109_951
 
-/** What others may know of our end: of addresses those on the Internet, one of each family. */
+/** Extracts the ICE parameters to send to a peer. Includes only public addresses, at most one per IP family. */
 export function iceParametersOf(description: string): IceParameters {
-  const found = (form: RegExp): string => form.exec(description)?.[1] ?? ''
-  const places = [...description.matchAll(/^a=candidate:\S+ 1 UDP \d+ (\S+) (\d+) typ/gim)]
-  const open = places.filter(([, ip]) => scopeOfIp(ip as string) === 'public')
-  const ofEach = [open.find(([, ip]) => isIPv4(ip as string)), open.find(([, ip]) => !isIPv4(ip as string))]
+  const extract = (pattern: RegExp): string => pattern.exec(description)?.[1] ?? ''
+  const candidates = [...description.matchAll(/^a=candidate:\S+ 1 UDP \d+ (\S+) (\d+) typ/gim)]
+  const publicCandidates = candidates.filter(([, ip]) => scopeOfIp(ip as string) === 'public')
+  const onePerFamily = [
+    publicCandidates.find(([, ip]) => isIPv4(ip as string)),
+    publicCandidates.find(([, ip]) => !isIPv4(ip as string))
+  ]
   return {
-    ufrag: found(/^a=ice-ufrag:(\S+)/m),
-    password: found(/^a=ice-pwd:(\S+)/m),
-    fingerprint: found(/^a=fingerprint:sha-256 (\S+)/m)
+    ufrag: extract(/^a=ice-ufrag:(\S+)/m),
+    password: extract(/^a=ice-pwd:(\S+)/m),
+    fingerprint: extract(/^a=fingerprint:sha-256 (\S+)/m)
       .replaceAll(':', '')
       .toLowerCase(),
-    addresses: ofEach.flatMap(place =>
-      place === undefined ? [] : `/ip${isIPv4(place[1] as string) ? 4 : 6}/${place[1]}/udp/${place[2]}`
+    addresses: onePerFamily.flatMap(candidate =>
+      candidate === undefined
+        ? []
+        : `/ip${isIPv4(candidate[1] as string) ? 4 : 6}/${candidate[1]}/udp/${candidate[2]}`
     )
   }
 }
 
-/** Where the other end says it is, as far as somebody on the Internet can be there. */
+/** Returns the peer's advertised UDP endpoints that have a public address and an unprivileged port. */
 export function publicEndpointsOf({ addresses }: IceParameters): { ip: string; port: number }[] {
   return addresses.flatMap(text => {
-    const address = parsed(text)
+    const address = tryParse(text)
     const [ip, udp, ...rest] = address?.getComponents() ?? []
     const port = udp?.name === 'udp' && rest.length === 0 ? Number(udp.value) : 0
-    const isPlace = address !== undefined && ipOf(address) !== undefined && scopeOf(address) === 'public'
-    return isPlace && port >= FIRST_FREE_PORT ? { ip: ip?.value as string, port } : []
+    const isPublic = address !== undefined && ipOf(address) !== undefined && scopeOf(address) === 'public'
+    return isPublic && port >= FIRST_UNPRIVILEGED_PORT ? { ip: ip?.value as string, port } : []
   })
 }
 
 export function descriptionOf(
   end: IceParameters,
-  places: readonly { ip: string; port: number }[],
+  endpoints: readonly { ip: string; port: number }[],
   type: 'offer' | 'answer'
 ): string {
   const fingerprint = end.fingerprint.toUpperCase().match(/../g)?.join(':')
@@ -65,13 +71,15 @@ export function descriptionOf(
     `a=setup:${type === 'offer' ? 'actpass' : 'active'}`,
     `a=ice-ufrag:${end.ufrag}`,
     `a=ice-pwd:${end.password}`,
-    ...places.map(({ ip, port }, i) => `a=candidate:${i + 1} 1 UDP ${PRIORITY - i} ${ip} ${port} typ host`),
+    ...endpoints.map(
+      ({ ip, port }, i) => `a=candidate:${i + 1} 1 UDP ${PRIORITY - i} ${ip} ${port} typ host`
+    ),
     'a=end-of-candidates'
   ]
   return `${lines.join('\r\n')}\r\n`
 }
 
-function parsed(text: string): Multiaddr | undefined {
+function tryParse(text: string): Multiaddr | undefined {
   try {
     return multiaddr(text)
   } catch {

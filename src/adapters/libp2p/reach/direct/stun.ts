@@ -1,5 +1,5 @@
 /**
- * Tells peers behind routers from which address and port they are seen: the Binding of STUN (RFC 8489), over UDP.
+ * A STUN server (Binding over UDP, RFC 8489) that reports to peers behind a NAT their public address and port.
  */
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram'
 import { once } from 'node:events'
@@ -13,36 +13,39 @@ const XOR_MAPPED_ADDRESS = 0x0020
 const IPV4 = 1
 const COOKIE = Buffer.from([0x21, 0x12, 0xa4, 0x42])
 const HEADER_BYTES = 20
-/** Answers to one address: whoever writes another's into his questions cannot have him flooded. */
-const ANSWERS = { perSecond: 10, burst: 256 }
+/** Rate limit of responses per address, so that requests with a spoofed source cannot flood a victim. */
+const RESPONSE_RATE = { perSecond: 10, burst: 256 }
 const MAX_ADDRESSES = 1_024
 
-/** The answer to a datagram from that IPv4 address and port; undefined when it is no such question. */
-export function stunAnswer(question: Uint8Array, address: string, port: number): Buffer | undefined {
-  const message = Buffer.from(question.buffer, question.byteOffset, question.length)
-  const isAsked =
+/** Builds the response to a datagram from the given IPv4 address and port. Undefined if the datagram is not a Binding request. */
+export function stunAnswer(request: Uint8Array, address: string, port: number): Buffer | undefined {
+  const message = Buffer.from(request.buffer, request.byteOffset, request.length)
+  const isBindingRequest =
     message.length >= HEADER_BYTES &&
     message.readUInt16BE(0) === BINDING_REQUEST &&
     message.readUInt16BE(2) === message.length - HEADER_BYTES &&
     message.subarray(4, 8).equals(COOKIE)
-  if (!isAsked) return undefined
-  const answer = Buffer.alloc(HEADER_BYTES + 12)
-  answer.writeUInt16BE(BINDING_RESPONSE, 0)
-  answer.writeUInt16BE(12, 2)
-  // The cookie, and the id of the question.
-  message.copy(answer, 4, 4, HEADER_BYTES)
-  answer.writeUInt16BE(XOR_MAPPED_ADDRESS, 20)
-  answer.writeUInt16BE(8, 22)
-  answer.writeUInt8(IPV4, 25)
-  answer.writeUInt16BE(port ^ COOKIE.readUInt16BE(0), 26)
+  if (!isBindingRequest) return undefined
+  const response = Buffer.alloc(HEADER_BYTES + 12)
+  response.writeUInt16BE(BINDING_RESPONSE, 0)
+  response.writeUInt16BE(12, 2)
+  // Copies the magic cookie and the transaction id of the request.
+  message.copy(response, 4, 4, HEADER_BYTES)
+  response.writeUInt16BE(XOR_MAPPED_ADDRESS, 20)
+  response.writeUInt16BE(8, 22)
+  response.writeUInt8(IPV4, 25)
+  response.writeUInt16BE(port ^ COOKIE.readUInt16BE(0), 26)
   for (const [i, part] of address.split('.').entries())
-    answer.writeUInt8(Number(part) ^ (COOKIE[i] as number), 28 + i)
-  return answer
+    response.writeUInt8(Number(part) ^ (COOKIE[i] as number), 28 + i)
+  return response
 }
 
 export class StunServer {
   readonly #clock: Pick<Clock, 'now'>
-  readonly #rates = new PeerRates<TokenBucket, string>(now => new TokenBucket(ANSWERS, now), MAX_ADDRESSES)
+  readonly #rates = new PeerRates<TokenBucket, string>(
+    now => new TokenBucket(RESPONSE_RATE, now),
+    MAX_ADDRESSES
+  )
   #socket: Socket | undefined
 
   constructor(clock: Pick<Clock, 'now'>) {
@@ -54,10 +57,10 @@ export class StunServer {
     if (this.#socket !== undefined) return
     const socket = createSocket('udp4', (message: Buffer, from: RemoteInfo) => {
       const now = this.#clock.now()
-      const answer = stunAnswer(message, from.address, from.port)
-      if (answer === undefined || !this.#rates.of(from.address, now).take(1, now)) return
-      // What is lost is asked for again.
-      socket.send(answer, from.port, from.address, () => undefined)
+      const response = stunAnswer(message, from.address, from.port)
+      if (response === undefined || !this.#rates.of(from.address, now).take(1, now)) return
+      // Send errors are ignored, because the client retransmits its request.
+      socket.send(response, from.port, from.address, () => undefined)
     })
     this.#socket = socket
     socket.bind(port)

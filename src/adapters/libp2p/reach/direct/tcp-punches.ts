@@ -29,16 +29,16 @@ import { directConnectionTo, relayEndpointOf } from '../circuits.ts'
 import { type ObservedPort, observePort, type PunchComponents } from './observed-port.ts'
 import { openSimultaneously, tcpAddress, tcpEndpointOf } from './tcp-socket.ts'
 
-/** For one side to learn its address, and for the security handshake: each takes about five round trips. */
-const STEP_MS = 8_000
-/** A relay accepts four connections of one peer, and two may be in use. */
+/** Timeout for one side to learn its address, and for the security handshake. Each takes about five round trips. */
+const STEP_TIMEOUT_MS = 8_000
+/** Limit on concurrent port observations. A relay accepts four connections per peer, and two may already be in use. */
 const MAX_OBSERVATIONS = 2
 
 export const PUNCH: RequestProtocol<PunchMessage> = {
   id: '/p2pnode/punch/1.0.0',
   maxStreams: 2,
   maxFrameBytes: MAX_DIRECT_FRAME_BYTES,
-  timeoutMs: STEP_MS,
+  timeoutMs: STEP_TIMEOUT_MS,
   encode: encodePunchMessage,
   decode: decodePunchMessage
 }
@@ -48,23 +48,26 @@ export interface TcpPunchesOptions {
   components: PunchComponents
   policy: Pick<DialPolicy, 'isBlocked'>
   clock: Pick<Clock, 'now'>
-  /** False: this node dials only addresses that its user names. */
+  /** If false, this node dials only addresses that its user names. */
   dial: boolean
   protocols: Protocols
 }
 
 export class TcpPunches extends HostService<TcpPunchesOptions> {
-  /** Not shared with WebRTC, which must still be allowed after a failure here. */
+  /** Dial-back limits, separate from those of WebRTC, which must still be allowed after a TCP punch fails. */
   readonly #limits = new DialBackLimits()
   readonly #observations = new TaskLanes<'all'>(MAX_OBSERVATIONS)
-  /** For a relayed connection: whose router had random ports at the last attempt. */
+  /** For each relayed connection, the side whose router had random ports at the last attempt. */
   readonly #obstacles = new WeakMap<Connection, RandomPorts['router']>()
 
   async start(): Promise<void> {
     await this.accept(this.options.protocols, PUNCH, (frames, inbound) => this.#serve(frames, inbound))
   }
 
-  /** A peer that is still relayed because of random ports. Our own router comes first, since the user can change it. */
+  /**
+   * Returns a peer that is still relayed because of random ports. Prefers a case caused by our own router, which the user can
+   * change.
+   */
   obstacle(): RandomPorts | undefined {
     const { host } = this.options
     const found = host.getConnections().flatMap(relayed => {
@@ -79,8 +82,8 @@ export class TcpPunches extends HostService<TcpPunchesOptions> {
   /** @throws when no path was found; after one round trip if the peer does not support the protocol */
   async open(relayed: Connection, signal: AbortSignal): Promise<Connection> {
     if (!this.options.dial) throw new Error('no TCP path: this node dials only named addresses')
-    using limit = timeLimit(systemClock, 4 * STEP_MS, signal, this.stopped)
-    const { own, answer } = await this.#ask(relayed, limit.signal)
+    using limit = timeLimit(systemClock, 4 * STEP_TIMEOUT_MS, signal, this.stopped)
+    const { own, answer } = await this.#sendOffer(relayed, limit.signal)
     if (own.hasRandomPorts) throw new Error('no TCP path: our router picks random ports')
     if (answer.type !== 'answer')
       throw new Error(`no TCP path: ${answer.type === 'declined' ? answer.reason : answer.type}`)
@@ -88,63 +91,66 @@ export class TcpPunches extends HostService<TcpPunchesOptions> {
       this.#obstacles.set(relayed, 'peer')
       throw new Error('no TCP path: the router of the peer picks random ports')
     }
-    const place = this.#placeOf(answer.end, relayed.remotePeer.toString())
-    if (place === undefined) throw new Error('no TCP path: the peer named an address that is not allowed')
-    return (await this.#connect(relayed, own, place, 'outbound', limit.signal)) as Connection
+    const endpoint = this.#dialableEndpointOf(answer.end, relayed.remotePeer.toString())
+    if (endpoint === undefined) throw new Error('no TCP path: the peer named an address that is not allowed')
+    return (await this.#connect(relayed, own, endpoint, 'outbound', limit.signal)) as Connection
   }
 
-  async #ask(relayed: Connection, signal: AbortSignal): Promise<{ own: ObservedPort; answer: PunchMessage }> {
+  async #sendOffer(
+    relayed: Connection,
+    signal: AbortSignal
+  ): Promise<{ own: ObservedPort; answer: PunchMessage }> {
     // The stream comes first, so that a peer without the protocol costs no connection to the relay.
     const stream = await relayed.newStream(PUNCH.id, { signal, runOnLimitedConnection: true })
     const own = await this.#observe(relayed, signal).catch(error => {
       new FrameStream(stream, PUNCH).abort('no offer')
       throw error
     })
-    using limit = timeLimit(systemClock, STEP_MS, signal)
+    using limit = timeLimit(systemClock, STEP_TIMEOUT_MS, signal)
     const opened = { remotePeer: relayed.remotePeer, newStream: async () => stream }
-    const offer: PunchMessage = { type: 'offer', end: endOf(own) }
+    const offer: PunchMessage = { type: 'offer', end: toPunchEndpoint(own) }
     return { own, answer: await this.options.protocols.request(opened, PUNCH, offer, limit.signal) }
   }
 
   async #serve(frames: FrameStream, { connection: relayed, signal }: Inbound): Promise<void> {
-    const limit = { signal, timeoutMs: STEP_MS }
+    const limit = { signal, timeoutMs: STEP_TIMEOUT_MS }
     const reply = async (message: PunchMessage): Promise<void> => {
       await frames.write(encodePunchMessage(message), limit)
       await frames.close(limit)
     }
     const bytes = await frames.read(limit)
     if (bytes === undefined) return frames.abort('no offer')
-    const place = this.#allowed(relayed, decodePunchMessage(bytes))
-    if (typeof place === 'string') return await reply({ type: 'declined', reason: place })
+    const endpoint = this.#allowedEndpoint(relayed, decodePunchMessage(bytes))
+    if (typeof endpoint === 'string') return await reply({ type: 'declined', reason: endpoint })
     const own = await this.#observe(relayed, signal)
-    await reply({ type: 'answer', end: endOf(own) })
-    if (!own.hasRandomPorts) await this.#connect(relayed, own, place, 'inbound', signal)
+    await reply({ type: 'answer', end: toPunchEndpoint(own) })
+    if (!own.hasRandomPorts) await this.#connect(relayed, own, endpoint, 'inbound', signal)
   }
 
-  /** Where the initiator may have us connect, by the rules for dial-backs. */
-  #allowed(relayed: Connection, message: PunchMessage): IpEndpoint | DirectRefusal {
+  /** Returns the initiator's endpoint if the dial-back limits allow dialling it, or the reason for refusing. */
+  #allowedEndpoint(relayed: Connection, message: PunchMessage): IpEndpoint | DirectRefusal {
     if (!this.options.dial || !isCircuit(relayed.remoteAddr) || message.type !== 'offer') return 'unwilling'
     if (message.end.hasRandomPorts) {
       if (!this.#obstacles.has(relayed)) this.#obstacles.set(relayed, 'peer')
       return 'unable'
     }
-    const place = this.#placeOf(message.end, relayed.remotePeer.toString())
-    if (place === undefined) return 'unwilling'
-    const verdict = this.#limits.take([place], this.options.clock.now())
-    return verdict === 'call' ? place : verdict
+    const endpoint = this.#dialableEndpointOf(message.end, relayed.remotePeer.toString())
+    if (endpoint === undefined) return 'unwilling'
+    const verdict = this.#limits.take([endpoint], this.options.clock.now())
+    return verdict === 'call' ? endpoint : verdict
   }
 
-  #placeOf(end: PunchEndpoint, peer: PeerKey): IpEndpoint | undefined {
+  #dialableEndpointOf(end: PunchEndpoint, peer: PeerKey): IpEndpoint | undefined {
     const [address] = parsePeerAddress(end.address, peer)
-    const place = address && !this.options.policy.isBlocked(address) ? tcpEndpointOf(address) : undefined
-    return place !== undefined && isFreePort(place.port) ? place : undefined
+    const endpoint = address && !this.options.policy.isBlocked(address) ? tcpEndpointOf(address) : undefined
+    return endpoint !== undefined && isFreePort(endpoint.port) ? endpoint : undefined
   }
 
   async #observe(relayed: Connection, signal: AbortSignal): Promise<ObservedPort> {
     const { host, components } = this.options
     const relay = await relayEndpointOf(host, relayed)
     if (relay === undefined) throw new Error('no TCP path: the relay has no public IPv4 address')
-    using limit = timeLimit(systemClock, STEP_MS, signal)
+    using limit = timeLimit(systemClock, STEP_TIMEOUT_MS, signal)
     const observing = this.#observations.run('all', () => observePort(components, relay, limit.signal))
     const own = await abortable(observing, limit.signal)
     if (own.hasRandomPorts) this.#obstacles.set(relayed, 'own')
@@ -156,15 +162,18 @@ export class TcpPunches extends HostService<TcpPunchesOptions> {
   async #connect(
     { remotePeer }: Connection,
     { localPort }: ObservedPort,
-    place: IpEndpoint,
+    endpoint: IpEndpoint,
     direction: 'inbound' | 'outbound',
     signal: AbortSignal
   ): Promise<Connection | undefined> {
     const { upgrader, logger } = this.options.components
-    const raw = await openSimultaneously(localPort, place, logger, signal)
+    const raw = await openSimultaneously(localPort, endpoint, logger, signal)
     // The upgrader requires the PeerId in the address, in both directions, and the muxer takes its role from the direction.
-    Object.assign(raw, { direction, remoteAddr: tcpAddress(place).encapsulate(`/punched/p2p/${remotePeer}`) })
-    using limit = timeLimit(systemClock, STEP_MS, signal)
+    Object.assign(raw, {
+      direction,
+      remoteAddr: tcpAddress(endpoint).encapsulate(`/punched/p2p/${remotePeer}`)
+    })
+    using limit = timeLimit(systemClock, STEP_TIMEOUT_MS, signal)
     try {
       if (direction === 'outbound') return await upgrader.upgradeOutbound(raw, { signal: limit.signal })
       await upgrader.upgradeInbound(raw, { signal: limit.signal })
@@ -176,6 +185,6 @@ export class TcpPunches extends HostService<TcpPunchesOptions> {
   }
 }
 
-function endOf({ place, hasRandomPorts }: ObservedPort): PunchEndpoint {
-  return { address: tcpAddress(place).toString(), hasRandomPorts }
+function toPunchEndpoint({ place: endpoint, hasRandomPorts }: ObservedPort): PunchEndpoint {
+  return { address: tcpAddress(endpoint).toString(), hasRandomPorts }
 }

@@ -11,11 +11,11 @@ import { timeLimit } from '../../../../node/timing/time-limit.ts'
 import type { IpEndpoint } from '../../../../reach/dial-back-limits.ts'
 import { scopeOfIp } from '../../host/addresses.ts'
 
-/** Long enough for two retransmissions of a SYN. */
+/** Connect timeout, long enough for two retransmissions of a SYN. */
 const CONNECT_MS = 5_000
-/** Pause after a refusal. It is random because routers that refuse admit only SYNs that cross on the way. */
-const MIN_PAUSE_MS = 20
-const MAX_PAUSE_MS = 100
+/** Delay before retrying a refused connection. It is random because routers that refuse admit only SYNs that cross in flight. */
+const MIN_RETRY_DELAY_MS = 20
+const MAX_RETRY_DELAY_MS = 100
 
 export type SocketConnection = MultiaddrConnection & { socket: Socket }
 
@@ -27,8 +27,8 @@ export function tcpAddress({ ip, port }: IpEndpoint): Multiaddr {
 export function tcpEndpointOf(address: Multiaddr): IpEndpoint | undefined {
   const [ip, port, ...rest] = address.getComponents()
   if (ip?.name !== 'ip4' || port?.name !== 'tcp' || rest.some(({ name }) => name !== 'p2p')) return undefined
-  const place = { ip: ip.value as string, port: Number(port.value) }
-  return scopeOfIp(place.ip) === 'public' ? place : undefined
+  const endpoint = { ip: ip.value as string, port: Number(port.value) }
+  return scopeOfIp(endpoint.ip) === 'public' ? endpoint : undefined
 }
 
 /** @param localPort - 0 takes a port that no other socket uses */
@@ -60,13 +60,13 @@ export async function openSimultaneously(
     } catch (cause) {
       if (limit.signal.aborted) throw new Error(`no TCP path to ${to.ip}:${to.port}`, { cause })
     }
-    await wait(MIN_PAUSE_MS + Math.random() * (MAX_PAUSE_MS - MIN_PAUSE_MS))
+    await wait(MIN_RETRY_DELAY_MS + Math.random() * (MAX_RETRY_DELAY_MS - MIN_RETRY_DELAY_MS))
   }
 }
 
-/** Frees the local port at once. After an orderly close, Windows refuses to bind it again. */
+/** Resets the socket, which frees the local port immediately. After an orderly close, Windows refuses to bind it again. */
 export async function reset({ socket }: SocketConnection): Promise<void> {
-  // OpenSSL may still be reading from the socket in this turn.
+  // OpenSSL may still be reading from the socket in this event-loop tick.
   await setImmediate()
   if (socket.closed) return
   const closed = new Promise(resolve => socket.once('close', resolve))

@@ -7,11 +7,13 @@ import { abortable } from '../../../../base/abort.ts'
 import { systemClock } from '../../../../node/timing/system-clock.ts'
 import { timeLimit } from '../../../../node/timing/time-limit.ts'
 
-/** When a question is asked, ms: RFC 6886, 3.1, begins like this. Most routers answer at once, or never. */
-const ASK_AT_MS = [0, 250, 750, 1_750]
-const ANSWER_MS = 3_000
+/**
+ * Times at which a request is sent, in ms: the start of the schedule in RFC 6886, 3.1. Most routers respond immediately or never.
+ */
+const SEND_AT_MS = [0, 250, 750, 1_750]
+const RESPONSE_TIMEOUT_MS = 3_000
 
-/** Networks of homes and offices (RFC 1918). Elsewhere, as in a data centre, nobody is asked for a port. */
+/** Home and office networks (RFC 1918). On other networks, e.g. in a data centre, no port mapping is requested. */
 const HOME_NETWORKS = new BlockList()
 HOME_NETWORKS.addSubnet('10.0.0.0', 8)
 HOME_NETWORKS.addSubnet('172.16.0.0', 12)
@@ -25,7 +27,7 @@ export interface Gateway {
   port: number
 }
 
-/** The lifetime to request. It frees the port of a node that was killed. */
+/** The lease lifetime to request, in seconds. Its expiry frees the port of a node that was killed. */
 export const LEASE_S = 60 * 60
 
 export type MappedProtocol = 'TCP' | 'UDP'
@@ -37,7 +39,7 @@ export interface PortLease {
 }
 
 export interface Router {
-  /** Its external address, as it reports it; not validated. */
+  /** The external address that the router reports; not validated. */
   ip: string
   /** Mappings are identified by their internal port, so a new one replaces the previous one. */
   replacesMappings: boolean
@@ -53,7 +55,7 @@ export type FindRouter = (
   onDebug: (error: unknown, what: string) => void
 ) => Promise<Router>
 
-/** The message is shown to the user, so it contains no text from the router. */
+/** The router refused a request. The message is shown to the user, so it contains no text from the router. */
 export class RouterRefusal extends Error {}
 
 export class PortTaken extends RouterRefusal {
@@ -64,7 +66,7 @@ export class PortTaken extends RouterRefusal {
 
 /** The router is behind another NAT, or offline. */
 export class NoPublicAddress extends Error {
-  /** Its private external address, if it reports one. */
+  /** The router's private external address, if it reports one. */
   readonly ip: string | undefined
 
   constructor(ip = '') {
@@ -73,7 +75,7 @@ export class NoPublicAddress extends Error {
   }
 }
 
-/** Whether a gateway may be the router of a home. */
+/** Whether a gateway has a private (RFC 1918) address and so may be a home router. */
 export function isHomeRouter(gateway: string): boolean {
   return HOME_NETWORKS.check(gateway)
 }
@@ -81,13 +83,13 @@ export function isHomeRouter(gateway: string): boolean {
 export interface RouterRequest<T> {
   request: Buffer
   port: number
-  /** A multicast address that is asked besides. */
+  /** A multicast address to which the request is also sent. */
   group?: string
-  /** Undefined: this is no answer. */
+  /** Parses a datagram from the router. Returns undefined if it is not a response to the request. */
   read(message: Buffer): T | undefined
 }
 
-/** @throws when no answer came in time, or `read` does */
+/** @throws when no response arrives in time, or when `read` throws */
 export async function requestFromRouter<T>(
   { gateway, own }: Gateway,
   { request, port, group, read }: RouterRequest<T>,
@@ -97,24 +99,24 @@ export async function requestFromRouter<T>(
   const socket = createSocket('udp4', (message: Buffer, { address }: RemoteInfo) => {
     if (address !== gateway) return
     try {
-      const answer = read(message)
-      if (answer !== undefined) resolve(answer)
+      const response = read(message)
+      if (response !== undefined) resolve(response)
     } catch (error) {
       reject(error)
     }
   })
   socket.on('error', reject)
   const timers: NodeJS.Timeout[] = []
-  using limit = timeLimit(systemClock, ANSWER_MS, signal)
-  const ask = (): void => {
-    // What is not sent is not answered.
+  using limit = timeLimit(systemClock, RESPONSE_TIMEOUT_MS, signal)
+  const send = (): void => {
+    // Send errors are ignored: the request then times out.
     const onSent = (): void => undefined
     socket.send(request, port, gateway, onSent)
     if (group !== undefined) socket.send(request, port, group, onSent)
   }
   socket.bind(0, own, () => {
     if (group !== undefined) socket.setMulticastInterface(own)
-    for (const at of ASK_AT_MS) timers.push(setTimeout(ask, at))
+    for (const at of SEND_AT_MS) timers.push(setTimeout(send, at))
   })
   try {
     return await abortable(promise, limit.signal)

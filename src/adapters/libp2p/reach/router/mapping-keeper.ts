@@ -44,7 +44,7 @@ export class MappingKeeper {
     this.#protocols = protocols
   }
 
-  /** @param home - undefined: there is no router to ask */
+  /** @param home - undefined if there is no router to query */
   async refresh(home: Gateway | undefined, now: number, signal: AbortSignal): Promise<void> {
     const before = this.held?.home
     // The previous gateway's address may belong to any machine on a new network.

@@ -7,18 +7,18 @@ import { type MappedProtocol, type PortLease, PortTaken, type Router } from './g
 
 /** External ports to try when others are taken. */
 const MAX_PORTS = 3
-const FIRST_FREE_PORT = 1_024
+const FIRST_UNPRIVILEGED_PORT = 1_024
 
 export interface Mapping extends PortLease {
   router: Router
-  /** False: the router mapped TCP only. */
+  /** False if the router mapped TCP only. */
   hasUdp: boolean
 }
 
 export interface MappingRequest {
   /** The preferred external port. */
   port: number
-  /** Peers know that port already, so it is kept even without UDP. */
+  /** Whether an existing mapping is renewed. Peers already know its port, so the port is retained even without UDP. */
   isRenewal: boolean
   onDebug(error: unknown, what: string): void
 }
@@ -29,7 +29,7 @@ export async function mapPort(
   request: MappingRequest,
   signal: AbortSignal
 ): Promise<Mapping> {
-  for (let attempt = 1, port = request.port; ; attempt++, port = randomInt(FIRST_FREE_PORT, 65_536)) {
+  for (let attempt = 1, port = request.port; ; attempt++, port = randomInt(FIRST_UNPRIVILEGED_PORT, 65_536)) {
     const isLast = attempt === MAX_PORTS
     const tcp = await router.add('TCP', port, signal).catch((error: unknown) => {
       if (isLast || !(error instanceof PortTaken)) throw error
@@ -48,7 +48,7 @@ export async function mapPort(
   }
 }
 
-/** Also releases UDP without `hasUdp`: an earlier request may have mapped it. */
+/** Removes the TCP and UDP mappings. UDP is removed even without `hasUdp`, because an earlier request may have mapped it. */
 export async function releaseMapping({ router, port }: Mapping, signal: AbortSignal): Promise<void> {
   const protocols: MappedProtocol[] = ['TCP', 'UDP']
   const results = await Promise.allSettled(protocols.map(protocol => router.remove(protocol, port, signal)))

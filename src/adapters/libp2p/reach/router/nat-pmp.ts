@@ -1,6 +1,6 @@
 /**
- * Asks a router for a port by NAT-PMP (RFC 6886): a datagram there, and one back. Routers that speak its successor PCP mostly
- * speak this, too.
+ * Requests a port mapping by NAT-PMP (RFC 6886), with one datagram in each direction. Most routers that support its successor,
+ * PCP, also support NAT-PMP.
  */
 import {
   type Gateway,
@@ -21,25 +21,25 @@ const REASONS: Record<number, string> = {
   2: 'port mapping is disabled, or not permitted for this device',
   4: 'its port mapping table is full'
 }
-/** An answer has the number of its question with this bit set. */
-const ANSWER = 128
+/** A response has the opcode of its request with this bit set. */
+const RESPONSE_BIT = 128
 const HEADER_BYTES = 8
 const RESULT_OFFSET = 2
 
 export async function findNatPmp(home: Gateway, signal: AbortSignal): Promise<Router> {
-  const address = await ask(home, Buffer.from([0, ADDRESS]), 4, signal)
+  const address = await sendRequest(home, Buffer.from([0, ADDRESS]), 4, signal)
   return {
     ip: address.subarray(0, 4).join('.'),
     replacesMappings: true,
     add: async (protocol, port, signal) => {
-      const granted = await ask(home, mapRequest(protocol, home.port, port, LEASE_S), 8, signal)
+      const granted = await sendRequest(home, mapRequest(protocol, home.port, port, LEASE_S), 8, signal)
       const lease = { port: granted.readUInt16BE(2), leaseS: granted.readUInt32BE(4) }
       if (lease.port === 0 || lease.leaseS === 0)
         throw new RouterRefusal('NAT-PMP returned a mapping with a port or lifetime of 0')
       return lease
     },
     remove: async (protocol, _, signal) => {
-      await ask(home, mapRequest(protocol, home.port, 0, 0), 8, signal)
+      await sendRequest(home, mapRequest(protocol, home.port, 0, 0), 8, signal)
     }
   }
 }
@@ -53,10 +53,19 @@ function mapRequest(protocol: MappedProtocol, port: number, wanted: number, leas
   return request
 }
 
-/** @returns what follows the header of the answer, `bytes` long */
-async function ask(home: Gateway, request: Buffer, bytes: number, signal: AbortSignal): Promise<Buffer> {
+/** @returns the body of the response, at least `bytes` long */
+async function sendRequest(
+  home: Gateway,
+  request: Buffer,
+  bytes: number,
+  signal: AbortSignal
+): Promise<Buffer> {
   const read = (message: Buffer): Buffer | undefined => {
-    if (message.length < HEADER_BYTES || message[0] !== 0 || message[1] !== (request[1] as number) + ANSWER)
+    if (
+      message.length < HEADER_BYTES ||
+      message[0] !== 0 ||
+      message[1] !== (request[1] as number) + RESPONSE_BIT
+    )
       return undefined
     const result = message.readUInt16BE(RESULT_OFFSET)
     if (result === NETWORK_FAILURE && request[1] === ADDRESS) throw new NoPublicAddress()

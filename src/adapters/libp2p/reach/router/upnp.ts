@@ -1,8 +1,8 @@
 /**
- * Asks a router for a port by UPnP (Internet Gateway Device 1 and 2).
+ * Requests a port mapping by UPnP (Internet Gateway Device 1 and 2).
  *
- * Any machine on a LAN may answer the search, and name any URL as its description, which names others. Only the router is
- * heard, each URL has to be its own, and what it says has limits of size and time.
+ * Any machine on a LAN can respond to the search with any description URL, and the description lists further URLs. Therefore only
+ * responses from the router are accepted, each URL must point to the router, and responses have size and time limits.
  */
 import { isIPv4 } from 'node:net'
 import { systemClock } from '../../../../node/timing/system-clock.ts'
@@ -22,14 +22,14 @@ import {
 const SEARCH = { port: 1900, group: '239.255.255.250' }
 const DEVICE = 'urn:schemas-upnp-org:device:InternetGatewayDevice:1'
 const MAX_URL_CHARS = 512
-/** A description is some 5 KiB long. */
+/** Size limit of an HTTP response. A device description is about 5 KiB. */
 const MAX_TEXT_BYTES = 64 * 1024
-/** For an answer by HTTP. */
-const ANSWER_MS = 3_000
+/** Timeout of an HTTP request. */
+const HTTP_TIMEOUT_MS = 3_000
 /** WAN services to query. Routers list one for each kind of uplink. */
 const MAX_SERVICES = 4
 const PORT_TAKEN = 718
-/** The router supports only permanent mappings. Some report that as 402, invalid arguments. */
+/** Error codes of a router that supports only permanent mappings. Some routers report that as 402, invalid arguments. */
 const ONLY_PERMANENT = [725, 402]
 const REASONS: Record<number, string> = {
   606: 'this device is not permitted to map ports',
@@ -71,7 +71,7 @@ export async function findUpnp(
   return router
 }
 
-/** A service that is down may still report its last address. */
+/** Whether a WAN service is disconnected. Such a service may still report its last address. */
 async function isDown(service: Service, signal: AbortSignal): Promise<boolean> {
   const status = element(await call(service, 'GetStatusInfo', {}, signal), 'NewConnectionStatus')
   return status !== undefined && status !== 'Connected' && status !== 'Up'
@@ -167,13 +167,13 @@ async function findServices(home: Gateway, signal: AbortSignal): Promise<Service
   ]
   const read = (message: Buffer): URL | undefined =>
     urlOf(home, /^location:[ \t]*(\S+)/im.exec(message.toString('latin1'))?.[1])
-  const place = await requestFromRouter(
+  const location = await requestFromRouter(
     home,
     { ...SEARCH, request: Buffer.from(`${request.join('\r\n')}\r\n\r\n`), read },
     signal
   )
-  const description = await fetchText(place, {}, signal)
-  const base = urlOf(home, element(description, 'URLBase')) ?? place
+  const description = await fetchText(location, {}, signal)
+  const base = urlOf(home, element(description, 'URLBase')) ?? location
   const services: Service[] = []
   for (const part of description.split('<service>').slice(1)) {
     const type = element(part, 'serviceType') ?? ''
@@ -184,7 +184,7 @@ async function findServices(home: Gateway, signal: AbortSignal): Promise<Service
   return services.slice(0, MAX_SERVICES)
 }
 
-/** Undefined when it does not lead to the router itself. */
+/** Parses a URL. Returns undefined unless it is an HTTP URL of the router itself. */
 function urlOf({ gateway }: Gateway, text: string | undefined, base?: URL): URL | undefined {
   const url = text === undefined || text.length > MAX_URL_CHARS ? null : URL.parse(text, base?.href)
   return url?.protocol === 'http:' && url.hostname === gateway ? url : undefined
@@ -205,7 +205,7 @@ async function call(
 }
 
 async function fetchText(url: URL, options: RequestInit, signal: AbortSignal): Promise<string> {
-  using limit = timeLimit(systemClock, ANSWER_MS, signal)
+  using limit = timeLimit(systemClock, HTTP_TIMEOUT_MS, signal)
   const response = await fetch(url, { ...options, redirect: 'error', signal: limit.signal })
   const parts: Uint8Array[] = []
   let bytes = 0
@@ -217,7 +217,7 @@ async function fetchText(url: URL, options: RequestInit, signal: AbortSignal): P
   return Buffer.concat(parts).toString()
 }
 
-/** The text of the first element with that name, which has no namespace and holds no other. */
+/** Returns the text of the first element with that name that has no namespace prefix and no child elements. */
 function element(xml: string, name: string): string | undefined {
   const found = new RegExp(`<${name}(?:\\s[^<>]{0,200})?>([^<]{0,${MAX_URL_CHARS}})</`).exec(xml)?.[1]
   return found?.trim().replaceAll('&amp;', '&')
