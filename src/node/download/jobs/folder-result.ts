@@ -1,5 +1,5 @@
 /**
- * What the run of a folder reports: its files, those under another name, and why some are missing.
+ * Builds the result of a folder download: its files, the renamed files, and the error for any missing files.
  */
 
 import { basename, join, posix } from 'node:path'
@@ -12,10 +12,10 @@ import type { JobPorts } from '../job-ports.ts'
 import { shownPath } from './folder-listing.ts'
 import type { FolderPlan } from './folder-plan.ts'
 
-/** Renamed files in the record of a follow's update. */
+/** The maximum number of renamed files listed in the record of a follow's update. */
 const MAX_LISTED = 1_000
 
-/** Also creates the empty folders. */
+/** Returns the result of the run. Also creates the empty folders. */
 export async function resultOf(
   plan: FolderPlan,
   { files, placed }: JobPorts,
@@ -29,9 +29,9 @@ export async function resultOf(
   for (const folder of folders.filter(({ isEmpty }) => isEmpty)) {
     if (await placement.isProtected(folder.path)) continue
     signal.throwIfAborted()
-    const made = await files.openFolder(join(path, folder.path))
-    if (basename(made.path) !== posix.basename(folder.path))
-      renamed.push({ name: shownPath(folder.source), path: made.path, reason: 'exists' })
+    const opened = await files.openFolder(join(path, folder.path))
+    if (basename(opened.path) !== posix.basename(folder.path))
+      renamed.push({ name: shownPath(folder.source), path: opened.path, reason: 'exists' })
   }
   return {
     path,
@@ -46,7 +46,10 @@ export async function resultOf(
   }
 }
 
-/** A failed update prints no report, and that of its retry lacks what was already done. */
+/**
+ * Adds the number of changed files to the error, because a failed update prints no report, and the retry's report omits those
+ * changes.
+ */
 function withTrashed(
   failure: NodeError | undefined,
   report: UpdateReport | undefined
@@ -58,7 +61,10 @@ function withTrashed(
   return new NodeError({ ...failure.fault, message }, { cause: failure })
 }
 
-/** A disk that is full or away pauses the download, which then resumes by itself. Any other fault of a single file fails it. */
+/**
+ * Returns the error to report for the run, if any. A full or unavailable disk pauses the download, which then resumes by itself.
+ * Any other error in a single file fails the download.
+ */
 export function failureOf(plan: FolderPlan): NodeError | undefined {
   const all = plan.placement.failures()
   const { question } = plan.placement
@@ -74,11 +80,11 @@ export function failureOf(plan: FolderPlan): NodeError | undefined {
   )
 }
 
-/** @param first - what is wrong with one of `count` files */
+/** @param first - the error of one of the `count` failed files */
 export function multiFileError(plan: FolderPlan | undefined, first: NodeError, count: number): NodeError {
-  const all = plan === undefined ? 0 : plan.files.length + plan.there.length + plan.unread.length
-  if (all < 2) return first
-  const message = `${count} of ${all} files could not be downloaded: ${first.message}`
+  const total = plan === undefined ? 0 : plan.files.length + plan.there.length + plan.unread.length
+  if (total < 2) return first
+  const message = `${count} of ${total} files could not be downloaded: ${first.message}`
   return new NodeError({ ...first.fault, message }, { cause: first })
 }
 

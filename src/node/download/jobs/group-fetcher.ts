@@ -16,14 +16,17 @@ import type { FolderFiles } from './folder-files.ts'
 import type { WantedFile } from './folder-plan.ts'
 import { groupsOf, type Leaf, leafOf } from './small-files.ts'
 
-/** Groups that are copied from local files at once. */
+/** The number of groups that are copied from local files concurrently. */
 const CONCURRENT_GROUPS = 3
-/** A write keeps all its files open until they are synced. */
-const MAX_WRITTEN_TOGETHER = 256
-/** Small files that no source of the folder offers for this long are looked for one by one, ms. */
-const SWARM_PATIENCE_MS = 3_000
-/** The same while other downloaders are connected or a source has timed out: a search for each file would add to their load. */
-const CROWD_PATIENCE_MS = 20_000
+/** The maximum number of files per batch write, which keeps all its files open until they are synced. */
+const MAX_BATCH_FILES = 256
+/** Small files that no source of the folder has served for this long are searched for individually, in ms. */
+const SWARM_TIMEOUT_MS = 3_000
+/**
+ * Replaces SWARM_TIMEOUT_MS while other downloaders are connected or a source has timed out, because a search for each file would
+ * add to their load.
+ */
+const CROWD_TIMEOUT_MS = 20_000
 
 export interface GroupPorts extends JobPorts {
   pool: SourcePool
@@ -46,13 +49,13 @@ export class GroupFetcher {
     this.#ports = ports
   }
 
-  /** Copies the files that are local, and starts the swarm, which keeps running until the download ends. */
+  /** Copies the files that exist locally, and starts the swarm, which keeps running until the download ends. */
   async start(): Promise<void> {
     const { random, pool } = this.#ports
     const files = this.#files
     const small = files.plan.files.filter(file => !file.isLarge && files.isMissing(file))
     await forEachLimit(groupsOf(small), CONCURRENT_GROUPS, group =>
-      files.once(group, left => this.#takeLocal(left))
+      files.once(group, remaining => this.#copyLocal(remaining))
     )
     const byPath = new Map(small.map(file => [file.path, file]))
     const plan = files.small.plan(this.#record.cid, this.#record.sequential, {
@@ -75,12 +78,12 @@ export class GroupFetcher {
     this.tick()
   }
 
-  /** Returns when the files have arrived, or no source offers the rest. */
+  /** Resolves when the files have arrived, or no source has the remaining ones. */
   async whileOffered(): Promise<void> {
-    await this.whileSwarmRuns(() => (this.#ports.pool.isCrowded ? CROWD_PATIENCE_MS : SWARM_PATIENCE_MS))
+    await this.whileSwarmRuns(() => (this.#ports.pool.isCrowded ? CROWD_TIMEOUT_MS : SWARM_TIMEOUT_MS))
   }
 
-  /** Peers that have only some files of the folder become sources too. */
+  /** Drives the swarm, and adds the peers that have only some files of the folder as sources. */
   tick(): void {
     const { pool, candidates, expected, onChange } = this.#ports
     if (this.runner === undefined) return
@@ -91,43 +94,46 @@ export class GroupFetcher {
     onChange()
   }
 
-  /** Returns when the swarm is done, or could request nothing for `patienceMs`. */
-  async whileSwarmRuns(patienceMs: () => number): Promise<void> {
+  /** Resolves when the swarm is done or refused, or has been unable to request anything for `timeoutMs`. */
+  async whileSwarmRuns(timeoutMs: () => number): Promise<void> {
     const { clock, signal } = this.#ports
     const { swarm } = (this.runner as SwarmRunner).plan
-    for (let fedAt = clock.steadyNow(); !swarm.isDone && !swarm.isRefused; ) {
-      if (swarm.canProgress) fedAt = clock.steadyNow()
-      else if (clock.steadyNow() - fedAt >= patienceMs()) return
+    for (let lastProgressAt = clock.steadyNow(); !swarm.isDone && !swarm.isRefused; ) {
+      if (swarm.canProgress) lastProgressAt = clock.steadyNow()
+      else if (clock.steadyNow() - lastProgressAt >= timeoutMs()) return
       await this.#changes.after(this.#changes.count, signal)
       signal.throwIfAborted()
     }
   }
 
-  /** The groups that arrive during a write share the next one. Creating files in a directory is slow while others are being synced. */
+  /**
+   * Writes a group. Groups that arrive during a write are batched into the next write, because creating files in a directory is
+   * slow while other files are being synced.
+   */
   #write(group: ReadonlyArray<[WantedFile, Leaf]>): Promise<void> {
-    if (this.#next === undefined || this.#next.leaves.size + group.length > MAX_WRITTEN_TOGETHER)
+    if (this.#next === undefined || this.#next.leaves.size + group.length > MAX_BATCH_FILES)
       this.#next = { leaves: new Map() }
     const batch = this.#next
     for (const [file, leaf] of group) batch.leaves.set(file, leaf)
     batch.written ??= this.#writing.run('', () => {
       if (this.#next === batch) this.#next = undefined
       const free = [...batch.leaves.keys()].filter(file => this.#files.isFree(file))
-      return this.#files.once(free, left => this.#place(left, batch.leaves))
+      return this.#files.once(free, remaining => this.#place(remaining, batch.leaves))
     })
     return batch.written
   }
 
-  /** Copies the small files that this node has elsewhere. */
-  async #takeLocal(wanted: readonly WantedFile[]): Promise<void> {
+  /** Copies the small files that this node already stores elsewhere. */
+  async #copyLocal(wanted: readonly WantedFile[]): Promise<void> {
     const { own, onError } = this.#ports
     const leaves = new Map<WantedFile, Leaf>()
-    const take = async (file: WantedFile): Promise<void> => {
+    const readLocal = async (file: WantedFile): Promise<void> => {
       const local = await own(file.cid)
       const bytes = await local?.read(0).catch(onError)
       const leaf = bytes && leafOf({ bytes: new Uint8Array(bytes), traits: mergeTraits({}, local) })
       if (leaf && leaf.manifest.root === file.cid) leaves.set(file, leaf)
     }
-    await Promise.all(wanted.map(file => take(file).catch(error => this.#files.onFailure(file, error))))
+    await Promise.all(wanted.map(file => readLocal(file).catch(error => this.#files.onFailure(file, error))))
     await this.#place([...leaves.keys()], leaves)
   }
 
@@ -139,18 +145,20 @@ export class GroupFetcher {
     for (const file of wanted) {
       const { target } = file
       const { bytes, traits } = leaves.get(file) as Leaf
-      const how = await placement.makeWay(target, traits).catch(error => this.#files.onFailure(file, error))
-      if (how) batch.push({ id: this.#record.id, target, bytes, ...how, file })
+      const placeOptions = await placement
+        .makeWay(target, traits)
+        .catch(error => this.#files.onFailure(file, error))
+      if (placeOptions) batch.push({ id: this.#record.id, target, bytes, ...placeOptions, file })
     }
-    const answers = batch.length === 0 ? [] : await this.#ports.files.place(batch)
-    for (const [i, answer] of answers.entries()) {
+    const results = batch.length === 0 ? [] : await this.#ports.files.place(batch)
+    for (const [i, result] of results.entries()) {
       const { file } = batch[i] as (typeof batch)[number]
       const { manifest, traits } = leaves.get(file) as Leaf
-      if (answer instanceof NodeError) this.#files.onFailure(file, answer)
+      if (result instanceof NodeError) this.#files.onFailure(file, result)
       else
         this.#files.onFetched(
           file,
-          { ...answer, manifest, outcome: answer.placed ? 'written' : 'skipped' },
+          { ...result, manifest, outcome: result.placed ? 'written' : 'skipped' },
           traits
         )
     }

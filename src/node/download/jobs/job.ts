@@ -1,5 +1,5 @@
 /**
- * What the scheduler and the list see of a running download, whatever it fetches.
+ * The interface of a running download of any kind, as the scheduler and the download list use it.
  */
 
 import type { PeerKey } from '../../../base/ports.ts'
@@ -11,21 +11,24 @@ export interface Job {
   readonly pool: SourcePool
   readonly state: 'finding' | 'verifying' | 'downloading'
   readonly sources: SourceView[]
-  /** When it last had a source, or began, by `steadyNow`. */
+  /** The `steadyNow` time at which the job last had a source, or started. */
   readonly fedAt: number
-  /** A source that has answered has something that it lacks. */
+  /** Whether a source that has responded has content that the job lacks. */
   readonly hasSource: boolean
-  /** It has work that needs no turn: open requests, a reader, or work on the disk. */
+  /** Whether the job has work that needs no source slot: pending requests, a reader, or disk I/O. */
   readonly isBusy: boolean
-  /** The peers from which it has something left to request. @param expected - peers that may have it, but may not have answered yet */
+  /**
+   * Returns the peers from which the job still has content to request. @param expected - peers that may have the content, but may
+   * not have responded yet
+   */
   usefulPeers(expected: readonly PeerKey[]): PeerKey[]
-  /** Why nothing arrives. */
+  /** The error that explains why no data is arriving. */
   readonly trouble: NodeError
   readonly bytesDone?: number
   readonly bytesPending?: number
   readonly rate?: number
   /** The verified blocks of a single file. */
   readonly flags?: Uint8Array | undefined
-  /** How it ends is decided. */
+  /** Whether the job's outcome is already decided. */
   readonly isEnding?: boolean
 }

@@ -1,11 +1,11 @@
 /**
- * Keeps the listing of a folder that waits for its turn. The next run then needs no peer that has the whole folder.
+ * Caches the listing of a queued folder download, so that its next run needs no peer that has the complete folder.
  */
 import type { FolderOrFile } from './folder-reader.ts'
 
-/** The rest of a larger folder is listed again. */
+/** The maximum number of cached entries. The rest of a larger folder is listed again. */
 const MAX_ENTRIES = 4_000
-/** Roughly the memory that one takes. */
+/** The approximate memory size of one entry. */
 const ENTRY_BYTES = 256
 
 export class ListingCache {

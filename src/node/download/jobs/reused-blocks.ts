@@ -1,5 +1,5 @@
 /**
- * Copies blocks that this node has already into a download, before any source is asked for them.
+ * Copies blocks that this node already has into a download, before they are requested from any source.
  */
 import type { Bitset } from '../../../base/bitset.ts'
 import type { Manifest } from '../../../content/index.ts'
@@ -13,7 +13,10 @@ export interface ReusePorts extends Pick<JobPorts, 'earlier' | 'publicBlock' | '
   keep(block: number, bytes: Uint8Array<ArrayBuffer>): Promise<unknown>
 }
 
-/** One block is always left to a source, because the file's date and mode come with its blocks. */
+/**
+ * Copies the missing blocks that exist locally. One block is always fetched from a source, because the file's date and mode
+ * arrive with its blocks.
+ */
 export async function reuseBlocks(
   { manifest, target, done }: { manifest: Manifest; target: string; done: Bitset },
   { earlier, publicBlock, keep, onError }: ReusePorts,
@@ -23,13 +26,14 @@ export async function reuseBlocks(
     block => !done.has(block)
   )
   if (missing.length < 2) return
-  const ofEarlier = await earlier.blocksOf(target)
+  const readEarlierBlock = await earlier.blocksOf(target)
   let reused = 0
   const reuse = async (block: number): Promise<void> => {
     signal.throwIfAborted()
     const digest = manifest.digest(block)
-    const bytes = (await ofEarlier(digest)?.catch(onError)) ?? (await publicBlock?.(digest).catch(onError))
-    // What was read may be shared with other readers, and writing takes its memory.
+    const bytes =
+      (await readEarlierBlock(digest)?.catch(onError)) ?? (await publicBlock?.(digest).catch(onError))
+    // Copy the bytes, because other readers may share the buffer and the write takes ownership of it.
     if (bytes && ++reused < missing.length) await keep(block, new Uint8Array(bytes))
   }
   await forEachLimit(missing, CONCURRENT_BLOCKS, reuse)

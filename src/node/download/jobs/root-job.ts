@@ -1,5 +1,5 @@
 /**
- * A cid does not say whether it names a large file or a folder. This job fetches its first node, which does.
+ * Fetches the root node of a cid to determine whether it is a large file or a folder, which the cid alone does not show.
  */
 
 import { abortable } from '../../../base/abort.ts'
@@ -17,7 +17,7 @@ import type { Job } from './job.ts'
 
 const RETRY_MS = 250
 
-/** Up to 1 GiB, the first node of a file is its whole manifest. */
+/** The information in a root node. For a file of up to 1 GiB, the root node is the complete manifest. */
 export type Root = { isFolder: boolean; size?: number | undefined; manifest?: Manifest | undefined }
 
 export class RootJob implements Job {
@@ -53,7 +53,9 @@ export class RootJob implements Job {
     return this.pool.remaining(expected)
   }
 
-  /** Leaves the pool open for the next job. @throws NodeError `bad-content`, or the reason of `signal` */
+  /**
+   * Fetches the root node, and leaves the pool open for the next job. @throws NodeError `bad-content`, or the reason of `signal`
+   */
   async run({ own }: Pick<SourcePorts, 'own'>, signal: AbortSignal): Promise<Root> {
     using _retries = disposableTimer(
       this.pool.clock.timers.every(RETRY_MS, () => this.pool.retry(), KEEP_ALIVE)
@@ -62,14 +64,14 @@ export class RootJob implements Job {
       local: () => own(this.#task.cid),
       onFault: this.#root.reject,
       use: (source, session) =>
-        this.#ask(source, session).catch(error => {
+        this.#requestRoot(source, session).catch(error => {
           if (!this.#found.signal.aborted) throw error
         })
     })
     return await abortable(this.#root.promise, signal)
   }
 
-  async #ask(source: PooledSource, session: BlockSession): Promise<void> {
+  async #requestRoot(source: PooledSource, session: BlockSession): Promise<void> {
     const { cid } = this.#task
     const signal = AbortSignal.any([source.ended.signal, this.#found.signal])
     signal.throwIfAborted()
@@ -82,9 +84,9 @@ export class RootJob implements Job {
       // A complete manifest is read to its end, so that a source that keeps sending is dropped.
       if (root.manifest === undefined) this.#finish(root)
     }
-    const answer = await session.manifest(cid, onNode, { signal })
+    const response = await session.manifest(cid, onNode, { signal })
     signal.throwIfAborted()
-    if (answer.kind === 'refused') throw new SourceRefused(answer)
+    if (response.kind === 'refused') throw new SourceRefused(response)
     if (root === undefined) throw new SourceError({ code: 'protocol', reason: 'short-manifest' })
     this.#finish(root)
   }
@@ -95,7 +97,7 @@ export class RootJob implements Job {
   }
 }
 
-/** @throws ContentError unless `node` is a valid first node of `cid` */
+/** @throws ContentError unless `node` is a valid root node of `cid` */
 export function rootOf(cid: string, node: Uint8Array): Root {
   if (cidText('dag-pb', sha256(node)) === cid && isDirectoryNode(node)) return { isFolder: true }
   const verifier = new ManifestVerifier(cid)

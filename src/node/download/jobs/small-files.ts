@@ -1,6 +1,6 @@
 /**
- * The small files of a folder as a swarm. Its pieces are groups of files, which every downloader of the folder forms alike
- * (SPEC.md, 5). A file that does not arrive this way is left to a download of its own.
+ * Downloads the small files of a folder as a swarm. The pieces are groups of files, which every downloader of the folder forms
+ * identically (SPEC.md, 5). A file that the swarm does not deliver is downloaded individually.
  */
 import { Bitset } from '../../../base/bitset.ts'
 import { buildManifest, type Manifest, sha256 } from '../../../content/index.ts'
@@ -15,10 +15,10 @@ import type { FetchedPiece, FetchPlan } from '../sources/swarm-runner.ts'
 const MIN_GROUP_BYTES = GROUP_BYTES / 2
 
 export interface LeafFile {
-  /** Inside the folder. */
+  /** The path relative to the folder. */
   path: string
   cid: string
-  /** Bytes, as the folder says. */
+  /** The size in bytes, according to the folder listing. */
   size: number
 }
 
@@ -28,16 +28,16 @@ export interface Leaf extends Pick<SmallFile, 'bytes' | 'traits'> {
 }
 
 export interface SmallFilePorts extends Pick<SourcePorts, 'random'> {
-  /** It is wanted, and has neither arrived nor failed. */
+  /** Whether the file is wanted, and has neither arrived nor failed. */
   isMissing(file: LeafFile): boolean
-  /** Rejects when the disk takes nothing more. */
+  /** Writes the files to their destinations. Rejects when the disk cannot accept more data. */
   place(leaves: ReadonlyMap<LeafFile, Leaf>): Promise<void>
 }
 
 export class SmallFiles {
   readonly log: PieceLog
   readonly #groups: LeafFile[][]
-  /** By the path of each file that cannot be served yet: its group, and how many files that lacks. */
+  /** Maps the path of each file that cannot be served yet to its group, and to the number of such files in that group. */
   readonly #unserved = new Map<string, { piece: number; left: number }>()
 
   /** @param files - all small files of the folder, wanted or not, in the order of the listing */
@@ -50,7 +50,7 @@ export class SmallFiles {
     }
   }
 
-  /** Other downloaders can get the file at this path from now on. */
+  /** Records that the file at `path` can now be served to other downloaders. */
   onServed(path: string): void {
     const count = this.#unserved.get(path)
     this.#unserved.delete(path)
@@ -80,13 +80,14 @@ async function fetchGroup(
   { place }: SmallFilePorts
 ): Promise<FetchedPiece | Refused> {
   const roots = files.map(({ cid }) => cid)
-  const answers = files.length === 0 ? [] : await session.leaves(roots, bytesOf(files), options)
-  if (answers[0]?.kind === 'refused' && answers.every(({ kind }) => kind === 'refused')) return answers[0]
+  const responses = files.length === 0 ? [] : await session.leaves(roots, bytesOf(files), options)
+  if (responses[0]?.kind === 'refused' && responses.every(({ kind }) => kind === 'refused'))
+    return responses[0]
   const leaves = new Map<LeafFile, Leaf>()
   const wrong: RejectedBlock[] = []
-  for (const [i, answer] of answers.entries()) {
-    if (answer.kind === 'refused') continue
-    const leaf = leafOf(answer)
+  for (const [i, response] of responses.entries()) {
+    if (response.kind === 'refused') continue
+    const leaf = leafOf(response)
     if (leaf.manifest.root === roots[i]) leaves.set(files[i] as LeafFile, leaf)
     else wrong.push({ root: roots[i] as string, block: 0 })
   }
@@ -104,7 +105,10 @@ export function leafOf({ bytes, traits }: Pick<Leaf, 'bytes' | 'traits'>): Leaf 
   return { bytes, traits, manifest: buildManifest(sha256(bytes), Math.min(bytes.length, BLOCK_BYTES)) }
 }
 
-/** Consecutive files, as many as one request may name and GROUP_BYTES hold. A larger file is a group by itself. */
+/**
+ * Splits files into groups of consecutive files, limited by MAX_BLOCKS_PER_REQUEST and GROUP_BYTES. A larger file forms its own
+ * group.
+ */
 export function groupsOf<F extends Pick<LeafFile, 'size'>>(files: readonly F[]): F[][] {
   const groups: F[][] = []
   let bytes = 0
@@ -120,7 +124,7 @@ export function groupsOf<F extends Pick<LeafFile, 'size'>>(files: readonly F[]):
   return groups
 }
 
-/** What files take of the room of a stream: each a whole block when its size is not stated. */
+/** Returns the stream capacity that the files need, in bytes. A file of unknown size counts as a full block. */
 function bytesOf(files: ReadonlyArray<Pick<LeafFile, 'size'>>): number {
   return files.reduce((sum, { size }) => sum + Math.min(size || BLOCK_BYTES, BLOCK_BYTES), 0)
 }

@@ -1,7 +1,7 @@
 /**
- * Which blocks of a download are verified, and what is remembered of that between runs.
+ * Tracks which blocks of a download are verified, and persists that state between runs.
  *
- * The flags are written after the data, without a sync: they are a hint for the next run, which hashes what they name.
+ * The flags are written after the data, without a sync. They are only a hint for the next run, which rehashes the flagged blocks.
  */
 
 import { Bitset } from '../../../base/bitset.ts'
@@ -10,12 +10,12 @@ import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import type { DownloadStore, PartFile } from '../download-ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 
-/** The flags of verified blocks are saved after so much time or so many bytes. A crash costs what is hashed again. */
+/** The verified-block flags are saved after this much time or this many bytes. A crash only costs rehashing. */
 const SAVE_FLAGS_MS = 500
 const SAVE_FLAGS_BYTES = 8 * 1024 * 1024
 /**
- * Blocks that were written after the flags were saved last are not lost: they mostly follow flagged ones, because a
- * source sends in the order of the file. So many blocks behind one that counts are looked at, flagged or not.
+ * The number of blocks after a verified block that are checked even if they are not flagged. This recovers blocks written since
+ * the flags were last saved, which usually follow flagged blocks because a source sends in file order.
  */
 const UNFLAGGED_BLOCKS = 4
 
@@ -36,7 +36,7 @@ export class VerifiedBlocks {
     return this.flags.count === this.flags.size
   }
 
-  /** A block is verified and written. */
+  /** Records that a block has been verified and written. */
   add(block: number, bytes: number, now: number): void {
     this.flags.add(block)
     if (this.#unsaved.bytes === 0) this.#unsaved.since = now
@@ -44,18 +44,18 @@ export class VerifiedBlocks {
     if (this.#unsaved.bytes >= SAVE_FLAGS_BYTES) void this.#saveFlags()
   }
 
-  /** Call it now and then. */
+  /** Saves the flags if a save is due. Must be called periodically. */
   tick(now: number): void {
     if (this.#unsaved.bytes > 0 && now - this.#unsaved.since >= SAVE_FLAGS_MS) void this.#saveFlags()
   }
 
-  /** Resolves when all is saved, or could not be. */
+  /** Resolves when all flags have been saved, or saving has failed. */
   async flush(): Promise<void> {
     await this.#saving
     if (this.#unsaved.bytes > 0) await this.#saveFlags()
   }
 
-  /** After the data, and one at a time. */
+  /** Saves the flags. Saves run one at a time, after the data has been written. */
   #saveFlags(): Promise<void> {
     this.#unsaved.bytes = 0
     if (this.flags.size < 2) return this.#saving
@@ -65,11 +65,11 @@ export class VerifiedBlocks {
 }
 
 /**
- * Reads again what an earlier run left: it counts only if it still has the right hash, because flags may be torn and
- * files changed.
+ * Verifies the blocks that an earlier run wrote. A block counts only if its hash still matches, because the flags may be
+ * partially written and the file may have changed.
  *
- * @param saved - as written by that run; flags that do not fit the file say nothing
- * @param onBlock - told of each block that is right
+ * @param saved - the flags saved by that run; ignored if their length does not match the file
+ * @param onBlock - called for each valid block
  */
 export async function verifyAgain(
   part: PartFile,
@@ -94,13 +94,13 @@ export async function verifyAgain(
   return verified
 }
 
-/** Bytes of the flagged blocks of a file of `size` bytes. */
+/** Returns the total size in bytes of the flagged blocks of a file of `size` bytes. */
 export function flaggedBytes(flags: Bitset, size: number): number {
   const last = flags.size - 1
   return flags.count * BLOCK_BYTES - (flags.has(last) ? BLOCK_BYTES - blockLength(size, last) : 0)
 }
 
-/** The same for stored flags; 0 if they are not those of a file of `size` bytes. */
+/** Like `flaggedBytes`, for stored flags. Returns 0 if their length does not match a file of `size` bytes. */
 export function savedBytes(flags: Uint8Array, size: number): number {
   const blocks = blockCount(size)
   return flags.length === Math.ceil(blocks / 8) ? flaggedBytes(Bitset.fromBytes(flags, blocks), size) : 0
@@ -124,7 +124,7 @@ export function checkpointsOf(record: DownloadRecord, store: DownloadStore): Che
   }
 }
 
-/** The manifest as an earlier run kept it: it proves itself by the cid. */
+/** Loads the manifest that an earlier run saved, and verifies it against the cid. */
 export async function keptManifest(
   store: Pick<DownloadStore, 'loadData'>,
   { id, cid, size }: { id: string; cid: string; size: number | null },
@@ -136,7 +136,7 @@ export async function keptManifest(
     const manifest = digests === undefined ? undefined : build(digests, size)
     return manifest?.root === cid ? manifest : undefined
   } catch {
-    // Damaged or unreadable: then it is fetched once more.
+    // The saved manifest is corrupt or unreadable, so it is fetched again.
     return undefined
   }
 }

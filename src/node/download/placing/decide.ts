@@ -1,6 +1,6 @@
 /**
- * Decides what an update does with one path. The author's version is the truth, but only files that a download wrote, and that
- * nobody has edited since, are replaced or removed. Pure.
+ * Decides what an update does with one path. The author's version is authoritative, but only files that a download wrote and that
+ * are still unedited are replaced or removed. Pure.
  */
 
 import type { DeletionSeries } from '../../placed/placed-index.ts'
@@ -11,9 +11,9 @@ const SERIES_GAP_MS = 10 * 60_000
 const GUARDED_FILES = 20
 
 /**
- * What is at a path.
+ * The content found at a path.
  *
- * - `ours`: an unedited file of this copy; `earlier`: one of another download to the same place
+ * - `ours`: an unedited file of this local copy; `earlier`: an unedited file of another download to the same destination
  * - `foreign`: anything else
  */
 export interface PathContent {
@@ -22,24 +22,30 @@ export interface PathContent {
 }
 
 export interface PathState {
-  /** The cid in the new version; undefined if that does not have the path. */
+  /** The cid in the new version; undefined if that version does not contain the path. */
   wanted: string | undefined
-  /** The cid of the author's version that was last put here. */
+  /** The cid of the author's file that was last written to this path. */
   written: string | undefined
   disk: PathContent
-  /** Updates never write or delete there. */
+  /** Whether updates must never write or delete at this path. */
   isProtected: boolean
-  /** The author has the path, but cannot offer it now. */
+  /** Whether the author has the path, but cannot currently serve it. */
   isUnavailable: boolean
 }
 
 export interface UpdatePolicy {
-  /** An existing file with the wanted content becomes the copy's (`adopt`), stays the user's (`found`), or is not trusted at all. */
+  /**
+   * How to treat an existing file with the wanted content: `adopt` it into the local copy, leave it as the user's (`found`), or
+   * `fetch` the content anyway.
+   */
   equalFiles: 'adopt' | 'found' | 'fetch'
   keepsDeleted: boolean
 }
 
-/** `conflict`: the local file stays, and the author's version is saved beside it. `forget`: only the row goes. */
+/**
+ * The action for one path. `conflict`: the local file stays, and the author's version is saved beside it. `forget`: only the
+ * index row is deleted.
+ */
 export type PathAction =
   | 'keep'
   | 'adopt'
@@ -55,8 +61,8 @@ export type PathAction =
   | 'unavailable'
   | 'kept'
 
-export function decide(facts: PathState, { equalFiles, keepsDeleted }: UpdatePolicy): PathAction {
-  const { wanted, written, disk, isProtected, isUnavailable } = facts
+export function decide(state: PathState, { equalFiles, keepsDeleted }: UpdatePolicy): PathAction {
+  const { wanted, written, disk, isProtected, isUnavailable } = state
   if (wanted === undefined) {
     if (written === undefined || disk.whose === 'nothing' || isProtected) return 'forget'
     if (isUnavailable) return 'unavailable'
@@ -69,21 +75,21 @@ export function decide(facts: PathState, { equalFiles, keepsDeleted }: UpdatePol
   if (disk.whose === 'nothing') return 'add'
   if (disk.whose === 'earlier') return isEqual ? 'adopt' : 'replace'
   if (disk.whose === 'ours') return 'replace'
-  // Not fetching it would tell the author that the user has a file with this content.
+  // Skipping the fetch would reveal to the author that the user has a file with this content.
   if (isEqual && equalFiles !== 'fetch') return equalFiles
   return written === wanted ? 'edited' : 'conflict'
 }
 
-/** @param deleted - files that are removed, and do not reappear under another name */
+/** @param deleted - the number of files that are removed and do not reappear under another name */
 function isMassDeletion(deleted: number, total: number): boolean {
   return total > GUARDED_FILES && 2 * deleted > total
 }
 
-/** What an update does to the number of files. Moved files are neither removed nor added. */
+/** The effect of an update on the number of files. Moved files count as neither removed nor added. */
 export interface FileCounts {
-  /** Before the update, according to the index. */
+  /** The number of files in the index before the update. */
   recorded: number
-  /** Those of them that are not known to be missing from the disk. */
+  /** The number of recorded files that are not known to be missing from the disk. */
   present: number
   removed: number
   added: number
@@ -93,7 +99,10 @@ export function removesMostFiles({ recorded, present, removed }: FileCounts): bo
   return isMassDeletion(removed, recorded) || isMassDeletion(removed, present)
 }
 
-/** The series of deletions after an update. It measures the net loss, so files that come and go do not add up. */
+/**
+ * Returns the deletion series after an update. It measures the net loss, so files that are added and removed again do not
+ * accumulate.
+ */
 export function deletionSeriesAfter(
   earlier: DeletionSeries | undefined,
   update: FileCounts & { keepsDeleted: boolean },
@@ -106,13 +115,13 @@ export function deletionSeriesAfter(
   if (series?.until === null) {
     const { lost = from - present, ...rest } = series
     if (removed === 0) return { ...rest, until, isDeclined: keepsDeleted }
-    // New files do not answer an open question.
-    const isOpen = series.isDeclined || 2 * (lost + removed) > series.from || removesMostFiles(update)
-    return isOpen ? { ...rest, lost } : { ...rest, from, until }
+    // Adding files does not cancel a pending confirmation.
+    const isPending = series.isDeclined || 2 * (lost + removed) > series.from || removesMostFiles(update)
+    return isPending ? { ...rest, lost } : { ...rest, from, until }
   }
   if (removed === 0) return series
   const lost = from - present
   const hasHalved = removed > added && isMassDeletion(lost + removed - added, from)
-  const asks = series?.isDeclined || hasHalved || removesMostFiles(update)
-  return asks ? { ...series, from, until: null, lost } : { ...series, from, until }
+  const needsConfirmation = series?.isDeclined || hasHalved || removesMostFiles(update)
+  return needsConfirmation ? { ...series, from, until: null, lost } : { ...series, from, until }
 }

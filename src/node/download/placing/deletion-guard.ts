@@ -1,5 +1,6 @@
 /**
- * Finds the steps of an update that need confirmation: a large deletion, whatever overflows the trash, and what depends on those.
+ * Finds the steps of an update that need confirmation: a large deletion, steps that would overflow the trash, and steps that
+ * depend on either.
  */
 import { formatBytes } from '../../../base/format-bytes.ts'
 import { NodeError } from '../../api/errors.ts'
@@ -15,9 +16,9 @@ export interface PlannedUpdate {
   copy: LocalCopy
   wanted: readonly PlanStep[]
   gone: readonly PlanStep[]
-  /** Those of `gone` that move to another name. */
+  /** The steps in `gone` whose files are moved to another name. */
   donors: ReadonlySet<PlanStep>
-  /** Only the files that `only` or `names` selects are counted. */
+  /** Whether the update is partial, so that only the files selected by `only` or `names` are counted. */
   isPart: boolean
   now: number
 }
@@ -26,16 +27,19 @@ export class NeedsConfirmation extends NodeError {
   /** The message without its advice. */
   readonly summary: string
 
-  constructor(what: string, { follow }: LocalCopy) {
+  constructor(effect: string, { follow }: LocalCopy) {
     const advice = follow
       ? 'Other changes were applied. To confirm or decline, see: p2pnode follows'
       : 'Nothing was changed. To confirm, add --yes'
-    super({ code: 'conflict', message: `the update ${what}. ${advice}` })
-    this.summary = `the update ${what}`
+    super({ code: 'conflict', message: `the update ${effect}. ${advice}` })
+    this.summary = `the update ${effect}`
   }
 }
 
-/** Sets the action of those steps to `held`, and records the series of deletions. @returns the question, if there is one */
+/**
+ * Sets the action of the steps that need confirmation to `held`, and records the deletion series. @returns the confirmation
+ * request, if any
+ */
 export async function holdBack(
   update: PlannedUpdate,
   { files, placed }: Pick<DownloadsOptions, 'files' | 'placed'>
@@ -65,7 +69,7 @@ export async function holdBack(
     }
   }
   if (reasons.length === 0) return undefined
-  // A file whose new name is held stays too, and may in turn be in the way of another.
+  // If a file's move to a new name is held, the file stays too, and may in turn block another file.
   do hold(blockedBy(update))
   while (hold(lostFiles(update, placed)))
   return new NeedsConfirmation(reasons.join(', and '), copy)
@@ -80,7 +84,7 @@ function sizeOf({ found }: PlanStep): number {
   return (found as InspectedFile).facts.size
 }
 
-/** The removals whose content does not remain under another name. */
+/** Returns the removals whose content does not remain under another name. */
 function lostFiles({ copy, wanted, gone }: PlannedUpdate, placed: PlacedIndex): PlanStep[] {
   const removed = Map.groupBy(
     gone.filter(({ action }) => action === 'remove'),
@@ -95,7 +99,7 @@ function lostFiles({ copy, wanted, gone }: PlannedUpdate, placed: PlacedIndex): 
   return [...removed].flatMap(([cid, steps]) => (remains(cid) ? [] : steps))
 }
 
-/** The additions that need the name of a held file, or of its folder. */
+/** Returns the additions whose path collides with a held file or with one of its parent folders. */
 function blockedBy({ wanted, gone }: PlannedUpdate): PlanStep[] {
   const files = new Set(
     gone.flatMap(({ row, action }) => (action === 'held' ? pathKey(savedPathOf(row)) : []))
@@ -109,7 +113,7 @@ function blockedBy({ wanted, gone }: PlannedUpdate): PlanStep[] {
 
 type Counts = FileCounts & { duplicates: number }
 
-/** Removed duplicates count as if they had never been there. */
+/** Counts the files that the update affects. Removed duplicates are excluded from the totals. */
 function countsOf(
   { copy, wanted, gone, donors, isPart }: PlannedUpdate,
   removed: number,

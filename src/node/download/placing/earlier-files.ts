@@ -1,5 +1,6 @@
 /**
- * What earlier downloads wrote at the destination of a download. Only their content is reused: any other file there may be private.
+ * Finds the files that earlier downloads wrote at a download's destination. Only their content is reused, because any other file
+ * there may be private.
  */
 import { join, relative, sep } from 'node:path'
 import type { Manifest } from '../../../content/index.ts'
@@ -12,11 +13,11 @@ import { servedFrom } from '../sources/fetched-file.ts'
 import { inspectPath, isIntact, manifestOf } from './on-disk.ts'
 import { mayReuse } from './origins.ts'
 
-/** Copies at one destination that are consulted, newest first. */
+/** The maximum number of local copies consulted at one destination, newest first. */
 const MAX_COPIES = 8
 
 export interface EarlierPorts extends Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | 'onError'> {
-  /** Ids of the copies whose files an update may replace. */
+  /** The ids of the local copies whose files an update may replace. */
   replaceable: ReadonlySet<string>
 }
 
@@ -26,26 +27,26 @@ export class EarlierFiles {
   readonly #signal: AbortSignal
   readonly #copies: LocalCopy[]
   readonly #trashed = new Map<string, string>()
-  /** The last one only: a large file is asked for several times in a row. */
+  /** The most recently opened file, cached because a large file is requested several times in a row. */
   #last: { key: string; opened: Promise<{ file: ServedFile; manifest: Manifest } | undefined> } | undefined
 
   constructor(record: DownloadRecord, ports: EarlierPorts, signal: AbortSignal) {
     this.#record = record
     this.#ports = ports
     this.#signal = signal
-    const isAlone = record.owner === 'replica' || record.finish === 'decrypt'
-    const all = isAlone ? [] : ports.placed.copies({ target: record.target })
-    const filled = all.filter(({ id }) => id === record.copy || ports.placed.totals(id).written > 0)
-    const own = filled.filter(({ id }) => id === record.copy && ports.placed.totals(id).written > 0)
-    this.#copies = [...own, ...filled.filter(({ id }) => id !== record.copy).reverse()].slice(0, MAX_COPIES)
+    const isIsolated = record.owner === 'replica' || record.finish === 'decrypt'
+    const all = isIsolated ? [] : ports.placed.copies({ target: record.target })
+    const nonEmpty = all.filter(({ id }) => id === record.copy || ports.placed.totals(id).written > 0)
+    const own = nonEmpty.filter(({ id }) => id === record.copy && ports.placed.totals(id).written > 0)
+    this.#copies = [...own, ...nonEmpty.filter(({ id }) => id !== record.copy).reverse()].slice(0, MAX_COPIES)
   }
 
-  /** The row of another download that wrote this content at an absolute path. */
+  /** Returns the index row of another download that wrote this content at the absolute `path`. */
   wrote(path: string, cid: string | undefined): PlacedRow | undefined {
     return this.#rowsIn(this.#copies, path).find(({ written }) => written?.cid === cid)
   }
 
-  /** Of other downloads that this update may replace. */
+  /** Returns the index rows at `path` of the other downloads whose files this update may replace. */
   rowsAt(path: string): PlacedRow[] {
     return this.#rowsIn(
       this.#copies.filter(({ id }) => this.#ports.replaceable.has(id)),
@@ -60,12 +61,12 @@ export class EarlierFiles {
       .filter(({ isUsers, written }) => written && !isUsers)
   }
 
-  /** An update is about to put a file into the trash. From then on, it is read from there. */
+  /** Records that an update is about to move a file to the trash, so that later reads find it there. */
   onTrashed(path: string, to: string): void {
     this.#trashed.set(path, to)
   }
 
-  /** A reusable file or folder with this content, whatever it is called. Never rejects. */
+  /** Finds a reusable file or folder with this content, under any name. Never rejects. */
   async file(cid: string): Promise<ServedFile | undefined> {
     const { placed, onError } = this.#ports
     try {
@@ -80,7 +81,7 @@ export class EarlierFiles {
     return undefined
   }
 
-  /** Reads blocks of the earlier versions of the file at `target`, by digest. */
+  /** Returns a function that reads blocks, by digest, from the earlier versions of the file at `target`. */
   async blocksOf(target: string): Promise<(digest: Uint8Array) => Promise<Uint8Array> | undefined> {
     const blocks = new Map<string, () => Promise<Uint8Array>>()
     for (const copy of this.#copies)
@@ -104,7 +105,7 @@ export class EarlierFiles {
     return wanted && nodes.length > 0 ? servedFolder(wanted.cid, source, nodes) : undefined
   }
 
-  /** Reads again if the file went to the trash meanwhile. */
+  /** Reads a file, and retries in the trash if the file was moved there during the read. */
   async #read<T>(path: string, read: (at: string) => Promise<T>): Promise<T> {
     const locate = async (): Promise<string> => {
       const trashed = this.#trashed.get(path)
@@ -116,7 +117,7 @@ export class EarlierFiles {
     return await (after === before ? reading : read(after))
   }
 
-  /** Never rejects. */
+  /** Opens the file of a row if it is unchanged and may be reused. Never rejects. */
   async #open(
     copy: LocalCopy,
     row: PlacedRow

@@ -12,17 +12,20 @@ const NUMBER = / \((\d+)\)(?!.* \(\d+\))/
 
 type Ports = Pick<DownloadsOptions, 'files' | 'onError'>
 
-/** Finds `name (2)`, `name (3)`, … also after a gap. It lists each directory once, so it serves one plan. */
+/**
+ * Finds `name (2)`, `name (3)`, …, even if the numbering has gaps. Each directory is listed only once, so an instance is valid
+ * for one plan.
+ */
 export class NumberedFiles {
   readonly #ports: Ports
-  /** By directory, and by the key of the name with number 2: the numbers in use. */
+  /** The numbers in use, keyed by directory and then by the `pathKey` of the name with number 2. */
   readonly #numbers = new Map<string, Promise<Map<string, number[]>>>()
 
   constructor(ports: Ports) {
     this.#ports = ports
   }
 
-  /** In ascending order. Never rejects. */
+  /** Returns the paths of the numbered variants of `target`, in ascending order. Never rejects. */
   async beside(target: string): Promise<string[]> {
     const { numberedName } = this.#ports.files
     const [directory, name] = [dirname(target), basename(target)]
@@ -49,7 +52,7 @@ export class NumberedFiles {
   }
 }
 
-/** The first of `paths` that has the content. A `size` of null means at most one block. */
+/** Returns the first file in `paths` that has the content. A `size` of null means at most one block. */
 export async function existingCopy(
   { cid, size }: Pick<FileTask, 'cid' | 'size'>,
   paths: readonly string[],
@@ -57,10 +60,10 @@ export async function existingCopy(
   signal: AbortSignal
 ): Promise<DownloadedFile | undefined> {
   for (const path of paths) {
-    const there = await files.stat(path)
-    if (there === undefined) continue
-    const fits = size === null ? there.size <= BLOCK_BYTES : there.size === size
-    const manifest = fits ? await files.manifestOf(path, there.size, signal) : undefined
+    const stats = await files.stat(path)
+    if (stats === undefined) continue
+    const sizeMatches = size === null ? stats.size <= BLOCK_BYTES : stats.size === size
+    const manifest = sizeMatches ? await files.manifestOf(path, stats.size, signal) : undefined
     if (manifest?.root === cid) return { path, manifest, outcome: 'found' }
   }
   return undefined

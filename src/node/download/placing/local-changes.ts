@@ -1,5 +1,5 @@
 /**
- * Finds what has changed in a copy since its files were placed.
+ * Detects changes made to a local copy since its files were written.
  */
 
 import { join, posix } from 'node:path'
@@ -23,63 +23,65 @@ import { TRASH_FOLDER } from './trash-rules.ts'
 
 const BATCH_ROWS = 500
 const CONCURRENT_FILES = 64
-/** Part files of downloads, and what file managers leave in any folder. */
-const NOT_THE_USERS = /\.[\da-f]{8,12}_\w{4}\.part$|^(\.DS_Store|Thumbs\.db|desktop\.ini)$/i
+/** Matches the part files of downloads, and the metadata files that file managers create. */
+const IGNORED_NAMES = /\.[\da-f]{8,12}_\w{4}\.part$|^(\.DS_Store|Thumbs\.db|desktop\.ini)$/i
 
 export type CheckPorts = Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | 'onError'>
 
 export interface SeenFile {
-  /** As it was before the check. */
+  /** The index row as it was before the check. */
   row: PlacedRow
-  /** Set if the file is what was written. */
+  /** The file's metadata, set only if the file is unchanged since it was written. */
   file?: (FileMetadata & Required<Pick<FileMetadata, 'written'>>) | undefined
   isEdited?: boolean
   error?: unknown
 }
 
-interface Monitoring {
+interface MonitorOptions {
   onSeen(files: SeenFile[]): Promise<unknown>
   /** Absolute paths whose stamps need no check. */
   trusted: ReadonlySet<string> | undefined
 }
 
 /**
- * Marks edited files as such, and as `pending` those that a run has to deal with.
+ * Marks edited files as `edited`, and files that the next run must handle as `pending`.
  *
- * @param paths - inside; the empty path means everything
+ * @param paths - paths relative to the root; the empty path selects all files
  */
 export async function checkFiles(
   copy: LocalCopy,
   paths: readonly string[],
   ports: CheckPorts,
   signal: AbortSignal,
-  monitoring?: Monitoring
+  monitoring?: MonitorOptions
 ): Promise<void> {
   const isWanted = pathFilterFor(copy.only?.inside)
   const isLeftToRun = ({ state, path, source }: PlacedRow): boolean =>
     state === 'pending' || state === 'waiting' || state === 'skipped' || !isWanted(path, source)
   const expectsRun = monitoring === undefined || copy.follow !== undefined
-  const look = async (row: PlacedRow): Promise<SeenFile & { next: PlacedRow | undefined }> => {
+  const inspect = async (row: PlacedRow): Promise<SeenFile & { next: PlacedRow | undefined }> => {
     const path = join(copy.root, savedPathOf(row))
     if (row.written?.stamp && monitoring?.trusted?.has(path))
       return { row, next: row, file: factsOf(path, row.written, row.written.stamp) }
-    // Looking may fill in the cid.
-    const own = { ...row, written: row.written && { ...row.written } }
-    const found = await inspectPath(path, own, ports, signal)
-    const file = isIntact(found, own.written) ? factsOf(path, found.content, found.facts.stamp) : undefined
+    // Copy the row, because `inspectPath` may fill in its cid.
+    const rowCopy = { ...row, written: row.written && { ...row.written } }
+    const found = await inspectPath(path, rowCopy, ports, signal)
+    const file = isIntact(found, rowCopy.written)
+      ? factsOf(path, found.content, found.facts.stamp)
+      : undefined
     const isEdited = found !== undefined && file === undefined && row.placing === null
-    return { row, file, isEdited, next: await checked(copy, own, found, ports, signal) }
+    return { row, file, isEdited, next: await updatedRow(copy, rowCopy, found, ports, signal) }
   }
   const check = async (batch: PlacedRow[]): Promise<void> => {
-    const seen: Array<Awaited<ReturnType<typeof look>>> = []
+    const seen: Array<Awaited<ReturnType<typeof inspect>>> = []
     await forEachLimit(batch, CONCURRENT_FILES, async row => {
       signal.throwIfAborted()
       try {
-        seen.push(await look(row))
+        seen.push(await inspect(row))
       } catch (error) {
         signal.throwIfAborted()
         if (reasonOf(error) === 'disk-not-responding') throw error
-        // The run reports it.
+        // The next run reports the error to the user.
         ports.onError?.(error)
         seen.push({ row, error, next: { ...row, state: 'pending' } })
       }
@@ -89,7 +91,7 @@ export async function checkFiles(
         ({ row, next }) =>
           !isSameRow(row, next) && !isLeftToRun(row) && (expectsRun || next?.state !== 'pending')
       )
-      // A run may have begun meanwhile.
+      // Skip rows that have changed, because a run may have started during the check.
       .filter(({ row }) => isDeepStrictEqual(row, ports.placed.row(copy.id, row.source)))
     const dropped = changed.flatMap(({ row, next }) => (next === undefined ? row.source : []))
     try {
@@ -98,7 +100,7 @@ export async function checkFiles(
     } catch (error) {
       const hasOnlyStamps = changed.every(({ row, next }) => next?.state === row.state)
       if (expectsRun && !(monitoring && hasOnlyStamps)) throw error
-      // A full disk must not keep the intact files from being served.
+      // A full disk must not prevent the intact files from being served.
       ports.onError?.(error)
     }
     await monitoring?.onSeen(seen)
@@ -133,7 +135,7 @@ export function factsOf(
   }
 }
 
-/** Whether every file of a finished download is as it was placed. */
+/** Whether every file of a finished download is unchanged since it was written. */
 export async function isUnchanged(copy: LocalCopy, ports: CheckPorts, signal: AbortSignal): Promise<boolean> {
   let isSame = copy.hasFinished === true
   await forEachLimit([...ports.placed.rows(copy.id)], CONCURRENT_FILES, async row => {
@@ -146,7 +148,7 @@ export async function isUnchanged(copy: LocalCopy, ports: CheckPorts, signal: Ab
   return isSame
 }
 
-/** The files at and below a path inside the root that the copy has no row for. */
+/** Yields the files at or below the relative path `inside` that have no index row in the local copy. */
 export async function* unknownFiles(
   copy: LocalCopy,
   inside: string,
@@ -160,13 +162,13 @@ export async function* unknownFiles(
       yield path
 }
 
-/** What is at and below a path inside `root`. Symlinks count as files. */
+/** Yields the files and folders at or below a path relative to `root`. Symlinks count as files. */
 export async function* entriesIn(
   root: string,
   inside: string,
   ports: Pick<CheckPorts, 'files' | 'onError'>
 ): AsyncGenerator<{ path: string; isFolder: boolean }> {
-  const isShown = (name: string): boolean => name !== TRASH_FOLDER && !NOT_THE_USERS.test(name)
+  const isShown = (name: string): boolean => name !== TRASH_FOLDER && !IGNORED_NAMES.test(name)
   const kind =
     inside === '' ? 'folder' : (await ports.files.lstat(join(root, inside)).catch(ports.onError))?.kind
   if (kind === undefined || !inside.split('/').every(isShown)) return
@@ -182,7 +184,7 @@ export async function* entriesIn(
     }
 }
 
-/** @returns a function that spells a path as the disk does, where the two differ only in their Unicode form */
+/** @returns a function that converts a path to its spelling on disk, if the two differ only in Unicode normalisation */
 export async function spellingIn(
   root: string,
   ports: Pick<CheckPorts, 'files' | 'onError'>
@@ -207,8 +209,8 @@ function* rowsIn({ id }: LocalCopy, paths: readonly string[], { placed }: CheckP
   yield* placed.withState(id, ['conflict']).filter(({ path }) => keys.has(pathKey(path)))
 }
 
-/** Undefined when the row describes nothing any more. */
-async function checked(
+/** Returns the row updated with the result of the check, or undefined if the row is obsolete. */
+async function updatedRow(
   copy: LocalCopy,
   row: PlacedRow,
   found: InspectedPath,

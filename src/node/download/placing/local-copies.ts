@@ -1,5 +1,5 @@
 /**
- * Which copy a download writes, and when a copy is forgotten.
+ * Selects the local copy that a download writes to, and drops unused local copies from the index.
  */
 
 import { basename, dirname, resolve } from 'node:path'
@@ -9,10 +9,13 @@ import type { DownloadRecord } from '../download-record.ts'
 import { Placement, type PlacementPorts } from './placement.ts'
 import { inheritedUnshare } from './unshared.ts'
 
-/** The source of the only row of a single file. */
+/** The `source` of the only index row of a single-file download. */
 export const SINGLE_FILE = '.'
 
-/** An update continues the copy that its record names. Any other download has its own. @param isNew - its folder was created just now */
+/**
+ * Returns the local copy for a download. An update continues the local copy named in its record; any other download gets its own.
+ * @param isNew - whether the folder has just been created
+ */
 export function openCopy(
   record: DownloadRecord,
   { placed, reshares }: Pick<DownloadsOptions, 'placed' | 'reshares'>,
@@ -21,12 +24,12 @@ export function openCopy(
 ): LocalCopy {
   const isFolder = folder !== undefined
   const root = resolve(folder ?? dirname(record.target))
-  const fits = (copy: LocalCopy | undefined): copy is LocalCopy =>
+  const matches = (copy: LocalCopy | undefined): copy is LocalCopy =>
     copy?.isFolder === isFolder && copy.root === root
-  const known = [record.copy ?? record.id, record.id].map(id => placed.copy(id)).find(fits)
+  const known = [record.copy ?? record.id, record.id].map(id => placed.copy(id)).find(matches)
   const isLost = record.copy !== undefined && record.copy !== record.id && !placed.copy(record.copy)
   if (known !== undefined) return known
-  // Something unrelated may take the name of a deleted download.
+  // Unrelated content may reuse the name of a deleted download.
   const isEarlier = (each: LocalCopy): boolean => {
     if (each.target === '' && each.root === record.target && !isFolder) return true
     if (each.isFolder ? each.root !== root : each.target !== record.target) return false
@@ -60,7 +63,7 @@ export async function planSingleFile(
   return placement
 }
 
-/** Remembers where the files of a cancelled download came from, so that another folder of its name is not merged with them. */
+/** Records the origin of a cancelled download's files, so that another folder with the same name is not merged with them. */
 export function keepOrigin(
   { id, root, identity }: LocalCopy,
   { placed }: Pick<DownloadsOptions, 'placed'>
@@ -70,12 +73,12 @@ export function keepOrigin(
   placed.create({ id, target: '', root, isFolder: true, identity })
 }
 
-/** A copy without rows, from `keepOrigin`. */
+/** Whether this is a placeholder without rows, created by `recordOrigin`. */
 function isOrigin({ target, share, identity, cid }: LocalCopy): boolean {
   return target === '' && share === undefined && cid === undefined && identity !== undefined
 }
 
-/** Forgets those of `copies` that no download, follow or share refers to. */
+/** Drops from the index each of `copies` that no download, follow or share refers to. */
 export function dropUnused(
   copies: readonly LocalCopy[],
   records: Iterable<DownloadRecord>,
@@ -87,11 +90,11 @@ export function dropUnused(
     if (used.has(id) || isOrigin(copy) || (follow !== undefined && destinations.follows.has(target))) continue
     const isUnshared = isFolder && reshares?.isUnshared(id) === true
     if (reshares?.uses(copy) === true) {
-      // The files are still reshared, but nothing owns their folder.
+      // The files are still reshared, but no download or follow owns their folder.
       if (target !== '') placed.write(id, { copy: { target: '' } })
     } else if (!isUnshared || target !== '' || copy.hasFinished) {
       placed.drop(id)
-      // Only the user's choice remains.
+      // Retain only the user's decision to unshare.
       if (isUnshared) placed.create({ id, target: '', root, isFolder, share })
     }
   }

@@ -1,5 +1,5 @@
 /**
- * Moves the lists that released versions kept beside each download into the index.
+ * Migrates the file lists that legacy versions stored with each download into the index.
  */
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
 import { newRow, type PlacedRow } from '../../placed/placed-index.ts'
@@ -10,8 +10,8 @@ import { isUntouchedSince } from './on-disk.ts'
 import { originOf } from './origins.ts'
 
 /**
- * An element of `ID.files`. The path of an empty folder ends in a slash. The cid is null if no download wrote the file, and absent in
- * version 0.1.0. `isForeign`: it was there before this download.
+ * An element of `ID.files`. The path of an empty folder ends in a slash. The cid is null if no download wrote the file, and
+ * absent in version 0.1.0. `isForeign` means that the file existed before this download.
  */
 type ListedFile = [
   path: string,
@@ -25,7 +25,9 @@ type ListedFile = [
 
 type Ports = Pick<DownloadsOptions, 'files' | 'store' | 'placed' | 'onError'>
 
-/** Returns a record of a released version with its copy. Safe to repeat after a crash. @throws NodeError `disk` */
+/**
+ * Migrates a legacy record, and returns it with the id of its local copy. Safe to repeat after a crash. @throws NodeError `disk`
+ */
 export async function migrate(record: DownloadRecord, ports: Ports): Promise<DownloadRecord> {
   const { id, target, path, state, cid, only } = record
   const isFolder = record.isFolder === true
@@ -38,7 +40,7 @@ export async function migrate(record: DownloadRecord, ports: Ports): Promise<Dow
       rows.set(row.source, row)
     }
     for (const fetched of await fetchedBy(record, ports)) {
-      const inside = insideOf(root, fetched.path)
+      const inside = relativePath(root, fetched.path)
       const isInherited = fetched.kind === 'inherited' || state !== 'done'
       const row = rows.get(inside) ?? (isInherited ? newRow(inside, inside) : undefined)
       if (row !== undefined && isInherited)
@@ -74,7 +76,7 @@ async function listOf(record: DownloadRecord, { store, onError }: Ports): Promis
     const list: ListedFile[] = saved === undefined ? [] : JSON.parse(Buffer.from(saved).toString())
     return list.filter(([inside, bytes]) => typeof inside === 'string' && Number.isFinite(bytes))
   } catch (error) {
-    // It was not durable.
+    // The list was not written durably, so it may be corrupt.
     onError?.(error)
     return []
   }
@@ -87,21 +89,23 @@ async function rowOf(
   { files, onError }: Ports
 ): Promise<PlacedRow> {
   const [listed, size, placedAt, cid, isForeign, stamp, digests] = file
-  const place = listed.replaceAll(sep, '/')
-  if (place.endsWith('/')) return { ...newRow(place, place.slice(0, -1)), note: 'empty' }
-  const { source, path } = namesOf(record, root, place)
-  const facts = cid ? undefined : await files.lstat(join(root, place)).catch(error => void onError?.(error))
+  const savedPath = listed.replaceAll(sep, '/')
+  if (savedPath.endsWith('/')) return { ...newRow(savedPath, savedPath.slice(0, -1)), note: 'empty' }
+  const { source, path } = namesOf(record, root, savedPath)
+  const stats = cid
+    ? undefined
+    : await files.lstat(join(root, savedPath)).catch(error => void onError?.(error))
   const written = {
     cid: cid ?? '',
     size,
-    stamp: (isUntouchedSince(facts, size, placedAt) ? facts?.stamp : stamp) || null,
+    stamp: (isUntouchedSince(stats, size, placedAt) ? stats?.stamp : stamp) || null,
     digests: digests ? new Uint8Array(Buffer.from(digests, 'base64')) : null
   }
   return {
     ...newRow(source, path),
     isRenamed: record.isFolder === true && basename(source) !== basename(path),
-    savedAs: path === place ? null : place,
-    state: path === place ? null : 'conflict',
+    savedAs: path === savedPath ? null : savedPath,
+    state: path === savedPath ? null : 'conflict',
     wanted: { cid: written.cid, size },
     written,
     isUsers: cid === null,
@@ -109,23 +113,23 @@ async function rowOf(
   }
 }
 
-/** The author's path of a file, and the path that it was meant to have. */
+/** Returns the author's path of a file, and its intended local path. */
 function namesOf(
   { isFolder, target, renamed = [] }: DownloadRecord,
   root: string,
-  place: string
+  savedPath: string
 ): { source: string; path: string } {
   if (!isFolder) return { source: SINGLE_FILE, path: basename(target) }
-  const moves = new Map(renamed.map(each => [insideOf(root, each.path), each]))
-  const parts = place.split('/')
+  const moves = new Map(renamed.map(each => [relativePath(root, each.path), each]))
+  const parts = savedPath.split('/')
   const depth = parts.findLastIndex((_, i) => moves.has(parts.slice(0, i + 1).join('/'))) + 1
   const move = depth === 0 ? undefined : moves.get(parts.slice(0, depth).join('/'))
-  const source = move === undefined ? place : [move.name, ...parts.slice(depth)].join('/')
+  const source = move === undefined ? savedPath : [move.name, ...parts.slice(depth)].join('/')
   const isBeside = move?.reason === 'exists' && depth === parts.length
-  return { source, path: isBeside ? place.replace(/ \(\d+\)(?=(\.[^./]*)*$)/, '') : place }
+  return { source, path: isBeside ? savedPath.replace(/ \(\d+\)(?=(\.[^./]*)*$)/, '') : savedPath }
 }
 
-/** The files that unfinished downloads had delivered. A torn line matches no file. */
+/** Returns the files that unfinished downloads had already saved. A partially written line matches no file. */
 async function fetchedBy(
   { id, isFolder }: DownloadRecord,
   { store }: Ports
@@ -141,6 +145,6 @@ async function fetchedBy(
   return all.filter(({ path }) => path.includes(sep))
 }
 
-function insideOf(root: string, path: string): string {
+function relativePath(root: string, path: string): string {
   return relative(root, path).replaceAll(sep, '/')
 }

@@ -1,5 +1,5 @@
 /**
- * The one check of whether a placed file is still what was written.
+ * Checks whether a downloaded file is unchanged since it was written. All such checks use this module.
  */
 import type { Clock } from '../../../base/ports.ts'
 import { blockCount, buildManifest, type Manifest, parseCid } from '../../../content/index.ts'
@@ -8,7 +8,10 @@ import { NodeError } from '../../api/errors.ts'
 import type { WrittenContent } from '../../placed/placed-index.ts'
 import type { ExpectedFile, PartFiles, TargetStats } from '../download-ports.ts'
 
-/** A file modified this recently could be written again without a new date, ms: with dates in whole seconds (FAT), and otherwise. */
+/**
+ * A file modified this recently could be written again without its mtime changing, in ms. `coarse` applies to mtimes in whole
+ * seconds (FAT), `fine` to all others.
+ */
 const RACY_MS = { coarse: 2_000, fine: 20 }
 
 export interface DiskPorts {
@@ -18,22 +21,25 @@ export interface DiskPorts {
 
 export interface InspectedFile {
   facts: TargetStats
-  /** Undefined when its size shows that it is none of the expected contents. */
+  /** The file's content. Undefined if its size matches none of the expected contents. */
   content: WrittenContent | undefined
 }
 
-/** `other`: a folder, a symlink or a device. */
+/** The result of `inspectPath`. `other` is a folder, a symlink or a device. */
 export type InspectedPath = InspectedFile | 'other' | undefined
 
 export interface ExpectedContent {
   written?: WrittenContent | null | undefined
-  /** Of another content that it may have. */
+  /** The size of another content that the file may have. */
   size?: number | undefined
-  /** Hash it whatever its size. */
+  /** Whether to hash the file regardless of its size. */
   isAny?: boolean
 }
 
-/** Hashes a file only if its stamp has changed, and its size fits. @throws NodeError `disk`, or the reason of `signal` */
+/**
+ * Inspects a path. A file is hashed only if its stamp has changed and its size matches. @throws NodeError `disk`, or the reason
+ * of `signal`
+ */
 export async function inspectPath(
   path: string,
   { written, size, isAny }: ExpectedContent,
@@ -41,23 +47,23 @@ export async function inspectPath(
   signal: AbortSignal
 ): Promise<InspectedPath> {
   const now = clock.now()
-  const facts = await files.lstat(path)
-  if (facts?.kind !== 'file') return facts && 'other'
-  const isStamped = written?.stamp === facts.stamp
-  if (written && isStamped && isComplete(written)) return { facts, content: written }
-  // The size of a single block is only hearsay until it has arrived.
-  const fits = size !== undefined && (size === facts.size || Math.max(size, facts.size) <= BLOCK_BYTES)
-  const unreadable = (cause: Error): never => {
+  const stats = await files.lstat(path)
+  if (stats?.kind !== 'file') return stats && 'other'
+  const isStamped = written?.stamp === stats.stamp
+  if (written && isStamped && isComplete(written)) return { facts: stats, content: written }
+  // The listed size of a single-block file is unverified until the block has arrived.
+  const sizeMatches = size !== undefined && (size === stats.size || Math.max(size, stats.size) <= BLOCK_BYTES)
+  const throwUnreadable = (cause: Error): never => {
     signal.throwIfAborted()
     if (cause instanceof NodeError) throw cause
     throw new NodeError({ code: 'disk', message: `cannot read ${path} (${cause.message})` }, { cause })
   }
   const manifest =
-    isAny || fits || written?.size === facts.size
-      ? await files.manifestOf(path, facts.size, signal).catch(unreadable)
+    isAny || sizeMatches || written?.size === stats.size
+      ? await files.manifestOf(path, stats.size, signal).catch(throwUnreadable)
       : undefined
   if (written && isStamped && manifest && written.cid === '') written.cid = manifest.root
-  return { facts, content: manifest && writtenContentOf(manifest, facts, now) }
+  return { facts: stats, content: manifest && writtenContentOf(manifest, stats, now) }
 }
 
 /** Whether `found` is the file that was written. */
@@ -72,19 +78,19 @@ export function cidOf(found: InspectedPath): string | undefined {
   return found === 'other' ? undefined : found?.content?.cid
 }
 
-/** Whether a file can be the one that was written at `placedAt`, by its size and date alone. */
-export function isUntouchedSince(facts: TargetStats | undefined, size: number, placedAt: number): boolean {
-  return facts?.kind === 'file' && facts.size === size && facts.mtimeMs < placedAt + 1
+/** Whether a file may be unchanged since it was written at `placedAt`, based only on its size and mtime. */
+export function isUntouchedSince(stats: TargetStats | undefined, size: number, placedAt: number): boolean {
+  return stats?.kind === 'file' && stats.size === size && stats.mtimeMs < placedAt + 1
 }
 
-/** @param now - from before `facts` were read */
+/** @param now - a time taken before `stats` was read */
 export function writtenContentOf(
   { root, size, blocks, digests }: Manifest,
-  facts: TargetStats | undefined,
+  stats: TargetStats | undefined,
   now: number
 ): WrittenContent {
-  const racyMs = (facts?.mtimeMs ?? 0) % 1_000 === 0 ? RACY_MS.coarse : RACY_MS.fine
-  const stamp = facts !== undefined && Math.abs(facts.mtimeMs - now) > racyMs ? facts.stamp : null
+  const racyMs = (stats?.mtimeMs ?? 0) % 1_000 === 0 ? RACY_MS.coarse : RACY_MS.fine
+  const stamp = stats !== undefined && Math.abs(stats.mtimeMs - now) > racyMs ? stats.stamp : null
   return { cid: root, size, stamp, digests: blocks > 1 ? digests : null }
 }
 
@@ -94,7 +100,7 @@ export function manifestOf({ cid, size, digests }: WrittenContent): Manifest {
 }
 
 export function expectedContentOf({ facts: { stamp, size }, content }: InspectedFile): ExpectedFile {
-  // A copy: a view would take all of its buffer along to the worker.
+  // Copy the digests, because a view would send its entire buffer to the worker.
   return { stamp, size, digests: content && new Uint8Array(content.digests ?? parseCid(content.cid).digest) }
 }
 

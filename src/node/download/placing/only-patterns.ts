@@ -1,42 +1,43 @@
 /**
- * What is wanted of a folder, as patterns.
+ * Glob patterns that select which files of a folder to download.
  *
- * `*` and `?` stay inside a name, `**` goes through folders. A pattern without a slash means names at any depth. A folder
- * that matches is wanted with all in it. Capitals do not count: cameras write `.JPG`.
+ * `*` and `?` match within a name, and `**` matches across folders. A pattern without a slash matches names at any depth. A
+ * matching folder is selected with all its contents. Matching is case-insensitive, because cameras write `.JPG`.
  */
 
 import { posix } from 'node:path'
 import { plainName } from '../../../wire/list-message.ts'
 
 /**
- * Whether a path inside the folder is wanted; everything is without patterns. `shown`: the same path as its provider has it,
- * which searches show, where another one is safe on every disk.
+ * Returns a filter for paths inside the folder. Without patterns, every path matches. `shown` is the provider's spelling of the
+ * path, which searches display; it differs from `path` if that was sanitised to be safe on every disk.
  */
 export function pathFilterFor(
   patterns: readonly string[] | undefined
 ): (path: string, shown?: string) => boolean {
   if (patterns === undefined) return () => true
   const globs = patterns.flatMap(pattern => {
-    const given = plain(pattern).replaceAll('\\', '/')
+    const given = normalise(pattern).replaceAll('\\', '/')
     const glob = given.replace(/^\/|\/+$/g, '')
     const anywhere = !given.replace(/\/+$/, '').includes('/')
-    // `[2009]` is one of four digits, and a part of many names.
+    // Also match brackets literally: `[2009]` is a character class, but is also part of many names.
     return [glob, glob.replace(/[[\](]/g, '[$&]')].map(glob => ({ glob, anywhere }))
   })
   return (path, shown = path) =>
-    [...ways(plain(path)), ...(shown === path ? [] : ways(plain(shown)))].some(way =>
+    [...prefixesOf(normalise(path)), ...(shown === path ? [] : prefixesOf(normalise(shown)))].some(prefix =>
       globs.some(
-        ({ glob, anywhere }) => way === glob || posix.matchesGlob(anywhere ? posix.basename(way) : way, glob)
+        ({ glob, anywhere }) =>
+          prefix === glob || posix.matchesGlob(anywhere ? posix.basename(prefix) : prefix, glob)
       )
     )
 }
 
 /**
- * `browse` prints paths from the share's name on. A pattern that matches nothing is read as such a path, and is replaced by its part
- * inside the folder.
+ * Makes patterns relative to the folder, because `browse` prints paths that start with the share's name. A pattern that matches
+ * nothing is treated as such a path, and is replaced by its part inside the folder.
  *
- * @param name - of the folder
- * @param matches - whether a pattern matches anything in it
+ * @param name - the name of the folder
+ * @param matches - whether a pattern matches anything in the folder
  */
 export function insideFolder(
   patterns: readonly string[],
@@ -46,19 +47,21 @@ export function insideFolder(
   return patterns.map(pattern => {
     const parts = pattern.split(/[/\\]/)
     const inside = parts.flatMap((part, i) =>
-      plainName(plain(part)) === plainName(plain(name)) ? `/${parts.slice(i + 1).join('/') || '**'}` : []
+      plainName(normalise(part)) === plainName(normalise(name))
+        ? `/${parts.slice(i + 1).join('/') || '**'}`
+        : []
     )
     return inside.length === 0 || matches(pattern) ? pattern : (inside.find(matches) ?? pattern)
   })
 }
 
-/** macOS types accents as characters of their own. */
-function plain(text: string): string {
+/** Normalises case and Unicode form, because macOS uses separate combining characters for accents. */
+function normalise(text: string): string {
   return text.normalize('NFC').toLowerCase()
 }
 
-/** `a/b/c` lies in `a` and in `a/b`, and is itself. */
-function ways(path: string): string[] {
+/** Returns the path and its ancestors, e.g. `a`, `a/b` and `a/b/c` for `a/b/c`. */
+function prefixesOf(path: string): string[] {
   const parts = path.split('/')
   return parts.map((_, i) => parts.slice(0, i + 1).join('/'))
 }

@@ -1,5 +1,6 @@
 /**
- * Whose content a download may reuse. A manifest can name the hash of any block, so reuse tells its sources what this node has. Pure.
+ * Decides which local content a download may reuse. A manifest can list the hash of any block, so reuse reveals to the download's
+ * sources what this node has. Pure.
  */
 import type { PeerKey } from '../../../base/ports.ts'
 import type { FileOrigin } from '../../placed/placed-index.ts'
@@ -8,12 +9,12 @@ import { hasEnded, stateOf } from '../sources/source-state.ts'
 
 type Download = Pick<DownloadRecord, 'finish' | 'sourcePolicy' | 'peers' | 'sources'>
 
-/** Of the files that a download fetches. */
+/** Returns the origin of the files that a download fetches. */
 export function originOf(download: Download): FileOrigin {
   if (download.finish !== 'keep-private') return download.finish === 'hold' ? 'public' : 'local'
-  const gave = download.sources.flatMap(source => (hasEnded(stateOf(source)) ? [] : source.peerId))
-  const asked = peersOf(download)
-  return `from ${(asked.length === 1 ? asked : gave).join(' ')}`
+  const activePeers = download.sources.flatMap(source => (hasEnded(stateOf(source)) ? [] : source.peerId))
+  const requestedPeers = peersOf(download)
+  return `from ${(requestedPeers.length === 1 ? requestedPeers : activePeers).join(' ')}`
 }
 
 /** Private content is reused only by a private download from the same peers. */

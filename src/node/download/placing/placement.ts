@@ -1,8 +1,9 @@
 /**
- * One run of a download on disk and in the index: plan, move what is local, place what is fetched, remove, record.
+ * Applies one run of a download to the disk and the index: plans it, moves local files, places fetched files, removes old files
+ * and records the result.
  *
- * The plan is written before any file changes, and a file's cid before it gets its name. After a crash, the rows that are still
- * `pending` say what is left to do, and which files may be ours.
+ * The plan is recorded before any file changes, and a file's cid before the file gets its final name. After a crash, the rows
+ * that are still `pending` show the remaining work, and which files this download may have written.
  */
 
 import { basename, dirname, join, posix, relative, sep } from 'node:path'
@@ -52,9 +53,9 @@ import { TRASH_FOLDER } from './trash-rules.ts'
 import { unsharedInside } from './unshared.ts'
 
 const CONCURRENT_FILES = 32
-const CHECKED_AT_ONCE = 250
-/** Dates pass through a double, and lose their last digits, ms. */
-const SAME_DATE_MS = 2
+const STAT_BATCH_SIZE = 250
+/** The tolerance for comparing mtimes, which lose precision when converted to a double, in ms. */
+const MTIME_TOLERANCE_MS = 2
 
 export interface PlacementPorts
   extends Pick<
@@ -64,21 +65,21 @@ export interface PlacementPorts
   earlier: EarlierFiles
 }
 
-/** What a new version changes. `rows`: of the files and folders that need attention, with `wanted` as the version has it. */
+/** The changes in a new version. `rows` lists the files and folders to process, with `wanted` taken from that version. */
 export interface VersionChanges extends Pick<IndexChange, 'copy' | 'nodes' | 'cleared'> {
   rows: PlacedRow[]
 }
 
-interface Settled extends PlanStep {
-  /** The wanted content is at the row's place. */
+interface StepOutcome extends PlanStep {
+  /** The placed file, set once the wanted content is at the row's path. */
   file?: FolderFile
-  /** Undefined for a file that this run has fetched. */
+  /** The origin of the file. Undefined for a file that this run has fetched. */
   origin?: FileOrigin
 }
 
 export class Placement {
   readonly copy: LocalCopy
-  /** About the steps that are held back. */
+  /** The confirmation request for the held steps, if any. */
   question: NeedsConfirmation | undefined
   readonly #record: DownloadRecord
   readonly #ports: PlacementPorts
@@ -87,14 +88,14 @@ export class Placement {
   readonly #startedAt: number
   readonly #report = { added: 0, replaced: [] as string[], removed: [] as string[] }
   readonly #moved: Array<{ from: string; to: string }> = []
-  /** Of files that are wanted, by where they belong. */
-  readonly #wanted = new Map<string, Settled>()
-  /** Where the replaced and removed files are now. */
-  readonly #trashed = new Map<Settled, string>()
-  readonly #touched = new Set<string>()
-  #gone: Settled[] = []
+  /** The steps for the files of the new version, by absolute destination path. */
+  readonly #wanted = new Map<string, StepOutcome>()
+  /** The trash path of each replaced or removed file. */
+  readonly #trashed = new Map<StepOutcome, string>()
+  readonly #foldersToSync = new Set<string>()
+  #deleted: StepOutcome[] = []
   #folders: PlacedRow[] = []
-  /** This run or an interrupted one replaces files of a version that changed during the download. */
+  /** Whether this run or an interrupted one replaces files that it saved before the version changed during the download. */
   #replacesOwn = false
 
   constructor(record: DownloadRecord, copy: LocalCopy, ports: PlacementPorts, signal: AbortSignal) {
@@ -108,18 +109,18 @@ export class Placement {
   }
 
   /**
-   * Decides on every row, and does what needs no source.
+   * Decides the action for every row, and performs the actions that need no source.
    *
-   * @param isEmpty - the root was created just now
-   * @throws NodeError `conflict` when it needs confirmation, or `disk`
+   * @param isEmpty - whether the root folder has just been created
+   * @throws NodeError `conflict` when the update needs confirmation, or `disk`
    */
   async begin({ rows, ...change }: VersionChanges, isEmpty = false): Promise<void> {
     this.#folders = rows.filter(isFolderRow)
-    const steps = rows.flatMap((row): Settled[] =>
+    const steps = rows.flatMap((row): StepOutcome[] =>
       isFolderRow(row) ? [] : [{ row, action: row.wanted ? 'add' : 'forget', found: undefined }]
     )
     const wanted = steps.filter(({ row }) => row.wanted !== null)
-    this.#gone = steps.filter(({ row }) => row.wanted === null)
+    this.#deleted = steps.filter(({ row }) => row.wanted === null)
     if (isEmpty) for (const { row } of steps) row.savedAs = null
     else {
       await this.#planner.freeNames(rows)
@@ -130,22 +131,22 @@ export class Placement {
     for (const step of steps) if (step.row.placing !== null) await this.#recoverOrigin(step)
     await this.#confirm(wanted)
     const donors = this.#donorsFor(wanted)
-    // An interrupted version may have begun these.
-    for (const { row } of this.#gone)
+    // Delete the part files that an interrupted update may have left for these rows.
+    for (const { row } of this.#deleted)
       if (row.state === 'pending' || (row.state === 'waiting' && row.note !== AWAITING_CONFIRMATION))
         await this.#ports.files
           .remove({ id: this.#record.id, target: this.#absolute(savedPathOf(row)) })
           .catch(error => this.#ports.onError?.(error))
-    if (await this.#clearTheWay(wanted, donors))
+    if (await this.#removeBlocking(wanted, donors))
       await this.#planner.examine(wanted.filter(({ action }) => !['add', 'failed', 'held'].includes(action)))
     await this.#planner.nameCopies(wanted)
-    const moves = new Map<Settled, PlanStep>()
+    const moves = new Map<StepOutcome, PlanStep>()
     for (const step of wanted) {
       const { row, action } = step
       const { cid } = row.wanted as NonNullable<PlacedRow['wanted']>
       const donor = action === 'add' || action === 'replace' ? donors.get(cid)?.pop() : undefined
       if (donor !== undefined) moves.set(step, donor)
-      // The file that is there must stay recognisable until it is replaced.
+      // The existing file must stay recognisable until it is replaced.
       if (action === 'replace') row.written = (step.found as InspectedFile).content ?? null
       if (action === 'replace' || action === 'add') row.isUsers = false
       if (donor !== undefined || (action === 'adopt' && this.copy.follow)) row.placing = cid
@@ -157,42 +158,48 @@ export class Placement {
     const follow = this.copy.follow && { ...this.copy.follow, isAdopting: false }
     const copy = { ...change.copy, cid: this.#record.cid, origin: originOf(this.#record), follow }
     await writeInSlices(this.#ports.placed, this.copy.id, { ...change, copy, rows }, this.#signal)
-    if (!isEmpty) await forEachLimit(wanted, CONCURRENT_FILES, step => this.#recognise(step))
+    if (!isEmpty) await forEachLimit(wanted, CONCURRENT_FILES, step => this.#registerExisting(step))
     for (const [step, donor] of moves) await this.#move(donor, step)
   }
 
-  /** The files that are not there yet, with where each belongs. */
+  /** Returns the files that still have to be fetched, with their destination paths. */
   missing(): Array<{ row: PlacedRow; target: string }> {
     return [...this.#wanted].flatMap(([target, { row, action, file }]) =>
       file === undefined && (action === 'add' || action === 'replace') ? { row, target } : []
     )
   }
 
-  /** The files of this run that are in place. */
+  /** Returns the files of this run that are already at their destinations. */
   files(): FolderFile[] {
     return [...this.#wanted.values()].flatMap(({ file }) => file ?? [])
   }
 
-  /** The files that were saved beside another one of their name. */
+  /** Returns the files that were saved under a numbered name because their own name was taken. */
   beside(): Array<{ source: string; path: string }> {
     return [...this.#wanted.values()].flatMap(({ row, file }) =>
       file && row.savedAs !== null ? { source: row.source, path: file.placed } : []
     )
   }
 
-  /** Whether an empty folder must not be created. A held file may still have its name. */
+  /** Whether an empty folder must not be created, e.g. because a held file still has its name. */
   isProtected(folder: string): Promise<boolean> {
     return this.#planner.isProtected(this.question ? `${folder}/.` : folder)
   }
 
-  /** Call it before fetched files get their names. @throws NodeError `disk` */
+  /**
+   * Records the cids of fetched files in the index. Must be called before the files get their final names. @throws NodeError
+   * `disk`
+   */
   announce(targets: readonly string[]): void {
     const rows = targets.flatMap(target => this.#wanted.get(target)?.row ?? [])
     for (const row of rows) row.placing = row.wanted?.cid ?? null
     this.#ports.placed.write(this.copy.id, { placing: rows })
   }
 
-  /** Call it just before a file gets its name. @returns how to place it @throws NodeError `disk` */
+  /**
+   * Prepares the trash for any file that is replaced. Must be called just before a file gets its final name. @returns the options
+   * for placing the file @throws NodeError `disk`
+   */
   async makeWay(
     target: string,
     traits: FileTraits | undefined
@@ -207,8 +214,8 @@ export class Placement {
   }
 
   onPlaced(target: string, { path, manifest, outcome, stamp }: DownloadedFile): FolderFile | undefined {
-    const step = this.#wanted.get(target) as Settled
-    this.#touch(path)
+    const step = this.#wanted.get(target) as StepOutcome
+    this.#markForSync(path)
     if (outcome === 'skipped') return void Object.assign(step, { action: 'skipped' })
     if (path !== target) this.#onSavedBeside(step.row, path)
     if (step.action === 'replace' && path === target) this.#report.replaced.push(target)
@@ -218,17 +225,20 @@ export class Placement {
   }
 
   onFailed(target: string, error: unknown): void {
-    Object.assign(this.#wanted.get(target) as Settled, { action: 'failed', error })
+    Object.assign(this.#wanted.get(target) as StepOutcome, { action: 'failed', error })
   }
 
-  /** What has failed so far. */
+  /** Returns the errors of the steps that have failed so far. */
   failures(): unknown[] {
-    return [...this.#wanted.values(), ...this.#gone].flatMap(({ action, error }) =>
+    return [...this.#wanted.values(), ...this.#deleted].flatMap(({ action, error }) =>
       action === 'failed' ? [error] : []
     )
   }
 
-  /** Whether a file that a plain download found in place has been deleted since, so that it has to plan again. */
+  /**
+   * Whether a file that a plain download found at its destination has since been deleted, so that the download must be planned
+   * again.
+   */
   async hasLostFiles(): Promise<boolean> {
     const found = this.#record.update
       ? []
@@ -240,20 +250,22 @@ export class Placement {
     return isLost
   }
 
-  /** Removes what the new version no longer has, and checks what was placed. @throws NodeError `incomplete` or `disk` */
+  /**
+   * Verifies the placed files, and removes the files that the new version no longer has. @throws NodeError `incomplete` or `disk`
+   */
   async finish(): Promise<void> {
     const { files, clock, onError } = this.#ports
     const changed: string[] = []
     await this.#restoreEdited([...this.#wanted.values()])
     const placed = [...this.#wanted.values()].flatMap(step => (step.file ? { step, file: step.file } : []))
-    const starts = [...placed.keys()].filter(i => i % CHECKED_AT_ONCE === 0)
-    // The write thread reads one slice while this one checks the other.
+    const starts = [...placed.keys()].filter(i => i % STAT_BATCH_SIZE === 0)
+    // The write thread stats one slice while this thread checks another.
     await forEachLimit(starts, 2, async first => {
-      const some = placed.slice(first, first + CHECKED_AT_ONCE)
+      const slice = placed.slice(first, first + STAT_BATCH_SIZE)
       const now = clock.now()
-      const facts = await files.lstatAll(some.map(({ file }) => file.placed))
-      await forEachLimit([...some.entries()], CONCURRENT_FILES, async ([i, { step, file }]) => {
-        if (await this.#check(step, file, facts[i], now)) return
+      const stats = await files.lstatAll(slice.map(({ file }) => file.placed))
+      await forEachLimit([...slice.entries()], CONCURRENT_FILES, async ([i, { step, file }]) => {
+        if (await this.#check(step, file, stats[i], now)) return
         // An update lists the edit in its report.
         if (this.#record.update === undefined || step.action !== 'edited') changed.push(file.placed)
       })
@@ -262,24 +274,24 @@ export class Placement {
       const message = `${formatPathList(changed.sort())} changed or disappeared on this disk during the download; repeat the download`
       throw new NodeError({ code: 'incomplete', message })
     }
-    for (const step of this.#gone) if (step.action === 'remove') await this.#remove(step)
-    await this.#restoreEdited(this.#gone)
+    for (const step of this.#deleted) if (step.action === 'remove') await this.#remove(step)
+    await this.#restoreEdited(this.#deleted)
     await this.#removeFolders(this.#folders)
-    await forEachLimit([...this.#touched], CONCURRENT_FILES, files.syncFolder)
+    await forEachLimit([...this.#foldersToSync], CONCURRENT_FILES, files.syncFolder)
     if (this.#record.update || this.#replacesOwn)
       await files.trash.prune(this.copy.root, clock.now(), this.#startedAt).catch(onError)
   }
 
-  /** Writes the outcome of every step. Durable when it resolves. @throws NodeError `disk` */
+  /** Writes the outcome of every step to the index, and resolves once it is durable. @throws NodeError `disk` */
   async record(): Promise<void> {
     // A failed run has no report, so its retry has to list the orphans.
     const keepsOrphans = this.copy.follow !== undefined || this.failures().length > 0
     const isDropped = ({ action }: PlanStep): boolean =>
       action === 'forget' || action === 'remove' || (action === 'orphan' && !keepsOrphans)
-    const steps = [...this.#wanted.values(), ...this.#gone.filter(step => !isDropped(step))]
-    const [kept, gone] = [
+    const steps = [...this.#wanted.values(), ...this.#deleted.filter(step => !isDropped(step))]
+    const [kept, deleted] = [
       this.#folders.filter(({ wanted }) => wanted),
-      // Those around held files stay pending.
+      // Removed folders stay pending while any step is held, because they may contain held files.
       this.#folders.filter(({ wanted }) => !wanted && !this.question)
     ]
     for (const row of kept)
@@ -291,17 +303,19 @@ export class Placement {
     for (const step of steps) if (isUnshared(step.row.path)) step.origin = 'local'
     const outcome = {
       copy: { hasFinished: true, origin: originOf(this.#record) },
-      dropped: [...this.#gone.filter(isDropped).map(({ row }) => row), ...gone].map(({ source }) => source),
-      rows: [...steps, ...kept].values().map(each => ('action' in each ? this.#settled(each) : each))
+      dropped: [...this.#deleted.filter(isDropped).map(({ row }) => row), ...deleted].map(
+        ({ source }) => source
+      ),
+      rows: [...steps, ...kept].values().map(each => ('action' in each ? this.#finalRow(each) : each))
     }
     await writeInSlices(this.#ports.placed, this.copy.id, outcome, this.#signal)
     await this.#ports.placed.sync()
   }
 
-  /** Absolute paths that no longer hold a file of the version. */
+  /** Returns the absolute paths that no longer hold a file of the version. */
   withdrawn(): string[] {
     return [
-      ...this.#gone.map(({ row }) => savedPathOf(row)),
+      ...this.#deleted.map(({ row }) => savedPathOf(row)),
       ...this.#wanted.values().flatMap(({ row }) => (row.savedAs ? [row.path] : []))
     ].map(path => this.#absolute(path))
   }
@@ -310,13 +324,13 @@ export class Placement {
     return [...this.#wanted].flatMap(([target, { action }]) => (action === 'skipped' ? target : []))
   }
 
-  /** The trash folder, if it holds files that this download saved before its folder changed. */
+  /** Returns the trash folder if it holds files that this download saved before the remote folder changed. */
   async usedTrash(): Promise<string | undefined> {
     const trash = join(this.copy.root, TRASH_FOLDER)
     return this.#replacesOwn && (await this.#ports.files.lstat(trash)) ? trash : undefined
   }
 
-  /** Undefined for a plain download. */
+  /** Returns the update report, or undefined for a plain download. */
   report(): UpdateReport | undefined {
     if (this.#record.update === undefined) return undefined
     const wanted = [...this.#wanted.values()]
@@ -327,7 +341,7 @@ export class Placement {
       ...this.#report,
       conflicts: [
         ...beside.map(step => ({ path: pathOf(step), savedAs: this.#absolute(savedPathOf(step.row)) })),
-        ...this.#gone
+        ...this.#deleted
           .filter(({ action }) => action === 'orphan')
           .map(step => ({ path: pathOf(step), savedAs: null }))
       ],
@@ -337,9 +351,12 @@ export class Placement {
     }
   }
 
-  /** An update records the unplanned name at once: after an interruption, the file would count as the user's. */
+  /**
+   * Records a file's unplanned name. An update writes it to the index immediately, or the file would count as the user's after an
+   * interruption.
+   */
   #onSavedBeside(row: PlacedRow, path: string): void {
-    row.savedAs = this.#inside(path)
+    row.savedAs = this.#relative(path)
     try {
       if (this.#record.update) this.#ports.placed.write(this.copy.id, { rows: [row] })
     } catch (error) {
@@ -347,9 +364,9 @@ export class Placement {
     }
   }
 
-  /** Removed files whose content is wanted under another name, by cid. */
+  /** Returns the removed files whose content is wanted under another name, by cid. */
   #donorsFor(wanted: readonly PlanStep[]): Map<string, PlanStep[]> {
-    const spare = this.#gone.filter(({ action }) => action === 'remove' || action === 'kept')
+    const spare = this.#deleted.filter(({ action }) => action === 'remove' || action === 'kept')
     const needed = Map.groupBy(
       spare.length > 0 ? wanted.filter(({ action }) => !['keep', 'edited', 'held'].includes(action)) : [],
       ({ row }) => row.wanted?.cid
@@ -359,7 +376,7 @@ export class Placement {
     return donors
   }
 
-  /** @throws NeedsConfirmation, except for a follow, which applies the rest */
+  /** Holds the steps that need confirmation. @throws NeedsConfirmation, except for a follow, which applies the other steps */
   async #confirm(wanted: readonly PlanStep[]): Promise<void> {
     const { copy } = this
     const { update, only } = this.#record
@@ -369,15 +386,21 @@ export class Placement {
     const donors = new Set([...this.#donorsFor(wanted).values()].flat())
     const isPart = only !== undefined && copy.follow === undefined
     this.question = await holdBack(
-      { copy, wanted, gone: this.#gone, donors, isPart, now: this.#startedAt },
+      { copy, wanted, gone: this.#deleted, donors, isPart, now: this.#startedAt },
       this.#ports
     )
     if (this.question !== undefined && copy.follow === undefined) throw this.question
   }
 
-  /** A file that becomes a folder, the files of a folder that becomes a file, and a name that only changes its case. */
-  async #clearTheWay(wanted: readonly PlanStep[], donors: ReadonlyMap<string, PlanStep[]>): Promise<boolean> {
-    if (this.#gone.length === 0 && this.#folders.every(row => row.wanted)) return false
+  /**
+   * Removes files that block the new version: a file that becomes a folder, the files of a folder that becomes a file, and a name
+   * that changes only in case.
+   */
+  async #removeBlocking(
+    wanted: readonly PlanStep[],
+    donors: ReadonlyMap<string, PlanStep[]>
+  ): Promise<boolean> {
+    if (this.#deleted.length === 0 && this.#folders.every(row => row.wanted)) return false
     const taken = new Set(wanted.map(({ row }) => pathKey(row.path)))
     // After a failed run, only the rows of the failed files are left, without those of their folders.
     const needed = [
@@ -385,7 +408,7 @@ export class Placement {
       ...this.#folders.flatMap(({ path, wanted }) => (wanted ? path : []))
     ]
     const folders = new Map(needed.map(path => [pathKey(path), path]))
-    const isInTheWay = (path: string): boolean =>
+    const isBlocking = (path: string): boolean =>
       folders.has(pathKey(path)) ||
       [path, ...foldersAbove(path)].some(
         at => taken.has(pathKey(at)) || (folders.get(pathKey(at)) ?? at) !== at
@@ -393,14 +416,17 @@ export class Placement {
     const isSpare = (step: PlanStep): boolean =>
       step.action === 'remove' ||
       (step.action === 'kept' && donors.get(cidOf(step.found) ?? '')?.includes(step) === true)
-    const steps = this.#gone.filter(step => isSpare(step) && isInTheWay(savedPathOf(step.row)))
+    const steps = this.#deleted.filter(step => isSpare(step) && isBlocking(savedPathOf(step.row)))
     for (const step of steps) await this.#remove(step)
-    const emptied = this.#folders.filter(({ path }) => isInTheWay(path))
+    const emptied = this.#folders.filter(({ path }) => isBlocking(path))
     await this.#removeFolders(emptied)
     return steps.length > 0 || emptied.some(row => !row.wanted)
   }
 
-  /** An interrupted run has not recorded where its files came from. One that is now moved or replaced would count as local. */
+  /**
+   * Restores the origin of a file written by an interrupted run, which did not record it. The file would otherwise count as local
+   * when it is moved or replaced.
+   */
   async #recoverOrigin({ row, action, found }: PlanStep): Promise<void> {
     const cid = cidOf(found)
     if (cid === undefined || cid === row.written?.cid || (action !== 'replace' && row.wanted !== null)) return
@@ -409,12 +435,12 @@ export class Placement {
     row.origin = (isPlaced && this.copy.origin) || 'local'
   }
 
-  /** Takes note of a file that is in its place already. */
-  async #recognise(step: Settled): Promise<void> {
+  /** Registers a file that is already at its destination. */
+  async #registerExisting(step: StepOutcome): Promise<void> {
     const { earlier, holdings, isPrivate } = this.#ports
     const { row, action, found } = step
     if (action !== 'keep' && action !== 'adopt' && action !== 'found') return
-    const { facts, content } = found as InspectedFile
+    const { facts: stats, content } = found as InspectedFile
     if (content === undefined) return
     const placed = this.#absolute(savedPathOf(row))
     const isOld = action === 'keep' && row.written?.cid === content.cid && row.origin !== 'changed'
@@ -430,14 +456,14 @@ export class Placement {
       path: row.path,
       placed,
       manifest: manifestOf(content),
-      placedAt: Math.max(facts.mtimeMs, this.#startedAt),
+      placedAt: Math.max(stats.mtimeMs, this.#startedAt),
       wasThere: step.origin !== undefined && step.origin !== 'public',
       stamp: content.stamp ?? undefined
     }
   }
 
-  /** If it fails, the file is fetched like any other. */
-  async #move(donor: PlanStep, step: Settled): Promise<void> {
+  /** Moves a local file to its new name. If the move fails, the file is fetched like any other. */
+  async #move(donor: PlanStep, step: StepOutcome): Promise<void> {
     const { files, onError } = this.#ports
     this.#signal.throwIfAborted()
     const [from, to] = [this.#absolute(savedPathOf(donor.row)), this.#absolute(savedPathOf(step.row))]
@@ -453,7 +479,7 @@ export class Placement {
       onError?.(error)
     }
     if (moved === undefined) return
-    const { facts, content } = donor.found as InspectedFile
+    const { facts: stats, content } = donor.found as InspectedFile
     const manifest: Manifest = manifestOf(content as NonNullable<typeof content>)
     const { origin } = donor.row
     if (trashed !== undefined) this.#report.removed.splice(this.#report.removed.lastIndexOf(from), 1)
@@ -467,10 +493,10 @@ export class Placement {
       placed: moved.path,
       stamp: moved.stamp,
       manifest,
-      placedAt: facts.mtimeMs,
+      placedAt: stats.mtimeMs,
       wasThere: origin !== 'public'
     }
-    for (const path of [from, to]) this.#touch(path)
+    for (const path of [from, to]) this.#markForSync(path)
   }
 
   async #remove(step: PlanStep): Promise<void> {
@@ -489,10 +515,13 @@ export class Placement {
     }
   }
 
-  /** A program that had a file open saves into the trashed version. That comes back as a conflict. */
-  async #restoreEdited(steps: readonly Settled[]): Promise<void> {
+  /**
+   * Restores files that were edited after being trashed, as conflicts. A program that had a file open keeps saving to the trashed
+   * file.
+   */
+  async #restoreEdited(steps: readonly StepOutcome[]): Promise<void> {
     const { files } = this.#ports
-    // A single file was checked a moment ago.
+    // A single-file download was checked a moment ago.
     if (!this.copy.isFolder) return
     await forEachLimit(
       steps.filter(step => this.#trashed.has(step)),
@@ -500,8 +529,8 @@ export class Placement {
       async step => {
         const { row, file, found } = step
         const trashed = this.#trashed.get(step) as string
-        const [then, now] = [(found as InspectedFile).facts, await files.lstat(trashed)]
-        if (now === undefined || (now.size === then.size && now.mtimeMs === then.mtimeMs)) return
+        const [before, now] = [(found as InspectedFile).facts, await files.lstat(trashed)]
+        if (now === undefined || (now.size === before.size && now.mtimeMs === before.mtimeMs)) return
         const path = this.#absolute(savedPathOf(row))
         for (const list of ['replaced', 'removed'] as const)
           this.#report[list] = this.#report[list].filter(each => each !== path)
@@ -509,11 +538,11 @@ export class Placement {
           const isTaken =
             (await files.lstat(path)) !== undefined ||
             foldersAbove(row.path).some(at => this.#wanted.has(this.#absolute(at)))
-          // The new version may need the name, or that of a folder above it.
+          // The new version may need the file's name, or the name of a parent folder.
           const to = isTaken ? this.#absolute(await this.#planner.freeName(posix.basename(row.path))) : path
           await files.move(trashed, to)
           if (!isTaken && row.wanted === null) step.action = 'orphan'
-          return this.#touch(to)
+          return this.#markForSync(to)
         }
         file.placed = await files.trash.restore(trashed, path)
         if (file.placed !== path) this.#onSavedBeside(row, file.placed)
@@ -521,7 +550,7 @@ export class Placement {
     )
   }
 
-  /** Those that the version no longer has, if they are empty; the deepest first. */
+  /** Removes the empty folders that the version no longer has, deepest first. */
   async #removeFolders(rows: readonly PlacedRow[]): Promise<void> {
     const paths = rows.flatMap(({ path, wanted }) => (wanted === null && path !== '' ? path : []))
     const kept = new Set(this.#folders.flatMap(({ path, wanted }) => (wanted ? path : [])))
@@ -530,48 +559,54 @@ export class Placement {
         await this.#ports.files.removeEmptyFolder(this.#absolute(path)).catch(this.#ports.onError)
   }
 
-  /** A long download gives other programs time to touch its first files. @returns whether it is as it was placed */
+  /**
+   * Verifies a placed file, because other programs may modify files during a long download. @returns whether the file is
+   * unchanged
+   */
   async #check(
-    step: Settled,
+    step: StepOutcome,
     file: FolderFile,
-    facts: TargetStats | undefined,
+    stats: TargetStats | undefined,
     now: number
   ): Promise<boolean> {
     const { placed, manifest, placedAt, stamp } = file
     this.#signal.throwIfAborted()
     const isSame =
-      stamp === undefined ? isUntouchedSince(facts, manifest.size, placedAt) : stamp === facts?.stamp
-    // A later date alone proves nothing: the disk may have its own clock.
+      stamp === undefined ? isUntouchedSince(stats, manifest.size, placedAt) : stamp === stats?.stamp
+    // A later mtime alone does not prove a change, because the disk may have its own clock.
     const isIntact =
       isSame ||
       cidOf(await inspectPath(placed, { size: manifest.size }, this.#ports, this.#signal)) === manifest.root
-    step.row.written = writtenContentOf(manifest, isIntact ? facts : undefined, now)
-    if (!isIntact) Object.assign(step, { action: facts === undefined ? 'add' : 'edited', file: undefined })
-    else if (facts !== undefined && cidOf(step.local) === manifest.root)
-      await this.#dropDuplicate(step, file, facts)
+    step.row.written = writtenContentOf(manifest, isIntact ? stats : undefined, now)
+    if (!isIntact) Object.assign(step, { action: stats === undefined ? 'add' : 'edited', file: undefined })
+    else if (stats !== undefined && cidOf(step.local) === manifest.root)
+      await this.#dropDuplicate(step, file, stats)
     return isIntact
   }
 
-  /** The file that kept the name equals the author's. With the author's date too, it is a copy that this index has forgotten. */
-  async #dropDuplicate(step: Settled, file: FolderFile, fetched: TargetStats): Promise<void> {
+  /**
+   * Deletes the fetched side of a conflict when the local file has the same content. If the mtimes match too, the local file is
+   * treated as an earlier download that is missing from the index.
+   */
+  async #dropDuplicate(step: StepOutcome, file: FolderFile, fetched: TargetStats): Promise<void> {
     const { row } = step
-    const { facts, content = null } = step.local as InspectedFile
+    const { facts: stats, content = null } = step.local as InspectedFile
     const path = this.#absolute(row.path)
-    if ((await this.#ports.files.lstat(path))?.stamp !== facts.stamp) return
+    if ((await this.#ports.files.lstat(path))?.stamp !== stats.stamp) return
     const expected = expectedContentOf({ facts: fetched, content: row.written ?? undefined })
     if (!(await this.#ports.files.unlink(file.placed, expected))) return
-    const wasOurs = row.origin !== 'local' || Math.abs(facts.mtimeMs - fetched.mtimeMs) < SAME_DATE_MS
+    const wasOurs = row.origin !== 'local' || Math.abs(stats.mtimeMs - fetched.mtimeMs) < MTIME_TOLERANCE_MS
     Object.assign(row, { savedAs: null, written: content, isUsers: !wasOurs })
-    Object.assign(file, { placed: path, placedAt: facts.mtimeMs })
+    Object.assign(file, { placed: path, placedAt: stats.mtimeMs })
   }
 
-  #settled({ row, action, file, origin, error }: Settled): PlacedRow {
+  #finalRow({ row, action, file, origin, error }: StepOutcome): PlacedRow {
     if (file !== undefined) {
       const wanted = { cid: file.manifest.root, size: file.manifest.size }
       const state = row.savedAs === null ? null : 'conflict'
       return { ...row, wanted, placing: null, origin: origin ?? originOf(this.#record), state }
     }
-    // So that the file is recognised if the user undoes the edit.
+    // Record the wanted content, so that the file is recognised if the user undoes the edit.
     if (action === 'edited') row.written ??= row.wanted && { ...row.wanted, stamp: null, digests: null }
     if (action === 'held') return { ...row, state: 'waiting', note: AWAITING_CONFIRMATION }
     if (action === 'failed') return { ...row, state: 'waiting', note: JSON.stringify(problemOf(error)) }
@@ -582,7 +617,7 @@ export class Placement {
     return { ...row, state: state ?? 'pending', savedAs: state === 'orphan' ? null : row.savedAs }
   }
 
-  async #prepareTrash(step: Settled): Promise<OldFile> {
+  async #prepareTrash(step: StepOutcome): Promise<OldFile> {
     const old = await this.#oldFile(this.#absolute(savedPathOf(step.row)), step.found as InspectedFile)
     this.#trashed.set(step, old.trashed)
     return old
@@ -598,22 +633,22 @@ export class Placement {
     return { ...expectedContentOf(found), trashed }
   }
 
-  /** Its name, and those of new folders above it, have to be made durable. */
-  #touch(path: string): void {
+  /** Marks the parent folders of `path` for syncing, so that its name and the names of new parent folders become durable. */
+  #markForSync(path: string): void {
     if (!this.copy.isFolder) return
     for (
       let at = dirname(path);
-      at.length >= this.copy.root.length && !this.#touched.has(at);
+      at.length >= this.copy.root.length && !this.#foldersToSync.has(at);
       at = dirname(at)
     )
-      this.#touched.add(at)
+      this.#foldersToSync.add(at)
   }
 
   #absolute(inside: string): string {
     return join(this.copy.root, inside)
   }
 
-  #inside(path: string): string {
+  #relative(path: string): string {
     return this.copy.isFolder ? relative(this.copy.root, path).replaceAll(sep, '/') : basename(path)
   }
 }

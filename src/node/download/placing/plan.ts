@@ -1,6 +1,7 @@
 /**
  * The first stage of a download: compares the listed changes with the index and the disk, and decides on a step for each path.
- * It changes nothing, except for conflicts: it ends those that the user has settled, and renumbers copies and kept files that are in the way.
+ * Planning changes nothing, except that it ends conflicts that the user has resolved, and renumbers conflict copies and retained
+ * files that block a new path.
  */
 
 import { basename, join, posix } from 'node:path'
@@ -37,18 +38,18 @@ const PROTECTED_NAMES = new Set(['.git', '.p2pignore', '.p2pignore.txt', TRASH_F
 
 export interface PlanStep {
   row: PlacedRow
-  /** `failed`: see `error`. `held`: it needs confirmation. */
+  /** The planned action. `failed` means that `error` is set; `held` means that the step needs confirmation. */
   action: PathAction | 'failed' | 'held'
-  /** What is where the author's file belongs. */
+  /** The current content of the destination of the author's file. */
   found: InspectedPath
-  /** For a conflict: the file that keeps the name. */
+  /** The local file that keeps the name in a conflict. */
   local?: InspectedPath
   error?: unknown
 }
 
 export interface PlanPorts extends Pick<DownloadsOptions, 'files' | 'placed' | 'clock' | 'onError'> {
   earlier: EarlierFiles
-  /** Makes a place in the trash for a file of the copy. */
+  /** Allocates a path in the trash for a file of the local copy. */
   oldFile(path: string, found: InspectedFile): Promise<OldFile>
 }
 
@@ -60,7 +61,7 @@ export class Planner {
   readonly #marks: ReadonlySet<string>
   /** Whether a folder inside the root is a symlink or a file, or is inside one. */
   readonly #blocked = new Map<string, Promise<boolean>>()
-  /** Keys of the paths that this run will write. */
+  /** The `pathKey` of each path that this run will write. */
   readonly #reserved = new Set<string>()
   readonly #numbered: NumberedFiles
 
@@ -73,14 +74,17 @@ export class Planner {
     this.#marks = new Set(copy.follow?.marks)
   }
 
-  /** May be repeated for steps whose surroundings have changed. A path that cannot be read fails by itself. */
+  /**
+   * Decides the action of each step, and may be called again after the disk has changed. An unreadable path fails only its own
+   * step.
+   */
   async examine(steps: readonly PlanStep[]): Promise<void> {
     this.#blocked.clear()
     for (const { row } of steps) if (row.wanted) this.#reserved.add(pathKey(row.path))
     await forEachLimit(steps, CONCURRENT_FILES, async step => {
       this.#signal.throwIfAborted()
       try {
-        step.action = this.#record.update ? await this.#forUpdate(step) : await this.#forDownload(step)
+        step.action = this.#record.update ? await this.#updateAction(step) : await this.#downloadAction(step)
       } catch (error) {
         this.#signal.throwIfAborted()
         Object.assign(step, { action: 'failed', error })
@@ -88,7 +92,7 @@ export class Planner {
     })
   }
 
-  /** Gives each new conflict the name of its copy. */
+  /** Assigns a numbered name to the author's file in each new conflict. */
   async nameCopies(steps: readonly PlanStep[]): Promise<void> {
     for (const step of steps.filter(({ action }) => action === 'conflict')) {
       step.row.savedAs ??= await this.freeName(step.row.path)
@@ -97,7 +101,7 @@ export class Planner {
     }
   }
 
-  /** Renumbers the copy of a conflict when the author adds a file or folder with that name. */
+  /** Renumbers a conflict copy when the author adds a file or folder with its name. */
   async freeNames(rows: readonly PlacedRow[]): Promise<void> {
     const { placed, onError } = this.#ports
     const copies = this.#record.update === undefined ? [] : placed.withState(this.#copy.id, ['conflict'])
@@ -112,7 +116,10 @@ export class Planner {
     }
   }
 
-  /** Renumbers a deleted file that is kept when the author adds a folder with its name. It is then the user's, unless it was rescued. */
+  /**
+   * Renumbers a retained file that the author has deleted, when the author adds a folder with its name. The file then belongs to
+   * the user, unless it was rescued.
+   */
   async freeFolderNames(rows: readonly PlacedRow[]): Promise<void> {
     const { files, placed, onError } = this.#ports
     const { id, follow } = this.#copy
@@ -125,8 +132,8 @@ export class Planner {
         .at(id, folder.path)
         .find(each => each.source === folder.source.slice(0, -1) && isKept(each))
       if (row === undefined || (await files.lstat(this.#absolute(row.path)))?.kind !== 'file') continue
-      // The user's edit keeps its name, as in any other update.
-      if (follow?.isDiverged && !isIntact(await this.#look(row, row.path), row.written)) continue
+      // A file that the user has edited keeps its name, as in any other update.
+      if (follow?.isDiverged && !isIntact(await this.#inspect(row, row.path), row.written)) continue
       for (const { path } of this.#reserved.size === 0 ? rows : []) this.#reserved.add(pathKey(path))
       const path = await this.#renumber(row).catch(onError)
       if (!path) continue
@@ -135,7 +142,7 @@ export class Planner {
     }
   }
 
-  /** Renumbers the files that would be replaced although their author may have lost them. */
+  /** Renumbers files that would be replaced although the author may have lost their content in a restore. */
   async rescueReplaced(steps: readonly PlanStep[]): Promise<void> {
     const { files, placed } = this.#ports
     const { id, follow } = this.#copy
@@ -148,13 +155,14 @@ export class Planner {
       const path = await this.freeName(row.path)
       const { content: written = null } = found as InspectedFile
       const origin = written?.cid === row.written?.cid ? row.origin : 'local'
-      // First the row: a check drops it if the file has not followed.
+      // Write the row before moving the file. If the move never happens, a later check drops the row.
       placed.write(id, { rows: [rescuedRow(path, { written, origin })] })
       await files.move(this.#absolute(savedPathOf(row)), this.#absolute(path)).then(
         () => Object.assign(step, { action: 'add', found: undefined }),
         error => {
           placed.write(id, { dropped: [path] })
-          // A waiting row has another note, so a retry would replace a file that was rescued earlier.
+          // Failing only this step would overwrite the row's RESTORED note, so a retry would replace a file that was rescued
+          // earlier.
           if (isLostByAuthor(row)) throw error
           Object.assign(step, { action: 'failed', error })
         }
@@ -179,7 +187,7 @@ export class Planner {
     }
   }
 
-  /** Whether updates leave a path inside the root alone. */
+  /** Whether updates must not modify this path, which is relative to the root. */
   async isProtected(path: string): Promise<boolean> {
     if (this.#record.update === undefined) return false
     const names = path.toLowerCase().split('/')
@@ -196,8 +204,11 @@ export class Planner {
     return known
   }
 
-  /** A plain download recognises the files that are there already. It replaces only what it has saved of an earlier version. */
-  async #forDownload(step: PlanStep): Promise<PathAction> {
+  /**
+   * Returns the action for a plain download, which recognises existing files, and replaces only files that it saved from an
+   * earlier version.
+   */
+  async #downloadAction(step: PlanStep): Promise<PathAction> {
     const { files, earlier, clock } = this.#ports
     const { row } = step
     const { onExists } = this.#record
@@ -205,21 +216,27 @@ export class Planner {
     const { cid, size } = row.wanted
     const target = this.#absolute(row.path)
     const numbered = onExists === 'rename' ? await this.#numbered.beside(target) : []
-    const paths = [target, ...numbered.filter(path => !this.#reserved.has(pathKey(this.#inside(row, path))))]
+    const paths = [
+      target,
+      ...numbered.filter(path => !this.#reserved.has(pathKey(this.#relative(row, path))))
+    ]
     const content = { cid, size: parseCid(cid).codec === 'raw' ? null : size }
-    const there = await existingCopy(content, paths, files, this.#signal)
+    const existing = await existingCopy(content, paths, files, this.#signal)
     row.savedAs = null
-    if (there === undefined && (await this.#findOutdated(step, paths))) return 'replace'
+    if (existing === undefined && (await this.#findOutdated(step, paths))) return 'replace'
     const maySkip = onExists === 'skip' && this.#copy.isFolder
-    if (there === undefined) return maySkip && (await files.stat(target)) ? 'skipped' : 'add'
-    const [now, facts] = [clock.now(), await files.lstat(there.path)]
-    step.found = facts && { facts, content: { ...writtenContentOf(there.manifest, facts, now), stamp: null } }
-    if (there.path !== target) row.savedAs = this.#inside(row, there.path)
+    if (existing === undefined) return maySkip && (await files.stat(target)) ? 'skipped' : 'add'
+    const [now, stats] = [clock.now(), await files.lstat(existing.path)]
+    step.found = stats && {
+      facts: stats,
+      content: { ...writtenContentOf(existing.manifest, stats, now), stamp: null }
+    }
+    if (existing.path !== target) row.savedAs = this.#relative(row, existing.path)
     if (row.placing === cid || (row.written?.cid === cid && !row.isUsers)) return 'keep'
-    return earlier.wrote(there.path, cid) ? 'adopt' : 'found'
+    return earlier.wrote(existing.path, cid) ? 'adopt' : 'found'
   }
 
-  /** Looks for the unedited file that this download saved before its folder changed, and makes it the step's. */
+  /** Finds the unedited file that this download saved before the remote folder changed, and assigns it to the step. */
   async #findOutdated(step: PlanStep, paths: readonly string[]): Promise<boolean> {
     const { row } = step
     const own = [row.placing, row.isUsers ? null : row.written?.cid].filter(cid => cid != null)
@@ -228,27 +245,27 @@ export class Planner {
       const found = await inspectPath(path, { written: row.written, isAny: true }, this.#ports, this.#signal)
       if (!own.includes(cidOf(found) ?? '')) continue
       step.found = found
-      if (path !== paths[0]) row.savedAs = this.#inside(row, path)
+      if (path !== paths[0]) row.savedAs = this.#relative(row, path)
       return true
     }
     return false
   }
 
-  async #forUpdate(step: PlanStep): Promise<PathAction> {
+  async #updateAction(step: PlanStep): Promise<PathAction> {
     const { row } = step
     const isProtected = await this.isProtected(row.path)
     const isReachable = !(await this.isBlocked(posix.dirname(row.path)))
-    if (isReachable && row.savedAs !== null) await this.#settle(row)
-    step.found = isReachable ? await this.#look(row, savedPathOf(row)) : undefined
+    if (isReachable && row.savedAs !== null) await this.#resolveConflict(row)
+    step.found = isReachable ? await this.#inspect(row, savedPathOf(row)) : undefined
     // An interrupted update may have replaced the file with a folder already.
     if (row.wanted === null && step.found === 'other')
       if ((await this.#ports.files.lstat(this.#absolute(savedPathOf(row))))?.kind === 'folder')
         return 'forget'
     const { follow } = this.#copy
     const isUsers = row.isUsers && !follow?.isAdopting
-    // The user's own file is not fetched again for as long as the author's equals it.
+    // The user's own file is not fetched again while the author's file is identical.
     if (isUsers && isIntact(step.found, row.written) && row.written?.cid === row.wanted?.cid) return 'keep'
-    const disk = this.#whose(row, savedPathOf(row), step.found)
+    const disk = this.#classify(row, savedPathOf(row), step.found)
     const written = row.isUsers ? undefined : (row.written?.cid ?? row.placing ?? undefined)
     const action = decide(
       { wanted: row.wanted?.cid, written, disk, isProtected, isUnavailable: this.#isUnavailable(row) },
@@ -257,43 +274,49 @@ export class Planner {
         keepsDeleted: follow?.keepsDeleted === true
       }
     )
-    // Whoever asks for one file gets that file.
+    // A single-file download always delivers the requested file, even if the local file was edited.
     return action === 'edited' && !this.#copy.isFolder ? 'conflict' : action
   }
 
   #isUnavailable({ wanted, source }: PlacedRow): boolean {
     const { follow } = this.#copy
     if (wanted !== null || follow === undefined || follow.isDiverged) return false
-    // The marks of another version say nothing about this one.
+    // The marks of another version do not apply to this version.
     return (
       follow.cid !== this.#record.cid || isMarked(this.#marks, source.split('/'), this.#ports.files.safeName)
     )
   }
 
-  /** Ends a conflict if one of its two files is gone, or they no longer differ. */
-  async #settle(row: PlacedRow): Promise<void> {
+  /** Ends a conflict if one of its two files has been deleted, or the files no longer differ. */
+  async #resolveConflict(row: PlacedRow): Promise<void> {
     const { files, oldFile } = this.#ports
     const [path, beside] = [this.#absolute(row.path), this.#absolute(savedPathOf(row))]
-    const [local, copy] = [await this.#look(row, row.path), await this.#look(row, savedPathOf(row))]
-    const hasCopy = this.#whose(row, savedPathOf(row), copy).whose === 'ours'
-    const { whose } = this.#whose(row, row.path, local)
-    const isSettled = whose !== 'foreign' && (whose !== 'ours' || row.written !== null)
-    if (hasCopy && !isSettled) return
+    const [local, conflictCopy] = [
+      await this.#inspect(row, row.path),
+      await this.#inspect(row, savedPathOf(row))
+    ]
+    const hasCopy = this.#classify(row, savedPathOf(row), conflictCopy).whose === 'ours'
+    const { whose } = this.#classify(row, row.path, local)
+    const isResolved = whose !== 'foreign' && (whose !== 'ours' || row.written !== null)
+    if (hasCopy && !isResolved) return
     if (hasCopy && whose === 'ours')
-      await files.trash.add(this.#copy.root, beside, await oldFile(beside, copy as InspectedFile))
+      await files.trash.add(this.#copy.root, beside, await oldFile(beside, conflictCopy as InspectedFile))
     else if (hasCopy) {
       const replaces = whose === 'earlier' ? await oldFile(path, local as InspectedFile) : undefined
-      if (!isIntact(copy, row.written)) this.#recordWritten(row, copy as InspectedFile)
+      if (!isIntact(conflictCopy, row.written)) this.#recordWritten(row, conflictCopy as InspectedFile)
       const now = (await files.move(beside, path, { replaces }))?.path ?? beside
-      row.savedAs = this.#inside(row, now)
+      row.savedAs = this.#relative(row, now)
       if (now !== path) return
     }
-    // What was never placed beside the local file says nothing about that file.
+    // If no file was placed beside the local file, `placing` must not apply to the local file.
     if (!hasCopy) row.placing = null
     row.savedAs = null
   }
 
-  /** `placing` identifies a file only at the row's place, so it would not after a move and a crash. */
+  /**
+   * Records a file's content before it is moved. `placing` identifies a file only at the row's saved path, which would be wrong
+   * after a move and a crash.
+   */
   #recordWritten({ source }: PlacedRow, { content }: InspectedFile): void {
     const { placed } = this.#ports
     const stored = placed.row(this.#copy.id, source)
@@ -301,7 +324,7 @@ export class Planner {
       placed.write(this.#copy.id, { rows: [{ ...stored, written: content ?? null, origin: 'local' }] })
   }
 
-  async #look(row: PlacedRow, inside: string): Promise<InspectedPath> {
+  async #inspect(row: PlacedRow, inside: string): Promise<InspectedPath> {
     const path = this.#absolute(inside)
     const isAny = row.placing !== null || this.#earlierRows(path).length > 0
     return await inspectPath(
@@ -312,7 +335,7 @@ export class Planner {
     )
   }
 
-  #whose(row: PlacedRow, inside: string, found: InspectedPath): PathContent {
+  #classify(row: PlacedRow, inside: string, found: InspectedPath): PathContent {
     if (found === undefined) return { whose: 'nothing' }
     const cid = cidOf(found)
     const isPlaced = cid === row.placing && inside === savedPathOf(row)
@@ -322,7 +345,10 @@ export class Planner {
     return { whose: isEarlier ? 'earlier' : 'foreign', cid }
   }
 
-  /** A follow never touches the files of another owner. */
+  /**
+   * Returns the replaceable rows of other downloads at `path`. A follow gets none, because it never modifies the files of another
+   * owner.
+   */
   #earlierRows(path: string): PlacedRow[] {
     return this.#copy.follow === undefined ? this.#ports.earlier.rowsAt(path) : []
   }
@@ -331,13 +357,16 @@ export class Planner {
     return join(this.#copy.root, inside)
   }
 
-  /** @param path - absolute, in the folder of `row` */
-  #inside(row: PlacedRow, path: string): string {
+  /** @param path - an absolute path in the same folder as `row` */
+  #relative(row: PlacedRow, path: string): string {
     return posix.join(posix.dirname(row.path), basename(path))
   }
 }
 
-/** With its origin, the file is reshared again once its author has recovered it. */
+/**
+ * Creates the row for a rescued file. The origin is preserved, so that the file is reshared again once its author has recovered
+ * it.
+ */
 function rescuedRow(path: string, { written, origin }: Pick<PlacedRow, 'written' | 'origin'>): PlacedRow {
   return { ...newRow(path, path), written, origin, state: 'kept', note: RESTORED }
 }

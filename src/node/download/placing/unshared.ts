@@ -1,5 +1,5 @@
 /**
- * The choice to unshare a download also applies to later downloads to its place.
+ * Applies the user's decision to unshare a download to later downloads to the same destination.
  */
 import { type LocalCopy, type ShareLink, UNKNOWN_SHARE } from '../../placed/placed-index.ts'
 import { foldersAbove } from '../../share/published-paths.ts'
@@ -8,34 +8,37 @@ import type { DownloadsOptions } from '../download-ports.ts'
 
 type Ports = Pick<DownloadsOptions, 'placed' | 'reshares'>
 
-/** Not if its reshare is only dormant, as it is in another network. */
+/**
+ * Whether the user has unshared the local copy. False if its reshare is only dormant, e.g. while the node is on another network.
+ */
 function wasUnshared(copy: LocalCopy, { reshares }: Ports): boolean {
   return reshares?.isUnshared(copy.id) === true && !reshares.uses(copy)
 }
 
 /**
- * The `share` of a new copy in the folder `root`, if the latest download at or around its place was unshared.
+ * Returns the `share` for a new local copy in the folder `root`, if the latest download to that destination or to a parent folder
+ * was unshared.
  *
- * @param isEarlier - whether a copy that is not a folder above `root` counts
+ * @param isEarlier - whether a local copy that is not a parent folder of `root` counts as such a download
  */
 export function inheritedUnshare(
   root: string,
   isEarlier: (copy: LocalCopy) => boolean,
   ports: Ports
 ): ShareLink | undefined {
-  const isAbove = (copy: LocalCopy): boolean =>
+  const isAncestor = (copy: LocalCopy): boolean =>
     copy.isFolder && copy.root !== root && containsReal(copy.root, root)
-  const last = ports.placed.copies().findLast(copy => copy.share && (isAbove(copy) || isEarlier(copy)))
+  const last = ports.placed.copies().findLast(copy => copy.share && (isAncestor(copy) || isEarlier(copy)))
   return last && wasUnshared(last, ports) ? { id: UNKNOWN_SHARE, real: root } : undefined
 }
 
-/** Tests whether a path inside a folder belongs to a smaller download that was unshared. */
+/** Returns a function that tests whether a path inside the folder belongs to a nested download that was unshared. */
 export function unsharedInside({ root, isFolder }: LocalCopy, ports: Ports): (path: string) => boolean {
   const paths = new Set<string>()
   for (const copy of isFolder ? ports.placed.copies() : []) {
-    const place = copy.isFolder ? copy.root : copy.target
-    if (copy.share === undefined || place === root || !containsReal(root, place)) continue
-    paths[wasUnshared(copy, ports) ? 'add' : 'delete'](pathInside(root, place))
+    const destination = copy.isFolder ? copy.root : copy.target
+    if (copy.share === undefined || destination === root || !containsReal(root, destination)) continue
+    paths[wasUnshared(copy, ports) ? 'add' : 'delete'](pathInside(root, destination))
   }
   return path => paths.size > 0 && [path, ...foldersAbove(path)].some(at => paths.has(at))
 }
