@@ -9,7 +9,7 @@ import { words } from '../words/words.ts'
 
 export function Networks() {
   const w = words.value
-  const { value, trouble, attempt, reload } = useLoaded(signal => callApi('GET /lan', { signal }))
+  const { value, trouble: problem, attempt, reload } = useLoaded(signal => callApi('GET /lan', { signal }))
   const change = (verb: 'trust' | 'forget', subnet: string): void => {
     if (verb === 'forget' || confirm(w.manage.trustSure(subnet)))
       attempt(callApi(`POST /lan/${verb}`, { body: { subnet } }).then(reload))
@@ -41,14 +41,14 @@ export function Networks() {
           )
         })}
       </ul>
-      <ErrorMessage text={trouble} />
+      <ErrorMessage text={problem} />
     </section>
   )
 }
 
 export function Blocks() {
   const w = words.value
-  const { value, trouble, attempt, reload } = useLoaded(signal => callApi('GET /blocks', { signal }))
+  const { value, trouble: problem, attempt, reload } = useLoaded(signal => callApi('GET /blocks', { signal }))
   const [page, setPage] = useState(0)
   const blocks = value?.blocks ?? []
   const { from, visible } = partOf(blocks, page)
@@ -90,7 +90,7 @@ export function Blocks() {
           <button type="submit">{w.manage.block}</button>
         </div>
       </form>
-      <ErrorMessage text={trouble} />
+      <ErrorMessage text={problem} />
     </section>
   )
 }

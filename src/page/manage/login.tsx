@@ -9,7 +9,12 @@ import { words } from '../words/words.ts'
 export function StartAtLogin() {
   const w = words.value
   const id = useId()
-  const { value, trouble, attempt, reload } = useLoaded(signal => callApi('GET /service', { signal }))
+  const {
+    value,
+    trouble: problem,
+    attempt,
+    reload
+  } = useLoaded(signal => callApi('GET /service', { signal }))
   const set = (on: boolean): void => attempt(callApi('PUT /service', { body: { on } }).finally(reload))
   return (
     <>
@@ -27,7 +32,7 @@ export function StartAtLogin() {
           <small id={id}>{w.manage.atLoginHelp}</small>
         </p>
       )}
-      <ErrorMessage text={trouble} />
+      <ErrorMessage text={problem} />
     </>
   )
 }

@@ -34,13 +34,18 @@ export function Manage() {
 
 function Values() {
   const w = words.value
-  const { value, trouble, attempt, reload } = useLoaded(signal => callApi('GET /settings', { signal }))
+  const {
+    value,
+    trouble: problem,
+    attempt,
+    reload
+  } = useLoaded(signal => callApi('GET /settings', { signal }))
   const [isRestarting, setRestarting] = useState(false)
-  const save = async (name: string, given: SettingView['value']): Promise<void> => {
-    await callApi('PUT /settings/:name', { params: { name }, body: { value: given } })
+  const save = async (name: string, newValue: SettingView['value']): Promise<void> => {
+    await callApi('PUT /settings/:name', { params: { name }, body: { value: newValue } })
     await reload()
   }
-  // The most common ones first; those that this page does not know yet last.
+  // The most common settings come first, and settings that this page does not know come last.
   const known = Object.keys(w.manage.settings)
   const rank = ({ name }: SettingView): number => (known.includes(name) ? known.indexOf(name) : known.length)
   const restart = async (): Promise<void> => {
@@ -55,7 +60,7 @@ function Values() {
       {value?.settings
         .toSorted((a, b) => rank(a) - rank(b))
         .map(setting => (
-          <Setting key={setting.name} setting={setting} onSave={given => save(setting.name, given)} />
+          <Setting key={setting.name} setting={setting} onSave={newValue => save(setting.name, newValue)} />
         ))}
       <div class="restart" role="status">
         {value?.settings.some(({ needsRestart }) => needsRestart) && (
@@ -71,7 +76,7 @@ function Values() {
             </button>
           </p>
         )}
-        <ErrorMessage text={trouble} />
+        <ErrorMessage text={problem} />
       </div>
     </section>
   )
@@ -79,9 +84,13 @@ function Values() {
 
 function Doctor() {
   const w = words.value
-  const { value, trouble, isLoading, attempt, reload } = useLoaded(signal =>
-    callApi('GET /doctor', { signal })
-  )
+  const {
+    value,
+    trouble: problem,
+    isLoading,
+    attempt,
+    reload
+  } = useLoaded(signal => callApi('GET /doctor', { signal }))
   const problems = value?.checks.filter(({ ok }) => !ok).length ?? 0
   const resultOf = (name: string, ok: boolean): string | undefined =>
     name === 'reachable' && ok && status.value !== undefined
@@ -96,7 +105,7 @@ function Doctor() {
             <Wave /> {w.manage.checking}
           </>
         ) : (
-          value !== undefined && trouble === '' && w.manage.problems(problems)
+          value !== undefined && problem === '' && w.manage.problems(problems)
         )}
       </p>
       <ul class="checks">
@@ -116,7 +125,7 @@ function Doctor() {
           </li>
         ))}
       </ul>
-      <ErrorMessage text={trouble} />
+      <ErrorMessage text={problem} />
       <button type="button" onClick={() => attempt(reload())}>
         {w.manage.checkAgain}
       </button>
@@ -126,7 +135,7 @@ function Doctor() {
 
 function Control() {
   const w = words.value
-  const [trouble, attempt] = useAttempt()
+  const [problem, attempt] = useAttempt()
   const leave = async (): Promise<void> => {
     await callApi('POST /leave')
     wasStopped.value = true
@@ -145,7 +154,7 @@ function Control() {
           {w.manage.stop}
         </button>
       </div>
-      <ErrorMessage text={trouble} />
+      <ErrorMessage text={problem} />
     </section>
   )
 }

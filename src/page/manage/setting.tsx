@@ -10,9 +10,9 @@ import { words } from '../words/words.ts'
 
 type Value = SettingView['value']
 
-/** If the node refuses a well-formed amount, its own message names the reason. */
+/** A well-formed size or rate. If the node rejects one, the node's own error message is shown. */
 const AMOUNT = /^\d+(\.\d+)? ?([kmgt]i?)?b?$/i
-/** Not followed by three digits, which may be thousands. */
+/** A decimal comma. A comma followed by three digits does not match, because it may be a thousands separator. */
 const DECIMAL_COMMA = /(?<=^\d+),(?=\d\d?(?!\d))/
 
 export function Setting({ setting, onSave }: { setting: SettingView; onSave(value: Value): Promise<void> }) {
@@ -24,11 +24,11 @@ export function Setting({ setting, onSave }: { setting: SettingView; onSave(valu
   const current = [value ?? []].flat().join('\n')
   const [draft, setDraft] = useState<string>()
   const [isDone, setDone] = useState(false)
-  const [trouble, attempt] = useAttempt()
+  const [problem, attempt] = useAttempt()
   const text = draft ?? current
-  const save = async (given: Value): Promise<void> => {
-    await onSave(given)
-    // The user may have typed more since.
+  const save = async (entered: Value): Promise<void> => {
+    await onSave(entered)
+    // Keep the draft if the user has typed more during the save.
     setDraft(latest => (latest === draft ? undefined : latest))
     setDone(true)
   }
@@ -42,12 +42,12 @@ export function Setting({ setting, onSave }: { setting: SettingView; onSave(valu
   }
   const submit = (event: SubmitEvent): void => {
     event.preventDefault()
-    const given = text.trim()
+    const entered = text.trim()
     if (text === current) return
-    if (given === '') attempt(save(null))
+    if (entered === '') attempt(save(null))
     else if (kind === 'rate' || kind === 'size')
-      attempt(saveAmount(given.replace(DECIMAL_COMMA, '.'), w.manage.examples[kind]))
-    else attempt(save(kind === 'list' ? given.split(/\s+/) : given))
+      attempt(saveAmount(entered.replace(DECIMAL_COMMA, '.'), w.manage.examples[kind]))
+    else attempt(save(kind === 'list' ? entered.split(/\s+/) : entered))
   }
   const field = {
     id,
@@ -100,7 +100,7 @@ export function Setting({ setting, onSave }: { setting: SettingView; onSave(valu
       <p role="status">
         <b>{needsRestart ? w.manage.afterRestart : isDone && draft === undefined && w.manage.saved}</b>
       </p>
-      <ErrorMessage text={trouble} />
+      <ErrorMessage text={problem} />
     </form>
   )
 }

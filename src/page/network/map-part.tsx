@@ -1,5 +1,5 @@
 /**
- * The map and what belongs to it, loaded when somebody opens it first.
+ * The network map and the value chart, loaded lazily on first use.
  */
 import { lazy } from '../ui/lazy.tsx'
 

@@ -1,5 +1,5 @@
 /**
- * Network: who is there, and how does this work?
+ * The Network view, with tabs for the map, the peer table and aggregates.
  */
 import { signal } from '@preact/signals'
 import { words } from '../words/words.ts'

@@ -1,5 +1,5 @@
 /**
- * Sums over all nodes, and the numbers that this one adds to them.
+ * Aggregate queries over all nodes, and the values that this node contributes.
  */
 
 import { useSignal } from '@preact/signals'
@@ -12,27 +12,27 @@ import { Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 import { ValuesPart } from './map-part.tsx'
 
-const USUAL_NAME = 'value'
+const DEFAULT_NAME = 'value'
 
 export function Numbers() {
   const w = words.value
   const [op, setOp] = useState<AggregateOperation>('sum')
-  const [name, setName] = useState(USUAL_NAME)
+  const [name, setName] = useState(DEFAULT_NAME)
   const [answer, setAnswer] = useState<AggregateAnswer | 'asking' | undefined>()
-  const [trouble, setTrouble] = useState<Explanation>('')
+  const [problem, setProblem] = useState<Explanation>('')
   const submit = async (event: Event): Promise<void> => {
     event.preventDefault()
     setAnswer('asking')
-    setTrouble('')
+    setProblem('')
     try {
       setAnswer(
         await callApi('GET /aggregate', {
-          query: { op, name: name || USUAL_NAME, audit: true }
+          query: { op, name: name || DEFAULT_NAME, audit: true }
         })
       )
     } catch (error) {
       setAnswer(undefined)
-      setTrouble(explain(error))
+      setProblem(explain(error))
     }
   }
   return (
@@ -72,10 +72,10 @@ export function Numbers() {
             </p>
           )}
           {typeof answer === 'object' && <Answer answer={answer} />}
-          {trouble !== '' && <p class="trouble">{trouble}</p>}
+          {problem !== '' && <p class="trouble">{problem}</p>}
         </div>
       </section>
-      <Own name={name || USUAL_NAME} />
+      <OwnValues name={name || DEFAULT_NAME} />
     </div>
   )
 }
@@ -97,25 +97,25 @@ function Answer({
   )
 }
 
-function Own({ name }: { name: string }) {
+function OwnValues({ name }: { name: string }) {
   const w = words.value
   const listed = useSignal<readonly NamedValue[]>([])
   const values = listed.value
-  const [trouble, setTrouble] = useState<Explanation>('')
+  const [problem, setProblem] = useState<Explanation>('')
   const load = async (): Promise<void> => {
     const set = newestSetter()
     set(listed, (await callApi('GET /values', { query: { name } })).values)
   }
   useEffect(() => {
-    load().catch(error => setTrouble(explain(error)))
+    load().catch(error => setProblem(explain(error)))
   }, [name])
   const change = async (method: 'POST' | 'DELETE', numbers: string[]): Promise<void> => {
     try {
       await callApi(`${method} /values`, { body: { name, values: numbers } })
-      setTrouble('')
+      setProblem('')
       await load()
     } catch (error) {
-      setTrouble(explain(error))
+      setProblem(explain(error))
     }
   }
   const add = async (event: SubmitEvent): Promise<void> => {
@@ -134,7 +134,7 @@ function Own({ name }: { name: string }) {
           <button type="submit">{w.add}</button>
         </form>
       )}
-      {trouble !== '' && <p class="trouble">{trouble}</p>}
+      {problem !== '' && <p class="trouble">{problem}</p>}
       <ul class="values">
         {values.slice(0, 200).map(({ value }, i) => (
           <li key={`${value} ${i}`}>

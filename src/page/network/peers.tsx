@@ -1,5 +1,5 @@
 /**
- * Everybody with an open connection, in a table.
+ * A table of all connected peers.
  */
 
 import { useState } from 'preact/hooks'

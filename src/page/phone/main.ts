@@ -1,5 +1,5 @@
 /**
- * The script of the upload page of `receive`: what was chosen, and a row for each file. It sends one file at a time.
+ * The script of the upload page of `receive`. It shows a row for each chosen file, and uploads one file at a time.
  */
 import { isHiddenName } from '../../base/hidden-name.ts'
 import type { UploadWords } from '../../node/api/upload-words.ts'
@@ -66,7 +66,7 @@ addEventListener('dragover', event => event.preventDefault())
 addEventListener('drop', async event => {
   event.preventDefault()
   if (event.dataTransfer === null) return
-  // The items are gone after the first await.
+  // The browser invalidates the items after the first await.
   const items = Array.from(event.dataTransfer.items)
     .filter(item => item.kind === 'file')
     .map(item => [item.webkitGetAsEntry?.(), item.getAsFile()] as const)

@@ -1,5 +1,5 @@
 /**
- * The upload routes of `receive`.
+ * The client for the upload routes of `receive`.
  */
 
 import type { UploadFailure } from '../../node/api/upload-words.ts'
@@ -15,13 +15,13 @@ import {
 
 const SLICE_BYTES = 4 * 1024 * 1024
 
-/** What the node answers, or why it could not be asked. */
+/** The node's response, or the reason why the request failed. */
 export interface UploadResponse {
-  /** The path that it was saved as. */
+  /** The path under which the file was saved. */
   name?: string
   duplicate?: true
   failure?: UploadFailure | 'unreadable' | 'unconfirmed'
-  /** Where a paused upload continues. */
+  /** The byte offset at which a paused upload resumes. */
   offset?: number
   id?: string
   checksum?: number
@@ -44,28 +44,28 @@ export async function upload(
 ): Promise<UploadResponse> {
   if (Date.now() >= page.expiresAt) return { failure: 'expired' }
   const { size } = file
-  const cut = path.lastIndexOf('/')
-  const about: Query = { name: path.slice(cut + 1), folder: path.slice(0, Math.max(0, cut)), size }
-  if (file instanceof File && file.lastModified > 0) about.modified = file.lastModified
+  const slash = path.lastIndexOf('/')
+  const fileQuery: Query = { name: path.slice(slash + 1), folder: path.slice(0, Math.max(0, slash)), size }
+  if (file instanceof File && file.lastModified > 0) fileQuery.modified = file.lastModified
   const get = async (url: string): Promise<UploadResponse | null> => {
-    const answer = await call('GET', url)
-    page.onOffline(!answer)
-    return answer ?? (Date.now() >= page.expiresAt + page.graceMs ? { failure: 'unconfirmed' } : null)
+    const response = await sendRequest('GET', url)
+    page.onOffline(!response)
+    return response ?? (Date.now() >= page.expiresAt + page.graceMs ? { failure: 'unconfirmed' } : null)
   }
-  // After a reload, the computer may have the first part of this file.
-  const paused = withQuery(`${location.pathname}/paused`, about)
+  // After a page reload, the node may already have the first part of this file.
+  const paused = withQuery(`${location.pathname}/paused`, fileQuery)
   const {
     id,
     offset = 0,
     checksum
   }: UploadResponse = size > SLICE_BYTES ? await retryUntilResponse(() => get(paused)) : {}
   const start = offset > 0 && checksum === (await crc32(file.slice(0, offset))) ? offset : 0
-  let earlier: Query = start > 0 ? { from: id as string } : {}
+  let resumeQuery: Query = start > 0 ? { from: id as string } : {}
   const url = `${location.pathname}/uploads/${newUploadId()}`
   const put = (offset: number, rest: RequestParts): Promise<UploadResponse | null> => {
-    const query = { ...about, ...earlier, offset }
-    earlier = {}
-    return call('PUT', withQuery(url, query), rest)
+    const query = { ...fileQuery, ...resumeQuery, offset }
+    resumeQuery = {}
+    return sendRequest('PUT', withQuery(url, query), rest)
   }
   const answer = await sendFile(file, { put, ask: () => get(url) }, onProgress, start)
   if (answer?.failure !== 'busy') return answer ?? { failure: 'broken' }
@@ -73,9 +73,9 @@ export async function upload(
   return await upload(file, path, page, onProgress)
 }
 
-async function call(...args: Parameters<typeof request>): Promise<UploadResponse | null> {
+async function sendRequest(...args: Parameters<typeof request>): Promise<UploadResponse | null> {
   const { status, response } = await request(...args)
-  // With 404, another upload page has taken the port.
+  // A 404 means that another upload page has taken over the port.
   return status === 404 ? { failure: 'stopped' } : response?.failure === 'broken' ? { offset: 0 } : response
 }
 

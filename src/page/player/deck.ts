@@ -1,5 +1,5 @@
 /**
- * Loads the current track into the audio element, fetches the next one ahead, and keeps the position through an outage.
+ * Loads the current track into the audio element, prefetches the next one, and keeps the position through an outage.
  */
 import { computed, effect, signal, untracked } from '@preact/signals'
 import { ApiError, callApi, ticket } from '../api/client.ts'
@@ -8,11 +8,11 @@ import { isPeer } from '../files/rows.ts'
 import { index, skip, step, track, tracks } from './playback.ts'
 import type { Track } from './tracks.ts'
 
-/** How long a track waits for a source, and the pause before it is loaded again, ms. */
-const SOURCE_MS = 10_000
+/** How long a track waits for a source, and the delay before it is reloaded, in ms. */
+const SOURCE_TIMEOUT_MS = 10_000
 const RETRY_MS = 2_000
 
-/** Whether the listener wants silence. The element is also paused while it has no track. */
+/** Whether the user has paused playback. The audio element is also paused while it has no track. */
 export const isPaused = signal(false)
 /** What the current track waits for: the connection to the node, or the peer that has it. */
 export const outage = signal<'node' | 'source' | undefined>(undefined)
@@ -22,19 +22,22 @@ const urls = new WeakMap<Track, string>()
 
 export class Deck {
   readonly #element: HTMLAudioElement
-  /** Previous must be able to pass a broken track. */
+  /** The direction in which broken tracks are skipped, so that Previous can get past one. */
   #direction: 1 | -1 = 1
 
   constructor(element: HTMLAudioElement) {
     this.#element = element
   }
 
-  /** Follows the playlist until the result is called. Effects run at once, so a track follows the last within its `ended` event. */
+  /**
+   * Follows the playlist until the returned function is called. Effects run synchronously, so the next track starts within the
+   * previous track's `controller` event.
+   */
   start(): () => void {
     const whileCurrent = (work: (signal: AbortSignal) => void) => {
-      const ended = new AbortController()
-      untracked(() => work(ended.signal))
-      return () => ended.abort()
+      const controller = new AbortController()
+      untracked(() => work(controller.signal))
+      return () => controller.abort()
     }
     const stops = [
       effect(() => {
@@ -79,7 +82,10 @@ export class Deck {
     const on = (type: string, listener: () => void): void =>
       element.addEventListener(type, listener, { signal })
     let position = 0
-    /** Where it failed last, although nothing was offline. A second failure there is the track's fault. */
+    /**
+     * The position of the last failure that no outage explains. A second failure at the same position means that the track is
+     * broken.
+     */
     let failedAt: number | undefined
     let isRecovering = false
     const open = (url: string): void => {
@@ -98,9 +104,9 @@ export class Deck {
       isRecovering = true
       position = element.currentTime || position
       try {
-        const url = await patientUrl(current, signal, () => (outage.value = 'node'))
-        if (hasFailed && isAway(current)) {
-          if (tracks.value.slice(index.value).some(each => !isAway(each))) return giveUp()
+        const url = await urlWithRetry(current, signal, () => (outage.value = 'node'))
+        if (hasFailed && isSourceOffline(current)) {
+          if (tracks.value.slice(index.value).some(each => !isSourceOffline(each))) return giveUp()
           outage.value = 'source'
           await sleep(RETRY_MS, signal)
         } else if (hasFailed && outage.value === undefined) {
@@ -118,20 +124,21 @@ export class Deck {
     on('canplay', () => (outage.value = undefined))
     on('playing', () => (this.#direction = 1))
     on('play', () => (isPaused.value = false))
-    // The system pauses too, as when headphones are unplugged.
+    // The operating system can also pause playback, e.g. when headphones are unplugged.
     on('pause', () => (isPaused.value ||= element.paused && element.error === null && element.readyState > 0))
     on('ended', () => this.move(1))
     // A browser repeats a failed request several times before it reports an error.
     let wasStalled = false
     const timer = setInterval(() => {
-      const isStalled = !isPaused.value && element.readyState < element.HAVE_FUTURE_DATA && isAway(current)
+      const isStalled =
+        !isPaused.value && element.readyState < element.HAVE_FUTURE_DATA && isSourceOffline(current)
       if (isStalled && wasStalled) void reopen(true)
       wasStalled = isStalled && !wasStalled
-    }, SOURCE_MS / 2)
+    }, SOURCE_TIMEOUT_MS / 2)
     signal.addEventListener('abort', () => {
       clearInterval(timer)
       outage.value = undefined
-      // This ends its request, and with it the download.
+      // Aborts the element's request, which also stops the download.
       element.removeAttribute('src')
       element.load()
     })
@@ -146,33 +153,33 @@ function isRemote({ place, have }: Track): boolean {
   return isPeer(place) && !have
 }
 
-function isAway(each: Track): boolean {
+function isSourceOffline(each: Track): boolean {
   return isRemote(each) && !isOnline(each.place)
 }
 
-/** Waits while the node cannot be reached. @throws as `ticket`, and when `signal` aborts */
-async function patientUrl(each: Track, signal: AbortSignal, onOffline?: () => void): Promise<string> {
+/** Returns a track's URL, retrying while the node is unreachable. @throws the errors of `ticket`, and when `signal` aborts */
+async function urlWithRetry(each: Track, signal: AbortSignal, onOffline?: () => void): Promise<string> {
   for (;;) {
     // A request on a connection that has died may never end.
-    const late = AbortSignal.timeout(SOURCE_MS)
+    const timeout = AbortSignal.timeout(SOURCE_TIMEOUT_MS)
     try {
-      const url = `${await ticket(each.target ?? '', AbortSignal.any([signal, late]))}&timeoutMs=${SOURCE_MS}`
+      const url = `${await ticket(each.target ?? '', AbortSignal.any([signal, timeout]))}&timeoutMs=${SOURCE_TIMEOUT_MS}`
       signal.throwIfAborted()
       urls.set(each, url)
       return url
     } catch (error) {
       signal.throwIfAborted()
-      if (!late.aborted && !hasCode(error, 'offline')) throw error
+      if (!timeout.aborted && !hasCode(error, 'offline')) throw error
       onOffline?.()
       await sleep(RETRY_MS, signal)
     }
   }
 }
 
-/** Has the node fetch the rest of the current track, and then the next one. Never rejects. */
+/** Makes the node fetch the rest of the current track, and then the next one. Never rejects. */
 async function fetchAhead([current, next]: Array<Track | undefined>, signal: AbortSignal): Promise<void> {
   try {
-    if (next !== undefined) await patientUrl(next, signal)
+    if (next !== undefined) await urlWithRetry(next, signal)
     for (const each of [current, next])
       if (each?.target && isRemote(each)) await prefetch(each.target, signal)
   } catch (error) {
@@ -180,7 +187,7 @@ async function fetchAhead([current, next]: Array<Track | undefined>, signal: Abo
   }
 }
 
-/** A proxy may end the request long before the track has arrived. */
+/** Prefetches a track, with retries, because a proxy may end the request long before the track has arrived. */
 async function prefetch(cid: string, signal: AbortSignal): Promise<void> {
   for (;;) {
     try {

@@ -1,5 +1,5 @@
 /**
- * What is being played. It belongs to no view.
+ * The playback state, which is shared by all views.
  */
 import { batch, computed, signal } from '@preact/signals'
 import { explain, joined } from '../ui/attempt.ts'
@@ -7,25 +7,25 @@ import { warn } from '../ui/toast.tsx'
 import { words } from '../words/words.ts'
 import { siblingsOf, type Track, tracksOf } from './tracks.ts'
 
-/** Tracks that are listed ahead of the current one. */
-const AHEAD = 100
+/** The number of tracks that are listed ahead of the current one. */
+const LOOKAHEAD_TRACKS = 100
 
 export const tracks = signal<readonly Track[]>([])
-/** Equal to the number of tracks while the next one is being looked for. */
+/** The index of the current track. Equals the number of tracks while the next one is being looked up. */
 export const index = signal(0)
-/** `partial`: more tracks may follow. */
+/** The state of the playlist. `partial` means that more tracks may follow. */
 export const playlist = signal<'none' | 'partial' | 'whole'>('none')
 export const track = computed(() => tracks.value[index.value])
 export const hasNext = computed(
   () => index.value < tracks.value.length - (playlist.value === 'partial' ? 0 : 1)
 )
-/** The names of what could not be played. */
+/** The names of the tracks and folders that could not be played. */
 export const skipped = signal<readonly string[]>([])
 
 let running: AbortController | undefined
 let onMoved: (() => void) | undefined
 
-/** A single track continues with the rest of its folder. */
+/** Starts playing the items. If only one track is given, playback continues with the rest of its folder. */
 export function play(items: readonly Track[]): void {
   stop()
   running = new AbortController()
@@ -53,7 +53,7 @@ export function step(by: 1 | -1): void {
   onMoved?.()
 }
 
-/** Reports a track or folder that is left out. */
+/** Reports a track or folder that is skipped. */
 export function skip(name: string, error?: unknown): void {
   skipped.value = [...new Set([...skipped.value, name])]
   const text = words.value.player.skipped(name)
@@ -62,7 +62,7 @@ export function skip(name: string, error?: unknown): void {
 
 async function addAll(items: readonly Track[], signal: AbortSignal): Promise<void> {
   for await (const next of tracksOf(items, signal, skip)) {
-    while (!signal.aborted && tracks.value.length > index.value + AHEAD)
+    while (!signal.aborted && tracks.value.length > index.value + LOOKAHEAD_TRACKS)
       await new Promise<void>(resume => {
         onMoved = resume
       })

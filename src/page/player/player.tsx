@@ -20,13 +20,13 @@ import type { Track } from './tracks.ts'
 export function Player() {
   const w = words.value
   const current = track.value
-  // One element plays all tracks: phones let it continue without another tap.
+  // One element plays all tracks, because phones let it continue without another tap.
   const audio = useRef<HTMLAudioElement>(null)
   const [deck, setDeck] = useState<Deck>()
   useLayoutEffect(() => {
-    const made = new Deck(audio.current as HTMLAudioElement)
-    setDeck(made)
-    return made.start()
+    const newDeck = new Deck(audio.current as HTMLAudioElement)
+    setDeck(newDeck)
+    return newDeck.start()
   }, [])
   const [{ hasData, time, length }, setState] = useState({ hasData: false, time: 0, length: 0 })
   const cover = useCover(current)
@@ -100,7 +100,7 @@ export function Player() {
         <input
           type="range"
           aria-label={w.player.seek}
-          aria-valuetext={clock(time)}
+          aria-valuetext={formatTime(time)}
           max={length}
           step="any"
           value={time}
@@ -112,7 +112,7 @@ export function Player() {
               <Wave /> <bdi>{waitText}</bdi>
             </>
           ) : (
-            `${clock(time)} / ${clock(length)}`
+            `${formatTime(time)} / ${formatTime(length)}`
           )}
         </span>
         <input
@@ -163,11 +163,11 @@ function Control({
   )
 }
 
-function clock(seconds: number): string {
+function formatTime(seconds: number): string {
   return soundLine({ duration: seconds }) || '0:00'
 }
 
-/** The last cover stays until that of the next track is known, so that it does not flicker within an album. */
+/** Returns the URL of the track's cover. The previous cover stays until the next is known, to avoid flicker within an album. */
 function useCover(current: Track | undefined): string | undefined {
   const [blob, setBlob] = useState<Blob>()
   const folder = `${current?.place}/${folderOf(current?.path ?? '')}`
@@ -175,24 +175,24 @@ function useCover(current: Track | undefined): string | undefined {
   // A request that failed during an outage is repeated after it.
   const isReachable = isOnline(current?.place ?? '')
   useEffect(() => {
-    const ended = new AbortController()
+    const controller = new AbortController()
     if (current !== undefined)
-      void coverOf(current, ended.signal)
+      void coverOf(current, controller.signal)
         .catch(error => {
           console.debug('the cover could not be loaded', error)
           return shownFor.current === folder ? blob : undefined
         })
         .then(found => {
-          if (ended.signal.aborted) return
+          if (controller.signal.aborted) return
           shownFor.current = folder
           setBlob(found)
         })
-    return () => ended.abort()
+    return () => controller.abort()
   }, [current, isReachable, connectionState.value])
   return useBlobUrl(blob)
 }
 
-/** Connects the system's media keys and lock screen. A video of the page pauses the music. */
+/** Connects the system's media keys and lock screen. Playing a video on the page pauses the music. */
 function useMediaSession(deck: Deck | undefined, metadata: MediaMetadataInit): void {
   const session: MediaSession | undefined = navigator.mediaSession
   useEffect(() => {
@@ -208,13 +208,13 @@ function useMediaSession(deck: Deck | undefined, metadata: MediaMetadataInit): v
       ['stop', stop]
     ]
     for (const [action, handler] of handlers) session?.setActionHandler(action, handler)
-    const ended = new AbortController()
+    const controller = new AbortController()
     addEventListener('play', ({ target }) => target instanceof HTMLVideoElement && deck?.pause(), {
       capture: true,
-      signal: ended.signal
+      signal: controller.signal
     })
     return () => {
-      ended.abort()
+      controller.abort()
       for (const [action] of handlers) session?.setActionHandler(action, null)
       if (session) session.metadata = null
     }

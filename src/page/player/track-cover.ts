@@ -10,7 +10,7 @@ import type { Track } from './tracks.ts'
 
 const MAX_COVER_BYTES = 10e6
 
-/** The track's own cover, or else that of its folder. */
+/** Returns the track's own cover, or else its folder's cover. */
 export async function coverOf(
   { place, path, target }: Track,
   signal: AbortSignal
@@ -20,10 +20,10 @@ export async function coverOf(
   return own.blob ?? (await fetchThumbnail({ place, path: folderOf(path) }, signal)).blob
 }
 
-/** The last whole picture, which the other tracks of its album use too. */
+/** The last full-size cover that was fetched, cached for the other tracks of its album. */
 let fetched: { target: string; blob: Blob } | undefined
 
-/** For a provider that makes no thumbnails. */
+/** Fetches the full-size cover of a folder, for providers that do not generate thumbnails. */
 async function coverFile(place: string, folder: string, signal: AbortSignal): Promise<Blob | undefined> {
   const childrenOf = async (path: string): Promise<ListingItem[]> =>
     path === '' && !place.includes(':')

@@ -7,12 +7,15 @@ import { itemsOf } from '../files/pager.ts'
 import { type FileListRow, isTrack } from '../files/rows.ts'
 import { inAlbumOrder } from './album-order.ts'
 
-/** A folder with more tracks is no album, and starts to play before it is listed to its end. */
+/** A folder with more tracks than this is not treated as an album, and starts to play before its listing is complete. */
 const MAX_ALBUM_TRACKS = 400
 
 export type Track = ListingItem & Pick<FileListRow, 'place'>
 
-/** A folder's own tracks precede its subfolders. @param onSkip - a folder could not be listed */
+/**
+ * Yields the tracks in the items, a folder's own tracks before its subfolders. @param onSkip - called for a folder that could not
+ * be listed
+ */
 export async function* tracksOf(
   items: readonly Track[],
   signal: AbortSignal,
@@ -43,7 +46,7 @@ export async function* tracksOf(
   }
 }
 
-/** The tracks in the folder of a track. */
+/** Returns the tracks in the same folder as a track. */
 export async function siblingsOf({ place, path }: Track, signal: AbortSignal): Promise<Track[]> {
   const tracks: Track[] = []
   for await (const item of itemsOf({ place, path: folderOf(path), kind: 'audio' }, signal))

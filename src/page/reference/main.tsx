@@ -1,5 +1,5 @@
 /**
- * The HTTP API to read and try, made from its own description.
+ * An interactive reference for the HTTP API, generated from its OpenAPI description.
  */
 import { useSignal } from '@preact/signals'
 import { render } from 'preact'
@@ -8,7 +8,7 @@ import { authorization, callApi, openSession, resolve, session } from '../api/cl
 import { addressOf, type DocumentedOperation, type OpenApi, operationsOf } from './operations.ts'
 import './reference.css'
 
-/** Of an answer; a stream may have no end. */
+/** The maximum number of characters shown of a response, because a stream may never end. */
 const MAX_SHOWN = 50_000
 
 function Reference({ description }: { description: OpenApi }) {
@@ -28,28 +28,28 @@ function Reference({ description }: { description: OpenApi }) {
 
 function Call({ operation }: { operation: DocumentedOperation }) {
   const { method, path, summary, parameters, body } = operation
-  const answer = useSignal('')
+  const output = useSignal('')
   const running = useRef<AbortController>(null)
   const send = async (event: SubmitEvent): Promise<void> => {
     event.preventDefault()
     running.current?.abort()
     running.current = new AbortController()
-    const given = Object.fromEntries(new FormData(event.target as HTMLFormElement)) as Record<string, string>
+    const fields = Object.fromEntries(new FormData(event.target as HTMLFormElement)) as Record<string, string>
     try {
-      const response = await fetch(resolve(addressOf(operation, given)), {
+      const response = await fetch(resolve(addressOf(operation, fields)), {
         method,
         credentials: 'omit',
         signal: running.current.signal,
         headers: { authorization: authorization(), ...(body && { 'content-type': body.type }) },
-        ...(body && { body: given.body ?? '' })
+        ...(body && { body: fields.body ?? '' })
       })
-      answer.value = `${response.status} ${response.statusText}\n\n`
+      output.value = `${response.status} ${response.statusText}\n\n`
       await show(response, text => {
-        answer.value += text
-        return answer.value.length < MAX_SHOWN
+        output.value += text
+        return output.value.length < MAX_SHOWN
       })
     } catch (error) {
-      answer.value += `\n${(error as Error).message}`
+      output.value += `\n${(error as Error).message}`
     }
   }
   return (
@@ -83,13 +83,13 @@ function Call({ operation }: { operation: DocumentedOperation }) {
             Stop
           </button>
         </div>
-        <pre aria-live="polite">{answer}</pre>
+        <pre aria-live="polite">{output}</pre>
       </form>
     </details>
   )
 }
 
-/** Text as it comes, JSON laid out. */
+/** Shows a response body: text as it arrives, JSON pretty-printed. */
 async function show(response: Response, add: (text: string) => boolean): Promise<void> {
   if (response.headers.get('content-type')?.includes('json')) {
     add(JSON.stringify(await response.json(), undefined, 2).slice(0, MAX_SHOWN))
@@ -102,14 +102,14 @@ async function show(response: Response, add: (text: string) => boolean): Promise
 }
 
 async function start(): Promise<void> {
-  const place = document.getElementById('reference') as HTMLElement
+  const container = document.getElementById('reference') as HTMLElement
   try {
     await openSession()
     if (session.value === 'closed')
       throw new Error('This browser is not logged in: run “p2pnode open”, then reload this page.')
-    render(<Reference description={(await callApi('GET /openapi.json')) as OpenApi} />, place)
+    render(<Reference description={(await callApi('GET /openapi.json')) as OpenApi} />, container)
   } catch (error) {
-    render(<p>{(error as Error).message}</p>, place)
+    render(<p>{(error as Error).message}</p>, container)
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * What the description of the API says, as far as somebody needs it who tries a call.
+ * Extracts from the OpenAPI description what a user needs to try out a request.
  */
 interface Schema {
   $ref?: string
@@ -12,7 +12,7 @@ interface Schema {
   anyOf?: Schema[]
 }
 
-interface Described {
+interface OpenApiOperation {
   summary?: string
   parameters?: { name: string; in: string; required?: boolean; description?: string; schema?: Schema }[]
   requestBody?: { content: Record<string, { schema?: Schema }> }
@@ -20,7 +20,7 @@ interface Described {
 
 export interface OpenApi {
   info: { description?: string }
-  paths: Record<string, Record<string, Described>>
+  paths: Record<string, Record<string, OpenApiOperation>>
   components?: { schemas?: Record<string, Schema> }
 }
 
@@ -37,7 +37,7 @@ export interface DocumentedOperation {
   path: string
   summary: string
   parameters: Parameter[]
-  /** With an example that can be sent as it is. */
+  /** The request body's content type, and an example that can be sent unchanged. */
   body: { type: string; example: string } | undefined
 }
 
@@ -61,9 +61,9 @@ export function operationsOf({ paths, components = {} }: OpenApi): DocumentedOpe
         method: method.toUpperCase(),
         path,
         summary,
-        parameters: parameters.map(({ name, in: place, required = false, description, schema }) => ({
+        parameters: parameters.map(({ name, in: location, required = false, description, schema }) => ({
           name,
-          isInPath: place === 'path',
+          isInPath: location === 'path',
           isRequired: required,
           description: description ?? schema?.description ?? '',
           example: String(schema?.examples?.[0] ?? '')
@@ -74,7 +74,7 @@ export function operationsOf({ paths, components = {} }: OpenApi): DocumentedOpe
   )
 }
 
-/** The address of a call with what was filled in; empty fields of a query are left out. */
+/** Returns the URL of a request with the form's values filled in. Empty query parameters are omitted. */
 export function addressOf(
   { path, parameters }: DocumentedOperation,
   given: Readonly<Record<string, string>>

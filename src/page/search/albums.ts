@@ -1,5 +1,5 @@
 /**
- * Recognises the parts of joined group folders, which the network knows as one share for each device.
+ * Recognises the subfolders of joined group folders, which appear on the network as one share per device.
  */
 
 import { computed } from '@preact/signals'
@@ -8,7 +8,7 @@ import { groupFolders } from '../api/folders.ts'
 import { shares, status } from '../api/live.ts'
 import { type FileListRow, folderRow } from '../files/rows.ts'
 
-/** By the cid of each subfolder on this disk. */
+/** The group folders, keyed by the cid of each of their local subfolders. */
 export const albumsByCid = computed(() => {
   const cids = new Map<string | null | undefined, string | null>(
     shares.value.map(({ path, cid, files }) => [path, files > 0 ? cid : null])
@@ -22,7 +22,7 @@ export const albumsByCid = computed(() => {
   return found
 })
 
-/** The group folder in which a device announces a path. */
+/** Returns the group folder that contains a path announced by a device. */
 export function albumAt(peerId: string | undefined, path: string): GroupFolder | undefined {
   const [top] = path.split('/')
   const [album, another] = groupFolders.value.filter(({ name, isJoined, members }) => {

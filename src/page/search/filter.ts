@@ -17,7 +17,7 @@ const TYPES: Partial<Record<ResultFilter['kind'], readonly string[]>> = {
   text: TEXT_TYPES
 }
 
-/** The node applies the filter, so that it covers all matches and not just those of one page. */
+/** Adds the filter to a search query. The node applies it, so that it covers all matches and not just one page. */
 export function filtered(
   words: string,
   { kind, size, hideMine }: ResultFilter
@@ -27,7 +27,7 @@ export function filtered(
     ...(hideMine ? ['own'] : []),
     ...(kind === 'other' ? [...Object.values(TYPES).flat(), 'inode'] : [])
   ]
-  // They come first, because an open quote would take in whatever follows it.
+  // The filter terms come first, because an unclosed quote in the user's words would swallow them.
   const text = [types && `mime:${types.join(',')}`, SIZES[size], words].filter(Boolean).join(' ')
   return { text, ...(without.length > 0 && { without: without.join(',') }) }
 }

@@ -1,44 +1,45 @@
 /**
- * The searches that asked the network while this page was open, with their traces. Small: the places that search load it, too.
+ * The flood searches made while this page was open, with their traces. Keep this module small: the search views load it too.
  */
 import { signal } from '@preact/signals'
 import type { Hit, SearchEvent, Visit } from '../../node/api/api.ts'
 
 export interface Flood {
-  /** When its trace was here, ms since the epoch. */
+  /** The time at which the trace arrived, in ms since the epoch. */
   at: number
   text: string
   ttl: number
   visits: readonly Visit[]
-  /** That answered, also those that the trace does not name. */
+  /** The number of nodes that responded, including nodes missing from the trace. */
   nodes: number
-  /** That went over the whole network: questions, answers and reports. */
+  /** The number of messages sent across the network: queries, responses and reports. */
   messages: number
-  /** Nicknames of those who have something. */
+  /** The nicknames of the providers with hits, by peer id. */
   names: ReadonlyMap<string, string>
 }
 
-/** As far as a question can go. */
+/** The maximum number of hops that a query can travel. */
 export const MAX_TTL = 7
 const MAX_FLOODS = 20
 
-/**
- * Somebody has opened the map: from then on searches are traced. That costs as much as their floods, so it is not done for
- * those who never look.
- */
+/** Whether the user has opened the map. Searches are traced only from then on, because a trace costs as much as its flood. */
 export const isWatched = signal(false)
 
 export const floods = signal<readonly Flood[]>([])
 
-/** Nothing where nobody had to be asked. */
+/** Records a finished search. Does nothing if its trace shows no other node. */
 export function keepFlood(
   { text, ttl }: Pick<Flood, 'text' | 'ttl'>,
   hits: Iterable<Hit>,
   { stages }: Extract<SearchEvent, { type: 'done' }>
 ): void {
-  const { visits: told = [], nodes = 0, messages = 0 } = stages.find(({ stage }) => stage === 'flood') ?? {}
-  // Peers say themselves how far they are.
-  const visits = told.filter(({ hops }) => hops >= 1 && hops <= ttl)
+  const {
+    visits: reported = [],
+    nodes = 0,
+    messages = 0
+  } = stages.find(({ stage }) => stage === 'flood') ?? {}
+  // Hop counts are self-reported by the peers, so implausible ones are dropped.
+  const visits = reported.filter(({ hops }) => hops >= 1 && hops <= ttl)
   if (visits.length === 0) return
   const names = new Map<string, string>()
   for (const { providers } of hits) for (const { peerId, nickname } of providers) names.set(peerId, nickname)

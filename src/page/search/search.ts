@@ -1,5 +1,5 @@
 /**
- * The search that runs, or ran last. It goes on while somebody looks at another place.
+ * The state of the running or most recent search. The search continues while the user is in another view.
  */
 
 import { batch, computed, signal } from '@preact/signals'
@@ -12,19 +12,19 @@ import type { Fetch } from '../ui/typed.ts'
 import { filtered, NO_FILTER, type ResultFilter } from './filter.ts'
 import { isWatched, keepFlood, MAX_TTL } from './floods.ts'
 
-/** Results of each further page. */
-const MORE = 200
-/** Hits that come together are drawn together, ms. */
-const TOGETHER_MS = 100
+/** The number of results in each page after the first. */
+const PAGE_SIZE = 200
+/** Hits that arrive within this interval are rendered together, in ms. */
+const RENDER_BATCH_MS = 100
 
 export type Phase = 'none' | 'asking' | 'over' | 'fetching'
 
 export const text = signal('')
 export const phase = signal<Phase>('none')
-/** Results take the place of Home. */
+/** Whether the results are shown instead of the Home view. */
 export const isShown = computed(() => phase.value === 'asking' || phase.value === 'over')
 export const hits = signal<readonly Hit[]>([])
-/** Of all pages. */
+/** The result rows of all pages. */
 export const rows = signal<readonly ResultRow[]>([])
 export const startedAt = signal(0)
 export const filter = signal(NO_FILTER)
@@ -33,18 +33,18 @@ export const failure = signal<Explanation>('')
 export const similar = signal('')
 /** Similar queries that have a match, if the words themselves found nothing. */
 export const suggestions = signal<readonly string[]>([])
-/** The user ended the search, so an empty list proves nothing. */
+/** Whether the user stopped the search, in which case an empty list does not mean that nothing matches. */
 export const isStopped = signal(false)
-/** How the last page ended. */
+/** The `done` event of the last page. */
 export const done = signal<Extract<SearchEvent, { type: 'done' }> | undefined>(undefined)
 
-/** By the id of their download, so that a folder among them can be followed. */
+/** The pasted links by download id, so that a linked folder can be followed later. */
 export const pastedLinks = new Map<string, string>()
 
 let running: AbortController | undefined
-/** Of the pages that have ended. */
+/** The highest row number in the completed pages. */
 let lastRow = 0
-let endedRows: readonly ResultRow[] = []
+let completedRows: readonly ResultRow[] = []
 let lastOptions: Parameters<typeof search>[1]
 
 export function stop(): void {
@@ -67,7 +67,7 @@ function reset(words: string): void {
   text.value = words
   hits.value = []
   rows.value = []
-  endedRows = []
+  completedRows = []
   failure.value = ''
   phase.value = 'none'
 }
@@ -86,7 +86,7 @@ export async function search(
     await collect(words, options, signal)
     suggestions.value = done.value?.suggestions ?? []
     const prefixes = asPrefixQuery(words)
-    // Prefixes of a withheld text would be sent.
+    // If the text was withheld from the network, a prefix query would leak parts of it.
     if (
       hits.value.length > 0 ||
       prefixes === undefined ||
@@ -111,7 +111,7 @@ export async function more(): Promise<void> {
   const { signal } = begin('asking')
   failure.value = ''
   isStopped.value = false
-  await finish(signal, () => collect(similar.value || text.value, { after, limit: MORE }, signal))
+  await finish(signal, () => collect(similar.value || text.value, { after, limit: PAGE_SIZE }, signal))
 }
 
 async function finish(signal: AbortSignal, work: () => Promise<void>): Promise<void> {
@@ -144,9 +144,9 @@ async function collect(words: string, options: SearchQuery, signal: AbortSignal)
   }
   try {
     for await (const { data } of stream('GET /search', { query, signal })) {
-      if (data.rows !== undefined) rows.value = [...endedRows, ...data.rows]
+      if (data.rows !== undefined) rows.value = [...completedRows, ...data.rows]
       if (data.type === 'done') {
-        endedRows = rows.value
+        completedRows = rows.value
         batch(() => {
           done.value = data
           draw()
@@ -156,7 +156,7 @@ async function collect(words: string, options: SearchQuery, signal: AbortSignal)
         return
       }
       byRow.set(data.row, data)
-      timer ??= setTimeout(draw, TOGETHER_MS)
+      timer ??= setTimeout(draw, RENDER_BATCH_MS)
     }
     throw new ApiError('offline', '')
   } finally {
@@ -164,29 +164,29 @@ async function collect(words: string, options: SearchQuery, signal: AbortSignal)
   }
 }
 
-/** Fetches what a code or a link names. False when that could not begin. */
+/** Downloads the target of a code or link. Returns false if the download could not start. */
 export async function fetchTarget({ target, bootstrap, rendezvous }: Fetch): Promise<boolean> {
   clear()
   const { signal } = begin('fetching')
-  // The sender may be reachable without them.
+  // A failed dial is not fatal, because the sender may be reachable without these addresses.
   const dials = await Promise.allSettled(
     bootstrap.map(address => callApi('POST /peers', { body: { address }, signal }))
   )
-  const unreached = dials.find(dial => dial.status === 'rejected')
-  const isOver = await download(target, { signal, ...(rendezvous?.length ? { rendezvous } : {}) }).then(
+  const failedDial = dials.find(dial => dial.status === 'rejected')
+  const hasStarted = await download(target, { signal, ...(rendezvous?.length ? { rendezvous } : {}) }).then(
     ({ id }) => {
       if (target.startsWith('p2p:')) pastedLinks.set(id, target)
       return true
     },
     error => {
       const isNotFound = error instanceof ApiError && error.code === 'no-source'
-      if (!signal.aborted) failure.value = explain(isNotFound && unreached ? unreached.reason : error)
+      if (!signal.aborted) failure.value = explain(isNotFound && failedDial ? failedDial.reason : error)
       return false
     }
   )
   if (signal.aborted) return false
   phase.value = 'none'
-  return isOver
+  return hasStarted
 }
 
 function begin(next: Phase): AbortController {

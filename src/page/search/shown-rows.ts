@@ -5,10 +5,13 @@ import type { FileResult, ResultRow } from '../../node/api/api.ts'
 import { type FileListRow, folderRow, type RowHolder, rowOf } from '../files/rows.ts'
 import type { ResultFilter } from './filter.ts'
 
-/** A folder whose own name does not match starts expanded if it has no more matches. */
+/** A folder whose own name does not match starts expanded if it has at most this many matches. */
 const FEW_MATCHES = 4
 
-/** @param results - of all pages. @param listedAt - when the search began */
+/**
+ * @param results - the rows of all pages
+ * @param listedAt - the time at which the search began
+ */
 export function shownRows(
   results: readonly ResultRow[],
   filter: ResultFilter,

@@ -1,5 +1,5 @@
 /**
- * Sends and running downloads: what the node serves besides shares and copies.
+ * Lists the sends and running downloads, which the node serves in addition to shares and replicas.
  */
 import { useEffect, useState } from 'preact/hooks'
 import type { Served } from '../../node/api/api.ts'
@@ -16,12 +16,12 @@ export function AlsoServed() {
     .flatMap(each => (isTransferring(each) && each.bytesDone > 0 ? each.id : []))
     .join()
   useEffect(() => {
-    const over = new AbortController()
-    // A lost connection is shown elsewhere, and reconnecting counts as a change.
-    callApi('GET /served', { signal: over.signal }).then(setServed, error =>
+    const controller = new AbortController()
+    // A lost connection is reported elsewhere, and reconnecting triggers a reload.
+    callApi('GET /served', { signal: controller.signal }).then(setServed, error =>
       console.debug('what is served could not be read', error)
     )
-    return () => over.abort()
+    return () => controller.abort()
   }, [sendChanges.value, running])
   const rows = [
     ...served.sends.map(send => ({ ...send, help: w.send })),

@@ -1,5 +1,5 @@
 /**
- * Choosing who may see a share.
+ * Controls for choosing the audience of a share.
  */
 import { useEffect, useState } from 'preact/hooks'
 import type { Audience } from '../../node/api/api.ts'
@@ -9,7 +9,7 @@ import { useAttempt } from '../ui/attempt.ts'
 import { Dialog } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 
-/** Peers that are offered as an audience. */
+/** The maximum number of peers listed as possible audiences. */
 const MAX_PEERS = 50
 
 /** @param current - a peer to include even if it is not connected */
@@ -43,11 +43,11 @@ export function audienceOf(value: string): Audience {
 }
 
 interface AudienceDialogProps {
-  /** What is about to be shared. */
+  /** The name of the item to be shared. */
   name: string
   holdsHome?: boolean
   onShare(to: Audience): Promise<void>
-  /** Offers a code instead. */
+  /** Sends the item with a code instead of sharing it. */
   onSend?: (() => void) | undefined
   onClose(): void
 }
@@ -57,12 +57,12 @@ export function AudienceDialog({ name, holdsHome = false, onShare, onSend, onClo
   const w = words.value
   const [chosen, setChosen] = useState<string>()
   const [isConfirmed, setConfirmed] = useState(!holdsHome)
-  const [trouble, attempt] = useAttempt()
+  const [problem, attempt] = useAttempt()
   const network = status.value?.group?.id
-  const [askedIn] = useState(network)
-  // "Everyone" was chosen for one network, and means other people in the next.
+  const [initialNetwork] = useState(network)
+  // Close if the network changes, because "Everyone" would then mean different people.
   useEffect(() => {
-    if (network !== askedIn) onClose()
+    if (network !== initialNetwork) onClose()
   }, [network])
   return (
     <Dialog title={w.ask.title(name)} onClose={onClose}>
@@ -94,9 +94,9 @@ export function AudienceDialog({ name, holdsHome = false, onShare, onSend, onClo
           {w.ask.home}
         </label>
       )}
-      {trouble !== '' && (
+      {problem !== '' && (
         <p class="trouble" role="alert">
-          {trouble}
+          {problem}
         </p>
       )}
       <p class="acts">

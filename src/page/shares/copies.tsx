@@ -1,5 +1,5 @@
 /**
- * Who keeps copies of my files, and whose files do I keep?
+ * Lists the replicas that other nodes store for this node, and the replicas that this node stores for them.
  */
 import { useEffect, useState } from 'preact/hooks'
 import type { Replica } from '../../node/api/api.ts'
@@ -17,22 +17,22 @@ export function Copies() {
   const { replicas: all, pledge } = replicas.value
   useEffect(followReplicas, [])
   const own = all.filter(({ isOwn }) => isOwn)
-  const kept = all.filter(({ isOwn }) => !isOwn)
+  const stored = all.filter(({ isOwn }) => !isOwn)
   return (
     <>
-      {own.length > 0 && <CopyList title={w.ownTitle} help={w.ownHelp} files={own} />}
-      {(kept.length > 0 || pledge !== null) && (
-        <CopyList
+      {own.length > 0 && <ReplicaList title={w.ownTitle} help={w.ownHelp} files={own} />}
+      {(stored.length > 0 || pledge !== null) && (
+        <ReplicaList
           title={w.keptTitle}
           help={pledge === null ? '' : w.room(f.bytes(pledge.used), f.bytes(pledge.size - pledge.used))}
-          files={kept}
+          files={stored}
         />
       )}
     </>
   )
 }
 
-function CopyList({ title, help, files }: { title: string; help: string; files: readonly Replica[] }) {
+function ReplicaList({ title, help, files }: { title: string; help: string; files: readonly Replica[] }) {
   const [page, setPage] = useState(0)
   const { from, visible } = partOf(files, page)
   return (
@@ -43,12 +43,12 @@ function CopyList({ title, help, files }: { title: string; help: string; files: 
           <p>{help}</p>
         </div>
         {files.length > 1 && files[0]?.isOwn === false && (
-          <Drop target="all" label={words.value.copies.dropAll} />
+          <DropButton target="all" label={words.value.copies.dropAll} />
         )}
       </header>
       <ul class="rows">
         {visible.map(file => (
-          <CopyRow key={`${file.cid} ${file.author}`} file={file} />
+          <ReplicaRow key={`${file.cid} ${file.author}`} file={file} />
         ))}
       </ul>
       <Pages label={title} from={from} count={files.length} onTurn={setPage} />
@@ -56,7 +56,7 @@ function CopyList({ title, help, files }: { title: string; help: string; files: 
   )
 }
 
-function CopyRow({ file }: { file: Replica }) {
+function ReplicaRow({ file }: { file: Replica }) {
   const { f, copies: w } = words.value
   const { cid, name, size, author, nickname, isOwn, copies, wanted, state, holders } = file
   const omitted = leftOut.value[cid] ?? []
@@ -97,16 +97,16 @@ function CopyRow({ file }: { file: Replica }) {
             </p>
           ))}
         <p class="acts">
-          <Drop target={cid} label={isOwn ? w.dropOwn : w.dropKept} name={name} />
-          {!isOwn && <Drop target={author} label={w.dropAuthor(owner)} />}
+          <DropButton target={cid} label={isOwn ? w.dropOwn : w.dropKept} name={name} />
+          {!isOwn && <DropButton target={author} label={w.dropAuthor(owner)} />}
         </p>
       </div>
     </li>
   )
 }
 
-function Drop({ target, label, name }: { target: string; label: string; name?: string }) {
-  const [trouble, attempt] = useAttempt()
+function DropButton({ target, label, name }: { target: string; label: string; name?: string }) {
+  const [problem, attempt] = useAttempt()
   if (!isAdmin.value) return null
   const action = name === undefined ? label : `${label}: ${name}`
   return (
@@ -119,7 +119,7 @@ function Drop({ target, label, name }: { target: string; label: string; name?: s
       >
         {label}
       </button>
-      {trouble !== '' && <span role="alert">{trouble}</span>}
+      {problem !== '' && <span role="alert">{problem}</span>}
     </>
   )
 }

@@ -1,6 +1,6 @@
 /**
- * The whole page takes files. A drop on a send area sends them, and one on an open group folder adds them to it. Any other drop
- * asks who may see them.
+ * Accepts dropped files anywhere on the page. A drop on a send area sends them, and a drop on an open group folder adds them to
+ * it. Any other drop prompts for an audience.
  */
 
 import { useEffect, useState } from 'preact/hooks'
@@ -29,49 +29,49 @@ type Purpose = 'share' | 'send'
 
 export function DropZone() {
   const w = words.value
-  const [hovered, setOver] = useState<Purpose>()
+  const [hovered, setHovered] = useState<Purpose>()
   useEffect(() => {
-    const ended = new AbortController()
-    const { signal } = ended
+    const controller = new AbortController()
+    const { signal } = controller
     const hasFiles = (event: DragEvent): boolean => event.dataTransfer?.types.includes('Files') === true
-    const over = (event: DragEvent): void => {
+    const onDragOver = (event: DragEvent): void => {
       if (!hasFiles(event)) return
       event.preventDefault()
-      if (!isViewer.value) setOver(purposeOf(event))
+      if (!isViewer.value) setHovered(purposeOf(event))
     }
-    const leave = (event: DragEvent): void => {
-      if (event.relatedTarget === null) setOver(undefined)
+    const onDragLeave = (event: DragEvent): void => {
+      if (event.relatedTarget === null) setHovered(undefined)
     }
-    const drop = (event: DragEvent): void => {
-      setOver(undefined)
+    const onDrop = (event: DragEvent): void => {
+      setHovered(undefined)
       if (!hasFiles(event) || event.dataTransfer === null) return
-      // Without an answer the browser would leave the page and show the file.
+      // By default, the browser would leave the page and show the file.
       event.preventDefault()
       if (isViewer.value) return void refuse(words.value.dropRefused.viewer)
       const purpose = purposeOf(event)
       const folder = dropTarget.value
-      const take = (files: readonly Dropped[]): void => {
+      const onFiles = (files: readonly Dropped[]): void => {
         if (files.length === 0) refuse(words.value.dropRefused.empty)
         else if (purpose === 'send') sendDropped(files)
         else if (folder !== undefined) addDropped(files, folder)
         else askAudience(files)
       }
       picking.value = undefined
-      filesOf(event.dataTransfer.items).then(take, showFailure)
+      filesOf(event.dataTransfer.items).then(onFiles, showFailure)
     }
-    addEventListener('dragover', over, { signal })
-    addEventListener('dragleave', leave, { signal })
-    addEventListener('drop', drop, { signal })
-    return () => ended.abort()
+    addEventListener('dragover', onDragOver, { signal })
+    addEventListener('dragleave', onDragLeave, { signal })
+    addEventListener('drop', onDrop, { signal })
+    return () => controller.abort()
   }, [])
   const target = hovered === 'share' ? dropTarget.value : undefined
-  const [asking] = waiting.value
+  const [pending] = waiting.value
   const next = (): void => {
-    waiting.value = waiting.value.filter(each => each !== asking)
+    waiting.value = waiting.value.filter(each => each !== pending)
   }
-  const name = w.items([...new Set(asking?.files.map(({ path }) => path.split('/', 1)[0] as string))])
+  const name = w.items([...new Set(pending?.files.map(({ path }) => path.split('/', 1)[0] as string))])
   const answer = (use: (files: readonly Dropped[]) => void): void => {
-    if (asking !== undefined) use(asking.files)
+    if (pending !== undefined) use(pending.files)
     next()
   }
   return (
@@ -81,9 +81,9 @@ export function DropZone() {
           <p>{target ? `${w.dropInto(target.name)} ${target.audience}` : w.dropHere[hovered]}</p>
         </div>
       )}
-      {asking !== undefined && (
+      {pending !== undefined && (
         <AudienceDialog
-          key={asking.id}
+          key={pending.id}
           name={name}
           onShare={async to => answer(files => shareDropped(files, to))}
           onSend={isAdmin.value ? () => answer(sendDropped) : undefined}

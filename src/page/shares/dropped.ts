@@ -1,5 +1,5 @@
 /**
- * Files that were dropped on the page, uploaded once it is known who is to get them.
+ * Uploads files that were dropped on the page, once their audience or recipient is known.
  */
 
 import { signal } from '@preact/signals'
@@ -44,12 +44,12 @@ let lastId = 0
 let queue: Promise<void> = Promise.resolve()
 let uploads = new AbortController()
 
-/** Must be called while the drop is handled: later the browser gives nothing of it. */
+/** Lists the dropped files. Must be called during the drop event, because the browser invalidates the items afterwards. */
 export async function filesOf(items: DataTransferItemList): Promise<Dropped[]> {
-  // Only what comes from a disk has an entry, which may be a folder.
+  // Only items dragged from a disk have an entry, which may be a folder.
   const dropped = [...items].flatMap(item => item.webkitGetAsEntry() ?? item.getAsFile() ?? [])
   const found = await Promise.all(
-    dropped.map(one => (one instanceof File ? [{ file: one, path: one.name }] : filesIn(one)))
+    dropped.map(item => (item instanceof File ? [{ file: item, path: item.name }] : filesIn(item)))
   )
   return found.flat()
 }
@@ -66,11 +66,11 @@ export function shareDropped(files: readonly Dropped[], to: Audience): void {
 }
 
 export function addDropped(files: readonly Dropped[], { id, name }: { id: string; name: string }): void {
-  // Hidden files are not added, so the files that it excludes would be shared.
+  // Hidden files are not added, so the files that a `.p2pignore` excludes would be shared.
   if (files.some(({ file }) => /^\.p2pignore/i.test(file.name)))
     return void refuse(words.value.dropRefused.ignoreFile)
   const visible = files.filter(({ path }) => !/(^|\/)\./.test(path))
-  inTurn(async signal => {
+  runQueued(async signal => {
     for (const [done, { file, path }] of visible.entries()) {
       try {
         await uploadOne(
@@ -122,15 +122,15 @@ export function refuse(text: Explanation): void {
 }
 
 function enqueue(files: readonly Dropped[], use: (drop: Drop) => Promise<void>): void {
-  inTurn(async signal => await use(await uploadAll(files, signal)))
+  runQueued(async signal => await use(await uploadAll(files, signal)))
 }
 
-function inTurn(work: (signal: AbortSignal) => Promise<void>): void {
+function runQueued(work: (signal: AbortSignal) => Promise<void>): void {
   const { signal } = uploads
   queue = queue.then(() => work(signal)).catch(error => (signal.aborted ? undefined : showFailure(error)))
 }
 
-/** All or nothing: a missing file could be the `.p2pignore` of the others. */
+/** Uploads all the files or fails, because a missing file could be the `.p2pignore` for the others. */
 async function uploadAll(files: readonly Dropped[], signal: AbortSignal): Promise<Drop> {
   let open: AbortController | undefined
   const close = (): void => open?.abort()
@@ -138,7 +138,7 @@ async function uploadAll(files: readonly Dropped[], signal: AbortSignal): Promis
     const next = new AbortController()
     const events = stream('POST /drops', { query: resume ? { resume } : {}, signal: next.signal })
     const { id }: DropEvent = (await events.next()).value.data
-    // Reading keeps the drop open. If it breaks, the next request reports that.
+    // Reading the stream keeps the drop open. If the stream breaks, the next request reports it.
     events.next().catch(error => next.signal.aborted || console.debug('the drop ended', error))
     close()
     open = next
@@ -160,13 +160,13 @@ async function uploadAll(files: readonly Dropped[], signal: AbortSignal): Promis
     }
 }
 
-async function uploadOne<Answer>(
+async function uploadOne<Result>(
   route: string,
   file: File,
   query: Record<string, string>,
   signal: AbortSignal,
   beforeResuming?: () => Promise<unknown>
-): Promise<Answer> {
+): Promise<Result> {
   signal.throwIfAborted()
   const onProgress = (part: number): void => {
     copying.value = { state: 'uploading', name: file.name, part }
@@ -188,11 +188,11 @@ async function filesIn(entry: FileSystemEntry): Promise<Dropped[]> {
   const reader = (entry as FileSystemDirectoryEntry).createReader()
   const found: Dropped[] = []
   for (;;) {
-    // It gives a hundred at a time, and none at the end.
-    const some = await new Promise<FileSystemEntry[]>((resolve, reject) =>
+    // `readEntries` returns about 100 entries per call, and an empty array at the end.
+    const batch = await new Promise<FileSystemEntry[]>((resolve, reject) =>
       reader.readEntries(resolve, reject)
     )
-    if (some.length === 0) return found
-    for (const one of some) found.push(...(await filesIn(one)))
+    if (batch.length === 0) return found
+    for (const item of batch) found.push(...(await filesIn(item)))
   }
 }

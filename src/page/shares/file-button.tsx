@@ -3,18 +3,18 @@ import type { Dropped } from './dropped.ts'
 
 interface FileButtonProps {
   label: string
-  /** For screen readers, where several buttons have one label. */
+  /** The accessible name, for when several buttons have the same label. */
   name?: string
   class?: string
   onFiles(files: readonly Dropped[]): void
 }
 
-/** Chooses files of the device that shows the page. */
+/** A button that picks files on the device that shows the page. */
 export function FileButton({ label, name, class: className, onFiles }: FileButtonProps) {
   const input = useRef<HTMLInputElement>(null)
-  const take = (chooser: HTMLInputElement): void => {
+  const onChosen = (chooser: HTMLInputElement): void => {
     const files = [...(chooser.files ?? [])].map(file => ({ file, path: file.name }))
-    // Otherwise choosing the same file again is no change.
+    // Otherwise, choosing the same file again would not fire a change event.
     chooser.value = ''
     if (files.length > 0) onFiles(files)
   }
@@ -23,7 +23,13 @@ export function FileButton({ label, name, class: className, onFiles }: FileButto
       <button type="button" class={className} aria-label={name} onClick={() => input.current?.click()}>
         {label}
       </button>
-      <input ref={input} type="file" multiple hidden onChange={({ currentTarget }) => take(currentTarget)} />
+      <input
+        ref={input}
+        type="file"
+        multiple
+        hidden
+        onChange={({ currentTarget }) => onChosen(currentTarget)}
+      />
     </>
   )
 }

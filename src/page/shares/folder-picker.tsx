@@ -1,5 +1,5 @@
 /**
- * Folders and files of the machine on which the node runs, to choose one without typing its path.
+ * Browses the folders and files of the node's machine, so that the user can choose one without typing its path.
  */
 
 import type { ComponentChildren } from 'preact'
@@ -51,7 +51,7 @@ export function FolderPicker() {
       onFile={isSend ? sendPath : undefined}
       onClose={close}
     >
-      {/* The page shows no upload button then, but a tunnel makes a distant node look local. */}
+      {/* For a local node the page has no other upload button, but a tunnel can make a remote node look local. */}
       {isOwnMachine && (
         <FileButton
           class="link"
@@ -67,18 +67,18 @@ export function FolderPicker() {
   )
 }
 
-interface PlacePickerProps {
+interface PathPickerProps {
   title: string
-  /** Of the button that chooses the open folder. */
+  /** Returns the label of the button that chooses the open folder. */
   label?(name: string): string
-  /** The home folder and those above it cannot be chosen. */
+  /** Whether the home folder and its ancestors are excluded from the choice. */
   refusesHome?: boolean
-  /** Without it, only a file can be chosen. The dialog shows the failure of either. */
+  /** Called with the chosen folder. If omitted, only files can be chosen. The dialog shows errors from both callbacks. */
   onFolder?(folder: Folder): Promise<void> | void
-  /** Without it, files are not listed. */
+  /** Called with the chosen file. If omitted, files are not listed. */
   onFile?: ((path: string) => Promise<void> | void) | undefined
   onClose(): void
-  /** Further actions. */
+  /** Additional action buttons. */
   children?: ComponentChildren
 }
 
@@ -90,26 +90,26 @@ export function PathPicker({
   onFile,
   onClose,
   children
-}: PlacePickerProps) {
+}: PathPickerProps) {
   const w = words.value
   const [path, setPath] = useState<string>()
   const [listing, setListing] = useState<Folder>()
-  const [trouble, setTrouble] = useState<Explanation>('')
+  const [problem, setProblem] = useState<Explanation>('')
   const list = useRef<HTMLUListElement>(null)
   useEffect(() => {
-    const over = new AbortController()
-    callApi('GET /folders', { query: { path }, signal: over.signal }).then(
-      news => {
-        setListing(news)
-        setTrouble('')
+    const controller = new AbortController()
+    callApi('GET /folders', { query: { path }, signal: controller.signal }).then(
+      folder => {
+        setListing(folder)
+        setProblem('')
         list.current?.scrollTo(0, 0)
       },
-      error => !over.signal.aborted && setTrouble(explain(error))
+      error => !controller.signal.aborted && setProblem(explain(error))
     )
-    return () => over.abort()
+    return () => controller.abort()
   }, [path])
-  const watch = (choice: Promise<void> | void): void =>
-    void Promise.resolve(choice).catch(error => setTrouble(explain(error)))
+  const reportFailure = (choice: Promise<void> | void): void =>
+    void Promise.resolve(choice).catch(error => setProblem(explain(error)))
   const entries = listing?.entries.filter(({ isFolder }) => onFile !== undefined || isFolder) ?? []
   return (
     <Dialog title={title} onClose={onClose}>
@@ -117,9 +117,9 @@ export function PathPicker({
       <p class="code">
         <bdi>{listing?.path}</bdi>
       </p>
-      {trouble !== '' && (
+      {problem !== '' && (
         <p class="trouble" role="alert">
-          {trouble}
+          {problem}
         </p>
       )}
       <ul class="files" ref={list}>
@@ -134,7 +134,7 @@ export function PathPicker({
           <li key={entry.path}>
             <button
               type="button"
-              onClick={() => (entry.isFolder ? setPath(entry.path) : watch(onFile?.(entry.path)))}
+              onClick={() => (entry.isFolder ? setPath(entry.path) : reportFailure(onFile?.(entry.path)))}
             >
               {entry.isFolder ? <Badge kind="folder" label="" /> : <span class="badge" />}
               <bdi>{entry.name}</bdi>
@@ -151,7 +151,7 @@ export function PathPicker({
             type="button"
             class="main"
             disabled={refusesHome && listing.holdsHome}
-            onClick={() => watch(onFolder(listing))}
+            onClick={() => reportFailure(onFolder(listing))}
           >
             <bdi>{label?.(listing.name)}</bdi>
           </button>

@@ -1,5 +1,5 @@
 /**
- * Explains why the node left out a file, without its advice for the command line.
+ * Explains why the node excluded a file, without the node's command-line advice.
  */
 import type { ShareError } from '../../node/api/api.ts'
 import { withoutCommands } from '../ui/commands.ts'
@@ -9,7 +9,7 @@ export function leftOutText(
   { path, message, reason, rule = '' }: ShareError,
   { leftOut, causeOf }: Words
 ): string {
-  // The rule of an ignore file is `in FILE`.
+  // A rule from an ignore file has the form `in FILE`.
   const key = reason === 'ignored' && rule.startsWith('in ') ? 'listed' : rule || (reason ?? '')
   const why = leftOut.reasons[key] ?? (reason === 'possible-secret' ? leftOut.secret : undefined)
   return why === undefined

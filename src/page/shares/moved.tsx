@@ -16,12 +16,12 @@ import { Wave } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 import { audienceLabel } from './audience.tsx'
 
-const PlacePicker = lazy(async () => (await import('./folder-picker.tsx')).PathPicker)
+const PathPicker = lazy(async () => (await import('./folder-picker.tsx')).PathPicker)
 
 export function LocateShare({ share: { id, name, to } }: { share: Share }) {
   const album = groupFolders.value.find(({ own }) => own?.share === id)
   if (album !== undefined) return <LocateGroupFolder folder={album} />
-  // A wrong choice would be published at once.
+  // Ask for confirmation, because a wrongly chosen folder would be published immediately.
   const move = async (path: string): Promise<void> => {
     if (confirm(words.value.moved.sure(path, audienceLabel(to))))
       await callApi('POST /shares/:id/move', { params: { id }, body: { path } })
@@ -32,8 +32,8 @@ export function LocateShare({ share: { id, name, to } }: { share: Share }) {
 export function MissingGroupFolder({ folder }: { folder: GroupFolder }) {
   const w = words.value.moved
   const { id, name } = folder
-  const { trouble, isBusy, run } = useAction()
-  const getBack = (): Promise<void> =>
+  const { trouble: problem, isBusy, run } = useAction()
+  const rejoin = (): Promise<void> =>
     callApi('POST /group/folders/:id/join', { params: { id }, body: {} }).then(refresh)
   return (
     <div class="problem">
@@ -43,13 +43,13 @@ export function MissingGroupFolder({ folder }: { folder: GroupFolder }) {
           type="button"
           aria-label={`${w.getBack}: ${name}`}
           aria-disabled={isBusy}
-          onClick={() => run(getBack)}
+          onClick={() => run(rejoin)}
         >
           {w.getBack}
         </button>
         <LocateGroupFolder folder={folder} />
       </div>
-      <ErrorMessage text={trouble} />
+      <ErrorMessage text={problem} />
     </div>
   )
 }
@@ -60,7 +60,7 @@ function LocateGroupFolder({ folder: { id, name, own, members } }: { folder: Gro
     ({ path }) => path?.replace(/^.*[\\/]/s, '') ?? []
   )
   const move = async ({ path: output, entries }: Folder): Promise<void> => {
-    // In any other directory, joining would start a second copy.
+    // In any other directory, joining would create a second local copy.
     if (!entries.some(entry => entry.isFolder && subfolders.includes(entry.name)))
       throw new Explained(w.notHere(subfolders[0] ?? ''))
     const join = (yes: boolean): Promise<unknown> =>
@@ -95,7 +95,7 @@ function Locate({ name, onFolder, onFile }: LocateProps) {
         {w.locate}
       </button>
       {isOpen && (
-        <PlacePicker
+        <PathPicker
           title={w.where(name)}
           label={w.here}
           onFolder={folder => onFolder(folder).then(refresh).then(close)}
@@ -130,10 +130,10 @@ export function ConfirmDeletions({ id, name }: Pick<Share, 'id' | 'name'>) {
   )
 }
 
-/** The files that a share has lost in a restore, and that its followers still have. */
+/** Offers to recover the files that a share lost in a restore and that its followers still have. */
 export function KeptFiles({ share: { id, kept }, name }: { share: Share; name: string }) {
   const w = words.value.moved
-  const { trouble, isBusy, run } = useAction()
+  const { trouble: problem, isBusy, run } = useAction()
   const recover = (): Promise<void> => callApi('POST /shares/:id/recover', { params: { id } }).then(refresh)
   if (kept === undefined) return null
   if (kept.isFetching)
@@ -153,7 +153,7 @@ export function KeptFiles({ share: { id, kept }, name }: { share: Share; name: s
       >
         {w.recover}
       </button>
-      <ErrorMessage text={trouble} />
+      <ErrorMessage text={problem} />
     </div>
   )
 }

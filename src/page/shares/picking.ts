@@ -1,12 +1,12 @@
 /**
- * Whether somebody chooses a folder to share, or something to send.
+ * The state of the path picker: whether the user is choosing a folder to share or an item to send.
  */
 
 import { signal } from '@preact/signals'
 import type { TargetDevice } from './sending.ts'
 
 export const picking = signal<'share' | 'send' | undefined>(undefined)
-/** Who gets what is chosen for sending; undefined for a code. */
+/** The device that will receive the chosen item. Undefined for a send with a code. */
 export const pickedDevice = signal<TargetDevice | undefined>(undefined)
 
 export const pickToShare = (): void => {

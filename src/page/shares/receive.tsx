@@ -13,33 +13,33 @@ import { words } from '../words/words.ts'
 
 type Event<Type> = Extract<EventOf<'POST /receives'>, { type: Type }>
 
-/** The latest finished uploads that are listed. */
-const SHOWN = 100
-/** The lifetime of an address that uploads into a group folder. */
+/** The number of most recent finished uploads that are listed. */
+const MAX_SHOWN = 100
+/** The lifetime of a URL that uploads into a group folder. */
 export const UPLOAD_LINK_MS = 60 * 60_000
 
 interface Receiving {
   ready?: Event<'ready'>
   running: readonly Event<'progress'>[]
-  /** Newest first. */
+  /** The finished uploads, newest first. */
   finished: readonly (Event<'received' | 'refused'> & { key: number })[]
   received: number
   failure?: Explanation | undefined
 }
 
-function withEvent(now: Receiving, event: EventOf<'POST /receives'>): Receiving {
-  if (event.type === 'ready') return { ...now, ready: event }
-  if (event.type === 'expired') return { ...now, running: [], failure: words.value.receive.expired }
-  const running = now.running.filter(({ name }) => name !== event.name)
+function withEvent(state: Receiving, event: EventOf<'POST /receives'>): Receiving {
+  if (event.type === 'ready') return { ...state, ready: event }
+  if (event.type === 'expired') return { ...state, running: [], failure: words.value.receive.expired }
+  const running = state.running.filter(({ name }) => name !== event.name)
   if (event.type === 'progress')
-    return { ...now, running: [...running, event].sort((a, b) => a.name.localeCompare(b.name)) }
-  const key = (now.finished[0]?.key ?? 0) + 1
-  const finished = [{ ...event, key }, ...now.finished].slice(0, SHOWN)
+    return { ...state, running: [...running, event].sort((a, b) => a.name.localeCompare(b.name)) }
+  const key = (state.finished[0]?.key ?? 0) + 1
+  const finished = [{ ...event, key }, ...state.finished].slice(0, MAX_SHOWN)
   return {
-    ...now,
+    ...state,
     running,
     finished,
-    received: now.received + Number(event.type === 'received' && !event.duplicate)
+    received: state.received + Number(event.type === 'received' && !event.duplicate)
   }
 }
 
@@ -65,10 +65,10 @@ export function Receive({
     received: 0
   })
   useEffect(() => {
-    const ended = new AbortController()
+    const controller = new AbortController()
     const listen = async (): Promise<void> => {
-      for await (const { data } of stream('POST /receives', { body: request, signal: ended.signal })) {
-        setState(now => withEvent(now, data))
+      for await (const { data } of stream('POST /receives', { body: request, signal: controller.signal })) {
+        setState(state => withEvent(state, data))
         if (data.type === 'expired') return
       }
       throw new ApiError('offline', '')
@@ -76,9 +76,9 @@ export function Receive({
     listen().catch(error => {
       const hasStopped = error instanceof ApiError && error.code === 'stopping'
       const failure = hasStopped ? words.value.receive.stopped : explain(error)
-      if (!ended.signal.aborted) setState(now => ({ ...now, running: [], failure }))
+      if (!controller.signal.aborted) setState(state => ({ ...state, running: [], failure }))
     })
-    return () => ended.abort()
+    return () => controller.abort()
   }, [links])
   const renew = (): void => {
     setState(({ finished, received }) => ({ running: [], finished, received }))

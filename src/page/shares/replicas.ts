@@ -1,5 +1,5 @@
 /**
- * Copies that others keep for this node, and this node for others.
+ * The replicas that other nodes store for this node, and that this node stores for them.
  */
 import { effect, signal } from '@preact/signals'
 import type { LeftOut, Replicas } from '../../node/api/api.ts'
@@ -11,7 +11,7 @@ import { newestSetter } from '../api/newest.ts'
 const REFRESH_MS = 500
 
 export const replicas = signal<Replicas>({ replicas: [], pledge: null })
-/** What the puts of this page have left out, by cid. */
+/** The files that the puts started from this page have excluded, by cid. */
 export const leftOut = signal<Readonly<Record<string, readonly LeftOut[]>>>({})
 
 let changesRead: number | undefined
@@ -34,14 +34,14 @@ async function catchUp(): Promise<void> {
   isReading = true
   while (changesRead !== replicaChanges.peek()) {
     changesRead = replicaChanges.peek()
-    // A lost connection is shown elsewhere, and reconnecting counts as a change.
+    // A lost connection is reported elsewhere, and reconnecting triggers a reload.
     await refresh().catch(error => console.debug('the copies could not be read', error))
     await new Promise(resolve => setTimeout(resolve, REFRESH_MS))
   }
   isReading = false
 }
 
-/** Resolves when the copies are ordered; the node goes on without the page. */
+/** Orders replicas of a path. Resolves once the order exists; the node then continues without the page. */
 export async function orderCopies(path: string): Promise<void> {
   for await (const { data } of stream('POST /replicas', { body: { path } })) {
     leftOut.value = { ...leftOut.value, [data.cid]: data.leftOut ?? [] }
@@ -50,7 +50,7 @@ export async function orderCopies(path: string): Promise<void> {
   await refresh()
 }
 
-/** @param target - a cid, an author, or `all` that is kept for others */
+/** @param target - a cid, an author's peer id, or `all` for all replicas stored for other nodes */
 export async function dropCopies(target: string): Promise<void> {
   await callApi('DELETE /replicas/:target', { params: { target } })
   await refresh()

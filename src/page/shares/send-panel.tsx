@@ -1,5 +1,5 @@
 /**
- * The code for one person, large enough to read it out.
+ * The panel for sending to one recipient. It shows the code large enough to read aloud.
  */
 
 import { useEffect, useRef } from 'preact/hooks'
@@ -17,11 +17,11 @@ import { resend, type Sent, sent, stopSending } from './sending.ts'
 export function SendPanel() {
   const w = words.value
   const { value } = sent
-  const spoken = useRef<HTMLParagraphElement>(null)
+  const codeElement = useRef<HTMLParagraphElement>(null)
   const state = useRef<HTMLDivElement>(null)
   // On a phone, this panel is below the list of shares.
   useEffect(() => {
-    const shown = spoken.current ?? state.current
+    const shown = codeElement.current ?? state.current
     shown?.scrollIntoView({ block: 'nearest' })
   }, [value?.code])
   if (value === undefined)
@@ -34,7 +34,7 @@ export function SendPanel() {
       </section>
     )
   const { name, code, command, url, leftOut, progress, isOver, failure } = value
-  // The code alone does not name a private DHT.
+  // The code alone does not identify a private DHT.
   const needsCommand = Boolean(value.rendezvous?.length)
   const isOffer = typeof value.to === 'object' && progress?.offer?.state !== 'needs-code'
   const size = progress?.size ?? null
@@ -62,7 +62,7 @@ export function SendPanel() {
       {code !== undefined && !isOffer && !isOver && failure === undefined && (
         <>
           <h2>{w.tellCode}</h2>
-          <p class="spoken" data-code={code} ref={spoken}>
+          <p class="spoken" data-code={code} ref={codeElement}>
             {code}
           </p>
           <p>
@@ -78,7 +78,7 @@ export function SendPanel() {
               {w.stopSending}
             </button>
           </p>
-          {typeof value.to === 'string' && <Reach sent={value} />}
+          {typeof value.to === 'string' && <CodeScope sent={value} />}
         </>
       )}
       <div role="status" ref={state}>
@@ -107,8 +107,8 @@ export function SendPanel() {
   )
 }
 
-/** Who can use the code, and how to get one for somebody else. */
-function Reach({ sent: { to, isLocalOnly, rendezvous, progress } }: { sent: Sent }) {
+/** Explains which recipients can use the code, and offers a new code for other recipients. */
+function CodeScope({ sent: { to, isLocalOnly, rendezvous, progress } }: { sent: Sent }) {
   const w = words.value.internet
   if (rendezvous !== undefined)
     return (

@@ -1,5 +1,5 @@
 /**
- * What this page hands over with a code. The node sends for as long as somebody listens, so it ends with the page.
+ * The state of this page's send. The node sends only while the event stream is open, so closing the page ends the send.
  */
 
 import { signal } from '@preact/signals'
@@ -9,7 +9,10 @@ import { status } from '../api/live.ts'
 import { type Explanation, explain, explainMessage } from '../ui/attempt.ts'
 import { words } from '../words/words.ts'
 
-/** Who a code is for. `network`: this node's network, which in a group means the members. `outside`: a non-member on this LAN. */
+/**
+ * The intended recipient of a code. `network` is this node's network, i.e. the members if it is in a group; `outside` is a
+ * non-member on this LAN.
+ */
 export type Recipient = 'network' | 'internet' | 'outside'
 
 export interface TargetDevice {
@@ -21,11 +24,11 @@ export interface Sent {
   name: string
   to: Recipient | TargetDevice
   isLocalOnly?: boolean
-  /** Of an Internet code: the DHT's bootstrap nodes. Empty for the public DHT. */
+  /** The DHT's bootstrap nodes, for an Internet code. Empty for the public DHT. */
   rendezvous?: string[] | undefined
   code?: string
   command?: string
-  /** What a phone without p2pnode opens; none where it could not reach this node. */
+  /** The download URL for a phone without p2pnode. Undefined if a phone could not reach this node. */
   url?: string
   leftOut?: ShareError[] | undefined
   progress?: SendProgress
@@ -35,7 +38,7 @@ export interface Sent {
 
 export const sent = signal<Sent | undefined>(undefined)
 
-/** The choice for the next send. */
+/** The recipient chosen for the next send. */
 export const recipient = signal<Recipient>('network')
 
 let running: AbortController | undefined
@@ -46,28 +49,28 @@ export function recipientChoices(): Recipient[] {
   return status.value?.group ? ['network', 'outside', 'internet'] : ['network', 'internet']
 }
 
-/** A choice holds for one send, so that no later send uses a DHT unasked. */
+/** Returns the chosen recipient and resets the choice, so that no later send uses a DHT without the user's consent. */
 export function takeRecipient(): Recipient {
   const chosen = recipient.value
   recipient.value = 'network'
   return recipientChoices().includes(chosen) ? chosen : 'network'
 }
 
-/** A page runs one send at a time. */
+/** Whether a new send may start. A page runs one send at a time, so the user must confirm replacing a running one. */
 export function mayReplaceSend(): boolean {
   const w = words.value
   const { name, isOver, failure } = sent.value ?? { isOver: true }
   return isOver || failure !== undefined || confirm(w.sure(`${w.stopSending} ${name}`))
 }
 
-/** Resolves when the files are no longer needed, which includes every `resend` of them. */
+/** Sends the files. Resolves when they are no longer needed, i.e. after any `resend` has ended too. */
 export async function send(paths: readonly string[], to: Recipient | TargetDevice): Promise<void> {
   running?.abort()
   nextRecipient = undefined
-  const own = new AbortController()
-  running = own
-  await offer(paths, to, own.signal)
-  if (running === own && nextRecipient !== undefined) await send(paths, nextRecipient)
+  const controller = new AbortController()
+  running = controller
+  await runSend(paths, to, controller.signal)
+  if (running === controller && nextRecipient !== undefined) await send(paths, nextRecipient)
 }
 
 /** Replaces the code of the running send with one for another recipient. */
@@ -76,13 +79,13 @@ export function resend(to: Recipient): void {
   running?.abort()
 }
 
-async function offer(
+async function runSend(
   paths: readonly string[],
   to: Recipient | TargetDevice,
   signal: AbortSignal
 ): Promise<void> {
-  const add = (news: Partial<Sent>): void => {
-    if (!signal.aborted && sent.value !== undefined) sent.value = { ...sent.value, ...news }
+  const update = (changes: Partial<Sent>): void => {
+    if (!signal.aborted && sent.value !== undefined) sent.value = { ...sent.value, ...changes }
   }
   sent.value = { to, name: words.value.items(paths.map(path => path.replace(/^.*[\\/](?=.)/, ''))) }
   const body = {
@@ -93,23 +96,23 @@ async function offer(
   try {
     for await (const { data } of stream('POST /sends', { body, signal })) {
       if (data.type === 'code')
-        add({
+        update({
           code: data.code,
           command: data.command,
           leftOut: data.errors,
           isLocalOnly: data.isLocalOnly === true,
           rendezvous: data.rendezvous
         })
-      else if (data.type === 'web') add(/\/\/127\./.test(data.url) ? {} : { url: data.url })
-      else add({ progress: data, isOver: data.type === 'done' })
+      else if (data.type === 'web') update(/\/\/127\./.test(data.url) ? {} : { url: data.url })
+      else update({ progress: data, isOver: data.type === 'done' })
     }
     // A node that stops may close the stream before it has reported why.
-    if (sent.value?.isOver !== true) add({ failure: words.value.sendStopped })
+    if (sent.value?.isOver !== true) update({ failure: words.value.sendStopped })
   } catch (error) {
     const hasStopped = error instanceof ApiError && error.code === 'stopping'
-    // A refusal by the other device is not a lack of rights on this one.
+    // A refusal by the other device must not be shown as a missing permission on this node.
     const isRefusal = error instanceof ApiError && error.code === 'forbidden' && typeof to === 'object'
-    add({
+    update({
       failure: hasStopped ? words.value.sendStopped : isRefusal ? explainMessage(error) : explain(error)
     })
   }

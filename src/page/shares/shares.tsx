@@ -1,5 +1,5 @@
 /**
- * My shares: what do I give, and to whom?
+ * The "My shares" view: this node's shares and their audiences.
  */
 
 import { useState } from 'preact/hooks'
@@ -27,8 +27,8 @@ import { orderCopies, replicas } from './replicas.ts'
 import { SendPanel } from './send-panel.tsx'
 import { Waiting } from './waiting.tsx'
 
-/** Files that are named of those that could not be shared. */
-const ERRORS = 20
+/** The maximum number of files listed as not shared. */
+const MAX_ERRORS_SHOWN = 20
 /** The path of a share that was made from a drop. */
 const DROPPED = /[\\/]dropped[\\/][^\\/]+$/
 
@@ -67,7 +67,7 @@ export function MyShares() {
           <div class="errors">
             <h3 class="trouble">{w.notShared(errors.length + more)}</h3>
             <ul>
-              {errors.slice(0, ERRORS).map(({ id, path, absolute, ...error }) => (
+              {errors.slice(0, MAX_ERRORS_SHOWN).map(({ id, path, absolute, ...error }) => (
                 <li key={`${id} ${path}`}>
                   <span>
                     <bdi>{leftOutText({ path, ...error }, w)}</bdi>
@@ -128,12 +128,12 @@ export function MyShares() {
 
 function ShareRow({ share }: { share: Share }) {
   const w = words.value
-  const [said, setSaid] = useState<Explanation>('')
+  const [notice, setNotice] = useState<Explanation>('')
   const { id, path, files, bytes, cid, state, progress, warning, remarks } = share
   const album = groupSubfolders.value.get(path)
   const { name } = album ?? share
   const attempt = (work: Promise<unknown>): void => {
-    work.catch(error => setSaid(explain(error)))
+    work.catch(error => setNotice(explain(error)))
   }
   const isFile = !album && (files === 1 || (files === 0 && state === 'paused')) && labelOf(name) !== ''
   const isMissing = state === 'paused' && share.pending === 0 && !share.reshared
@@ -144,7 +144,7 @@ function ShareRow({ share }: { share: Share }) {
     !replicas.value.replicas.some(each => each.isOwn && each.cid === cid)
   const stop = (): void => {
     const question = DROPPED.test(path) ? w.unshareDropSure(name, path) : w.unshareSure(name)
-    if (confirm(withCopiesNote(question, share)))
+    if (confirm(withReplicaNote(question, share)))
       attempt(
         callApi('DELETE /shares/:id', { params: { id } }).then(
           ({ isStillListed }) => isStillListed && warn(words.value.notWithdrawn)
@@ -168,7 +168,7 @@ function ShareRow({ share }: { share: Share }) {
       reach?.by === 'lan'
         ? ` ${w.internet.linkLocal} ${group ? w.internet.seeGroup : w.internet.sendInstead}`
         : ''
-    setSaid((await copyText(link)) ? w.linkCopied + limit : '')
+    setNotice((await copyText(link)) ? w.linkCopied + limit : '')
   }
   return (
     <li class="row">
@@ -197,7 +197,7 @@ function ShareRow({ share }: { share: Share }) {
         )}
         {isAdmin.value && !(album && isMissing) && <KeptFiles share={share} name={name} />}
         <Waiting share={share} attempt={attempt} />
-        {said !== '' && <p>{said}</p>}
+        {notice !== '' && <p>{notice}</p>}
         <p class="acts">
           {cid !== null && !isViewer.value && (
             <button
@@ -258,7 +258,7 @@ function ShareRow({ share }: { share: Share }) {
         </p>
       </div>
       {isAdmin.value ? (
-        <Audience share={share} onError={setSaid} />
+        <Audience share={share} onError={setNotice} />
       ) : (
         <p>
           <bdi>{`${w.seenBy}: ${audienceLabel(share.to)}`}</bdi>
@@ -268,8 +268,11 @@ function ShareRow({ share }: { share: Share }) {
   )
 }
 
-/** Other nodes keep serving the unencrypted puts of a share, or of a path in it, whatever happens to the share. */
-function hasPublicCopies({ cid, path }: Share): boolean {
+/**
+ * Whether other nodes hold an unencrypted put of the share, or of a path in it. They keep serving it whatever happens to the
+ * share.
+ */
+function hasPublicReplicas({ cid, path }: Share): boolean {
   return replicas.value.replicas.some(
     put =>
       put.isOwn &&
@@ -279,8 +282,8 @@ function hasPublicCopies({ cid, path }: Share): boolean {
   )
 }
 
-function withCopiesNote(question: string, share: Share): string {
-  return hasPublicCopies(share) ? `${question} ${words.value.copies.stayPublic}` : question
+function withReplicaNote(question: string, share: Share): string {
+  return hasPublicReplicas(share) ? `${question} ${words.value.copies.stayPublic}` : question
 }
 
 function stateOf({ state, files, bytes, hashed, pending, progress }: Share, w: typeof words.value): string {
@@ -296,8 +299,8 @@ function Audience({ share, onError }: { share: Share; onError(message: Explanati
   const w = words.value
   const { id, to } = share
   const { name } = groupSubfolders.value.get(share.path) ?? share
-  const one = typeof to !== 'string' && to.length === 1 ? to[0] : undefined
-  const current = typeof to === 'string' ? to : (one ?? 'some')
+  const onlyPeer = typeof to !== 'string' && to.length === 1 ? to[0] : undefined
+  const current = typeof to === 'string' ? to : (onlyPeer ?? 'some')
   const change = async (select: HTMLSelectElement): Promise<void> => {
     const body = { to: audienceOf(select.value) }
     const group = status.value?.group
@@ -306,13 +309,13 @@ function Audience({ share, onError }: { share: Share; onError(message: Explanati
         ? group
           ? w.shareSure.group(name, group.name)
           : w.shareSure.all(name)
-        : withCopiesNote(
+        : withReplicaNote(
             body.to === 'lan' ? w.shareSure.lan(name) : w.shareSure.peer(name, nameOf(select.value)),
             share
           )
     // Arrow keys select every option that they pass, so a change that may add readers is confirmed.
-    const isWanted = (to === 'all' && !hasPublicCopies(share)) || confirm(question)
-    // The node's event shows the new audience once it applies.
+    const isWanted = (to === 'all' && !hasPublicReplicas(share)) || confirm(question)
+    // Reset the selection; an event from the node updates it once the new audience applies.
     select.value = current
     if (isWanted) await callApi('PATCH /shares/:id', { params: { id }, body })
   }
@@ -323,7 +326,7 @@ function Audience({ share, onError }: { share: Share; onError(message: Explanati
       onChange={({ currentTarget }) => void change(currentTarget).catch(error => onError(explain(error)))}
     >
       {current === 'some' && <option value="some">{w.audience.some}</option>}
-      {audienceChoices(one).map(({ value, label }) => (
+      {audienceChoices(onlyPeer).map(({ value, label }) => (
         <option key={value} value={value}>
           {label}
         </option>

@@ -1,5 +1,5 @@
 /**
- * The last minutes: water came in, land went out.
+ * A graph of the download and upload rates over the last five minutes.
  */
 import { words } from '../words/words.ts'
 import { graphPaths } from './graph-paths.ts'

@@ -1,5 +1,5 @@
 /**
- * Groups of transfers, a page at a time. A large group shows its first items, so that it does not bury the others.
+ * A paginated list of transfer groups. A large group shows only its first items, so that it does not bury the other groups.
  */
 import type { ComponentChild } from 'preact'
 import { useState } from 'preact/hooks'
@@ -10,15 +10,15 @@ import { PeerAvatar } from '../ui/parts.tsx'
 import { words } from '../words/words.ts'
 import type { TransferGroup } from './groups.ts'
 
-const SHOWN = 5
-/** The rows of a smaller group name their peer and folder themselves. */
-const LEAST_FOR_HEADING = 3
+const COLLAPSED_ITEMS = 5
+/** The minimum size of a group with a heading. In smaller groups, each row shows its own peer and folder. */
+const MIN_FOR_HEADING = 3
 
 interface Props<Item> {
   label: string
   groups: ReadonlyArray<TransferGroup<Item>>
   actions?(group: TransferGroup<Item>): ComponentChild
-  /** An `li` with a key. @param origin - undefined below the heading of its group */
+  /** Renders an item as a keyed `li`. @param origin - the item's peer and folder; undefined if the group's heading shows them */
   children(item: Item, group: TransferGroup<Item>, origin: ComponentChild): ComponentChild
 }
 
@@ -27,7 +27,10 @@ export function GroupList<Item>({ label, groups, actions, children }: Props<Item
   const [page, setPage] = useState(0)
   const [open, setOpen] = useState<readonly string[]>([])
   const lines = groups.flatMap(group =>
-    (open.includes(group.key) ? group.items : group.items.slice(0, SHOWN)).map(item => ({ item, group }))
+    (open.includes(group.key) ? group.items : group.items.slice(0, COLLAPSED_ITEMS)).map(item => ({
+      item,
+      group
+    }))
   )
   const { from, visible } = partOf(lines, page)
   const heading = (group: TransferGroup<Item>) => {
@@ -37,7 +40,7 @@ export function GroupList<Item>({ label, groups, actions, children }: Props<Item
       <li key={key} class="group-head">
         {peer !== '' && <PeerAvatar seed={peer} size={22} />}
         <Origin group={group} />
-        {items.length > SHOWN && (
+        {items.length > COLLAPSED_ITEMS && (
           <button
             type="button"
             class="link"
@@ -62,7 +65,7 @@ export function GroupList<Item>({ label, groups, actions, children }: Props<Item
               <h3>{w.queue.stages[group.stage]}</h3>
             </li>
           )
-          const hasHeading = group.items.length >= LEAST_FOR_HEADING
+          const hasHeading = group.items.length >= MIN_FOR_HEADING
           return [
             ...(group.stage === before?.stage ? [] : [stage]),
             ...(group === before || !hasHeading ? [] : [heading(group)]),

@@ -9,15 +9,15 @@ export type TransferStage = (typeof STAGES)[number]
 export interface TransferGroup<Item> {
   key: string
   stage: TransferStage
-  /** Empty if no source is known. */
+  /** The peer id, or an empty string if no source is known. */
   peer: string
   folder: string
   items: Item[]
 }
 
-type Placed<Item> = Omit<TransferGroup<Item>, 'key' | 'items'> & { item: Item }
+type Classified<Item> = Omit<TransferGroup<Item>, 'key' | 'items'> & { item: Item }
 
-/** In the order of the queue; of the finished ones, the latest first. @param root - the downloads folder */
+/** Groups the downloads in queue order, with finished downloads newest first. @param root - the downloads folder */
 export function downloadGroups(downloads: readonly Download[], root: string): Array<TransferGroup<Download>> {
   const open = downloads
     .filter(({ state }) => state !== 'done')
@@ -43,7 +43,7 @@ export function downloadGroups(downloads: readonly Download[], root: string): Ar
 }
 
 export function uploadGroups(uploads: readonly Upload[]): Array<TransferGroup<Upload>> {
-  // The node lists them by their last activity, which would keep reordering the running ones.
+  // The node lists uploads by their last activity, which would keep reordering the running ones.
   const running = uploads
     .filter(({ state }) => state === 'sending')
     .sort((a, b) => a.name.localeCompare(b.name))
@@ -61,7 +61,7 @@ export function parentOf(path: string): string {
   return path.slice(0, Math.max(0, path.lastIndexOf('/'), path.lastIndexOf('\\')))
 }
 
-function grouped<Item>(all: ReadonlyArray<Placed<Item>>): Array<TransferGroup<Item>> {
+function grouped<Item>(all: ReadonlyArray<Classified<Item>>): Array<TransferGroup<Item>> {
   return STAGES.flatMap(stage =>
     [
       ...Map.groupBy(
@@ -69,12 +69,12 @@ function grouped<Item>(all: ReadonlyArray<Placed<Item>>): Array<TransferGroup<It
         ({ peer }) => peer
       )
     ].flatMap(([peer, ofPeer]) =>
-      [...Map.groupBy(ofPeer, ({ folder }) => folder)].map(([folder, some]) => ({
+      [...Map.groupBy(ofPeer, ({ folder }) => folder)].map(([folder, members]) => ({
         key: `${stage} ${peer} ${folder}`,
         stage,
         peer,
         folder,
-        items: some.map(({ item }) => item)
+        items: members.map(({ item }) => item)
       }))
     )
   )

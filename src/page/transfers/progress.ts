@@ -1,5 +1,5 @@
 /**
- * How a download stands, in one sentence. Pure.
+ * Describes the progress of a download in one sentence. Pure.
  */
 import type { Download } from '../../node/api/api.ts'
 import { sequentialPieces } from '../ui/shapes.ts'
@@ -14,22 +14,24 @@ export function partOf({ size, bytesDone }: Pick<Download, 'size' | 'bytesDone'>
   return size === null || size === 0 ? 0 : Math.min(1, bytesDone / size)
 }
 
-/** Letters for the strip: a folder says only how much of it is here. */
+/**
+ * Returns the piece states for the progress strip. A folder reports only its total progress, so its pieces are derived from that.
+ */
 export function piecesOf(download: Progress): string {
   return download.pieces ?? sequentialPieces(partOf(download), download.state === 'downloading')
 }
 
 /**
- * The offline sources that a running download waits for.
+ * Returns the offline sources that a running download is waiting for.
  *
- * @returns undefined unless it is stalled; empty if all its sources are online but have left it
+ * @returns undefined unless the download is stalled; empty if all its sources are online but have left the download
  */
 export function awaitedSources(
   { state, sources, waitingFor = [] }: Pick<Download, 'state' | 'sources' | 'waitingFor'>,
   isOnline: (peerId: string) => boolean
 ): string[] | undefined {
-  const away = waitingFor.map(({ peerId }) => peerId)
-  if (state === 'finding' && away.length > 0 && !away.some(isOnline)) return away
+  const waitingIds = waitingFor.map(({ peerId }) => peerId)
+  if (state === 'finding' && waitingIds.length > 0 && !waitingIds.some(isOnline)) return waitingIds
   const usable = sources.filter(source => !source.state.startsWith('banned'))
   const isStalled = usable.every(
     source => source.state.startsWith('left') || (source.rate === 0 && !isOnline(source.peerId))
@@ -38,18 +40,18 @@ export function awaitedSources(
   return usable.map(({ peerId }) => peerId).filter(peerId => !isOnline(peerId))
 }
 
-/** @param awaited - the names of its `awaitedSources` */
+/** @param awaited - the names of the download's `awaitedSources` */
 export function progressOf(download: Progress, w: Words, awaited?: string[]): string {
   const { size, state, etaS } = download
-  const how = size === null ? '' : w.progress(Math.floor(partOf(download) * 100), w.f.bytes(size), '')
+  const amount = size === null ? '' : w.progress(Math.floor(partOf(download) * 100), w.f.bytes(size), '')
   const wait = waitOf(download, w, awaited)
-  if (wait !== undefined) return how === '' || state === 'queued' ? wait : `${wait} ${how}.`
-  if (state === 'downloading' && size !== null && etaS !== null) return how + w.left(w.f.duration(etaS))
-  const why = state === 'done' ? '' : w.states[state]
-  return `${why}${how === '' || state === 'queued' ? '' : ` ${how}.`}`
+  if (wait !== undefined) return amount === '' || state === 'queued' ? wait : `${wait} ${amount}.`
+  if (state === 'downloading' && size !== null && etaS !== null) return amount + w.left(w.f.duration(etaS))
+  const stateText = state === 'done' ? '' : w.states[state]
+  return `${stateText}${amount === '' || state === 'queued' ? '' : ` ${amount}.`}`
 }
 
-/** The one reason why a download waits. The command line uses the same words. */
+/** Returns the reason why a download is waiting, in the same words as the command line. */
 function waitOf(
   { waitReason, reason, waitingFor = [] }: Progress,
   w: Words,

@@ -1,5 +1,5 @@
 /**
- * Transfers: what is moving, and how long will it take?
+ * The Transfers view: downloads and uploads, with their progress and remaining time.
  */
 
 import type { ComponentChild } from 'preact'
@@ -45,8 +45,13 @@ const Followed = lazy(async () => (await import('../follow/followed.tsx')).Follo
 export function Transfers() {
   const w = words.value
   // A follow reports its own outcome, and retries by itself.
-  const listed = downloads.value.filter(one => !(['done', 'failed'].includes(one.state) && isFollowed(one)))
-  const named = uploads.value.map(one => ({ ...one, name: albumsByCid.value.get(one.cid)?.name ?? one.name }))
+  const listed = downloads.value.filter(
+    transfer => !(['done', 'failed'].includes(transfer.state) && isFollowed(transfer))
+  )
+  const named = uploads.value.map(transfer => ({
+    ...transfer,
+    name: albumsByCid.value.get(transfer.cid)?.name ?? transfer.name
+  }))
   const mayClear = !isViewer.value && listed.some(({ state, readOnly }) => state === 'done' && !readOnly)
   return (
     <div class="transfers">
@@ -103,7 +108,8 @@ function GroupActions({ group: { stage, peer, folder, items } }: { group: Transf
   const [cancelled, setCancelled] = useState<readonly Download[]>()
   const own = items.filter(({ readOnly }) => !readOnly)
   const name = folder || nameOf(peer)
-  // The last comes first: a moved download passes the others, and a cancelled one lets none of them start.
+  // Iterate in reverse, so that moving each download to the front keeps their order, and cancelling one does not start a later
+  // one.
   const forAll = async (all: readonly Download[], change: (id: string) => Promise<void>): Promise<void> => {
     for (const { id } of all.toReversed())
       if (downloads.value.some(each => each.id === id && each.state !== 'done')) await change(id)
@@ -111,8 +117,8 @@ function GroupActions({ group: { stage, peer, folder, items } }: { group: Transf
   if (stage !== 'waiting' || isViewer.value || (own.length < 2 && !cancelled)) return null
   return (
     <>
-      <Act label={w.queue.startNext} name={name} onClick={() => forAll(own, startNext)} />
-      <Act label={w.cancel} name={name} onClick={async () => setCancelled(own)} />
+      <ActionButton label={w.queue.startNext} name={name} onClick={() => forAll(own, startNext)} />
+      <ActionButton label={w.cancel} name={name} onClick={async () => setCancelled(own)} />
       {cancelled && (
         <Confirm
           title={w.sure(w.queue.cancelAll(cancelled.length))}
@@ -148,7 +154,7 @@ function DownloadRow({
       ? { place: `download:${id}`, path: '' }
       : place && { place: place.peerId, path: place.path }
   const link = pastedLinks.get(id)
-  const givers = download.sources.filter(({ rate }) => rate > 0)
+  const activeSources = download.sources.filter(({ rate }) => rate > 0)
   const queued = download.sources.find(({ position }) => position !== undefined)
   return (
     <li class={origin ? 'row download' : 'row download grouped'}>
@@ -181,20 +187,20 @@ function DownloadRow({
               {download.error !== null && (
                 <bdi>{explainMessage({ message: download.error, reason: download.reason })} </bdi>
               )}
-              {givers.length > 0 && (
+              {activeSources.length > 0 && (
                 <>
                   {w.fromPeers}{' '}
-                  {givers.map(({ peerId }, i) => (
+                  {activeSources.map(({ peerId }, i) => (
                     <span key={peerId}>
                       <BrowseLink at={peerId}>
                         <bdi>{nameOf(peerId)}</bdi>
                       </BrowseLink>
-                      {i < givers.length - 1 ? ', ' : '.'}
+                      {i < activeSources.length - 1 ? ', ' : '.'}
                     </span>
                   ))}
                 </>
               )}
-              {givers.length === 0 && queued?.position !== undefined && (
+              {activeSources.length === 0 && queued?.position !== undefined && (
                 <bdi>{w.inQueue(nameOf(queued.peerId), queued.position)}</bdi>
               )}
             </p>
@@ -204,13 +210,13 @@ function DownloadRow({
       {!isViewer.value && (
         <span class="acts">
           {!readOnly && isWaiting && state !== 'failed' && (
-            <Act label={w.queue.startNext} name={name} onClick={() => startNext(id)} />
+            <ActionButton label={w.queue.startNext} name={name} onClick={() => startNext(id)} />
           )}
           {!readOnly && isTransferring(download) && (
-            <Act label={w.pause} name={name} onClick={() => pauseOrResume(id, 'pause')} />
+            <ActionButton label={w.pause} name={name} onClick={() => pauseOrResume(id, 'pause')} />
           )}
           {state === 'done' && !isFolder && !download.decrypted && (
-            <Act label={w.open} name={name} onClick={() => openFile(download)} />
+            <ActionButton label={w.open} name={name} onClick={() => openFile(download)} />
           )}
           {state === 'done' && isFolder && (
             <a href={pathToFolder(`download:${id}`)} aria-label={`${w.open}: ${name}`}>
@@ -221,13 +227,17 @@ function DownloadRow({
             <FollowButton target={link} name={name} class="link" />
           )}
           {!readOnly && state === 'paused' && (
-            <Act label={w.resume} name={name} onClick={() => pauseOrResume(id, 'resume')} />
+            <ActionButton label={w.resume} name={name} onClick={() => pauseOrResume(id, 'resume')} />
           )}
           {!readOnly && state === 'failed' && (
-            <Act label={w.retry} name={name} onClick={() => pauseOrResume(id, 'resume')} />
+            <ActionButton label={w.retry} name={name} onClick={() => pauseOrResume(id, 'resume')} />
           )}
           {!readOnly && (
-            <Act label={state === 'done' ? w.removeShort : w.cancel} name={name} onClick={() => cancel(id)} />
+            <ActionButton
+              label={state === 'done' ? w.removeShort : w.cancel}
+              name={name}
+              onClick={() => cancel(id)}
+            />
           )}
         </span>
       )}
@@ -235,7 +245,7 @@ function DownloadRow({
   )
 }
 
-/** The browser shows the file if it can, and otherwise saves it. */
+/** Opens a downloaded file. The browser shows it if it can, and otherwise saves it. */
 async function openFile({ id, path }: Download): Promise<void> {
   const name = path.slice(parentOf(path).length + 1)
   try {
@@ -248,7 +258,7 @@ async function openFile({ id, path }: Download): Promise<void> {
   }
 }
 
-/** Where a finished download is, and which of its files were skipped or renamed. */
+/** Shows where a finished download was saved, and which of its files were skipped or renamed. */
 function Saved({ download: { size, path, trash, renamed = [], skipped = [] } }: { download: Download }) {
   const w = words.value
   const notes = [...skipped.map(w.skippedFile), ...renamed.map(file => w.savedAs(file.name, file.path))]
@@ -286,9 +296,9 @@ function UploadRow({
   )
 }
 
-function Act({ label, name, onClick }: { label: string; name: string; onClick(): Promise<void> }) {
+function ActionButton({ label, name, onClick }: { label: string; name: string; onClick(): Promise<void> }) {
   return (
-    // What the node refuses has changed meanwhile, and is on its way here.
+    // If the node refuses the action, the download has changed in the meantime, and the update is in flight.
     <button
       type="button"
       class="link"

@@ -1,5 +1,5 @@
 /**
- * Failures, in the language of the page.
+ * Translates errors into the language of the page.
  */
 
 import { Fragment, h, type VNode } from 'preact'
@@ -16,7 +16,10 @@ export class Explained extends Error {}
 /** Translated text, with its remedy. Empty when there is nothing to report. */
 export type Explanation = string | VNode
 
-/** The translated cause, or else the meaning of the error's code. In English, the node's own message follows the meaning. */
+/**
+ * Returns the translated cause of an error, or else the meaning of its code. In English, the node's own message follows the
+ * meaning.
+ */
 export function explain(error: unknown): Explanation {
   if (error instanceof Explained) return error.message
   const { errors } = words.value
@@ -29,7 +32,7 @@ export function explain(error: unknown): Explanation {
     : text
 }
 
-/** For a message of the node that has no error code. @param otherwise - used when its cause has no translation */
+/** Explains a message from the node that has no error code. @param otherwise - used when its cause has no translation */
 export function explainMessage(warning: Warning, otherwise: string = words.value.nodeReports): Explanation {
   const problem = problemOf(warning)
   const message = withoutCommands(problem.message)
@@ -48,28 +51,28 @@ export function joined(first: string, second: Explanation): Explanation {
   return typeof second === 'string' ? `${first} ${second}` : h(Fragment, null, `${first} `, second)
 }
 
-/** Why the last attempt failed, or an empty text; and the function that follows an attempt. */
+/** Returns the last attempt's error (empty if there was none), and a function that records the outcome of a promise. */
 export function useAttempt(): [trouble: Explanation, attempt: (work: Promise<unknown>) => void] {
-  const [trouble, setTrouble] = useState<Explanation>('')
+  const [problem, setProblem] = useState<Explanation>('')
   const attempt = (work: Promise<unknown>): void => {
-    setTrouble('')
-    work.catch(error => setTrouble(explain(error)))
+    setProblem('')
+    work.catch(error => setProblem(explain(error)))
   }
-  return [trouble, attempt]
+  return [problem, attempt]
 }
 
-/** As `useAttempt`, for slow work that a second click must not start again. */
+/** Like `useAttempt`, but for slow work that a second click must not start again. */
 export function useAction(): {
   trouble: Explanation
   isBusy: boolean
   run(work: () => Promise<unknown>): void
 } {
-  const [trouble, attempt] = useAttempt()
+  const [problem, attempt] = useAttempt()
   const [isBusy, setBusy] = useState(false)
   const run = (work: () => Promise<unknown>): void => {
     if (isBusy) return
     setBusy(true)
     attempt(work().finally(() => setBusy(false)))
   }
-  return { trouble, isBusy, run }
+  return { trouble: problem, isBusy, run }
 }

@@ -2,7 +2,7 @@ import type { ComponentChildren } from 'preact'
 import { isViewer } from '../api/client.ts'
 import { pathToFolder } from './routes.ts'
 
-/** Leads to a folder of a peer, of the shares or of a download. A viewer may not browse, and gets the text only. */
+/** A link to a folder of a peer, of the shares or of a download. Viewers may not browse, so they get plain text. */
 export function BrowseLink({
   at,
   path,

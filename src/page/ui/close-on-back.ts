@@ -10,13 +10,13 @@ export function useCloseOnBack(isOpen: boolean, onClosed: () => void): () => voi
     if (!isOpen) return undefined
     history.pushState(history.state, '')
     hasEntry.current = true
-    const ended = new AbortController()
+    const controller = new AbortController()
     const onLeft = (): void => {
       hasEntry.current = false
       onClosed()
     }
-    addEventListener('popstate', onLeft, { signal: ended.signal })
-    return () => ended.abort()
+    addEventListener('popstate', onLeft, { signal: controller.signal })
+    return () => controller.abort()
   }, [isOpen])
   return () => {
     // Going back is asynchronous: a second click must not go back again.

@@ -1,5 +1,5 @@
 /**
- * Light or dark: as the system has it, unless somebody says otherwise.
+ * The colour scheme, light or dark. It follows the system unless the user overrides it.
  */
 import { effect, signal } from '@preact/signals'
 

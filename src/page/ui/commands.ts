@@ -1,5 +1,5 @@
 /**
- * The node words its advice for the command line. The page has buttons instead. Pure.
+ * Removes command-line advice from the node's messages, because the page has buttons instead. Pure.
  */
 
 import { COMMAND_NAME } from '../../base/command-names.ts'
@@ -16,7 +16,7 @@ export function withoutCommands(message: string): string {
   const kept = clauses.map((clause, i) => {
     const at = clause.search(COMMAND)
     if (at < 0) return clause
-    // The first clause states the cause. Of a later one, only an alternative that precedes the command is of use.
+    // The first clause states the cause. In later clauses, only an alternative that precedes the command is worth keeping.
     const ends = i === 0 ? [/^.*(?=, (?:or|and) )/s, /^.*(?=[:,] )/s] : [/^.*(?=, or )/s]
     return ends.map(end => end.exec(clause.slice(0, at))?.[0]).find(Boolean) ?? ''
   })

@@ -9,13 +9,13 @@ export interface ConfirmProps {
   action: string
   run(): Promise<unknown>
   onClose(): void
-  /** The consequences. */
+  /** A description of the action's consequences. */
   children: ComponentChildren
 }
 
-/** Asks before an action, and stays open until it has succeeded. */
+/** A dialog that asks the user to confirm an action, and stays open until the action has succeeded. */
 export function Confirm({ title, action, run, onClose, children }: ConfirmProps) {
-  const { trouble, isBusy, run: start } = useAction()
+  const { trouble: problem, isBusy, run: start } = useAction()
   const submit = (event: SubmitEvent): void => {
     event.preventDefault()
     start(() => run().then(onClose))
@@ -28,9 +28,9 @@ export function Confirm({ title, action, run, onClose, children }: ConfirmProps)
       </h2>
       <form onSubmit={submit}>
         {children}
-        {trouble !== '' && (
+        {problem !== '' && (
           <p class="trouble" role="alert">
-            <bdi>{trouble}</bdi>
+            <bdi>{problem}</bdi>
           </p>
         )}
         <div class="acts">

@@ -1,15 +1,16 @@
 /**
- * A button that copies a text, and says so for a moment.
+ * A button that copies text to the clipboard and briefly shows a confirmation.
  */
 import { useEffect, useState } from 'preact/hooks'
 import { words } from '../words/words.ts'
 
-const SAID_MS = 2_000
+const CONFIRMATION_MS = 2_000
 
 /**
- * Must be called in the handler of a click, also when the text is still to come: Safari refuses a later write.
+ * Copies text to the clipboard. Must be called in a click handler, even if the text is still pending, because Safari refuses a
+ * later write.
  *
- * @returns false when the browser refused; the text is then shown for copying by hand
+ * @returns false if the browser refused; the text is then shown for copying by hand
  */
 export async function copyText(text: string | Promise<string>): Promise<boolean> {
   const isCopied = await write(text).catch(error => {
@@ -20,17 +21,17 @@ export async function copyText(text: string | Promise<string>): Promise<boolean>
   return isCopied
 }
 
-async function write(coming: string | Promise<string>): Promise<boolean> {
+async function write(content: string | Promise<string>): Promise<boolean> {
   if (isSecureContext) {
-    if (typeof coming === 'string') await navigator.clipboard.writeText(coming)
+    if (typeof content === 'string') await navigator.clipboard.writeText(content)
     else {
-      const blob = coming.then(text => new Blob([text], { type: 'text/plain' }))
+      const blob = content.then(text => new Blob([text], { type: 'text/plain' }))
       await Promise.all([blob, navigator.clipboard.write([new ClipboardItem({ 'text/plain': blob })])])
     }
     return true
   }
-  // A page that came from another machine without TLS has no `navigator.clipboard`.
-  const text = await coming
+  // A page served from another machine without TLS has no `navigator.clipboard`.
+  const text = await content
   let isFilled = false
   const fill = (event: ClipboardEvent): void => {
     event.preventDefault()
@@ -55,7 +56,7 @@ export function CopyButton({
   const [isCopied, setCopied] = useState(false)
   useEffect(() => {
     if (!isCopied) return undefined
-    const timer = setTimeout(() => setCopied(false), SAID_MS)
+    const timer = setTimeout(() => setCopied(false), CONFIRMATION_MS)
     return () => clearTimeout(timer)
   }, [isCopied])
   const copy = async (): Promise<void> => {

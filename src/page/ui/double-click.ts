@@ -2,7 +2,7 @@
  * A click on a button or link often changes what is under the pointer, so the rest of a double click would trigger another action.
  */
 
-/** Controls that are meant to be clicked in quick succession, such as "Next", have the attribute `data-repeats`. */
+/** Ignores repeated clicks on buttons and links, except on those with the attribute `data-repeats`, such as "Next". */
 export function ignoreDoubleClicks(): void {
   let hasActed = false
   const onClick = (event: MouseEvent): void => {

@@ -7,7 +7,7 @@ const PATHS = {
   stop: 'M3 3h10v10H3z'
 }
 
-/** For a button that has a label. */
+/** A decorative icon, for a button that has its own accessible label. */
 export function Icon({ name }: { name: keyof typeof PATHS }) {
   return (
     <svg width="16" height="16" viewBox="0 0 16 16" aria-hidden="true">

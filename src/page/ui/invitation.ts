@@ -1,5 +1,5 @@
 /**
- * An invitation on its way to the Group view. It is a secret, so it is kept in memory and never in the URL.
+ * A pasted invitation for the Group view to pick up. It is a secret, so it is kept in memory and never in the URL.
  */
 import { signal } from '@preact/signals'
 import { parseText } from '../../typed/parse-target.ts'
@@ -7,7 +7,7 @@ import { navigate } from './routes.ts'
 
 export const pastedInvitation = signal('')
 
-/** Opens Join when the text contains an invitation. @returns whether it does */
+/** Opens the Group view to join if the text contains an invitation. @returns whether the text contains one */
 export function divertInvitation(typed: string): boolean {
   const { kind, text } = parseText(typed)
   if (kind !== 'invitation') return false

@@ -1,5 +1,5 @@
 /**
- * The ground of every map: the seas, you in the middle, and names that no line runs through.
+ * The base layer of every map: the hop rings, this node in the centre, and labels that mask the lines behind them.
  */
 import type { ComponentChildren } from 'preact'
 import { useEffect, useId, useRef, useState } from 'preact/hooks'
@@ -12,28 +12,30 @@ import { ringPath } from './paths.ts'
 import { mapWords } from './words.ts'
 
 const SEED = 2.4
-const pen = document.createElement('canvas').getContext('2d') as CanvasRenderingContext2D
+const canvasContext = document.createElement('canvas').getContext('2d') as CanvasRenderingContext2D
 
-/** Px, with a little air. */
+/** Returns the rendered width of a label plus a little padding, in px. */
 export function widthOf({ name, rest }: Text): number {
   const family = getComputedStyle(document.documentElement).fontFamily
-  pen.font = `650 14px ${family}`
-  const first = pen.measureText(name).width
-  pen.font = `400 14px ${family}`
-  return Math.ceil(first + pen.measureText(name === '' || rest === '' ? rest : ` ${rest}`).width) + 4
+  canvasContext.font = `650 14px ${family}`
+  const first = canvasContext.measureText(name).width
+  canvasContext.font = `400 14px ${family}`
+  return (
+    Math.ceil(first + canvasContext.measureText(name === '' || rest === '' ? rest : ` ${rest}`).width) + 4
+  )
 }
 
-/** The size of an element, kept true. */
+/** Tracks the size of the element that `box` is attached to. */
 export function useSize() {
   const box = useRef<HTMLElement>(null)
   const [{ width, height }, setSize] = useState({ width: 0, height: 0 })
   useEffect(() => {
-    const watcher = new ResizeObserver(([entry]) => {
+    const observer = new ResizeObserver(([entry]) => {
       const rect = entry?.contentRect
       setSize({ width: Math.floor(rect?.width ?? 0), height: Math.floor(rect?.height ?? 0) })
     })
-    if (box.current !== null) watcher.observe(box.current)
-    return () => watcher.disconnect()
+    if (box.current !== null) observer.observe(box.current)
+    return () => observer.disconnect()
   }, [])
   return { box, size: { width, height, isNarrow: !isWide.value } satisfies MapSize }
 }
@@ -41,9 +43,9 @@ export function useSize() {
 export function Chart({
   title,
   size: { width, height },
-  layout: { middle, seas, you },
+  layout: { middle, seas: rings, you },
   labels,
-  seaNames = [],
+  seaNames: ringLabels = [],
   lastAsked,
   own = '',
   holes = [],
@@ -54,32 +56,32 @@ export function Chart({
   size: MapSize
   layout: MapLayout
   labels: readonly Label[]
-  /** From the nearest. */
+  /** The labels of the hop rings, innermost first. */
   seaNames?: readonly Text[]
-  /** Nobody was asked beyond this sea. */
+  /** The outermost ring that the query was allowed to reach, counted from 1. */
   lastAsked?: number
-  /** A number of this computer. */
+  /** This node's value, shown on its avatar. */
   own?: string
-  /** Texts in the places of dots: no line runs through them either. */
+  /** Texts drawn instead of dots. Like labels, they mask the lines behind them. */
   holes?: readonly (Point & { width: number })[]
   lines: ComponentChildren
   children: ComponentChildren
 }) {
   const mask = useId()
-  const seaTexts = seaNames.map((text, i) => ({
+  const ringTexts = ringLabels.map((text, i) => ({
     ...text,
     x: middle.x,
-    y: ringLabelY(middle.y, seas[i]?.ry ?? 0),
+    y: ringLabelY(middle.y, rings[i]?.ry ?? 0),
     width: widthOf(text)
   }))
-  const paths = seas.map(sea => ringPath(middle, sea, SEED))
+  const paths = rings.map(ring => ringPath(middle, ring, SEED))
   return (
     <svg width={width} height={height} role="img" aria-label={title}>
       <mask id={mask} maskUnits="userSpaceOnUse" x="0" y="0" width={width} height={height}>
         <rect width={width} height={height} fill="#fff" />
         {[
           ...labels,
-          ...[...seaTexts, ...holes].map(hole => boxAround(hole, hole.width + 4, LABEL_HEIGHT))
+          ...[...ringTexts, ...holes].map(hole => boxAround(hole, hole.width + 4, LABEL_HEIGHT))
         ].map(({ x, y, ...box }) => (
           <rect key={`${x} ${y}`} x={x} y={y} width={box.width} height={box.height} fill="#000" />
         ))}
@@ -91,7 +93,7 @@ export function Chart({
         {lastAsked !== undefined && <path d={paths[lastAsked - 1]} class="coast-line" />}
         {lines}
       </g>
-      {seaTexts.map(({ name, rest, x, y }) => (
+      {ringTexts.map(({ name, rest, x, y }) => (
         <text key={name} x={x} y={y} class="sea-name">
           <tspan class="who">{name}</tspan>
           {rest}

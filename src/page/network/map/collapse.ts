@@ -1,64 +1,65 @@
 /**
- * What a trace names, and no more of it than a picture can show: the rest becomes one number a branch and sea. Pure.
+ * Reduces a trace to as many nodes as the map can show. The remaining nodes collapse into one count per branch and ring. Pure.
  */
 import type { QueryDelivery } from '../../../base/flood-plan.ts'
 
 export interface CollapsedBranch extends QueryDelivery {
-  /** Computers that are drawn as this one mark. 1: itself. */
+  /** The number of nodes that this mark represents; 1 for a single node. */
   count: number
 }
 
-/** Each has its own hop; the last holds all that is further. */
+/** The number of rings on the map, one per hop. The last ring also holds all more distant nodes. */
 export const HOP_RINGS = 3
 
-/** A name that no peer has. */
-const folded = (peer: string, hops: number): string => `${peer} ${hops}`
+/** Returns the id of a collapsed mark, which cannot collide with a peer id. */
+const collapsedId = (peer: string, hops: number): string => `${peer} ${hops}`
 
 /**
- * Each node once, near ones first and by their ids, so that everybody keeps their place.
+ * Returns the marks to draw. Each node appears once, sorted by hops and then by id, so that positions are stable.
  *
- * @param most - marks when nobody is left out
- * @param mostFolded - marks when numbers stand for the rest, which need more room
+ * @param most - the maximum number of marks if nothing is collapsed
+ * @param mostFolded - the maximum number of individual nodes otherwise, because the counts need more space
  */
 export function collapseTrace(
-  asker: string,
-  copies: readonly QueryDelivery[],
+  origin: string,
+  deliveries: readonly QueryDelivery[],
   { most, mostFolded }: { most: number; mostFolded: number }
 ): CollapsedBranch[] {
   const byPeer = new Map<string, QueryDelivery>()
-  for (const copy of copies)
-    if (!copy.again && copy.peer !== asker && !byPeer.has(copy.peer)) byPeer.set(copy.peer, copy)
+  for (const delivery of deliveries)
+    if (!delivery.again && delivery.peer !== origin && !byPeer.has(delivery.peer))
+      byPeer.set(delivery.peer, delivery)
   const all = [...byPeer.values()].sort((a, b) => a.hops - b.hops || (a.peer < b.peer ? -1 : 1))
-  if (all.length <= most) return all.map(copy => ({ ...copy, count: 1 }))
+  if (all.length <= most) return all.map(delivery => ({ ...delivery, count: 1 }))
 
-  const isNear = (hops: number): QueryDelivery[] => all.filter(copy => copy.hops <= hops)
-  const near = isNear(2).length <= mostFolded ? isNear(2) : isNear(1)
+  const withinHops = (hops: number): QueryDelivery[] => all.filter(delivery => delivery.hops <= hops)
+  const near = withinHops(2).length <= mostFolded ? withinHops(2) : withinHops(1)
   const shown = new Set(near.slice(0, mostFolded).map(({ peer }) => peer))
-  const shownAbove = (copy: QueryDelivery): { hidden: string[]; above: string } => {
+  const shownAncestor = (delivery: QueryDelivery): { hidden: string[]; above: string } => {
     const hidden: string[] = []
-    let at: QueryDelivery | undefined = copy
-    // A chain of lies may lead back to itself.
+    let at: QueryDelivery | undefined = delivery
+    // A forged trace may contain a cycle.
     while (at !== undefined && !shown.has(at.peer) && !hidden.includes(at.peer)) {
       hidden.push(at.peer)
       at = byPeer.get(at.from)
     }
-    return { hidden, above: at !== undefined && shown.has(at.peer) ? at.peer : asker }
+    return { hidden, above: at !== undefined && shown.has(at.peer) ? at.peer : origin }
   }
-  for (const copy of all.filter(({ hits }) => hits > 0)) {
-    const { hidden } = shownAbove(copy)
+  for (const delivery of all.filter(({ hits }) => hits > 0)) {
+    const { hidden } = shownAncestor(delivery)
     if (shown.size + hidden.length <= mostFolded) for (const peer of hidden) shown.add(peer)
   }
   const marks = new Map<string, CollapsedBranch>()
-  for (const copy of all) {
-    if (shown.has(copy.peer)) {
-      marks.set(copy.peer, { ...copy, count: 1 })
+  for (const delivery of all) {
+    if (shown.has(delivery.peer)) {
+      marks.set(delivery.peer, { ...delivery, count: 1 })
       continue
     }
-    // Nearer ones come first, so the number of the sea before this one is there already.
-    const { above } = shownAbove(copy)
-    const hops = Math.min(HOP_RINGS, copy.hops)
-    const before = folded(above, hops - 1)
-    const peer = folded(above, hops)
+    // Nodes are sorted by hops, so the collapsed mark of the previous ring, if any, already exists.
+    const { above } = shownAncestor(delivery)
+    const hops = Math.min(HOP_RINGS, delivery.hops)
+    const before = collapsedId(above, hops - 1)
+    const peer = collapsedId(above, hops)
     const count = (marks.get(peer)?.count ?? 0) + 1
     marks.set(peer, { peer, from: marks.has(before) ? before : above, hops, hits: 0, again: false, count })
   }

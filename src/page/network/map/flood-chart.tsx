@@ -1,5 +1,6 @@
 /**
- * A flood on the map, or the neighbours at rest. What stands still is drawn once a hop, what moves in each frame.
+ * Draws a flood on the map, or the neighbours if there is no flood. Static parts are redrawn once per hop, animated parts on
+ * every frame.
  */
 
 import { useEffect, useMemo } from 'preact/hooks'
@@ -48,24 +49,24 @@ export function FloodChart({
     () => labelsFor(layout, size, textOf, widthOf),
     [layout, flood, [...names.values()].join(), w]
   )
-  const folded = useMemo(
+  const collapsed = useMemo(
     () =>
       layout.marks
         .filter(({ count }) => count > 1)
         .map(mark => ({ ...mark, width: widthOf({ name: w.f.number(mark.count), rest: '' }) })),
     [layout, w]
   )
-  // Who has not been asked has not said what it has.
-  const told = (label: Label): Label[] => {
+  // A node's hit count is hidden until the replayed query has reached it.
+  const visibleLabel = (label: Label): Label[] => {
     const mark = layout.marks.find(({ peer }) => peer === label.key)
     if (mark === undefined || wasReached(mark, hop.value)) return [label]
     return mark.hops === 1 && !isNarrow ? [{ ...label, rest: '' }] : []
   }
-  const asked = copies.filter(({ again }) => !again)
-  const deepest = Math.max(1, ...asked.map(({ hops }) => hops))
-  const found = asked.filter(({ hits }) => hits > 0).length
+  const reached = copies.filter(({ again }) => !again)
+  const deepest = Math.max(1, ...reached.map(({ hops }) => hops))
+  const found = reached.filter(({ hits }) => hits > 0).length
   const title =
-    flood === undefined ? w.map.restPicture(copies.length) : w.map.picture(flood.text, asked.length, found)
+    flood === undefined ? w.map.restPicture(copies.length) : w.map.picture(flood.text, reached.length, found)
   return (
     <figure class={isViewer.value ? 'chart' : 'chart browsable'} ref={box}>
       {width > 0 && (
@@ -73,19 +74,19 @@ export function FloodChart({
           title={title}
           size={size}
           layout={layout}
-          labels={flood === undefined ? labels : labels.flatMap(told)}
-          seaNames={flood === undefined ? [] : seaNames(flood.ttl, deepest, isNarrow)}
+          labels={flood === undefined ? labels : labels.flatMap(visibleLabel)}
+          seaNames={flood === undefined ? [] : ringLabels(flood.ttl, deepest, isNarrow)}
           {...(flood !== undefined && deepest >= flood.ttl && { lastAsked: Math.min(HOP_RINGS, deepest) })}
-          holes={folded}
+          holes={collapsed}
           lines={
             <>
-              <Ways layout={layout} copies={copies} isRest={flood === undefined} />
-              <Pieces layout={layout} />
+              <Routes layout={layout} copies={copies} isRest={flood === undefined} />
+              <TransferLines layout={layout} />
             </>
           }
         >
           <Marks layout={layout} names={names} isRest={flood === undefined} />
-          {flood !== undefined && <Moving layout={layout} />}
+          {flood !== undefined && <MovingMessages layout={layout} />}
         </Chart>
       )}
     </figure>
@@ -97,18 +98,18 @@ export function nicknames(flood: Flood | undefined): Map<string, string> {
   return new Map([...(flood?.names ?? []), ...own])
 }
 
-/** With which number the question came to each sea. */
-function seaNames(ttl: number, deepest: number, isNarrow: boolean): Text[] {
-  const seas = Math.min(HOP_RINGS, deepest)
-  return Array.from({ length: seas }, (_, i) => {
+/** Returns the ring labels, which show the TTL with which the query arrived at each ring. */
+function ringLabels(ttl: number, deepest: number, isNarrow: boolean): Text[] {
+  const rings = Math.min(HOP_RINGS, deepest)
+  return Array.from({ length: rings }, (_, i) => {
     const first = ttl - i
-    const last = i === seas - 1 ? ttl - deepest + 1 : first
+    const last = i === rings - 1 ? ttl - deepest + 1 : first
     const name = first === last ? `TTL ${first}` : `TTL ${first}–${last}`
     return { name, rest: last === 1 && !isNarrow ? `, ${mapWords.value.map.endsHere}` : '' }
   })
 }
 
-function Ways({
+function Routes({
   layout,
   copies,
   isRest
@@ -117,9 +118,9 @@ function Ways({
   copies: readonly QueryDelivery[]
   isRest: boolean
 }) {
-  const twice = useMemo(() => duplicateDeliveries(layout, copies), [layout, copies])
+  const duplicates = useMemo(() => duplicateDeliveries(layout, copies), [layout, copies])
   const { went, ahead, back } = frameAt(layout, isRest ? Number.POSITIVE_INFINITY : moment.value)
-  const dropped = twice.filter(({ hops }) => hops <= hop.value)
+  const dropped = duplicates.filter(({ hops }) => hops <= hop.value)
   return (
     <>
       <path class="twice" d={linesPath(dropped)} />
@@ -146,20 +147,27 @@ function Marks({
     <>
       {marks.map(mark => {
         const { peer, x, y, radius, count, hits } = mark
-        const isAsked = wasReached(mark, now)
+        const isReached = wasReached(mark, now)
         if (count > 1)
           return (
-            <text key={peer} x={x} y={y} class={isAsked ? 'folded value' : 'folded value waiting'}>
+            <text key={peer} x={x} y={y} class={isReached ? 'folded value' : 'folded value waiting'}>
               {w.f.number(count)}
             </text>
           )
         const title = `${shownName({ peerId: peer, nickname: names.get(peer) })}${hits > 0 ? `, ${w.files(hits)}` : ''}`
-        return isAsked && hits > 0 ? (
+        return isReached && hits > 0 ? (
           <path key={peer} d={diamondPath(mark, radius + 4)} class="has" data-peer={peer}>
             <title>{title}</title>
           </path>
         ) : (
-          <circle key={peer} cx={x} cy={y} r={radius} class={isAsked ? 'asked' : 'waiting'} data-peer={peer}>
+          <circle
+            key={peer}
+            cx={x}
+            cy={y}
+            r={radius}
+            class={isReached ? 'asked' : 'waiting'}
+            data-peer={peer}
+          >
             <title>{title}</title>
           </circle>
         )
@@ -168,23 +176,23 @@ function Marks({
   )
 }
 
-function Moving({ layout }: { layout: MapLayout }) {
-  const { questions, answers } = frameAt(layout, moment.value)
+function MovingMessages({ layout }: { layout: MapLayout }) {
+  const { questions: queries, answers: responses } = frameAt(layout, moment.value)
   return (
     <>
-      <path class="asks" d={questions.map(each => arrowPath(each)).join('')} />
-      <path class="answer" d={answers.map(at => diamondPath(at, 8)).join('')} />
+      <path class="asks" d={queries.map(each => arrowPath(each)).join('')} />
+      <path class="answer" d={responses.map(at => diamondPath(at, 8)).join('')} />
     </>
   )
 }
 
-/** Pieces of files come straight from who has them, whatever way the question took. */
-function Pieces({ layout: { you, marks } }: { layout: MapLayout }) {
-  const giving = new Set(
+/** Draws running downloads as straight lines from their sources, because file data does not follow the query's route. */
+function TransferLines({ layout: { you, marks } }: { layout: MapLayout }) {
+  const activeSources = new Set(
     downloads.value
       .filter(isTransferring)
       .flatMap(({ sources }) => sources.filter(({ rate }) => rate > 0).map(({ peerId }) => peerId))
   )
-  const lines = marks.filter(({ peer }) => giving.has(peer)).map(mark => ({ from: mark, to: you }))
+  const lines = marks.filter(({ peer }) => activeSources.has(peer)).map(mark => ({ from: mark, to: you }))
   return lines.length === 0 ? null : <path class="pieces" d={linesPath(lines)} />
 }

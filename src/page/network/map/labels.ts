@@ -1,5 +1,6 @@
 /**
- * Names beside their dots: eight places are tried, and the emptiest wins. What finds no place is left out. Pure.
+ * Positions labels beside their dots. Of eight candidate positions, the one crossed by the fewest lines wins. A label that fits
+ * nowhere is omitted. Pure.
  */
 import type { Point } from './layout.ts'
 
@@ -11,7 +12,7 @@ export interface Box extends Point {
 export interface LabelRequest {
   key: string
   at: Point
-  /** Of the dot. */
+  /** The radius of the dot. */
   radius: number
   width: number
 }
@@ -22,10 +23,10 @@ export interface Segment {
 }
 
 export const LABEL_HEIGHT = 18
-/** Between a dot and its name, px. */
-const BESIDE = 5
-/** Right and left read best, the corners least. */
-const PLACES = [
+/** The gap between a dot and its label, in px. */
+const LABEL_GAP = 5
+/** Candidate positions in order of preference: right and left are the easiest to read, the corners the hardest. */
+const POSITIONS = [
   [1, 0],
   [-1, 0],
   [0, 1],
@@ -37,46 +38,46 @@ const PLACES = [
 ] as const
 
 /**
- * @param wishes - the most important first
- * @param taken - what no name may cover
- * @param lines - what a name had better not cover
+ * @param requests - the labels to position, most important first
+ * @param taken - areas that a label must not cover
+ * @param lines - lines that a label avoids if possible
  */
 export function placeLabels(
-  wishes: readonly LabelRequest[],
+  requests: readonly LabelRequest[],
   { taken, lines, within }: { taken: readonly Box[]; lines: readonly Segment[]; within: Box }
 ): Map<string, Box> {
-  const full = [...taken]
+  const occupied = [...taken]
   const labels = new Map<string, Box>()
-  for (const wish of wishes) {
+  for (const request of requests) {
     let best: { box: Box; cost: number } | undefined
-    for (const [i, [right, down]] of PLACES.entries()) {
-      const box = boxAt(wish, right, down)
-      if (!isInside(box, within) || full.some(other => overlap(box, other))) continue
+    for (const [i, [right, down]] of POSITIONS.entries()) {
+      const box = boxAt(request, right, down)
+      if (!isInside(box, within) || occupied.some(other => overlap(box, other))) continue
       const cost = lines.filter(line => crosses(line, box)).length + i / 10
       if (best === undefined || cost < best.cost) best = { box, cost }
     }
     if (best === undefined) continue
-    full.push(best.box)
-    labels.set(wish.key, best.box)
+    occupied.push(best.box)
+    labels.set(request.key, best.box)
   }
   return labels
 }
 
 function boxAt({ at, radius, width }: LabelRequest, right: number, down: number): Box {
   const isCorner = right !== 0 && down !== 0
-  const gap = (radius + BESIDE) * (isCorner ? 0.7 : 1)
+  const gap = (radius + LABEL_GAP) * (isCorner ? 0.7 : 1)
   const x = right === 0 ? at.x - width / 2 : right > 0 ? at.x + gap : at.x - gap - width
   const y = down === 0 ? at.y - LABEL_HEIGHT / 2 : down > 0 ? at.y + gap : at.y - gap - LABEL_HEIGHT
   return { x, y, width, height: LABEL_HEIGHT }
 }
 
-/** Those that have room in their own place, the first ones first. */
+/** Returns the items that do not overlap an item already accepted. Earlier items take precedence. */
 export function withoutOverlaps<Item extends Point & { width: number }>(items: readonly Item[]): Item[] {
-  const full: Box[] = []
+  const occupied: Box[] = []
   return items.filter(item => {
     const box = boxAround(item, item.width, LABEL_HEIGHT - 4)
-    if (full.some(other => overlap(box, other))) return false
-    full.push(box)
+    if (occupied.some(other => overlap(box, other))) return false
+    occupied.push(box)
     return true
   })
 }
@@ -98,19 +99,19 @@ function isInside(box: Box, within: Box): boolean {
   )
 }
 
-/** Cuts the line down to the part inside the box, one side after the other. */
+/** Whether the segment crosses the box. Clips the segment against each side in turn. */
 export function crosses({ from, to }: Segment, box: Box): boolean {
   const [dx, dy] = [to.x - from.x, to.y - from.y]
   let [start, end] = [0, 1]
-  for (const [way, room] of [
+  for (const [direction, distance] of [
     [-dx, from.x - box.x],
     [dx, box.x + box.width - from.x],
     [-dy, from.y - box.y],
     [dy, box.y + box.height - from.y]
   ] as const) {
-    if (way === 0 && room < 0) return false
-    if (way < 0) start = Math.max(start, room / way)
-    if (way > 0) end = Math.min(end, room / way)
+    if (direction === 0 && distance < 0) return false
+    if (direction < 0) start = Math.max(start, distance / direction)
+    if (direction > 0) end = Math.min(end, distance / direction)
   }
   return start < end
 }

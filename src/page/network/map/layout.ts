@@ -1,6 +1,6 @@
 /**
- * Where everybody lies on the map: you in the middle, each hop in its own sea, nobody above the middle, where the seas have their
- * names. One pass, and the same for the same input. Pure.
+ * Lays out the map: this node in the centre, each hop in its own ring, and a gap at the top for the ring labels. Single-pass and
+ * deterministic. Pure.
  */
 import { floodPlan, type QueryDelivery } from '../../../base/flood-plan.ts'
 import { type CollapsedBranch, collapseTrace, HOP_RINGS } from './collapse.ts'
@@ -12,7 +12,7 @@ export interface Point {
 
 export interface Mark extends CollapsedBranch, Point {
   radius: number
-  /** Who passed the question on to it; undefined: the trace does not say. */
+  /** The node that forwarded the query to this one. Undefined if the trace does not show it. */
   parent: Mark | undefined
 }
 
@@ -23,7 +23,7 @@ export interface HopRing {
 
 export interface MapLayout {
   middle: Point
-  /** From the nearest. There are always three: a small network lies in the near ones. */
+  /** The hop rings, innermost first. There are always three; a small network uses only the inner ones. */
   seas: HopRing[]
   you: Mark
   marks: Mark[]
@@ -32,47 +32,50 @@ export interface MapLayout {
 export interface MapSize {
   width: number
   height: number
-  /** A phone: higher than wide, and with counts instead of names. */
+  /** Whether to use the phone layout, which is taller than wide and shows counts instead of names. */
   isNarrow: boolean
 }
 
 export const MAX_DOTS = 150
-/** Of the island in the middle, px. */
+/** The radius of this node's avatar in the centre, in px. */
 const YOU_RADIUS = { wide: 27, narrow: 21 }
 const RADIUS = { near: 7.5, far: 5, least: 2.2 }
-/** Width of a sea by its height, at most and at least: between them it is as its box. */
-const SHAPE = { wide: 1.4, narrow: 0.8 }
-/** Around the seas, px. */
+/** The maximum and minimum aspect ratio (width / height) of a ring. Within this range, it follows the container. */
+const ASPECT_RATIO = { wide: 1.4, narrow: 0.8 }
+/** The margin around the rings, in px. */
 const MARGIN = { wide: 34, narrow: 8 }
-/** The part of each turn that stays free at the top. */
+/** The fraction of each ring's circumference that stays empty at the top. */
 const GAP = 0.13
-/** By the deepest hop: where each sea ends, and where its computers lie, of the whole. */
-const ENDS = [
+/**
+ * The outer edge of each ring (`RING_EDGES`) and the radius of its nodes (`DEPTHS`), as fractions of the map's radius. Each row
+ * is for one maximum hop count.
+ */
+const RING_EDGES = [
   [0.66, 0.84, 1],
   [0.46, 0.82, 1],
   [0.45, 0.74, 1]
 ] as const
 const DEPTHS = [[0.46], [0.32, 0.65], [0.315, 0.61, 0.87]] as const
-/** The last sea holds all that is further: from here to there. */
-const FURTHER = [0.8, 0.93] as const
+/** The range of radii over which the last ring spreads its nodes if the trace has more hops than rings. */
+const LAST_RING_RANGE = [0.8, 0.93] as const
 
-/** @param copies - as the trace tells of them */
-export function mapLayout(asker: string, copies: readonly QueryDelivery[], size: MapSize): MapLayout {
+/** @param deliveries - the query deliveries in the trace */
+export function mapLayout(origin: string, deliveries: readonly QueryDelivery[], size: MapSize): MapLayout {
   const { width, height } = size
   const middle = { x: width / 2, y: height / 2 }
-  const whole = wholeSea(size)
-  const room = {
-    most: Math.min(MAX_DOTS, Math.floor(Math.min(whole.rx, whole.ry) * 0.5)),
-    mostFolded: Math.floor(Math.min(whole.rx * 0.276, whole.ry * 0.376))
+  const outer = outerRing(size)
+  const capacity = {
+    most: Math.min(MAX_DOTS, Math.floor(Math.min(outer.rx, outer.ry) * 0.5)),
+    mostFolded: Math.floor(Math.min(outer.rx * 0.276, outer.ry * 0.376))
   }
-  const branches = collapseTrace(asker, copies, room)
+  const branches = collapseTrace(origin, deliveries, capacity)
   const deepest = Math.max(1, ...branches.map(({ hops }) => hops))
-  const ends = ENDS[Math.min(HOP_RINGS, deepest) - 1] as readonly number[]
-  const seas = ends.map(end => ({ rx: whole.rx * end, ry: whole.ry * end }))
+  const ends = RING_EDGES[Math.min(HOP_RINGS, deepest) - 1] as readonly number[]
+  const rings = ends.map(end => ({ rx: outer.rx * end, ry: outer.ry * end }))
 
   const you: Mark = {
-    peer: asker,
-    from: asker,
+    peer: origin,
+    from: origin,
     hops: 0,
     hits: 0,
     again: false,
@@ -81,14 +84,14 @@ export function mapLayout(asker: string, copies: readonly QueryDelivery[], size:
     radius: size.isNarrow ? YOU_RADIUS.narrow : YOU_RADIUS.wide,
     parent: undefined
   }
-  const { places } = floodPlan(asker, branches)
-  const byPeer = new Map<string, Mark>([[asker, you]])
+  const { places } = floodPlan(origin, branches)
+  const byPeer = new Map<string, Mark>([[origin, you]])
   for (const branch of branches) {
     const angle = places.get(branch.peer)?.angle ?? 0
-    const turn = (GAP / 2 + (angle / (2 * Math.PI)) * (1 - GAP) - 0.25) * 2 * Math.PI
+    const direction = (GAP / 2 + (angle / (2 * Math.PI)) * (1 - GAP) - 0.25) * 2 * Math.PI
     const depth = depthOf(branch.hops, deepest)
-    const x = middle.x + whole.rx * depth * Math.cos(turn)
-    const y = middle.y + whole.ry * depth * Math.sin(turn)
+    const x = middle.x + outer.rx * depth * Math.cos(direction)
+    const y = middle.y + outer.ry * depth * Math.sin(direction)
     const radius = branch.hops === 1 ? RADIUS.near : RADIUS.far
     byPeer.set(branch.peer, { ...branch, x, y, radius, parent: undefined })
   }
@@ -96,15 +99,15 @@ export function mapLayout(asker: string, copies: readonly QueryDelivery[], size:
   for (const mark of marks) {
     const parent = byPeer.get(mark.from)
     if (parent !== undefined && parent.hops === mark.hops - 1) mark.parent = parent
-    mark.radius = Math.max(RADIUS.least, Math.min(mark.radius, nearest(mark, marks) / 2 - 1))
+    mark.radius = Math.max(RADIUS.least, Math.min(mark.radius, nearestDistance(mark, marks) / 2 - 1))
   }
-  return { middle, seas, you, marks }
+  return { middle, seas: rings, you, marks }
 }
 
-function wholeSea({ width, height, isNarrow }: MapSize): HopRing {
+function outerRing({ width, height, isNarrow }: MapSize): HopRing {
   const margin = isNarrow ? MARGIN.narrow : MARGIN.wide
   const [half, high] = [Math.max(40, width / 2 - margin), Math.max(40, height / 2 - margin)]
-  const shape = Math.max(SHAPE.narrow, Math.min(SHAPE.wide, half / high))
+  const shape = Math.max(ASPECT_RATIO.narrow, Math.min(ASPECT_RATIO.wide, half / high))
   const rx = Math.min(half, high * shape)
   return { rx, ry: rx / shape }
 }
@@ -112,10 +115,13 @@ function wholeSea({ width, height, isNarrow }: MapSize): HopRing {
 function depthOf(hops: number, deepest: number): number {
   if (deepest <= HOP_RINGS) return DEPTHS[deepest - 1]?.[hops - 1] ?? 1
   if (hops < HOP_RINGS) return DEPTHS[HOP_RINGS - 1]?.[hops - 1] ?? 1
-  return FURTHER[0] + ((FURTHER[1] - FURTHER[0]) * (hops - HOP_RINGS)) / (deepest - HOP_RINGS)
+  return (
+    LAST_RING_RANGE[0] +
+    ((LAST_RING_RANGE[1] - LAST_RING_RANGE[0]) * (hops - HOP_RINGS)) / (deepest - HOP_RINGS)
+  )
 }
 
-function nearest(mark: Mark, marks: readonly Mark[]): number {
+function nearestDistance(mark: Mark, marks: readonly Mark[]): number {
   return Math.min(
     Number.POSITIVE_INFINITY,
     ...marks.map(other => (other === mark ? Number.POSITIVE_INFINITY : distance(mark, other)))

@@ -1,5 +1,5 @@
 /**
- * Beside the map: what was asked, how far it went, and what the marks mean.
+ * The panel beside the map: the query, how far it travelled, and what the marks mean.
  */
 import type { ComponentChildren } from 'preact'
 import { isViewer } from '../../api/client.ts'
@@ -12,7 +12,7 @@ import { hop } from './player.ts'
 import { isQuerying, queryError, queryNetwork } from './query.ts'
 import { mapWords } from './words.ts'
 
-/** As far as a first question goes: three seas. */
+/** The TTL of the first query, which covers the map's three rings. */
 const FIRST_TTL = 3
 
 export function MapLegend({ flood }: { flood: Flood | undefined }) {
@@ -24,13 +24,13 @@ export function MapLegend({ flood }: { flood: Flood | undefined }) {
       <p>{flood !== undefined ? w.ttl(flood.ttl) : isAlone ? w.alone : w.rest}</p>
       {flood !== undefined && <Hops flood={flood} />}
       {flood !== undefined && <p>{w.messages(flood.messages)}</p>}
-      {!isAlone && !isViewer.value && <AskForm flood={flood} />}
+      {!isAlone && !isViewer.value && <QueryForm flood={flood} />}
       {flood !== undefined && <Legend flood={flood} />}
     </section>
   )
 }
 
-function AskForm({ flood }: { flood: Flood | undefined }) {
+function QueryForm({ flood }: { flood: Flood | undefined }) {
   const { map: w } = mapWords.value
   const submit = (event: SubmitEvent): void => {
     event.preventDefault()
@@ -92,17 +92,17 @@ function Hops({ flood: { visits, ttl, nodes } }: { flood: Flood }) {
       </thead>
       <tbody>
         {Array.from({ length: deepest }, (_, i) => {
-          const here = first.filter(({ hops }) => hops === i + 1)
-          const isAsked = hop.value > i
-          const having = here.filter(({ hits }) => hits > 0).length
+          const atHop = first.filter(({ hops }) => hops === i + 1)
+          const isReached = hop.value > i
+          const withHits = atHop.filter(({ hits }) => hits > 0).length
           return (
             <tr key={i}>
               <th scope="row">
                 <i class={`swatch water-${Math.min(3, i + 1)}`} />
                 {i + 1}
               </th>
-              <td>{w.ofAll(isAsked ? here.length : 0, here.length)}</td>
-              <td>{isAsked && having > 0 ? f.number(having) : w.none}</td>
+              <td>{w.ofAll(isReached ? atHop.length : 0, atHop.length)}</td>
+              <td>{isReached && withHits > 0 ? f.number(withHits) : w.none}</td>
             </tr>
           )
         })}
@@ -131,37 +131,37 @@ function Hops({ flood: { visits, ttl, nodes } }: { flood: Flood }) {
 
 function Legend({ flood: { visits } }: { flood: Flood }) {
   const { map: w } = mapWords.value
-  const twice = visits.filter(({ again }) => again).length
+  const duplicates = visits.filter(({ again }) => again).length
   return (
     <ul class="legend">
       <li class="folded">
         <b>24</b>
         {w.folded}
       </li>
-      <Sign text={w.has}>
+      <LegendItem text={w.has}>
         <path class="has" d={diamondPath({ x: 15, y: 9 }, 8)} />
-      </Sign>
-      <Sign text={w.question}>
+      </LegendItem>
+      <LegendItem text={w.question}>
         <path class="asks" d={arrowPath({ at: { x: 21, y: 9 }, turn: 0 })} />
-      </Sign>
-      <Sign text={w.answer}>
+      </LegendItem>
+      <LegendItem text={w.answer}>
         <path class="back" d="M0 9H30" />
         <path class="answer" d={diamondPath({ x: 15, y: 9 }, 8)} />
-      </Sign>
-      <Sign text={w.pieces}>
+      </LegendItem>
+      <LegendItem text={w.pieces}>
         <path class="pieces still" d="M2 9H28" />
-      </Sign>
-      {twice > 0 && (
-        <Sign text={w.twice(twice)}>
+      </LegendItem>
+      {duplicates > 0 && (
+        <LegendItem text={w.twice(duplicates)}>
           <path class="twice" d="M0 9H30" />
           <path class="cross" d={crossPath({ x: 15, y: 9 })} />
-        </Sign>
+        </LegendItem>
       )}
     </ul>
   )
 }
 
-function Sign({ text, children }: { text: string; children: ComponentChildren }) {
+function LegendItem({ text, children }: { text: string; children: ComponentChildren }) {
   return (
     <li>
       <svg width="30" height="18" aria-hidden="true">

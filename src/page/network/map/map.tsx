@@ -1,5 +1,5 @@
 /**
- * The map: who is there, and how a question spreads.
+ * The network map, which shows the nearby nodes and how a query spreads.
  */
 
 import { shownName, status } from '../../api/live.ts'
@@ -17,19 +17,19 @@ export { ValueChart } from './value-chart.tsx'
 export function NetworkMap() {
   usePlayer()
   const flood = shown.value
-  const around = useTwoHopPeers(flood === undefined)
+  const nearby = useTwoHopPeers(flood === undefined)
   return (
     <div class="sea-map">
-      <FloodChart flood={flood} copies={flood?.visits ?? around} />
+      <FloodChart flood={flood} copies={flood?.visits ?? nearby} />
       {flood !== undefined && <Timeline flood={flood} />}
       <MapLegend flood={flood} />
-      {flood !== undefined && <InWords flood={flood} />}
+      {flood !== undefined && <TraceTable flood={flood} />}
     </div>
   )
 }
 
-/** For those who cannot see the map, or want to know more than it shows. */
-function InWords({ flood }: { flood: Flood }) {
+/** The trace as a table, for screen readers and for details that the map omits. */
+function TraceTable({ flood }: { flood: Flood }) {
   const w = mapWords.value
   const names = nicknames(flood)
   const nameOf = (peer: string): string =>

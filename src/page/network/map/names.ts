@@ -1,11 +1,11 @@
 /**
- * Which computers have their name beside them, and where it stands. Pure but for the width of letters, which is given.
+ * Decides which nodes get a label and where it goes. Pure; the caller supplies the function that measures text.
  */
 import { type Box, boxAround, LABEL_HEIGHT, placeLabels, type Segment } from './labels.ts'
 import type { MapLayout, MapSize, Mark } from './layout.ts'
 
 export interface Text {
-  /** Bold. */
+  /** The part of the label that is shown in bold. */
   name: string
   rest: string
 }
@@ -14,19 +14,19 @@ export interface Label extends Text, Box {
   key: string
 }
 
-/** Of a name, in letters. */
-const LONGEST = 16
-/** Around the names of the seas, which stand above the middle, px. */
-const SEA_NAME_WIDTH = 136
+/** The maximum length of a name, in characters. */
+const MAX_NAME_LENGTH = 16
+/** The width reserved for a ring label above the centre, in px. */
+const RING_LABEL_WIDTH = 136
 
 export const shortName = (name: string): string => {
   const letters = [...name]
-  return letters.length > LONGEST ? `${letters.slice(0, LONGEST - 1).join('')}…` : name
+  return letters.length > MAX_NAME_LENGTH ? `${letters.slice(0, MAX_NAME_LENGTH - 1).join('')}…` : name
 }
 
-/** @param textOf - undefined: it needs none */
+/** @param textOf - returns a mark's label, or undefined if it needs none */
 export function labelsFor(
-  { you, middle, seas, marks }: MapLayout,
+  { you, middle, seas: rings, marks }: MapLayout,
   { width, height, isNarrow }: MapSize,
   textOf: (mark: Mark) => Text | undefined,
   widthOf: (text: Text) => number
@@ -37,31 +37,31 @@ export function labelsFor(
     if (text !== undefined) texts.set(mark.peer, text)
   }
   const byWeight = marks.toSorted((a, b) => Number(b.hits > 0) - Number(a.hits > 0))
-  const seaNames = seas.map(({ ry }) => ({ x: middle.x, y: ringLabelY(middle.y, ry) }))
+  const ringLabels = rings.map(({ ry }) => ({ x: middle.x, y: ringLabelY(middle.y, ry) }))
   const taken = [
     boxAround(you, 2 * you.radius + 8),
     ...marks.map(mark => boxAround(mark, 2 * mark.radius + 4)),
-    ...seaNames.map(at => boxAround(at, isNarrow ? SEA_NAME_WIDTH / 2 : SEA_NAME_WIDTH, LABEL_HEIGHT))
+    ...ringLabels.map(at => boxAround(at, isNarrow ? RING_LABEL_WIDTH / 2 : RING_LABEL_WIDTH, LABEL_HEIGHT))
   ]
   const lines = marks.flatMap((mark): Segment[] =>
     mark.parent === undefined ? [] : [{ from: mark.parent, to: mark }]
   )
   const labels: Label[] = []
-  const place = (wanted: ReadonlyMap<string, Text>): void => {
-    const wishes = byWeight.flatMap(mark => {
+  const addLabels = (wanted: ReadonlyMap<string, Text>): void => {
+    const requests = byWeight.flatMap(mark => {
       const text = wanted.get(mark.peer)
       return text === undefined
         ? []
         : [{ key: mark.peer, at: mark, radius: mark.radius, width: widthOf(text) }]
     })
     const within = { x: 0, y: 0, width, height }
-    for (const [key, box] of placeLabels(wishes, { taken: [...taken, ...labels], lines, within }))
+    for (const [key, box] of placeLabels(requests, { taken: [...taken, ...labels], lines, within }))
       labels.push({ key, ...box, ...(wanted.get(key) as Text) })
   }
-  place(texts)
-  // What has no room with its name may have some without.
+  addLabels(texts)
+  // A label that did not fit may fit without its name.
   const placed = new Set(labels.map(({ key }) => key))
-  place(
+  addLabels(
     new Map(
       [...texts]
         .filter(([key, { name, rest }]) => !placed.has(key) && name !== '' && rest !== '')
@@ -71,7 +71,7 @@ export function labelsFor(
   return labels
 }
 
-/** The middle of its line. */
+/** Returns the y coordinate of the centre of a ring's label. */
 export function ringLabelY(middle: number, ry: number): number {
   return middle - ry + 24
 }

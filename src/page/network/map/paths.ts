@@ -1,5 +1,5 @@
 /**
- * Many marks of one kind as the path of one element. Pure.
+ * Builds SVG path data, so that one element can draw many marks of one kind. Pure.
  */
 import type { Segment } from './labels.ts'
 import type { HopRing, Point } from './layout.ts'
@@ -20,7 +20,7 @@ export function crossPath({ x, y }: Point, radius = 4): string {
   return `M${left} ${top}L${right} ${bottom}M${left} ${bottom}L${right} ${top}`
 }
 
-/** A head with a notch, its tip at the point. */
+/** Returns a notched arrowhead with its tip at `at`. */
 export function arrowPath({ at, turn }: Frame['questions'][number], size = 12): string {
   const angle = (turn * Math.PI) / 180
   const corner = (along: number, across: number): string => {
@@ -31,7 +31,7 @@ export function arrowPath({ at, turn }: Frame['questions'][number], size = 12): 
   return `M${corner(0, 0)}L${corner(-size, size / 2)}L${corner(-size * 0.7, 0)}L${corner(-size, -size / 2)}Z`
 }
 
-/** An ellipse that two slow sines bend, as a coast is. */
+/** Returns an ellipse distorted by two low-frequency sine waves, so that it resembles a coastline. */
 export function ringPath(middle: Point, { rx, ry }: HopRing, seed: number): string {
   const points = Array.from({ length: 90 }, (_, i) => {
     const angle = (i / 90) * 2 * Math.PI

@@ -1,31 +1,31 @@
 /**
- * Which flood the map shows, and which moment of it. A clock runs only while one is replayed.
+ * The replay state: which flood the map shows, and the position within it. The animation loop runs only during a replay.
  */
 import { batch, computed, signal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
 import { type Flood, floods, isWatched } from '../../search/floods.ts'
 import { lastMoment } from './replay.ts'
 
-/** Hops a second. */
+/** Replay speeds, in hops per second. */
 export const SPEEDS = [0.5, 1, 2, 4] as const
-/** After a sleep the replay goes on where it was, ms. */
-const LONGEST_FRAME_MS = 100
-/** Between two hops, where the arrows are well on their way. */
-const ON_THE_WAY = 0.6
+/** The most time that one frame can advance, in ms, so that a suspended replay resumes where it stopped. */
+const MAX_FRAME_MS = 100
+/** The fraction of a hop at which stepping stops, so that the arrows are visible between the nodes. */
+const STEP_OFFSET = 0.6
 
 export const shown = signal<Flood | undefined>(undefined)
-/** Hops since the question left. */
+/** The replay position, in hops since the query was sent. */
 export const moment = signal(0)
 export const isPlaying = signal(false)
 export const speed = signal<number>(1)
 export const end = computed(() => lastMoment(shown.value?.visits ?? []))
-/** What stands still changes only with it. */
+/** The number of completed hops. Static parts of the map are redrawn only when it changes. */
 export const hop = computed(() => Math.floor(moment.value))
 
-/** Somebody asked for a page that does not move by itself. */
+/** Matches if the user has turned off animations. */
 export const prefersReducedMotion = matchMedia('(prefers-reduced-motion: reduce)')
 
-/** From its beginning, or at its end where nothing may move by itself. */
+/** Replays a flood from the start, or shows its final state if the user prefers reduced motion. */
 export function replay(flood: Flood): void {
   batch(() => {
     shown.value = flood
@@ -49,13 +49,13 @@ export function goTo(flood: Flood | undefined, at: number): void {
   })
 }
 
-/** One hop forward or back, to where its arrows are seen. */
+/** Steps one hop forward or back, stopping where the arrows are visible. */
 export function step(by: 1 | -1): void {
-  const now = moment.value - ON_THE_WAY
-  goTo(shown.value, (by > 0 ? Math.floor(now + 0.001) + 1 : Math.ceil(now - 0.001) - 1) + ON_THE_WAY)
+  const now = moment.value - STEP_OFFSET
+  goTo(shown.value, (by > 0 ? Math.floor(now + 0.001) + 1 : Math.ceil(now - 0.001) - 1) + STEP_OFFSET)
 }
 
-/** Shows each new flood, and moves it for as long as the map is open. */
+/** Replays each new flood, and animates it while the map is open. */
 export function usePlayer(): void {
   const latest = floods.value.at(-1)
   useEffect(() => {
@@ -69,7 +69,7 @@ export function usePlayer(): void {
     if (!isOn) return undefined
     let before = performance.now()
     const draw = (now: number): void => {
-      const hops = (Math.min(LONGEST_FRAME_MS, Math.max(0, now - before)) / 1_000) * speed.value
+      const hops = (Math.min(MAX_FRAME_MS, Math.max(0, now - before)) / 1_000) * speed.value
       before = now
       moment.value = Math.min(end.value, moment.value + hops)
       if (moment.value >= end.value) isPlaying.value = false

@@ -1,5 +1,5 @@
 /**
- * Asks the whole network, so that something can be seen.
+ * Runs a traced flood search for the map to show.
  */
 
 import { signal } from '@preact/signals'
@@ -11,8 +11,8 @@ import { divertInvitation } from '../../ui/invitation.ts'
 import { readTyped } from '../../ui/typed.ts'
 import { words } from '../../words/words.ts'
 
-/** The question is not called back when some have answered. */
-const ALL = 1_000
+/** A high result limit, so that the search does not end after the first hits. */
+const RESULT_LIMIT = 1_000
 
 export const isQuerying = signal(false)
 export const queryError = signal<Explanation>('')
@@ -26,7 +26,13 @@ export async function queryNetwork(text: string, ttl: number): Promise<void> {
   isQuerying.value = true
   queryError.value = ''
   const hits = new Map<number, Hit>()
-  const query = { text, ttl: Math.min(MAX_TTL, ttl), strategy: 'flood', trace: true, limit: ALL } as const
+  const query = {
+    text,
+    ttl: Math.min(MAX_TTL, ttl),
+    strategy: 'flood',
+    trace: true,
+    limit: RESULT_LIMIT
+  } as const
   try {
     for await (const { data } of stream('GET /search', { query })) {
       if (data.type !== 'done') hits.set(data.row, data)

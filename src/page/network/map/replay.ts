@@ -1,29 +1,31 @@
 /**
- * A flood is over in milliseconds. This is what its map shows at a moment of the replay, which counts in hops. Pure.
+ * Computes the frames of a flood's replay. A real flood takes milliseconds, so replay time is measured in hops. Pure.
  */
 import type { QueryDelivery } from '../../../base/flood-plan.ts'
 import type { Segment } from './labels.ts'
 import { distance, type MapLayout, type Mark, type Point } from './layout.ts'
 
 export interface Frame {
-  /** The question went here. */
+  /** The segments that the query has travelled. */
   went: Segment[]
-  /** It has not come here yet. */
+  /** The segments that the query has yet to travel. */
   ahead: Segment[]
   questions: { at: Point; turn: number }[]
-  /** Ways of answers that run back now. */
+  /** The routes of the responses that are in flight. */
   back: Segment[]
   answers: Point[]
 }
 
-/** Copies to nodes that had the question already: many are drawn only where they are short, of the height of the map. */
-const FEW_TWICE = 6
-const MAX_TWICE = 30
-const SHORT = 0.2
+/**
+ * Limits on drawing duplicate queries: beyond the first few, a line is drawn only if it is short relative to the map's height.
+ */
+const FEW_DUPLICATES = 6
+const MAX_DUPLICATES = 30
+const SHORT_FRACTION = 0.2
 
-/** When the last answer is back. */
-export function lastMoment(copies: readonly Pick<QueryDelivery, 'hops' | 'hits'>[]): number {
-  return Math.max(1, ...copies.map(({ hops, hits }) => (hits > 0 ? 2 * hops : hops)))
+/** Returns the replay position at which the flood is over and the last response has arrived. */
+export function lastMoment(deliveries: readonly Pick<QueryDelivery, 'hops' | 'hits'>[]): number {
+  return Math.max(1, ...deliveries.map(({ hops, hits }) => (hits > 0 ? 2 * hops : hops)))
 }
 
 export const wasReached = ({ hops }: Pick<Mark, 'hops'>, moment: number): boolean => hops <= moment
@@ -35,53 +37,53 @@ export function frameAt({ marks }: MapLayout, moment: number): Frame {
     if (parent === undefined) continue
     if (wasReached(mark, moment)) {
       frame.went.push({ from: parent, to: mark })
-      answer(frame, mark, moment - mark.hops)
+      addResponse(frame, mark, moment - mark.hops)
       continue
     }
-    const part = Math.max(0, moment - mark.hops + 1)
-    const at = interpolate(parent, mark, part)
+    const fraction = Math.max(0, moment - mark.hops + 1)
+    const at = interpolate(parent, mark, fraction)
     frame.ahead.push({ from: at, to: mark })
-    if (part === 0) continue
+    if (fraction === 0) continue
     frame.went.push({ from: parent, to: at })
-    frame.questions.push({ at, turn: turnOf(parent, mark) })
+    frame.questions.push({ at, turn: angleOf(parent, mark) })
   }
   return frame
 }
 
-/** @param way - hops that the answer has made */
-function answer(frame: Frame, mark: Mark, way: number): void {
+/** @param hopsTravelled - the number of hops that the response has travelled */
+function addResponse(frame: Frame, mark: Mark, hopsTravelled: number): void {
   if (mark.hits === 0) return
   const lines: Segment[] = []
   for (let at = mark; at.parent !== undefined; at = at.parent) lines.push({ from: at, to: at.parent })
-  const now = lines[Math.floor(way)]
+  const now = lines[Math.floor(hopsTravelled)]
   if (now === undefined) return
   frame.back.push(...lines)
-  frame.answers.push(interpolate(now.from, now.to, way % 1))
+  frame.answers.push(interpolate(now.from, now.to, hopsTravelled % 1))
 }
 
-/** Copies that were dropped because the node had the question already, each pair once. */
+/** Returns the queries that were dropped as duplicates, once per pair of nodes. */
 export function duplicateDeliveries(
-  { you, marks, seas }: MapLayout,
-  copies: readonly QueryDelivery[]
+  { you, marks, seas: rings }: MapLayout,
+  deliveries: readonly QueryDelivery[]
 ): (Segment & { hops: number })[] {
   const byPeer = new Map([you, ...marks].map(mark => [mark.peer, mark]))
   const pairs = new Map<string, Segment & { hops: number }>()
-  for (const { peer, from, hops, again } of copies) {
+  for (const { peer, from, hops, again } of deliveries) {
     const [a, b] = [byPeer.get(from), byPeer.get(peer)]
     if (!again || a === undefined || b === undefined || a === b || a === you || b === you) continue
     pairs.set([peer, from].sort().join(), { from: a, to: b, hops })
   }
-  const short = 2 * SHORT * (seas.at(-1)?.ry ?? 0)
+  const short = 2 * SHORT_FRACTION * (rings.at(-1)?.ry ?? 0)
   return [...pairs.values()]
     .sort((a, b) => distance(a.from, a.to) - distance(b.from, b.to))
-    .filter(({ from, to }, i) => i < FEW_TWICE || (i < MAX_TWICE && distance(from, to) <= short))
+    .filter(({ from, to }, i) => i < FEW_DUPLICATES || (i < MAX_DUPLICATES && distance(from, to) <= short))
 }
 
-export function interpolate(a: Point, b: Point, part: number): Point {
-  return { x: a.x + (b.x - a.x) * part, y: a.y + (b.y - a.y) * part }
+export function interpolate(a: Point, b: Point, fraction: number): Point {
+  return { x: a.x + (b.x - a.x) * fraction, y: a.y + (b.y - a.y) * fraction }
 }
 
-/** Degrees, clockwise from the right. */
-function turnOf(a: Point, b: Point): number {
+/** Returns the direction from `a` to `b`, in degrees clockwise from the x axis. */
+function angleOf(a: Point, b: Point): number {
   return (Math.atan2(b.y - a.y, b.x - a.x) * 180) / Math.PI
 }

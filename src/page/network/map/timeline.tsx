@@ -1,5 +1,5 @@
 /**
- * The last five minutes, with the searches on them. Nothing here moves unless a flood is replayed.
+ * A timeline of the searches of the last five minutes. It is animated only while a flood is replayed.
  */
 
 import { type Flood, floods } from '../../search/floods.ts'
@@ -21,8 +21,8 @@ import {
 } from './player.ts'
 import { mapWords } from './words.ts'
 
-/** Seconds on the line that the name of a search needs. */
-const NAME_S = { wide: 40, narrow: 95 }
+/** The space that a search's label needs on the timeline, in seconds. */
+const LABEL_SPAN_S = { wide: 40, narrow: 95 }
 
 export function Timeline({ flood }: { flood: Flood }) {
   const { map: w } = mapWords.value
@@ -34,7 +34,7 @@ export function Timeline({ flood }: { flood: Flood }) {
           {isPlaying.value ? w.pause : w.play}
         </button>
       )}
-      <Minutes flood={flood} />
+      <TimeAxis flood={flood} />
       {!prefersReducedMotion.matches && (
         <select
           aria-label={w.speed}
@@ -61,15 +61,15 @@ export function Timeline({ flood }: { flood: Flood }) {
   )
 }
 
-/** A hop takes a second here, too, so one line shows both. */
-function Minutes({ flood }: { flood: Flood }) {
+/** The time axis. One hop of a replay counts as one second, so the same slider selects both the search and the hop. */
+function TimeAxis({ flood }: { flood: Flood }) {
   const { map: w } = mapWords.value
   const latest = floods.value.at(-1) ?? flood
   const last = Math.max(Date.now(), latest.at + end.value * 1_000)
   const first = last - SPAN_S * 1_000
   const secondOf = (at: number): number => Math.max(0, (at - first) / 1_000)
   const seen = floods.value.filter(({ at }) => at >= first)
-  const named = withNames(seen, flood)
+  const named = labelledFloods(seen, flood)
   const highest = Math.max(1, ...samples.value.map(({ down, up }) => down + up))
   const bars = samples.value
     .filter(({ at }) => at >= first)
@@ -122,12 +122,14 @@ function Minutes({ flood }: { flood: Flood }) {
   )
 }
 
-/** Of searches close to one another one has its name, the one on the map before all. */
-function withNames(seen: readonly Flood[], flood: Flood): Flood[] {
-  const room = (isWide.value ? NAME_S.wide : NAME_S.narrow) * 1_000
+/**
+ * Returns the searches that get a label. Of searches that are close together only one does, preferably the one shown on the map.
+ */
+function labelledFloods(seen: readonly Flood[], flood: Flood): Flood[] {
+  const minGapMs = (isWide.value ? LABEL_SPAN_S.wide : LABEL_SPAN_S.narrow) * 1_000
   const named = seen.includes(flood) ? [flood] : []
   for (const each of seen.toReversed())
-    if (named.every(({ at }) => Math.abs(at - each.at) > room)) named.push(each)
+    if (named.every(({ at }) => Math.abs(at - each.at) > minGapMs)) named.push(each)
   return named
 }
 

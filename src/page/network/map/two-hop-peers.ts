@@ -1,6 +1,6 @@
 /**
- * Who is behind the neighbours. No node keeps a list of that, so a question goes two hops, for a file that nobody has, and whoever
- * gets it reports.
+ * Discovers the neighbours' neighbours. No node keeps a list of them, so a traced two-hop query is sent for a file that does not
+ * exist, and every node that receives it reports back.
  */
 import { signal } from '@preact/signals'
 import { useEffect, useMemo } from 'preact/hooks'
@@ -10,26 +10,26 @@ import { peers, status } from '../../api/live.ts'
 
 const HOPS = 2
 
-const behind = signal<readonly Visit[]>([])
+const tracedVisits = signal<readonly Visit[]>([])
 
-/** Neighbours and theirs, as copies of a question. Asks again when other neighbours are here. */
+/** Returns the neighbours and their neighbours, as query deliveries. Queries again when the set of neighbours changes. */
 export function useTwoHopPeers(isShown: boolean): readonly Visit[] {
   const from = status.value?.peerId ?? ''
   const near = peers.value.filter(({ neighbour }) => neighbour).map(({ peerId }) => peerId)
   const key = near.toSorted().join()
   useEffect(() => {
     if (!isShown || isViewer.value || key === '') return undefined
-    const over = new AbortController()
-    visits(from, over.signal).then(
+    const controller = new AbortController()
+    traceVisits(from, controller.signal).then(
       found => {
-        behind.value = found
+        tracedVisits.value = found
       },
-      // The neighbours are seen without it.
+      // The map still shows the direct neighbours.
       error => console.debug('the peers behind the neighbours could not be read', error)
     )
-    return () => over.abort()
+    return () => controller.abort()
   }, [isShown, from, key])
-  const far = behind.value
+  const far = tracedVisits.value
   return useMemo(
     () => [
       ...near.map(peer => ({ peer, from, hops: 1, hits: 0, again: false })),
@@ -42,8 +42,8 @@ export function useTwoHopPeers(isShown: boolean): readonly Visit[] {
   )
 }
 
-/** @param self - also what is asked for: no file is called like that */
-async function visits(self: string, signal: AbortSignal): Promise<readonly Visit[]> {
+/** @param self - this node's peer id, used as the search text because no file has that name */
+async function traceVisits(self: string, signal: AbortSignal): Promise<readonly Visit[]> {
   const query = { text: self, ttl: HOPS, strategy: 'flood', trace: true } as const
   for await (const { data } of stream('GET /search', { query, signal }))
     if (data.type === 'done') return data.stages.find(({ stage }) => stage === 'flood')?.visits ?? []

@@ -1,5 +1,5 @@
 /**
- * Everybody's numbers in their places: a question mark where none came.
+ * Shows each node's value on the map, or a question mark if the node did not respond.
  */
 import { useMemo } from 'preact/hooks'
 import type { AggregateAnswer } from '../../../node/api/api.ts'
@@ -14,8 +14,8 @@ import { labelsFor, shortName, type Text } from './names.ts'
 import { linesPath } from './paths.ts'
 import { mapWords } from './words.ts'
 
-/** Of a number, in digits. */
-const LONGEST = 9
+/** The maximum length of a displayed value, in characters. */
+const MAX_VALUE_LENGTH = 9
 
 export function ValueChart({ answer }: { answer: AggregateAnswer | undefined }) {
   const w = mapWords.value
@@ -32,7 +32,7 @@ export function ValueChart({ answer }: { answer: AggregateAnswer | undefined }) 
   const names = nicknames(flood)
   const valueAt = (peer: string): string => {
     const value = values.get(peer) ?? (answer === undefined ? '' : '?')
-    return value.length > LONGEST ? `${value.slice(0, LONGEST - 1)}…` : value
+    return value.length > MAX_VALUE_LENGTH ? `${value.slice(0, MAX_VALUE_LENGTH - 1)}…` : value
   }
   const textOf = ({ peer, hops }: Mark): Text | undefined => {
     const name = isNarrow ? '' : shortName(names.get(peer) ?? '')

@@ -1,5 +1,5 @@
 /**
- * What only the map says, in all languages: it is loaded with the map.
+ * The strings that only the map uses, in all languages. They are loaded with the map.
  */
 import { computed } from '@preact/signals'
 import { language, words } from '../../words/words.ts'
