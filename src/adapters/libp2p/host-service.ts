@@ -42,9 +42,9 @@ export abstract class HostService<Options> {
   protected respond<M>(
     protocols: Protocols,
     protocol: RequestProtocol<M>,
-    answer: Responder<M>
+    responder: Responder<M>
   ): Promise<void> {
     this.#served.set(protocol, protocols)
-    return protocols.serve(protocol, answer)
+    return protocols.serve(protocol, responder)
   }
 }

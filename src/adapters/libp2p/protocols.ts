@@ -1,5 +1,5 @@
 /**
- * The registry of our stream protocols. Every inbound stream passes the access check here, and every failure is logged.
+ * The registry of this project's stream protocols. It applies the access check to every inbound stream, and logs every failure.
  */
 import type { Connection, Libp2p, Stream } from '@libp2p/interface'
 import type { PeerKey } from '../../base/ports.ts'
@@ -7,7 +7,7 @@ import { FrameStream, isMalformed, StreamError } from './streams.ts'
 
 export interface Protocol {
   id: string
-  /** Per connection. */
+  /** The maximum number of concurrent streams per connection. */
   maxStreams: number
   /** Default: `maxStreams`. */
   maxOutboundStreams?: number
@@ -19,7 +19,7 @@ export interface RequestProtocol<Message> extends Protocol {
   encode(message: Message): Uint8Array
   /** @throws WireError */
   decode(bytes: Uint8Array): Message
-  /** Longest silence while a request is read or a message is written. */
+  /** The idle timeout for reading a request or writing a message, in ms. */
   timeoutMs: number
 }
 
@@ -48,7 +48,7 @@ export class Protocols {
     this.#options = options
   }
 
-  /** The stream is reset if `handler` rejects, and otherwise left to it. */
+  /** Registers a stream handler. The stream is reset if `handler` rejects; otherwise the handler must close it. */
   async handle(protocol: Protocol, handler: StreamHandler): Promise<void> {
     const { id, maxStreams, maxOutboundStreams = maxStreams } = protocol
     const registered = new AbortController()
@@ -71,11 +71,11 @@ export class Protocols {
     })
   }
 
-  async serve<Message>(protocol: RequestProtocol<Message>, answer: Responder<Message>): Promise<void> {
+  async serve<Message>(protocol: RequestProtocol<Message>, responder: Responder<Message>): Promise<void> {
     await this.handle(protocol, async (frames, inbound) => {
       const limit = { signal: inbound.signal, timeoutMs: protocol.timeoutMs }
       const bytes = await frames.read(limit)
-      const response = bytes && (await answer(protocol.decode(bytes), inbound))
+      const response = bytes && (await responder(protocol.decode(bytes), inbound))
       if (response !== undefined) await frames.write(protocol.encode(response), limit)
       await frames.close(limit)
     })

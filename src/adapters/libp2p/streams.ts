@@ -1,7 +1,7 @@
 /**
- * Frames and raw bytes over a libp2p stream, with back-pressure in both directions. The only place that touches
- * a stream's events: js-libp2p 3 loses data or memory in many other orders of the same calls (attaching a
- * reader late, taking a `drain` for room, taking an end for success).
+ * Frames and raw bytes over a libp2p stream, with back-pressure in both directions. Only this module handles stream events,
+ * because js-libp2p 3 loses data or leaks memory under many other call orders (attaching a reader late, treating `drain` as free
+ * buffer space, treating the end of a stream as success).
  */
 
 import type { Stream, StreamCloseEvent, StreamMessageEvent } from '@libp2p/interface'
@@ -10,13 +10,18 @@ import { Uint8ArrayList } from 'uint8arraylist'
 import { moveInto } from '../../base/read-buffers.ts'
 import { WireError } from '../../wire/errors.ts'
 
-/** Unread bytes of a stream at which its sender is held. Below yamux's read buffer, above one block and its header. */
+/**
+ * The number of unread bytes at which a stream is paused. Below yamux's read buffer size, and above one block plus its header.
+ */
 const READ_HIGH_BYTES = 1025 * 1024
-/** Unsent bytes of a stream below which more is sent. Above zero, so that the line does not run dry meanwhile. */
+/**
+ * Writing resumes when a stream has at most this many unsent bytes. Above zero, so that the connection does not go idle between
+ * writes.
+ */
 const WRITE_LOW_BYTES = 256 * 1024
-/** How often a waiting reader looks by itself, ms: an event missed by the library must not hang us. */
+/** The polling interval of a waiting reader or writer, in ms, so that an event that libp2p fails to emit cannot cause a hang. */
 const RECHECK_MS = 5_000
-/** A varint that says the length of a frame: 4 bytes hold more than any limit. */
+/** The maximum size of a frame's varint length prefix. Four bytes can encode more than any frame limit. */
 const MAX_VARINT_BYTES = 4
 
 export type StreamFault =
@@ -26,7 +31,7 @@ export type StreamFault =
   | { code: 'frame-too-long'; message: string; limit: number }
   | { code: 'timeout'; message: string; afterMs: number }
 
-/** A stream that ended, hung or broke its framing. */
+/** Thrown when a stream ends unexpectedly, times out or violates the framing. */
 export class StreamError extends Error {
   override readonly name = 'StreamError'
   readonly fault: StreamFault
@@ -37,39 +42,39 @@ export class StreamError extends Error {
   }
 }
 
-/** What came breaks the protocol: the peer's fault, not the network's. */
+/** Whether `err` is a protocol violation by the peer, rather than a network failure. */
 export function isMalformed(err: unknown): boolean {
   return err instanceof WireError || (err instanceof StreamError && err.fault.code === 'frame-too-long')
 }
 
 export interface StreamWaitOptions {
   signal?: AbortSignal | undefined
-  /** Silence, in ms, after which the wait fails with `timeout`. */
+  /** The idle timeout, in ms, after which the wait fails with `timeout`. */
   timeoutMs?: number | undefined
 }
 
 export interface WriteOptions extends StreamWaitOptions {
-  /** Told while the line takes what is queued. */
+  /** Called with the number of bytes sent as the write buffer drains. */
   onMoved?: ((bytes: number) => void) | undefined
 }
 
 export interface RawReadOptions extends StreamWaitOptions {
-  /** Told how many bytes came since it was told last. */
+  /** Called with the number of bytes received since the previous call. */
   onBytes?: ((bytes: number) => void) | undefined
-  /** Where to put the bytes: as long as what is read. */
+  /** The destination buffer. Its length must equal the number of bytes to read. */
   into?: Uint8Array | undefined
 }
 
 /**
- * Reads and writes frames (unsigned varint length, then that many bytes) and raw bytes between them.
+ * Reads and writes frames (an unsigned varint length, then that many bytes) and raw bytes between frames.
  *
- * Make it before the first `await` that follows the opening of the stream. One reader and one writer at a time.
+ * Construct it before the first `await` after the stream opens. It supports one reader and one writer at a time.
  */
 export class FrameStream {
   readonly stream: Stream
   readonly #maxFrameBytes: number
   #chunks: Uint8Array[] = []
-  /** Bytes of the first chunk that were read. */
+  /** The read offset in the first chunk. */
   #offset = 0
   #unread = 0
   #resuming = false
@@ -87,7 +92,7 @@ export class FrameStream {
     stream.addEventListener('close', this.#onClose)
   }
 
-  /** Next frame, or undefined when the peer ended its side between two frames. */
+  /** Reads the next frame. Returns undefined if the peer closed its write side at a frame boundary. */
   async read(options: StreamWaitOptions = {}): Promise<Uint8Array | undefined> {
     const length = await this.#readLength(options)
     if (length === undefined) return undefined
@@ -100,9 +105,10 @@ export class FrameStream {
   }
 
   /**
-   * Exactly `length` bytes as the pieces in which they came, without copying; or all in one, when there is a place for them.
+   * Reads exactly `length` bytes. Returns the chunks as they were received, without copying, or a single buffer if `into` is
+   * given.
    *
-   * @throws StreamError `truncated` when the stream ends before
+   * @throws StreamError `truncated` if the stream ends early
    */
   async readRaw(length: number, options: RawReadOptions = {}): Promise<Uint8Array[]> {
     const { into } = options
@@ -122,7 +128,11 @@ export class FrameStream {
     return into === undefined ? parts : [into]
   }
 
-  /** Makes `bytes` the next to be read. @returns whether any of them are still unread */
+  /**
+   * Pushes `bytes` back onto the front of the read buffer.
+   *
+   * @returns a function that reports whether any of these bytes are still unread
+   */
   unread(bytes: Uint8Array): () => boolean {
     const [first] = this.#chunks
     if (first !== undefined) this.#chunks[0] = first.subarray(this.#offset)
@@ -132,35 +142,35 @@ export class FrameStream {
     return () => this.#chunks[0] === bytes
   }
 
-  /** Sends one frame; resolves when the stream takes more. */
+  /** Sends one frame. Resolves when the stream can accept more data. */
   async write(payload: Uint8Array, options: WriteOptions = {}): Promise<void> {
     await this.writeRaw([frame(payload)], options)
   }
 
   /**
-   * Sends bytes as they are, all parts in one `send`; resolves when the stream takes more. Parts must not be reused.
-   * All of them are queued at once, so together they should not be much more than one block.
+   * Sends unframed bytes, with all parts in one `send`. Resolves when the stream can accept more data. The parts must not be
+   * reused. They are all queued together, so their total size should not be much more than one block.
    */
   async writeRaw(parts: readonly Uint8Array[], options: WriteOptions = {}): Promise<void> {
-    await this.#waitForRoom(options)
+    await this.#waitForCapacity(options)
     const only = parts.length === 1 ? parts[0] : undefined
     this.stream.send(only ?? new Uint8ArrayList(...parts))
-    await this.#waitForRoom(options)
+    await this.#waitForCapacity(options)
   }
 
-  /** Ends our side; the peer may go on. */
+  /** Closes the write side. The peer may continue to send. */
   async close(options: { signal?: AbortSignal } = {}): Promise<void> {
     if (this.stream.writeStatus !== 'writable') return
     try {
       await this.stream.close(options)
     } catch (cause) {
       if (cause instanceof Error) throw cause
-      // The library throws the event by which it heard of the reset.
+      // libp2p throws the event that reported the reset, which is not an Error.
       throw new StreamError({ code: 'reset', message: 'the stream was reset' }, { cause })
     }
   }
 
-  /** Ends both sides at once. */
+  /** Resets the stream in both directions immediately. */
   abort(reason: string): void {
     if (this.stream.status === 'open' || this.stream.status === 'closing')
       this.stream.abort(new Error(reason))
@@ -176,7 +186,7 @@ export class FrameStream {
     if (data instanceof Uint8Array) this.#chunks.push(data)
     else for (const part of data) this.#chunks.push(part)
     this.#unread += data.byteLength
-    this.#holdSender()
+    this.#pauseIfFull()
     this.#wakeReader?.()
   }
 
@@ -203,31 +213,32 @@ export class FrameStream {
     for (const wake of this.#wakeWriters) wake()
   }
 
-  #holdSender(): void {
+  #pauseIfFull(): void {
     if (this.#resuming || this.#unread < READ_HIGH_BYTES) return
-    if (this.#peerWrites() && this.stream.readStatus === 'readable') this.stream.pause()
+    if (this.#isRemoteWritable() && this.stream.readStatus === 'readable') this.stream.pause()
   }
 
-  #releaseSender(): void {
+  #resumeIfPaused(): void {
     if (this.stream.readStatus !== 'paused') return
-    // `resume` dispatches what it holds; pausing inside that dispatch would withhold the window update, and idle the line.
+    // `resume` dispatches the buffered data. Pausing during that dispatch would withhold the window update and leave the
+    // connection idle.
     this.#resuming = true
     try {
       this.stream.resume()
     } finally {
       this.#resuming = false
     }
-    this.#holdSender()
+    this.#pauseIfFull()
   }
 
-  #peerWrites(): boolean {
+  #isRemoteWritable(): boolean {
     return this.stream.status === 'open' && this.stream.remoteWriteStatus === 'writable'
   }
 
-  /** At most `most` bytes of the first chunk. */
-  #take(most: number): Uint8Array {
+  /** Consumes up to `maxBytes` bytes of the first chunk. */
+  #take(maxBytes: number): Uint8Array {
     const chunk = this.#chunks[0] as Uint8Array
-    const end = Math.min(chunk.byteLength, this.#offset + most)
+    const end = Math.min(chunk.byteLength, this.#offset + maxBytes)
     const part = this.#offset === 0 && end === chunk.byteLength ? chunk : chunk.subarray(this.#offset, end)
     if (end === chunk.byteLength) {
       this.#chunks.shift()
@@ -236,7 +247,7 @@ export class FrameStream {
       this.#offset = end
     }
     this.#unread -= part.byteLength
-    if (this.#unread < READ_HIGH_BYTES / 2) this.#releaseSender()
+    if (this.#unread < READ_HIGH_BYTES / 2) this.#resumeIfPaused()
     return part
   }
 
@@ -255,15 +266,18 @@ export class FrameStream {
     throw new StreamError({ code: 'frame-too-long', message, limit: this.#maxFrameBytes })
   }
 
-  /** Waits until a chunk is there. True: the peer ended its side and `where` is undefined, so that this is fine. */
+  /**
+   * Waits until a chunk is available. Returns true at a clean end of stream: the peer closed its write side and `where` is
+   * undefined.
+   */
   async #waitForBytes(options: StreamWaitOptions, where: string | undefined): Promise<boolean> {
     const start = performance.now()
     while (this.#chunks.length === 0) {
       options.signal?.throwIfAborted()
-      this.#releaseSender()
+      this.#resumeIfPaused()
       if (this.#chunks.length > 0) break
       this.#throwIfBroken()
-      if (!this.#peerWrites() && this.stream.readBufferLength === 0) {
+      if (!this.#isRemoteWritable() && this.stream.readBufferLength === 0) {
         if (where === undefined) return true
         throw new StreamError({ code: 'truncated', message: `the stream ended ${where}` })
       }
@@ -278,10 +292,10 @@ export class FrameStream {
   }
 
   /**
-   * A `drain` event alone does not mean that there is room: it comes with every window update, however small, and a
-   * peer that opens its window byte by byte would make us queue without limit.
+   * Waits until the write buffer has capacity. A `drain` event alone is not enough: it fires on every window update, however
+   * small, so a peer that opens its window byte by byte would make the buffer grow without limit.
    */
-  async #waitForRoom(options: WriteOptions): Promise<void> {
+  async #waitForCapacity(options: WriteOptions): Promise<void> {
     let start = performance.now()
     let queued = this.stream.writeBufferLength
     for (;;) {
@@ -311,7 +325,7 @@ export class FrameStream {
     throw new StreamError({ code: 'reset', message }, { cause: this.#error })
   }
 
-  /** Sleeps until woken, aborted or `RECHECK_MS` passed; throws when `timeoutMs` since `start` is over. */
+  /** Sleeps until woken or aborted, for at most `RECHECK_MS`. Throws if `timeoutMs` has elapsed since `start`. */
   async #sleep(
     options: StreamWaitOptions,
     start: number,
@@ -338,7 +352,7 @@ export class FrameStream {
   }
 }
 
-/** `payload` with its length before it, in one piece. */
+/** Returns `payload` with its length prefix, in a single buffer. */
 export function frame(payload: Uint8Array): Uint8Array {
   const start = varint.encodingLength(payload.byteLength)
   const bytes = varint.encodeTo(payload.byteLength, new Uint8Array(start + payload.byteLength))

@@ -1,5 +1,5 @@
 /**
- * Applies the access policy to open connections, and tells it when the network may have changed.
+ * Applies the access policy to open connections, and notifies the policy when the network may have changed.
  */
 
 import type {
@@ -15,8 +15,8 @@ import { ipOf } from '../host/addresses.ts'
 import { HostService } from '../host-service.ts'
 import type { LocalNetworks } from './local-networks.ts'
 
-/** How often the interfaces are checked, ms. */
-const CHECK_MS = 5_000
+/** The interval between checks of the network interfaces, in ms. */
+const CHECK_INTERVAL_MS = 5_000
 
 export interface AccessWatchOptions {
   host(): Libp2p
@@ -25,7 +25,10 @@ export interface AccessWatchOptions {
 }
 
 export class AccessWatch extends HostService<AccessWatchOptions> {
-  /** Other addresses that a peer claims on the same LAN. Without them, IPv6 would bypass the block of an IPv4 address. */
+  /**
+   * The other addresses that each connection's peer claims on the same LAN. Without them, a peer could use IPv6 to bypass a block
+   * on its IPv4 address.
+   */
   readonly #aliases = new WeakMap<Connection, string[]>()
 
   async start(): Promise<void> {
@@ -33,7 +36,7 @@ export class AccessWatch extends HostService<AccessWatchOptions> {
     access.blocks.onChange(() => {
       for (const connection of host().getConnections()) this.#enforce(connection)
     })
-    this.every(CHECK_MS, () => {
+    this.every(CHECK_INTERVAL_MS, () => {
       networks.check()
       if (networks.isDue()) void access.lan.refresh()
     })
@@ -42,7 +45,10 @@ export class AccessWatch extends HostService<AccessWatchOptions> {
     await access.lan.refresh()
   }
 
-  /** Denies nothing. It delays a connection from a LAN until the network is identified, so that its first request is not refused. */
+  /**
+   * Returns a gater that denies nothing, but delays a LAN connection until the network is identified, so that its first request
+   * is not refused.
+   */
   gater(): ConnectionGater {
     const { access, networks } = this.options
     const delay = async (_peer: unknown, { remoteAddr }: MultiaddrConnection): Promise<boolean> => {

@@ -1,5 +1,5 @@
 /**
- * The system's table of hardware addresses.
+ * Reads the operating system's ARP table.
  */
 
 import { createSocket } from 'node:dgram'
@@ -11,7 +11,7 @@ const COMMAND_TIMEOUT_MS = 3_000
 const REPLY_MS = 100
 /** RFC 863. */
 const DISCARD_PORT = 9
-/** What a system that hides hardware addresses may show instead. */
+/** Matches the dummy values that some systems report in order to hide hardware addresses. */
 const PLACEHOLDER = /^0?[02]([:-]00?){5}$/
 const ROW = /(\d+(?:\.\d+){3}).*?\s((?:[\da-f]{1,2}[:-]){5}[\da-f]{1,2})\b/gi
 

@@ -1,5 +1,5 @@
 /**
- * Identifies the networks that this machine is on, and the one that a connection comes from.
+ * Identifies the networks that this machine is attached to, and the network that each connection originates from.
  */
 import type { Connection } from '@libp2p/interface'
 import { backoffMs } from '../../../base/backoff.ts'
@@ -21,22 +21,24 @@ import { defaultGateway } from '../host/default-route.ts'
 import { socketOf } from '../host/own-addresses.ts'
 import { type ArpTable, readArpTable, solicitArp } from './arp-table.ts'
 
-/** After a longer gap between two checks, the machine may have slept and moved, ms. */
+/** A longer gap between two checks, in ms, means that the machine may have slept and moved to another network. */
 const MAX_GAP_MS = 30_000
-/** A connection is judged only by a reading that began at most this long before it was opened, ms. */
+/**
+ * A connection is classified only by a reading of the routing and ARP tables that began at most this many ms before it opened.
+ */
 const MAX_READING_AGE_MS = 5_000
-/** After a change, readings follow at growing intervals: a route or a hardware address may appear late, ms. */
+/** Backoff bounds for re-reading the tables after a change, in ms. A route or a hardware address may appear late. */
 const FIRST_INTERVAL_MS = 5_000
-const LAST_INTERVAL_MS = 600_000
+const MAX_INTERVAL_MS = 600_000
 
 export interface LocalNetworksOptions {
   connections(): Connection[]
-  /** A packet may be sent to the gateway to learn its hardware address. */
+  /** Whether a packet may be sent to the gateway to learn its hardware address. */
   mayProbe: boolean
   onError(error: unknown): void
 }
 
-/** One uninterrupted stay of an address of this machine on a network. */
+/** One uninterrupted period during which a local address is attached to a network. */
 interface Attachment {
   id: number
   gatewayIp?: string
@@ -46,11 +48,11 @@ interface Attachment {
 
 export class LocalNetworks {
   readonly #options: LocalNetworksOptions
-  /** By `keyOf`. */
+  /** The current attachments, by the `keyOf` their interface. */
   #attachments = new Map<string, Attachment>()
   #lastId = 0
   #checkedAt = Date.now()
-  /** When the last finished reading began. */
+  /** The start time of the last completed reading. */
   #readAt = Number.NEGATIVE_INFINITY
   #unchangedReadings = 0
   #hasChanged = false
@@ -59,7 +61,7 @@ export class LocalNetworks {
     this.#options = options
   }
 
-  /** Notices changed interfaces and sleep, without starting a process. Call it every few seconds. */
+  /** Detects interface changes and system sleep, without starting a process. Call it every few seconds. */
   check(): void {
     const before = this.#hasSlept() ? new Map<string, Attachment>() : this.#attachments
     const keys = lanInterfaces().map(keyOf)
@@ -70,7 +72,7 @@ export class LocalNetworks {
 
   /** Whether to read the tables now. Except on Linux, that starts two processes. */
   isDue(): boolean {
-    const intervalMs = backoffMs(this.#unchangedReadings, FIRST_INTERVAL_MS, LAST_INTERVAL_MS)
+    const intervalMs = backoffMs(this.#unchangedReadings, FIRST_INTERVAL_MS, MAX_INTERVAL_MS)
     if (isReadingCheap() || this.#hasChanged || Math.abs(Date.now() - this.#readAt) >= intervalMs) return true
     return this.#options
       .connections()
@@ -83,12 +85,12 @@ export class LocalNetworks {
     return openedAt - this.#readAt <= maxAge && this.#readAt <= Date.now()
   }
 
-  /** Whether a peer at `ip` that connects now could not be judged without a new reading. */
+  /** Whether a new reading is needed to classify a peer that connects from `ip` now. */
   needsReadingFor(ip: string): boolean {
     this.check()
     if (!isInNetworkOf(ip, lanInterfaces())) return false
     const isUnread = this.#attachments.values().some(({ network }) => network === undefined)
-    // The rest of the handshake takes some time, too.
+    // Leaves a margin for the rest of the handshake.
     return isUnread || !this.covers(Date.now() + MAX_READING_AGE_MS / 2)
   }
 
@@ -120,7 +122,9 @@ export class LocalNetworks {
     this.#readAt = startedAt
   }
 
-  /** `gateway` is empty if there is none, and undefined if the routes cannot be read. */
+  /**
+   * Reads the default gateway and the ARP table. `gateway` is empty if there is none, and undefined if the routes cannot be read.
+   */
   async #readTables(own: Interface[]): Promise<{ gateway: string | undefined; table: ArpTable }> {
     const { mayProbe, onError } = this.#options
     const gateway = await defaultGateway().then(
@@ -154,7 +158,7 @@ export class LocalNetworks {
     return this.#options.connections().some(connection => this.subnetsOf(connection).includes(subnet))
   }
 
-  /** Empty unless the connection comes from another machine on a LAN. */
+  /** Returns the local subnets of a connection. Empty unless the peer is another machine on a LAN. */
   subnetsOf(connection: Connection): string[] {
     const { networks } = this.originOf(connection)
     return networks === 'this-machine' ? [] : networks.map(({ subnet }) => subnet)
@@ -165,29 +169,29 @@ export class LocalNetworks {
     if (ip === undefined)
       return { ip, networks: scopeOf(connection.remoteAddr) === 'memory' ? 'this-machine' : [] }
     if (isNeverLocal(connection.remoteAddr)) return { ip, networks: [] }
-    // Not 0.0.0.0, which stands for the unknown address of a WebRTC peer.
+    // Excludes 0.0.0.0, which represents the unknown address of a WebRTC peer.
     if (ip.startsWith('127.') || interfaces().some(({ address }) => address === ip))
       return { ip, networks: 'this-machine' }
-    const fitting = lanInterfaces().filter(own => isInNetworkOf(ip, [own]))
-    // Every interface fits an IPv6 link-local address.
+    const matching = lanInterfaces().filter(own => isInNetworkOf(ip, [own]))
+    // An IPv6 link-local address matches every interface, so the socket's local address decides.
     const localIp = socketOf(connection)?.localAddress?.split('%')[0]
-    const used = fitting.filter(({ address }) => address === localIp)
+    const used = matching.filter(({ address }) => address === localIp)
     return {
       ip,
-      networks: this.#networksOf(used.length > 0 ? used : fitting, this.covers(connection.timeline.open))
+      networks: this.#networksOf(used.length > 0 ? used : matching, this.covers(connection.timeline.open))
     }
   }
 
   #networksOf(own: readonly Interface[], isCovered = true): LocalNetwork[] {
     const isFresh = isCovered && !this.#hasSlept()
     const all = own
-      .flatMap(identifying)
+      .flatMap(identifyingInterfaces)
       .map(each => (isFresh && this.#attachments.get(keyOf(each))?.network) || bareNetwork(each))
     return [...new Map(all.map(network => [network.subnet, network])).values()]
   }
 }
 
-/** Linux has both tables in /proc. */
+/** Whether the tables can be read without starting a process. Linux has both in /proc. */
 function isReadingCheap(): boolean {
   return process.platform === 'linux'
 }
@@ -200,8 +204,11 @@ function lanInterfaces(): Interface[] {
   return interfaces().filter(own => !own.internal && own.cidr !== null && isLan(own))
 }
 
-/** IPv6 prefixes change and link-local ones are the same everywhere, so they take the identity of their link's IPv4 subnet. */
-function identifying(own: Interface): Interface[] {
+/**
+ * Returns the interfaces that identify the network of `own`. IPv6 prefixes change and link-local ones are the same everywhere, so
+ * both take the identity of their link's IPv4 subnet.
+ */
+function identifyingInterfaces(own: Interface): Interface[] {
   const rank = ({ address, family }: Interface): number =>
     2 * Number(isLinkLocal(address)) + Number(family === 'IPv6')
   const link = interfaces().filter(({ name, cidr }) => name === own.name && cidr !== null)

@@ -1,5 +1,5 @@
 /**
- * The announcement topic on gossipsub. The validator learns a message before it says whether it may go on.
+ * The announcement topic on gossipsub. The topic validator processes each message, then decides whether it is forwarded.
  */
 import { hash } from 'node:crypto'
 import {
@@ -18,20 +18,24 @@ import { MAX_ANNOUNCEMENT_BYTES } from '../../../wire/limits.ts'
 
 export const ANNOUNCE_TOPIC = '/p2pnode/announce/1'
 
-/** Bytes of a message's id. */
+/** The length of a message id, in bytes. */
 const MESSAGE_ID_BYTES = 20
-/** Peers that all get our own announcements: as many as there can be neighbours. Of more, only those of the mesh do. */
-const MAX_FLOODED = 44
+/**
+ * With at most this many subscribers, which is the neighbour limit, this node flood-publishes its announcements. With more, it
+ * sends them only to mesh peers.
+ */
+const MAX_FLOOD_PUBLISH_PEERS = 44
 
 /**
- * How invalid announcements count against who brought them (gossipsub 1.1, P4): one costs him his place in the mesh, the third
- * his voice, until all that is some minutes ago. An honest node brings none, since it checks them itself. Silence is no fault
- * here, and eagerness no merit, so nothing else counts.
+ * The penalty for delivering invalid announcements (gossipsub 1.1, P4). One invalid message removes the sender from the mesh, and
+ * three graylist it, until the penalty decays after some minutes. An honest node forwards none, because it validates them first.
+ * Delivery rate and speed say nothing about a peer on this topic, so all other weights are zero.
  */
 const ANNOUNCE_SCORE = createTopicScoreParams({
   topicWeight: 1,
   invalidMessageDeliveriesWeight: -20,
-  // Every second. The library takes what is below 0.1 for 0: one is forgotten after 8 minutes, ten after 15.
+  // Applied every second. Gossipsub rounds counters below 0.1 to 0, so one invalid message expires after 8 minutes, and ten after
+  // 15.
   invalidMessageDeliveriesDecay: 0.995,
   timeInMeshWeight: 0,
   firstMessageDeliveriesWeight: 0,
@@ -40,8 +44,8 @@ const ANNOUNCE_SCORE = createTopicScoreParams({
 })
 
 /**
- * What all hosts must agree on, and how peers are judged. The author's signature is in the announcement, so the library adds
- * none: it would check its own for every copy that comes in, before it looks whether it knows the message.
+ * The gossipsub options that all hosts must share, and the peer scoring. An announcement contains its author's signature, so
+ * gossipsub signing is disabled: gossipsub would verify its signature on every duplicate before checking the seen cache.
  */
 export const ANNOUNCE_GOSSIP: Partial<GossipsubOpts> = {
   // Scoring uses a topic as the key of a plain object, so `__proto__` would alter Object.prototype. This option filters messages
@@ -50,16 +54,17 @@ export const ANNOUNCE_GOSSIP: Partial<GossipsubOpts> = {
   globalSignaturePolicy: StrictNoSign,
   msgIdFn: ({ data }) => messageId(data),
   msgIdToStrFn: idText,
-  // Whom we have asked not to send a message could not bring what we did not take from another (see `unread`).
+  // Disables IDONTWANT, because a message left `unread` must still be deliverable by the other peers.
   idontwantMinDataSize: MAX_ANNOUNCEMENT_BYTES + 1,
   scoreParams: {
-    // The library punishes more than 10 peers of one IP for good; a LAN behind a NAT, a class room or a test has them.
+    // Gossipsub permanently penalises more than 10 peers on one IP address, which is normal behind a NAT, in a classroom or in a
+    // test.
     IPColocationFactorWeight: 0,
     topics: { [ANNOUNCE_TOPIC]: ANNOUNCE_SCORE }
   }
 }
 
-/** Has more than its type says. */
+/** GossipSub with the members that exist at run time but are missing from its type. */
 type MeshedPubsub = GossipSub & {
   getMeshPeers(topic: string): string[]
   publish(topic: string, data: Uint8Array, options: { floodPublish: boolean }): Promise<PublishResult>
@@ -88,14 +93,17 @@ export class GossipAnnounceTopic implements AnnounceTopic {
     this.#pubsub = pubsub as MeshedPubsub
   }
 
-  /** @throws RangeError when it is over MAX_ANNOUNCEMENT_BYTES: the library would send it, and receivers cut us off */
+  /**
+   * @throws RangeError if the announcement exceeds MAX_ANNOUNCEMENT_BYTES, because gossipsub would send it and the receivers
+   *   would drop this node
+   */
   async publish(announcement: Uint8Array): Promise<PeerKey[]> {
     if (announcement.length > MAX_ANNOUNCEMENT_BYTES) {
       throw new RangeError(
         `an announcement of ${announcement.length} bytes is over ${MAX_ANNOUNCEMENT_BYTES}`
       )
     }
-    const floodPublish = this.#pubsub.getSubscribers(ANNOUNCE_TOPIC).length <= MAX_FLOODED
+    const floodPublish = this.#pubsub.getSubscribers(ANNOUNCE_TOPIC).length <= MAX_FLOOD_PUBLISH_PEERS
     const { recipients } = await this.#pubsub.publish(ANNOUNCE_TOPIC, announcement, { floodPublish })
     return recipients.map(String)
   }
@@ -114,7 +122,7 @@ export class GossipAnnounceTopic implements AnnounceTopic {
     }
     this.#pubsub.topicValidators.set(ANNOUNCE_TOPIC, async (from: PeerId, { data }: Message) => {
       const verdict = await handler(data, from.toString())
-      // The library would take it from nobody else for two minutes.
+      // Otherwise the seen cache would discard this message from all other peers for two minutes.
       if (verdict === 'unread') this.#pubsub.seenCache.entries.delete(idText(messageId(data)))
       return RESULTS[verdict]
     })

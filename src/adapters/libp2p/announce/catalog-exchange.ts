@@ -20,12 +20,12 @@ import { type FrameStream, isMalformed, StreamError } from '../streams.ts'
 
 export const CATALOG_PROTOCOL = '/p2pnode/catalog/1.0.0'
 
-/** Streams of one connection in each direction: four pulls, a browse, pushes, and as many again. */
+/** The maximum number of streams per connection and direction: twice what four pulls, a browse and the pushes need. */
 const MAX_STREAMS = 32
-/** The first frame of a stream that was opened to us, ms. */
+/** The timeout for the first frame of an inbound stream, in ms. */
 const REQUEST_TIMEOUT_MS = 10_000
-/** Silence between answers, ms. Who answers may hold pages back: four pulls of long pages share 64 KiB/s. */
-const ANSWER_TIMEOUT_MS = 60_000
+/** The idle timeout between response frames, in ms. The responder may throttle pages: four pulls of long pages share 64 KiB/s. */
+const RESPONSE_TIMEOUT_MS = 60_000
 
 const CATALOG: Protocol = {
   id: CATALOG_PROTOCOL,
@@ -35,7 +35,7 @@ const CATALOG: Protocol = {
 
 export interface CatalogExchangeInit {
   host: Libp2p
-  /** Peers that heads go to. */
+  /** Returns the peers that heads are pushed to. */
   neighbours(): PeerKey[]
   hasLibrary(neighbour: PeerKey): boolean
   protocols: Protocols
@@ -68,9 +68,9 @@ export class CatalogExchange extends HostService<CatalogExchangeInit> implements
     try {
       await this.#send(frames, message, signal)
       await frames.close({ signal })
-      // The receiver ends its side when it has taken the message.
-      const answer = await frames.read({ signal, timeoutMs: ANSWER_TIMEOUT_MS })
-      if (answer != null) throw new WireError({ code: 'unknown-message', field: 'frame' })
+      // The receiver closes its write side once it has processed the message.
+      const response = await frames.read({ signal, timeoutMs: RESPONSE_TIMEOUT_MS })
+      if (response != null) throw new WireError({ code: 'unknown-message', field: 'frame' })
     } catch (error) {
       frames.abort('the push failed')
       this.#onFailure(peer, error)
@@ -89,12 +89,12 @@ export class CatalogExchange extends HostService<CatalogExchangeInit> implements
       await this.#send(frames, message, signal)
       await frames.close({ signal })
       while (!ended) {
-        const bytes = await frames.read({ signal, timeoutMs: ANSWER_TIMEOUT_MS })
+        const bytes = await frames.read({ signal, timeoutMs: RESPONSE_TIMEOUT_MS })
         if (bytes == null)
           throw new StreamError({ code: 'truncated', message: `${peer} ended before its last answer` })
-        const answer = this.#receive(bytes)
-        ended = answer.type !== 'page'
-        yield answer
+        const response = this.#receive(bytes)
+        ended = response.type !== 'page'
+        yield response
       }
     } catch (error) {
       this.#onFailure(peer, error)
@@ -105,10 +105,10 @@ export class CatalogExchange extends HostService<CatalogExchangeInit> implements
   }
 
   async #onStream(frames: FrameStream, { peer: from, signal: stopping }: Inbound): Promise<void> {
-    // Whoever serves must not go on for an asker that is gone.
-    const gone = new AbortController()
-    frames.stream.addEventListener('close', () => gone.abort(), { once: true })
-    const signal = AbortSignal.any([gone.signal, stopping])
+    // Stops serving the request when the requester closes the stream.
+    const closed = new AbortController()
+    frames.stream.addEventListener('close', () => closed.abort(), { once: true })
+    const signal = AbortSignal.any([closed.signal, stopping])
     try {
       const bytes = await frames.read({ signal, timeoutMs: REQUEST_TIMEOUT_MS })
       if (bytes != null) await this.#handle(from, this.#receive(bytes), frames, signal)
@@ -130,8 +130,8 @@ export class CatalogExchange extends HostService<CatalogExchangeInit> implements
       await this.#server.onHeads(from, message)
       return
     }
-    for await (const answer of this.#server.answer(from, message, signal)) {
-      await this.#send(frames, answer, signal)
+    for await (const response of this.#server.answer(from, message, signal)) {
+      await this.#send(frames, response, signal)
     }
   }
 
@@ -139,7 +139,7 @@ export class CatalogExchange extends HostService<CatalogExchangeInit> implements
     const bytes = encodeCatalogMessage(message)
     this.counts.add('frames-out')
     this.counts.add('bytes-out', bytes.length)
-    await frames.write(bytes, { signal, timeoutMs: ANSWER_TIMEOUT_MS })
+    await frames.write(bytes, { signal, timeoutMs: RESPONSE_TIMEOUT_MS })
   }
 
   #receive(bytes: Uint8Array): CatalogMessage {

@@ -1,5 +1,5 @@
 /**
- * Signatures of heads: libp2p's signed envelopes (RFC 0002), with a domain of our own.
+ * Signs and verifies heads as libp2p signed envelopes (RFC 0002), with a project-specific domain.
  */
 import type { PrivateKey } from '@libp2p/interface'
 import { peerIdFromPublicKey } from '@libp2p/peer-id'
@@ -11,11 +11,11 @@ import { MAX_ENVELOPE_BYTES, MAX_VERSION_BYTES } from '../../../wire/limits.ts'
 export const HEAD_DOMAIN = 'p2pnode-head'
 export const HEAD_PAYLOAD_TYPE: Uint8Array = new TextEncoder().encode('/p2pnode/head/1')
 
-/** What is signed says what it is, so that nothing passes for something else. */
+/** The domain and payload type of an envelope. Both are signed, so one kind of record cannot be passed off as another. */
 export interface Purpose {
   domain: string
   payloadType: Uint8Array
-  /** Of the envelope. Default: MAX_ENVELOPE_BYTES. */
+  /** The maximum size of the envelope. Default: MAX_ENVELOPE_BYTES. */
   maxBytes?: number
 }
 
@@ -66,11 +66,11 @@ export async function openEnvelope(
   try {
     const { publicKey, payloadType, payload, ...opened } = await certify(envelope, purpose.domain)
     if (Buffer.compare(payloadType, purpose.payloadType) !== 0) return undefined
-    // Other bytes for the same statement would let anybody make variants of a head that are not his.
+    // Requires the canonical encoding. Otherwise any peer could create variants of another node's head.
     if (Buffer.compare(opened.bytes, envelope) !== 0) return undefined
     return { signer: peerIdFromPublicKey(publicKey).toString(), payload }
   } catch {
-    // The library throws many kinds of errors for bytes that are no envelope; they all mean the same here.
+    // libp2p throws many kinds of error for a malformed envelope, and all mean that it is invalid.
     return undefined
   }
 }

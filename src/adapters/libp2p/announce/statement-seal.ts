@@ -1,5 +1,5 @@
 /**
- * Signatures with the node's Ed25519 key. Those of statements are checked beside the event loop: 256 of them take 50 ms.
+ * Signatures with the node's Ed25519 key. Statement signatures are verified in the thread pool, because 256 of them take 50 ms.
  */
 import { createPublicKey, type KeyObject, verify } from 'node:crypto'
 import { promisify } from 'node:util'
@@ -9,7 +9,7 @@ import type { PeerKey } from '../../../base/ports.ts'
 import type { ReceiptSeal } from '../../../node/search/ports.ts'
 import type { StatementSeal } from '../../../node/values/ports.ts'
 
-const verifyAside = promisify(verify)
+const verifyAsync = promisify(verify)
 
 export class Ed25519Seal implements StatementSeal {
   readonly #privateKey: PrivateKey
@@ -27,15 +27,15 @@ export class Ed25519Seal implements StatementSeal {
   async verify(peer: PeerKey, bytes: Uint8Array, signature: Uint8Array): Promise<boolean> {
     try {
       const key = publicKeyOf(peer)
-      return key !== undefined && (await verifyAside(null, bytes, key, signature))
+      return key !== undefined && (await verifyAsync(null, bytes, key, signature))
     } catch {
-      // What is no key, or no signature, throws errors of many kinds; they all mean the same here.
+      // A malformed key or signature throws many kinds of error, and all mean that verification failed.
       return false
     }
   }
 }
 
-/** Signs and checks receipts, at once: each belongs to a frame that is handled in order. */
+/** Signs and verifies receipts synchronously, because each receipt belongs to a frame that is handled in order. */
 export function receiptSeal(privateKey: PrivateKey): ReceiptSeal {
   const seal = new Ed25519Seal(privateKey)
   return {
@@ -47,7 +47,7 @@ export function receiptSeal(privateKey: PrivateKey): ReceiptSeal {
   }
 }
 
-/** The key inside a PeerId; undefined for a PeerId that holds none, or one of another kind. */
+/** Returns the public key embedded in a PeerId, or undefined if it has no Ed25519 key. */
 function publicKeyOf(peer: PeerKey): KeyObject | undefined {
   const id = peerIdFromString(peer)
   if (id.type !== 'Ed25519') return undefined

@@ -32,11 +32,15 @@ export const FOLLOW: RequestProtocol<FollowMessage> = {
 export interface FollowStreamsOptions {
   dial: Libp2p['dialProtocol']
   protocols: Protocols
-  answer(request: VersionRequest, asker: PeerKey, signal: AbortSignal): Promise<VersionResponse | KeptPage>
+  answer(
+    request: VersionRequest,
+    requester: PeerKey,
+    signal: AbortSignal
+  ): Promise<VersionResponse | KeptPage>
 }
 
 export class FollowStreams extends HostService<FollowStreamsOptions> implements VersionLinks {
-  /** Set by the group folders. */
+  /** Handles a peer's storage receipt. Set by the group folders feature. */
   onReceipt: ((from: PeerKey, share: string, stored: Uint8Array) => Promise<void>) | undefined
 
   async start(): Promise<void> {
@@ -53,14 +57,14 @@ export class FollowStreams extends HostService<FollowStreamsOptions> implements 
     const remotePeer = peerIdFromString(peer)
     const newStream = (): ReturnType<typeof dial> => dial(remotePeer, FOLLOW.id, { signal })
     try {
-      const answer = await protocols.request(
+      const response = await protocols.request(
         { remotePeer, newStream },
         FOLLOW,
         { type: 'ask', ...request },
         signal
       )
-      if (answer.type === 'ask') throw new WireError({ code: 'unknown-message', field: 'frame' })
-      return answer
+      if (response.type === 'ask') throw new WireError({ code: 'unknown-message', field: 'frame' })
+      return response
     } catch (error) {
       if ((error as Error).name === 'UnsupportedProtocolError') return { type: 'unsupported' }
       throw error

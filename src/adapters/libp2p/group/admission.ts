@@ -1,5 +1,5 @@
 /**
- * Admission to a group: after the encryption handshake and before the muxer, both sides show their tickets.
+ * Group admission: both peers present their tickets after the encryption handshake and before the muxer starts.
  */
 
 import {
@@ -22,17 +22,20 @@ import {
 } from '../../../wire/group-message.ts'
 import { frame } from '../streams.ts'
 
-/** Precedes the id of an encrypter, so that a ticket never goes to a peer that does not expect one. */
+/** The prefix of each encrypter's protocol id, so that a ticket is never sent to a peer that does not expect one. */
 export const ADMISSION_PREFIX = '/p2pnode/admission/1.0.0'
 const OTHER_NETWORK = '/p2pnode/other-network/1.0.0'
-const ADMISSION_MS = 15_000
-/** How long a refused peer has to read the reason and hang up, ms. */
-const REFUSAL_MS = 2_000
+const ADMISSION_TIMEOUT_MS = 15_000
+/** The time that a refused peer has to read the reason and disconnect, in ms. */
+const REFUSAL_GRACE_MS = 2_000
 const MAX_LENGTH_BYTES = 3
 
 export type EncrypterFactory<Components> = (components: Components) => ConnectionEncrypter
 
-/** Negotiated last, when a member meets a node of the open network. It only gives the dialer a precise error. */
+/**
+ * Returns the encrypter that is negotiated last, when a group member and a node of the open network connect. Its only purpose is
+ * to give the dialer a precise error.
+ */
 export function networkMismatchEncrypter(isInGroup: boolean): () => ConnectionEncrypter {
   const refuse = async (): Promise<never> => {
     throw new Error(
@@ -46,7 +49,7 @@ export function networkMismatchEncrypter(isInGroup: boolean): () => ConnectionEn
 
 export class GroupAdmission {
   readonly #membership: Membership
-  /** Told which removals a peer knows once it is admitted. */
+  /** Called when a peer is admitted, with the digest of the removals that it knows. */
   onAdmitted: (peer: PeerKey, digest: string) => void = () => {}
 
   constructor(membership: Membership) {
@@ -73,7 +76,7 @@ export class GroupAdmission {
     role: 'dialer' | 'listener',
     signal?: AbortSignal
   ): Promise<Secured> {
-    using limit = timeLimit(systemClock, ADMISSION_MS, ...(signal ? [signal] : []))
+    using limit = timeLimit(systemClock, ADMISSION_TIMEOUT_MS, ...(signal ? [signal] : []))
     const frames = new AdmissionFrames(secured.connection, limit.signal)
     const peer = secured.remotePeer.toString()
     try {
@@ -91,18 +94,18 @@ export class GroupAdmission {
     const own = this.#membership
     this.#refuseIfRemoved()
     await frames.write({ ticket: own.ticket, digest: own.digest, removals: [] })
-    const answer = await frames.read(MAX_GROUP_FRAME_BYTES)
-    await own.merge(answer.removals)
+    const response = await frames.read(MAX_GROUP_FRAME_BYTES)
+    await own.merge(response.removals)
     this.#refuseIfRemoved()
-    if (answer.isRefused)
+    if (response.isRefused)
       throw new Error(
-        answer.removals.length > 0
+        response.removals.length > 0
           ? 'it was removed from the group'
           : 'it is in another group, or does not accept the invitation that this node joined with'
       )
-    await this.#enforce(frames, await own.admit(peer, answer.ticket))
+    await this.#enforce(frames, await own.admit(peer, response.ticket))
     const { digest } = own
-    await frames.write({ digest, removals: this.#removalsFor(answer) })
+    await frames.write({ digest, removals: this.#removalsFor(response) })
     return digest
   }
 
@@ -123,7 +126,7 @@ export class GroupAdmission {
     return digest === this.#membership.digest ? [] : this.#membership.removals
   }
 
-  /** A removed member gets the signed list as the reason. A stranger learns nothing. */
+  /** Refuses a non-member. A removed member receives the signed removal list as the reason; an unknown peer learns nothing. */
   async #enforce(frames: AdmissionFrames, verdict: MembershipVerdict): Promise<void> {
     if (verdict === 'member') return
     await frames.write({ isRefused: true, removals: verdict === 'removed' ? this.#membership.removals : [] })
@@ -139,7 +142,7 @@ export class GroupAdmission {
   }
 }
 
-/** Length-prefixed messages. Unlike `lpStream`, each read has its own limit. */
+/** Reads and writes length-prefixed messages. Unlike with `lpStream`, each read has its own size limit. */
 class AdmissionFrames {
   readonly #connection: MessageStream
   readonly #bytes: ReturnType<typeof byteStream<MessageStream>>
@@ -168,9 +171,9 @@ class AdmissionFrames {
     throw new Error('it sent no proof of membership')
   }
 
-  /** An abort could discard the refusal before the peer has read it. */
+  /** Waits for the peer to disconnect, because an abort could discard the refusal before the peer has read it. */
   async untilClosed(): Promise<void> {
-    using limit = timeLimit(systemClock, REFUSAL_MS, this.#signal)
+    using limit = timeLimit(systemClock, REFUSAL_GRACE_MS, this.#signal)
     if (this.#connection.status !== 'open' || limit.signal.aborted) return
     await new Promise(resolve => {
       this.#connection.addEventListener('close', resolve, { once: true })
@@ -178,7 +181,7 @@ class AdmissionFrames {
     })
   }
 
-  /** Bytes that arrived behind the last frame go back to the connection, for the muxer. */
+  /** Returns the bytes received after the last frame to the connection, for the muxer to read. */
   release(): void {
     this.#bytes.unwrap()
   }

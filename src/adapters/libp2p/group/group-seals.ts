@@ -1,5 +1,5 @@
 /**
- * The statements of a group as signed envelopes, each kind with its own domain.
+ * Signs and verifies group statements as envelopes, with a separate domain for each kind.
  */
 import { randomBytes } from 'node:crypto'
 import { generateKeyPairFromSeed } from '@libp2p/crypto/keys'

@@ -25,7 +25,7 @@ const GROUP: RequestProtocol<GroupMessage> = {
   encode: encodeGroupMessage,
   decode: decodeGroupMessage
 }
-/** A removed member has this long to receive the list. It is served nothing meanwhile, ms. */
+/** The time that a removed member has to receive the removal list, in ms. It is served nothing in the meantime. */
 const NOTICE_MS = 1_000
 const RETRY_MS = 2_000
 
@@ -43,7 +43,7 @@ export class RemovalExchange extends HostService<RemovalExchangeOptions> {
 
   async start(): Promise<void> {
     const { host, protocols, membership, admission } = this.options
-    admission.onAdmitted = (peer, digest) => this.#note(peer, digest)
+    admission.onAdmitted = (peer, digest) => this.#recordDigest(peer, digest)
     membership.onChange(change => change === 'removals' && this.#syncAll())
     this.listen(host, 'connection:open', ({ detail }) => this.#sync(detail))
     this.listen(host, 'peer:disconnect', ({ detail }) => this.#digests.delete(detail.toString()))
@@ -58,7 +58,7 @@ export class RemovalExchange extends HostService<RemovalExchangeOptions> {
     })
   }
 
-  #note(peer: PeerKey, digest: string): void {
+  #recordDigest(peer: PeerKey, digest: string): void {
     this.#digests.set(peer, digest)
     this.options.membership.noteDigest(peer, digest)
   }
@@ -82,16 +82,16 @@ export class RemovalExchange extends HostService<RemovalExchangeOptions> {
     }
   }
 
-  async #push(connection: Connection, withinMs: number): Promise<boolean> {
+  async #push(connection: Connection, timeoutMs: number): Promise<boolean> {
     const { protocols, membership } = this.options
     const { digest, removals } = membership
-    using limit = timeLimit(systemClock, withinMs, this.stopped)
+    using limit = timeLimit(systemClock, timeoutMs, this.stopped)
     try {
       await protocols.request(connection, GROUP, { digest, removals }, limit.signal)
-      this.#note(connection.remotePeer.toString(), digest)
+      this.#recordDigest(connection.remotePeer.toString(), digest)
       return true
     } catch {
-      // `request` has logged it, and the timer retries.
+      // `request` has logged the error, and the timer retries.
       return false
     }
   }

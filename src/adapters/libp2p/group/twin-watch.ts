@@ -1,8 +1,9 @@
 /**
  * Detects a twin: another running process with this node's key.
  *
- * A peer that has several connections from one PeerId tells each of them. A node then sends a fresh nonce, which the peer forwards on
- * the other connections. A node signs any nonce but its own, so a signature can come only from a twin that is running now.
+ * A peer that has several connections from one PeerId sends a notice on each of them. A node then sends a fresh nonce, which the
+ * peer forwards on the other connections. A node signs any nonce but its own, so a signature can come only from a twin that is
+ * running now.
  */
 
 import { randomBytes } from 'node:crypto'
@@ -35,7 +36,7 @@ export const TWIN_PROOF: Purpose = {
   domain: 'p2pnode-twin',
   payloadType: new TextEncoder().encode('/p2pnode/twin/1')
 }
-/** How often a peer that has led to a twin is asked again, ms. */
+/** The interval between rechecks of the connections on which a twin was detected, in ms. */
 const RECHECK_MS = 3_000
 const REQUEST_RATE = { burst: 20, perSecond: 2 }
 const MAX_LIMITED_PEERS = 512
@@ -44,9 +45,9 @@ export interface TwinWatchOptions {
   host: Libp2p
   protocols: Protocols
   privateKey: PrivateKey
-  /** A twin was found, and none was known. */
+  /** Called when a twin is detected while none was known. */
   onFound(): void
-  /** No twin answers any more. */
+  /** Called when no twin responds any more. */
   onGone(): void
 }
 
@@ -70,7 +71,7 @@ export class TwinWatch extends HostService<TwinWatchOptions> {
   async start(): Promise<void> {
     const { host, protocols } = this.options
     await this.respond(protocols, TWIN, async (message, { peer, connection }) => {
-      const proof = await this.#answer(message, peer, connection)
+      const proof = await this.#handleMessage(message, peer, connection)
       return { type: 'answer' as const, proof }
     })
     this.listen(host, 'connection:open', this.#onOpen)
@@ -85,7 +86,7 @@ export class TwinWatch extends HostService<TwinWatchOptions> {
     for (const each of [connection, ...others]) void this.#request(each, { type: 'notice' })
   }
 
-  async #answer(
+  async #handleMessage(
     message: TwinMessage,
     peer: PeerKey,
     connection: Connection
@@ -101,7 +102,7 @@ export class TwinWatch extends HostService<TwinWatchOptions> {
     return (await Promise.all(proofs)).find(proof => proof !== undefined)
   }
 
-  /** Never rejects. */
+  /** Checks for a twin through one connection. Never rejects. */
   async #check(connection: Connection): Promise<void> {
     if (this.#checks.has(connection)) return
     const nonce = randomBytes(TWIN_NONCE_BYTES)
@@ -121,14 +122,14 @@ export class TwinWatch extends HostService<TwinWatchOptions> {
   async #request(
     connection: Connection,
     message: TwinMessage,
-    withinMs = TWIN.timeoutMs
+    timeoutMs = TWIN.timeoutMs
   ): Promise<Uint8Array | undefined> {
-    using limit = timeLimit(systemClock, withinMs, this.stopped)
+    using limit = timeLimit(systemClock, timeoutMs, this.stopped)
     try {
-      const answer = await this.options.protocols.request(connection, TWIN, message, limit.signal)
-      return answer.type === 'answer' ? answer.proof : undefined
+      const response = await this.options.protocols.request(connection, TWIN, message, limit.signal)
+      return response.type === 'answer' ? response.proof : undefined
     } catch {
-      // `request` has logged it.
+      // `request` has logged the error.
       return undefined
     }
   }

@@ -1,8 +1,8 @@
 /**
- * The library's DHT, which believes of others no more than the rest of this node does.
+ * Wraps kad-dht to apply the node's address policy to DHT responses.
  *
- * By itself it takes every address that an answer names into the peer store, and dials it. Which peer answered, it tells
- * only whoever traces its requests.
+ * By default, kad-dht adds every address in a response to the peer store, and dials it. It exposes the responding peer only
+ * through its tracing hook.
  */
 
 import { AsyncLocalStorage } from 'node:async_hooks'
@@ -38,24 +38,24 @@ interface DhtInternals {
 }
 
 const SHA256_BYTES = 32
-/** What the library calls the function that asks one peer. */
-const REQUEST = 'libp2p.kadDHT.sendRequest'
-/** The same without a response, for our provider records. */
-const MESSAGE = 'libp2p.kadDHT.sendMessage'
+/** The trace name of the kad-dht function that sends a request to one peer. */
+const SEND_REQUEST = 'libp2p.kadDHT.sendRequest'
+/** The trace name of the function that sends a message without awaiting a response, used for our provider records. */
+const SEND_MESSAGE = 'libp2p.kadDHT.sendMessage'
 
 export function addressFilteringDht(
   init: KadDHTInit,
   maxRecords: number = MAX_PROVIDER_RECORDS
 ): (components: KadDHTComponents) => Dht {
   return components => {
-    const answering = new AsyncLocalStorage<PeerKey>()
+    const currentResponder = new AsyncLocalStorage<PeerKey>()
     const host = {
       getConnections: (peer?: PeerId) => components.connectionManager.getConnections(peer)
     }
-    const heed = (told: PeerInfo, from: PeerKey | undefined): void => {
-      const addresses = told.multiaddrs.map(String)
-      told.multiaddrs =
-        from === undefined ? [] : acceptedAddresses(host, { peer: told.id.toString(), addresses }, from)
+    const filterAddresses = (info: PeerInfo, from: PeerKey | undefined): void => {
+      const addresses = info.multiaddrs.map(String)
+      info.multiaddrs =
+        from === undefined ? [] : acceptedAddresses(host, { peer: info.id.toString(), addresses }, from)
     }
     const disclose = (message: DhtMessage, to: PeerId): DhtMessage => {
       const limited = (peers: DhtPeer[] = []): DhtPeer[] =>
@@ -69,18 +69,18 @@ export function addressFilteringDht(
         : message
     }
     const traceFunction = (name: string, run: Request): Request => {
-      if (name === MESSAGE)
+      if (name === SEND_MESSAGE)
         return (to, message, ...rest) => run(to, disclose(message as DhtMessage, to), ...rest)
-      if (name !== REQUEST) return run
+      if (name !== SEND_REQUEST) return run
       return async function* (to, ...rest) {
         const from = to.toString()
         const events = run(to, ...rest)
         try {
           for (;;) {
-            const { done, value: event } = await answering.run(from, () => events.next())
+            const { done, value: event } = await currentResponder.run(from, () => events.next())
             if (done === true) return
             if (event.name === 'PEER_RESPONSE') {
-              for (const told of [...event.closer, ...event.providers]) heed(told, from)
+              for (const info of [...event.closer, ...event.providers]) filterAddresses(info, from)
             }
             yield event
           }
@@ -90,14 +90,14 @@ export function addressFilteringDht(
       }
     }
     const metrics = Object.create(components.metrics ?? null, { traceFunction: { value: traceFunction } })
-    // Who asks us to keep a record says where it is itself.
+    // A peer that asks this node to store a provider record is the source of its own addresses.
     const peerStore = withOverrides(components.peerStore, {
       merge(id, { multiaddrs, ...data }, options) {
-        const told = { id, multiaddrs: multiaddrs ?? [] }
-        heed(told, id.toString())
+        const info = { id, multiaddrs: multiaddrs ?? [] }
+        filterAddresses(info, id.toString())
         return components.peerStore.merge(
           id,
-          multiaddrs === undefined ? data : { ...data, multiaddrs: told.multiaddrs },
+          multiaddrs === undefined ? data : { ...data, multiaddrs: info.multiaddrs },
           options
         )
       }
@@ -118,14 +118,17 @@ export function addressFilteringDht(
       })
     )
     limitResponses(dht, disclose)
-    // Before the host hears of it, which writes it down.
+    // Filters the addresses before the host's listener adds them to the peer store.
     const discovery = dht as unknown as PeerDiscovery
-    discovery.addEventListener('peer', ({ detail }) => heed(detail, answering.getStore()))
+    discovery.addEventListener('peer', ({ detail }) => filterAddresses(detail, currentResponder.getStore()))
     return dht
   }
 }
 
-/** kad-dht resets the stream of a request whose handler throws. */
+/**
+ * Rejects unsupported requests and filters the addresses in responses. kad-dht resets the stream of a request whose handler
+ * throws.
+ */
 function limitResponses(dht: Dht, disclose: (message: DhtMessage, to: PeerId) => DhtMessage): void {
   const { rpc } = dht as unknown as DhtInternals
   const handle = rpc.handleMessage.bind(rpc)
@@ -136,7 +139,10 @@ function limitResponses(dht: Dht, disclose: (message: DhtMessage, to: PeerId) =>
   }
 }
 
-/** Only what p2pnode sends. kad-dht would store any number of values, and provider keys of up to 4 MiB. */
+/**
+ * Whether this is a kind of request that p2pnode sends. kad-dht would otherwise store any number of values, and provider keys of
+ * up to 4 MiB.
+ */
 function isServed({ type, key, providers }: DhtMessage): boolean {
   if (type === MessageType.FIND_NODE || type === MessageType.GET_PROVIDERS) return true
   const isSha256 = key?.length === 2 + SHA256_BYTES && key[0] === sha256.code && key[1] === SHA256_BYTES

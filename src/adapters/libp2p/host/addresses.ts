@@ -1,5 +1,5 @@
 /**
- * Which addresses lie where: our own machine, a LAN that we are on, or the Internet.
+ * Classifies addresses by scope: this machine, an attached LAN, or the Internet.
  */
 
 import { BlockList, isIPv4 } from 'node:net'
@@ -10,16 +10,16 @@ import type { AddressScope } from '../../../node/peers/address-scope.ts'
 import { brieflyCached } from '../../../node/timing/briefly-cached.ts'
 import { systemClock } from '../../../node/timing/system-clock.ts'
 
-// Suffixes of our own, from the private range of the multicodec table. They mark the remote end of an open connection, and
-// are sent only to that peer, as the address at which it is observed.
+// Project-specific suffixes, from the private range of the multicodec table. They mark the remote end of an open connection, and
+// are sent only to that peer, as its observed address.
 registry.addProtocol({ code: 0x304801, name: 'punched' })
 registry.addProtocol({ code: 0x304802, name: 'hyperdht' })
 const PATH_SUFFIXES = ['webrtc', 'punched', 'hyperdht']
 
 // Linux connects 0.0.0.0 and :: to this machine, too.
 const LOOPBACK = blockList(['127.0.0.0/8', '::1/128', '0.0.0.0/8', '::/128'])
-// What the IANA registries of special-purpose addresses (RFC 6890) do not call globally reachable, and multicast. Exceptions
-// within 192.0.0.0/24 and 2001::/23 are for protocols that have no nodes of ours.
+// The ranges that the IANA special-purpose address registries (RFC 6890) list as not globally reachable, plus multicast. The
+// exceptions within 192.0.0.0/24 and 2001::/23 are reserved for other protocols, so no node uses them.
 const PRIVATE = blockList([
   '10.0.0.0/8',
   '100.64.0.0/10',
@@ -46,15 +46,15 @@ const PRIVATE = blockList([
   'ff00::/8'
 ])
 const LINK_LOCAL = blockList(['169.254.0.0/16', 'fe80::/10'])
-/** RFC 6598: the other side is another customer of our provider, not a machine on our LAN. */
+/** Carrier-grade NAT (RFC 6598). A peer in this range is another customer of the same ISP, not a machine on the LAN. */
 const CARRIER = blockList(['100.64.0.0/10'])
-/** Of an interface without a hardware address, such as a tunnel to a VPN. */
+/** The MAC address reported for an interface without hardware, such as a VPN tunnel. */
 const NO_HARDWARE = '00:00:00:00:00:00'
-/** Bits of an address that its owner cannot choose freely: of a /24, of a /48. */
+/** The number of leading address parts that the owner of an address cannot choose freely: a /24 for IPv4, a /48 for IPv6. */
 const IPV4_GROUP_PARTS = 3
 const IPV6_GROUP_PARTS = 3
-/** How long a list of interfaces is believed, ms: reading it takes longer than an answer may. */
-const INTERFACES_AGE_MS = 500
+/** How long the interface list is cached, in ms. Reading it is too slow to do for every response. */
+const INTERFACES_CACHE_MS = 500
 
 function blockList(subnets: string[]): BlockList {
   const list = new BlockList()
@@ -65,32 +65,32 @@ function blockList(subnets: string[]): BlockList {
   return list
 }
 
-/** @throws Error when `text` is no multiaddr, or a part of it has no sense, such as a PeerId that is none */
+/** @throws Error if `text` is not a multiaddr or has an invalid component, such as a malformed PeerId */
 export function parseAddress(text: string): Multiaddr {
   const address = multiaddr(text)
-  // The library looks at some parts only when it encodes them.
+  // The multiaddr library validates some components only when it encodes them.
   void address.bytes
   return address
 }
 
-/** IP address of a multiaddr, or undefined for names, memory and relays. */
+/** Returns the IP address of a multiaddr, or undefined for DNS, memory and relayed addresses. */
 export function ipOf(address: Multiaddr): string | undefined {
   const parts = address.getComponents()
   if (parts.some(part => part.name === 'p2p-circuit')) return undefined
   return parts.find(part => part.name === 'ip4' || part.name === 'ip6')?.value
 }
 
-/** IP address of the machine that is dialled: of a relayed address that of the relay. */
+/** Returns the IP address that is dialled. For a relayed address, this is the relay's. */
 export function dialledIp(address: Multiaddr): string | undefined {
   return address.getComponents().find(({ name }) => name === 'ip4' || name === 'ip6')?.value
 }
 
-/** Whether it leads over a relay. */
+/** Whether the address is a relayed address. */
 export function isCircuit(address: Multiaddr): boolean {
   return address.getComponents().some(({ name }) => name === 'p2p-circuit')
 }
 
-/** Whether it is one end of a path between two routers, which nobody can dial. */
+/** Whether the address is the endpoint of a hole-punched path, which cannot be dialled. */
 export function isPunchedPath(address: Multiaddr): boolean {
   return address.getComponents().some(({ name }) => PATH_SUFFIXES.includes(name))
 }
@@ -100,7 +100,7 @@ export function isFromRendezvous(address: Multiaddr): boolean {
   return address.getComponents().some(({ name }) => name === 'hyperdht')
 }
 
-/** Also for a circuit whose relay is reached that way. */
+/** Whether the address uses WebSocket. Also true for a circuit whose relay is reached over WebSocket. */
 export function isWebSocket(address: Multiaddr): boolean {
   return address.getComponents().some(({ name }) => name === 'ws' || name === 'wss')
 }
@@ -109,17 +109,20 @@ export function isSecureWebSocket(address: Multiaddr): boolean {
   return /\/tcp\/\d+\/(wss|tls\/ws)(\/|$)/.test(address.toString())
 }
 
-/** Whether the IP address of a connection says nothing about where its peer is: behind a reverse proxy, every peer is 127.0.0.1. */
+/**
+ * Whether a connection's IP address is no evidence of its peer's location. Behind a reverse proxy, for example, every peer is
+ * 127.0.0.1.
+ */
 export function isNeverLocal(address: Multiaddr): boolean {
   return isFromRendezvous(address) || isWebSocket(address)
 }
 
-/** Whether anybody can dial it without a relay. */
+/** Whether the address is public and can be dialled without a relay. */
 export function isPublicDirectAddress(address: Multiaddr): boolean {
   return scopeOf(address) === 'public' && !isCircuit(address)
 }
 
-/** Whether it begins with the name of an interface, and so has sense on one machine only. */
+/** Whether the address begins with an IPv6 zone, which is meaningful on only one machine. */
 export function hasZone(address: Multiaddr): boolean {
   return address.getComponents()[0]?.name === 'ip6zone'
 }
@@ -136,7 +139,7 @@ export function scopeOfIp(ip: string): Exclude<AddressScope, 'memory'> {
   return PRIVATE.check(ip, family) ? 'private' : 'public'
 }
 
-/** `203.0.113` of an IPv4 address, `2001:db8:1` of an IPv6 address. */
+/** Returns the /24 prefix of an IPv4 address (`203.0.113`) or the /48 prefix of an IPv6 address (`2001:db8:1`). */
 export function subnetPrefixOf(ip: string): string {
   if (!ip.includes(':')) return ip.split('.').slice(0, IPV4_GROUP_PARTS).join('.')
   const [head = '', tail] = ip.toLowerCase().split('::')
@@ -151,15 +154,14 @@ export function subnetPrefixOf(ip: string): string {
 
 export type Interface = NetworkInterfaceInfo & { name: string }
 
-/**
- * Whether what is behind an interface is a LAN of ours. What comes through a tunnel is elsewhere, whatever its network is
- * called.
- */
+/** Whether an interface leads to a local network. Peers behind a tunnel are remote, whatever their address range. */
 export function isLan({ address, internal, mac }: Interface): boolean {
   return internal || (mac !== NO_HARDWARE && !CARRIER.check(address))
 }
 
-/** What an IPv6 link-local address needs after its `%` on this machine: systems other than Windows take the name. */
+/**
+ * Returns the zone id that follows `%` in an IPv6 link-local address: the scope id on Windows, and the interface name elsewhere.
+ */
 export function zoneOf(own: Interface): string {
   return process.platform === 'win32' ? `${own.scopeid}` : own.name
 }
@@ -168,20 +170,20 @@ export function isLinkLocal(ip: string): boolean {
   return LINK_LOCAL.check(ip, isIPv4(ip) ? 'ipv4' : 'ipv6')
 }
 
-/** Addresses of this machine, at most INTERFACES_AGE_MS old. */
-export const interfaces = brieflyCached(systemClock, INTERFACES_AGE_MS, (): Interface[] =>
+/** Returns this machine's interface addresses, cached for up to INTERFACES_CACHE_MS. */
+export const interfaces = brieflyCached(systemClock, INTERFACES_CACHE_MS, (): Interface[] =>
   Object.entries(networkInterfaces()).flatMap(([name, list = []]) => list.map(i => ({ ...i, name })))
 )
 
-/** Of this machine's interfaces: building one costs more than checking a hundred addresses. */
+/** Cache of the subnets of this machine's interfaces. Building a BlockList costs more than checking a hundred addresses. */
 const SUBNETS = new Map<string, BlockList>()
 const MAX_SUBNETS = 256
 
-/** Interfaces in whose network `ip` is. */
+/** Returns the interfaces whose subnet contains `ip`. */
 function interfacesTo(ip: string, own: readonly Interface[]): Interface[] {
   const family = isIPv4(ip) ? 'ipv4' : 'ipv6'
-  return own.filter(({ cidr, family: its }) => {
-    if (cidr === null || its.toLowerCase() !== family) return false
+  return own.filter(({ cidr, family: interfaceFamily }) => {
+    if (cidr === null || interfaceFamily.toLowerCase() !== family) return false
     const subnet = SUBNETS.get(cidr) ?? blockList([cidr])
     setMostRecent(SUBNETS, cidr, subnet, MAX_SUBNETS)
     return subnet.check(ip, family)
@@ -189,8 +191,8 @@ function interfacesTo(ip: string, own: readonly Interface[]): Interface[] {
 }
 
 /**
- * Whether `ip` is on this machine or on a LAN that it is on. A private address alone does not say so: 10.x may lie behind a
- * VPN or a router.
+ * Whether `ip` belongs to this machine or to an attached LAN. A private address is not enough, because 10.x may be behind a VPN
+ * or a router.
  */
 export function isOnOurLan(ip: string, own: readonly Interface[] = interfaces()): boolean {
   return interfacesTo(ip, own).some(it => it.address === ip || isLan(it))
@@ -201,16 +203,16 @@ export function isInNetworkOf(ip: string, own: readonly Interface[]): boolean {
   return interfacesTo(ip, own).length > 0
 }
 
-/** On this machine, or on a LAN that it is on. */
+/** Whether the address is on this machine or on an attached LAN. */
 export function isNear(address: Multiaddr): boolean {
   if (scopeOf(address) === 'memory') return true
   const ip = ipOf(address)
   return ip !== undefined && !isNeverLocal(address) && isOnOurLan(ip)
 }
 
-/** Public addresses dial from anywhere; private and loopback ones only where an interface of ours is in their range. */
+/** Whether this node can dial the address. A private or loopback address requires a local interface in its subnet. */
 export function isDialable(address: Multiaddr): boolean {
-  const reach = scopeOf(address)
-  if (reach === 'public' || reach === 'memory') return true
+  const scope = scopeOf(address)
+  if (scope === 'public' || scope === 'memory') return true
   return isInNetworkOf(dialledIp(address) as string, interfaces())
 }

@@ -7,7 +7,10 @@ import { DialObstacle } from './dial-failure.ts'
 
 let secureContext: SecureContext | undefined
 
-/** Includes the system's store, where a network that inspects TLS installs its authority. */
+/**
+ * Returns the TLS context. It trusts the system's store too, because a network that inspects TLS installs its certificate
+ * authority there.
+ */
 export function trustedContext(): SecureContext {
   secureContext ??= tls.createSecureContext({
     ca: [...tls.getCACertificates('default'), ...tls.getCACertificates('system')]

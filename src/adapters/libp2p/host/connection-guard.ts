@@ -1,6 +1,6 @@
 /**
- * Keeps room for newcomers. The library refuses everybody once it holds its greatest number of connections, so whoever
- * opens that many and says nothing would lock all others out.
+ * Keeps connection capacity free for new peers. libp2p refuses all inbound connections at its limit, so an attacker could
+ * otherwise lock out all other peers with idle connections.
  */
 
 import type { Connection, Libp2p } from '@libp2p/interface'
@@ -10,12 +10,15 @@ import { fairEvictions } from '../../../reach/fair-share.ts'
 import { HostService } from '../host-service.ts'
 import { networkOfAddress } from './networks.ts'
 
-/** Connections from which on idle ones make room. Below what the library takes by a second's worth of one IP. */
+/**
+ * The number of connections above which idle ones are evicted. It is below libp2p's limit by as many as one IP address can open
+ * in a second.
+ */
 export const MAX_GUARDED_CONNECTIONS = 300
-/** Connections of one peer. Two that dial each other at once make two; a third may be a relayed one. */
+/** The maximum number of connections per peer. A simultaneous dial creates two, and a third may be relayed. */
 export const MAX_CONNECTIONS_PER_PEER = 4
-/** Time for a new connection to be put to use, ms. */
-const NEWCOMER_MS = 10_000
+/** The grace period in which a new connection may be idle, in ms. */
+const GRACE_PERIOD_MS = 10_000
 const CLOSE_TIMEOUT_MS = 1_000
 
 export interface ConnectionGuardOptions {
@@ -27,7 +30,7 @@ export interface ConnectionGuardOptions {
 }
 
 export class ConnectionGuard extends HostService<ConnectionGuardOptions> {
-  /** Why connections were closed. */
+  /** Counts the closed connections by reason. */
   readonly drops = new Counters<'idle' | 'gave-way' | 'too-many-of-peer'>()
 
   start(): void {
@@ -36,34 +39,37 @@ export class ConnectionGuard extends HostService<ConnectionGuardOptions> {
 
   readonly #onOpen = ({ detail: connection }: CustomEvent<Connection>): void => {
     const { host, maxConnections = MAX_GUARDED_CONNECTIONS } = this.options
-    const ofPeer = host.getConnections(connection.remotePeer).filter(isOpen)
-    if (ofPeer.length > MAX_CONNECTIONS_PER_PEER && connection.direction === 'inbound') {
+    const peerConnections = host.getConnections(connection.remotePeer).filter(isOpen)
+    if (peerConnections.length > MAX_CONNECTIONS_PER_PEER && connection.direction === 'inbound') {
       this.#close(connection, 'too-many-of-peer')
       return
     }
     const all = host.getConnections().filter(isOpen)
     if (all.length <= maxConnections) return
-    const idle = this.#mostDispensable(all)
-    // A newcomer is idle at first. It must not lose against an address that keeps all its connections in use.
+    const idle = this.#evictionCandidate(all)
+    // A new connection is idle at first. It must not be evicted in favour of an address that keeps all its connections busy.
     const inbound = all
       .filter(({ direction }) => direction === 'inbound')
       .sort((a, b) => a.timeline.open - b.timeline.open)
     const addressOf = ({ remoteAddr }: Connection): string => networkOfAddress(remoteAddr)
     const [busy] = fairEvictions(inbound, 0, addressOf, addressOf(idle ?? connection)) ?? []
-    const isNewcomer = idle === undefined || Date.now() - idle.timeline.open < NEWCOMER_MS
+    const isNewcomer = idle === undefined || Date.now() - idle.timeline.open < GRACE_PERIOD_MS
     if (busy !== undefined && isNewcomer) this.#close(busy, 'gave-way')
     else if (idle !== undefined) this.#close(idle, 'idle')
   }
 
-  /** Of the IP that holds most of the idle ones, the oldest: it had time to become of use. */
-  #mostDispensable(connections: readonly Connection[]): Connection | undefined {
+  /**
+   * Returns the oldest idle inbound connection of the network that has the most idle ones. The oldest has had the most time to be
+   * used.
+   */
+  #evictionCandidate(connections: readonly Connection[]): Connection | undefined {
     const idle = connections.filter(each => each.direction === 'inbound' && !this.isInUse(each))
     const byIp = Map.groupBy(idle, ({ remoteAddr }) => networkOfAddress(remoteAddr))
-    const [most = []] = [...byIp.values()].sort((a, b) => b.length - a.length)
-    return most.sort((a, b) => a.timeline.open - b.timeline.open)[0]
+    const [largestGroup = []] = [...byIp.values()].sort((a, b) => b.length - a.length)
+    return largestGroup.sort((a, b) => a.timeline.open - b.timeline.open)[0]
   }
 
-  /** Whether it is the connection of a neighbour, or carries something of those protocols. */
+  /** Whether the connection belongs to a neighbour, or has a stream of one of `options.protocols`. */
   isInUse({ remotePeer, streams }: Connection): boolean {
     const { protocols, isNeighbour } = this.options
     return isNeighbour(remotePeer.toString()) || streams.some(({ protocol }) => protocols.includes(protocol))

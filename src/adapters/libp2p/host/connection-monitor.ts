@@ -1,6 +1,6 @@
 /**
  * Closes dead connections, and replaces those on which a transfer has stalled. TCP doubles its retransmission timeout during an
- * outage, so an old connection can stay silent for as long again after the line is back.
+ * outage, so after the network recovers, an old connection can stay silent for as long as the outage lasted.
  */
 
 import type { Connection, Libp2p } from '@libp2p/interface'
@@ -12,16 +12,16 @@ import { type PacedConnection, pacedConnectionOf } from '../pacing/paced-connect
 import { isCircuit, isPunchedPath, isWebSocket } from './addresses.ts'
 import { socketOf } from './own-addresses.ts'
 
-const CHECK_MS = 1_000
-/** One attempt at a replacement. Short, because the kernel also doubles the interval of its connection requests. */
-const REDIAL_MS = 4_000
+const CHECK_INTERVAL_MS = 1_000
+/** The timeout of one redial, in ms. It is short because the kernel also doubles the interval between SYN retransmissions. */
+const REDIAL_TIMEOUT_MS = 4_000
 
 /** Opens another connection to the peer of a stalled one. */
 type Redial = (signal: AbortSignal) => Promise<unknown>
 
 const redials = new WeakMap<Connection, Redial>()
 
-/** For a connection whose address cannot be dialled: sets how its peer is reached after a stall. */
+/** Sets how to reconnect after a stall, for a connection whose remote address cannot be dialled. */
 export function setRedial(connection: Connection, redial: Redial): void {
   redials.set(connection, redial)
 }
@@ -36,35 +36,35 @@ export class ConnectionMonitor extends HostService<ConnectionMonitorOptions> {
   readonly #redialing = new Set<Connection>()
 
   start(): void {
-    this.every(CHECK_MS, () => {
+    this.every(CHECK_INTERVAL_MS, () => {
       for (const connection of this.options.host.getConnections()) this.#check(connection)
     })
   }
 
   #check(connection: Connection): void {
-    const line = pacedConnectionOf(connection)
-    if (line === undefined || connection.status !== 'open') return
+    const paced = pacedConnectionOf(connection)
+    if (paced === undefined || connection.status !== 'open') return
     const now = performance.now()
-    const liveness = this.#liveness.get(line) ?? new Liveness(now)
-    this.#liveness.set(line, liveness)
-    if (line.rttMs !== undefined) connection.rtt = Math.round(line.rttMs)
-    const verdict = liveness.check(line, now)
-    if (verdict === 'ping') line.ping()
+    const liveness = this.#liveness.get(paced) ?? new Liveness(now)
+    this.#liveness.set(paced, liveness)
+    if (paced.rttMs !== undefined) connection.rtt = Math.round(paced.rttMs)
+    const verdict = liveness.check(paced, now)
+    if (verdict === 'ping') paced.ping()
     else if (verdict === 'dead') this.#close(connection, 'the peer does not answer pings')
-    else if (verdict === 'stalled') void this.#replace(connection, line)
+    else if (verdict === 'stalled') void this.#replace(connection, paced)
   }
 
-  /** Never rejects. */
-  async #replace(stalled: Connection, line: PacedConnection): Promise<void> {
-    if (this.#hasLivePartner(stalled, line)) return this.#close(stalled, 'replaced after a stall')
+  /** Replaces a stalled connection. Never rejects. */
+  async #replace(stalled: Connection, paced: PacedConnection): Promise<void> {
+    if (this.#hasNewerConnection(stalled, paced)) return this.#close(stalled, 'replaced after a stall')
     const redial = redials.get(stalled) ?? this.#redialOf(stalled)
     if (redial === undefined || this.#redialing.has(stalled)) return
     this.#redialing.add(stalled)
-    const { bytesRead } = line
+    const { bytesRead } = paced
     try {
-      using limit = timeLimit(systemClock, REDIAL_MS + 4 * (line.rttMs ?? 0), this.stopped)
+      using limit = timeLimit(systemClock, REDIAL_TIMEOUT_MS + 4 * (paced.rttMs ?? 0), this.stopped)
       await redial(limit.signal)
-      if (line.bytesRead === bytesRead) this.#close(stalled, 'replaced after a stall')
+      if (paced.bytesRead === bytesRead) this.#close(stalled, 'replaced after a stall')
     } catch (error) {
       this.options.onDebug(error, `redialing ${stalled.remotePeer}`)
     } finally {
@@ -72,7 +72,7 @@ export class ConnectionMonitor extends HostService<ConnectionMonitorOptions> {
     }
   }
 
-  /** Only the side that dialed can redial: it knows an address that works. */
+  /** Returns the default redial function, if any. Only the side that dialled can redial, because it knows a working address. */
   #redialOf(stalled: Connection): Redial | undefined {
     const { direction, remoteAddr } = stalled
     const hasSocket = socketOf(stalled) !== undefined || (isWebSocket(remoteAddr) && !isCircuit(remoteAddr))
@@ -80,8 +80,10 @@ export class ConnectionMonitor extends HostService<ConnectionMonitorOptions> {
     return signal => this.options.host.dial(remoteAddr, { force: true, signal })
   }
 
-  /** A direct connection to the same peer was opened after the unanswered ping, so the line itself works. */
-  #hasLivePartner(stalled: Connection, { probedAt = 0 }: PacedConnection): boolean {
+  /**
+   * Whether a direct connection to the same peer was opened after the unanswered ping, which shows that the network path works.
+   */
+  #hasNewerConnection(stalled: Connection, { probedAt = 0 }: PacedConnection): boolean {
     return this.options.host
       .getConnections(stalled.remotePeer)
       .some(

@@ -1,5 +1,5 @@
 /**
- * Open connections of the host, in the words of the node: implements the supervisor's `Contacts`.
+ * Implements the supervisor's `Contacts` port on top of the libp2p host's open connections.
  */
 
 import type { Connection, IdentifyResult, PeerId } from '@libp2p/interface'
@@ -27,22 +27,22 @@ import type { Host } from './host.ts'
 import { forgetIfNeverConnected, forgetOldest, recentPeers, recordConnection } from './recent-peers.ts'
 import { acceptedAddresses, scopesFor, storeReportedAddresses } from './reported-addresses.ts'
 
-/** Peers of earlier runs that are offered again. */
+/** The maximum number of peers from earlier runs that `remembered` returns. */
 const MAX_REMEMBERED = 100
-/** How often it is written down whom we are still connected with, ms. */
-const MEETING_INTERVAL_MS = 6 * 60 * 60_000
+/** The interval at which the last-seen time of connected peers is saved, in ms. */
+const LAST_SEEN_INTERVAL_MS = 6 * 60 * 60_000
 
 export interface ContactEvents {
   onConnected(peer: PeerKey, address: string): void
   onDisconnected(peer: PeerKey): void
-  /** The peer told which protocols it speaks. */
+  /** Called when identify shows that the peer supports the p2pnode protocol. */
   onIdentified(peer: PeerKey): void
 }
 
 interface HostContactsOptions {
   host: Host
   policy: DialPolicy
-  /** A peer that speaks it is one of us. */
+  /** The protocol id that identifies a peer as a p2pnode. */
   protocol: string
   relayProtocol?: string
   events: ContactEvents
@@ -51,11 +51,11 @@ interface HostContactsOptions {
 const MAX_PARSED = 256
 
 export class HostContacts extends HostService<HostContactsOptions> implements Contacts {
-  /** Downloads ask about the same few peers many times a second. */
+  /** Cache of parsed PeerIds, because downloads look up the same few peers many times a second. */
   readonly #parsed = new Map<PeerKey, PeerId>()
-  readonly #speakers = new Set<PeerKey>()
-  /** A superpeer lists hundreds of connections whenever one opens. */
-  readonly #places = new WeakMap<Connection, Pick<ContactView, 'address' | 'path'>>()
+  readonly #p2pnodePeers = new Set<PeerKey>()
+  /** Cache of each connection's address and path, because a superpeer lists hundreds of connections whenever one opens. */
+  readonly #endpoints = new WeakMap<Connection, Pick<ContactView, 'address' | 'path'>>()
   /** The public addresses of connected relays. */
   readonly #relays = new Map<PeerKey, string>()
 
@@ -64,27 +64,29 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
     this.listen(this.options.host, 'peer:connect', this.#onConnect)
     this.listen(this.options.host, 'peer:disconnect', this.#onDisconnect)
     this.listen(this.options.host, 'peer:identify', this.#onIdentify)
-    this.every(MEETING_INTERVAL_MS, () => {
-      for (const id of this.options.host.getPeers()) this.#met(id)
+    this.every(LAST_SEEN_INTERVAL_MS, () => {
+      for (const id of this.options.host.getPeers()) this.#recordSeen(id)
       forgetOldest(this.options.host).catch(() => undefined)
     })
   }
 
-  /** One contact for each peer: its oldest open connection, a direct one before a relayed one. */
+  /**
+   * Returns one contact per peer, based on its oldest open connection. A direct connection takes precedence over a relayed one.
+   */
   list(): ContactView[] {
     const byPeer = new Map<PeerKey, Connection>()
     for (const connection of this.options.host.getConnections()) {
       if (connection.status !== 'open') continue
       const peer = connection.remotePeer.toString()
       const known = byPeer.get(peer)
-      if (known === undefined || isBefore(connection, known)) byPeer.set(peer, connection)
+      if (known === undefined || isPreferred(connection, known)) byPeer.set(peer, connection)
     }
     return [...byPeer].map(([peer, connection]) => this.#view(peer, connection))
   }
 
-  /** It is connected, and has reported our search protocol. */
+  /** Whether the peer is connected and has reported support for the search protocol. */
   speaks(peer: PeerKey): boolean {
-    return this.#speakers.has(peer)
+    return this.#p2pnodePeers.has(peer)
   }
 
   connectedAt(peer: PeerKey): number | undefined {
@@ -98,21 +100,21 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
     signal: AbortSignal
   ): Promise<PeerKey> {
     const address = target.address === undefined ? undefined : multiaddr(target.address)
-    const isPlace = address !== undefined && address.getComponents()[0]?.name !== 'p2p'
+    const hasAddress = address !== undefined && address.getComponents()[0]?.name !== 'p2p'
     if (address && this.options.policy.isBlocked(address))
       throw new Error('it is blocked; see: p2pnode blocks')
-    if (isPlace) this.options.policy.name(address)
+    if (hasAddress) this.options.policy.name(address)
     const peer = target.peer ?? (address && peerAtEnd(address))
     try {
-      const place = isPlace ? address : peerIdFromString(peer as PeerKey)
+      const dialTarget = hasAddress ? address : peerIdFromString(peer as PeerKey)
       let hasJoined = false
       const onProgress = ({ type }: { type: string }): void => {
         hasJoined ||= type === 'dial-queue:already-in-dial-queue'
       }
-      const { remotePeer } = await this.options.host.dial(place, { signal, onProgress }).catch(error => {
+      const { remotePeer } = await this.options.host.dial(dialTarget, { signal, onProgress }).catch(error => {
         // libp2p joins concurrent dials of one peer, and may fail them all without trying this address.
-        if (!isPlace || !hasJoined || signal.aborted) throw error
-        return this.options.host.dial(place, { signal, force: true })
+        if (!hasAddress || !hasJoined || signal.aborted) throw error
+        return this.options.host.dial(dialTarget, { signal, force: true })
       })
       return remotePeer.toString()
     } catch (error) {
@@ -124,7 +126,7 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
     await this.options.host.hangUp(peerIdFromString(peer), { signal: AbortSignal.timeout(5_000) })
   }
 
-  /** Ends all connections with a peer at once, without a word. */
+  /** Aborts all connections to a peer immediately, without a graceful close. */
   cut(peer: PeerKey, reason: string): void {
     for (const connection of this.options.host.getConnections(peerIdFromString(peer)))
       connection.abort(new Error(reason))
@@ -149,59 +151,64 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
   }
 
   /**
-   * Up to `count` addresses of others for `asker` to try, with PeerId. Public relays come first, in turn, so that newcomers
-   * spread over them. Addresses of our LAN go only to a peer on it.
+   * Returns up to `count` addresses of other peers, including their PeerIds, for `requester` to try. Public relays are listed
+   * first, in rotation, to spread new nodes across them. LAN addresses are sent only to a peer on the LAN.
    */
-  referrals(count: number, asker: PeerKey): string[] {
-    const reaches = scopesFor(this.options.host, asker)
-    const relays = [...this.#relays].filter(([peer]) => peer !== asker).slice(0, count)
+  referrals(count: number, requester: PeerKey): string[] {
+    const scopes = scopesFor(this.options.host, requester)
+    const relays = [...this.#relays].filter(([peer]) => peer !== requester).slice(0, count)
     for (const [peer, address] of relays) setMostRecent(this.#relays, peer, address, Number.POSITIVE_INFINITY)
     const dialled = this.list()
-      .filter(({ peer, direction }) => peer !== asker && direction === 'outbound' && !this.#relays.has(peer))
+      .filter(
+        ({ peer, direction }) => peer !== requester && direction === 'outbound' && !this.#relays.has(peer)
+      )
       .map(({ address }) => address)
     return [...relays.map(([, address]) => address), ...dialled]
-      .filter(address => mayTell(multiaddr(address), reaches))
+      .filter(address => mayDisclose(multiaddr(address), scopes))
       .slice(0, count)
   }
 
   /**
-   * Where `asker` may find a peer: addresses that it told us, those of a LAN or of this machine only to one who is there,
-   * too.
+   * Returns the known addresses of `peer` that may be disclosed to `requester`. LAN and loopback addresses are disclosed only to
+   * a requester in the same scope.
    */
-  async addressesFor(asker: PeerKey, peer: PeerKey): Promise<string[]> {
-    const reaches = scopesFor(this.options.host, asker)
+  async addressesFor(requester: PeerKey, peer: PeerKey): Promise<string[]> {
+    const scopes = scopesFor(this.options.host, requester)
     try {
       const { addresses } = await this.options.host.peerStore.get(peerIdFromString(peer))
       return addresses
         .map(({ multiaddr: address }) => address)
-        .filter(address => mayTell(address, reaches))
+        .filter(address => mayDisclose(address, scopes))
         .slice(0, MAX_SOURCE_ADDRESSES)
         .map(address => withPeer(address, peer))
     } catch {
-      // Nothing is known of it.
+      // The peer is not in the peer store.
       return []
     }
   }
 
   #view(peer: PeerKey, connection: Connection): ContactView {
     const { remoteAddr } = connection
-    const place = this.#places.get(connection) ?? {
+    const endpoint = this.#endpoints.get(connection) ?? {
       address: withPeer(remoteAddr, peer),
       path: isCircuit(remoteAddr) ? 'relayed' : isNear(remoteAddr) ? 'lan' : 'direct'
     }
-    this.#places.set(connection, place)
+    this.#endpoints.set(connection, endpoint)
     return {
       peer,
       direction: connection.direction,
       since: connection.timeline.open,
-      speaks: this.#speakers.has(peer),
-      ...place,
+      speaks: this.#p2pnodePeers.has(peer),
+      ...endpoint,
       rttMs: connection.rtt ?? null
     }
   }
 
-  /** What cannot be written down is no loss while we are connected. */
-  #met(id: PeerId, addresses?: Multiaddr[]): void {
+  /**
+   * Records the connection in the peer store. A failed write is ignored, because the record is not needed while the peer is
+   * connected.
+   */
+  #recordSeen(id: PeerId, addresses?: Multiaddr[]): void {
     recordConnection(this.options.host, id, addresses).catch(() => undefined)
   }
 
@@ -212,23 +219,27 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
   }
 
   readonly #onDisconnect = ({ detail }: CustomEvent<PeerId>): void => {
-    this.#speakers.delete(detail.toString())
+    this.#p2pnodePeers.delete(detail.toString())
     this.#relays.delete(detail.toString())
     this.options.events.onDisconnected(detail.toString())
   }
 
   readonly #onIdentify = ({ detail }: CustomEvent<IdentifyResult>): void => {
     const { peerId, connection } = detail
-    // What a peer said at last is sometimes read after it has gone.
+    // An identify result may be processed after the peer has disconnected.
     if (this.options.host.getConnections(peerId).length === 0) return
     const peer = peerId.toString()
-    // Of itself, too, it is believed only so far; where we reached it is beyond doubt.
-    const said = (detail.signedPeerRecord?.addresses ?? detail.listenAddrs).map(String)
-    const isPlace = connection.direction === 'outbound' && !isPunchedPath(connection.remoteAddr)
-    const reached = isPlace ? [connection.remoteAddr] : []
-    const addresses = [...reached, ...acceptedAddresses(this.options.host, { peer, addresses: said }, peer)]
-    this.#met(peerId, addresses)
-    // Only at the IP that it connects from: otherwise a peer could send every newcomer to a third machine.
+    // The peer's self-reported addresses are filtered too. An address that this node has dialled successfully is trusted.
+    const reported = (detail.signedPeerRecord?.addresses ?? detail.listenAddrs).map(String)
+    const isDialledAddress = connection.direction === 'outbound' && !isPunchedPath(connection.remoteAddr)
+    const reached = isDialledAddress ? [connection.remoteAddr] : []
+    const addresses = [
+      ...reached,
+      ...acceptedAddresses(this.options.host, { peer, addresses: reported }, peer)
+    ]
+    this.#recordSeen(peerId, addresses)
+    // Accepts a relay address only at the IP that the peer connects from. Otherwise a peer could direct every new node to a third
+    // machine.
     const relay = addresses.find(
       each => isPublicDirectAddress(each) && ipOf(each) === ipOf(connection.remoteAddr)
     )
@@ -236,19 +247,19 @@ export class HostContacts extends HostService<HostContactsOptions> implements Co
       this.#relays.set(peer, withPeer(relay, peer))
     else if (!isCircuit(connection.remoteAddr)) this.#relays.delete(peer)
     if (!detail.protocols.includes(this.options.protocol)) return
-    this.#speakers.add(peer)
+    this.#p2pnodePeers.add(peer)
     this.options.events.onIdentified(peer)
   }
 }
 
-function isBefore(a: Connection, b: Connection): boolean {
+function isPreferred(a: Connection, b: Connection): boolean {
   const [isRelayed, isOtherRelayed] = [isCircuit(a.remoteAddr), isCircuit(b.remoteAddr)]
   return isRelayed === isOtherRelayed ? a.timeline.open < b.timeline.open : isOtherRelayed
 }
 
-/** Zones are names of this machine's interfaces. */
-function mayTell(address: Multiaddr, reaches: readonly AddressScope[]): boolean {
-  return !hasZone(address) && !isPunchedPath(address) && reaches.includes(scopeOf(address))
+/** Whether an address may be sent to a peer that can reach `scopes`. An IPv6 zone is meaningful only on this machine. */
+function mayDisclose(address: Multiaddr, scopes: readonly AddressScope[]): boolean {
+  return !hasZone(address) && !isPunchedPath(address) && scopes.includes(scopeOf(address))
 }
 
 function withPeer(address: Multiaddr, peer: PeerKey): string {

@@ -1,5 +1,5 @@
 /**
- * The default gateway, and the order of addresses that follows from it.
+ * Finds the default gateway, and sorts addresses by it.
  */
 
 import { readFile } from 'node:fs/promises'
@@ -11,13 +11,15 @@ import { type Interface, ipOf, isInNetworkOf, scopeOf } from './addresses.ts'
 const NETSTAT_TIMEOUT_MS = 3_000
 /** Gateway and metric of a default route in /proc/net/route. */
 const LINUX_ROUTE = /^\S+\t00000000\t(?!00000000)([0-9A-F]{8})\t\w+\t\d+\t\d+\t(\d+)\t00000000/gm
-/** The same in the output of netstat. macOS prints no metric, and lists the preferred route first. */
+/**
+ * Gateway and metric of a default route in the output of netstat. macOS prints no metric, and lists the preferred route first.
+ */
 const NETSTAT_ROUTE = /^\s*(?:default|0\.0\.0\.0\s+0\.0\.0\.0)\s+(\d+\.\d+\.\d+\.\d+)\s+(?:[\d.]+ +(\d+))?/gm
 
 /**
- * IPv4 address of the default gateway with the lowest metric.
+ * Returns the IPv4 address of the default gateway with the lowest metric.
  *
- * @throws when the routing table cannot be read
+ * @throws if the routing table cannot be read
  */
 export async function defaultGateway(signal?: AbortSignal): Promise<string | undefined> {
   if (process.platform === 'linux')
@@ -31,7 +33,7 @@ export function gatewayIn(table: string): string | undefined {
   const routes = [...table.matchAll(LINUX_ROUTE), ...table.matchAll(NETSTAT_ROUTE)]
   const metricOf = (route: RegExpExecArray): number => Number(route[2] ?? Number.MAX_SAFE_INTEGER)
   const gateway = routes.sort((a, b) => metricOf(a) - metricOf(b))[0]?.[1]
-  // Linux prints it in host byte order, which is little-endian on the supported platforms.
+  // Linux prints the address in host byte order, which is little-endian on the supported platforms.
   return gateway === undefined || isIPv4(gateway) ? gateway : Buffer.from(gateway, 'hex').reverse().join('.')
 }
 

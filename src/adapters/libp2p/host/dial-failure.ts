@@ -1,7 +1,8 @@
 /**
- * Why a connection did not come about, in words for the person who typed the address.
+ * Translates dial errors into messages for the user who entered the address.
  *
- * By text, since libp2p wraps what fails in a handshake into errors of one name. What is not in the table stays as it is.
+ * Errors are matched by message, because libp2p gives all handshake failures the same error name. An unmatched message is left
+ * unchanged.
  */
 import { scopeOfIp } from './addresses.ts'
 
@@ -29,7 +30,7 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
   [/no valid addresses/, 'its address is not known']
 ]
 
-/** A failure that is already in those words, with what to do about it. */
+/** A dial error whose message is already user-facing, with advice on how to fix it. */
 export class DialObstacle extends Error {
   readonly advice: string
 
@@ -49,12 +50,15 @@ export function dialFailure(error: unknown, platform: NodeJS.Platform = process.
   return new Error([...new Set(reasons)].join('; '), { cause: error })
 }
 
-/** Whether the peer has answered, and admission has found that the two nodes are not in the same network. */
+/** Whether the peer responded, but admission failed because the two nodes are not in the same network. */
 export function isOtherNetwork(failure: string): boolean {
   return /it is in (the open network|a private group|another group)|removed from the group/.test(failure)
 }
 
-/** Node writes `connect EHOSTUNREACH IP:PORT`, with the zone after a link-local IP. */
+/**
+ * Whether the error reports an unreachable LAN host. Node.js writes `connect EHOSTUNREACH IP:PORT`, with the zone after a
+ * link-local IP.
+ */
 function isUnreachableOnLan(text: string): boolean {
   const [, ip] = /EHOSTUNREACH ([\da-f.:]+)(?:%\S+)?:\d+/i.exec(text) ?? []
   return ip !== undefined && scopeOfIp(ip) === 'private'

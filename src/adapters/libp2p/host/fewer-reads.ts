@@ -1,6 +1,6 @@
 /**
- * Keeps the latest records of the peer store in memory. Every DHT answer and list of sources reads about twenty of them, and each
- * read otherwise takes a lock, a turn of the event loop, and the parsing of the record.
+ * Caches the most recently read records of the peer store. Every DHT response and source list reads about twenty, and each
+ * uncached read takes a lock, an event-loop tick and a parse of the record.
  */
 import type { Peer, PeerId, PeerStore } from '@libp2p/interface'
 import { abortable } from '../../../base/abort.ts'
@@ -15,11 +15,11 @@ export function cacheReads(store: PeerStore): void {
   store.get = async (id, options) => {
     options?.signal?.throwIfAborted()
     const key = id.toString()
-    // Callers share the read, so it takes the signal of none.
+    // The read is shared between callers, so it must not use any one caller's signal.
     const record = records.get(key) ?? get(id)
     setMostRecent(records, key, record, MAX_RECORDS)
     try {
-      return copyOf(await abortable(record, options?.signal))
+      return clonePeer(await abortable(record, options?.signal))
     } catch (error) {
       records.delete(key)
       throw error
@@ -28,7 +28,7 @@ export function cacheReads(store: PeerStore): void {
   const invalidating =
     <Rest extends unknown[], Result>(write: (id: PeerId, ...rest: Rest) => Promise<Result>) =>
     (id: PeerId, ...rest: Rest): Promise<Result> => {
-      // Before, so that reads wait for the write. After, because `delete` does not lock readers out.
+      // Invalidates before the write, so that reads wait for it, and afterwards, because `delete` does not block readers.
       const invalidate = (): boolean => records.delete(id.toString())
       invalidate()
       return write.call(store, id, ...rest).finally(invalidate)
@@ -39,8 +39,8 @@ export function cacheReads(store: PeerStore): void {
   store.delete = invalidating(store.delete)
 }
 
-/** libp2p modifies the records that it reads. */
-function copyOf(peer: Peer): Peer {
+/** Clones a record, because libp2p modifies the records that it reads. */
+function clonePeer(peer: Peer): Peer {
   return {
     ...peer,
     addresses: peer.addresses.map(address => ({ ...address })),

@@ -1,5 +1,5 @@
 /**
- * How this node is placed in the network: its addresses, its contacts, its role in the DHT.
+ * Reports this node's network status: its addresses, its connected peers and its DHT role.
  */
 
 import { multiaddr } from '@multiformats/multiaddr'
@@ -17,8 +17,8 @@ import { peerAtEnd } from './dial-policy.ts'
 import { type Host, listenAddresses } from './host.ts'
 import { recentPeers } from './recent-peers.ts'
 
-/** Peers of earlier runs that say whether this node is on the Internet. */
-const MAX_LOOKED_AT = 20
+/** The number of peers from earlier runs that are checked to predict whether this node is on the Internet. */
+const MAX_RECENT_PEERS = 20
 const MAX_WARNINGS = 20
 const PROXY_VARIABLES = ['HTTPS_PROXY', 'HTTP_PROXY', 'ALL_PROXY'].flatMap(name => [name, name.toLowerCase()])
 
@@ -26,7 +26,7 @@ interface HostViewOptions {
   host: Host
   contacts: HostContacts
   clock: Pick<Clock, 'now'>
-  /** Addresses that are dialled from the start. */
+  /** The addresses that are dialled at startup. */
   bootstrap: readonly string[]
   onDebug?: (error: unknown, what: string) => void
 }
@@ -34,19 +34,19 @@ interface HostViewOptions {
 export class Libp2pHostView extends HostService<HostViewOptions> implements HostView {
   #onRole: (role: DhtRole) => Promise<void> = async () => {}
   readonly #rule = new DhtRoleRule()
-  /** By message. */
+  /** The current warnings, by message. */
   readonly #warnings = new Map<string, Problem & { isOver?: (() => boolean) | undefined }>()
   #roleFailure: string | undefined
   #gateway: string | undefined
 
-  /** `told` hears the role every minute, whether or not it changed. */
-  onRole(told: (role: DhtRole) => Promise<void>): void {
-    this.#onRole = told
+  /** Registers a listener that receives the DHT role every minute, whether or not it changed. */
+  onRole(listener: (role: DhtRole) => Promise<void>): void {
+    this.#onRole = listener
   }
 
-  /** After the host has started. */
+  /** Must be called after the host has started. */
   async start(): Promise<void> {
-    await this.#decideRole(await this.#willMeetPublicPeers())
+    await this.#decideRole(await this.#expectsPublicPeers())
     await this.readRoute()
     this.every(ROLE_INTERVAL_MS, () => {
       void this.readRoute()
@@ -64,17 +64,17 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
     )
   }
 
-  /** The interface with the default route comes first. */
+  /** Returns this node's addresses, starting with those of the interface that has the default route. */
   addresses(): string[] {
     return defaultRouteFirst(this.options.host.getMultiaddrs(), this.#gateway, interfaces()).map(String)
   }
 
-  /** @param failures - why bootstrap addresses and members could not be dialled */
+  /** @param failures - the dial error of each bootstrap or group member address that could not be reached */
   facts(failures: ReadonlyMap<string, Error> = new Map()): HostStatus {
     const own = listenAddresses(this.options.host)
-    const outward = interfaces().filter(({ internal, address }) => !internal && !isLinkLocal(address))
+    const external = interfaces().filter(({ internal, address }) => !internal && !isLinkLocal(address))
     return {
-      isIPv6Only: outward.length > 0 && outward.every(({ family }) => family === 'IPv6'),
+      isIPv6Only: external.length > 0 && external.every(({ family }) => family === 'IPv6'),
       isLoopbackOnly: own.length > 0 && own.every(address => scopeOf(address) === 'loopback'),
       bootstrap: this.options.bootstrap
         .filter(address => !address.endsWith(this.options.host.peerId.toString()))
@@ -125,7 +125,7 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
     ]
   }
 
-  /** @param isOver - whether its cause has ended. Without it, the warning reports past damage, and stays. */
+  /** @param isOver - checks whether the cause has ended. Without it, the warning reports past damage and is never removed. */
   warn(message: string, reason?: Reason, isOver?: () => boolean): void {
     this.#warnings.set(message, { message, reason, isOver })
   }
@@ -149,20 +149,23 @@ export class Libp2pHostView extends HostService<HostViewOptions> implements Host
     })
   }
 
-  /** Nobody is connected yet, so it goes by who is to be dialled. Where a name leads shows only then. */
-  async #willMeetPublicPeers(): Promise<boolean> {
-    const met = await recentPeers(this.options.host, MAX_LOOKED_AT)
-    const known = met.flatMap(({ addresses }) => addresses.map(({ multiaddr: address }) => address))
+  /**
+   * Predicts from the bootstrap and recent peer addresses whether public peers will be connected, because there are no
+   * connections yet. Host names are ignored, because they are resolved only when dialled.
+   */
+  async #expectsPublicPeers(): Promise<boolean> {
+    const recent = await recentPeers(this.options.host, MAX_RECENT_PEERS)
+    const known = recent.flatMap(({ addresses }) => addresses.map(({ multiaddr: address }) => address))
     return [...this.options.bootstrap.map(text => multiaddr(text)), ...known].some(
       address => ipOf(address) !== undefined && scopeOf(address) === 'public'
     )
   }
 
-  async #decideRole(willMeetPublicPeers = false): Promise<void> {
+  async #decideRole(expectsPublicPeers = false): Promise<void> {
     const { dht } = this.options.host.services
     const hasPublicAddress = this.isPublic()
     const knowsPublicPeer =
-      willMeetPublicPeers ||
+      expectsPublicPeers ||
       this.options.contacts.list().some(({ address }) => scopeOf(multiaddr(address)) === 'public')
     const role = this.#rule.decide({ hasPublicAddress, knowsPublicPeer }, this.options.clock.now())
     if (dht !== undefined && dht.getMode() !== role) await dht.setMode(role)

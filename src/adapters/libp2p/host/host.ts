@@ -44,33 +44,35 @@ import { webSocketTransport } from './websocket-transport.ts'
 
 export const DHT_PROTOCOL = '/p2pnode/kad/1.0.0'
 
-/** Two blocks and their headers: with less, the last bytes of the second block wait for a window update. */
+/** The yamux window: two blocks and their headers. With less, the last bytes of the second block wait for a window update. */
 const STREAM_WINDOW_BYTES = 2 * 1025 * 1024
-/** A paused stream must fit the read buffer, or the library resets it. */
+/** A paused stream's data must fit in the read buffer, or libp2p resets the stream. */
 const STREAM_READ_BUFFER_BYTES = 4 * 1024 * 1024
-/** Connections in all. Each takes a socket and about 100 KiB; a public node accepts 256 neighbours. */
+/** The total connection limit. Each connection takes a socket and about 100 KiB; a public node accepts 256 neighbours. */
 const MAX_CONNECTIONS = 360
-/** New connections per second from one IP: a class room behind one NAT starts at the same time. */
+/** New connections allowed per second from one IP address. An entire classroom behind one NAT may start at the same time. */
 const INBOUND_PER_SECOND_AND_IP = 50
 /**
- * Pings of one connection at the same time, each way. The library's monitor of connections, its DHT and whoever looks
- * ping one another's peers; with the default of one the second ping fails, and the monitor then cuts a connection that
- * is well.
+ * The maximum number of concurrent ping streams per connection and direction. libp2p's connection monitor, the DHT and
+ * diagnostics may ping the same peer. With the default of one, the second ping fails, and the monitor then closes a healthy
+ * connection.
  */
 const PING_STREAMS = 8
 /**
- * Connections that have not shaken hands. The library waits 10 s for each, so one IP can keep 10 times the above open
- * and say nothing; with fewer than that nobody else could come in.
+ * The limit on connections that have not completed the handshake. libp2p waits 10 s for each, so one IP address can hold 10 times
+ * `INBOUND_PER_SECOND_AND_IP` open without sending anything. A lower limit would let it lock out all other peers.
  */
 const MAX_PENDING_CONNECTIONS = 12 * INBOUND_PER_SECOND_AND_IP
-/** Addresses of a peer are kept this long without contact, so that a node finds back after weeks off, ms. */
+/** How long a peer's addresses are retained without contact, in ms, so that a node can rejoin after weeks offline. */
 const PEER_AGE_MS = 28 * 24 * 60 * 60_000
-/** Gossipsub frames: several announcements in one RPC. A longer one kills the peer's stream. */
+/** The size limit of a gossipsub RPC, which may contain several announcements. A longer RPC resets the peer's stream. */
 const MAX_GOSSIP_RPC_BYTES = 16 * MAX_ANNOUNCEMENT_BYTES
-/** The library repeats provider records a day before they are over. Each asks some twenty peers, so one at a time. */
+/**
+ * kad-dht republishes provider records a day before they expire. Each one queries about twenty peers, so they run one at a time.
+ */
 const REPROVIDE = { concurrency: 1 }
 
-/** What it takes to turn a stream that the library has not dialled into a connection of the host. */
+/** The components needed to upgrade a stream that libp2p did not dial into a host connection. */
 export interface UpgradeComponents {
   upgrader: Upgrader
   logger: ComponentLogger
@@ -79,7 +81,7 @@ export interface UpgradeComponents {
 
 export interface HostServices extends Record<string, unknown> {
   upgrading: UpgradeComponents
-  /** The library's own; it hides public addresses until somebody vouches for them. */
+  /** libp2p's address manager. It withholds public addresses until they are confirmed. */
   addressManager: AddressManager
   identify: Identify
   identifyPush: IdentifyPush
@@ -91,63 +93,66 @@ export interface HostServices extends Record<string, unknown> {
 
 export type Host = Libp2p<HostServices>
 
-/** Parts of the host that it gives to its services. */
+/** The host components that the relay service receives. */
 export type ReachComponents = CircuitRelayServerComponents & { upgrader: Upgrader; logger: ComponentLogger }
 
-/** What connections over relays take, as the library wants it. */
+/** The libp2p transport, service and gater that relayed connections require. */
 export interface RelayParts {
   transport: ReturnType<typeof circuitRelayTransport>
   service: (components: ReachComponents) => object
   gater(): ConnectionGater
-  /** Where we are reached over relays, with PeerId. */
+  /** Returns this node's relayed addresses, including its PeerId. */
   addresses(): Multiaddr[]
 }
 
 export interface HostOptions {
   privateKey: PrivateKey
-  /** Open already; the host neither opens nor closes it. */
+  /** An open datastore. The host neither opens nor closes it. */
   datastore: Datastore
-  /** Multiaddrs; `/memory/NAME` for nodes within one process. */
+  /** The multiaddrs to listen on; `/memory/NAME` for nodes within one process. */
   listen: string[]
   memoryTransport?: ReturnType<typeof memory> | undefined
-  /** Told to others besides: where a router or a container hands on a port. */
+  /** Additional addresses to announce, e.g. of a port that a router or container forwards. */
   announce?: string[]
   /** Subnets of the reverse proxies in front of a WebSocket listener. */
   trustedProxies?: readonly string[] | undefined
-  /** Fail when one of `listen` cannot be had, instead of taking another port or going on with the others. */
+  /**
+   * Whether to fail if an address in `listen` is unavailable, instead of choosing another port or continuing with the other
+   * addresses.
+   */
   strictListen: boolean
-  /** Where the node listened before a restart. */
+  /** The addresses that the node listened on before a restart. */
   listenedOn?: readonly string[] | undefined
-  /** An address of `listen` on which nobody can call. */
+  /** Called for each address in `listen` that cannot be bound. */
   onDeaf?: (address: Multiaddr, error: Error) => void
   dht: boolean
   policy: DialPolicy
-  /** Asked before `policy`. */
+  /** A gater that is consulted before `policy`. */
   gater?: ConnectionGater
-  /** For those who cannot call one another. Undefined: no connections over relays. */
+  /** Relay support, for peers that cannot dial each other. Undefined if relayed connections are disabled. */
   reach?: RelayParts
-  /** TLS; the library's by default. */
+  /** The TLS encrypter. Default: libp2p's. */
   tls?: ReturnType<typeof tls>
-  /** In a group: every connection must pass it. */
+  /** The group admission check that every connection must pass. Undefined outside a group. */
   admission?: GroupAdmission | undefined
-  /** Counts what goes over the connections. */
+  /** The traffic counters for all connections. */
   traffic: Metrics
   /** Name and version of the program, as peers see it. */
   userAgent: string
 }
 
 /**
- * Makes a host without starting it.
+ * Creates a host without starting it.
  *
- * TLS comes before noise: with sends of 1 MiB it moves more bytes per CPU second. `passthroughMapper` keeps private
- * addresses in the DHT, which is what a LAN lives by; whom they are told is decided where they are given out.
+ * TLS is preferred to noise, because with 1 MiB writes it transfers more bytes per CPU second. `passthroughMapper` keeps private
+ * addresses in the DHT, which a LAN depends on; the code that sends addresses decides which peers receive them.
  */
 export async function createHost(options: HostOptions): Promise<Host> {
-  const isLocal = (address: string): boolean => address.startsWith('/memory/')
-  const inMemory = options.listen.some(isLocal)
-  const onlyInMemory = inMemory && options.listen.every(isLocal)
+  const isMemoryAddress = (address: string): boolean => address.startsWith('/memory/')
+  const inMemory = options.listen.some(isMemoryAddress)
+  const onlyInMemory = inMemory && options.listen.every(isMemoryAddress)
   const { admission } = options
-  const admitted = <Components>(encrypter: EncrypterFactory<Components>): EncrypterFactory<Components> =>
+  const withAdmission = <Components>(encrypter: EncrypterFactory<Components>): EncrypterFactory<Components> =>
     admission?.wrap(encrypter) ?? encrypter
   const tcpFirst = new TcpFirst()
   const host = await createLibp2p({
@@ -160,7 +165,7 @@ export async function createHost(options: HostOptions): Promise<Host> {
     addresses: {
       listen: options.listen,
       appendAnnounce: options.announce ?? [],
-      // Zones are names of this machine's interfaces.
+      // An IPv6 zone names a local interface, so it is meaningless to peers.
       announceFilter: addresses => [
         ...addresses.filter(address => !hasZone(address)),
         ...(options.reach?.addresses() ?? [])
@@ -181,11 +186,12 @@ export async function createHost(options: HostOptions): Promise<Host> {
           ]),
       ...(options.reach === undefined || onlyInMemory ? [] : [options.reach.transport])
     ],
-    // Nobody listens within a process, and where a hundred nodes share one more than half of the work would be TLS.
+    // In-process connections cannot be intercepted, and with a hundred nodes in one process TLS would take more than half of the
+    // CPU time.
     connectionEncrypters: [
-      ...(onlyInMemory ? [admitted(plaintext())] : []),
-      admitted(options.tls ?? tls()),
-      admitted(noise()),
+      ...(onlyInMemory ? [withAdmission(plaintext())] : []),
+      withAdmission(options.tls ?? tls()),
+      withAdmission(noise()),
       networkMismatchEncrypter(admission !== undefined)
     ],
     streamMuxers: [muxer()],
@@ -196,13 +202,13 @@ export async function createHost(options: HostOptions): Promise<Host> {
       maxConnections: MAX_CONNECTIONS,
       addressSorter: dialOrder,
       resolvers: { dnsaddr: options.policy.resolver() },
-      // The DHT marks those near it as peers to keep, and the library would dial them back within a moment, whoever hung up
-      // and why. Whom to dial again is up to the supervisor.
+      // The DHT tags its closest peers as keep-alive, and libp2p would redial them immediately, regardless of which side
+      // disconnected and why. The supervisor decides which peers to redial.
       maxParallelReconnects: 0,
       inboundConnectionThreshold: inMemory ? Number.POSITIVE_INFINITY : INBOUND_PER_SECOND_AND_IP,
       maxIncomingPendingConnections: inMemory ? 10_000 : MAX_PENDING_CONNECTIONS
     },
-    // It aborts a connection whose ping waits behind data. ConnectionMonitor takes its place.
+    // libp2p's monitor aborts a connection whose ping is queued behind data. ConnectionMonitor replaces it.
     connectionMonitor: { enabled: false },
     peerStore: { maxAddressAge: PEER_AGE_MS, maxPeerAge: PEER_AGE_MS },
     connectionGater: composeGaters(
@@ -250,7 +256,7 @@ export interface BareHostOptions {
   transports?: Libp2pOptions['transports']
 }
 
-/** A started host that does not listen, and serves no protocol. */
+/** Creates a started host that does not listen and serves no protocol. */
 export async function createBareHost({
   privateKey,
   encrypter,
@@ -279,7 +285,10 @@ function muxer(): ReturnType<typeof withPacing> {
   return withPacing(yamux({ streamOptions, enableKeepAlive: false }))
 }
 
-/** Where a host listens for TCP, by every address of this machine; link-local IPv6 addresses with their zone. Without PeerId. */
+/**
+ * Returns the host's TCP listen addresses, one per local IP address and without the PeerId. Link-local IPv6 addresses include
+ * their zone.
+ */
 export function listenAddresses(host: Host): Multiaddr[] {
   const all = host.services.addressManager.getAddressesWithMetadata()
   return all

@@ -1,6 +1,6 @@
 /**
- * Identify sends every address of this node to every peer. WebSocket peers get a second pair of its services, which see only the
- * public ones.
+ * The identify protocol sends all of this node's addresses to every peer. WebSocket peers are therefore served by a second pair
+ * of identify services, which see only the public addresses.
  */
 import { type IdentifyPushComponents as Components, identify, identifyPush } from '@libp2p/identify'
 import type { StreamHandler } from '@libp2p/interface'
@@ -8,7 +8,10 @@ import { withOverrides } from '../../../base/with-overrides.ts'
 import { isWebSocket, scopeOf } from './addresses.ts'
 
 export function identifyServices(): Record<string, (components: Components) => unknown> {
-  /** By protocol. libp2p allows one handler for each. */
+  /**
+   * The handlers of the public-only services, by protocol. They are dispatched here because libp2p allows one handler per
+   * protocol.
+   */
   const publicHandlers = new Map<string, StreamHandler>()
   const full = (components: Components): Components =>
     viewOf(components, false, {
@@ -44,12 +47,12 @@ export function identifyServices(): Record<string, (components: Components) => u
   }
 }
 
-function viewOf(components: Components, ofWebSockets: boolean, replaced: Partial<Components>): Components {
+function viewOf(components: Components, forWebSockets: boolean, replaced: Partial<Components>): Components {
   const connectionManager = withOverrides(components.connectionManager, {
     getConnections: peer =>
       components.connectionManager
         .getConnections(peer)
-        .filter(({ remoteAddr }) => isWebSocket(remoteAddr) === ofWebSockets)
+        .filter(({ remoteAddr }) => isWebSocket(remoteAddr) === forWebSockets)
   })
   return Object.create(components, Object.getOwnPropertyDescriptors({ connectionManager, ...replaced }))
 }

@@ -1,5 +1,5 @@
 /**
- * The node's key pair: made on first start, read ever after, never replaced.
+ * The node's key pair. It is generated on first start and never replaced.
  */
 import { readFile } from 'node:fs/promises'
 import { generateKeyPair, privateKeyFromProtobuf, privateKeyToProtobuf } from '@libp2p/crypto/keys'
@@ -7,13 +7,13 @@ import type { PrivateKey } from '@libp2p/interface'
 import { NodeError } from '../../../node/api/errors.ts'
 import { writeAtomically } from '../../os/atomic-write.ts'
 
-/** Precedes the key in a group's folder. It keeps the node out of the open network if `group.json` is lost. */
+/** Precedes the key in the data folder of a group member. It keeps the node out of the open network if `group.json` is lost. */
 const GROUP_MARK = Buffer.from('\x07p2pnode data folder format 4: this node is in a group\n')
 
 /**
- * Reads the Ed25519 key from `path`, or makes one there (mode 0600) when there is none.
+ * Reads the Ed25519 key from `path`, or generates it (mode 0600) if the file does not exist.
  *
- * @throws NodeError `disk` when the file cannot be read or is damaged: a new key would make another node of this one
+ * @throws NodeError `disk` if the file is unreadable or damaged, because a new key would change the node's identity
  */
 export async function loadIdentity(path: string): Promise<PrivateKey> {
   let bytes: Uint8Array
@@ -25,7 +25,7 @@ export async function loadIdentity(path: string): Promise<PrivateKey> {
     throw new NodeError({ code: 'disk', message }, { cause })
   }
   try {
-    return await checked(privateKeyFromProtobuf(withoutMark(bytes)))
+    return await verifyKeyPair(privateKeyFromProtobuf(withoutMark(bytes)))
   } catch (cause) {
     const message = `the identity key ${path} is damaged: restore it from a backup, or move it elsewhere to create a new identity`
     throw new NodeError({ code: 'disk', message }, { cause })
@@ -38,7 +38,11 @@ export async function isGroupIdentity(path: string): Promise<boolean> {
   return withoutMark(bytes).length < bytes.length
 }
 
-/** Rewrites the same key for one kind of network. @throws NodeError `disk` */
+/**
+ * Rewrites the key file with or without the group marker.
+ *
+ * @throws NodeError `disk`
+ */
 export async function markIdentity(path: string, network: 'open' | 'group'): Promise<void> {
   if ((await isGroupIdentity(path)) === (network === 'group')) return
   const plain = privateKeyToProtobuf(await loadIdentity(path))
@@ -49,8 +53,11 @@ function withoutMark(bytes: Uint8Array): Uint8Array {
   return GROUP_MARK.equals(bytes.subarray(0, GROUP_MARK.length)) ? bytes.subarray(GROUP_MARK.length) : bytes
 }
 
-/** The file has both halves of the pair, and the PeerId follows from the public one: nobody would believe a wrong one. */
-async function checked(key: PrivateKey): Promise<PrivateKey> {
+/**
+ * Verifies that the public and private keys match. The PeerId is derived from the public key, so peers would reject a mismatched
+ * pair.
+ */
+async function verifyKeyPair(key: PrivateKey): Promise<PrivateKey> {
   const message = new TextEncoder().encode('p2pnode')
   if (await key.publicKey.verify(message, await key.sign(message))) return key
   throw new Error('its public and private keys do not match')
@@ -62,7 +69,7 @@ async function makeIdentity(path: string): Promise<PrivateKey> {
   return key
 }
 
-/** The name comes when all is on the disk, so that a power cut leaves either the whole key or none. */
+/** Writes the key atomically and durably, so that a power failure leaves either the complete key or no file. */
 async function writeIdentity(path: string, bytes: Uint8Array): Promise<void> {
   try {
     await writeAtomically(path, bytes, { durable: true })
