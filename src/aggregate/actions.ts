@@ -1,50 +1,50 @@
 /**
- * What the engine needs to know, what it tells its shell to do, and what it counts.
+ * The inputs of the echo engine, the actions that it returns to its caller, and its drop reasons.
  */
 import type { PeerKey, Random } from '../base/ports.ts'
 import type { AggregateMessage, Contribution, FailedLink, ValueSummary } from '../wire/aggregate-message.ts'
 
-/** @typeParam Peer - PeerKey in the daemon, a number where many engines run in one test */
+/** @typeParam Peer - PeerKey in the daemon; a number in tests that run many engines */
 export interface EchoContext<Peer> {
   self: PeerKey
-  /** What a neighbour is called in messages. */
+  /** Returns the key that identifies a neighbour in messages. */
   keyOf(peer: Peer): PeerKey
-  /** Round trip of the link; null when it was not measured yet. */
+  /** Returns the link's round-trip time, or null if it has not been measured yet. */
   rttMs(peer: Peer): number | null
-  /** What this node holds under each of `names`, now. */
+  /** Returns this node's current value summary for each of `names`. */
   figures(names: readonly string[]): ValueSummary[]
-  /** This node's signature, of SIGNATURE_BYTES. */
+  /** Signs with this node's key. The signature is SIGNATURE_BYTES long. */
   sign(bytes: Uint8Array): Uint8Array
   random: Random
 }
 
 export interface AggregateQuery {
-  /** 1 to MAX_QUESTION_NAMES, each once. */
+  /** The value names: 1 to MAX_QUESTION_NAMES, without duplicates. */
   names: readonly string[]
-  /** Up to MAX_QUESTION_MS. */
+  /** The time limit, at most MAX_QUESTION_MS. */
   timeMs: number
 }
 
-/** What one node said it holds. */
+/** The value summaries that one node reported. */
 export interface NodeSummaries {
   peer: PeerKey
-  /** One for each name of the question. */
+  /** One summary for each name in the question. */
   figures: ValueSummary[]
 }
 
-/** The answer to a question of ours. */
+/** The result of a question that this node originated. */
 export interface AggregateOutcome {
-  /** One for each name of the question, over all nodes. */
+  /** One summary for each name in the question, combined over all nodes. */
   figures: ValueSummary[]
-  /** Nodes counted, this one included. */
+  /** The number of nodes counted, including this one. */
   nodes: number
-  /** Those of them that others have added up: their word is all there is. */
+  /** The number of counted nodes that are known only from other nodes' unsigned subtotals. */
   trusted: number
-  /** The other ones, this node first: each signed what it holds. */
+  /** The individually verified contributions of the remaining nodes, this node's own first. */
   contributions: NodeSummaries[]
-  /** Links behind which nodes may be missing. None: the answer is complete. */
+  /** Failed links behind which nodes may be missing. Empty if the result is complete. */
   failed: FailedLink[]
-  /** Such links that are not named. */
+  /** The number of further failed links that are not listed. */
   moreFailed: number
 }
 
@@ -53,15 +53,15 @@ export type AggregateStrike = 'bad-answer' | 'bad-signature' | 'flooding'
 export type EchoAction<Peer> =
   | { kind: 'send'; to: Peer; message: AggregateMessage }
   /**
-   * Signatures to be checked, each over `bytesToSign(id, statement)`. The shell calls `onChecked` with the same `id` and
-   * `from`, later.
+   * Asks the caller to verify signatures, each over `bytesToSign(id, statement)`, and then to call `onChecked` with the same `id`
+   * and `from`.
    */
   | { kind: 'check'; id: string; from: Peer; contributions: readonly Contribution[] }
   | { kind: 'answered'; id: string; outcome: AggregateOutcome }
-  /** The peer broke a rule: the shell counts these and closes the link at the third. */
+  /** The peer violated the protocol. The caller counts strikes and closes the link at the third. */
   | { kind: 'strike'; peer: Peer; reason: AggregateStrike }
 
-/** Why something was not carried on. */
+/** The reason a message or question was dropped. */
 export type AggregateDrop =
   | 'not-neighbour'
   | 'over-rate'

@@ -1,10 +1,11 @@
 /**
- * Questions to the whole network, by echo: who asked first is the parent; all other neighbours are asked; when they have
- * answered, the parent gets the sum of it. A question that comes from a neighbour to whom we sent it is that neighbour's
- * answer: it is in the count by another way. So a question takes at most two messages a link, whatever the topology.
- * After Chang, "Echo Algorithms: Depth Parallel Operations on General Graphs" (1982).
+ * Answers network-wide aggregate questions with the echo algorithm. The first neighbour to send a question becomes the parent.
+ * The node forwards the question to all other neighbours and, once they have answered, sends the combined result to the parent.
+ * The same question arriving from a neighbour to which it was forwarded counts as that neighbour's answer, since the neighbour is
+ * counted via another path. So a question takes at most two messages per link, whatever the topology. After Chang, "Echo
+ * Algorithms: Depth Parallel Operations on General Graphs" (1982).
  *
- * Pure. Facts and the time come in, actions go out. Rules: ../wire/SPEC.md, aggregates.
+ * Pure: takes events and the time, and returns actions. Protocol rules: ../wire/SPEC.md, aggregates.
  */
 import { Counters } from '../base/counters.ts'
 import { SeenTable } from '../base/seen-table.ts'
@@ -43,21 +44,22 @@ import { addSummaryLists } from './value-summary.ts'
 type DeclinedReason = Extract<AggregateMessage, { type: 'declined' }>['reason']
 
 /**
- *   open ──all have answered, or the time is over──▶ answered (remembered by id only)
+ * A question in progress. It is answered once all neighbours have answered or its deadline passes, and then only its
+ * `SeenQuestion` remains.
  */
 interface OpenQuestion<Peer> {
   readonly id: string
   readonly names: readonly string[]
   readonly nonce: Uint8Array
-  /** Undefined: this node asks. */
+  /** The neighbour that sent the question. Undefined if this node originated it. */
   readonly parent: Peer | undefined
-  /** Links that it made until here. */
+  /** The number of links the question traversed to reach this node. */
   readonly hops: number
-  /** When our answer leaves at last, ms. */
+  /** The deadline for this node's answer, in ms. */
   readonly endsAt: number
-  /** What this node holds. */
+  /** This node's own value summaries. */
   readonly own: ValueSummary[]
-  /** Who was asked and has not answered. */
+  /** The neighbours that were sent the question and have not answered yet. */
   readonly waiting: Set<Peer>
   /** Answers whose signatures are being checked. */
   readonly checking: Map<Peer, { answer: SubtreeAnswer; reading: ParsedAnswer }>
@@ -65,42 +67,42 @@ interface OpenQuestion<Peer> {
   readonly failed: FailedLinks
 }
 
-type Begun<Peer> = Omit<OpenQuestion<Peer>, 'own' | 'waiting' | 'checking' | 'tally' | 'failed'>
+type QuestionInit<Peer> = Omit<OpenQuestion<Peer>, 'own' | 'waiting' | 'checking' | 'tally' | 'failed'>
 
 interface SeenQuestion<Peer> {
-  /** This node takes part. Who had no room for the question may have it when it comes again from somebody else. */
+  /** Whether this node participates in the question. A node that declined it may still join when another neighbour sends it. */
   isOurs: boolean
-  /** Neighbours that need no message about it: they sent it, or were sent it. */
+  /** Neighbours that already have the question, because they sent it or were sent it. */
   readonly told: Set<Peer>
 }
 
-/** @typeParam Peer - PeerKey in the daemon, a number where many engines run in one test */
+/** @typeParam Peer - PeerKey in the daemon; a number in tests that run many engines */
 export class EchoEngine<Peer extends string | number> {
-  /** What was not carried on, by reason. */
+  /** Counts of dropped messages and questions, by reason. */
   readonly drops = new Counters<AggregateDrop>()
-  readonly #facts: EchoContext<Peer>
+  readonly #context: EchoContext<Peer>
   readonly #neighbours = new Map<Peer, AggregateLinkRates>()
-  readonly #leavers: SeenTable<Peer, AggregateLinkRates>
+  readonly #departed: SeenTable<Peer, AggregateLinkRates>
   readonly #open = new Map<string, OpenQuestion<Peer>>()
-  /** Every question that came or was asked here. */
+  /** Recent questions that this node received or originated. */
   readonly #seen: SeenTable<string, SeenQuestion<Peer>>
-  /** What the call in progress will return. */
+  /** The actions that the current call will return. */
   #actions: EchoAction<Peer>[] = []
 
-  constructor(facts: EchoContext<Peer>, now: number) {
-    this.#facts = facts
-    this.#leavers = new SeenTable({ lifetimeMs: DEPARTED_PEER_MS, capacity: MAX_DEPARTED_PEERS }, now)
+  constructor(context: EchoContext<Peer>, now: number) {
+    this.#context = context
+    this.#departed = new SeenTable({ lifetimeMs: DEPARTED_PEER_MS, capacity: MAX_DEPARTED_PEERS }, now)
     this.#seen = new SeenTable({ lifetimeMs: SEEN_QUESTION_MS, capacity: SEEN_QUESTIONS }, now)
   }
 
-  /** When `tick` has something to do next, ms of the caller's clock; undefined: nothing is open. */
+  /** The time at which `tick` must next be called, in ms on the caller's clock. Undefined if no question is open. */
   get nextDeadline(): number | undefined {
     let next: number | undefined
     for (const { endsAt } of this.#open.values()) next = Math.min(next ?? endsAt, endsAt)
     return next
   }
 
-  /** How long a question of ours must wait until all neighbours may be asked, ms. */
+  /** Returns the time until the rate limits allow sending a question to every neighbour, in ms. */
   waitMs(now: number): number {
     let wait = 0
     for (const rates of this.#neighbours.values()) wait = Math.max(wait, rates.sent.waitMs(1, now))
@@ -109,7 +111,7 @@ export class EchoEngine<Peer extends string | number> {
 
   addNeighbour(peer: Peer, now: number): void {
     if (!this.#neighbours.has(peer)) {
-      this.#neighbours.set(peer, this.#leavers.get(peer) ?? linkRates(now))
+      this.#neighbours.set(peer, this.#departed.get(peer) ?? linkRates(now))
     }
   }
 
@@ -117,10 +119,10 @@ export class EchoEngine<Peer extends string | number> {
     const rates = this.#neighbours.get(peer)
     if (rates === undefined) return []
     this.#neighbours.delete(peer)
-    this.#leavers.set(peer, rates, now)
+    this.#departed.set(peer, rates, now)
     for (const question of [...this.#open.values()]) {
       if (question.parent === peer) {
-        // Nobody is left to tell. Our parent's other side names the link, so that it does not look complete.
+        // The answer has no recipient now. The parent reports the link as failed, so the result does not appear complete.
         this.#open.delete(question.id)
         this.drops.add('parent-gone')
       }
@@ -128,23 +130,25 @@ export class EchoEngine<Peer extends string | number> {
     return this.onBroken(peer)
   }
 
-  /** What a neighbour was asked and has not answered, it will not answer. */
+  /** Fails the link to `peer` in every question for which its answer is pending. */
   onBroken(peer: Peer): EchoAction<Peer>[] {
     for (const question of [...this.#open.values()]) {
-      const isAtWork = question.waiting.delete(peer) || question.checking.delete(peer)
-      if (isAtWork) this.#fail(question, peer, 'gone')
-      if (isAtWork) this.#settle(question)
+      const wasPending = question.waiting.delete(peer) || question.checking.delete(peer)
+      if (wasPending) this.#fail(question, peer, 'gone')
+      if (wasPending) this.#settle(question)
     }
-    return this.#take()
+    return this.#takeActions()
   }
 
-  /** Asks everybody. `answered` comes when all have answered, at last when the time is over. */
+  /**
+   * Sends a question to the whole network. An `answered` action follows when all neighbours have answered, or at the deadline.
+   */
   ask({ names, timeMs }: AggregateQuery, now: number): { id: string; actions: EchoAction<Peer>[] } {
-    const nonce = this.#facts.random.bytes(QUERY_ID_BYTES)
+    const nonce = this.#context.random.bytes(QUERY_ID_BYTES)
     const id = questionId(nonce, names)
-    const begun = { id, names, nonce, parent: undefined, hops: 0, endsAt: now + timeMs }
-    this.#begin(begun, this.#remember(id, now), now)
-    return { id, actions: this.#take() }
+    const init = { id, names, nonce, parent: undefined, hops: 0, endsAt: now + timeMs }
+    this.#begin(init, this.#remember(id, now), now)
+    return { id, actions: this.#takeActions() }
   }
 
   onMessage(from: Peer, message: AggregateMessage, now: number): EchoAction<Peer>[] {
@@ -152,25 +156,25 @@ export class EchoEngine<Peer extends string | number> {
     else if (message.type === 'question') this.#onQuestion(from, message, now)
     else if (message.type === 'answer') this.#onAnswer(from, message, now)
     else this.#onDeclined(from, message.id, message.reason, now)
-    return this.#take()
+    return this.#takeActions()
   }
 
-  /** The shell has looked at all signatures of a `check`. Without `areRight` at least one of them is not what it should be. */
-  onChecked(id: string, from: Peer, areRight: boolean): EchoAction<Peer>[] {
+  /** Receives the result of a `check` action. `areValid` is false if at least one signature is invalid. */
+  onChecked(id: string, from: Peer, areValid: boolean): EchoAction<Peer>[] {
     const question = this.#open.get(id)
     const checked = question?.checking.get(from)
     if (question === undefined || checked === undefined) {
       this.drops.add('late-answer')
-      return this.#take()
+      return this.#takeActions()
     }
     question.checking.delete(from)
-    if (areRight) this.#count(question, checked.answer, checked.reading)
+    if (areValid) this.#count(question, checked.answer, checked.reading)
     else this.#refuse(question, from, 'bad-signature')
     this.#settle(question)
-    return this.#take()
+    return this.#takeActions()
   }
 
-  /** The link could not take a message that an action told to send. */
+  /** Handles a `send` action whose message the link could not send. */
   onSendFailed(to: Peer, message: AggregateMessage, now: number): EchoAction<Peer>[] {
     this.drops.add('send-failed')
     const question = message.type === 'question' ? this.#open.get(message.id) : undefined
@@ -179,10 +183,10 @@ export class EchoEngine<Peer extends string | number> {
       this.#fail(question, to, 'gone')
       this.#settle(question)
     }
-    return this.#take()
+    return this.#takeActions()
   }
 
-  /** Answers what has no time left. */
+  /** Answers the questions whose deadline has passed. */
   tick(now: number): EchoAction<Peer>[] {
     for (const question of [...this.#open.values()]) {
       if (now < question.endsAt) continue
@@ -193,20 +197,20 @@ export class EchoEngine<Peer extends string | number> {
       question.checking.clear()
       this.#settle(question)
     }
-    return this.#take()
+    return this.#takeActions()
   }
 
   #onQuestion(from: Peer, question: Question, now: number): void {
     const { id, names, nonce, hops, timeLeftMs } = question
     const seen = this.#seen.get(id) ?? this.#remember(id, now)
     if (seen.isOurs) {
-      this.#onKnownQuestion(from, id, seen, now)
+      this.#onDuplicateQuestion(from, id, seen, now)
     } else if (seen.told.has(from)) {
-      this.#dropUnwelcome(from, 'repeated', now)
+      this.#reject(from, 'repeated', now)
     } else {
       seen.told.add(from)
       if (!this.#neighbours.get(from)?.received.take(1, now)) {
-        this.#dropUnwelcome(from, 'over-rate', now)
+        this.#reject(from, 'over-rate', now)
         this.#decline(from, id, 'over-rate')
       } else if (this.#open.size >= MAX_OPEN_QUESTIONS) {
         this.drops.add('busy')
@@ -217,16 +221,19 @@ export class EchoEngine<Peer extends string | number> {
     }
   }
 
-  /** From whom we asked it, it is the answer. To anybody else we say, once, that we are in the count already. */
-  #onKnownQuestion(from: Peer, id: string, { told }: SeenQuestion<Peer>, now: number): void {
+  /**
+   * Handles a duplicate question. From a neighbour whose answer is pending, it counts as that answer. Any other neighbour is
+   * declined once with `counted`.
+   */
+  #onDuplicateQuestion(from: Peer, id: string, { told }: SeenQuestion<Peer>, now: number): void {
     const question = this.#open.get(id)
     if (question?.waiting.delete(from)) {
       this.#settle(question)
     } else if (told.has(from)) {
-      this.#dropUnwelcome(from, 'repeated', now)
+      this.#reject(from, 'repeated', now)
     } else {
       told.add(from)
-      question?.failed.forgive(this.#facts.self, this.#facts.keyOf(from))
+      question?.failed.forgive(this.#context.self, this.#context.keyOf(from))
       this.#decline(from, id, 'counted')
     }
   }
@@ -237,27 +244,27 @@ export class EchoEngine<Peer extends string | number> {
     return seen
   }
 
-  #begin(given: Begun<Peer>, seen: SeenQuestion<Peer>, now: number): void {
+  #begin(init: QuestionInit<Peer>, seen: SeenQuestion<Peer>, now: number): void {
     seen.isOurs = true
     const question: OpenQuestion<Peer> = {
-      ...given,
-      own: this.#facts.figures(given.names),
+      ...init,
+      own: this.#context.figures(init.names),
       waiting: new Set(),
       checking: new Map(),
-      tally: new Tally(this.#facts.self, given.names.length),
+      tally: new Tally(this.#context.self, init.names.length),
       failed: new FailedLinks()
     }
     this.#open.set(question.id, question)
     for (const [peer, rates] of this.#neighbours) {
-      if (!seen.told.has(peer) && this.#askNeighbour(question, peer, rates, now)) seen.told.add(peer)
+      if (!seen.told.has(peer) && this.#forwardTo(question, peer, rates, now)) seen.told.add(peer)
     }
     this.#settle(question)
   }
 
-  /** Whether the neighbour was asked; else the link is noted as failed. */
-  #askNeighbour(question: OpenQuestion<Peer>, peer: Peer, rates: AggregateLinkRates, now: number): boolean {
+  /** Forwards the question to a neighbour and returns true, or records the link as failed and returns false. */
+  #forwardTo(question: OpenQuestion<Peer>, peer: Peer, rates: AggregateLinkRates, now: number): boolean {
     const { id, names, nonce, hops, endsAt } = question
-    const rttMs = this.#facts.rttMs(peer) ?? UNMEASURED_RTT_MS
+    const rttMs = this.#context.rttMs(peer) ?? UNMEASURED_RTT_MS
     const timeLeftMs = Math.floor(endsAt - now - rttMs - LINK_SLACK_MS)
     if (hops >= MAX_QUESTION_HOPS) this.#fail(question, peer, 'too-far')
     else if (timeLeftMs < 1) this.#fail(question, peer, 'no-time')
@@ -271,13 +278,13 @@ export class EchoEngine<Peer extends string | number> {
   }
 
   #onAnswer(from: Peer, answer: SubtreeAnswer, now: number): void {
-    const question = this.#awaited(from, answer.id, now)
+    const question = this.#takePending(from, answer.id, now)
     if (question === undefined) return
-    const reading = question.tally.read(this.#facts.keyOf(from), answer)
+    const reading = question.tally.read(this.#context.keyOf(from), answer)
     if (reading === 'bad') {
       this.#refuse(question, from, 'bad-answer')
     } else if (reading === 'too-many') {
-      // Not a strike: one of those behind it has lied, and each of them alone can be true.
+      // No strike: some node has inflated its count, but each answer is plausible on its own.
       this.drops.add('too-many')
       this.#fail(question, from, 'bad')
     } else if (question.tally.reserve(reading) && reading.signed.length > 0) {
@@ -290,26 +297,26 @@ export class EchoEngine<Peer extends string | number> {
   }
 
   #onDeclined(from: Peer, id: string, reason: DeclinedReason, now: number): void {
-    const question = this.#awaited(from, id, now)
+    const question = this.#takePending(from, id, now)
     if (question === undefined) return
     if (reason !== 'counted') this.#fail(question, from, 'declined')
     this.#settle(question)
   }
 
-  /** The question that `from` may answer now; not any more after this. */
-  #awaited(from: Peer, id: string, now: number): OpenQuestion<Peer> | undefined {
+  /** Returns the question if it awaits an answer from `from`, and stops waiting for that answer. Otherwise drops the message. */
+  #takePending(from: Peer, id: string, now: number): OpenQuestion<Peer> | undefined {
     const question = this.#open.get(id)
     if (question?.waiting.delete(from)) return question
     const seen = this.#seen.get(id)
     const reason =
       seen === undefined ? 'unknown-question' : seen.told.has(from) ? 'late-answer' : 'unasked-answer'
-    this.#dropUnwelcome(from, reason, now)
+    this.#reject(from, reason, now)
     return undefined
   }
 
   #count({ tally, failed }: OpenQuestion<Peer>, answer: SubtreeAnswer, reading: ParsedAnswer): void {
-    const twice = tally.take(reading)
-    if (twice > 0) this.drops.add('counted-twice', twice)
+    const duplicates = tally.take(reading)
+    if (duplicates > 0) this.drops.add('counted-twice', duplicates)
     for (const link of answer.failed) failed.add(link)
     failed.addMore(answer.moreFailed)
   }
@@ -321,11 +328,11 @@ export class EchoEngine<Peer extends string | number> {
   }
 
   #fail({ failed }: OpenQuestion<Peer>, peer: Peer, reason: LinkFailure): void {
-    const { self, keyOf } = this.#facts
+    const { self, keyOf } = this.#context
     failed.add({ from: self, to: keyOf(peer), reason })
   }
 
-  /** Answers when nobody is left to wait for. */
+  /** Answers the question once no answers or signature checks are pending. */
   #settle(question: OpenQuestion<Peer>): void {
     const { id, parent, waiting, checking, tally, failed, own } = question
     if (waiting.size > 0 || checking.size > 0 || !this.#open.delete(id)) return
@@ -334,7 +341,7 @@ export class EchoEngine<Peer extends string | number> {
       this.#actions.push({ kind: 'answered', id, outcome: this.#outcome(question) })
       return
     }
-    const { self, sign } = this.#facts
+    const { self, sign } = this.#context
     const ours = {
       peer: self,
       figures: own,
@@ -346,7 +353,7 @@ export class EchoEngine<Peer extends string | number> {
 
   #outcome({ tally, failed, own }: OpenQuestion<Peer>): AggregateOutcome {
     const contributions = [
-      { peer: this.#facts.self, figures: own },
+      { peer: this.#context.self, figures: own },
       ...tally.signed.map(({ peer, figures }) => ({ peer, figures }))
     ]
     const parts = contributions.map(({ figures }) => figures)
@@ -365,7 +372,7 @@ export class EchoEngine<Peer extends string | number> {
     this.#send(to, { type: 'declined', id, reason })
   }
 
-  #dropUnwelcome(from: Peer, reason: AggregateDrop, now: number): void {
+  #reject(from: Peer, reason: AggregateDrop, now: number): void {
     this.drops.add(reason)
     if (this.#neighbours.get(from)?.unwelcome.note(1, now)) this.#strike(from, 'flooding')
   }
@@ -378,7 +385,7 @@ export class EchoEngine<Peer extends string | number> {
     this.#actions.push({ kind: 'send', to, message })
   }
 
-  #take(): EchoAction<Peer>[] {
+  #takeActions(): EchoAction<Peer>[] {
     const actions = this.#actions
     this.#actions = []
     return actions

@@ -1,5 +1,5 @@
 /**
- * Links of one question behind which nodes may be missing: as many as an answer can name, the others counted.
+ * The failed links of one question, behind which nodes may be missing. Lists as many as fit in an answer, and counts the rest.
  */
 import type { PeerKey } from '../base/ports.ts'
 import type { FailedLink } from '../wire/aggregate-message.ts'
@@ -20,7 +20,7 @@ export class FailedLinks {
     this.#more = Math.min(this.#more + count, MAX_REPORT_COUNT)
   }
 
-  /** The link failed, but what is behind it takes part by another way. */
+  /** Removes a failed link, because its remote node participates via another path. */
   forgive(from: PeerKey, to: PeerKey): void {
     this.#links.delete(keyOf(from, to))
   }
@@ -30,8 +30,8 @@ export class FailedLinks {
   }
 
   /**
-   * Without those that lead to a node which was counted: whoever was counted has told its own failed links the same way,
-   * so nothing is missing behind it.
+   * Returns the links, except those to a counted node. A counted node has reported its own failed links, so nothing is missing
+   * behind it.
    */
   notLeadingTo(counted: ReadonlySet<PeerKey>): FailedLink[] {
     return [...this.#links.values()].filter(({ to }) => !counted.has(to))

@@ -1,4 +1,4 @@
-/** What other parts may use of questions to the whole network. */
+/** The public interface of the network-wide aggregates module. */
 export type { AggregateDrop, AggregateOutcome, AggregateStrike, EchoAction } from './actions.ts'
 export * from './constants.ts'
 export { EchoEngine } from './engine.ts'

@@ -1,5 +1,5 @@
 /**
- * What one neighbour may ask of us and we of it.
+ * The rate limits for questions to and from one neighbour.
  */
 import { StrikeWindow } from '../base/strike-window.ts'
 import { TokenBucket } from '../base/token-bucket.ts'
@@ -11,7 +11,7 @@ export function linkRates(now: number) {
   return {
     received: new TokenBucket(QUESTION_RATE, now),
     sent: new TokenBucket(SEND_RATE, now),
-    /** Messages that nobody wanted. So many of them are a strike. */
+    /** Counts rejected messages. Too many in one window earn the neighbour a strike. */
     unwelcome: new StrikeWindow(MAX_REJECTED_MESSAGES, REJECTED_WINDOW_MS, now)
   }
 }

@@ -1,5 +1,5 @@
 /**
- * What can be asked about the values of a network, and how the answer follows from their figure.
+ * The aggregate functions, and how each result is computed from a value summary.
  */
 import { type Decimal, divideDecimal } from '../base/decimal.ts'
 import type { ValueSummary } from '../wire/aggregate-message.ts'
@@ -7,12 +7,15 @@ import type { ValueSummary } from '../wire/aggregate-message.ts'
 export const AGGREGATE_FUNCTIONS = ['sum', 'count', 'mean', 'min', 'max'] as const
 export type AggregateFunction = (typeof AGGREGATE_FUNCTIONS)[number]
 
-/** `value` is null where there is none: the mean or an extreme of nothing. Not `exact`: rounded, as `divideDecimal` says. */
+/**
+ * Computes the result of an aggregate function. `value` is null for the mean, min or max of no values. `exact` is false if
+ * `divideDecimal` rounded it.
+ */
 export function resultOf(
   operation: AggregateFunction,
-  figure: ValueSummary
+  summary: ValueSummary
 ): { value: Decimal | null; exact: boolean } {
-  const { values, sum, min, max } = figure
+  const { values, sum, min, max } = summary
   switch (operation) {
     case 'sum':
       return { value: sum, exact: true }

@@ -1,5 +1,5 @@
 /**
- * What came in for one question: signed contributions while they are few, a subtotal of them beyond.
+ * Accumulates the answers to one question: as signed contributions while there are few, and as a subtotal beyond that.
  */
 
 import type { PeerKey } from '../base/ports.ts'
@@ -20,7 +20,7 @@ import { MAX_CONTROL_FRAME_BYTES, MAX_COUNTED_NODES, MAX_SIGNED_NODES } from '..
 import type { NodeSummaries } from './actions.ts'
 import { addSummaryLists } from './value-summary.ts'
 
-/** What a child answered, understood. */
+/** A child's answer, with its statements decoded. */
 export interface ParsedAnswer {
   signed: Signed[]
   subtotal: Subtotal | null
@@ -30,28 +30,28 @@ interface Signed extends NodeSummaries {
   contribution: Contribution
 }
 
-/** Contributions of others that fit beside our own. */
+/** Maximum contributions from other nodes, leaving one slot for this node's own. */
 const MAX_OTHERS = MAX_SIGNED_NODES - 1
 
 export class Tally {
   readonly #names: number
   readonly #signed: Signed[] = []
-  /** Contributions, and their bytes, that are kept or being checked. */
-  #kept = 0
-  #keptBytes = 0
-  /** Contributions are added up at once from here on. */
-  #isLumped = false
+  /** The number and total size of the contributions that are retained or being verified. */
+  #retained = 0
+  #retainedBytes = 0
+  /** Whether contributions are now added to the subtotal on arrival instead of being retained. */
+  #isCollapsed = false
   #subtotal: Subtotal | null = null
-  /** Nodes that were counted by name, this one included. */
+  /** The nodes that were counted individually, including this one. */
   readonly counted: Set<PeerKey>
 
-  /** @param names - of the question */
+  /** @param names - the number of names in the question */
   constructor(self: PeerKey, names: number) {
     this.#names = names
     this.counted = new Set([self])
   }
 
-  /** Nodes counted so far, without this one. */
+  /** The number of nodes counted so far, excluding this one. */
   get nodes(): number {
     return this.#signed.length + (this.#subtotal?.nodes ?? 0)
   }
@@ -64,9 +64,12 @@ export class Tally {
     return this.#signed
   }
 
-  /** An answer of `child`. `bad`: no honest node says so. `too-many`: with all others it is more than can be. */
+  /**
+   * Decodes and validates an answer from `child`. Returns `bad` if no honest node would send it, or `too-many` if the total would
+   * exceed MAX_COUNTED_NODES.
+   */
   read(child: PeerKey, { contributions, subtotal }: SubtreeAnswer): ParsedAnswer | 'bad' | 'too-many' {
-    // Who answers has counted itself.
+    // An answer must include its sender.
     if (subtotal === null && !contributions.some(({ peer }) => peer === child)) return 'bad'
     if (subtotal !== null && subtotal.figures.length !== this.#names) return 'bad'
     const signed: Signed[] = []
@@ -75,64 +78,67 @@ export class Tally {
       if (figures?.length !== this.#names) return 'bad'
       signed.push({ peer: contribution.peer, figures, contribution })
     }
-    const beingChecked = Math.max(0, this.#kept - this.#signed.length)
+    const beingChecked = Math.max(0, this.#retained - this.#signed.length)
     const nodes = 1 + this.nodes + beingChecked + signed.length + (subtotal?.nodes ?? 0)
     if (nodes > MAX_COUNTED_NODES) return 'too-many'
     return { signed, subtotal }
   }
 
   /**
-   * Whether the signatures of an answer are worth checking: true reserves room for its contributions. False: they are so
-   * many that all are only added up.
+   * Reserves space for an answer's contributions, and returns whether their signatures are worth verifying. If they do not fit,
+   * all contributions are collapsed into the subtotal.
    */
   reserve({ signed }: ParsedAnswer): boolean {
     const bytes = signed.reduce((sum, { contribution }) => sum + contributionBytes(contribution), 0)
     const fits =
-      this.#kept + signed.length <= MAX_OTHERS && this.#keptBytes + bytes <= MAX_CONTROL_FRAME_BYTES
-    if (this.#isLumped || !fits) {
-      this.#lump()
+      this.#retained + signed.length <= MAX_OTHERS && this.#retainedBytes + bytes <= MAX_CONTROL_FRAME_BYTES
+    if (this.#isCollapsed || !fits) {
+      this.#collapse()
       return false
     }
-    this.#kept += signed.length
-    this.#keptBytes += bytes
+    this.#retained += signed.length
+    this.#retainedBytes += bytes
     return true
   }
 
-  /** Counts what a child answered. Nobody counts twice by name: gives how many would have. */
+  /** Adds a child's answer, skipping nodes that were already counted. Returns the number of skipped duplicates. */
   take({ signed, subtotal }: ParsedAnswer): number {
     const fresh = signed.filter(({ peer }) => !this.counted.has(peer))
     for (const one of fresh) {
       this.counted.add(one.peer)
-      if (this.#isLumped) this.#add({ nodes: 1, figures: one.figures })
+      if (this.#isCollapsed) this.#add({ nodes: 1, figures: one.figures })
       else this.#signed.push(one)
     }
     if (subtotal !== null) this.#add(subtotal)
     return signed.length - fresh.length
   }
 
-  /** What the parent gets: `own` with a signature while all of them have one and fit into a frame, else added up. */
+  /**
+   * Builds the answer for the parent: the signed contributions including `own` if they are still retained and fit in a frame,
+   * otherwise only a subtotal.
+   */
   answer(
     own: { peer: PeerKey; figures: ValueSummary[]; sign: (statement: Uint8Array) => Uint8Array },
     failed: FailedLink[]
   ): Pick<SubtreeAnswer, 'contributions' | 'subtotal'> {
-    if (!this.#isLumped) {
+    if (!this.#isCollapsed) {
       const statement = encodeStatement(own.figures)
-      const room = MAX_CONTROL_FRAME_BYTES - answerBytes({ subtotal: this.#subtotal, failed })
+      const availableBytes = MAX_CONTROL_FRAME_BYTES - answerBytes({ subtotal: this.#subtotal, failed })
       const contributions = this.#signed.map(({ contribution }) => contribution)
       const ours = { peer: own.peer, statement, signature: own.sign(statement) }
       contributions.push(ours)
-      if (contributions.reduce((sum, one) => sum + contributionBytes(one), 0) <= room) {
+      if (contributions.reduce((sum, one) => sum + contributionBytes(one), 0) <= availableBytes) {
         return { contributions, subtotal: this.#subtotal }
       }
     }
-    this.#lump()
+    this.#collapse()
     this.#add({ nodes: 1, figures: own.figures })
     return { contributions: [], subtotal: this.#subtotal }
   }
 
-  #lump(): void {
-    this.#isLumped = true
-    this.#kept = 0
+  #collapse(): void {
+    this.#isCollapsed = true
+    this.#retained = 0
     for (const { figures } of this.#signed.splice(0)) this.#add({ nodes: 1, figures })
   }
 

@@ -1,5 +1,5 @@
 /**
- * Adding up what nodes hold.
+ * Creates and combines value summaries.
  */
 import { addDecimals, compareDecimals, type Decimal, ZERO } from '../base/decimal.ts'
 import type { ValueSummary } from '../wire/aggregate-message.ts'
@@ -7,9 +7,10 @@ import type { ValueSummary } from '../wire/aggregate-message.ts'
 export const NO_VALUES: ValueSummary = { values: 0, sum: ZERO, min: null, max: null }
 
 export function summarize(values: Iterable<Decimal>): ValueSummary {
-  let figure = NO_VALUES
-  for (const value of values) figure = addSummaries(figure, { values: 1, sum: value, min: value, max: value })
-  return figure
+  let summary = NO_VALUES
+  for (const value of values)
+    summary = addSummaries(summary, { values: 1, sum: value, min: value, max: value })
+  return summary
 }
 
 export function addSummaries(a: ValueSummary, b: ValueSummary): ValueSummary {
@@ -23,9 +24,9 @@ export function addSummaries(a: ValueSummary, b: ValueSummary): ValueSummary {
   }
 }
 
-/** Figures of several names, name by name. Both lists are as long. */
+/** Adds two equally long lists of summaries element by element. */
 export function addSummaryLists(a: readonly ValueSummary[], b: readonly ValueSummary[]): ValueSummary[] {
-  return a.map((figure, i) => addSummaries(figure, b[i] as ValueSummary))
+  return a.map((summary, i) => addSummaries(summary, b[i] as ValueSummary))
 }
 
 function extreme(a: Decimal | null, b: Decimal | null, sign: 1 | -1): Decimal | null {

@@ -1,5 +1,5 @@
 /**
- * Waiting for something, or for an AbortSignal.
+ * Helpers for awaiting an AbortSignal, alone or in a race with a promise.
  */
 
 /** Resolves when `signal` aborts. */
@@ -15,7 +15,7 @@ export async function abortable<T>(promise: Promise<T>, signal: AbortSignal | un
   signal?.addEventListener('abort', onAbort)
   if (signal?.aborted) onAbort()
   try {
-    // In this order: a signal that had aborted before wins.
+    // `aborted` is listed first, so that an already aborted signal wins.
     return await Promise.race([aborted, promise])
   } finally {
     signal?.removeEventListener('abort', onAbort)

@@ -1,5 +1,5 @@
 /**
- * Digits of other scripts, as people's keyboards write them.
+ * Converts the decimal digits of other scripts, which users may type, to ASCII.
  */
 
 const FOREIGN_DIGIT = /(?![0-9])\p{Nd}/gu
@@ -8,7 +8,7 @@ export function asciiDigits(text: string): string {
   return text.replace(FOREIGN_DIGIT, asciiDigit)
 }
 
-/** Unicode keeps the digits of a script together, from 0 to 9. */
+/** Relies on Unicode encoding each script's digits contiguously, from 0 to 9. */
 function asciiDigit(digit: string): string {
   const code = digit.codePointAt(0) as number
   let value = 0

@@ -1,5 +1,5 @@
 /**
- * A fixed number of flags, one bit each. Bit i lies in byte i >> 3 at value 1 << (i & 7).
+ * A fixed number of flags, one bit each. Bit i is stored in byte i >> 3 with mask 1 << (i & 7).
  */
 export class Bitset {
   readonly size: number
@@ -12,9 +12,9 @@ export class Bitset {
   }
 
   /**
-   * A copy of flags in the form of `toBytes`. Bits past `size` are ignored.
+   * Creates a bitset from the format of `toBytes`, copying the bytes. Bits past `size` are ignored.
    *
-   * @throws RangeError when `bytes` is not as long as `size` asks for
+   * @throws RangeError if the length of `bytes` does not match `size`
    */
   static fromBytes(bytes: Uint8Array, size: number): Bitset {
     const set = new Bitset(size)

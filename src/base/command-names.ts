@@ -1,5 +1,5 @@
 /**
- * The commands of the program, for recognising one in a message.
+ * The CLI's command names, for recognising a command in a message.
  */
 
 const NAMES =

@@ -1,4 +1,4 @@
-/** Counts things by name, most of all why something was dropped. */
+/** Named counters, mostly used for drop reasons. */
 export class Counters<Name extends string = string> {
   readonly #counts = new Map<Name, number>()
 

@@ -1,5 +1,5 @@
 /**
- * Chooses the picture that stands for a folder, and names the kind of a folder. Pure.
+ * Chooses the cover image of a folder, and classifies the folder by its contents. Pure.
  */
 import { albumOf, compareNames, isArtworkName, isAudio, nameIn } from './hit-folders.ts'
 
@@ -11,7 +11,7 @@ export interface Child {
   mime: string
 }
 
-/** The words of a picture's name that decide its rank. The first rule that matches applies. */
+/** Ranks an image by the words in its file name; lower is better. The first rule that matches applies. */
 const RANKS: ReadonlyArray<[words: RegExp, rank: number]> = [
   [/\b(back|rear|inlay|inside|tray|spine|booklet)(cover)?\b/, 7],
   [/\b(albumart)?(small|thumb)\b/, 4],
@@ -20,29 +20,30 @@ const RANKS: ReadonlyArray<[words: RegExp, rank: number]> = [
   [/\b(cd|dis[ck])\b/, 6],
   [/\balbum(art)?\b/, 3]
 ]
-/** Of any other name. A lower rank is named as a front cover. */
-const UNNAMED = 5
+/** The rank of a name that matches no rule. Lower ranks indicate a front cover. */
+const DEFAULT_RANK = 5
 const MAX_ARTWORK_FOLDERS = 2
 
-/** The formats of which a node makes thumbnails. */
+/** Whether the node can generate a thumbnail for this format. */
 export function hasThumbnail({ mime }: Pick<Child, 'mime'>): boolean {
   return /^image\/(jpeg|png|webp|gif)$/.test(mime)
 }
 
-/** Undefined if it has no discs, and no kind of file makes up half of its items. */
+/** Returns the dominant kind of a folder's contents. Undefined if it is not an album and no kind makes up half of its items. */
 export function folderKind(path: string, children: readonly Child[]): FolderKind | undefined {
   if (discIn(path, children) !== undefined) return 'audio'
   const kinds = Object.groupBy(children, kindOf)
-  // An album may have more scans and logs than tracks, and a course a few recordings.
-  const rivals = (kinds.folder?.length ?? 0) + (kinds.video?.length ?? 0)
-  if (kinds.audio !== undefined && kinds.audio.length >= Math.max(rivals, children.length / 5)) return 'audio'
+  // An album may have more scans and logs than tracks, whereas a video course may include a few audio files.
+  const otherCount = (kinds.folder?.length ?? 0) + (kinds.video?.length ?? 0)
+  if (kinds.audio !== undefined && kinds.audio.length >= Math.max(otherCount, children.length / 5))
+    return 'audio'
   return FOLDER_KINDS.find(kind => 2 * (kinds[kind]?.length ?? -1) >= children.length)
 }
 
 /**
- * The files that may show a folder, the best first. A track stands for its embedded cover.
+ * Yields the candidate cover files of a folder, best first. An audio track represents its embedded cover.
  *
- * @param childrenOf - lists another folder; it is called only when the files so far were not enough
+ * @param childrenOf - lists another folder; called only if the consumer needs more candidates
  */
 export async function* coversOf<Item extends Child>(
   path: string,
@@ -66,9 +67,9 @@ export async function* coversOf<Item extends Child>(
     track ??= items.find(isAudio)
     const artwork = items.filter(each => kindOf(each) === 'folder' && isArtworkName(nameIn(each.path)))
     for (const folder of [undefined, ...artwork.slice(0, MAX_ARTWORK_FOLDERS)]) {
-      const pictures = ranked(folder === undefined ? items : await childrenOf(below(home, folder)))
-      yield* pictures.filter(each => rankOf(each) < UNNAMED)
-      others.push(...pictures.filter(each => rankOf(each) >= UNNAMED))
+      const pictures = ranked(folder === undefined ? items : await childrenOf(childPath(home, folder)))
+      yield* pictures.filter(each => rankOf(each) < DEFAULT_RANK)
+      others.push(...pictures.filter(each => rankOf(each) >= DEFAULT_RANK))
     }
   }
   if (track !== undefined) yield track
@@ -83,14 +84,14 @@ function kindOf(child: Child): FolderKind | 'folder' | 'other' {
   return FOLDER_KINDS.find(kind => kind !== 'audio' && mime.startsWith(`${kind}/`)) ?? 'other'
 }
 
-/** The requested path may name its share in another way than the paths of its children do. */
-function below(folder: string, child: Child): string {
+/** Builds a child's path from `folder`, because the requested path may identify the share differently than `child.path` does. */
+function childPath(folder: string, child: Child): string {
   return folder === '' ? nameIn(child.path) : `${folder}/${nameIn(child.path)}`
 }
 
 function discIn(path: string, children: readonly Child[]): string | undefined {
   return children
-    .flatMap(child => (kindOf(child) === 'folder' ? below(path, child) : []))
+    .flatMap(child => (kindOf(child) === 'folder' ? childPath(path, child) : []))
     .find(folder => albumOf(folder) === path)
 }
 
@@ -103,5 +104,5 @@ function rankOf({ path }: Child): number {
     .replace(/([a-z])([A-Z])/g, '$1 $2')
     .toLowerCase()
     .replace(/[^a-z]+/g, ' ')
-  return RANKS.find(([pattern]) => pattern.test(words))?.[1] ?? UNNAMED
+  return RANKS.find(([pattern]) => pattern.test(words))?.[1] ?? DEFAULT_RANK
 }

@@ -1,13 +1,13 @@
 /**
- * Decimals of any size, exact: a whole number and how many of its digits stand behind the point.
+ * Exact arbitrary-precision decimals: an integer and the number of its digits after the decimal point.
  */
 
-/** Digits of a value before and behind the point together, when nothing else is asked for. Nobody measures more finely. */
+/** Default limit on the total digits of a value, before and after the point. No real measurement needs more. */
 export const MAX_VALUE_DIGITS = 1_000
-/** Digits behind the last one of the dividend, of a quotient that does not end. */
+/** The number of fractional digits, beyond those of the dividend, to which a non-terminating quotient is rounded. */
 export const QUOTIENT_DIGITS = 20
 
-/** `unscaled / 10 ** scale`. In its shortest form, so that equal numbers are deeply equal: the last digit behind the point is not 0. */
+/** `unscaled / 10 ** scale`, normalised so that equal numbers are deeply equal: the fraction has no trailing zeros. */
 export interface Decimal {
   readonly unscaled: bigint
   readonly scale: number
@@ -17,7 +17,7 @@ export const ZERO: Decimal = { unscaled: 0n, scale: 0 }
 
 export type DecimalFault = { code: 'malformed' } | { code: 'too-long'; limit: number }
 
-/** A text that is no decimal, or too long a one. */
+/** Thrown for text that is not a decimal or has too many digits. */
 export class DecimalError extends Error {
   override readonly name = 'DecimalError'
   readonly fault: DecimalFault
@@ -28,28 +28,27 @@ export class DecimalError extends Error {
   }
 }
 
-/** A sign, the point and the 0 before it. */
-const NO_DIGITS = 3
+/** Characters that do not count towards the digit limit: a sign, the point and a 0 before it. */
+const MAX_EXTRA_CHARS = 3
 
 /**
- * Reads `12`, `-3.5`, `+.5`, `007.0`: no exponents, no separators of thousands.
+ * Parses `12`, `-3.5`, `+.5`, `007.0`. Exponents and thousands separators are not supported.
  *
- * @param maxDigits - of the shortest form; a text that is longer by idle zeros is refused, too
+ * @param maxDigits - the digit limit of the normalised form; text padded well beyond it with zeros is also rejected
  * @throws DecimalError
  */
 export function parseDecimal(text: string, maxDigits = MAX_VALUE_DIGITS): Decimal {
-  if (text.length > maxDigits + NO_DIGITS) throw tooLongOrWrong(text, maxDigits)
-  const [, sign, whole = '', fraction = ''] = /^([+-]?)(\d*)(?:\.(\d*))?$/.exec(text) ?? []
-  if (sign === undefined || whole + fraction === '') throw new DecimalError({ code: 'malformed' })
-  const before = whole.replace(/^0+/, '')
-  const behind = fraction.replace(/0+$/, '')
-  if (before.length + behind.length > maxDigits)
-    throw new DecimalError({ code: 'too-long', limit: maxDigits })
-  const magnitude = BigInt(before + behind)
-  return { unscaled: sign === '-' ? -magnitude : magnitude, scale: behind.length }
+  if (text.length > maxDigits + MAX_EXTRA_CHARS) throw overlongTextError(text, maxDigits)
+  const [, sign, integer = '', fraction = ''] = /^([+-]?)(\d*)(?:\.(\d*))?$/.exec(text) ?? []
+  if (sign === undefined || integer + fraction === '') throw new DecimalError({ code: 'malformed' })
+  const before = integer.replace(/^0+/, '')
+  const after = fraction.replace(/0+$/, '')
+  if (before.length + after.length > maxDigits) throw new DecimalError({ code: 'too-long', limit: maxDigits })
+  const magnitude = BigInt(before + after)
+  return { unscaled: sign === '-' ? -magnitude : magnitude, scale: after.length }
 }
 
-/** The shortest text: `-3.5`, `0.05`, `12`. `parseDecimal` reads it back. */
+/** Formats a decimal in its shortest form: `-3.5`, `0.05`, `12`. The inverse of `parseDecimal`. */
 export function formatDecimal({ unscaled, scale }: Decimal): string {
   const sign = unscaled < 0n ? '-' : ''
   const digits = (unscaled < 0n ? -unscaled : unscaled).toString()
@@ -60,40 +59,49 @@ export function formatDecimal({ unscaled, scale }: Decimal): string {
 
 export function addDecimals(a: Decimal, b: Decimal): Decimal {
   const scale = Math.max(a.scale, b.scale)
-  return shortest(atScale(a, scale) + atScale(b, scale), scale)
+  return normalize(atScale(a, scale) + atScale(b, scale), scale)
 }
 
-/** Below 0 when `a` is smaller, above when it is larger. */
+/** Returns a negative number if `a` is smaller, a positive number if it is larger, and 0 if they are equal. */
 export function compareDecimals(a: Decimal, b: Decimal): number {
   const scale = Math.max(a.scale, b.scale)
   const [left, right] = [atScale(a, scale), atScale(b, scale)]
   return left < right ? -1 : left > right ? 1 : 0
 }
 
-/** @param times - a whole number */
+/** @param times - an integer */
 export function multiplyDecimal({ unscaled, scale }: Decimal, times: number): Decimal {
-  return shortest(unscaled * BigInt(times), scale)
+  return normalize(unscaled * BigInt(times), scale)
 }
 
 export interface Quotient {
   value: Decimal
-  /** False: it does not end, and was rounded to `QUOTIENT_DIGITS` more digits than the dividend has, half to even. */
+  /**
+   * False if the quotient does not terminate, and was rounded half to even to `QUOTIENT_DIGITS` more digits than the dividend
+   * has.
+   */
   exact: boolean
 }
 
-/** @param by - a whole number from 1 */
+/** @param by - a positive integer */
 export function divideDecimal({ unscaled, scale }: Decimal, by: number): Quotient {
   const divisor = BigInt(by)
-  const ending = endingDigits(divisor / gcd(unscaled < 0n ? -unscaled : unscaled, divisor))
-  if (ending !== undefined) {
-    return { value: shortest((unscaled * 10n ** BigInt(ending)) / divisor, scale + ending), exact: true }
+  const fractionDigits = terminatingDigits(divisor / gcd(unscaled < 0n ? -unscaled : unscaled, divisor))
+  if (fractionDigits !== undefined) {
+    return {
+      value: normalize((unscaled * 10n ** BigInt(fractionDigits)) / divisor, scale + fractionDigits),
+      exact: true
+    }
   }
   const shifted = unscaled * 10n ** BigInt(QUOTIENT_DIGITS)
-  return { value: shortest(divideHalfEven(shifted, divisor), scale + QUOTIENT_DIGITS), exact: false }
+  return { value: normalize(divideHalfEven(shifted, divisor), scale + QUOTIENT_DIGITS), exact: false }
 }
 
-/** A long text is told to be too long only when it would have been a number. The digits are not worth a scan of megabytes. */
-function tooLongOrWrong(text: string, limit: number): DecimalError {
+/**
+ * Returns `too-long` if overlong text starts like a number, otherwise `malformed`. Checks only a prefix, to avoid scanning
+ * megabytes.
+ */
+function overlongTextError(text: string, limit: number): DecimalError {
   const start = text.slice(0, limit)
   return new DecimalError(
     /^[+-]?\d*\.?\d*$/.test(start) ? { code: 'too-long', limit } : { code: 'malformed' }
@@ -104,7 +112,7 @@ function atScale({ unscaled, scale }: Decimal, wanted: number): bigint {
   return scale === wanted ? unscaled : unscaled * 10n ** BigInt(wanted - scale)
 }
 
-function shortest(unscaled: bigint, scale: number): Decimal {
+function normalize(unscaled: bigint, scale: number): Decimal {
   let [rest, digits] = [unscaled, scale]
   while (digits > 0 && rest % 10n === 0n) {
     rest /= 10n
@@ -113,8 +121,8 @@ function shortest(unscaled: bigint, scale: number): Decimal {
   return { unscaled: rest, scale: digits }
 }
 
-/** Digits that 1 / `divisor` takes behind the point; undefined when they never end. */
-function endingDigits(divisor: bigint): number | undefined {
+/** Returns the number of fractional digits of 1 / `divisor`, or undefined if it does not terminate. */
+function terminatingDigits(divisor: bigint): number | undefined {
   let rest = divisor
   let [twos, fives] = [0, 0]
   for (; rest % 2n === 0n; rest /= 2n) twos++

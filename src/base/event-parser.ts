@@ -1,5 +1,5 @@
 /**
- * Server-sent events as the node writes them (HTML Living Standard, section 9.2), from text that comes in pieces. Pure.
+ * Incremental parser for server-sent events as the node writes them (HTML Living Standard, section 9.2). Pure.
  */
 export interface ParsedEvent {
   id?: number
@@ -9,7 +9,7 @@ export interface ParsedEvent {
 export class EventParser {
   #rest = ''
 
-  /** The events that are whole by now. Comments are none. */
+  /** Appends a chunk and returns the events that it completes. Comments are skipped. */
   add(text: string): ParsedEvent[] {
     const parts = (this.#rest + text).split('\n\n')
     this.#rest = parts.pop() as string

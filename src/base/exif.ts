@@ -1,11 +1,13 @@
 /**
- * What a camera writes at the start of a photo: its date, its orientation and a thumbnail (CIPA DC-008). Pure.
- * The bytes are untrusted and may end anywhere. Whatever is damaged or out of bounds is treated as absent.
+ * Reads a photo's date, orientation and thumbnail from its EXIF data (CIPA DC-008). Pure. The input is untrusted and may be
+ * truncated. Damaged or out-of-bounds data is treated as absent.
  */
 
 /** Bytes at the start of a file that are searched. The EXIF segment of a JPEG has at most 64 KB, and comes first or second. */
 export const EXIF_BYTES = 128 * 1024
-/** Px of each side. A larger thumbnail could take far more memory to decode than its bytes suggest. */
+/**
+ * Limit for a thumbnail's width and height, in px. A larger one could take far more memory to decode than its file size suggests.
+ */
 const MAX_THUMBNAIL_SIDE = 1_024
 const MIN_THUMBNAIL_SIDE = 64
 const MAX_ENTRIES = 512
@@ -31,18 +33,18 @@ export interface ImageSize {
 }
 
 export interface Exif {
-  /** Milliseconds since the epoch. A date without a zone is taken as local time. */
+  /** The capture time, in ms since the epoch. A date without a time zone is interpreted as local time. */
   taken: number | undefined
-  /** From 1 to 8. It applies to the thumbnail too. */
+  /** The EXIF orientation, from 1 to 8. It applies to the thumbnail too. */
   orientation: number
-  /** Of the photo, before it is turned. */
+  /** The dimensions of the photo, before the orientation is applied. */
   size: ImageSize | undefined
   /** A complete JPEG. */
   thumbnail: (ImageSize & { bytes: Uint8Array }) | undefined
 }
 
 interface Options {
-  /** Does not fall back to the date when the photo was stored or changed, which is all that some phones write. */
+  /** Disables the fallback to the digitisation or modification date, which are the only dates that some phones write. */
   originalOnly?: boolean
 }
 
@@ -52,7 +54,7 @@ export function readExif(start: Uint8Array, options?: Options): Exif | undefined
   return bytes && readTiff(bytes, options)
 }
 
-/** @param bytes - EXIF data, from its byte order mark on */
+/** @param bytes - EXIF data, starting at its byte order mark */
 export function readTiff(bytes: Uint8Array, { originalOnly }: Options = {}): Exif {
   const tiff = new Tiff(bytes)
   const main = tiff.directory(tiff.number(4, 4))
@@ -74,7 +76,7 @@ export function readTiff(bytes: Uint8Array, { originalOnly }: Options = {}): Exi
   }
 }
 
-/** Reads 0 beyond the end, which is also the offset of whatever is absent. */
+/** A TIFF reader. Out-of-bounds reads return 0, which is also the offset that means "absent". */
 class Tiff {
   readonly #bytes: Uint8Array
   readonly #view: DataView
@@ -91,7 +93,7 @@ class Tiff {
     return this.#view[length === 2 ? 'getUint16' : 'getUint32'](at, this.#isLittleEndian)
   }
 
-  /** The offsets of its entries by tag, and the offset of the next directory. */
+  /** Returns the offsets of a directory's entries by tag, and the offset of the next directory. */
   directory(at: number): { entries: Map<number, number>; next: number } {
     const count = at === 0 ? 0 : this.number(at, 2)
     const entries = new Map<number, number>()
@@ -101,7 +103,7 @@ class Tiff {
     return { entries, next: this.number(end, 4) }
   }
 
-  /** Of type 3, which has 16 bits, or 4. */
+  /** Reads an entry's value as a SHORT (type 3, 16 bits) or a LONG (32 bits). */
   value(entry: number | undefined): number {
     return entry === undefined ? 0 : this.number(entry + 8, this.number(entry + 2, 2) === 3 ? 2 : 4)
   }
@@ -117,7 +119,7 @@ function tiffIn(bytes: Uint8Array): Uint8Array | undefined {
     SIGNATURE.every((byte, i) => data[at + i] === byte) &&
     ['II*\0', 'MM\0*'].includes(String.fromCharCode(...data.subarray(at + 6, at + 10)))
   if (String.fromCharCode(...bytes.subarray(4, 8)) === 'ftyp') {
-    // HEIC has no fixed place for it; cameras write it before the pixels.
+    // In HEIC the EXIF data has no fixed position, but cameras write it before the pixel data.
     const at = bytes.findIndex((byte, i) => byte === SIGNATURE[0] && isAt(bytes, i))
     return at < 0 ? undefined : bytes.subarray(at + SIGNATURE.length)
   }
@@ -126,7 +128,7 @@ function tiffIn(bytes: Uint8Array): Uint8Array | undefined {
   return undefined
 }
 
-/** The segments of a JPEG before its pixels. The last one may be cut off. */
+/** Yields the segments of a JPEG that precede its pixel data. The last one may be truncated. */
 function* segmentsOf(bytes: Uint8Array): Generator<{ marker: number; data: Uint8Array }> {
   if (bytes[0] !== 0xff || bytes[1] !== 0xd8) return
   for (let at = 2; bytes[at] === 0xff && bytes[at + 1] !== 0xda; ) {
@@ -138,7 +140,7 @@ function* segmentsOf(bytes: Uint8Array): Generator<{ marker: number; data: Uint8
 }
 
 function thumbnailOf(bytes: Uint8Array): Exif['thumbnail'] {
-  // Some cameras pad it. Without its end marker, a browser would draw a part of it.
+  // Requires the end marker, ignoring the padding that some cameras add. Without it, a browser would draw a partial image.
   const last = bytes.findLastIndex(byte => byte !== 0 && byte !== 0xff)
   if (bytes[last] !== 0xd9 || bytes[last - 1] !== 0xff) return undefined
   const { width = 0, height = 0 } = jpegSize(bytes) ?? {}
@@ -146,7 +148,7 @@ function thumbnailOf(bytes: Uint8Array): Exif['thumbnail'] {
   return fits ? { bytes, width, height } : undefined
 }
 
-/** Undefined unless the bytes begin like a baseline or progressive JPEG. */
+/** Returns the dimensions of a baseline or progressive JPEG, or undefined for other data. */
 export function jpegSize(bytes: Uint8Array): ImageSize | undefined {
   const frame = segmentsOf(bytes).find(({ marker }) => marker >= 0xc0 && marker <= 0xc2)
   return frame && { width: bigEndian(frame.data, 3), height: bigEndian(frame.data, 1) }

@@ -1,5 +1,6 @@
 /**
- * The first index below `length` for which `isWanted` is true, when it is for all behind it, too; `length` when there is none.
+ * Binary search: returns the first index below `length` for which `isWanted` is true, or `length` if there is none. `isWanted`
+ * must also be true for all later indexes.
  */
 export function firstIndex(length: number, isWanted: (index: number) => boolean): number {
   let low = 0

@@ -1,22 +1,22 @@
 /**
- * Where the nodes of a flood lie in its picture: the asker in the middle, each other on the ring of its hops.
+ * Radial layout of a query flood: the originator in the centre, and every other node on the ring for its hop count.
  */
 
-/** A copy of the query that came to `peer`. */
+/** One delivery of the query to `peer`. */
 export interface QueryDelivery {
   peer: string
   from: string
-  /** Links from the asker, from 1. */
+  /** The number of hops from the originator, starting at 1. */
   hops: number
   hits: number
-  /** It had the query already. */
+  /** Whether the peer had already received the query. */
   again: boolean
 }
 
-/** Between two rings, at least. */
-const RING = 90
-/** Between two dots of one ring, at least. */
-const BETWEEN = 26
+/** Minimum distance between two rings. */
+const MIN_RING_GAP = 90
+/** Minimum distance between two nodes on the same ring. */
+const MIN_NODE_GAP = 26
 
 export interface NodePosition {
   x: number
@@ -24,26 +24,26 @@ export interface NodePosition {
   angle: number
   hops: number
   hits: number
-  /** Whose sector it lies in; the asker has none. */
+  /** The parent node, whose sector contains this node. Undefined for the originator. */
   from: string | undefined
 }
 
 export interface FloodPlan {
   asker: string
-  /** By PeerId, the asker first. */
+  /** The node positions by PeerId, the originator first. */
   places: ReadonlyMap<string, NodePosition>
   rings: number
-  /** From one ring to the next. */
+  /** The distance between consecutive rings. */
   ring: number
 }
 
 type Children = ReadonlyMap<string, readonly QueryDelivery[]>
 
-/** Every node has a sector of its parent's, as wide as it and what is behind it need. */
+/** Computes the layout. Each node gets a part of its parent's sector, in proportion to the arc that its subtree needs. */
 export function floodPlan(asker: string, visits: readonly QueryDelivery[]): FloodPlan {
   const children = childrenOf(asker, visits)
-  const room = roomOf(asker, 0, children, new Set())
-  const ring = Math.max(RING, (BETWEEN * room) / (2 * Math.PI))
+  const totalArc = arcOf(asker, 0, children, new Set())
+  const ring = Math.max(MIN_RING_GAP, (MIN_NODE_GAP * totalArc) / (2 * Math.PI))
   const places = new Map<string, NodePosition>()
   const put = (
     { peer, hops, hits }: Pick<QueryDelivery, 'peer' | 'hops' | 'hits'>,
@@ -56,11 +56,11 @@ export function floodPlan(asker: string, visits: readonly QueryDelivery[]): Floo
     const radius = hops * ring
     places.set(peer, { x: radius * Math.cos(angle), y: radius * Math.sin(angle), angle, hops, hits, from })
     const below = children.get(peer) ?? []
-    const rooms = below.map(child => roomOf(child.peer, child.hops, children, new Set([peer])))
-    const sum = rooms.reduce((a, b) => a + b, 0)
+    const arcs = below.map(child => arcOf(child.peer, child.hops, children, new Set([peer])))
+    const sum = arcs.reduce((a, b) => a + b, 0)
     let left = start
     for (const [i, child] of below.entries()) {
-      const right = left + ((end - start) * (rooms[i] as number)) / sum
+      const right = left + ((end - start) * (arcs[i] as number)) / sum
       put(child, peer, left, right)
       left = right
     }
@@ -75,7 +75,7 @@ function childrenOf(asker: string, visits: readonly QueryDelivery[]): Children {
   const known = new Set([asker, ...first.map(({ peer }) => peer)])
   const children = new Map<string, QueryDelivery[]>()
   for (const visit of first) {
-    // A report that got lost leaves nodes without a parent in the picture: they hang on the asker.
+    // If a lost report leaves a node without a known parent, the node is attached to the originator.
     const from = known.has(visit.from) ? visit.from : asker
     children.set(from, [...(children.get(from) ?? []), visit])
   }
@@ -83,16 +83,18 @@ function childrenOf(asker: string, visits: readonly QueryDelivery[]): Children {
 }
 
 /**
- * The arc that a node and all behind it need, as a share of the first ring: the same dot takes half of it on the second.
- * `above`: who tells of a circle is not followed.
+ * Returns the arc that a node's subtree needs, in units of one node on the first ring; a node on the second ring needs half of
+ * that.
+ *
+ * @param visited - guards against cycles in the peers' reports
  */
-function roomOf(peer: string, hops: number, children: Children, above: Set<string>): number {
+function arcOf(peer: string, hops: number, children: Children, visited: Set<string>): number {
   const own = hops === 0 ? 1 : 1 / hops
-  if (above.has(peer)) return own
-  above.add(peer)
+  if (visited.has(peer)) return own
+  visited.add(peer)
   const below = children.get(peer) ?? []
   return Math.max(
     own,
-    below.reduce((sum, child) => sum + roomOf(child.peer, child.hops, children, above), 0)
+    below.reduce((sum, child) => sum + arcOf(child.peer, child.hops, children, visited), 0)
   )
 }

@@ -1,10 +1,10 @@
 /**
- * Sizes for people.
+ * Human-readable byte sizes.
  */
 
 const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'] as const
 
-/** `1.5 MiB`: three digits at most before the point, one behind it under 10. */
+/** Formats a size in binary units, e.g. `1.5 MiB`. Values below 10 get one decimal place, except for plain bytes. */
 export function formatBytes(bytes: number): string {
   let value = bytes
   let unit = 0

@@ -2,7 +2,7 @@
  * The folders that a search hit is in, and how such a folder is named as a download target.
  */
 
-interface Placed {
+interface LocatedHit {
   path: string
   providers: readonly {
     peerId: string
@@ -17,8 +17,11 @@ interface Placed {
 export const compareNames: (a: string, b: string) => number = new Intl.Collator('en', { numeric: true })
   .compare
 
-/** Whose folder a hit is shown in. A connected peer's comes before this node's, which may be a partial download of it. */
-export function displayLocationOf<Hit extends Placed>(
+/**
+ * Returns the provider and path under which a hit is displayed. A connected peer is preferred to this node, whose folder may be a
+ * partial download.
+ */
+export function displayLocationOf<Hit extends LocatedHit>(
   hit: Hit
 ): { provider: Hit['providers'][number] | undefined; path: string } {
   const peer = hit.providers.find(({ path, confirmed }) => confirmed && path?.includes('/'))
@@ -26,8 +29,8 @@ export function displayLocationOf<Hit extends Placed>(
   return { provider, path: provider?.path ?? hit.path }
 }
 
-/** Where each provider has the file, if that is known. */
-export function locationsOf<Hit extends Placed>(
+/** Returns each provider's path for the file, where it is known. */
+export function locationsOf<Hit extends LocatedHit>(
   hit: Hit
 ): Array<{ provider: Hit['providers'][number]; path: string }> {
   return hit.providers.flatMap(provider => {
@@ -36,7 +39,7 @@ export function locationsOf<Hit extends Placed>(
   })
 }
 
-/** Empty for a share itself. */
+/** Returns the parent folder of a path, or an empty string for the root of a share. */
 export function folderOf(path: string): string {
   return path.slice(0, Math.max(0, path.lastIndexOf('/')))
 }
@@ -49,7 +52,7 @@ export function nameIn(path: string): string {
   return path.slice(path.lastIndexOf('/') + 1)
 }
 
-/** A playlist has an audio type, but no sound. */
+/** Whether a file is audio. Playlists are excluded, although they have an audio MIME type. */
 export function isAudio({ mime }: { mime: string }): boolean {
   return mime.startsWith('audio/') && !/mpegurl|scpls/.test(mime)
 }
@@ -62,14 +65,17 @@ export function isArtworkName(name: string): boolean {
   return ARTWORK.test(name)
 }
 
-/** The folder above a disc, such as `Live/CD1` or `Live/Live CD1`; any other folder is its own album. */
+/** Returns the parent of a disc folder such as `Live/CD1` or `Live/Live CD1`. Any other folder is its own album. */
 export function albumOf(path: string): string {
   const disc = DISC.exec(nameIn(path))
   const title = disc?.[1]?.replace(/[ _-]+$/, '').toLowerCase() ?? ''
   return disc && nameIn(folderOf(path)).toLowerCase().includes(title) ? folderOf(path) : path
 }
 
-/** As `albumOf`, and also for a folder named like an album's artwork or bonus tracks. That holds only if the album has music. */
+/**
+ * Like `albumOf`, but also maps an artwork or bonus track folder to its album. The result is valid only if that album contains
+ * music.
+ */
 export function albumOfExtras(path: string, hasAudio: boolean): string {
   const extras = hasAudio ? BONUS : ARTWORK
   for (const folder of [path, folderOf(path)])

@@ -1,5 +1,5 @@
 /**
- * The orders of a list of files and folders, the same in the node and on the page.
+ * Sort orders for lists of files and folders, shared by the node and the web page.
  */
 import { compareNames } from './hit-folders.ts'
 

@@ -1,5 +1,5 @@
 /**
- * Which of a node's addresses to give to somebody who wants to join it.
+ * Selects the addresses of a node to give to a user who wants to join it.
  */
 const LOOPBACK = /^\/(ip4\/127\.|ip6\/::1\/|dns[46]?\/localhost\/)/
 /** Private, shared, link-local and other special-purpose ranges that interfaces use (RFC 6890). */
@@ -10,9 +10,9 @@ const WEBSOCKET = /\/tcp\/\d+\/(tls\/)?wss?(\/|$)/
 
 const MAX_LINK_ADDRESSES = 3
 
-/** In the form that `--bootstrap` accepts; undefined where the node has no such address. */
+/** Addresses in the form that `--bootstrap` accepts. Each is undefined if the node has no such address. */
 export interface JoinAddresses {
-  /** For other networks: a public address of the node, or that of its relay. */
+  /** The address to use from other networks: a public address of the node, or that of its relay. */
   elsewhere: string | undefined
   lan: string | undefined
   loopback: string | undefined
@@ -20,7 +20,7 @@ export interface JoinAddresses {
 
 /**
  * @param addresses - multiaddrs, the preferred one first
- * @param isReachable - false: dialing the node's own public addresses has failed
+ * @param isReachable - false if dialling the node's own public addresses has failed
  */
 export function joinAddresses(addresses: readonly string[], isReachable = true): JoinAddresses {
   const relays = addresses.flatMap(address => /^(.+)\/p2p-circuit\b/.exec(address)?.[1] ?? [])
@@ -33,15 +33,15 @@ export function joinAddresses(addresses: readonly string[], isReachable = true):
   }
 }
 
-/** Few enough for a legible QR code. */
+/** Selects the addresses for a link, few enough for a legible QR code. */
 export function linkAddresses(addresses: readonly string[]): string[] {
-  const distant = addresses.filter(address => !/^\/(ip4\/127\.|ip6\/(::1|fe80:))/.test(address))
+  const nonLocal = addresses.filter(address => !/^\/(ip4\/127\.|ip6\/(::1|fe80:))/.test(address))
   // Versions up to 0.3.0 need a TCP address, even if it is on loopback.
-  const hasTcp = distant.some(address => !WEBSOCKET.test(address))
-  return firstAddresses(hasTcp ? distant : addresses, MAX_LINK_ADDRESSES)
+  const hasTcp = nonLocal.some(address => !WEBSOCKET.test(address))
+  return firstAddresses(hasTcp ? nonLocal : addresses, MAX_LINK_ADDRESSES)
 }
 
-/** Keeps one public address for TCP and one for WebSockets, however many others come before them. */
+/** Returns the first `count` addresses, but gives priority to one public TCP address and one public WebSocket address. */
 export function firstAddresses(addresses: readonly string[], count: number): string[] {
   const reachable = [false, true].flatMap(
     kind => addresses.find(each => isPublic(each) && WEBSOCKET.test(each) === kind) ?? []

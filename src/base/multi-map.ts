@@ -11,7 +11,7 @@ export class MultiMap<Key, Value> {
     return this.#sets.has(key)
   }
 
-  /** Oldest first. */
+  /** Returns the values of a key, oldest first. */
   get(key: Key): Value[] {
     return [...(this.#sets.get(key) ?? [])]
   }

@@ -1,5 +1,5 @@
 /**
- * From the name of an API operation, such as `DELETE /shares/:id`, to its method and URL.
+ * Converts the name of an API operation, such as `DELETE /shares/:id`, to its method and URL.
  */
 
 export interface UrlParts {
@@ -11,7 +11,7 @@ export function splitOperation(name: string): [method: string, path: string] {
   return name.split(' ') as [string, string]
 }
 
-/** Path and query below the root of the API. Undefined query values are omitted. */
+/** Returns the path and query, relative to the API root. Undefined query values are omitted. */
 export function operationUrl(name: string, { params = {}, query = {} }: UrlParts): string {
   const values = new Map(Object.entries(params))
   const path = splitOperation(name)[1].replace(/:(\w+)/g, (_, key) => encodeURIComponent(values.get(key)))

@@ -1,15 +1,15 @@
 /**
- * What each peer may still cost. Whoever was silent longest makes room for another, and starts afresh.
+ * Per-peer rate limits with LRU eviction. An evicted peer starts with fresh limits when it returns.
  */
 import type { PeerKey } from './ports.ts'
 import { setMostRecent } from './set-most-recent.ts'
 import { type BucketRate, TokenBucket } from './token-bucket.ts'
 
-/** @typeParam Rates - whatever is counted for one peer */
+/** @typeParam Rates - the rate-limiting state of one peer */
 export class PeerRates<Rates, Peer = PeerKey> {
   readonly #make: (now: number) => Rates
   readonly #maxPeers: number
-  /** In order of last use. */
+  /** The state of each peer, least recently used first. */
   readonly #rates = new Map<Peer, Rates>()
 
   constructor(make: (now: number) => Rates, maxPeers: number) {

@@ -1,17 +1,17 @@
 /**
- * What pure code must be given: the time, chance, and the names of peers.
+ * The basic dependencies of pure code: time, randomness and peer identifiers.
  */
 
-/** A peer's PeerId as text (`12D3Koo…`). The domain knows peers by nothing else. */
+/** A peer's PeerId as text (`12D3Koo…`). Domain code identifies peers only by this key. */
 export type PeerKey = string
 
 /** A node's only source of time. */
 export interface Clock {
-  /** The date, in ms since the epoch. Never assumed to be the same on two nodes. */
+  /** Returns the wall-clock time, in ms since the epoch. Never assumed to be the same on two nodes. */
   now(): number
   /**
-   * The time for timeouts, retries and rates, in whole ms. Setting the system clock does not change it, so never store it or compare
-   * it with a date. It is far above 0, which can therefore mean "never".
+   * Returns the monotonic time for timeouts, retries and rates, in integer ms. Setting the system clock does not change it, so
+   * never store it or compare it with a date. It is far above 0, so 0 can mean "never".
    */
   steadyNow(): number
   readonly timers: Timers
@@ -32,7 +32,7 @@ export interface TimerOptions {
   keepAlive?: boolean
 }
 
-/** `after` and `every` return a function that cancels. */
+/** A timer source. `after` and `every` return a function that cancels the timer. */
 export interface Timers {
   /** Milliseconds since some fixed moment. Setting the time of day does not change it. */
   uptime(): number
@@ -40,17 +40,17 @@ export interface Timers {
   every(ms: number, task: () => void, options?: TimerOptions): () => void
 }
 
-/** A source of chance; seeded in tests and in the simulator. */
+/** A source of randomness; seeded in tests and in the simulator. */
 export interface Random {
   /** A number in [0, 1). */
   next(): number
-  /** `length` bytes. From the operating system's generator in the daemon. */
+  /** Returns `length` random bytes. The daemon uses the operating system's generator. */
   bytes(length: number): Uint8Array
 }
 
-/** A list that outlasts a restart. */
+/** A list that persists across restarts. */
 export interface StoredList<Item> {
   load(): Promise<Item[]>
-  /** Replaces the whole list, in the order of the calls. */
+  /** Replaces the entire list. Saves are applied in call order. */
   save(items: readonly Item[]): Promise<void>
 }

@@ -1,5 +1,5 @@
 /**
- * Chance for pure code: choices made with a given source, and a seeded source.
+ * Randomness for pure code: sampling with an injected source, and a seeded source.
  */
 import type { Random } from './ports.ts'
 

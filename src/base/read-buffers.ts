@@ -1,33 +1,36 @@
 /**
- * Frees the buffers into which Node decrypts, as soon as their bytes are copied. Left to V8, every 40 MB of them cause a full
- * garbage collection, which takes 40 % of the CPU time of a fast download (decision 19).
+ * Frees the buffers into which Node decrypts TLS records, as soon as their bytes are copied. Otherwise every 40 MB of them
+ * trigger a full garbage collection, which takes 40 % of the CPU time of a fast download (decision 19).
  *
- * Node fills one buffer with several records, also of different sockets. So a buffer is freed only when Node has gone on to the
- * next one, and one reader has copied every byte of it: then nobody else has a view of it.
+ * Node fills one buffer with several records, even from different sockets. So a buffer is freed only when Node has moved on to
+ * the next one and a single reader has copied every byte of it, which proves that no other reader has a view of it.
  */
 
 const filled = new WeakSet<ArrayBufferLike>()
 let filling: ArrayBufferLike | undefined
 
-/** Call it for each record that a TLS socket emits. Memory from elsewhere is never freed: its sender may still use it. */
+/**
+ * Must be called for each record that a TLS socket emits. Untracked buffers are never freed, because their owner may still use
+ * them.
+ */
 export function trackTlsRecord({ buffer }: Uint8Array): void {
   if (filling !== undefined && filling !== buffer) filled.add(filling)
   filling = buffer
 }
 
-/** Copies received pieces one after the other into `target`. A piece must not be used afterwards. */
-export function moveInto(target: Uint8Array): (piece: Uint8Array) => void {
+/** Returns a function that appends received chunks to `target`. A chunk must not be used afterwards. */
+export function moveInto(target: Uint8Array): (chunk: Uint8Array) => void {
   let offset = 0
   let source: ArrayBufferLike | undefined
   let uncopied = 0
-  return piece => {
-    target.set(piece, offset)
-    offset += piece.length
-    if (piece.buffer !== source) {
-      source = piece.buffer
+  return chunk => {
+    target.set(chunk, offset)
+    offset += chunk.length
+    if (chunk.buffer !== source) {
+      source = chunk.buffer
       uncopied = source.byteLength
     }
-    uncopied -= piece.length
+    uncopied -= chunk.length
     if (uncopied === 0 && filled.has(source)) free(source as ArrayBuffer)
   }
 }

@@ -131,13 +131,13 @@ const SYSTEM_REASONS: ReadonlyMap<unknown, Reason> = new Map([
   ['EPERM', 'permission-denied'],
   ['ENOENT', 'path-missing'],
   ['ENOTDIR', 'not-a-folder'],
-  // Reported when a file is in the place of a folder that is being created.
+  // Reported when a file exists at the path of a folder that is being created.
   ['EEXIST', 'not-a-folder'],
   ['ENAMETOOLONG', 'name-too-long'],
   ['EFBIG', 'file-too-large']
 ])
 
-/** Undefined for anything outside the list, such as a reason from a newer version. */
+/** Returns `value` if it is a known reason. Undefined otherwise, e.g. for a reason from a newer version. */
 export function asReason(value: unknown): Reason | undefined {
   return REASONS.find(reason => reason === value)
 }
@@ -146,14 +146,14 @@ export function asReason(value: unknown): Reason | undefined {
 const DATABASE_FULL =
   /IO error: .*: (No space left on device|Dis[ck] quota exceeded)$|^database or disk is full$/
 
-/** A cleanup that fails after an earlier failure wraps both in a SuppressedError, whose own message says nothing. */
+/** Unwraps the original error from a SuppressedError, which wraps it when cleanup also fails and has no useful message itself. */
 export function firstFailure(error: unknown): unknown {
-  // By name, because some browsers lack the class.
+  // Checked by name, because some browsers lack the class.
   const { name, suppressed } = (error ?? {}) as Record<string, unknown>
   return name === 'SuppressedError' ? firstFailure(suppressed) : error
 }
 
-/** Whether a disk is full, read-only or failing, whatever was being done. */
+/** Whether an error means that a disk is full, read-only or failing, regardless of the operation. */
 export function isDiskFailure(error: unknown): boolean {
   const reason = reasonOf(error)
   return reason === 'disk-full' || reason === 'disk-read-only' || reason === 'disk-failing'
@@ -170,7 +170,7 @@ export function reasonOf(thrown: unknown): Reason | undefined {
   return asReason(reason) ?? system ?? database ?? reasonOf(cause)
 }
 
-/** To spread into an object, which then has no `reason` key if there is no reason. */
+/** Returns an object to spread: `{ reason }`, or an empty object if the reason is undefined. */
 export function withReason(reason: Reason | undefined): { reason?: Reason } {
   return reason === undefined ? {} : { reason }
 }

@@ -1,22 +1,22 @@
 /**
- * When a photo or video was recorded, according to the file: JPEG, PNG, and the formats made of boxes (ISO/IEC 14496-12), which
- * are HEIF, AVIF, MP4, 3GP and QuickTime. The bytes are untrusted; whatever is damaged is treated as absent.
+ * Reads the recording date from a photo or video: JPEG, PNG, and the box-based formats (ISO/IEC 14496-12) HEIF, AVIF, MP4, 3GP
+ * and QuickTime. The input is untrusted; damaged data is treated as absent.
  */
 import { EXIF_BYTES, readExif, readTiff } from './exif.ts'
 
-/** Shorter than `length` at the end of the file. */
+/** Reads a byte range of the file. Returns fewer than `length` bytes at the end of the file. */
 export type ReadRange = (position: number, length: number) => Promise<Uint8Array>
 
 /** Nearly every camera writes the date within this many bytes. */
 const START_BYTES = 8 * 1024
-/** Boxes or chunks that are visited in one file. A HEIF photo has one for each tile. */
+/** Maximum boxes visited in one file. A HEIF photo has one for each tile. */
 const MAX_BOXES = 2_048
-/** Each may take a read from the disk. */
+/** Maximum top-level boxes or PNG chunks visited, since each may require a disk read. */
 const MAX_TOP_BOXES = 64
 const SECONDS_FROM_1904_TO_1970 = 2_082_844_800
 const APPLE_DATE_KEY = 'com.apple.quicktime.creationdate'
 
-/** `start` and `end` enclose its content. */
+/** An ISO media box. `start` and `end` are the offsets of its content. */
 interface Box {
   type: string
   start: number
@@ -27,13 +27,13 @@ export function mayHaveRecordedDate(mime: string): boolean {
   return /^(image\/(jpeg|png|hei[cf]|avif)|video\/(mp4|quicktime|x-m4v|3gpp2?))$/.test(mime)
 }
 
-/** Milliseconds since the epoch. @throws what `read` throws */
+/** Returns the recording date, in ms since the epoch. @throws any error from `read` */
 export async function recordedDate(read: ReadRange, size: number): Promise<number | undefined> {
   const file = new MediaFile(read, size)
   const start = await file.bytes(0, START_BYTES)
   if (text(start, 1, 4) === 'PNG') return await pngDate(file)
   if (start[0] === 0xff) {
-    // A date beyond the first bytes is preferred to the date of an edit within them.
+    // An original date beyond the first bytes is preferred to a modification date within them.
     const taken = readExif(start, { originalOnly: true })?.taken
     return taken ?? readExif(await file.bytes(0, EXIF_BYTES))?.taken
   }
@@ -56,7 +56,7 @@ class MediaFile {
     this.#size = size
   }
 
-  /** At most `EXIF_BYTES`. */
+  /** Reads a byte range, limited to `EXIF_BYTES`. */
   async bytes(at: number, wanted: number): Promise<Uint8Array> {
     const length = Math.min(wanted, EXIF_BYTES, this.#size - at)
     if (length <= 0) return new Uint8Array()
@@ -100,7 +100,7 @@ async function pngDate(file: MediaFile): Promise<number | undefined> {
   return undefined
 }
 
-/** The EXIF data is an item, which may be anywhere in the file. */
+/** Reads the date from a HEIF file's EXIF item, which may be stored anywhere in the file. */
 async function heifDate(file: MediaFile, meta: Box): Promise<number | undefined> {
   const boxes = await file.children(meta, 4)
   const list = find(boxes, 'iinf')
@@ -109,10 +109,10 @@ async function heifDate(file: MediaFile, meta: Box): Promise<number | undefined>
     const item = await file.content(entry, 14)
     const idLength = item[0] === 2 ? 2 : 4
     if (text(item, 6 + idLength, 10 + idLength) !== 'Exif') continue
-    const place = locate(await file.content(find(boxes, 'iloc')), number(item, 4, idLength))
-    if (place === undefined) break
-    const origin = place.isInMeta ? (find(boxes, 'idat')?.start ?? 0) : 0
-    const exif = await file.bytes(origin + place.offset, place.length || EXIF_BYTES)
+    const extent = locate(await file.content(find(boxes, 'iloc')), number(item, 4, idLength))
+    if (extent === undefined) break
+    const origin = extent.isInMeta ? (find(boxes, 'idat')?.start ?? 0) : 0
+    const exif = await file.bytes(origin + extent.offset, extent.length || EXIF_BYTES)
     return readTiff(exif.subarray(4 + number(exif, 0, 4))).taken
   }
   return undefined
@@ -145,7 +145,7 @@ function locate(
   return undefined
 }
 
-/** Apple's own date comes first, because converting a video renews the one in its header. */
+/** Reads a video's date. Prefers Apple's creation date, because transcoding resets the date in the movie header. */
 async function movieDate(file: MediaFile, movie: Box): Promise<number | undefined> {
   const boxes = await file.children(movie)
   const meta = find(boxes, 'meta') ?? find(await file.children(find(boxes, 'udta')), 'meta')
@@ -153,11 +153,11 @@ async function movieDate(file: MediaFile, movie: Box): Promise<number | undefine
 }
 
 async function appleDate(file: MediaFile, meta: Box | undefined): Promise<number | undefined> {
-  // It starts with a version in MP4, but not in QuickTime.
+  // The `meta` box starts with a version field in MP4, but not in QuickTime.
   const boxes = await file.children(meta, number(await file.content(meta, 4), 0, 4) === 0 ? 4 : 0)
   const keys = await file.children(find(boxes, 'keys'), 8)
   for (const value of await file.children(find(boxes, 'ilst'))) {
-    // The type of a value is the number of its key.
+    // A value's box type is the 1-based index of its key.
     const key = keys[number(await file.bytes(value.start - 4, 4), 0, 4) - 1]
     if (text(await file.content(key, 64), 0, 64) !== APPLE_DATE_KEY) continue
     const date = text(await file.content(value, 64), 16, 64)
@@ -177,7 +177,7 @@ function find(boxes: readonly Box[], type: string): Box | undefined {
   return boxes.find(box => box.type === type)
 }
 
-/** Big-endian, and 0 beyond the end. */
+/** Reads a big-endian integer. Returns 0 if it extends past the end. */
 function number(bytes: Uint8Array, at: number, width: number): number {
   if (at + width > bytes.length) return 0
   return bytes.subarray(at, at + width).reduce((sum, byte) => sum * 256 + byte, 0)

@@ -5,8 +5,8 @@
 /** The first item of each group, then the second of each, and so on. Items keep their order within a group. */
 export function* roundRobin<Item>(items: Iterable<Item>, groupOf: (item: Item) => unknown): Generator<Item> {
   let groups = [...Map.groupBy(items, groupOf).values()]
-  for (let turn = 0; groups.length > 0; turn++) {
-    for (const group of groups) yield group[turn] as Item
-    groups = groups.filter(group => group.length > turn + 1)
+  for (let round = 0; groups.length > 0; round++) {
+    for (const group of groups) yield group[round] as Item
+    groups = groups.filter(group => group.length > round + 1)
   }
 }

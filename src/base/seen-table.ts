@@ -1,22 +1,21 @@
 /**
- * Remembers keys for a while, in bounded space.
+ * Remembers keys for a limited time, in bounded space.
  *
- * Two generations: new keys go into the young one; when it is full or old enough, it becomes the old one and the
- * former old one is dropped whole. So a key lives between one and two half-lives, and forgetting costs nothing
- * per key. After gtk-gnutella's `core/dh.c`.
+ * New keys go into the young generation. When that is full or old enough, it replaces the old generation, which is discarded. So
+ * a key survives exactly one rotation, and eviction costs nothing per key. After gtk-gnutella's `core/dh.c`.
  */
 export class SeenTable<K, V> {
   readonly #lifetimeMs: number
   readonly #capacity: number
   #young = new Map<K, V>()
   #old = new Map<K, V>()
-  #turnedAt: number
+  #rotatedAt: number
 
-  /** Keeps a key at least `lifetimeMs`, unless more than `capacity` keys come within that time. */
+  /** Retains a key for at least `lifetimeMs`, unless more than `capacity / 2` keys are set within that time. */
   constructor(options: { lifetimeMs: number; capacity: number }, now: number) {
     this.#lifetimeMs = options.lifetimeMs
     this.#capacity = options.capacity
-    this.#turnedAt = now
+    this.#rotatedAt = now
   }
 
   get size(): number {
@@ -28,10 +27,10 @@ export class SeenTable<K, V> {
   }
 
   set(key: K, value: V, now: number): void {
-    if (this.#young.size >= this.#capacity / 2 || now - this.#turnedAt >= this.#lifetimeMs) {
+    if (this.#young.size >= this.#capacity / 2 || now - this.#rotatedAt >= this.#lifetimeMs) {
       this.#old = this.#young
       this.#young = new Map()
-      this.#turnedAt = now
+      this.#rotatedAt = now
     }
     this.#old.delete(key)
     this.#young.set(key, value)

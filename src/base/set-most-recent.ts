@@ -1,9 +1,9 @@
 /**
- * Puts a key at the end of a map, and drops the first one when there are more than `most`: a map in order of last use, or of
- * last news, in bounded space.
+ * Sets a key as the last entry of a map, and evicts the first entry if the map exceeds `maxSize`. This makes the map a bounded
+ * LRU cache.
  */
-export function setMostRecent<K, V>(map: Map<K, V>, key: K, value: V, most: number): void {
+export function setMostRecent<K, V>(map: Map<K, V>, key: K, value: V, maxSize: number): void {
   map.delete(key)
   map.set(key, value)
-  if (map.size > most) map.delete(map.keys().next().value as K)
+  if (map.size > maxSize) map.delete(map.keys().next().value as K)
 }

@@ -1,8 +1,8 @@
 /**
- * Names in suggested commands. A peer may have chosen the name, and the user may paste the command into any shell.
+ * Sanitises names in suggested commands. A peer may have chosen the name, and the user may paste the command into any shell.
  */
 
-/** What sh, cmd or PowerShell interprets inside double quotes. */
+/** Characters that sh, cmd or PowerShell interprets inside double quotes. */
 const SPECIAL = /["“”„$`!%\p{Cc}]|\\$/u
 
 /** `text` if it is safe inside double quotes, and otherwise `placeholder`. */

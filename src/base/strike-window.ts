@@ -1,20 +1,20 @@
 /**
- * Counts what one peer does that is no use to anybody, and says when that is more than carelessness.
+ * Sums the cost of one peer's useless messages per time window, and reports a strike when it exceeds a limit.
  */
 export class StrikeWindow {
-  readonly #most: number
+  readonly #maxCost: number
   readonly #windowMs: number
   #since: number
   #cost = 0
 
-  /** @param most - cost within `windowMs` that is no strike yet */
-  constructor(most: number, windowMs: number, now: number) {
-    this.#most = most
+  /** @param maxCost - the highest cost within `windowMs` that does not cause a strike */
+  constructor(maxCost: number, windowMs: number, now: number) {
+    this.#maxCost = maxCost
     this.#windowMs = windowMs
     this.#since = now
   }
 
-  /** True when that is a strike; counting begins anew then. */
+  /** Adds a cost. Returns true if that causes a strike, which resets the total. */
   note(cost: number, now: number): boolean {
     // A clock that was set back must not leave a window open for long.
     if (now - this.#since >= this.#windowMs || now < this.#since) {
@@ -22,12 +22,12 @@ export class StrikeWindow {
       this.#cost = 0
     }
     this.#cost += cost
-    if (this.#cost <= this.#most) return false
+    if (this.#cost <= this.#maxCost) return false
     this.#cost = 0
     return true
   }
 
-  /** It cost less than was noted. */
+  /** Refunds part of a recorded cost. */
   giveBack(cost: number): void {
     this.#cost = Math.max(0, this.#cost - cost)
   }

@@ -1,4 +1,4 @@
-/** The tags of a hit in one line: `Nina Simone - Sinnerman (Pastel Blues)`. A peer has written them. */
+/** Formats the tags of a hit as one line: `Nina Simone - Sinnerman (Pastel Blues)`. The tags are untrusted input from a peer. */
 export function tagLine({
   artist,
   album,
@@ -8,14 +8,14 @@ export function tagLine({
   return album === undefined ? track : `${track} (${album})`.trimStart()
 }
 
-/** `4:07  320 kbit/s`; empty if neither is known. */
+/** Formats duration and bitrate, e.g. `4:07 320 kbit/s`. Empty if neither is known. */
 export function soundLine({
   duration,
   bitrate
 }: Partial<Record<'duration' | 'bitrate', number | undefined>>): string {
-  const two = (n: number): string => String(Math.floor(n)).padStart(2, '0')
+  const twoDigits = (n: number): string => String(Math.floor(n)).padStart(2, '0')
   const time = (s: number): string =>
-    `${s < 3_600 ? Math.floor(s / 60) : `${Math.floor(s / 3_600)}:${two((s % 3_600) / 60)}`}:${two(s % 60)}`
+    `${s < 3_600 ? Math.floor(s / 60) : `${Math.floor(s / 3_600)}:${twoDigits((s % 3_600) / 60)}`}:${twoDigits(s % 60)}`
   return [duration && time(duration), bitrate && `${Math.round(bitrate / 1_000)} kbit/s`]
     .filter(Boolean)
     .join('  ')

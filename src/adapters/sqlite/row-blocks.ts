@@ -1,5 +1,5 @@
 /**
- * Divides the rows of each copy in `placed.db` into blocks by their rowid, and notices which blocks change.
+ * Divides the rows of each local copy in `placed.db` into blocks by rowid, and tracks which blocks change.
  */
 import type { DatabaseSync } from 'node:sqlite'
 import { BLOCK_ENTRIES } from '../../catalog/index.ts'
@@ -7,7 +7,7 @@ import type { RowBlock } from '../../node/placed/placed-index.ts'
 
 export class RowBlocks {
   readonly #database: DatabaseSync
-  /** By the number of the copy, then by first rowid. Only of copies that were asked for. */
+  /** The blocks by local copy number, then by first rowid. Covers only local copies that were passed to `of`. */
   readonly #blocks = new Map<number, Map<number, RowBlock>>()
 
   constructor(database: DatabaseSync) {

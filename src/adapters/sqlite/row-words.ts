@@ -1,5 +1,5 @@
 /**
- * Words of entries and of queries as the full-text index has them.
+ * Converts entries and queries to the terms of the full-text index.
  */
 
 import {
@@ -16,10 +16,10 @@ import type { Tags } from '../../wire/tags.ts'
 
 const MIME = /^[\w.+-]+(\/[\w.+-]+)*$/
 
-/** Before a word that only positive words of a query may match. */
+/** Prefix of an indexed term that only a query's required words may match, not its excluded words. */
 const LOOSE = '_'
 
-/** What the index keeps of an entry. The words of its tags are left to the caller. */
+/** Returns the terms that the index stores for an entry. The caller adds the words of the tags. */
 export function rowWords({ path, mime }: Pick<Entry, 'path' | 'mime'>, tags?: Tags): string {
   return [...termsOf(wordsOf(path), loosePathWords(path)), ...mimeWords(mime), nameTermsOf(path, tags)].join(
     ' '
@@ -33,10 +33,10 @@ export function termsOf(words: readonly string[], looseWords: readonly string[])
 }
 
 /**
- * A query in the language of FTS5; undefined when it names nothing that the index knows. What it finds may match, and all that
- * matches is found by it.
+ * Returns the query in FTS5 syntax, or undefined if the index cannot narrow it. The FTS5 query finds every matching entry, and
+ * may find false positives.
  *
- * @param prefixes - what to look up for each prefix; the others are left to the caller
+ * @param prefixes - the terms to look up for each prefix; the caller checks the prefixes that are not listed
  */
 export function matchText(
   query: ParsedQuery,
@@ -47,7 +47,7 @@ export function matchText(
   for (const marks of query.marks ?? []) terms.push(anyOf(marks.map(quoted)))
   addChoice(
     terms,
-    // An ending is also a word, or words, of the path.
+    // A file extension is indexed as one or more words of the path.
     [...new Set(query.exts)].map(ext => queryWordsOf(ext))
   )
   addChoice(
@@ -66,9 +66,9 @@ export function matchText(
 }
 
 /**
- * Undefined: the index cannot narrow the candidates by this word.
+ * Returns the FTS5 expression for one word, or undefined if the index cannot narrow the candidates by this word.
  *
- * @param scope - the prefix of the terms to look up, also in `prefixes`
+ * @param scope - the prefix of the terms to look up; the keys of `prefixes` have it too
  */
 export function wordMatch(
   { alike }: ParsedQuery,
@@ -90,7 +90,7 @@ export function anyOf(terms: readonly string[]): string {
   return `(${terms.join(' OR ')})`
 }
 
-/** One of several sets of words must be there. A set without words is met by everything. */
+/** Adds a term that requires at least one of several word sets. An empty set matches everything. */
 function addChoice(terms: string[], choices: string[][]): void {
   if (choices.length === 0 || choices.some(words => words.length === 0)) return
   terms.push(`(${choices.map(words => `(${words.map(quoted).join(' AND ')})`).join(' OR ')})`)
@@ -106,7 +106,7 @@ export function providerWord(provider: number): string {
   return `@@${provider}`
 }
 
-/** No word contains a quote. */
+/** Quotes a word for FTS5. Words contain no quotes, so nothing needs escaping. */
 function quoted(word: string): string {
   const beginning = prefixOf(word)
   return beginning === undefined ? `"${word}"` : `"${beginning}" *`

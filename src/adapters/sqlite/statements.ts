@@ -1,16 +1,16 @@
 /**
- * The statements of the entry store, and its rows as domain objects.
+ * The prepared statements of the entry store, and the conversion of its rows to domain objects.
  */
 import type { DatabaseSync, StatementSync } from 'node:sqlite'
 import type { Entry } from '../../wire/entry.ts'
 import { cidFromBytes } from '../../wire/ids.ts'
 
-/** id, page, cid, path, size, mime, modified. An array: a row as an object takes twice the time. */
+/** id, page, cid, path, size, mime, modified. Rows are read as arrays, because objects take twice as long. */
 export type EntryRow = [number, number, Uint8Array, string, number, string, number]
 
 const ENTRY = 'e.id, e.page, e.cid, e.path, e.size, e.mime, e.modified'
 
-/** The files that a full-text query finds between two paths. */
+/** SQL fragment for the files that match a full-text query within a range of paths. */
 const BELOW = `from entry_words w cross join entry e on e.id = w.rowid cross join page p on p.id = e.page
   where entry_words match ? and e.path > ? and e.path < ? and p.gone = 0 and e.mime <> 'inode/directory'`
 
@@ -41,7 +41,7 @@ export function prepareStatements(database: DatabaseSync) {
     addPage: prepare(
       'insert into page (id, provider, hash, count, bytes, first_key, entries) values (?, ?, ?, ?, ?, ?, ?)'
     ),
-    // With how many entries it still has: so a start need not count them all.
+    // Also stores the page's remaining entry count, so that the entries need not be counted at startup.
     dropPage: prepare('update page set gone = 1, count = ? where id = ?'),
     renumberPage: prepare('update page set id = ? where id = ?'),
     deletePage: prepare('delete from page where id = ?'),
@@ -50,7 +50,7 @@ export function prepareStatements(database: DatabaseSync) {
     addWords: prepare('insert into entry_words (rowid, words) values (?, ?)'),
     pagesOf: rows('select e.id, e.page from json_each(?) n cross join entry e on e.id = n.value'),
     moveEntries: prepare('update entry set page = ? where id in (select value from json_each(?))'),
-    // All of a page at once: a third cheaper than one by one. In the order of the numbers given.
+    // Reads all entries of a page in one query, a third cheaper than one by one. Rows are in the order of the given ids.
     entries: rows(`select ${ENTRY} from json_each(?) n cross join entry e on e.id = n.value order by n.key`),
     // `+?`: with a bare parameter as the limit, SQLite would compile the query again for every call.
     byCid: rows(`select ${ENTRY} from entry e where e.cid = ? limit +?`),
@@ -71,7 +71,7 @@ export function prepareStatements(database: DatabaseSync) {
     totalsBetween: prepare(
       `select count(*) as files, total(e.size) as size, coalesce(max(e.modified), 0) as modified ${BETWEEN}`
     ),
-    // In the order of the words.
+    // The vocabulary table returns occurrences in term order.
     occurrence: prepare('select term from temp.occurrence where term >= ? and term <= ? limit 1 offset +?'),
     fitting: rows(
       `select ${ENTRY} from json_each(?) n cross join entry e on e.id = n.value

@@ -1,7 +1,8 @@
 /**
- * The data folder: made on first start, and locked while a node runs.
+ * The data folder, which is created on first start and locked while a node runs.
  *
- * The locks are those of the store inside, LevelDB's and its guard: the operating system drops them with the process, however that ends.
+ * The locks are the peer store's: LevelDB's own lock and the store guard. The operating system releases them however the process
+ * ends.
  */
 
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
@@ -20,15 +21,18 @@ import { PeerStore } from './peer-store.ts'
 import { guardStore, StoreInUse } from './store-guard.ts'
 
 /**
- * What LevelDB calls an IO error, and is damage: a file that its lists name is gone, or a table is too short for what is said
- * to be in it. Any other says something of the disk, or of the rights to it.
+ * LevelDB IO errors that indicate corruption: a file listed in its manifest is missing, or a table is truncated. All other IO
+ * errors indicate a disk or permission problem.
  */
 const DAMAGE = /: No such file or directory$|\.(ldb|sst): Invalid argument$/
 
-/** Why a lock cannot be had though nobody has it: ENOLCK, ENOSYS, EOPNOTSUPP. Some network disks have none. */
+/** Errors of a file system without lock support, as on some network disks: ENOLCK, ENOSYS, EOPNOTSUPP. */
 const NO_LOCKS = /No locks available|Function not implemented|Operation not supported/
 
-/** Where releases up to 0.4.0 keep their peer store: in a group, and in the open network. The first that exists is in use. */
+/**
+ * The peer store folders of releases up to 0.4.0, for a group and for the open network. The first that exists is the active
+ * store.
+ */
 const OLD_STORES = ['group-datastore', 'datastore'] as const
 
 const debug = debuglog('p2pnode')
@@ -38,16 +42,17 @@ export interface DataFolder {
   datastore: LevelDatastore
   /** The store behind `datastore`. */
   peers: Pick<PeerStore, 'trouble' | 'clear'>
-  /** The store of peers was damaged: it lies at `path` now, and `datastore` began anew. */
+  /** Set if the peer store was damaged. It has been moved to `path`, and `datastore` was recreated empty. */
   damage?: { path: string; error: unknown }
-  /** Set once the folder has disappeared. Nothing is written to it after that. */
+  /** Returns an error once the folder has disappeared. Nothing is written to the folder after that. */
   loss(): NodeError | undefined
   close(): Promise<void>
 }
 
 /**
- * @param onError - hears why the format number could not be stored: a node starts on a full disk, too
- * @throws NodeError `conflict` for a newer format, or when another node uses the folder, naming its process; `disk` when it cannot be used
+ * @param onError - receives the error if the format number cannot be stored, which is not fatal: a node must start on a full disk
+ * @throws NodeError `conflict` for a newer format, or when another node uses the folder, naming its process; `disk` when it
+ *   cannot be used
  */
 export async function openDataFolder(path: string, onError?: (error: unknown) => void): Promise<DataFolder> {
   const hasFormat = await checkFormat(path)
@@ -62,17 +67,21 @@ export async function openDataFolder(path: string, onError?: (error: unknown) =>
   })
   const store = await openOrRecreate(path, inData(path, 'peers'))
   if (!hasFormat) await storeFormat(path).catch(error => onError?.(error))
-  const held = new DataFolderGuard(path, [inData(path, 'format.json'), inData(path, 'key')], folderLost(path))
+  const folderGuard = new DataFolderGuard(
+    path,
+    [inData(path, 'format.json'), inData(path, 'key')],
+    folderLost(path)
+  )
   return {
     path,
     ...(damage && { damage }),
     ...store.contents,
-    loss: () => (held.isLost() ? folderLost(path) : undefined),
-    close: () => store.close().finally(() => held[Symbol.dispose]())
+    loss: () => (folderGuard.isLost() ? folderLost(path) : undefined),
+    close: () => store.close().finally(() => folderGuard[Symbol.dispose]())
   }
 }
 
-/** A `conflict`, because systemd does not restart the node after its exit code. */
+/** Returns a `conflict` error, because systemd does not restart the node after that error's exit code. */
 function folderLost(path: string): NodeError {
   const message = `the data folder ${path} was deleted, moved or replaced, so the node has stopped. Put the folder back before you start the node again; otherwise the next start creates a new identity outside any group`
   return conflict(message, 'data-folder-lost')
@@ -98,7 +107,8 @@ async function retireOldStores(path: string): Promise<DataFolder['damage']> {
       locks.defer(close)
       damage ??= contents.damage
     }
-    // Windows renames no folder with open files, which also protects a node that takes the lock now.
+    // Windows cannot rename a folder with open files, so the locks are released first. The same rule protects a node that takes
+    // the lock now.
     if (process.platform === 'win32') await locks.disposeAsync()
     const peers = inData(path, 'peers')
     for (const store of stores) {
@@ -106,7 +116,7 @@ async function retireOldStores(path: string): Promise<DataFolder['damage']> {
         await rm(store + TEMPORARY_SUFFIX, { recursive: true, force: true })
         await renameFile(store, existsSync(peers) ? store + TEMPORARY_SUFFIX : peers)
       }
-      placeBarrier(store)
+      writeBarrier(store)
     }
   }
   if (folders.length > 0) await syncFolder(path)
@@ -114,7 +124,7 @@ async function retireOldStores(path: string): Promise<DataFolder['damage']> {
   return damage
 }
 
-function placeBarrier(path: string): void {
+function writeBarrier(path: string): void {
   try {
     writeFileSync(path, DOWNGRADE_BARRIER, {
       flag: statSync(path, { throwIfNoEntry: false })?.size === 0 ? 'w' : 'wx'
@@ -155,12 +165,12 @@ async function openStore(path: string): Promise<Store> {
   const datastore = new (await loadLevel())(path)
   const peers = new PeerStore(datastore.db)
   datastore.db = peers as unknown as typeof datastore.db
-  await peers.open(error => isDiskTrouble(error, path))
+  await peers.open(error => isDiskError(error, path))
   const guard = opening.move()
   return { contents: { datastore, peers }, close: () => datastore.close().finally(() => guard.dispose()) }
 }
 
-/** Loaded late, so that a missing binary can be explained. classic-level ships none for Windows on ARM. */
+/** Loads LevelDB lazily, so that a missing binary gets a helpful error. classic-level ships none for Windows on ARM. */
 async function loadLevel(): Promise<typeof LevelDatastore> {
   try {
     return (await import('datastore-level')).LevelDatastore
@@ -173,8 +183,8 @@ async function loadLevel(): Promise<typeof LevelDatastore> {
   }
 }
 
-/** Not a failure to lock the store. */
-function isDiskTrouble(error: unknown, store: string): boolean {
+/** Whether an error is an IO error other than corruption or a failure to lock the store. */
+function isDiskError(error: unknown, store: string): boolean {
   const { code, message } = reasonOf(error as Error)
   const isDamaged = isDamage(error) || isWindowsDamage(error, store)
   return code === 'LEVEL_IO_ERROR' && !isDamaged && !message.includes('LOCK:')
@@ -185,7 +195,7 @@ function isDamage(error: unknown): boolean {
   return code === 'LEVEL_CORRUPTION' || (code === 'LEVEL_IO_ERROR' && DAMAGE.test(message))
 }
 
-/** On Windows, LevelDB's messages are in the user's language, and a short table is reported without a reason. */
+/** Detects corruption on Windows, where LevelDB's messages are localised and a truncated table is reported without a reason. */
 function isWindowsDamage(error: unknown, store: string): boolean {
   const { code, message } = reasonOf(error as Error)
   if (process.platform !== 'win32' || code !== 'LEVEL_IO_ERROR') return false
@@ -198,7 +208,7 @@ function reasonOf(error: Error): NodeJS.ErrnoException {
   return (error.cause ?? error) as NodeJS.ErrnoException
 }
 
-/** What LevelDB said when it was opened, for people. */
+/** Converts an error from opening the store to a user-facing error. */
 export async function describeOpenError(path: string, error: Error): Promise<NodeError> {
   const reason = reasonOf(error)
   const isLocked = reason.code === 'LEVEL_LOCKED' && !NO_LOCKS.test(reason.message)
@@ -218,7 +228,7 @@ async function pidOf(path: string): Promise<number | undefined> {
     const { pid } = JSON.parse(await readFile(inData(path, 'api.json'), 'utf8')) as { pid?: unknown }
     return typeof pid === 'number' ? pid : undefined
   } catch {
-    // It has no API, or is just starting: the message does without.
+    // The other node has no API or is still starting, so the message omits its pid.
     return undefined
   }
 }

@@ -7,7 +7,7 @@ import { inData } from '../../node/stored-state.ts'
 import { writeAtomically } from '../os/atomic-write.ts'
 import { packageVersion } from './version.ts'
 
-/** Increment it when an earlier program would misread the folder: docs/reference/data-folder.md. */
+/** The current format number. Increment it when an earlier version would misread the folder: docs/reference/data-folder.md. */
 export const DATA_FORMAT = 5
 
 /**
@@ -24,13 +24,21 @@ export async function checkFormat(folder: string): Promise<boolean> {
   throw conflict(message)
 }
 
-/** Call it while the folder is locked. @param hasLedger - `private.db` exists, so its absence will be a loss */
+/**
+ * Writes `format.json`. The folder must be locked.
+ *
+ * @param hasLedger - records that `private.db` exists, so that its later absence is detected as data loss
+ */
 export function storeFormat(folder: string, hasLedger?: true): Promise<void> {
   const text = `${JSON.stringify({ format: DATA_FORMAT, hasLedger })}\n`
   return writeAtomically(inData(folder, 'format.json'), text, { durable: true })
 }
 
-/** Unlike a witness, this is also part of a backup of only the JSON files. @throws NodeError `disk` */
+/**
+ * Whether `format.json` records a private ledger. Unlike a `LossMarker`, this flag survives a backup of only the JSON files.
+ *
+ * @throws NodeError `disk`
+ */
 export async function hadLedger(folder: string): Promise<boolean> {
   return (await readFormat(folder)).includes('"hasLedger"')
 }

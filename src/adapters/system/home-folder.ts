@@ -18,7 +18,7 @@ export function realPathOrOriginal(path: string): Promise<string> {
   return realpath(path).catch(() => path)
 }
 
-/** The warning for such a path in the settings of a node. */
+/** Returns the warning for a configured share that contains the home folder. */
 export function homeFolderWarning(path: string): string {
   return `${path} contains your entire home folder and was not shared; to share all of it, start the node with --yes`
 }

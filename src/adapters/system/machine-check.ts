@@ -1,5 +1,5 @@
 /**
- * Looks at the machine for `doctor`: folders, room on the disks.
+ * The local checks of `doctor`: whether the folders are writable, and how much disk space is free.
  */
 
 import { dirname } from 'node:path'
@@ -10,8 +10,8 @@ import { isHungDisk } from '../os/disk-gate.ts'
 import { freeBytes } from '../os/free-space.ts'
 import { access, constants, mkdir, stat, statfs } from '../os/user-fs.ts'
 
-/** Less free room than this is worth a word, bytes. */
-const LOW_ROOM_BYTES = 1024 * 1024 * 1024
+/** Threshold for the low disk space warning, in bytes. */
+const LOW_SPACE_BYTES = 1024 * 1024 * 1024
 
 export function machineCheck(
   folders: { data: string; downloads: string },
@@ -28,18 +28,18 @@ export function machineCheck(
   }
 }
 
-/** Why nothing can be saved in a folder, as in one that belongs to root; where there is none yet, why it cannot be made. */
+/** Returns why a folder is not writable (e.g. it belongs to root) or, if it does not exist yet, why it cannot be created. */
 export async function whyNotWritable(path: string): Promise<Problem | undefined> {
   try {
     await access(path, constants.W_OK)
     return undefined
   } catch (error) {
-    // It has its own warning, which ends when the disk returns.
+    // An unresponsive disk has its own warning, which clears when the disk recovers.
     if (isHungDisk(error)) return undefined
-    const isThere = (error as NodeJS.ErrnoException).code !== 'ENOENT' || dirname(path) === path
+    const exists = (error as NodeJS.ErrnoException).code !== 'ENOENT' || dirname(path) === path
     // Windows reports ENOENT, not ENOTDIR, for a path below a file.
-    const isBelowFile = !isThere && (await stat(dirname(path)).catch(() => undefined))?.isFile() === true
-    return isThere || isBelowFile ? notWritable(path, error as Error) : await whyNotWritable(dirname(path))
+    const isBelowFile = !exists && (await stat(dirname(path)).catch(() => undefined))?.isFile() === true
+    return exists || isBelowFile ? notWritable(path, error as Error) : await whyNotWritable(dirname(path))
   }
 }
 
@@ -54,9 +54,10 @@ async function checkFolder(
     if (dirname(path) !== path) await mkdir(path, { recursive: true })
     await access(path, constants.W_OK)
     const free = freeBytes(await statfs(path))
-    const room = `${(free / 1e9).toFixed(1)} GB free`
-    if (free < LOW_ROOM_BYTES) return { name, ok: false, detail: `${path}: only ${room}`, reason: 'disk-low' }
-    return { name, ok: true, detail: `${path}: ${room}` }
+    const freeText = `${(free / 1e9).toFixed(1)} GB free`
+    if (free < LOW_SPACE_BYTES)
+      return { name, ok: false, detail: `${path}: only ${freeText}`, reason: 'disk-low' }
+    return { name, ok: true, detail: `${path}: ${freeText}` }
   } catch (error) {
     const { message, reason } = notWritable(path, error as Error)
     return { name, ok: false, detail: message, ...withReason(reason) }

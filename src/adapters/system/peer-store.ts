@@ -6,18 +6,18 @@ import { readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { LevelDatastore } from 'datastore-level'
 
-/** Keys read at once when the store is looked through. */
-const SOME_KEYS = 1_000
-/** Everything but the locks. */
+/** Keys read per batch when the store is scanned. */
+const KEY_BATCH_SIZE = 1_000
+/** Matches LevelDB's data files, but not the lock files. */
 const CONTENT = /^(CURRENT|MANIFEST-\d+|\d+\.\w+)$/
 
 type Level = LevelDatastore['db']
-/** Without a value, it deletes. */
+/** A batch operation. A deletion has no value. */
 type Change = { type: 'put' | 'del'; key: string; value?: Uint8Array }
 
-/** Has the methods of LevelDB that `LevelDatastore` calls. */
+/** Implements the LevelDB methods that `LevelDatastore` calls. */
 export class PeerStore {
-  /** Why changes are kept in memory. */
+  /** The disk error because of which changes are kept in memory, if any. */
   trouble: Error | undefined
   readonly #level: Level
   readonly #unsaved = new Map<string, Uint8Array | undefined>()
@@ -26,16 +26,16 @@ export class PeerStore {
     this.#level = level
   }
 
-  /** @param isDiskTrouble - false for the errors that it throws */
-  async open(isDiskTrouble: (error: unknown) => boolean): Promise<void> {
+  /** @param isDiskError - selects the errors after which the store falls back to memory; other errors are rethrown */
+  async open(isDiskError: (error: unknown) => boolean): Promise<void> {
     try {
       await this.#level.open({ createIfMissing: true, compression: false })
-      // LevelDB looks into a table when something in it is asked for, and the host would fail on that later.
+      // LevelDB opens tables lazily. Reading all keys exposes damage now, instead of failing the libp2p host later.
       await using keys = this.#level.keys()
-      while ((await keys.nextv(SOME_KEYS)).length > 0);
+      while ((await keys.nextv(KEY_BATCH_SIZE)).length > 0);
     } catch (error) {
       await this.close()
-      if (!isDiskTrouble(error)) throw error
+      if (!isDiskError(error)) throw error
       this.trouble = ((error as Error).cause ?? error) as Error
     }
   }
@@ -44,7 +44,7 @@ export class PeerStore {
     return this.#level.close()
   }
 
-  /** Also deletes what the next start would find on the disk. */
+  /** Deletes all records, including those on disk when the store has fallen back to memory. */
   async clear(): Promise<void> {
     if (this.trouble === undefined) return await this.#level.clear()
     this.#unsaved.clear()
@@ -88,7 +88,7 @@ export class PeerStore {
     return this.trouble === undefined || this.#level.status === 'open'
   }
 
-  /** In the order of their keys, by which the DHT groups its records. */
+  /** Yields the entries in key order, which the DHT relies on to group its records. */
   async *#entries(range: { gte?: string; lt?: string }): AsyncGenerator<[string, Uint8Array | undefined]> {
     const stored = this.#isReadable
       ? this.#level.iterator({ ...range, keyEncoding: 'utf8', values: true })

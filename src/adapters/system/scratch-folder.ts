@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { spawn } from '../os/programs.ts'
 
 const PID_NAMESPACE = '/proc/self/ns/pid'
-/** Both wait for the end of standard input, then delete their argument. */
+/** Both cleanup scripts wait for the end of standard input, then delete the folder given as their argument. */
 const SHELL_CLEANER = `trap '' HUP INT TERM; read _; command -p rm -rf -- "$0"`
 const NODE_CLEANER = `process.stdin.resume().on('close', () => fs.rmSync(process.argv[1], { recursive: true, force: true }))`
 
@@ -47,9 +47,12 @@ export async function removeAbandonedScratch(parent: string = tmpdir()): Promise
   }
 }
 
-/** Differs between users, and between containers that share a temporary folder but not their process ids. */
+/**
+ * Returns a folder name prefix that differs between users, and between containers that share a temporary folder but not their
+ * process ids.
+ */
 function prefix(): string {
-  // A container may have the name of its host.
+  // The hostname is not enough, because a container may have the same one as its host.
   const namespace = existsSync(PID_NAMESPACE) ? statSync(PID_NAMESPACE).ino : 0
   return `p2pnode-${hostname().replace(/\W/g, '_')}-${process.getuid?.() ?? 0}-${namespace}-`
 }

@@ -1,6 +1,6 @@
 /**
- * A lock that is taken before LevelDB's own, because that one does not exclude its own process safely: LevelDB compares paths as
- * text, and refuses a second opener by closing the lock file, which on POSIX releases the lock of the first.
+ * A lock that is taken before LevelDB's own, which is unsafe within one process: LevelDB compares paths as text, and refuses a
+ * second opener by closing the lock file, which on POSIX releases the first opener's lock.
  *
  * The guard is an exclusive transaction on an empty SQLite file. SQLite tracks locks by inode for the whole process, across
  * threads and copies of this module, and keeps a refused opener's descriptor open until the lock is released.
@@ -22,17 +22,17 @@ import {
 import { join } from 'node:path'
 import type { DatabaseSync } from 'node:sqlite'
 
-/** Lets one of two simultaneous openers win. */
+/** SQLite busy timeout, so that one of two simultaneous openers gets the lock. */
 const BUSY_MS = 50
 const SQLITE_BUSY = 5
 /** SQLITE_CORRUPT, SQLITE_NOTADB. */
 const DAMAGED = [11, 26]
 
-/** Garbage collection would close them. */
+/** Strong references to the locked databases, which garbage collection would otherwise close. */
 const held = new Set<DatabaseSync>()
 
 export class StoreInUse extends Error {
-  /** Undefined if it is unknown, or this process. */
+  /** The id of the process that holds the lock. Undefined if it is unknown or this process. */
   readonly pid: number | undefined
 
   constructor(pid: number | undefined) {
@@ -44,15 +44,15 @@ export class StoreInUse extends Error {
 /** Creates the folder `store` if it is missing, and locks it. @throws StoreInUse */
 export function guardStore(store: string): Disposable {
   mkdirSync(store, { recursive: true })
-  // SQLite would not give the reason.
+  // Checked first, because SQLite's error would not state the cause.
   accessSync(store, constants.W_OK)
   const [path, ownerFile] = [join(realpathSync.native(store), 'GUARD'), join(store, 'OWNER')]
   using guard = new DisposableStack()
   const database = tryLock(path)
   const owner = ownerIn(ownerFile)
   if (database === undefined) {
-    if (hasLocks(path)) throw new StoreInUse(owner)
-    // Nobody can hold a lock on this disk. LevelDB reports that.
+    if (supportsLocks(path)) throw new StoreInUse(owner)
+    // This file system does not support locks. LevelDB will report that.
     return guard
   }
   held.add(guard.use(database))
@@ -61,7 +61,7 @@ export function guardStore(store: string): Disposable {
   try {
     writeFileSync(ownerFile, `${process.pid}\n`)
   } catch {
-    // The lock works without it, and a node must start on a full disk.
+    // The lock works without the owner file, and a node must start on a full disk.
   }
   return guard.move()
 }
@@ -76,14 +76,14 @@ function tryLock(path: string, mayRepair = true): DatabaseSync | undefined {
     const code = ((error as { errcode?: number }).errcode ?? 0) & 0xff
     if (code === SQLITE_BUSY) return undefined
     if (!mayRepair || !DAMAGED.includes(code)) throw error
-    // SQLite could read the file, so nobody holds the lock.
+    // SQLite could read the file, so no process holds the lock.
     truncateSync(path)
     return tryLock(path, false)
   }
 }
 
-/** SQLite reports a disk without locks (ENOLCK) as busy, too. */
-function hasLocks(path: string): boolean {
+/** Whether the file system supports locks. Needs a probe file, because SQLite also reports ENOLCK as busy. */
+function supportsLocks(path: string): boolean {
   const probe = `${path}-${randomUUID()}`
   try {
     using database = tryLock(probe)
@@ -99,18 +99,19 @@ function ownerIn(file: string): number | undefined {
 }
 
 /**
- * A host program that reads the lock files, as a backup of the data folder does, releases both locks. On Linux, its open
- * descriptor still shows that it uses the store. Windows locks belong to a handle, and are not released.
+ * Whether a process has the lock file open (Linux only). An embedding program that reads the lock files, e.g. to back up the data
+ * folder, releases both locks, but its open descriptor still shows that it uses the store. Windows locks belong to a handle, and
+ * are not released.
  */
 function hasOpen(pid: number, path: string): boolean {
   if (process.platform !== 'linux') return false
-  // The id of a process that has ended may now be that of one of our threads, which share our descriptors.
+  // The pid of an exited process may have been reused for one of our threads, which share our descriptors.
   if (existsSync(`/proc/self/task/${pid}`)) return false
   const descriptors = orUndefined(() => readdirSync(`/proc/${pid}/fd`)) ?? []
   return descriptors.some(fd => orUndefined(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) === path)
 }
 
-/** For files that may be gone, or belong to another user. */
+/** Returns undefined if `read` throws, e.g. because a file was deleted or belongs to another user. */
 function orUndefined<T>(read: () => T): T | undefined {
   try {
     return read()

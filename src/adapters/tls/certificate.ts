@@ -1,6 +1,7 @@
 /**
- * Who the other side of a TLS connection is: libp2p's TLS specification, sections Peer Authentication and libp2p Public Key
- * Extension. The library's own check takes any number of certificates, and the extension only where it stands first.
+ * Identifies the remote peer of a TLS connection, per the libp2p TLS specification, sections Peer Authentication and libp2p
+ * Public Key Extension. The library's own check accepts any number of certificates, and finds the extension only if it is the
+ * first.
  */
 import type { X509Certificate } from 'node:crypto'
 import { publicKeyFromProtobuf } from '@libp2p/crypto/keys'
@@ -13,37 +14,37 @@ import {
 import { peerIdFromPublicKey } from '@libp2p/peer-id'
 import { readDer, TAG } from './der.ts'
 
-/** 1.3.6.1.4.1.53594.1.1 in DER: key and signature of the peer. */
+/** OID 1.3.6.1.4.1.53594.1.1 in DER: the extension that holds the peer's public key and signature. */
 const PEER_EXTENSION = '2b0601040183a25a0101'
-/** What the peer signs goes on with the key of the certificate. */
+/** The peer signs this prefix followed by the certificate's public key. */
 const SIGNED_PREFIX = 'libp2p-tls-handshake:'
-/** In a certificate, tag of the version and of the extensions. */
+/** DER tags of a certificate's version and extensions fields. */
 const VERSION = 0xa0
 const EXTENSIONS = 0xa3
-/** Serial number, signature, issuer, validity and subject come before the key. */
-const KEY_PLACE = 5
-/** How the protobuf of a key begins when it is of type ECDSA. */
+/** Index of the public key field, after serial number, signature, issuer, validity and subject. */
+const KEY_INDEX = 5
+/** The first bytes of a protobuf-encoded ECDSA key. */
 const ECDSA_KEY = Buffer.of(0x08, 3)
 
 interface PeerProof {
-  /** Key of the certificate, as a SubjectPublicKeyInfo. */
+  /** The certificate's public key, as a SubjectPublicKeyInfo. */
   certificateKey: Uint8Array
-  /** Protobuf of the peer's key. */
+  /** The peer's public key, protobuf-encoded. */
   peerKey: Uint8Array
   signature: Uint8Array
 }
 
 /**
- * @param certificate - what the other side showed
- * @param expected - who it should be
- * @throws InvalidCryptoExchangeError for a certificate that the specification refuses, UnexpectedPeerError for another peer's
+ * @param certificate - the certificate that the remote peer presented
+ * @param expected - the expected peer id, if known
+ * @throws InvalidCryptoExchangeError for a certificate that violates the specification, UnexpectedPeerError for another peer's
  */
 export async function peerOfCertificate(
   certificate: X509Certificate | undefined,
   expected: PeerId | undefined
 ): Promise<PeerId> {
   if (certificate === undefined) refuse('the peer presented no certificate')
-  // Whatever else the other side has sent, related or not.
+  // `issuerCertificate` is any further certificate that the peer sent, even an unrelated one.
   if (certificate.issuerCertificate !== undefined) refuse('the peer presented more than one certificate')
   // The start date is not checked. Other implementations set it to an hour before their own time, so it would only reject
   // peers whose clock is ahead of ours; the signatures below prove the identity.
@@ -67,13 +68,13 @@ function proofIn(raw: Uint8Array): PeerProof {
   for (const extension of readDer(list?.content ?? new Uint8Array())) {
     const fields = readDer(extension.content)
     const id = Buffer.from(fields.find(({ tag }) => tag === TAG.object)?.content ?? []).toString('hex')
-    // A third field says `critical`, and false is never written.
+    // A third field is the `critical` flag, which DER omits when it is false.
     if (id === PEER_EXTENSION) proof = fields.find(({ tag }) => tag === TAG.octets)?.content
     else if (fields.length > 2) refuse('the peer certificate has an unknown critical extension')
   }
   const [sequence] = readDer(proof ?? new Uint8Array())
   const [peerKey, signature] = readDer(sequence?.content ?? new Uint8Array())
-  const certificateKey = parts[KEY_PLACE]
+  const certificateKey = parts[KEY_INDEX]
   if (peerKey === undefined || signature === undefined || certificateKey?.tag !== TAG.sequence)
     refuse('the peer certificate contains no peer identity')
   return { certificateKey: certificateKey.whole, peerKey: peerKey.content, signature: signature.content }

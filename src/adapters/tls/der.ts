@@ -1,5 +1,5 @@
 /**
- * As much of DER (ITU-T X.690) as it takes to find the parts of a certificate that OpenSSL has read already.
+ * A minimal DER (ITU-T X.690) codec, enough to locate the fields of a certificate that OpenSSL has already parsed.
  */
 import { InvalidCryptoExchangeError } from '@libp2p/interface'
 
@@ -15,16 +15,16 @@ export const TAG = {
 export interface DerValue {
   tag: number
   content: Uint8Array
-  /** With tag and length, as it was signed. */
+  /** The complete encoding including tag and length, as it was signed. */
   whole: Uint8Array
 }
 
-/** The values one behind the other. @throws InvalidCryptoExchangeError when one goes on behind the end */
+/** Parses consecutive DER values. @throws InvalidCryptoExchangeError if a value extends past the end of `bytes` */
 export function readDer(bytes: Uint8Array): DerValue[] {
   const values: DerValue[] = []
   for (let at = 0; at < bytes.length; ) {
     const [tag = 0, short = 0] = bytes.subarray(at, at + 2)
-    // From 128 on the low bits say how many bytes of length follow.
+    // Long form: if the high bit is set, the low bits give the number of length bytes that follow.
     const lengthBytes = short < 0x80 ? [] : [...bytes.subarray(at + 2, at + 2 + (short & 0x7f))]
     const start = at + 2 + lengthBytes.length
     const end = start + (short < 0x80 ? short : lengthBytes.reduce((sum, byte) => sum * 256 + byte, 0))

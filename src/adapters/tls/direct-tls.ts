@@ -1,9 +1,9 @@
 /**
- * TLS for libp2p on the handle of the TCP socket. https://github.com/libp2p/specs/blob/master/tls/tls.md
+ * TLS for libp2p, run directly on the TCP socket's native handle. https://github.com/libp2p/specs/blob/master/tls/tls.md
  *
- * The library runs TLS over a stream of JavaScript, through which every record passes twice. Where a connection is plain
- * TCP, `node:tls` can have the socket itself, so that bytes are encrypted on their way out of the process and reach us
- * decrypted. Other connections, such as relayed ones, are wrapped in a stream, and use the same certificate and checks.
+ * The library runs TLS over a JavaScript stream, through which every record passes twice. For a plain TCP connection, `node:tls`
+ * can take over the socket, so that encryption and decryption stay in native code. Other connections, such as relayed ones, are
+ * wrapped in a stream, and use the same certificate and checks.
  */
 import { constants } from 'node:crypto'
 import type { Socket } from 'node:net'
@@ -29,13 +29,13 @@ import { joinWrites } from './joined-writes.ts'
 import { ownCertificate } from './own-certificate.ts'
 import { takeSocket } from './plain-socket.ts'
 
-/** ALPN name of a side that does not choose the muxer within the handshake (spec: ALPN). */
+/** ALPN protocol name of a peer that does not negotiate the muxer during the handshake (spec: ALPN). */
 const NO_MUXER = 'libp2p'
 
 export interface DirectTlsOptions {
-  /** Told of each socket that was taken from its connection, which hears no more of the bytes. */
+  /** Called for each socket that is detached from its connection, which then receives no more of its data. */
   onTaken?: (socket: Socket) => void
-  /** What this side shows; made from the host's key by default. */
+  /** Creates the certificate that this node presents. By default it is generated from the host's key. */
   certificate?: (key: PrivateKey) => Promise<{ cert?: string; key?: string }>
 }
 
@@ -51,7 +51,10 @@ class DirectTls implements ConnectionEncrypter {
   readonly [serviceCapabilities] = ['@libp2p/connection-encryption']
   readonly #components: TLSComponents
   readonly #options: DirectTlsOptions
-  /** The spec allows one certificate for all connections of a host; making it takes longer than the handshake. */
+  /**
+   * Cached, because the spec allows one certificate for all connections of a host, and generating it takes longer than the
+   * handshake.
+   */
   #context: Promise<SecureContext> | undefined
 
   constructor(components: TLSComponents, options: DirectTlsOptions) {
@@ -106,7 +109,7 @@ class DirectTls implements ConnectionEncrypter {
     return [...this.#components.upgrader.getStreamMuxers().keys()]
   }
 
-  /** After a failure, the next connection retries. */
+  /** Returns the cached secure context. If creating it fails, the next connection retries. */
   #contextOnce(): Promise<SecureContext> {
     if (this.#context === undefined) {
       this.#context = this.#makeContext()
@@ -124,8 +127,8 @@ class DirectTls implements ConnectionEncrypter {
       // Spec, Handshake Protocol: TLS 1.3 or later.
       minVersion: 'TLSv1.3',
       maxVersion: 'TLSv1.3',
-      // Or OpenSSL ends every handshake in which a client offers the ticket of an earlier one: that needs a session id
-      // context. With this option a ticket names an entry of the server's cache. There is none, so all is agreed upon anew.
+      // Without this option, OpenSSL aborts any handshake in which the client presents a session ticket, because resumption needs
+      // a session id context. With it, a ticket refers to the server's session cache. There is none, so a full handshake follows.
       secureOptions: constants.SSL_OP_NO_TICKET
     })
   }
@@ -140,16 +143,16 @@ class DirectTls implements ConnectionEncrypter {
     const options: TLSSocketOptions = {
       secureContext,
       isServer,
-      // Spec, Peer Authentication: both sides show a certificate; it is signed by itself, and checked below.
+      // Spec, Peer Authentication: both peers present a self-signed certificate, which `peerOfCertificate` verifies.
       requestCert: true,
       rejectUnauthorized: false,
       ALPNProtocols: [...muxers, NO_MUXER]
     }
-    // Clients send no name of a server (spec, Handshake Protocol).
+    // Clients do not send SNI (spec, Handshake Protocol).
     if (!isServer) return connect({ ...options, socket })
     return new TLSSocket(socket, {
       ...options,
-      // The server takes the first of the client's muxers that it has (spec, ALPN).
+      // The server selects the first of the client's muxers that it supports (spec, ALPN).
       ALPNCallback: ({ protocols }) => {
         const known = this.#components.upgrader.getStreamMuxers()
         const name = protocols.find(protocol => muxers.includes(protocol) && known.has(protocol))
@@ -172,7 +175,7 @@ class DirectTls implements ConnectionEncrypter {
   }
 }
 
-/** Resolves when keys are agreed upon; that says nothing yet of who the other side is. */
+/** Resolves when the TLS handshake completes. The peer's identity is not verified yet. */
 async function handshake(socket: TLSSocket, signal: AbortSignal | undefined): Promise<void> {
   const { promise, resolve, reject } = Promise.withResolvers<void>()
   const onClose = (): void =>
@@ -180,7 +183,7 @@ async function handshake(socket: TLSSocket, signal: AbortSignal | undefined): Pr
   socket.once('secure', resolve).once('error', reject).once('close', onClose)
   try {
     await abortable(promise, signal)
-    // OpenSSL is still at work when it says so, and the process crashes if the connection is ended within that call.
+    // `secure` is emitted from within an OpenSSL call, and closing the connection during that call crashes the process.
     await setImmediate()
   } finally {
     socket.off('secure', resolve).off('error', reject).off('close', onClose)

@@ -1,2 +1,2 @@
-/** The encrypter of the host. */
+/** The connection encrypter of the libp2p host. */
 export { type DirectTlsOptions, directTls } from './direct-tls.ts'

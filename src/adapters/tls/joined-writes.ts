@@ -1,14 +1,14 @@
 /**
- * Sends what is written to a socket in one go as one system call. The muxer writes the header of each frame, its content, pings
- * and window updates separately, and each write would be a TLS record and a packet that wakes the peer.
+ * Coalesces the socket writes of one tick into one system call. The muxer writes each frame's header, its content, pings and
+ * window updates separately, and each write would be a TLS record and a packet that wakes the peer.
  */
 import type { Writable } from 'node:stream'
 import type { MessageStream } from '@libp2p/interface'
 
-/** Joining copies the pieces, which costs more than a system call above this size. */
+/** Larger chunks are not coalesced, because copying them costs more than a system call. */
 const MAX_JOINED_BYTES = 256 * 1024
 
-/** @param transport - the connection under `socket`. The library ends it directly, so what is held back must go first */
+/** @param transport - the connection under `socket`. The library closes it directly, so buffered writes are flushed first */
 export function joinWrites(socket: Writable, transport: Pick<MessageStream, 'close' | 'abort'>): void {
   const write = socket.write.bind(socket) as (bytes: Uint8Array) => boolean
   const flush = (): void => socket.uncork()
@@ -28,7 +28,7 @@ export function joinWrites(socket: Writable, transport: Pick<MessageStream, 'clo
       process.nextTick(flush)
     }
     if (write(bytes)) return true
-    // Only a full kernel buffer may hold the sender back: the library drops what it has queued when it closes.
+    // Only a full kernel buffer may cause backpressure, because the library drops its queued data when it closes.
     flush()
     return socket.writableLength < socket.writableHighWaterMark
   }

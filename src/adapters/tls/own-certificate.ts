@@ -1,6 +1,6 @@
 /**
- * The certificate of this node. The library's becomes valid an hour before it is made, so a peer whose clock is further behind
- * rejects it. This is the same certificate with a validity that does not depend on any clock.
+ * Generates this node's certificate. The library's certificate is valid from an hour before its creation, so a peer whose clock
+ * is further behind rejects it. This is the same certificate with a validity that does not depend on any clock.
  */
 import { sign, X509Certificate } from 'node:crypto'
 import type { PrivateKey } from '@libp2p/interface'
@@ -9,8 +9,8 @@ import { type DerValue, readDer, TAG, writeDer } from './der.ts'
 
 /** Version, serial number, signature algorithm and issuer come before the validity. */
 const VALIDITY_INDEX = 4
-/** From 1970, without an expiry date (RFC 5280, 4.1.2.5). */
-const ALWAYS = writeDer(
+/** A validity period from 1970, without an expiry date (RFC 5280, 4.1.2.5). */
+const UNLIMITED_VALIDITY = writeDer(
   TAG.sequence,
   writeDer(TAG.utcTime, Buffer.from('700101000000Z')),
   writeDer(TAG.generalizedTime, Buffer.from('99991231235959Z'))
@@ -18,10 +18,10 @@ const ALWAYS = writeDer(
 
 export async function ownCertificate(peerKey: PrivateKey): Promise<{ cert: string; key: string }> {
   const { cert, key } = await generateCertificate(peerKey)
-  const [whole] = readDer(new X509Certificate(cert).raw) as [DerValue]
-  const [body, algorithm] = readDer(whole.content) as [DerValue, DerValue]
+  const [certificate] = readDer(new X509Certificate(cert).raw) as [DerValue]
+  const [body, algorithm] = readDer(certificate.content) as [DerValue, DerValue]
   const fields = readDer(body.content).map(field => field.whole)
-  const signed = writeDer(TAG.sequence, ...fields.with(VALIDITY_INDEX, ALWAYS))
+  const signed = writeDer(TAG.sequence, ...fields.with(VALIDITY_INDEX, UNLIMITED_VALIDITY))
   const signature = writeDer(TAG.bits, Buffer.of(0), sign('sha256', signed, key))
   return {
     cert: new X509Certificate(writeDer(TAG.sequence, signed, algorithm.whole, signature)).toString(),

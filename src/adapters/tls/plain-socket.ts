@@ -1,23 +1,23 @@
 /**
- * The TCP socket under a connection of the library, when it can be had without anything being lost.
+ * Detaches the TCP socket from a libp2p connection, if that is possible without losing data.
  */
 import { Socket } from 'node:net'
 import { TLSSocket } from 'node:tls'
 import type { MessageStream } from '@libp2p/interface'
 
 /**
- * Takes the socket away from the connection: from now on nothing that comes in reaches the connection, nor does it read.
- * It still hears of the socket's end, errors and idleness, and can close or reset it.
+ * Detaches the socket from the connection, which then receives no more data. The connection still gets the socket's end, error
+ * and timeout events, and can close or reset it.
  *
- * Must be called in the same turn in which the connection is handed over, or bytes that come in between go astray.
+ * Must be called in the same event-loop tick in which the connection is handed over, or bytes that arrive in between are lost.
  *
- * @returns undefined where the connection is something else (a WebSocket, memory, TCP within a pre-shared key), or has
- * bytes in hand in either direction; then it is as it was
+ * @returns undefined if the connection is not plain TCP (WebSocket, in-memory, TCP with a pre-shared key), or has buffered data
+ *   in either direction; the connection is then unchanged
  */
 export function takeSocket(connection: MessageStream): Socket | undefined {
   const { socket } = connection as { socket?: unknown }
   if (!(socket instanceof Socket) || socket instanceof TLSSocket) return undefined
-  // A pipe has no address; its handle is another one, too.
+  // A pipe has no remote address, and a different kind of handle.
   if (socket.remoteAddress === undefined || socket.destroyed || socket.writableEnded) return undefined
   if (connection.status !== 'open' || connection.readBufferLength > 0 || connection.writeBufferLength > 0)
     return undefined

@@ -1,5 +1,6 @@
 /**
- * `files.db`. It is created by the first write. This class adds the writes and the hash cache to the queries of its base.
+ * The file index in `files.db`, which the first write creates. Adds the writes and the hash cache to the queries of
+ * `IndexReader`.
  */
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { PageSet } from '../../../catalog/index.ts'
@@ -25,19 +26,19 @@ import { importLegacyIndex } from './legacy-index.ts'
 import { first48Bits, sectionOf } from './schema.ts'
 import { type Columns, SELECT_ROWS, StoredRow, tagsFrom } from './stored-row.ts'
 
-/** A task that changes no more rows runs inline: it takes a few milliseconds, and starting the thread takes a hundred. */
+/** A task that changes at most this many rows runs inline: it takes a few ms, whereas starting the worker thread takes 100 ms. */
 const INLINE_ROWS = 200
-/** Each changed bucket may cost a page, which takes about 3 ms. */
+/** Maximum changed buckets for an inline page build. Each may require rebuilding a page, which takes about 3 ms. */
 const INLINE_BUCKETS = 16
-/** Building a page reads the keys of the rows in its range, also those that are not announced. */
+/** Maximum unannounced rows for an inline page build, which reads the keys of all rows in its range, announced or not. */
 const INLINE_HIDDEN_ROWS = 10_000
 /** How long the hash of a file without a row is remembered. */
-const KEEP_MS = 24 * 60 * 60_000
+const HASH_RETENTION_MS = 24 * 60 * 60_000
 const GROUP_ROWS = 1_000
-const MAX_PLACES = 8
+const MAX_LOCATIONS = 8
 
 const SELECT_HASHED = 'select absolute, status, cid, was_shared, since, tags from hashed'
-type Earlier = [
+type HashRecord = [
   absolute: string,
   status: string | null,
   cid: string,
@@ -47,19 +48,19 @@ type Earlier = [
 ]
 
 export interface FileIndexOptions extends StorageOptions {
-  /** Ms since the epoch. */
+  /** Returns the current time, in ms since the epoch. */
   now(): number
 }
 
 export class SqliteFileIndex extends IndexReader implements FileIndex {
   readonly #options: FileIndexOptions
   readonly #listeners: Array<(section: string, count: number) => void> = []
-  /** Rows that have changed since the folders of a section were built in this run. */
+  /** The number of rows changed per section since its folders were last built in this run. */
   readonly #unbuilt = new Map<string, number>()
   #purging: Promise<void> | undefined
   #isStopped = false
 
-  /** @param path - undefined to keep it in memory */
+  /** @param path - the database file, or undefined for an in-memory index */
   constructor(path: string | undefined, options: FileIndexOptions) {
     super(path, options)
     this.#options = options
@@ -67,12 +68,12 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
     this.storage.read(undefined, database => this.known.readAll(database))
   }
 
-  /** Why it is kept in memory. */
+  /** The error that made the index fall back to memory, if any. */
   get trouble(): Error | undefined {
     return this.storage.trouble
   }
 
-  /** Takes over the hashes that a release has stored in a data folder, and deletes the databases that this one replaces. */
+  /** Imports the hashes from the legacy databases in a data folder, then deletes those databases. */
   async importFrom(dataFolder: string): Promise<void> {
     await importLegacyIndex(dataFolder, {
       now: this.#options.now(),
@@ -145,17 +146,17 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
           0
         )
     const isSmall = (): boolean => rowsOf(true) + rowsOf(false) <= 5 * INLINE_ROWS
-    const switchesLittle = (): boolean =>
+    const isSmallOrderChange = (): boolean =>
       this.select<[number]>(
         'select total(files + withheld) from section where is_paged <> coalesce(id in (select value from json_each(?)), 0)',
         JSON.stringify(order.sections)
       ).every(([rows]) => rows <= INLINE_HIDDEN_ROWS)
-    const changesLittle = (): boolean =>
+    const hasFewChanges = (): boolean =>
       rowsOf(false) <= INLINE_HIDDEN_ROWS &&
       this.select(`select 1 from dirty limit 1 offset ${INLINE_BUCKETS}`).length === 0
-    await this.storage.run({ kind: 'order', order }, switchesLittle)
+    await this.storage.run({ kind: 'order', order }, isSmallOrderChange)
     for (let from: TaskResult = 0; from !== undefined; )
-      from = await this.storage.run({ kind: 'pages', from }, () => isSmall() || changesLittle())
+      from = await this.storage.run({ kind: 'pages', from }, () => isSmall() || hasFewChanges())
     const pages = this.select<[string, number, number, number]>(
       'select hash, files, size, folders from page where prefix is not null order by prefix'
     )
@@ -167,13 +168,13 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
   }
 
   recall(file: FileMetadata): CachedHash | undefined {
-    const all = this.#earlier(file)
-    const isHere = ([absolute]: Earlier): boolean => absolute === file.absolute
-    const isUntouched = ([, status]: Earlier): boolean => status !== null && status === file.status
-    const found = all.find(isUntouched) ?? all.find(isHere) ?? all[0]
-    if (found === undefined || (isHere(found) && mayBeRewritten(found[1], file.status))) return undefined
+    const all = this.#hashRecordsOf(file)
+    const isSamePath = ([absolute]: HashRecord): boolean => absolute === file.absolute
+    const isUntouched = ([, status]: HashRecord): boolean => status !== null && status === file.status
+    const found = all.find(isUntouched) ?? all.find(isSamePath) ?? all[0]
+    if (found === undefined || (isSamePath(found) && mayBeRewritten(found[1], file.status))) return undefined
     const [, , cid, wasShared, since, tags] = found
-    const isCertain = isUntouched(found) || isHere(found)
+    const isCertain = isUntouched(found) || isSamePath(found)
     return { cid, since: wasShared ? since : undefined, tags: tagsFrom(tags), isCertain }
   }
 
@@ -193,7 +194,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
 
   locate(digest: Uint8Array): BlockLocation[] {
     const sql = `select cid, number from block cross join content on content.id = content where block.key = ?
-      order by content desc limit ${MAX_PLACES}`
+      order by content desc limit ${MAX_LOCATIONS}`
     return this.select<[string, number]>(sql, first48Bits(digest)).map(([cid, block]) => ({ cid, block }))
   }
 
@@ -218,7 +219,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
   }
 
   async prune(isKept: (absolute: string) => boolean): Promise<void> {
-    const before = this.#options.now() - KEEP_MS
+    const before = this.#options.now() - HASH_RETENTION_MS
     const sql = `select absolute, stamp, at from hashed where (absolute, stamp) > (?, ?) order by absolute, stamp limit ${GROUP_ROWS}`
     let hasForgotten = false
     this.#purge()
@@ -240,7 +241,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
     if (hasForgotten && hasContent) await this.storage.run({ kind: 'forget-content' }, () => false)
   }
 
-  /** @param count - of the entries that change */
+  /** @param count - the number of changed entries */
   async #change(
     task: Task & { section: SectionKey },
     isSmall: () => boolean,
@@ -290,14 +291,16 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
     }
   }
 
-  /** What the index knows about this state of a file, under any name. On a disk that renumbers files, only under its own. */
-  #earlier(file: FileMetadata): Earlier[] {
+  /**
+   * Returns the records for this version of a file under any path, or only under its own path if inode numbers are not stable.
+   */
+  #hashRecordsOf(file: FileMetadata): HashRecord[] {
     const [stamp, inode] = [stampOf(file), inodeKey(file)]
     const hashed =
       inode === null
-        ? this.select<Earlier>(`${SELECT_HASHED} where absolute = ? and stamp = ?`, file.absolute, stamp)
-        : this.select<Earlier>(
-            `${SELECT_HASHED} indexed by hashed_by_inode where inode = ? and stamp = ? limit ${MAX_PLACES}`,
+        ? this.select<HashRecord>(`${SELECT_HASHED} where absolute = ? and stamp = ?`, file.absolute, stamp)
+        : this.select<HashRecord>(
+            `${SELECT_HASHED} indexed by hashed_by_inode where inode = ? and stamp = ? limit ${MAX_LOCATIONS}`,
             inode,
             stamp
           )
@@ -305,7 +308,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
       inode === null
         ? this.known.around(file.absolute).flatMap(([section, path]) => this.rowIn(section, path) ?? [])
         : this.select<Columns>(
-            `${SELECT_ROWS} where f.inode = ? and f.stamp = ? limit ${MAX_PLACES}`,
+            `${SELECT_ROWS} where f.inode = ? and f.stamp = ? limit ${MAX_LOCATIONS}`,
             inode,
             stamp
           ).flatMap(columns => {
@@ -318,7 +321,7 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
           columns[7] === stamp && columns[9] === null && (inode !== null || absolute === file.absolute)
       )
       .map(
-        ({ absolute, cid, withheld, since, columns }): Earlier => [
+        ({ absolute, cid, withheld, since, columns }): HashRecord => [
           absolute,
           columns[8],
           cid,
@@ -331,12 +334,12 @@ export class SqliteFileIndex extends IndexReader implements FileIndex {
   }
 }
 
-/** The ctime has changed, and no chmod, chown or hard link explains it. */
+/** Whether the ctime has changed without a chmod, chown or hard link that explains it. */
 function mayBeRewritten(before: string | null, now: string | undefined): boolean {
   return before !== null && now !== undefined && before !== now && before.split(' ')[1] === now.split(' ')[1]
 }
 
-/** A task must survive a structured clone. */
+/** Copies only the key fields, because a task must be structured-cloneable. */
 function keyOnly({ id, name, root }: SectionKey): SectionKey {
   return { id, name, root }
 }

@@ -19,7 +19,7 @@ import type { DatabaseFile } from '../database-file.ts'
 import { joinPath, nameFrom, storedName } from './schema.ts'
 
 const NAMES_PER_STEP = 1_000
-/** So many pictures beside subfolders, as in an artist's folder, do not make it new. */
+/** A folder with subfolders and at most this many images, such as an artist's folder, gets no first-shared time from them. */
 const MAX_COVERS = 3
 
 type Subfolder = [
@@ -41,7 +41,7 @@ interface Built {
   dagSize: number
 }
 
-/** Each folder is built after its subfolders. The root gets a cid even without files. */
+/** Builds the changed folders, each after its subfolders. The root gets a cid even without files. */
 export function* buildFolders(database: DatabaseFile, section: number): Generator<void, void> {
   database
     .sql(`insert into folder (section, path, name, cid) values (?, '', '', null)
@@ -58,31 +58,35 @@ export function* buildFolders(database: DatabaseFile, section: number): Generato
   }
 }
 
-/** Everything in a folder whose subfolders are built. @param isEarlier - with the cids that version 0.1.0 gave them */
-export function entriesIn(database: DatabaseFile, folder: number, isEarlier: boolean): DirectoryEntry[] {
+/**
+ * Returns the entries of a folder whose subfolders are built.
+ *
+ * @param isLegacy - use the subfolder cids that version 0.1.0 computed
+ */
+export function entriesIn(database: DatabaseFile, folder: number, isLegacy: boolean): DirectoryEntry[] {
   const files = (database.rows(FILES).all(folder) as unknown as FileLink[]).map(fileEntry)
   const subfolders = database.rows(SUBFOLDERS).all(folder) as unknown as Subfolder[]
-  // `buildDirectory` keeps the last of a name. A file that has become a folder is both for a moment.
-  return [...files, ...subfolders.map(each => folderEntry(each, isEarlier))]
+  // A file that has become a folder is briefly listed as both. `buildDirectory` keeps the last entry of each name.
+  return [...files, ...subfolders.map(each => folderEntry(each, isLegacy))]
 }
 
 function* buildFolder(database: DatabaseFile, id: number): Generator<void, void> {
   const folder = database.sql('select path, files, link_bytes, is_sharded from folder where id = ?').get(id)
   const fileBytes = folder?.link_bytes as number
   const subfolders = database.rows(SUBFOLDERS).all(id) as unknown as Subfolder[]
-  const bytesOf = (isEarlier: boolean): number =>
+  const bytesOf = (isLegacy: boolean): number =>
     subfolders.reduce(
       (sum, [name, , dagSize, earlier, earlierDagSize]) =>
-        sum + linkBytes({ name: nameFrom(name), dagSize: isEarlier && earlier ? earlierDagSize : dagSize }),
+        sum + linkBytes({ name: nameFrom(name), dagSize: isLegacy && earlier ? earlierDagSize : dagSize }),
       0
     )
-  const takesShards = isSharded(fileBytes, bytesOf(false))
+  const needsShards = isSharded(fileBytes, bytesOf(false))
   const differs =
-    takesShards !== wasSharded(fileBytes, bytesOf(true)) || subfolders.some(each => each[3] !== null)
-  if (takesShards && !folder?.is_sharded) yield* markAllStale(database, id)
-  if (!takesShards && folder?.is_sharded)
+    needsShards !== wasSharded(fileBytes, bytesOf(true)) || subfolders.some(each => each[3] !== null)
+  if (needsShards && !folder?.is_sharded) yield* markAllStale(database, id)
+  if (!needsShards && folder?.is_sharded)
     for (const table of ['shard', 'stale']) database.sql(`delete from ${table} where folder = ?`).run(id)
-  const built = takesShards
+  const built = needsShards
     ? yield* updateShards(database, id)
     : buildDirectory(entriesIn(database, id, false))
   const earlier = differs ? buildDirectory(entriesIn(database, id, true), wasSharded) : undefined
@@ -98,14 +102,17 @@ function* buildFolder(database: DatabaseFile, id: number): Generator<void, void>
       built.dagSize,
       earlier?.cid ?? null,
       earlier?.dagSize ?? null,
-      Number(takesShards),
+      Number(needsShards),
       subfolders.reduce((time, each) => Math.max(time, each[5]), Number(newest?.time)),
       firstShared(database, id),
       id
     )
 }
 
-/** When most of a folder's tracks, or else most of its files, were first shared. Its discs and artwork lose their own times. */
+/**
+ * Returns the median first-shared time of a folder's tracks, or of its files if it has no tracks. Clears the times of its disc
+ * and artwork subfolders.
+ */
 function firstShared(database: DatabaseFile, id: number): number | null {
   const [share, inside, total] = database
     .rows('select s.name, path, f.files from folder f join section s on number = section where f.id = ?')
@@ -144,7 +151,7 @@ function* markAllStale(database: DatabaseFile, folder: number): Generator<void, 
     }
 }
 
-/** One slot of the root at a time, so that a million names are never in memory together. */
+/** Updates the shards one root slot at a time, so that a huge folder's names are never all in memory. */
 function* updateShards(database: DatabaseFile, folder: number): Generator<void, Built> {
   const store: ShardStore = {
     get: slots =>
@@ -180,9 +187,9 @@ function fileEntry([name, cid, size]: FileLink): DirectoryEntry {
 
 function folderEntry(
   [name, cid, dagSize, earlier, earlierDagSize]: Subfolder,
-  isEarlier: boolean
+  isLegacy: boolean
 ): DirectoryEntry {
-  const [text, size] = isEarlier && earlier !== null ? [earlier, earlierDagSize] : [cid, dagSize]
+  const [text, size] = isLegacy && earlier !== null ? [earlier, earlierDagSize] : [cid, dagSize]
   return {
     name: nameFrom(name),
     codec: 'dag-pb',

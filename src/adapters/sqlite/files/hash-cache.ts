@@ -11,7 +11,7 @@ import type { StoredRow } from './stored-row.ts'
 
 const PUT = 'insert or replace into hashed values (?, ?, ?, ?, ?, ?, ?, ?, ?)'
 
-/** The columns of the table `hashed` that a file determines, and its digests. */
+/** The columns of the `hashed` table that derive from a file, plus the file's block digests. */
 export interface Hashed {
   absolute: string
   stamp: string
@@ -27,7 +27,10 @@ export function hashedOf({ file, root, digests }: HashedFile, at: number): Hashe
   return { absolute, stamp: stampOf(file), status, inode: inodeKey(file), cid: root, digests, at }
 }
 
-/** Null if the number does not identify the file. The stamp of a download is not comparable with that of a scan. */
+/**
+ * Returns the inode number as stored. Null if it does not identify the file, or for a download, whose stamp is not comparable
+ * with a scan's.
+ */
 export function inodeKey(file: FileMetadata | undefined): bigint | null {
   return file === undefined || file.isRenumbered || file.written ? null : BigInt.asIntN(64, file.inode)
 }
@@ -39,7 +42,7 @@ export function remember(database: DatabaseFile, files: readonly Hashed[]): void
   }
 }
 
-/** Call it when a row is deleted: a rename looks like that at first. */
+/** Caches the hash of a row that is being deleted, because a rename first appears as a deletion. */
 export function rememberRow(database: DatabaseFile, row: StoredRow, now: number): void {
   const { file, cid, since, withheld, columns } = row
   if (file === undefined || file.written !== undefined) return
@@ -78,7 +81,7 @@ export function forget(
   for (const key of files) database.sql('delete from hashed where absolute = ? and stamp = ?').run(...key)
 }
 
-/** Deletes the digests that no file has any more. */
+/** Deletes the block digests that no file references any more. */
 export function* forgetContent(database: DatabaseFile): Generator<void, void> {
   const unused = database
     .rows(

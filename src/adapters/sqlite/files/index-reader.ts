@@ -1,5 +1,5 @@
 /**
- * The queries about rows and folders. No statement stays open while a caller waits or writes.
+ * Read queries for the rows and folders of the file index. No statement stays open while a caller awaits or writes.
  */
 import { randomBytes } from 'node:crypto'
 import type { SQLInputValue } from 'node:sqlite'
@@ -14,17 +14,17 @@ import { type KnownSection, Sections } from './sections.ts'
 import { type Columns, SELECT_ROWS, StoredRow } from './stored-row.ts'
 
 const GROUP_ROWS = 500
-/** Of one cid at a time. One section may have a million. */
-const SOME_COPIES = 16
-/** A scan reads the rows of a folder together, unless it has more. */
+/** Maximum rows read per query for one cid. A single section may have a million duplicates. */
+const CID_BATCH_ROWS = 16
+/** A scan reads all rows of a folder in one query, unless the folder has more than this many. */
 const MAX_FOLDER_ROWS = 500
 const MAX_CACHED_FOLDERS = 32
-/** Of the cid of every folder. Most lookups are for small files, whose cids have another codec. */
+/** Prefix of every folder cid. Most lookups are for small files, whose cids have another codec. */
 const DAG_PB_PREFIX = 'bafybei'
 const FOLDER_ID = '(select id from folder where section = ? and path = ?)'
 const KEY_ROWS = `${SELECT_ROWS} where f.key = ? and f.rank > ${WITHHELD}`
-const WITH_KEY = `${KEY_ROWS} limit ${SOME_COPIES}`
-const WITH_KEY_ELSEWHERE = `${KEY_ROWS} and f.id >> 32 not in (select value from json_each(?)) limit ${SOME_COPIES}`
+const WITH_KEY = `${KEY_ROWS} limit ${CID_BATCH_ROWS}`
+const WITH_KEY_ELSEWHERE = `${KEY_ROWS} and f.id >> 32 not in (select value from json_each(?)) limit ${CID_BATCH_ROWS}`
 const NAMES = [
   `select name from file where folder = ?1 and name >= ?2 and name <> '' and withheld is null order by name`,
   `select name from folder where parent = ?1 and name >= ?2 and files > 0 order by name`,
@@ -41,7 +41,7 @@ export class IndexReader {
   readonly #scanned = new Map<string, Map<string, StoredRow> | undefined>()
   #run = randomBytes(4).toString('hex')
 
-  /** @param path - undefined to keep it in memory */
+  /** @param path - the database file, or undefined for an in-memory index */
   constructor(path: string | undefined, options: StorageOptions) {
     this.storage = new IndexStorage(path, {
       ...options,
@@ -153,7 +153,7 @@ export class IndexReader {
         const section = this.known.numbered(sectionOf(columns[0]))
         if (section?.isDropped === false && columns[3] === cid) yield new StoredRow(section, columns)
       }
-      if (rows.length < SOME_COPIES) return
+      if (rows.length < CID_BATCH_ROWS) return
     }
   }
 
@@ -232,22 +232,22 @@ export class IndexReader {
         path,
         cid
       )[0]
-    const [id, isEarlier, isSharded] = current() ?? []
+    const [id, isLegacy, isSharded] = current() ?? []
     if (id === undefined) return undefined
-    if (isSharded && !isEarlier) {
+    if (isSharded && !isLegacy) {
       const nodes = await this.#shards(id, slots)
       return current() && nodes
     }
     // Another thread may commit between two statements, so the result is checked.
     const entries = this.storage.read([], database =>
-      current() ? entriesIn(database, id, Boolean(isEarlier)) : []
+      current() ? entriesIn(database, id, Boolean(isLegacy)) : []
     )
-    const built = buildDirectory(entries, isEarlier ? wasSharded : undefined)
+    const built = buildDirectory(entries, isLegacy ? wasSharded : undefined)
     if (built.cid !== cid) return undefined
     return slots === undefined ? built.nodes : shardAt(built.nodes, slots)
   }
 
-  /** Call it after each write. */
+  /** Clears the cached rows of scanned folders. Must be called after each write. */
   protected forgetScanned(): void {
     this.#scanned.clear()
   }
@@ -302,7 +302,7 @@ export class IndexReader {
       }
   }
 
-  /** Breadth first. */
+  /** Returns the shard at `slots`, or else all shards of the folder in breadth-first order. */
   async #shards(folder: number, slots: readonly number[] | undefined): Promise<Uint8Array[]> {
     if (slots !== undefined)
       return this.select<[Uint8Array]>(
@@ -313,9 +313,9 @@ export class IndexReader {
     const sql = `select slots, bytes from shard where folder = ? and slots >= ? order by slots limit ${GROUP_ROWS}`
     const shards: Array<[string, Uint8Array]> = []
     for (let from: string | undefined = ''; from !== undefined; await yieldToOthers()) {
-      const some: Array<[string, Uint8Array]> = this.select(sql, folder, from)
-      from = some.length === GROUP_ROWS ? some.pop()?.[0] : undefined
-      shards.push(...some)
+      const batch: Array<[string, Uint8Array]> = this.select(sql, folder, from)
+      from = batch.length === GROUP_ROWS ? batch.pop()?.[0] : undefined
+      shards.push(...batch)
     }
     return shards.sort(([a], [b]) => a.length - b.length).map(([, bytes]) => bytes)
   }

@@ -1,5 +1,6 @@
 /**
- * Where the index is, and who writes it. Tasks run one at a time: large ones in a thread that all nodes of the process share.
+ * Owns the index database and schedules its writes. Tasks run one at a time; large ones run in a worker thread shared by all
+ * nodes of the process.
  */
 import { stoppingError } from '../../../node/api/errors.ts'
 import { runInSlices } from '../../../node/timing/run-in-slices.ts'
@@ -13,11 +14,11 @@ import { indexDatabase } from './schema.ts'
 const thread = new RequestThread<WorkerRequest, WorkerResponse>(workerScript('index-worker', import.meta))
 
 export interface StorageOptions {
-  /** The file is on a network disk, which may lack the shared memory that a second connection needs. */
+  /** Whether the file is on a network disk, which may lack the shared memory that a second connection needs. */
   onNetwork?: boolean | undefined
   /** Receives the path to which a damaged database was moved. */
   onCorrupt(path: string, error: unknown): void
-  /** Receives failures that the index has survived. */
+  /** Receives non-fatal errors. */
   onError(error: unknown): void
 }
 
@@ -28,22 +29,22 @@ export class IndexStorage {
   #last: Promise<unknown> = Promise.resolve()
   #isClosed = false
   /** Counts how often the database was found damaged. */
-  #losses = 0
+  #corruptions = 0
 
-  /** @param path - undefined to keep it in memory */
+  /** @param path - the database file, or undefined for an in-memory index */
   constructor(path: string | undefined, options: StorageOptions) {
     this.#options = options
     this.#database = indexDatabase(path, {
       isShared: !options.onNetwork,
       onTrouble: options.onError,
       onCorrupt: (aside, error) => {
-        this.#losses++
+        this.#corruptions++
         options.onCorrupt(aside, error)
       }
     })
   }
 
-  /** Why it is kept in memory. */
+  /** The error that made the index fall back to memory, if any. */
   get trouble(): Error | undefined {
     return this.#database.trouble
   }
@@ -67,28 +68,28 @@ export class IndexStorage {
   }
 
   /**
-   * A small task that has no other before it starts at once.
+   * Queues a task. A small task starts immediately if the queue is empty.
    *
-   * @param isSmall - asked when its turn has come: it takes only a few milliseconds
+   * @param isSmall - whether the task takes only a few milliseconds; called when the task is about to start
    * @param onDone - called before any other task starts
    */
   run(task: Task, isSmall: () => boolean, onDone?: () => void): Promise<TaskResult> {
     if (this.#isClosed) return Promise.reject(stoppingError())
-    return this.#inTurn(async () => {
-      const result = await this.#runAnywhere(task, isSmall)
+    return this.#enqueue(async () => {
+      const result = await this.#runWithRecovery(task, isSmall)
       onDone?.()
       return result
     })
   }
 
-  /** Makes all changes survive a power cut. @returns false if they are only in memory */
+  /** Flushes all changes to disk. @returns false if they are only in memory */
   sync(): Promise<boolean> {
-    return this.#inTurn(async () => this.trouble === undefined && this.#database.checkpoint())
+    return this.#enqueue(async () => this.trouble === undefined && this.#database.checkpoint())
   }
 
   async close(): Promise<void> {
     this.#isClosed = true
-    await this.#inTurn(async () => {
+    await this.#enqueue(async () => {
       try {
         this.#database.returnToDisk()
       } catch (error) {
@@ -98,24 +99,24 @@ export class IndexStorage {
     })
   }
 
-  #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
+  #enqueue<Result>(work: () => Promise<Result>): Promise<Result> {
     const result = this.#queued++ === 0 ? work() : this.#last.then(work)
     const onEnd = (): number => this.#queued--
     this.#last = result.then(onEnd, onEnd)
     return result
   }
 
-  /** A failure that is not a bug changes where the index is, and the task is repeated there. */
-  async #runAnywhere(task: Task, isSmall: () => boolean): Promise<TaskResult> {
+  /** Runs a task. After corruption or a disk error, retries it on a new database or in memory. */
+  async #runWithRecovery(task: Task, isSmall: () => boolean): Promise<TaskResult> {
     for (let attempt = 1; ; attempt++) {
       const database = this.#database
-      const losses = this.#losses
+      const corruptions = this.#corruptions
       try {
         const result = await this.#runOnce(database, task, isSmall)
-        if (losses === this.#losses) return result
+        if (corruptions === this.#corruptions) return result
       } catch (error) {
         if (attempt > 2) throw error
-        if (losses !== this.#losses) this.#options.onError(error)
+        if (corruptions !== this.#corruptions) this.#options.onError(error)
         else database.recover(error)
       }
     }
@@ -123,11 +124,11 @@ export class IndexStorage {
 
   async #runOnce(database: DatabaseFile, task: Task, isSmall: () => boolean): Promise<TaskResult> {
     using _writing = database.writing()
-    // This also creates the file, and keeps its log from being deleted whenever the thread closes it.
+    // Reading `connection` also creates the file, and keeps its WAL from being deleted whenever the worker closes the database.
     const isInline = database.connection && (!database.isShared || isSmall())
     if (isInline) return await runInSlices(runTask(database, task))
-    const answer = await thread.ask({ path: database.path, task })
-    if ('result' in answer) return answer.result
-    throw Object.assign(new Error(), answer.failure)
+    const response = await thread.ask({ path: database.path, task })
+    if ('result' in response) return response.result
+    throw Object.assign(new Error(), response.failure)
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Every way in which the index changes. A task is one transaction, and runs in the writer thread or inline.
+ * The tasks that modify the file index. A task is one transaction, and runs in the worker thread or inline.
  */
 import type { NewRow, PageOrder, SectionKey } from '../../../node/library/ports.ts'
 import type { Entry, EntryKey } from '../../../wire/entry.ts'
@@ -10,7 +10,7 @@ import { forget, forgetContent, type Hashed, remember } from './hash-cache.ts'
 import { applyOrder, buildPages } from './page-builder.ts'
 import { openSection, RowWriter, type StoredSection } from './row-writer.ts'
 
-const PURGED_AT_ONCE = 5_000
+const PURGE_BATCH_ROWS = 5_000
 
 export type Task =
   | { kind: 'rows'; section: SectionKey; added: readonly NewRow[]; removed: readonly string[]; now: number }
@@ -26,10 +26,10 @@ export type Task =
   | { kind: 'order'; order: PageOrder }
   | { kind: 'pages'; from: number }
 
-/** The id of the first added row, or where the next task of the same kind continues. */
+/** The id of the first added row, or the position at which the next task of the same kind continues. */
 export type TaskResult = number | undefined
 
-/** The transaction stays open between the steps. */
+/** Runs a task step by step. The transaction stays open between the steps. */
 export function* runTask(database: DatabaseFile, task: Task): Generator<void, TaskResult> {
   const { connection } = database
   connection.exec('begin immediate')
@@ -64,7 +64,7 @@ function* stepsOf(database: DatabaseFile, task: Task): Generator<void, TaskResul
       const dropped = database.sql('select * from section where number = ?').get(task.number) as
         | StoredSection
         | undefined
-      return void (dropped && new RowWriter(database, dropped, task.now).purge(PURGED_AT_ONCE))
+      return void (dropped && new RowWriter(database, dropped, task.now).purge(PURGE_BATCH_ROWS))
     }
     case 'remember':
       return void remember(database, task.files)

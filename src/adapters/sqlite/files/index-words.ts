@@ -1,5 +1,5 @@
 /**
- * The words of a row and of a query. A word of a tag has the tag's name as a prefix, so a search can leave tags out.
+ * The full-text terms of a row and of a query. A word from a tag is prefixed with the tag's name, so a search can ignore tags.
  */
 import { looseWordsOf, type ParsedQuery, requiredTags, wordsOf } from '../../../catalog/index.ts'
 import type { Entry } from '../../../wire/entry.ts'
@@ -17,7 +17,7 @@ export function indexWords(entry: Pick<Entry, 'path' | 'mime'>, tags: Tags | und
   return [rowWords(entry, tags), ...tagged].join(' ')
 }
 
-/** In the language of FTS5. It finds every row that matches, and may find others. Undefined: it would find all rows. */
+/** Returns an FTS5 query that finds every matching row and possibly false positives. Undefined if it would find all rows. */
 export function indexMatch(
   database: DatabaseFile,
   query: ParsedQuery,

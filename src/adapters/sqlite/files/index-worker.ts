@@ -5,7 +5,7 @@ import { serveRequests } from '../../os/request-thread.ts'
 import { runTask, type Task, type TaskResult } from './index-tasks.ts'
 import { indexDatabase } from './schema.ts'
 
-/** Holds the pages that a batch of rows changes in the indexes of 100,000 files. */
+/** SQLite cache size. Fits the pages that a batch of rows changes in the indexes of 100,000 files. */
 const CACHE_KIB = 8_000
 
 export interface WorkerRequest {
@@ -13,7 +13,7 @@ export interface WorkerRequest {
   task: Task
 }
 
-/** A cloned Error would lose SQLite's code. */
+/** A failure is sent as a plain object, because a cloned Error would lose SQLite's error code. */
 export type WorkerResponse = { result: TaskResult } | { failure: { message: string; errcode: unknown } }
 
 serveRequests(({ path, task }: WorkerRequest): WorkerResponse => {

@@ -1,5 +1,6 @@
 /**
- * Replaces the databases of releases up to 0.4.0. Only their hashes are imported: entries follow from a scan, and tags are read again.
+ * Migrates the databases of releases up to 0.4.0. Only their hashes are imported: a scan recreates the entries, and tags are read
+ * again.
  */
 import { existsSync } from 'node:fs'
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
@@ -9,10 +10,10 @@ import { DatabaseFile } from '../database-file.ts'
 import type { Hashed } from './hash-cache.ts'
 
 const GROUP_ROWS = 2_000
-/** Size, mtime, inode and birth time. Each but the first may be negative. */
+/** Captures the inode in a stamp of size, mtime, inode and birth time. All but the size may be negative. */
 const INODE = /^\d+--?\d+-(-?\d+)--?\d+$/
 
-type ReleasedRow = [
+type LegacyRow = [
   path: string,
   stamp: string,
   cid: string,
@@ -24,41 +25,41 @@ type ReleasedRow = [
 export interface ImportTarget {
   now: number
   remember(files: readonly Hashed[]): Promise<void>
-  /** @returns whether everything is safely on the disk */
+  /** @returns whether all imported hashes are durable */
   sync(): Promise<boolean>
 }
 
-/** It can be interrupted at any point, and repeated. The old files stay unless the import is durable. */
+/** Imports the legacy hashes. Safe to interrupt and repeat: the old files are deleted only once the import is durable. */
 export async function importLegacyIndex(dataFolder: string, target: ImportTarget): Promise<void> {
   const paths = [inData(dataFolder, 'tags.db'), inData(dataFolder, 'hashes.db')]
   if (!paths.some(existsSync)) return
   {
-    using released = new DatabaseFile(inData(dataFolder, 'hashes.db'), {
+    using legacy = new DatabaseFile(inData(dataFolder, 'hashes.db'), {
       migrations: [],
       synchronous: 'normal'
     })
     try {
-      if (released.exists) await copyHashes(released, target)
+      if (legacy.exists) await copyHashes(legacy, target)
     } catch (error) {
       // The files whose hashes are missing are hashed again.
-      if (!released.isDamage(error)) throw error
-      released.setAside(error)
+      if (!legacy.isDamage(error)) throw error
+      legacy.setAside(error)
     }
   }
   if (await target.sync()) for (const path of paths) deleteDatabase(path)
 }
 
-async function copyHashes(released: DatabaseFile, { remember, now }: ImportTarget): Promise<void> {
-  const tables = released.rows('select name from sqlite_schema').all().flat() as unknown as string[]
+async function copyHashes(legacy: DatabaseFile, { remember, now }: ImportTarget): Promise<void> {
+  const tables = legacy.rows('select name from sqlite_schema').all().flat() as unknown as string[]
   if (!tables.includes('file')) return
   const status = tables.includes('file_status')
     ? '(select status from file_status s where s.path = file.path)'
     : 'null'
-  const select = released.rows(
+  const select = legacy.rows(
     `select path, stamp, root, digests, gone_at, ${status} from file where path > ? order by path limit ${GROUP_ROWS}`
   )
   for (let after: string | undefined = ''; after !== undefined; await yieldToOthers()) {
-    const rows = select.all(after) as unknown as ReleasedRow[]
+    const rows = select.all(after) as unknown as LegacyRow[]
     await remember(
       rows.map(([absolute, stamp, cid, digests, goneAt, status]): Hashed => {
         const inode = INODE.exec(stamp)?.[1]

@@ -10,10 +10,10 @@ import { idsOf, joinPath, keyOf, nameFrom } from './schema.ts'
 
 const KEY_BITS = 48
 const BUCKET_BITS = 16
-/** In one transaction. Other changes of the index wait for it. */
-const MAX_PAGES_AT_ONCE = 200
+/** Maximum pages built in one transaction, which blocks all other changes to the index. */
+const MAX_PAGES_PER_TASK = 200
 
-/** By the length of the prefix: whether it ends within the key or within the rank. */
+/** The SQL conditions for a prefix that ends within the key, and for one that ends within the rank. */
 const RANGES = ['key between ?1 and ?2 and rank >= 0', 'key = ?3 and rank between ?1 and ?2']
 const ANNOUNCED = `(select is_paged from section where number = file.id >> 32) and key not in (select key from blocked)`
 
@@ -27,7 +27,10 @@ type EntryColumns = [
   modified: number
 ]
 
-/** Marks the keys that enter or leave the pages with a new order, and deletes the pages that nobody can ask for. */
+/**
+ * Marks the keys that a new `PageOrder` adds to or removes from the pages as dirty, and deletes the replaced pages that are not
+ * in `keep`.
+ */
 export function applyOrder(database: DatabaseFile, { sections, blocked, keep }: PageOrder): void {
   const switched = database
     .rows(`update section set is_paged = not is_paged
@@ -63,7 +66,7 @@ export function* buildPages(database: DatabaseFile, from: number): Generator<voi
     const [first, last] = rangeOf(prefix, BUCKET_BITS)
     if (!database.sql('select 1 from dirty where bucket between ? and ?').get(Math.max(first, from), last))
       continue
-    if (built >= MAX_PAGES_AT_ONCE && prefix.length <= BUCKET_BITS) {
+    if (built >= MAX_PAGES_PER_TASK && prefix.length <= BUCKET_BITS) {
       next = first
       break
     }
@@ -90,7 +93,7 @@ export function* buildPages(database: DatabaseFile, from: number): Generator<voi
 
 function buildPage(database: DatabaseFile, prefix: string): void {
   const [range, bounds] = selectionOf(prefix)
-  // Two shares of one name may have the same entry.
+  // Two shares with the same name may contain identical entries.
   const rows = database
     .rows(`select s.name, d.path, f.name, f.cid, f.size, f.mime, f.modified
       from (select min(id) as id from file where ${range} and ${ANNOUNCED} group by key, rank)
@@ -121,7 +124,7 @@ function selectionOf(prefix: string): [range: string, bounds: number[]] {
   return [RANGES[1] as string, [...rangeOf(prefix.slice(KEY_BITS), KEY_BITS), rangeOf(prefix, KEY_BITS)[0]]]
 }
 
-/** The numbers of so many bits that agree with a prefix. */
+/** Returns the range of `bits`-bit integers that start with a binary prefix. */
 function rangeOf(prefix: string, bits: number): [first: number, last: number] {
   const padded = (bit: string): number => Number.parseInt(prefix.slice(0, bits).padEnd(bits, bit), 2)
   return [padded('0'), padded('1')]

@@ -1,6 +1,6 @@
 /**
- * One step of a search. A round reads the sections from the newest to the oldest, and the next round reads the rows that were
- * added meanwhile, so a file that moves during a search is found. A cursor says nothing about sections that are not included.
+ * One step of a search. A round reads the sections from newest to oldest, and the next round reads the rows added meanwhile, so a
+ * file that moves during a search is found. A cursor reveals nothing about excluded sections.
  */
 import type { IdRange } from '../../../catalog/index.ts'
 import type { RowSearch } from '../../../node/library/ports.ts'
@@ -10,21 +10,23 @@ import { idsOf, keyOf, sectionOf, WITHHELD } from './schema.ts'
 import { addedAt, type KnownSection, monotonicMicros, type Sections } from './sections.ts'
 import { type Columns, SELECT_ROWS, StoredRow } from './stored-row.ts'
 
-/** Examined in one step: about 10 ms. */
+/** Maximum candidates examined in one step, which takes about 10 ms. */
 const MAX_CANDIDATES = 1_000
-/** Read at once. Most steps end at their limit long before they have examined all candidates. */
-const ROWS_AT_ONCE = 100
-/** A section that has a candidate costs as much as so many rows. */
+/** Rows read per query. Most steps reach their result limit long before they have examined all candidates. */
+const ROWS_PER_QUERY = 100
+/** The cost of visiting a section that has a candidate, counted in rows. */
 const SECTION_COST = 10
 const MAX_SECTIONS = 2 ** 21
 
-/** The run, the moments between which the rows of this round were added, a position, and the section that it is in. */
+/**
+ * Cursor fields: the run id, the start and end of the period in which this round's rows were added, a position, and its section.
+ */
 const CURSOR = /^(\w+):(\w{1,11}):(\w{1,11}):(\w{1,7}):(.+)$/
 
-/** Descending ids from `floor` up to, and without, `below`. */
+/** Returns candidate ids in descending order, from `below` (exclusive) to `floor` (inclusive). */
 type Candidates = (floor: number, below: number, limit: number) => number[]
 
-/** @param run - changes whenever ids lose their meaning */
+/** @param run - an id that changes whenever row ids become invalid */
 export function searchRows(
   database: DatabaseFile,
   sections: Sections,
@@ -49,12 +51,12 @@ export function searchRows(
     const ids = candidates(base + floor, base + below, Math.max(budget, 0) + 1)
     const examined = ids.slice(0, Math.max(budget, 0))
     budget -= examined.length
-    for (let at = 0; at < examined.length; at += ROWS_AT_ONCE) {
+    for (let at = 0; at < examined.length; at += ROWS_PER_QUERY) {
       const rows = database
         .rows(`${SELECT_ROWS} where f.id in (select value from json_each(?)) and f.size between ? and ? and f.modified >= ?
           order by f.id desc`)
         .all(
-          JSON.stringify(examined.slice(at, at + ROWS_AT_ONCE)),
+          JSON.stringify(examined.slice(at, at + ROWS_PER_QUERY)),
           query.minSize,
           query.maxSize,
           query.newerThan
@@ -67,7 +69,7 @@ export function searchRows(
 
   const [, cursorRun, ...parts] = CURSOR.exec(cursor ?? '') ?? []
   let section = cursorRun === run ? sections.get(parts.pop() ?? '') : undefined
-  // If that section is gone or hidden by now, the search starts again.
+  // If the cursor's section has been dropped or hidden since, the search restarts.
   let [since = 0, until = monotonicMicros(), below = Infinity] = isIncluded(section)
     ? parts.map(part => Number.parseInt(part, 36) || 0)
     : []

@@ -1,5 +1,5 @@
 /**
- * Changes the rows of one section inside a transaction, and keeps everything that is derived from them in step.
+ * Changes the rows of one section inside a transaction, and keeps all derived data consistent with them.
  */
 import { sep } from 'node:path'
 import { fitsPage } from '../../../catalog/index.ts'
@@ -38,11 +38,11 @@ export interface StoredSection extends SectionKey {
   is_paged: number
 }
 
-/** A folder, and by how much its sums change. */
-interface Touched {
+/** A folder affected by this transaction, with the deltas of its totals. */
+interface TouchedFolder {
   id: number
   name: string
-  above: Touched | undefined
+  above: TouchedFolder | undefined
   isNew: boolean
   isSharded: boolean
   isDirty: boolean
@@ -53,7 +53,7 @@ interface Touched {
   linkBytes: number
 }
 
-/** Creates the section if necessary. */
+/** Returns the stored section, creating it if necessary. */
 export function openSection(database: DatabaseFile, { id, name, root }: SectionKey): StoredSection {
   const found =
     database.sql('select * from section where id = ?').get(id) ??
@@ -65,8 +65,8 @@ export class RowWriter {
   readonly #database: DatabaseFile
   readonly #section: StoredSection
   readonly #now: number
-  /** By path, each after the folder that contains it. */
-  readonly #folders = new Map<string, Touched>()
+  /** The affected folders by path, each inserted after its parent. */
+  readonly #folders = new Map<string, TouchedFolder>()
   readonly #buckets = new Set<number>()
 
   constructor(database: DatabaseFile, section: StoredSection, now: number) {
@@ -75,7 +75,7 @@ export class RowWriter {
     this.#now = now
   }
 
-  /** Each path may occur only once. @returns the id of the first added row */
+  /** Adds and removes rows. Each path may occur only once. @returns the id of the first added row */
   write(added: readonly NewRow[], removed: readonly string[]): number {
     const firstId = idsOf(this.#section.number)[0] + this.#section.added + 1
     for (const path of removed) this.#removeAt(path)
@@ -124,7 +124,7 @@ export class RowWriter {
     }
   }
 
-  /** For a dropped section. Deletes some of its rows, and the rest of it after the last. */
+  /** Deletes up to `limit` rows of a dropped section, and the section itself once no rows remain. */
   purge(limit: number): void {
     const { number } = this.#section
     const rows = this.#database
@@ -154,7 +154,7 @@ export class RowWriter {
       .get(folder.id, storedName(name)) as Columns | undefined
     if (columns === undefined) return undefined
     const row = new StoredRow(this.#section, columns)
-    // Otherwise the file may turn up under another name.
+    // Unless the same inode replaces the row, the file may reappear under another name, so its hash is cached.
     if (successor === undefined || inodeKey(successor.file) !== inodeKey(row.file))
       rememberRow(this.#database, row, this.#now)
     this.#delete(row)
@@ -178,7 +178,7 @@ export class RowWriter {
     const isTrack = isMusic && withheld === undefined
     const tags = isTrack ? (row.tags ?? (replaced?.cid === cid ? replaced.tags : undefined)) : undefined
     const rank = withheld !== undefined ? WITHHELD : fitsPage(entry) ? rankOf(entry.path) : RANK_TOO_LONG
-    const facts = [
+    const metadata = [
       stampOf(file),
       file.status ?? null,
       inodeKey(file),
@@ -189,13 +189,16 @@ export class RowWriter {
       isTrack ? (tags ? JSON.stringify(tags) : TAGS_UNREAD) : null,
       withheld ?? null
     ]
-    this.#insert(folder.id, name, entry, rank, facts, tags)
+    this.#insert(folder.id, name, entry, rank, metadata, tags)
     rememberContent(this.#database, cid, row.digests)
     this.#count(file.size, 1, withheld !== undefined, isTrack)
     this.#countIn(folder, name, entry, 1, withheld !== undefined)
   }
 
-  /** An inode and its creation time identify a file that was renamed and edited. Where inode numbers do not last, its content does. */
+  /**
+   * Returns when a file was first shared. A renamed or edited file is recognised by inode and birth time, or by content if inode
+   * numbers are not stable.
+   */
   #firstShared({ file, cid, since, withheld }: NewRow): number | null {
     if (file.written || since === null) return since
     if (!file.isRenumbered) {
@@ -215,19 +218,19 @@ export class RowWriter {
     return earlier === undefined ? since : (earlier.since as number | null)
   }
 
-  /** @param facts - the columns from `stamp` on */
+  /** @param metadata - the values of the columns from `stamp` onwards */
   #insert(
     folder: number,
     name: string,
     entry: Entry,
     rank: number,
-    facts: Array<string | number | bigint | null>,
+    metadata: Array<string | number | bigint | null>,
     tags?: MusicMetadata
   ): void {
     const id = idsOf(this.#section.number)[0] + ++this.#section.added
     const { cid, size, mime, modified } = entry
     const key = keyOf(cid)
-    const rest = facts.length > 0 ? facts : new Array<null>(9).fill(null)
+    const rest = metadata.length > 0 ? metadata : new Array<null>(9).fill(null)
     this.#database
       .sql(INSERT)
       .run(id, folder, storedName(name), cid, size, mime, modified, key, rank, ...rest)
@@ -249,13 +252,13 @@ export class RowWriter {
   }
 
   #countIn(
-    folder: Touched,
+    folder: TouchedFolder,
     name: string,
     { size, modified }: Entry,
     sign: 1 | -1,
     isWithheld: boolean
   ): void {
-    for (let each: Touched | undefined = folder; each !== undefined; each = each.above) {
+    for (let each: TouchedFolder | undefined = folder; each !== undefined; each = each.above) {
       each.rows += sign
       if (isWithheld) continue
       each.isDirty = true
@@ -268,17 +271,17 @@ export class RowWriter {
     this.#markStale(folder, name)
   }
 
-  #markStale({ id, isSharded }: Touched, name: string): void {
+  #markStale({ id, isSharded }: TouchedFolder, name: string): void {
     if (isSharded)
       this.#database.sql('insert or ignore into stale values (?, ?, ?)').run(id, rootSlotOf(name), name)
   }
 
-  /** Creates it if necessary. If it stays empty, `#finish` deletes it again. */
-  #folder(path: string): Touched {
+  /** Returns the folder at `path`, creating it if necessary. `#finish` deletes it again if it stays empty. */
+  #folder(path: string): TouchedFolder {
     const known = this.#folders.get(path)
     if (known !== undefined) return known
-    const [abovePath, name] = splitPath(path)
-    const above = path === '' ? undefined : this.#folder(abovePath)
+    const [parentPath, name] = splitPath(path)
+    const above = path === '' ? undefined : this.#folder(parentPath)
     const { number } = this.#section
     const found = this.#database
       .sql('select id, is_sharded from folder where section = ? and path = ?')
@@ -288,7 +291,7 @@ export class RowWriter {
       this.#database
         .sql('insert into folder (section, parent, path, name) values (?, ?, ?, ?)')
         .run(number, above?.id ?? null, path, storedName(name)).lastInsertRowid
-    const folder: Touched = {
+    const folder: TouchedFolder = {
       id: Number(id),
       name,
       above,

@@ -10,12 +10,12 @@ import { rowWords } from '../row-words.ts'
 
 /** The upper bits of a file's id are the number of its section, so a section is a range of ids. */
 export const IDS_PER_SECTION = 2 ** 32
-/** In place of a rank: the entry is in no page. */
+/** Sentinel ranks for entries that are not in any page. */
 export const RANK_TOO_LONG = -1
 export const WITHHELD = -2
-/** In `file.folder`: no file is behind the entry, and `name` is its whole path. */
+/** Value of `file.folder` for an entry without a file on disk. `name` then holds the full path. */
 export const NO_FOLDER = 0
-/** In `file.tags`: it is music, and its tags were not read. */
+/** Value of `file.tags` for a music file whose tags have not been read yet. */
 export const TAGS_UNREAD = ''
 
 const SCHEMA = `
@@ -90,7 +90,7 @@ const SCHEMA = `
   create table blocked (key integer primary key) strict;
 `
 
-/** A migration. folder.since: when it became new, as of its last build. */
+/** Migration: adds `folder.since`, the time the folder was first shared, as of its last build. */
 const FOLDER_TIMES = `
   alter table folder add since integer;
   update folder set since = (select max(file.since) from file where file.folder = folder.id and withheld is null);
@@ -98,7 +98,10 @@ const FOLDER_TIMES = `
   create index hashed_by_cid on hashed (cid) where inode is null;
 `
 
-/** A migration. Stored tags lack disc and track numbers, and may have an extrapolated duration. No file is hashed. */
+/**
+ * Migration: marks all tags as unread, because they lack disc and track numbers and may have an extrapolated duration. No file is
+ * rehashed.
+ */
 const REREAD_TAGS = `
   update file set tags = '${TAGS_UNREAD}' where tags is not null;
   update hashed set tags = null where tags is not null;
@@ -123,7 +126,7 @@ export function indexDatabase(
   })
 }
 
-/** A migration: derives the words of all rows again, and has their tags read again. No file is hashed. */
+/** Migration: rebuilds the full-text terms of all rows, and marks their tags as unread. No file is rehashed. */
 function reindexWords(connection: DatabaseSync): void {
   connection.exec(`insert into words (words) values ('delete-all'); ${REREAD_TAGS}`)
   const names = new Map(
@@ -145,7 +148,7 @@ function reindexWords(connection: DatabaseSync): void {
   }
 }
 
-/** The first and the last id that a section can have. */
+/** Returns the first and last possible row id of a section. */
 export function idsOf(section: number): [first: number, last: number] {
   return [section * IDS_PER_SECTION, (section + 1) * IDS_PER_SECTION - 1]
 }
@@ -171,7 +174,10 @@ export function first48Bits(bytes: Uint8Array, at = 0): number {
 const MISORDERED = /[\ud7ff\u{10000}-\u{10ffff}]/gu
 const ESCAPED = /\ud7ff(.)/gsu
 
-/** SQLite sorts by UTF-8, and listings by UTF-16, in which the characters above U+FFFF precede U+E000. A prefix moves them there. */
+/**
+ * Escapes a name so that SQLite's UTF-8 order matches the UTF-16 order of listings, in which characters above U+FFFF precede
+ * U+E000.
+ */
 export function storedName(name: string): string {
   return name.replace(MISORDERED, '\ud7ff$&')
 }

@@ -1,5 +1,5 @@
 /**
- * The table `section` in memory, so that a request can be filtered and a share described without a query.
+ * An in-memory cache of the `section` table, so that filtering a request or describing a share needs no query.
  */
 import { dirname, relative, sep } from 'node:path'
 import { MultiMap } from '../../../base/multi-map.ts'
@@ -12,23 +12,23 @@ const MAX_HISTORY = 64
 
 export interface KnownSection extends Section {
   number: number
-  /** The last id that it gave to a row, counted within the section. */
+  /** The last row id assigned, relative to the start of the section. */
   added: number
-  /** Earlier values of `added`, oldest first. The older they are, the more are left out. */
+  /** Earlier values of `added`, oldest first. Older values are thinned out progressively. */
   history: Array<[moment: number, added: number]>
-  /** Its rows are being deleted. They are good only for their hashes. */
+  /** Whether the section's rows are being deleted. Only their hashes may still be used. */
   isDropped: boolean
 }
 
-let lastMoment = 0
+let lastMicros = 0
 
-/** A time that always increases, in microseconds. */
+/** Returns a strictly increasing timestamp, in microseconds. */
 export function monotonicMicros(): number {
-  lastMoment = Math.max(lastMoment + 1, Math.round(performance.now() * 1_000))
-  return lastMoment
+  lastMicros = Math.max(lastMicros + 1, Math.round(performance.now() * 1_000))
+  return lastMicros
 }
 
-/** The value of `added` at a moment, or an earlier one. */
+/** Returns the value of `added` at time `at`, or an earlier value if the history was thinned out. */
 export function addedAt({ history }: KnownSection, at: number): number {
   return history.findLast(([since]) => since <= at)?.[1] ?? 0
 }
@@ -42,17 +42,17 @@ export class Sections {
     return this.#byId.get(id)
   }
 
-  /** Also a dropped one. */
+  /** Returns the section with this number, even if it is dropped. */
   numbered(number: number): KnownSection | undefined {
     return this.#byNumber.get(number)
   }
 
-  /** Also the dropped ones. */
+  /** Returns all sections, including dropped ones. */
   all(): KnownSection[] {
     return [...this.#byNumber.values()]
   }
 
-  /** The sections that contain a real path, also dropped ones, each with the path inside. */
+  /** Returns the sections that contain a real path, including dropped ones, each with the path relative to its root. */
   around(absolute: string): Array<[section: KnownSection, path: string]> {
     const found: Array<[KnownSection, string]> = []
     for (let root = absolute, below = ''; root !== below; below = root, root = dirname(root))
@@ -65,7 +65,7 @@ export class Sections {
     for (const row of database.sql(SELECT).all()) this.#set(row)
   }
 
-  /** Reads the section with an id again, or the dropped one with a number. */
+  /** Reloads a section by its id, or a dropped section by its number. */
   read(database: DatabaseFile, key: string | number): void {
     const row = database.sql(`${SELECT} where s.${typeof key === 'string' ? 'id' : 'number'} = ?`).get(key)
     const before = typeof key === 'string' ? this.#byId.get(key) : this.#byNumber.get(key)

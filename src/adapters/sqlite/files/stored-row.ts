@@ -9,7 +9,10 @@ import type { Entry } from '../../../wire/entry.ts'
 import type { MusicMetadata } from '../../../wire/tags.ts'
 import { joinPath, nameFrom } from './schema.ts'
 
-/** Append `where …`; the file is `f`. With a join instead of the subquery, SQLite prepares it again for each new parameter. */
+/**
+ * Append `where …`; the file's alias is `f`. With a join instead of the subquery, SQLite would recompile the statement for each
+ * new parameter.
+ */
 export const SELECT_ROWS = `
   select f.id, (select path from folder where id = f.folder), f.name, f.cid, f.size, f.mime, f.modified, f.stamp, f.status,
     f.written, f.absolute, f.since, f.tags, f.withheld, f.folder, f.key
@@ -34,7 +37,7 @@ export type Columns = [
   key: number
 ]
 
-/** The inverse of `stampOf`. */
+/** Parses the output of `stampOf`. */
 const STAMP = /^\d+-(-?\d+)(?:-(-?\d+)-(-?\d+))?$/
 
 export class StoredRow implements FileRow {
