@@ -1,8 +1,8 @@
 /**
- * Finding nodes on the LAN by multicast DNS (RFC 6762), on every interface by itself, over IPv4 and IPv6.
+ * Discovers nodes on the LAN by multicast DNS (RFC 6762), separately on each interface, over IPv4 and IPv6.
  *
- * Message format: libp2p specs, `discovery/mdns.md`, with a service name of our own. The library's module sends by the
- * routed interface only, so that a VPN hides the LAN and a LAN without a default route hears nothing.
+ * Message format: libp2p specs, `discovery/mdns.md`, with a project-specific service name. libp2p's mDNS module sends only on the
+ * interface with the default route, so it fails behind a VPN and on a LAN without a default route.
  */
 import { createHash, randomBytes } from 'node:crypto'
 import { createSocket, type RemoteInfo, type Socket, type SocketOptions } from 'node:dgram'
@@ -40,29 +40,29 @@ export function lanService(group: string | undefined): string {
   return `_p2p-${createHash('sha256').update(`p2pnode-group-mdns ${group}`).digest('hex').slice(0, 11)}._udp.local`
 }
 const MDNS_PORT = 5353
-/** RFC 6762, section 3. */
-const GROUP = { IPv4: '224.0.0.251', IPv6: 'ff02::fb' }
-/** How long an answer holds, s: 75 minutes, as for all that names no machine (section 10). */
+/** The mDNS multicast addresses (RFC 6762, section 3). */
+const MULTICAST_ADDRESS = { IPv4: '224.0.0.251', IPv6: 'ff02::fb' }
+/** The record TTL, in seconds: 75 minutes, as recommended for records that contain no host name (section 10). */
 const TTL_S = 75 * 60
-/** Nodes named in one packet, each with 85 bytes: an Ethernet frame takes 1,440 over IPv6 (section 17). */
+/** The number of known answers per packet. Each takes 85 bytes, and an Ethernet frame holds 1,440 over IPv6 (section 17). */
 const KNOWN_PER_PACKET = 16
-/** A flag of DNS: more of this follows in the next packet (section 18.5). */
-const UNFINISHED = 1 << 9
-/** New nodes that are believed, on all links together: a class room that starts at once, then one a second. */
-const NEWS_RATE = { burst: 100, perSecond: 1 }
-/** Looking for addresses that came or went, ms. */
+/** The DNS TC flag: more known answers follow in the next packet (section 18.5). */
+const TRUNCATED_FLAG = 1 << 9
+/** The rate limit for accepting new nodes, across all links. The burst allows a classroom to start at the same time. */
+const NEW_NODE_RATE = { burst: 100, perSecond: 1 }
+/** The interval between checks for added or removed interface addresses, in ms. */
 const INTERFACE_INTERVAL_MS = 1_000
-/** Addresses believed of one answer. */
+/** The maximum number of addresses in one response, sent or received. */
 const MAX_ADDRESSES = 16
 /** Longest string in a TXT record (RFC 1035, section 3.3). */
 const MAX_TXT_BYTES = 255
 
 export interface LanDiscoveryOptions {
   self: PeerKey
-  /** The service is named after the network, so that private networks do not meet. */
+  /** The mDNS service name. It differs per network, so that nodes of different networks do not discover each other. */
   service: string
   random: Random
-  /** Where this node listens; link-local IPv6 addresses with their zone. */
+  /** Returns this node's listen addresses. Link-local IPv6 addresses include their zone. */
   addresses: () => Multiaddr[]
   onPeer: (peer: PeerKey, addresses: Multiaddr[]) => void
   onDebug: (error: unknown, what: string) => void
@@ -76,26 +76,26 @@ export interface LanSystem {
   createSocket(options: SocketOptions): Socket
 }
 
-/** An address of ours, and the socket that speaks from it. */
+/** A local interface address, and the mDNS socket that sends from it. */
 interface Link {
   own: Interface
   socket: MulticastDNS
   turns: MdnsSchedule
   heard: MdnsCache
   timer?: NodeJS.Timeout
-  /** Why the last packet was not sent. */
+  /** The send error of the last packet, if it failed. */
   failure?: NodeJS.ErrnoException | undefined
 }
 
 export class LanDiscovery {
   readonly #options: LanDiscoveryOptions
   readonly #system: LanSystem
-  /** The specification asks for a name that does not give the PeerId away. */
+  /** A random instance name, because the specification requires one that does not reveal the PeerId. */
   readonly #name: string
   readonly #links = new Map<string, Link>()
-  /** Why the socket of an interface has failed, until a new one is ready. Keyed as `#links`. */
+  /** The failure message for each interface whose socket has failed, until a new socket is ready. Keyed like `#links`. */
   readonly #socketFailures = new Map<string, string>()
-  readonly #news = new TokenBucket(NEWS_RATE, performance.now())
+  readonly #newNodeBudget = new TokenBucket(NEW_NODE_RATE, performance.now())
   #ownIps = ''
   #timer: NodeJS.Timeout | undefined
 
@@ -106,8 +106,8 @@ export class LanDiscovery {
   }
 
   start(): void {
-    this.#followInterfaces()
-    this.#timer = setInterval(() => this.#followInterfaces(), INTERFACE_INTERVAL_MS)
+    this.#syncInterfaces()
+    this.#timer = setInterval(() => this.#syncInterfaces(), INTERFACE_INTERVAL_MS)
     this.#timer.unref()
   }
 
@@ -115,24 +115,24 @@ export class LanDiscovery {
     clearInterval(this.#timer)
     await Promise.all(
       [...this.#links].map(async ([key, link]) => {
-        // Section 10.1: others forget us at once.
-        await this.#answer(link, 0)
+        // Sends a goodbye packet, so that other nodes drop this node's record promptly (section 10.1).
+        await this.#respond(link, 0)
         await this.#close(key)
       })
     )
   }
 
-  /** None of those that were found is left: all are asked again, soon. */
+  /** Clears the caches and queries again soon. Called when all discovered peers have been lost. */
   startOver(): void {
     for (const link of this.#links.values()) {
       if (!link.turns.startOver(performance.now())) continue
       link.heard.clear()
-      this.#plan(link)
+      this.#sendDue(link)
     }
   }
 
   /**
-   * One for each LAN address that cannot send, until it can. Tunnels rarely carry multicast, and systems have IPv6-only
+   * Returns a warning for each LAN address that currently cannot send. Tunnels rarely carry multicast, and systems have IPv6-only
    * interfaces for their own use, so IPv6 is reported only if nothing works and there is no IPv4 failure to report.
    */
   warnings(): string[] {
@@ -151,7 +151,7 @@ export class LanDiscovery {
     return [...this.#socketFailures.values(), ...unsent]
   }
 
-  #followInterfaces(): void {
+  #syncInterfaces(): void {
     const all = this.#system.interfaces()
     const wanted = new Map(multicastInterfaces(all).map(own => [`${own.name} ${own.address}`, own]))
     for (const key of this.#links.keys()) if (!wanted.has(key)) void this.#close(key)
@@ -160,10 +160,10 @@ export class LanDiscovery {
     const ownIps = all.map(({ address }) => address).join()
     if (ownIps === this.#ownIps) return
     this.#ownIps = ownIps
-    // We answer our own question, too, and so tell where we are now.
+    // This node also responds to its own query, which announces its new addresses.
     for (const link of this.#links.values()) {
       link.turns.restart(performance.now())
-      this.#plan(link)
+      this.#sendDue(link)
     }
   }
 
@@ -171,13 +171,13 @@ export class LanDiscovery {
     const isV6 = own.family === 'IPv6'
     const socket = makeMdns({
       socket: this.#system.createSocket({ type: isV6 ? 'udp6' : 'udp4', reuseAddr: true, ipv6Only: isV6 }),
-      ip: GROUP[own.family],
+      ip: MULTICAST_ADDRESS[own.family],
       interface: isV6 ? `::%${zoneOf(own)}` : own.address,
       bind: isV6 ? '::' : '0.0.0.0',
       port: MDNS_PORT
     })
-    const turns = new MdnsSchedule(this.#options.random, performance.now())
-    const link: Link = { own, socket, turns, heard: new MdnsCache(this.#news) }
+    const schedule = new MdnsSchedule(this.#options.random, performance.now())
+    const link: Link = { own, socket, turns: schedule, heard: new MdnsCache(this.#newNodeBudget) }
     this.#links.set(key, link)
     socket.on('error', err => {
       if (this.#links.get(key) !== link) return this.#options.onDebug(err, `multicast DNS on ${own.address}`)
@@ -185,11 +185,11 @@ export class LanDiscovery {
       void this.#close(key)
     })
     socket.on('warning', err => this.#options.onDebug(err, `multicast DNS on ${own.address}`))
-    socket.on('query', (packet, sender) => this.#onQuestion(link, packet, sender))
-    socket.on('response', (packet, sender) => this.#onAnswer(link, packet, sender))
+    socket.on('query', (packet, sender) => this.#onQuery(link, packet, sender))
+    socket.on('response', (packet, sender) => this.#onResponse(link, packet, sender))
     socket.on('ready', () => {
       this.#socketFailures.delete(key)
-      this.#plan(link)
+      this.#sendDue(link)
     })
   }
 
@@ -201,44 +201,48 @@ export class LanDiscovery {
     await new Promise<void>(resolve => link.socket.destroy(() => resolve()))
   }
 
-  /** Sends what is due, and comes back when more is. */
-  #plan(link: Link): void {
+  /** Sends the packets that are due, and sets a timer for the next ones. */
+  #sendDue(link: Link): void {
     const now = performance.now()
     const { asks, answers } = link.turns.take(now)
-    if (asks) this.#ask(link, now)
-    if (answers) void this.#answer(link, TTL_S)
+    if (asks) this.#query(link, now)
+    if (answers) void this.#respond(link, TTL_S)
     clearTimeout(link.timer)
-    link.timer = setTimeout(() => this.#plan(link), Math.max(1, link.turns.nextAt - now))
+    link.timer = setTimeout(() => this.#sendDue(link), Math.max(1, link.turns.nextAt - now))
     link.timer.unref()
   }
 
-  /** With all whom we know, so that they keep silent (section 7.1); in several packets if need be (7.2). */
-  #ask(link: Link, now: number): void {
-    const { socket, heard } = link
+  /**
+   * Sends a query that lists the known nodes, to suppress their responses (section 7.1). A long list spans several packets
+   * (section 7.2).
+   */
+  #query(link: Link, now: number): void {
+    const { socket, heard: cache } = link
     const name = this.#options.service
-    const known = heard.known(now)
+    const known = cache.known(now)
     for (let i = 0; i === 0 || i < known.length; i += KNOWN_PER_PACKET) {
       const part = known.slice(i, i + KNOWN_PER_PACKET)
       socket.query(
         {
           questions: i === 0 ? [{ name, type: 'PTR' }] : [],
           answers: part.map(({ name: data, ttl }) => ({ name, type: 'PTR', class: 'IN', ttl, data })),
-          flags: i + KNOWN_PER_PACKET < known.length ? UNFINISHED : 0
+          flags: i + KNOWN_PER_PACKET < known.length ? TRUNCATED_FLAG : 0
         },
         error => this.#onSent(link, error)
       )
     }
   }
 
-  /** Resolves when it is sent. */
-  async #answer(link: Link, ttl: number): Promise<void> {
+  /** Sends this node's record, and resolves once it is sent. */
+  async #respond(link: Link, ttl: number): Promise<void> {
     const { own, socket } = link
-    const ofLink = this.#system.interfaces().filter(({ name }) => name === own.name)
-    const isOfLink = (address: Multiaddr): boolean => ofLink.some(it => it.address === ipOf(address))
+    const linkInterfaces = this.#system.interfaces().filter(({ name }) => name === own.name)
+    const isOfLink = (address: Multiaddr): boolean => linkInterfaces.some(it => it.address === ipOf(address))
     const data = this.#options
       .addresses()
-      .filter(address => isFor(address, own))
-      // A machine with many networks, say of containers, has more addresses than an answer may name.
+      .filter(address => isReachableOnLink(address, own))
+      // Lists this link's addresses first, because a machine with many networks, e.g. for containers, has more than fit in a
+      // response.
       .sort((a, b) => Number(isOfLink(b)) - Number(isOfLink(a)))
       .map(address => `dnsaddr=${withoutZone(withoutPeer(address))}/p2p/${this.#options.self}`)
       .filter(text => text.length <= MAX_TXT_BYTES)
@@ -255,34 +259,40 @@ export class LanDiscovery {
     link.failure = error ?? undefined
     if (link.failure === undefined) return
     this.#options.onDebug(error, `multicast DNS from ${link.own.address}`)
-    // Pauses between questions grow to an hour, but a lifted block should be noticed within about a minute.
+    // The query interval grows to an hour, but a lifted firewall block should be noticed within about a minute.
     const isOpen = [...this.#links.values()].includes(link)
-    if (isOpen && isLan(link.own) && link.turns.startOver(performance.now())) this.#plan(link)
+    if (isOpen && isLan(link.own) && link.turns.startOver(performance.now())) this.#sendDue(link)
   }
 
-  #onQuestion(link: Link, { questions, answers, flags }: QueryPacket, sender: RemoteInfo): void {
+  #onQuery(link: Link, { questions, answers, flags }: QueryPacket, sender: RemoteInfo): void {
     if (!isOnLink(sender, link.own)) return
     const { service } = this.#options
     const knowsUs = answers.some(
       known => known.type === 'PTR' && known.data === this.#name && (known.ttl ?? 0) >= TTL_S / 2
     )
     const isQuestion = questions.some(({ name, type }) => name === service && type === 'PTR')
-    const isUnfinished = ((flags ?? 0) & UNFINISHED) !== 0
+    const isUnfinished = ((flags ?? 0) & TRUNCATED_FLAG) !== 0
     link.turns.onQuestion({ from: sender.address, isQuestion, isUnfinished, knowsUs }, performance.now())
-    this.#plan(link)
+    this.#sendDue(link)
   }
 
-  #onAnswer({ own, heard }: Link, { answers, additionals }: ResponsePacket, sender: RemoteInfo): void {
+  #onResponse(
+    { own, heard: cache }: Link,
+    { answers, additionals }: ResponsePacket,
+    sender: RemoteInfo
+  ): void {
     if (!isOnLink(sender, own)) return
     for (const pointer of answers) {
       if (pointer.type !== 'PTR' || pointer.name !== this.#options.service) continue
       const name = pointer.data
       if (name === this.#name) continue
-      const about = [...additionals, ...answers].find(record => record.type === 'TXT' && record.name === name)
-      const data = about?.type === 'TXT' && Array.isArray(about.data) ? about.data : []
-      const told = data.slice(0, MAX_ADDRESSES).map(String)
-      if (!heard.onAnswer({ name, ttl: pointer.ttl ?? 0, text: told.join() }, performance.now())) continue
-      const addresses = told.flatMap(text => parseDnsaddr(text, own))
+      const txtRecord = [...additionals, ...answers].find(
+        record => record.type === 'TXT' && record.name === name
+      )
+      const data = txtRecord?.type === 'TXT' && Array.isArray(txtRecord.data) ? txtRecord.data : []
+      const texts = data.slice(0, MAX_ADDRESSES).map(String)
+      if (!cache.onAnswer({ name, ttl: pointer.ttl ?? 0, text: texts.join() }, performance.now())) continue
+      const addresses = texts.flatMap(text => parseDnsaddr(text, own))
       const peer = addresses[0] && peerAtEnd(addresses[0])
       if (peer === undefined || peer === this.#options.self) continue
       this.#options.onPeer(
@@ -294,8 +304,8 @@ export class LanDiscovery {
 }
 
 /**
- * Addresses to speak from: every one of IPv4, and the link-local one of IPv6, which an interface always has. Loopback where
- * there is no other, so that two nodes on one machine meet off line.
+ * Returns the addresses to send from: every IPv4 address, and each interface's link-local IPv6 address, which always exists.
+ * Falls back to loopback if there is no other, so that two nodes on one machine find each other offline.
  */
 function multicastInterfaces(known: Interface[]): Interface[] {
   const all = known.filter(own => own.family === 'IPv4' || (isLinkLocal(own.address) && isLan(own)))
@@ -303,40 +313,43 @@ function multicastInterfaces(known: Interface[]): Interface[] {
   return lan.length > 0 ? lan : all
 }
 
-/** Whether it leads to us from the link of `own`. */
-function isFor(address: Multiaddr, own: Interface): boolean {
+/** Whether peers on the link of `own` can reach this node at `address`. */
+function isReachableOnLink(address: Multiaddr, own: Interface): boolean {
   if (hasZone(address)) return own.family === 'IPv6' && address.getComponents()[0]?.value === zoneOf(own)
-  // Another machine would dial itself.
+  // Given a loopback address, another machine would dial itself.
   return own.internal || scopeOf(address) !== 'loopback'
 }
 
-/** The name of our interface says nothing to others. */
+/** Strips the IPv6 zone, which is meaningless on other machines. */
 function withoutZone(address: Multiaddr): string {
   return address.toString().replace(/^\/ip6zone\/[^/]+/, '')
 }
 
 /**
- * Whether a packet counts on the link of `own`: it comes from port 5353 (section 6) of a machine there (section 11). Each socket
- * hears what comes in by any interface.
+ * Whether a packet belongs to the link of `own`: it must be sent from port 5353 (section 6) by a machine on that link (section
+ * 11). Each socket receives the packets of all interfaces.
  */
 export function isOnLink({ address, port }: Pick<RemoteInfo, 'address' | 'port'>, own: Interface): boolean {
   const [ip = '', zone] = address.split('%')
   return port === MDNS_PORT && (zone === undefined || zone === zoneOf(own)) && isInNetworkOf(ip, [own])
 }
 
-/** What somebody on the link of `own` says of an address, if it can be there: else it could send us to any machine. */
+/**
+ * Parses an address announced on the link of `own`. Drops a non-public address outside that link's subnets, so that the sender
+ * cannot direct this node to other private networks.
+ */
 function parseDnsaddr(text: string, own: Interface): Multiaddr[] {
   if (!text.startsWith('dnsaddr=')) return []
   try {
     const address = multiaddr(text.slice('dnsaddr='.length))
     const ip = ipOf(address)
     if (ip === undefined || hasZone(address)) return []
-    const ofLink = interfaces().filter(({ name }) => name === own.name)
-    if (scopeOf(address) !== 'public' && !isInNetworkOf(ip, ofLink)) return []
+    const linkInterfaces = interfaces().filter(({ name }) => name === own.name)
+    if (scopeOf(address) !== 'public' && !isInNetworkOf(ip, linkInterfaces)) return []
     if (!ip.includes(':') || !isLinkLocal(ip)) return [address]
     return own.family === 'IPv6' ? [multiaddr(`/ip6zone/${zoneOf(own)}${address}`)] : []
   } catch {
-    // Whatever else speaks on this port is none of our business.
+    // Ignores malformed records, because other software also uses this port.
     return []
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The library's TCP, with what it leaves out: link-local addresses, which are all there is where nothing gives out others,
- * such as on a cable between two machines; and another port when the usual one is taken.
+ * Extends libp2p's TCP transport with two features: link-local addresses, which are the only ones on a network without DHCP, such
+ * as a cable between two machines; and a fallback port for when the usual one is in use.
  */
 import { isIPv4, Server, type Socket } from 'node:net'
 import type { Listener, Upgrader } from '@libp2p/interface'
@@ -8,15 +8,15 @@ import { tcp } from '@libp2p/tcp'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import { type Interface, interfaces, isLan, isLinkLocal, zoneOf } from './addresses.ts'
 
-/** A system without IPv6 says one of these; there is nothing to be told. */
+/** The error codes of a system without IPv6. They are not reported. */
 const NO_IPV6 = ['EAFNOSUPPORT', 'EADDRNOTAVAIL']
 
 export interface LanTcpOptions {
-  /** Take any free port when the one that was asked for is taken. */
+  /** Whether to fall back to any free port if the requested one is in use. */
   anyPort?: boolean
-  /** The addresses of an earlier run, where peers will dial again. Port 0 prefers their port. */
+  /** The listen addresses of an earlier run, which peers will redial. A request for port 0 tries their port first. */
   earlier?: readonly string[] | undefined
-  /** An address on which nobody can call. */
+  /** Called for each address that cannot be bound. */
   onDeaf?: ((address: Multiaddr, error: Error) => void) | undefined
 }
 
@@ -25,23 +25,23 @@ export function lanTcp(options: LanTcpOptions = {}): ReturnType<typeof tcp> {
   return components => {
     const transport = make(components)
     const dial = transport.dial.bind(transport)
-    // The library drops the zone of an address. What else it is given it hands to `net.connect`, after its own.
+    // libp2p drops the zone of an address. It passes extra options to `net.connect`, where they override its own.
     transport.dial = (address, given) => {
       const host = zonedHost(address)
       const zoned = host === undefined ? given : { ...given, host }
-      return dial(address, { ...zoned, upgrader: placing(given.upgrader) })
+      return dial(address, { ...zoned, upgrader: withResolvedAddress(given.upgrader) })
     }
     const createListener = transport.createListener.bind(transport)
-    const listenFreely = freePorts()
+    const listenWithFallback = createPortFallback()
     transport.createListener = given => {
       const listener = createListener(given)
       const { server } = listener as { server?: unknown }
-      // A version of the library that has another name for it is left as it is.
-      if (server instanceof Server) openToLinkLocal(listener, server)
-      const listen = preferring(options.earlier ?? [], listener.listen.bind(listener))
+      // If a libp2p version names this private field differently, the listener is left unpatched.
+      if (server instanceof Server) enableLinkLocal(listener, server)
+      const listen = preferEarlierPort(options.earlier ?? [], listener.listen.bind(listener))
       listener.listen = async address => {
         try {
-          await (options.anyPort === true ? listenFreely(listener, listen, address) : listen(address))
+          await (options.anyPort === true ? listenWithFallback(listener, listen, address) : listen(address))
         } catch (err) {
           const { code = '' } = err as NodeJS.ErrnoException
           const isMissing = address.getComponents()[0]?.name === 'ip6' && NO_IPV6.includes(code)
@@ -56,16 +56,16 @@ export function lanTcp(options: LanTcpOptions = {}): ReturnType<typeof tcp> {
 }
 
 /**
- * The library calls a connection by the name that was dialled, if it was one. Who may be told what depends on where that
- * has led.
+ * Wraps the upgrader to replace the host name in a dialled address with the resolved IP address, which determines what may be
+ * disclosed to the peer.
  */
-function placing(upgrader: Upgrader): Upgrader {
+function withResolvedAddress(upgrader: Upgrader): Upgrader {
   const upgradeOutbound: Upgrader['upgradeOutbound'] = (connection, options) => {
     const { socket } = connection as { socket?: Socket }
     const ip = socket?.remoteAddress
     if (ip !== undefined) {
-      const place = `/${isIPv4(ip) ? 'ip4' : 'ip6'}/${ip}`
-      const address = connection.remoteAddr.toString().replace(/^\/dns[46]?\/[^/]+/, place)
+      const ipComponent = `/${isIPv4(ip) ? 'ip4' : 'ip6'}/${ip}`
+      const address = connection.remoteAddr.toString().replace(/^\/dns[46]?\/[^/]+/, ipComponent)
       connection.remoteAddr = multiaddr(address)
     }
     return upgrader.upgradeOutbound(connection, options)
@@ -73,7 +73,7 @@ function placing(upgrader: Upgrader): Upgrader {
   return Object.create(upgrader, { upgradeOutbound: { value: upgradeOutbound } })
 }
 
-/** `fe80::1%eth0`, as `net.connect` wants it. */
+/** Returns a zoned host in the form that `net.connect` expects, e.g. `fe80::1%eth0`. */
 function zonedHost(address: Multiaddr): string | undefined {
   const [zone, ip] = address.getComponents()
   return zone?.name === 'ip6zone' && ip?.name === 'ip6' ? `${ip.value}%${zone.value}` : undefined
@@ -82,14 +82,14 @@ function zonedHost(address: Multiaddr): string | undefined {
 type Listen = Listener['listen']
 
 /**
- * Listens on the port that was asked for, or on any. Looking first whether it is free would not do: of several nodes that
- * start at once, all would find it so. Listeners take turns, and the next one wants the port of the one before: a firewall
- * is opened for one.
+ * Returns a function that listens on the requested port, or else on any free port. Checking the port first would race with other
+ * nodes that start concurrently. Listeners bind one at a time, and later ones try the first one's port, so that a single firewall
+ * rule covers them.
  */
-function freePorts(): (listener: Listener, listen: Listen, address: Multiaddr) => Promise<void> {
-  let turn: Promise<unknown> = Promise.resolve()
+function createPortFallback(): (listener: Listener, listen: Listen, address: Multiaddr) => Promise<void> {
+  let queue: Promise<unknown> = Promise.resolve()
   let port: string | undefined
-  const onFree = async (listener: Listener, listen: Listen, address: Multiaddr): Promise<void> => {
+  const listenOnFreePort = async (listener: Listener, listen: Listen, address: Multiaddr): Promise<void> => {
     try {
       await listen(port === undefined ? address : withPort(address, port))
     } catch (err) {
@@ -102,16 +102,16 @@ function freePorts(): (listener: Listener, listen: Listen, address: Multiaddr) =
       .find(({ name }) => name === 'tcp')?.value
   }
   return (listener, listen, address) => {
-    const mine = turn.then(() => onFree(listener, listen, address))
-    turn = mine.catch(() => undefined)
-    return mine
+    const attempt = queue.then(() => listenOnFreePort(listener, listen, address))
+    queue = attempt.catch(() => undefined)
+    return attempt
   }
 }
 
-function preferring(earlier: readonly string[], listen: Listen): Listen {
+function preferEarlierPort(earlier: readonly string[], listen: Listen): Listen {
   return async address => {
     const [, host] = /^(.*\/tcp\/)0$/.exec(address.toString()) ?? []
-    // A wildcard stands for any address of its family.
+    // A wildcard matches any address of its family.
     const prefix = host?.replace(/(?<=^\/ip[46]\/)(0\.0\.0\.0|::)\/.*/, '')
     const same =
       prefix === undefined
@@ -132,17 +132,20 @@ function withPort(address: Multiaddr, port: string): Multiaddr {
   return multiaddr(address.toString().replace(/(?<=\/tcp\/)\d+/, port))
 }
 
-/** Takes calls from link-local addresses, and names our own: those of IPv6 with their zone, which is for us only. */
-function openToLinkLocal(listener: Listener, server: Server): void {
-  // Node tells the zone with the address of who calls, and the library then takes it for none.
+/**
+ * Makes a listener accept connections from link-local addresses, and list this machine's own. The IPv6 ones include their zone,
+ * which is for local use only.
+ */
+function enableLinkLocal(listener: Listener, server: Server): void {
+  // Node.js appends the zone to the remote address, and libp2p then rejects the address as invalid.
   server.prependListener('connection', (socket: Socket) => {
     const [ip, zone] = socket.remoteAddress?.split('%') ?? []
-    // Who comes through a tunnel stays out: without the zone it would look like somebody on our LAN.
+    // Connections through a tunnel stay rejected, because without the zone they would appear to come from the LAN.
     if (zone !== undefined && interfaces().some(own => zoneOf(own) === zone && isLan(own)))
       Object.defineProperty(socket, 'remoteAddress', { value: ip })
   })
   const getAddrs = listener.getAddrs.bind(listener)
-  // The library asks the system for its interfaces at every call, and libp2p makes several calls for each peer.
+  // Caches the result: libp2p queries the system's interfaces on every call, and calls this several times for each peer.
   let last: { interfaces: Interface[]; port: number; addresses: Multiaddr[] } | undefined
   listener.getAddrs = () => {
     const address = server.address()

@@ -1,27 +1,27 @@
 /**
- * Nodes that were heard on one link: who need not answer us again, and what is news. Pure.
+ * Caches the nodes discovered on one link, for known-answer suppression and to detect new or changed records. Pure.
  */
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import type { TokenBucket } from '../../../base/token-bucket.ts'
 
-/** The one heard longest ago makes room. A question names all of them, 16 in a packet. */
+/** The cache size; the least recently seen node is evicted. A query lists the cached nodes, 16 per packet. */
 const MAX_NODES = 512
-/** An answer that says nothing new is passed on after this time, ms: the node may be in reach again. */
+/** An unchanged record is reported again after this many ms, because the node may have become reachable again. */
 const REPEAT_MS = 60_000
-/** How long an answer holds after its node took it back, ms (RFC 6762, section 10.1). */
+/** How long a record remains valid after its goodbye packet, in ms (RFC 6762, section 10.1). */
 const GOODBYE_MS = 1_000
 
-/** An answer. */
+/** One node's record in an mDNS response. */
 export interface MdnsRecord {
-  /** Its own, which it draws anew at each start. */
+  /** The node's instance name, which is chosen randomly at each start. */
   name: string
-  /** Seconds for which it holds; 0: the node stops. */
+  /** The TTL in seconds; 0 if the node is stopping. */
   ttl: number
-  /** What it says. */
+  /** The contents of the TXT record. */
   text: string
 }
 
-interface Heard {
+interface CacheEntry {
   text: string
   at: number
   lifeMs: number
@@ -29,15 +29,15 @@ interface Heard {
 }
 
 export class MdnsCache {
-  readonly #nodes = new Map<string, Heard>()
-  readonly #news: TokenBucket
+  readonly #nodes = new Map<string, CacheEntry>()
+  readonly #newNodeBudget: TokenBucket
 
-  /** @param news - what may be new on all links together: anybody can make up names */
-  constructor(news: TokenBucket) {
-    this.#news = news
+  /** @param newNodeBudget - the rate limit for new records, shared by all links, because any host can invent names */
+  constructor(newNodeBudget: TokenBucket) {
+    this.#newNodeBudget = newNodeBudget
   }
 
-  /** Whether somebody should look at it. */
+  /** Stores a record, and returns whether the caller should process it. */
   onAnswer({ name, ttl, text }: MdnsRecord, now: number): boolean {
     const known = this.#nodes.get(name)
     if (ttl === 0) {
@@ -45,19 +45,21 @@ export class MdnsCache {
       return false
     }
     const isKnown = known?.text === text
-    // Who is not remembered answers again, and is news then.
-    if (!isKnown && !this.#news.take(1, now)) return false
-    const toldAt = isKnown && now - known.toldAt < REPEAT_MS ? known.toldAt : now
-    setMostRecent(this.#nodes, name, { text, at: now, lifeMs: ttl * 1_000, toldAt }, MAX_NODES)
-    return toldAt === now
+    // A rate-limited node is not cached, so it responds to the next query and counts as new then.
+    if (!isKnown && !this.#newNodeBudget.take(1, now)) return false
+    const reportedAt = isKnown && now - known.toldAt < REPEAT_MS ? known.toldAt : now
+    setMostRecent(this.#nodes, name, { text, at: now, lifeMs: ttl * 1_000, toldAt: reportedAt }, MAX_NODES)
+    return reportedAt === now
   }
 
-  /** From now on everybody is news. */
+  /** Forgets all nodes, so that every record counts as new. */
   clear(): void {
     this.#nodes.clear()
   }
 
-  /** Those whose answer has half of its life left at least (RFC 6762, section 7.1), with the rest of it in seconds. */
+  /**
+   * Returns the nodes whose record has at least half of its TTL left (RFC 6762, section 7.1), with the remaining TTL in seconds.
+   */
   known(now: number): Array<{ name: string; ttl: number }> {
     const known: Array<{ name: string; ttl: number }> = []
     for (const [name, { at, lifeMs }] of this.#nodes) {

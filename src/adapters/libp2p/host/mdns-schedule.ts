@@ -1,102 +1,102 @@
 /**
- * When to ask and when to answer on one link, by RFC 6762. Pure.
+ * Schedules the mDNS queries and responses of one link, according to RFC 6762. Pure.
  */
 
 import { backoffMs } from '../../../base/backoff.ts'
 import type { Random } from '../../../base/ports.ts'
 
-/** Pause after the first question, ms. Each is twice as long as the one before (section 5.2). */
-const FIRST_PAUSE_MS = 1_000
-const LONGEST_PAUSE_MS = 60 * 60_000
-/** The pause is no longer than this within the first minute, ms. */
-const FREQUENT_PAUSE_MS = 64_000
-/** What many may send at the same time waits for a random part of this, ms (sections 5.2 and 6). */
+/** The interval after the first query, in ms. It doubles after each query (section 5.2). */
+const FIRST_INTERVAL_MS = 1_000
+const MAX_INTERVAL_MS = 60 * 60_000
+/** The upper bound of the query interval during the first minute, in ms. */
+const STARTUP_INTERVAL_MS = 64_000
+/** The range of the random delay for packets that many nodes may send simultaneously, in ms (sections 5.2 and 6). */
 const DELAY_MS: Range = [20, 120]
-/** The same where the asker goes on to say whom it knows (section 7.2). */
-const UNFINISHED_DELAY_MS: Range = [400, 500]
-/** Between two answers, ms (section 6). */
-const ANSWER_PAUSE_MS = 1_000
+/** The range of the response delay when the querier's known-answer list continues in another packet, in ms (section 7.2). */
+const TRUNCATED_DELAY_MS: Range = [400, 500]
+/** The minimum interval between two responses, in ms (section 6). */
+const RESPONSE_INTERVAL_MS = 1_000
 
 type Range = readonly [from: number, to: number]
 
-/** What somebody sent who looks for nodes. */
+/** A query packet received from a node. */
 export interface MdnsQuestion {
-  /** Its address. */
+  /** The sender's IP address. */
   from: string
-  /** False: it only goes on to say whom it knows. */
+  /** False if the packet only continues a known-answer list. */
   isQuestion: boolean
   isUnfinished: boolean
-  /** It has our answer, with half of its life left at least. */
+  /** Whether the packet lists this node's record with at least half of its TTL left. */
   knowsUs: boolean
 }
 
 export class MdnsSchedule {
   readonly #random: Random
-  #askAt = 0
-  /** Questions since the last restart. */
-  #asked = 0
-  #answerAt = Number.POSITIVE_INFINITY
-  #answeredAt = Number.NEGATIVE_INFINITY
-  /** Questions that wait for the next answer, by their sender: nodes of one machine have the same. */
-  readonly #open = new Map<string, number>()
+  #queryAt = 0
+  /** The number of queries sent since the last restart. */
+  #queryCount = 0
+  #respondAt = Number.POSITIVE_INFINITY
+  #respondedAt = Number.NEGATIVE_INFINITY
+  /** The number of queries awaiting the next response, by sender address. Nodes on one machine share an address. */
+  readonly #pendingQueries = new Map<string, number>()
 
   constructor(random: Random, now: number) {
     this.#random = random
     this.restart(now)
   }
 
-  /** The network has changed: asks as if for the first time. */
+  /** Resets the query backoff, e.g. after a network change. */
   restart(now: number): void {
-    this.#askAt = now + this.#within(DELAY_MS)
-    this.#asked = 0
+    this.#queryAt = now + this.#randomDelay(DELAY_MS)
+    this.#queryCount = 0
   }
 
-  /** Nobody is left whom it found: asks anew, unless it has begun to within the last minute. Says whether it does. */
+  /** Resets the query backoff, unless it was reset within about the last minute. Returns whether it did. */
   startOver(now: number): boolean {
-    if (this.#pauseMs <= FREQUENT_PAUSE_MS) return false
+    if (this.#intervalMs <= STARTUP_INTERVAL_MS) return false
     this.restart(now)
     return true
   }
 
-  get #pauseMs(): number {
-    return backoffMs(this.#asked, FIRST_PAUSE_MS, LONGEST_PAUSE_MS)
+  get #intervalMs(): number {
+    return backoffMs(this.#queryCount, FIRST_INTERVAL_MS, MAX_INTERVAL_MS)
   }
 
-  /** When `take` has something to do, ms. */
+  /** The time at which `take` next has a packet to send, in ms. */
   get nextAt(): number {
-    return Math.min(this.#askAt, this.#answerAt)
+    return Math.min(this.#queryAt, this.#respondAt)
   }
 
-  /** What is to be sent now. */
+  /** Returns whether a query and a response are due, and marks them as sent. */
   take(now: number): { asks: boolean; answers: boolean } {
-    const asks = now >= this.#askAt
+    const asks = now >= this.#queryAt
     if (asks) {
-      this.#askAt = now + this.#pauseMs
-      this.#asked++
+      this.#queryAt = now + this.#intervalMs
+      this.#queryCount++
     }
-    const answers = now >= this.#answerAt
+    const answers = now >= this.#respondAt
     if (answers) {
-      this.#answeredAt = now
-      this.#answerAt = Number.POSITIVE_INFINITY
-      this.#open.clear()
+      this.#respondedAt = now
+      this.#respondAt = Number.POSITIVE_INFINITY
+      this.#pendingQueries.clear()
     }
     return { asks, answers }
   }
 
   onQuestion({ from, isQuestion, isUnfinished, knowsUs }: MdnsQuestion, now: number): void {
     if (isQuestion && !knowsUs) {
-      const at = now + this.#within(isUnfinished ? UNFINISHED_DELAY_MS : DELAY_MS)
-      this.#answerAt = Math.min(this.#answerAt, Math.max(at, this.#answeredAt + ANSWER_PAUSE_MS))
-      this.#open.set(from, (this.#open.get(from) ?? 0) + 1)
+      const at = now + this.#randomDelay(isUnfinished ? TRUNCATED_DELAY_MS : DELAY_MS)
+      this.#respondAt = Math.min(this.#respondAt, Math.max(at, this.#respondedAt + RESPONSE_INTERVAL_MS))
+      this.#pendingQueries.set(from, (this.#pendingQueries.get(from) ?? 0) + 1)
     } else if (!isQuestion && knowsUs) {
-      const left = (this.#open.get(from) ?? 0) - 1
-      if (left > 0) this.#open.set(from, left)
-      else this.#open.delete(from)
-      if (this.#open.size === 0) this.#answerAt = Number.POSITIVE_INFINITY
+      const left = (this.#pendingQueries.get(from) ?? 0) - 1
+      if (left > 0) this.#pendingQueries.set(from, left)
+      else this.#pendingQueries.delete(from)
+      if (this.#pendingQueries.size === 0) this.#respondAt = Number.POSITIVE_INFINITY
     }
   }
 
-  #within([from, to]: Range): number {
+  #randomDelay([from, to]: Range): number {
     return from + (to - from) * this.#random.next()
   }
 }

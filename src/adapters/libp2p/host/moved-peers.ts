@@ -1,6 +1,6 @@
 /**
- * Ends connections with the former address of a peer, which does not end them itself: its machine has that address no more.
- * All that we see is that the peer calls again from elsewhere.
+ * Closes connections to a peer's former IP address. The peer cannot close them, because its machine no longer has that address.
+ * The only sign of the move is a new connection from a different address.
  */
 
 import type { Connection, Libp2p } from '@libp2p/interface'
@@ -8,10 +8,10 @@ import { HostService } from '../host-service.ts'
 import { ipOf } from './addresses.ts'
 import { socketOf } from './own-addresses.ts'
 
-/** Any answer proves a connection alive, so it is asked something that every host answers. */
+/** The probe protocol. Every host responds to it, and any response proves that the connection is alive. */
 const PING = '/ipfs/ping/1.0.0'
-/** Silence after the question, ms, that ends a connection. */
-const PATIENCE_MS = 1_500
+/** A connection is closed if it receives nothing for this many ms after the probe. */
+const PROBE_TIMEOUT_MS = 1_500
 
 type Connected = Pick<Libp2p, 'getConnections' | 'addEventListener' | 'removeEventListener'>
 
@@ -28,21 +28,22 @@ export class MovedPeers extends HostService<{ host: Connected }> {
 }
 
 /**
- * Bytes of any kind count: the answer itself may wait behind a file.
+ * Probes a connection, and closes it if nothing is received. Any bytes count, because the response may be queued behind file
+ * data.
  *
- * @returns whether it was ended
+ * @returns whether the connection was closed
  */
 export async function closeIfSilent(connection: Connection): Promise<boolean> {
-  const line = socketOf(connection) ?? (connection as { maConn?: { bytesRead?: number } }).maConn
-  const heard = line?.bytesRead
-  if (heard === undefined) return false
-  const signal = AbortSignal.timeout(PATIENCE_MS)
+  const socket = socketOf(connection) ?? (connection as { maConn?: { bytesRead?: number } }).maConn
+  const bytesBefore = socket?.bytesRead
+  if (bytesBefore === undefined) return false
+  const signal = AbortSignal.timeout(PROBE_TIMEOUT_MS)
   try {
     const stream = await connection.newStream(PING, { signal })
     await stream.close({ signal })
     return false
   } catch (error) {
-    if (line?.bytesRead !== heard) return false
+    if (socket?.bytesRead !== bytesBefore) return false
     connection.abort(error as Error)
     return true
   }

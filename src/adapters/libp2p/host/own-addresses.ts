@@ -1,8 +1,8 @@
 /**
- * Follows the addresses of this machine, which change with Wi-Fi, cables, leases and VPNs while a node runs.
+ * Tracks this machine's IP addresses, which change with Wi-Fi, cables, DHCP leases and VPNs while a node runs.
  *
- * Nobody tells a TCP connection that its own address has gone: it repeats itself for half a minute and more before it
- * gives up. So such connections are cut, and peers hear of the addresses that came.
+ * A TCP connection is not notified when its local address is removed, and retransmits for half a minute or more before it fails.
+ * This service therefore aborts such connections, and announces the new addresses to peers.
  */
 
 import { Socket } from 'node:net'
@@ -12,12 +12,12 @@ import { interfaces } from './addresses.ts'
 import type { Host } from './host.ts'
 import { withoutPeer } from './reported-addresses.ts'
 
-/** How often to look, ms: no system tells Node of a change. */
-const LOOK_INTERVAL_MS = 1_000
+/** The polling interval, in ms. Node.js has no event for address changes. */
+const POLL_INTERVAL_MS = 1_000
 
 export interface OwnAddressesOptions {
   host: Host
-  /** There is an address that was not there before: peers may be in reach that were not. */
+  /** Called when a new address appears, because more peers may now be reachable. */
   onNew: () => void
   onError: (error: Error) => void
   /** Default: the addresses of the system's interfaces. */
@@ -27,34 +27,34 @@ export interface OwnAddressesOptions {
 export class OwnAddresses extends HostService<OwnAddressesOptions> {
   #known: ReadonlySet<string> = new Set()
 
-  /** After the host has started. */
+  /** Must be called after the host has started. */
   async start(): Promise<void> {
     this.#known = (this.options.current ?? currentAddresses)()
-    await this.#tellPeers()
-    this.every(LOOK_INTERVAL_MS, () => this.#look().catch(this.options.onError))
+    await this.#announce()
+    this.every(POLL_INTERVAL_MS, () => this.#poll().catch(this.options.onError))
   }
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     const before = this.#known
-    const now = (this.options.current ?? currentAddresses)()
-    const gone = before.difference(now)
-    const isNew = !now.isSubsetOf(before)
-    if (gone.size === 0 && !isNew) return
-    this.#known = now
+    const current = (this.options.current ?? currentAddresses)()
+    const removed = before.difference(current)
+    const isNew = !current.isSubsetOf(before)
+    if (removed.size === 0 && !isNew) return
+    this.#known = current
     for (const connection of this.options.host.getConnections()) {
       const address = socketOf(connection)?.localAddress?.split('%')[0]
-      if (address !== undefined && gone.has(address))
+      if (address !== undefined && removed.has(address))
         connection.abort(new Error(`this machine is no longer ${address}`))
     }
-    await this.#tellPeers()
+    await this.#announce()
     if (isNew) this.options.onNew()
   }
 
-  async #tellPeers(): Promise<void> {
+  async #announce(): Promise<void> {
     const { host } = this.options
     const { addressManager } = host.services
     for (const { multiaddr, type, verified } of addressManager.getAddressesWithMetadata()) {
-      // A public address on an interface of ours needs nobody else's word.
+      // A public address on a local interface needs no confirmation from peers.
       if (type === 'transport' && !verified)
         addressManager.confirmObservedAddr(multiaddr, { type: 'transport' })
     }
@@ -62,7 +62,7 @@ export class OwnAddresses extends HostService<OwnAddressesOptions> {
   }
 }
 
-/** Tells peers our addresses: the library does so whenever the peer store has others of ourselves. */
+/** Announces this node's addresses by updating its own peer store record, which makes libp2p push them to peers. */
 export async function announceAddresses(host: Host): Promise<void> {
   await host.peerStore.patch(host.peerId, { multiaddrs: host.getMultiaddrs().map(withoutPeer) })
 }
@@ -71,7 +71,7 @@ function currentAddresses(): ReadonlySet<string> {
   return new Set(interfaces().map(({ address }) => address))
 }
 
-/** The TCP socket under a connection; undefined for other transports. */
+/** Returns the TCP socket of a connection, or undefined for other transports. */
 export function socketOf(connection: Connection): Socket | undefined {
   const { socket } = (connection as { maConn?: { socket?: unknown } }).maConn ?? {}
   return socket instanceof Socket ? socket : undefined

@@ -1,5 +1,6 @@
 /**
- * Tunnels through the proxy that `HTTPS_PROXY` or `ALL_PROXY` names (RFC 9110, 9.3.6). No error contains its credentials.
+ * Opens tunnels through the HTTP proxy in `HTTPS_PROXY` or `ALL_PROXY` (RFC 9110, 9.3.6). Errors never contain the proxy
+ * credentials.
  */
 import { once } from 'node:events'
 import { request as httpRequest, type IncomingMessage } from 'node:http'
@@ -12,7 +13,7 @@ import { trustedContext, untrustedCertificateError } from './certificates.ts'
 import { DialObstacle } from './dial-failure.ts'
 
 export interface TunnelEndpoint {
-  /** An IPv6 address has no brackets. */
+  /** A host name or IP address. An IPv6 address has no brackets. */
   host: string
   port: number
 }
@@ -32,11 +33,15 @@ function proxySetting(env: NodeJS.ProcessEnv): { variable: string; named: string
     : { variable: 'ALL_PROXY', named: all }
 }
 
-/** Reads the variables as curl does. Undefined for a direct connection. @throws DialObstacle */
+/**
+ * Returns the proxy for an endpoint, or undefined for a direct connection. Interprets the environment variables as curl does.
+ *
+ * @throws DialObstacle
+ */
 export function proxyFor(to: TunnelEndpoint, env: NodeJS.ProcessEnv): URL | undefined {
   const { variable, named } = proxySetting(env)
   const exceptions = (env.no_proxy || env.NO_PROXY || '').toLowerCase().split(/[\s,]+/)
-  if (!named || [...NEVER_PROXIED, ...exceptions].some(each => covers(each, to))) return undefined
+  if (!named || [...NEVER_PROXIED, ...exceptions].some(each => matchesException(each, to))) return undefined
   const url = URL.parse(named.includes('://') ? named : `http://${named}`)
   // An unescaped / or # would make a part of the password look like the host.
   if (url && /^https?:$/.test(url.protocol) && url.pathname + url.search + url.hash === '/') return url
@@ -46,7 +51,7 @@ export function proxyFor(to: TunnelEndpoint, env: NodeJS.ProcessEnv): URL | unde
   )
 }
 
-function covers(exception: string, { host, port }: TunnelEndpoint): boolean {
+function matchesException(exception: string, { host, port }: TunnelEndpoint): boolean {
   const subnet = parseSubnet(exception)
   if (subnet !== undefined) return isIP(host) !== 0 && inSubnets([subnet])(host)
   const domain = exception.replace(/^\*?\./, '')

@@ -1,17 +1,18 @@
 /**
- * The logger of the host. libp2p's own builds three loggers for every stream and connection, even when they print nothing.
+ * A no-op logger for the host. libp2p's default creates three loggers for every stream and connection, even when they print
+ * nothing.
  */
 import type { ComponentLogger, Logger } from '@libp2p/interface'
 
-const nothing = (): void => {}
+const noop = (): void => {}
 const QUIET: Logger = Object.assign(() => {}, {
-  error: nothing,
-  trace: nothing,
+  error: noop,
+  trace: noop,
   enabled: false,
   newScope: () => QUIET
 })
 
-/** Undefined selects libp2p's own, which prints what the variable `DEBUG` names. */
+/** Returns the no-op logger, or undefined if `DEBUG` is set, which selects libp2p's default logger. */
 export function hostLogger(debug: string | undefined): ComponentLogger | undefined {
   return debug ? undefined : { forComponent: () => QUIET }
 }

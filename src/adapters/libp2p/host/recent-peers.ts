@@ -1,65 +1,64 @@
 /**
- * Whom we met, and when last.
+ * Records when each peer was last connected.
  *
- * The library keeps when it first heard of an address, and drops it some weeks after that, however often we met there
- * since. So at every meeting what is known of the peer is written anew.
+ * libp2p stores when it first learned an address, and expires the address some weeks later even if it is still in use. The peer's
+ * record is therefore rewritten on every connection.
  */
 import type { Libp2p, Peer, PeerId } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
 
 type Store = Pick<Libp2p, 'peerStore'>
 
-/** In the peer's metadata: ms since the epoch, as text. */
-const MET = 'p2pnode-met'
-/** The library's own mark, for peers of versions without ours. */
-const DIALLED = 'last-dial-success'
+/** The peer metadata key for the last connection time, stored as text in ms since the epoch. */
+const LAST_SEEN_KEY = 'p2pnode-met'
+/** libp2p's own metadata key, used as a fallback for records written by versions without `LAST_SEEN_KEY`. */
+const LAST_DIAL_KEY = 'last-dial-success'
 /**
- * Peers that are kept. The library reads and decodes all of them, whatever limit a query has, which takes about 0.15 ms for
- * each.
+ * The maximum number of stored peers. libp2p reads and decodes all of them regardless of a query's limit, at about 0.15 ms each.
  */
 const MAX_STORED = 2_000
 
-/** @param addresses - where it can be reached; by default where it was so far */
+/** @param addresses - the peer's addresses; defaults to the stored ones */
 export async function recordConnection(
   host: Store,
   id: PeerId,
   addresses?: readonly Multiaddr[]
 ): Promise<void> {
   const { protocols, tags, metadata, peerRecordEnvelope, ...known } = await host.peerStore.get(id)
-  // `merge` and `patch` keep the times of addresses that are there already, `save` does not.
+  // `merge` and `patch` keep the timestamps of existing addresses, whereas `save` resets them.
   await host.peerStore.save(id, {
     ...(addresses === undefined ? { addresses: known.addresses } : { multiaddrs: [...addresses] }),
     protocols,
     tags,
-    metadata: new Map([...metadata, [MET, Buffer.from(String(Date.now()))]]),
+    metadata: new Map([...metadata, [LAST_SEEN_KEY, Buffer.from(String(Date.now()))]]),
     ...(peerRecordEnvelope === undefined ? {} : { peerRecordEnvelope })
   })
 }
 
-/** Up to `count` peers with addresses, whom we met last first. */
+/** Returns up to `count` peers that have addresses, most recently connected first. */
 export async function recentPeers(host: Store, count: number): Promise<Peer[]> {
   const peers = await latestFirst(host)
   return peers.filter(({ addresses }) => addresses.length > 0).slice(0, count)
 }
 
-/** Forgets all but `most`: first those of whom we only heard, then those whom we met longest ago. */
-export async function forgetOldest(host: Store, most = MAX_STORED): Promise<void> {
-  for (const { id } of (await latestFirst(host)).slice(most)) await host.peerStore.delete(id)
+/** Trims the peer store to `limit` peers. Peers that never connected are deleted first, then the least recently connected. */
+export async function forgetOldest(host: Store, limit = MAX_STORED): Promise<void> {
+  for (const { id } of (await latestFirst(host)).slice(limit)) await host.peerStore.delete(id)
 }
 
-/** Forgets one of whom we only heard. */
+/** Deletes a peer's record if the peer has never been connected. */
 export async function forgetIfNeverConnected(host: Store, id: PeerId): Promise<void> {
-  if ((await host.peerStore.has(id)) && metAt(await host.peerStore.get(id)) === 0)
+  if ((await host.peerStore.has(id)) && lastSeenAt(await host.peerStore.get(id)) === 0)
     await host.peerStore.delete(id)
 }
 
 async function latestFirst(host: Store): Promise<Peer[]> {
   const peers = await host.peerStore.all()
-  return peers.sort((a, b) => metAt(b) - metAt(a))
+  return peers.sort((a, b) => lastSeenAt(b) - lastSeenAt(a))
 }
 
-function metAt({ metadata }: Peer): number {
-  return msOf(metadata.get(MET) ?? metadata.get(DIALLED))
+function lastSeenAt({ metadata }: Peer): number {
+  return msOf(metadata.get(LAST_SEEN_KEY) ?? metadata.get(LAST_DIAL_KEY))
 }
 
 function msOf(text: Uint8Array | undefined): number {

@@ -5,25 +5,32 @@ import { type Datastore, Key } from 'interface-datastore'
 import type { PeerKey } from '../../../base/ports.ts'
 import { withOverrides } from '../../../base/with-overrides.ts'
 
-/** Where kad-dht keeps all provider records. The rest of a key is the hash in base32, then the PeerId. */
+/** The datastore prefix of kad-dht's provider records. The rest of a key is the hash in base32, then the PeerId. */
 export const PROVIDER_RECORDS = '/dht/provider'
 /** About 7 MB of keys. A node publishes up to 500 records to 20 servers each, so a server expects at most 10,000. */
 export const MAX_PROVIDER_RECORDS = 50_000
 /** The network of records from an earlier run, or from a peer that has disconnected. */
 export const UNKNOWN_NETWORK = ''
 
-/** One network may use whatever is free. At the limit, the network with the most records loses its oldest. Pure. */
+/**
+ * A shared quota of provider records. Any network may use the free capacity; at the limit, the network with the most records
+ * loses its oldest. Pure.
+ */
 export class RecordQuota {
   readonly #max: number
   readonly #networkOf = new Map<string, string>()
-  /** Oldest first. */
+  /** The records of each network, oldest first. */
   readonly #byNetwork = new Map<string, Set<string>>()
 
   constructor(max: number) {
     this.#max = max
   }
 
-  /** Adds or renews a record. @returns the record to delete in its place */
+  /**
+   * Adds or renews a record.
+   *
+   * @returns the evicted record, if any, which the caller must delete
+   */
   add(record: string, network: string): string | undefined {
     this.delete(record)
     const evicted = this.#networkOf.size < this.#max ? undefined : this.#oldestOfLargest(network)
@@ -42,22 +49,22 @@ export class RecordQuota {
     if (records?.size === 0) this.#byNetwork.delete(network)
   }
 
-  /** In a tie, the newcomer's network gives way. */
-  #oldestOfLargest(newcomer: string): string | undefined {
-    let largest = this.#byNetwork.get(newcomer)
+  /** Returns the oldest record of the network with the most records. In a tie, the new record's network is chosen. */
+  #oldestOfLargest(newRecordNetwork: string): string | undefined {
+    let largest = this.#byNetwork.get(newRecordNetwork)
     for (const records of this.#byNetwork.values()) if (records.size > (largest?.size ?? 0)) largest = records
     return largest?.values().next().value
   }
 }
 
 export interface RecordQuotaOptions {
-  /** Its records are not counted, and never evicted. */
+  /** This node's PeerId. Its own records are not counted, and never evicted. */
   self: PeerKey
   max: number
   networkOf(provider: PeerKey): string
 }
 
-/** The datastore to give to kad-dht, which writes provider records with `put` and expires them with `delete`. */
+/** Wraps the datastore for kad-dht, which writes provider records with `put` and expires them with `delete`. */
 export function withRecordQuota(store: Datastore, { self, max, networkOf }: RecordQuotaOptions): Datastore {
   const quota = new RecordQuota(max)
   const isCounted = (key: Key): boolean =>

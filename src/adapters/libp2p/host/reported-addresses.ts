@@ -1,8 +1,8 @@
 /**
- * Addresses that one peer tells us of another: which of them are kept and dialled.
+ * Decides which of the addresses that one peer reports for another are stored and dialled.
  *
- * Whatever a peer says of a third goes through `acceptedAddresses` before it is kept or dialled. What the user types does not: it
- * is his own.
+ * Every third-party address must pass `acceptedAddresses` before it is stored or dialled. Addresses that the user enters are
+ * trusted, and skip this check.
  */
 
 import type { AbortOptions, Libp2p } from '@libp2p/interface'
@@ -23,12 +23,12 @@ import {
 } from './addresses.ts'
 import { peerAtEnd } from './dial-policy.ts'
 
-/** Addresses of one peer that are looked at: as many as an answer on the LAN may have. */
-const MAX_TOLD = 16
-/** Addresses of one peer from which on nothing is added that others say; it names its own when we meet. */
-const MAX_KEPT = 32
+/** The maximum number of reported addresses considered per peer. Equal to the limit of an mDNS response. */
+const MAX_REPORTED = 16
+/** Once a peer has this many stored addresses, no reported ones are added. The peer supplies its own when it connects. */
+const MAX_STORED = 32
 
-/** A peer, and where it can be reached by what somebody says. */
+/** A peer and its addresses, as reported by another node. */
 export interface ReportedPeer {
   peer: PeerKey
   addresses: readonly string[]
@@ -37,74 +37,82 @@ export interface ReportedPeer {
 type Connected = Pick<Libp2p, 'getConnections'>
 
 /**
- * Of what `from` says, as much as we would tell it: nothing of our LAN unless it is there, too, or a stranger could send
- * us to any machine here.
+ * Returns the reported addresses whose scope this node would also disclose to `from`. LAN addresses are accepted only from a peer
+ * on the LAN, because a remote peer could otherwise direct this node to any local machine.
  */
-export function acceptedAddresses(host: Connected, told: ReportedPeer, from: PeerKey): Multiaddr[] {
-  // Zones are names of that peer's interfaces.
-  return addressesInScopes(told, scopesFor(host, from)).filter(address => !hasZone(address))
+export function acceptedAddresses(host: Connected, reported: ReportedPeer, from: PeerKey): Multiaddr[] {
+  // An IPv6 zone names an interface of the reporting peer.
+  return addressesInScopes(reported, scopesFor(host, from)).filter(address => !hasZone(address))
 }
 
 /**
- * Keeps in the peer store what is believed of it.
+ * Adds the accepted addresses of a reported peer to the peer store.
  *
- * @param from - `lan`: the addresses were heard by multicast, and checked there
- * @returns false when nothing was believed
+ * @param from - the reporting peer, or `lan` for addresses that mDNS discovery has already validated
+ * @returns false if no address was accepted
  */
 export async function storeReportedAddresses(
   host: Pick<Libp2p, 'getConnections' | 'peerStore'>,
-  told: ReportedPeer,
+  reported: ReportedPeer,
   from: PeerKey | 'lan',
   options: AbortOptions = {}
 ): Promise<boolean> {
   const multiaddrs =
-    from === 'lan' ? addressesInScopes(told, VISIBLE_SCOPES.memory) : acceptedAddresses(host, told, from)
+    from === 'lan'
+      ? addressesInScopes(reported, VISIBLE_SCOPES.memory)
+      : acceptedAddresses(host, reported, from)
   if (multiaddrs.length === 0) return false
-  const peer = peerIdFromString(told.peer)
+  const peer = peerIdFromString(reported.peer)
   const isKnown = await host.peerStore.has(peer, options)
-  const kept = isKnown
+  const stored = isKnown
     ? (await host.peerStore.get(peer, options)).addresses.map(({ multiaddr: it }) => it)
     : []
-  const isNews = multiaddrs.some(address => !kept.some(known => known.equals(address)))
-  if (isNews && kept.length < MAX_KEPT) await host.peerStore.merge(peer, { multiaddrs }, options)
+  const hasNewAddress = multiaddrs.some(address => !stored.some(known => known.equals(address)))
+  if (hasNewAddress && stored.length < MAX_STORED) await host.peerStore.merge(peer, { multiaddrs }, options)
   return true
 }
 
-/** Private addresses are for who is on a LAN of ours, those of this machine for who is on it. */
+/**
+ * Returns the address scopes visible to `peer`. Private addresses are visible only to peers that connect from a private or
+ * loopback address, and loopback addresses only to peers on this machine.
+ */
 export function scopesFor(host: Connected, peer: PeerKey): readonly AddressScope[] {
   const connection = host.getConnections(peerIdFromString(peer)).find(({ status }) => status === 'open')
-  const isAnywhere =
+  const isLocationUnknown =
     connection === undefined || isCircuit(connection.remoteAddr) || isNeverLocal(connection.remoteAddr)
-  return VISIBLE_SCOPES[isAnywhere ? 'public' : scopeOf(connection.remoteAddr)]
+  return VISIBLE_SCOPES[isLocationUnknown ? 'public' : scopeOf(connection.remoteAddr)]
 }
 
-/** Well-formed addresses in these reaches that name no other peer; without PeerId. */
+/** Returns the well-formed addresses that are in `scopes` and contain no other peer's id, with the PeerId removed. */
 export function addressesInScopes(
   { peer, addresses }: ReportedPeer,
-  reaches: readonly AddressScope[]
+  scopes: readonly AddressScope[]
 ): Multiaddr[] {
   return addresses
-    .slice(0, MAX_TOLD)
+    .slice(0, MAX_REPORTED)
     .flatMap(text => parsePeerAddress(text, peer))
-    .filter(address => reaches.includes(farthestReach(address)))
+    .filter(address => scopes.includes(worstCaseScope(address)))
 }
 
-/** A name leads wherever its owner likes, so it counts as one of this machine. Only the WebSocket transport checks where it leads. */
-function farthestReach(address: Multiaddr): AddressScope {
-  const reach = scopeOf(address)
-  if (isSecureWebSocket(address) && address.getComponents()[1]?.value === '443') return reach
-  return reach !== 'memory' && dialledIp(address) === undefined ? 'loopback' : reach
+/**
+ * Returns the most sensitive scope that an address may lead to. A DNS name can resolve to anything, so it counts as loopback.
+ * Only the WebSocket transport checks the resolved address.
+ */
+function worstCaseScope(address: Multiaddr): AddressScope {
+  const scope = scopeOf(address)
+  if (isSecureWebSocket(address) && address.getComponents()[1]?.value === '443') return scope
+  return scope !== 'memory' && dialledIp(address) === undefined ? 'loopback' : scope
 }
 
-/** An address of `peer` without the PeerId, or nothing. */
+/** Parses an address of `peer` and removes the PeerId. Returns an empty array if the address is not acceptable. */
 export function parsePeerAddress(text: string, peer: PeerKey): Multiaddr[] {
   if (text.length > MAX_ADDRESS_BYTES) return []
   try {
     const address = parseAddress(text)
-    const named = peerAtEnd(address)
-    return (named ?? peer) === peer && !isPunchedPath(address) ? [withoutPeer(address)] : []
+    const addressPeer = peerAtEnd(address)
+    return (addressPeer ?? peer) === peer && !isPunchedPath(address) ? [withoutPeer(address)] : []
   } catch {
-    // Somebody else's address: whatever is wrong with it, there is nobody to tell.
+    // A malformed address from a peer is ignored, because the user cannot fix it.
     return []
   }
 }

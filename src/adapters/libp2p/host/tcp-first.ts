@@ -1,6 +1,6 @@
 /**
- * Prefers TCP to WebSockets. libp2p tries the addresses of a peer in turn, so behind a firewall that drops packets, a dial would
- * time out before the WebSocket had its turn.
+ * Prefers TCP to WebSockets. libp2p tries a peer's addresses sequentially, so behind a firewall that drops packets, a dial would
+ * time out before it reached the WebSocket address.
  */
 import type { Address, ConnectionGater, Transport, Upgrader } from '@libp2p/interface'
 import { circuitRelayAddressesLast, loopbackAddressLast, publicAddressesFirst } from '@libp2p/utils'
@@ -9,12 +9,14 @@ import { setMostRecent } from '../../../base/set-most-recent.ts'
 import { isWebSocket } from './addresses.ts'
 import { peerAtEnd } from './dial-policy.ts'
 
-/** For all TCP addresses of a peer that also has a WebSocket. It allows one lost SYN. */
+/**
+ * The total connect time for the TCP addresses of a peer that also has a WebSocket address, in ms. It allows for one lost SYN.
+ */
 const HEAD_START_MS = 2_000
-/** For each address after that; enough on a LAN. */
+/** The connect timeout per address once the head start is used up, in ms. It is enough on a LAN. */
 const MIN_CONNECT_MS = 200
 /** libp2p's timeout for one dial. */
-const DIAL_MS = 10_000
+const DIAL_TIMEOUT_MS = 10_000
 const MAX_PEERS = 256
 
 /** libp2p's own order, with WebSockets last. */
@@ -28,10 +30,10 @@ export function dialOrder(a: Address, b: Address): -1 | 0 | 1 {
 }
 
 export class TcpFirst {
-  /** When the last dial with a WebSocket among its addresses began. */
+  /** For each peer, the start time of the last dial that included a WebSocket address. */
   readonly #startedAt = new Map<PeerKey, number>()
 
-  /** Denies nothing. It sees all addresses of a dial before the first is tried. */
+  /** A gater that denies nothing. It is used because it sees all addresses of a dial before the first is tried. */
   readonly gater: ConnectionGater = {
     denyDialMultiaddr: address => {
       const peer = isWebSocket(address) ? peerAtEnd(address) : undefined
@@ -40,14 +42,14 @@ export class TcpFirst {
     }
   }
 
-  /** Shortens only the wait for the TCP handshake. */
+  /** Wraps the TCP transport with the shorter timeout, which applies only to the TCP handshake. */
   limit<Components>(makeTcp: (components: Components) => Transport): (components: Components) => Transport {
     return components => {
       const tcp = makeTcp(components)
       const dial = tcp.dial.bind(tcp)
       tcp.dial = async (address, options) => {
         const ageMs = performance.now() - (this.#startedAt.get(peerAtEnd(address) ?? '') ?? -Infinity)
-        if (ageMs >= DIAL_MS) return await dial(address, options)
+        if (ageMs >= DIAL_TIMEOUT_MS) return await dial(address, options)
         const timeout = new AbortController()
         using timer = setTimeout(() => timeout.abort(), Math.max(MIN_CONNECT_MS, HEAD_START_MS - ageMs))
         const upgradeOutbound: Upgrader['upgradeOutbound'] = (connection, given) => {

@@ -1,14 +1,14 @@
 /**
- * What the host sends and receives, by protocol. Given to libp2p as its metrics, of which it is the least part: the library's
- * own for Prometheus keeps its numbers in one table for all hosts of a process.
+ * Counts the bytes that the host sends and receives, by protocol. It is a minimal implementation of libp2p's metrics interface,
+ * because libp2p's Prometheus implementation shares one registry between all hosts in a process.
  */
 import type { MessageStream, Metrics, MultiaddrConnection, Stream } from '@libp2p/interface'
 import { Counters } from '../../../base/counters.ts'
 
-/** All that goes over the connections: the protocols, the muxer's frames, encryption and handshakes. */
+/** The pseudo-protocol for total traffic, including muxer frames, encryption and handshakes. */
 const WIRE = 'wire'
 
-const NOTHING = {
+const NOOP_METRIC = {
   update: () => {},
   increment: () => {},
   decrement: () => {},
@@ -17,7 +17,7 @@ const NOTHING = {
   timer: () => () => {}
 }
 
-/** As much of a socket as is needed to count what goes over it. */
+/** The part of a socket that is needed to count its traffic. */
 export interface CountedSocket {
   readonly bytesRead: number
   readonly bytesWritten: number
@@ -26,16 +26,16 @@ export interface CountedSocket {
 
 export class Traffic implements Pick<Metrics, 'trackMultiaddrConnection' | 'trackProtocolStream'> {
   readonly #bytes = new Counters()
-  /** Sockets of which the library sees nothing any more, with what they had carried before. */
+  /** The sockets that bypass libp2p, with their byte counts at the last update. */
   readonly #sockets = new Map<CountedSocket, { sent: number; received: number }>()
 
-  /** Bytes by `sent PROTOCOL` and `received PROTOCOL`; PROTOCOL is `wire` for all that went over the connections. */
+  /** Returns byte counts under the keys `sent PROTOCOL` and `received PROTOCOL`. The protocol `wire` is the total. */
   toJSON(): Record<string, number> {
     for (const socket of this.#sockets.keys()) this.#count(socket)
     return this.#bytes.toJSON()
   }
 
-  /** From now on the bytes of a connection pass the library by. */
+  /** Starts counting a socket directly, because its traffic bypasses libp2p from now on. */
   follow(socket: CountedSocket): void {
     this.#sockets.set(socket, { sent: socket.bytesWritten, received: socket.bytesRead })
     socket.once('close', () => {
@@ -61,15 +61,15 @@ export class Traffic implements Pick<Metrics, 'trackMultiaddrConnection' | 'trac
     this.#track(stream, stream.protocol)
   }
 
-  /** What the library and its services register themselves is not kept. */
-  readonly registerMetric = () => NOTHING as never
-  readonly registerMetricGroup = () => NOTHING as never
-  readonly registerCounter = () => NOTHING as never
-  readonly registerCounterGroup = () => NOTHING as never
-  readonly registerHistogram = () => NOTHING as never
-  readonly registerHistogramGroup = () => NOTHING as never
-  readonly registerSummary = () => NOTHING as never
-  readonly registerSummaryGroup = () => NOTHING as never
+  /** Metrics that libp2p and its services register are discarded. */
+  readonly registerMetric = () => NOOP_METRIC as never
+  readonly registerMetricGroup = () => NOOP_METRIC as never
+  readonly registerCounter = () => NOOP_METRIC as never
+  readonly registerCounterGroup = () => NOOP_METRIC as never
+  readonly registerHistogram = () => NOOP_METRIC as never
+  readonly registerHistogramGroup = () => NOOP_METRIC as never
+  readonly registerSummary = () => NOOP_METRIC as never
+  readonly registerSummaryGroup = () => NOOP_METRIC as never
   readonly traceFunction: Metrics['traceFunction'] = (_name: string, run: never) => run
   readonly createTrace = (): undefined => undefined
 
@@ -84,7 +84,7 @@ export class Traffic implements Pick<Metrics, 'trackMultiaddrConnection' | 'trac
   }
 }
 
-/** Tells how many bytes go over a stream, each way. */
+/** Reports the number of bytes sent and received on a stream. */
 export function watchBytes(
   stream: MessageStream,
   onSent: (bytes: number) => void,
@@ -95,7 +95,7 @@ export function watchBytes(
     onSent(data.byteLength)
     return send(data)
   }
-  // A listener of our own would make the stream hand out what its reader is not there yet to take.
+  // Adding a `message` listener would make the stream emit its buffered data before the real reader is attached.
   const dispatch = stream.dispatchEvent.bind(stream)
   stream.dispatchEvent = (event: Event): boolean => {
     if (event.type === 'message') {

@@ -13,17 +13,20 @@ import type { WebSocket } from 'ws'
 
 /** A longer message ends the connection as soon as its header has arrived. */
 export const LIMITS = { maxPayload: 256 * 1024, perMessageDeflate: false, autoPong: false } as const
-/** A message is delivered only when it is complete, and a slow connection must not look silent meanwhile. */
+/**
+ * The maximum size of a sent message. A message is delivered only when complete, so a large one would make a slow connection
+ * appear idle.
+ */
 const SENT_MESSAGE_BYTES = 32 * 1024
 const MAX_UNSENT_BYTES = 256 * 1024
 
 export class WebSocketConnection extends AbstractMultiaddrConnection {
-  /** As a socket counts them. */
+  /** The total bytes received, like `Socket.bytesRead`. */
   bytesRead = 0
   readonly #websocket: WebSocket
   #isFull = false
 
-  /** @param websocket - open */
+  /** @param websocket - an open WebSocket */
   constructor(websocket: WebSocket, init: AbstractMultiaddrConnectionInit) {
     super({ ...init, maxMessageSize: SENT_MESSAGE_BYTES })
     this.#websocket = websocket
