@@ -1,8 +1,9 @@
 /**
- * AES-256 in counter mode (NIST SP 800-38A, 6.5), from any byte on: so a part of a file can be read without what is before it.
+ * AES-256 in counter mode (NIST SP 800-38A, 6.5), starting at any byte offset, so that a range of a file can be read without the
+ * preceding bytes.
  *
- * The counter begins at 0, which is safe because each key encrypts one file only. The mode hides, and does not protect from
- * changes: the cid of the encrypted bytes does that.
+ * The counter starts at 0, which is safe because each key encrypts only one file. CTR provides confidentiality but not integrity;
+ * the cid of the ciphertext provides integrity.
  */
 import { createCipheriv } from 'node:crypto'
 
@@ -10,10 +11,10 @@ export const KEY_BYTES = 32
 const BLOCK_BYTES = 16
 
 /**
- * Encrypts or decrypts, which is the same, what begins at a position.
+ * Returns a function that encrypts or decrypts (the same operation in CTR mode) consecutive bytes from a position.
  *
- * @param position - of the first byte in the file
- * @param first - counter of the beginning of the file
+ * @param position - the file offset of the first byte
+ * @param first - the counter value at the start of the file
  */
 export function ctrFrom(key: Uint8Array, position = 0, first = 0n): (bytes: Uint8Array) => Uint8Array {
   const counter = (first + BigInt(Math.floor(position / BLOCK_BYTES))) % 2n ** 128n

@@ -1,6 +1,6 @@
 /**
- * Links to encrypted files: `p2pe:<cid>+key=…+check=…+p=…+size=…+name=…`. Programs that cannot decrypt do not know the beginning, and
- * refuse it instead of saving what nobody can read.
+ * Links to encrypted files: `p2pe:<cid>+key=…+check=…+p=…+size=…+name=…`. Programs that cannot decrypt do not recognise the
+ * scheme, so they reject the link instead of saving unreadable ciphertext.
  */
 
 import { ContentError, formatPlainLink, type Link, readPasted, sha256 } from '../content/index.ts'
@@ -8,9 +8,9 @@ import { linksIn } from '../typed/link-text.ts'
 import { KEY_BYTES } from './aes-ctr.ts'
 
 const SCHEME = 'p2pe:'
-/** In base64url, without padding. */
+/** Matches the key, in unpadded base64url. */
 const KEY = /[+?&]key=([\w-]{43})(?=[+&]|$)/
-/** Optional, because older links lack it. */
+/** Matches the key's checksum, which is optional because older links lack it. */
 const CHECK = /[+?&]check=([^+&]*)/
 
 export interface EncryptedLink extends Link {
@@ -22,7 +22,7 @@ export function formatEncryptedLink({ key, ...link }: EncryptedLink): string {
   return [
     `${SCHEME}${cid}`,
     `key=${Buffer.from(key).toString('base64url')}`,
-    `check=${checkOf(key)}`,
+    `check=${checksumOf(key)}`,
     ...parts
   ].join('+')
 }
@@ -33,12 +33,12 @@ export function parseEncryptedLink(text: string): EncryptedLink {
   const key = Buffer.from(KEY.exec(plain)?.[1] ?? '', 'base64url')
   if (key.length !== KEY_BYTES) throw new ContentError({ code: 'missing-key' })
   const check = CHECK.exec(plain)?.[1]
-  if (check !== undefined && check !== checkOf(key))
+  if (check !== undefined && check !== checksumOf(key))
     throw new ContentError({ code: 'bad-link', reason: 'its key is mistyped' })
   return { ...readPasted(plain), key: new Uint8Array(key) }
 }
 
-/** Detects typing errors, which would otherwise decrypt to garbage. */
-function checkOf(key: Uint8Array): string {
+/** Returns a checksum that detects a mistyped key, which would otherwise decrypt to garbage. */
+function checksumOf(key: Uint8Array): string {
   return Buffer.from(sha256(key)).toString('hex', 0, 4)
 }

@@ -1,5 +1,5 @@
 /**
- * What has recently arrived on this node's disk: downloads, updates of followed folders, and uploads from browsers.
+ * Records the files recently received by this node: downloads, updates of followed folders, and uploads from browsers.
  */
 import { basename, dirname } from 'node:path'
 import type { Clock } from '../base/ports.ts'
@@ -7,7 +7,7 @@ import type { Arrival, Download, Follow, NodeEvent, ReceiveEvent } from './api/a
 import { DelayedTask } from './timing/delayed-task.ts'
 
 export const MAX_ARRIVALS = 50
-/** Files that reach one folder with shorter pauses are one arrival. */
+/** Files received in the same folder less than this far apart are merged into one arrival. */
 export const ARRIVAL_GAP_MS = 10 * 60_000
 const SAVE_MS = 1_000
 
@@ -23,7 +23,7 @@ export class Arrivals {
   readonly #ports: ArrivalsPorts
   readonly #saving: DelayedTask
   #all: Arrival[] = []
-  /** Ids of the downloads that were seen unfinished. A finished one can be reported more than once. */
+  /** The ids of downloads that were seen unfinished. Needed because a finished download can be reported more than once. */
   readonly #running = new Set<string>()
   #isSaved = true
 
@@ -42,7 +42,7 @@ export class Arrivals {
     await this.#save().catch(this.#ports.onError)
   }
 
-  /** Newest first. */
+  /** Returns the arrivals, newest first. */
   list(): Arrival[] {
     return [...this.#all]
   }
@@ -58,7 +58,7 @@ export class Arrivals {
     else if (this.#running.delete(id)) this.#onDone(event.download)
   }
 
-  /** Passes on the events of an upload page, and notes its files. */
+  /** Forwards the events of an upload page, and records the received files. */
   async *watch(events: AsyncIterable<ReceiveEvent>): AsyncGenerator<ReceiveEvent> {
     let folder: string | undefined
     for await (const event of events) {

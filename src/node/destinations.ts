@@ -1,6 +1,6 @@
 /**
- * Tracks the owner of each local path: a share, a follow, a group folder or a running download. Each records its own paths here, so
- * that none has to ask another.
+ * Tracks the owner of each local path: a share, a follow, a group folder or a running download. Each component registers its own
+ * paths here, so that the components need not query each other.
  */
 import { shellSafeName } from '../base/shell-safe-name.ts'
 import { futureRealPath } from './share/share-lookup.ts'
@@ -8,18 +8,18 @@ import type { ShareScanner } from './share/share-ports.ts'
 import { overlapsReal } from './share/share-refusals.ts'
 
 export interface TopFolder {
-  /** Without symlinks. */
+  /** The real path, with symlinks resolved. */
   path: string
-  /** The command to run if it is missing. */
+  /** The command to suggest if the folder is missing. */
   advice: string
 }
 
 export class Destinations {
-  /** Those that the user has made. */
+  /** The shares that the user has created. */
   readonly shares = new Set<{ real: string; isFolder: boolean }>()
-  /** As the user gave them. */
+  /** The paths of followed folders, as the user entered them. */
   readonly follows = new Set<string>()
-  /** The joined ones, with real paths. */
+  /** The joined group folders, with real paths. */
   groupFolders: ReadonlyArray<{ id: string; path: string; name: string }> = []
   readonly #updates = new Set<{ copy?: string | undefined }>()
   readonly #scanner: Pick<ShareScanner, 'inspect'>
@@ -28,7 +28,7 @@ export class Destinations {
     this.#scanner = scanner
   }
 
-  /** The path without symlinks, whether or not it exists. */
+  /** Resolves the symlinks in a path, whether or not the path exists. */
   realPath(path: string): Promise<string> {
     return futureRealPath(path, this.#scanner)
   }
@@ -42,7 +42,10 @@ export class Destinations {
     return this.shares.values().some(share => overlapsReal(share.real, real))
   }
 
-  /** No download or upload may recreate these, because the user may have moved them. Group folders come first. */
+  /**
+   * Returns the group folders, then the shared folders. No download or upload may recreate them, because the user may have moved
+   * them.
+   */
   topFolders(): TopFolder[] {
     return [
       ...this.groupFolders.map(({ path, name }) => ({
@@ -60,7 +63,7 @@ export class Destinations {
     return this.groupFolders.find(({ id, path }) => id === idOrRealPath || path === idOrRealPath)?.name
   }
 
-  /** Whether a path is a followed folder or a group folder, under any of its names. */
+  /** Whether a path, after resolving symlinks, is a followed folder or a group folder. */
   async isFollowedPlace(path: string): Promise<boolean> {
     if (this.follows.size + this.groupFolders.length === 0) return false
     const real = await this.realPath(path)
@@ -68,7 +71,7 @@ export class Destinations {
     return this.groupFolderName(real) !== undefined
   }
 
-  /** A download writes into a copy until the result is disposed. */
+  /** Marks a local copy as being written by a download, until the result is disposed. */
   write(copy: string | undefined): Disposable {
     const update = { copy }
     this.#updates.add(update)

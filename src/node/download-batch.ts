@@ -1,6 +1,6 @@
 /**
- * Queues many downloads for one request. The owner and the accounts each supply their own `get`, so a batch has the checks of a
- * single download.
+ * Queues many downloads for one request. The owner and each account supply their own `get`, so a batch passes the same checks as
+ * a single download.
  */
 
 import { posix } from 'node:path'
@@ -18,7 +18,7 @@ import type { ListedRows } from './search/listed-rows.ts'
 import type { ResolveOptions } from './targets.ts'
 import { timeLimit } from './timing/time-limit.ts'
 
-/** Files whose folder cannot be listed and queued in this time are queued one by one, ms. */
+/** The timeout for listing a folder and queuing its files as one download, in ms. After it, the files are queued one by one. */
 const COMBINE_MS = 10_000
 
 export interface BatchPorts {
@@ -27,13 +27,13 @@ export interface BatchPorts {
   onError(error: unknown): void
 }
 
-/** The node as the caller sees it. */
+/** The node's API, with the caller's permissions. */
 export interface BatchNode extends Pick<NodeApi, 'list'> {
   rows: ListedRows
   get(request: GetRequest, options: AskOptions & ResolveOptions): AsyncIterable<GetEvent>
 }
 
-/** Items that are files directly inside one folder of a peer. */
+/** Batch items that are files directly inside the same folder of a peer. */
 interface Siblings {
   peer: PeerKey
   path: string
@@ -54,7 +54,10 @@ export class DownloadBatch {
     this.#options = { ...options, unanswered: new Map() }
   }
 
-  /** @throws NodeError `bad-input`, before anything is queued, if the last list lacks the highest row; `stopping` */
+  /**
+   * @throws NodeError `bad-input`, before anything is queued, if the highest row number is not in the last list; `stopping` if
+   *   the node stops
+   */
   async queue(items: readonly BatchItem[]): Promise<Batch> {
     const replacements = await this.#pinRows(items)
     const siblings = siblingsByFirstItem(items)
@@ -63,9 +66,9 @@ export class DownloadBatch {
     for (const item of items) {
       try {
         await this.#combine(siblings.get(item))
-        const whole = replacements.get(item) ?? item
-        const download = this.#combined.get(whole) ?? (await this.#start(whole))
-        this.#combined.set(whole, download)
+        const effective = replacements.get(item) ?? item
+        const download = this.#combined.get(effective) ?? (await this.#start(effective))
+        this.#combined.set(effective, download)
         if (!downloads.has(download.id)) downloads.set(download.id, download)
         results.push({ id: download.id })
       } catch (error) {
@@ -73,14 +76,17 @@ export class DownloadBatch {
         if (hasFault(error, 'stopping')) throw error
         this.#ports.onError(error)
         results.push({ error: reportOf(error) })
-        // A refusal may need no I/O, and thousands of them would block the event loop.
+        // A rejection may involve no I/O, so thousands in a row would block the event loop.
         await yieldTurn()
       }
     }
     return { results, downloads: [...downloads.values()] }
   }
 
-  /** A later search must not change what the row numbers mean. @returns the rows that others replace */
+  /**
+   * Snapshots the rows, so that a later search cannot change what the row numbers mean. @returns a map from each redundant item
+   * to the item that replaces it
+   */
   async #pinRows(items: readonly BatchItem[]): Promise<Map<BatchItem | undefined, BatchItem | undefined>> {
     const { terminal } = this.#options
     const rows = await this.#node.rows.snapshot(terminal)
@@ -96,11 +102,13 @@ export class DownloadBatch {
     return new Map(replaced.entries().map(([row, other]) => [byRow.get(row), byRow.get(other)]))
   }
 
-  /** Queues as one download those files that their folder has now, publicly and with the requested content. */
+  /**
+   * Queues sibling files as one download. Includes only files that the peer's folder still lists publicly with the requested cid.
+   */
   async #combine(siblings: Siblings | undefined): Promise<void> {
     if (siblings === undefined) return
     const { peer, path, items } = siblings
-    // Another peer may have the files, but only their owner can resolve the folder.
+    // Other peers may have the files, but only the listing peer can resolve the folder.
     if (!this.#ports.isConnected(peer) || this.#slow.has(peer)) return
     using limit = timeLimit(this.#ports.clock, COMBINE_MS, this.#options.signal)
     const { signal } = limit
@@ -120,10 +128,10 @@ export class DownloadBatch {
     }
   }
 
-  /** The first event of a download means that it is queued and saved. */
+  /** Starts a download and returns after its first event, which means that it is queued and saved. */
   async #start({ listedBy: _, ...request }: BatchItem, signal = this.#options.signal): Promise<Download> {
     signal.throwIfAborted()
-    // Both need a caller that waits for the outcome.
+    // Updates and codes both need a caller that waits for the outcome.
     if (request.update) throw badInput('update', 'an update cannot be part of a batch')
     if (parseTarget(request.target).kind === 'code')
       throw badInput('target', 'a code cannot be part of a batch', 'misplaced-secret')
@@ -144,7 +152,10 @@ function siblingsByFirstItem(items: readonly BatchItem[]): Map<BatchItem | undef
   return new Map(folders.values().flatMap(each => (each.items.length > 1 ? [[each.items[0], each]] : [])))
 }
 
-/** Whether a download of its folder would report the path under which it was selected. */
+/**
+ * Whether an item can be combined with its siblings: a download of its folder must report the path under which the item was
+ * selected.
+ */
 function mayCombine({ target, parents, listedBy, listedAt = '', ...options }: BatchItem): boolean {
   const [share = ''] = folderOf(listedAt).split('/')
   return (

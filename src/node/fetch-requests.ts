@@ -75,7 +75,7 @@ export class FetchRequests {
     return await openContent({ ...request, target }, ports, signal)
   }
 
-  /** The checks that need no peer. @throws NodeError `bad-input` */
+  /** Validates a request without contacting any peer. @throws NodeError `bad-input` */
   check({ target, output, names, only, update }: GetRequest): void {
     if (names !== undefined) {
       if (only !== undefined || update)
@@ -85,7 +85,7 @@ export class FetchRequests {
       if (['code', 'encrypted'].includes(checkedTarget(target).kind)) throw namesNeedFolder()
     }
     const { data, downloadsFolder } = this.#ports
-    // With `overwrite` it could be our key.
+    // With `overwrite`, a download into the data folder could replace the node's key.
     if (output !== undefined && isInside(data, output) && !isInside(downloadsFolder, output)) {
       const message = `${output} is inside the data folder of this node`
       throw badInput('output', message, 'data-folder')
@@ -98,7 +98,7 @@ export class FetchRequests {
   }
 }
 
-/** The kind of a path is unknown while its owner is offline. */
+/** Whether a target may be a folder. While a path's owner is offline, its cid is empty and its type is unknown. */
 function mayBeFolder({ cid, place }: DownloadTarget): boolean {
   return cid === '' || place?.isFolder === true
 }

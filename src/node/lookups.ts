@@ -30,20 +30,20 @@ export interface LookupsPorts extends Pick<InternalSearchOptions, 'findCopies'> 
   rows: ListedRows
   peerFolders: Pick<PeerFolders, 'entries'>
   places: Pick<FolderInspector, 'of'>
-  /** Where this node shares a cid. */
+  /** Returns the path at which this node shares a cid, if any. */
   ownPath(cid: string, options: SearchOptions): string | undefined
   isConnected(peer: PeerKey): boolean
   clock: Clock
   offlineMembers(): NonNullable<SearchDone['offlineMembers']>
-  /** A page has ended. */
+  /** Called with the cids of a result page when the page is complete. */
   onFound?(cids: ReadonlySet<string>): void
-  /** Hashing gives way for a moment. */
+  /** Called while a user waits for a search, so that hashing pauses briefly. */
   onUserWaits?(): void
 }
 
 export class Lookups {
   readonly #ports: LookupsPorts
-  /** By the token that continues the search. */
+  /** The row numbering of each unfinished search, by continuation token. */
   readonly #numberings = new Map<string, Numbering>()
 
   constructor(ports: LookupsPorts) {
@@ -81,12 +81,13 @@ export class Lookups {
         }
         if (event.type === 'done') {
           const absent = query ? absentIn(event) : new Set<PeerKey>()
-          const asked = { ...options, offline: request.offline, absent }
-          const results = view && (await this.#rows([...hits.values()], view, event, asked))
+          const inspectOptions = { ...options, offline: request.offline, absent }
+          const results = view && (await this.#rows([...hits.values()], view, event, inspectOptions))
           if (view && results) rows.replace(view.earlier.last, results)
           // A grouped list numbers only the folders that it shows, so a mistyped row cannot fetch a whole share.
           const numbered = request.group || request.rows ? [] : hitFolderRows(hits.values())
-          const folders = query && !view && (await this.#folders([...hits.values()], query, numbered, asked))
+          const folders =
+            query && !view && (await this.#folders([...hits.values()], query, numbered, inspectOptions))
           const shown = new Set((folders || numbered).map(({ row }) => row))
           for (const folder of numbered) rows.set(folder.row, { ...folder, isHidden: !shown.has(folder.row) })
           if (event.next !== undefined) searches.skipRows(event.next, numbered.length)
@@ -108,11 +109,11 @@ export class Lookups {
           hits.set(event.row, event)
         if (view === undefined) rows.set(event.row, savedHit(event))
         else if (request.all && hits.size >= MAX_LISTED_ROWS) {
-          // So many hits are printed as they arrive, with their own numbers.
+          // With this many hits, stop building rows: hits are printed as they arrive, with their own numbers.
           for (const hit of hits.values()) rows.set(hit.row, savedHit(hit))
           view = undefined
         }
-        // Empty rows tell the client that the numbers of hits are not those for `get`.
+        // An empty `rows` array signals to the client that the hits' numbers are not the row numbers for `get`.
         const start = view && latest === undefined && { rows: [] }
         latest = event
         const peers = event.providers.map(({ peerId }) => peerId)
@@ -147,14 +148,14 @@ export class Lookups {
     options: InspectOptions
   ): Promise<ResultRow[]> {
     const isOwn = (cid: string): boolean => view.ownPath(cid) !== undefined
-    const places = await this.#ports.places.of(rowFolders(hits, view.query), { ...options, isOwn })
+    const folderInfo = await this.#ports.places.of(rowFolders(hits, view.query), { ...options, isOwn })
     const isConnected = (peer: PeerKey): boolean => view.isConnected(peer) && !options.absent.has(peer)
-    const { rows, numbering } = resultRows(hits, places, { ...view, isConnected })
+    const { rows, numbering } = resultRows(hits, folderInfo, { ...view, isConnected })
     if (next !== undefined) setMostRecent(this.#numberings, next, numbering, MAX_NUMBERINGS)
     return rows
   }
 
-  /** @param numbered - the folders that have a row number. Those that need another are appended. */
+  /** @param numbered - the folders that already have a row number; newly numbered folders are appended to it */
   async #folders(
     hits: readonly Hit[],
     query: ParsedQuery,
@@ -179,20 +180,20 @@ export class Lookups {
     options: BrowseOptions,
     rows = this.#ports.rows
   ): AsyncGenerator<ListedEntry> {
-    const { terminal, ...asked } = options
+    const { terminal, ...browseOptions } = options
     const { peer, path } = await this.#ports.targets.place(target, { ...options, rows })
-    const entries = this.#ports.peerFolders.entries(peer, cleanPath(path), asked)
+    const entries = this.#ports.peerFolders.entries(peer, cleanPath(path), browseOptions)
     yield* terminal === undefined ? entries : rows.number(entries, peer, options)
   }
 }
 
-/** Asks no peer, so the folders have no totals. */
+/** Builds rows without querying any peer, so the folders have no totals. */
 function provisionalRows(hits: Hit[], view: RowContext): ResultRow[] {
-  const places = rowFolders(hits, view.query).map(folder => ({
+  const folderInfo = rowFolders(hits, view.query).map(folder => ({
     ...folder,
     isReachable: folder.provider.confirmed || view.isConnected(folder.provider.peerId)
   }))
-  return resultRows(hits, places, view).rows
+  return resultRows(hits, folderInfo, view).rows
 }
 
 function savedHit(hit: Hit): SavedRow {

@@ -1,5 +1,5 @@
 /**
- * Finds files by their name, for people who type one in place of a cid.
+ * Finds files by name, for users who type a name instead of a cid.
  */
 
 import { formatBytes } from '../base/format-bytes.ts'
@@ -16,23 +16,23 @@ import { UNLISTED } from './search/listed-rows.ts'
 
 const SEARCH_MS = 10_000
 const FOLDER_SEARCH_MS = 3_000
-/** The most selective words of a name are enough, and a query has room for only a few. */
+/** The maximum number of words in the query. The most selective words of a name suffice, and queries are limited in size. */
 const MAX_WORDS = 6
 const MAX_LISTED = 10
-/** Pages of SEARCH_MS each, after which a name counts as too common to look up. */
+/** The maximum number of result pages, of SEARCH_MS each, after which a name counts as too common to look up. */
 const MAX_PAGES = 3
 
 export interface NamedFiles {
   files: NamedFile[]
-  /** Why there may be others. */
+  /** The reasons why the search may have missed files. */
   gaps: Gap[]
-  /** Something else has the words of the name. */
+  /** Whether the search also matched entries that contain the name's words but do not have that name. */
   hasOthers?: boolean
 }
 
 /**
- * The different files that have a name, or whose path ends in it; reachable ones first. Case matters only when a name
- * matches exactly. The rows of the last search stay as they are.
+ * Finds the distinct files that have the given name or whose path ends in it, reachable files first. Matching ignores case unless
+ * there is an exact match. The rows of the last search are left unchanged.
  */
 export async function filesNamed(
   node: Pick<GuestApi, 'search' | 'entriesOf'>,
@@ -79,7 +79,7 @@ export async function filesNamed(
   return { files, gaps, hasOthers }
 }
 
-/** The folders that a search for a name shows as one result. The rows of the last search stay as they are. */
+/** Returns the folders that a search for the name shows as single results. The rows of the last search are left unchanged. */
 export async function foldersMatching(
   search: GuestApi['search'],
   name: string,
@@ -98,7 +98,10 @@ function hasMore(gaps: readonly Gap[]): boolean {
   return gaps.some(({ reason }) => reason === 'more')
 }
 
-/** Without its extension or slashes, a name may look like a secret, which a search refuses. */
+/**
+ * Builds the query for a name. Without its extension or slashes, a name may resemble a secret, which a search rejects, so such
+ * words are lowercased or dropped.
+ */
 function queryFor(name: string): string {
   const isRefused = (query: string): boolean => ['code', 'fragment'].includes(parseText(query).kind)
   const words = (name.match(/[\p{L}\p{M}\p{N}]+/gu) ?? [])
@@ -109,7 +112,10 @@ function queryFor(name: string): string {
   return words.join(' ')
 }
 
-/** @param folders - candidates if there is none. @throws NodeError `bad-input` when there is none, or there may be several */
+/**
+ * Returns the only file with the name. @param folders - the folders to suggest if no file matches @throws NodeError `bad-input`
+ * if no file matches, or several may match
+ */
 export function onlyFile(
   name: string,
   { files, gaps }: NamedFiles,
@@ -126,8 +132,8 @@ export function onlyFile(
   if (first === undefined) {
     const where = gaps.length === 0 ? '' : INCOMPLETE_SEARCH
     const candidates = folders.slice(0, MAX_LISTED).map(({ holders: [holder], path, size }) => {
-      const place = `${holder && peerName(holder)}/${path}`
-      return `\n  ${place}${size === undefined ? '' : `  (${formatBytes(size)})`}`
+      const remotePath = `${holder && peerName(holder)}/${path}`
+      return `\n  ${remotePath}${size === undefined ? '' : `  (${formatBytes(size)})`}`
     })
     if (folders.length > MAX_LISTED) candidates.push(`\n  (+${folders.length - MAX_LISTED})`)
     const advice = folders.length === 0 ? '' : `\nthese folders match:${candidates.join('')}`

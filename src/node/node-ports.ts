@@ -1,57 +1,57 @@
 /**
- * What the node as a whole needs from outside, beyond the ports of its services.
+ * The ports used by the node itself, as opposed to those of its individual services.
  */
 
 import type { PeerKey, StoredList } from '../base/ports.ts'
 import type { DoctorCheck } from './api/api.ts'
 import type { ConnectedPeer } from './peers/ports.ts'
 
-/** An open connection, as it is shown. */
+/** An open connection, as shown to the user. */
 export interface ContactView extends ConnectedPeer {
-  /** Multiaddr with PeerId. */
+  /** The peer's multiaddr, including its PeerId. */
   address: string
   rttMs: number | null
 }
 
-/** How this node is placed in the network. */
+/** This node's addresses, connections and reachability. */
 export interface HostView {
-  /** Multiaddrs with PeerId that others can dial. */
+  /** Returns the multiaddrs, including the PeerId, that other peers can dial. */
   addresses(): string[]
   contacts(): ContactView[]
   dht(): 'off' | 'client' | 'server'
   isPublic(): boolean
 }
 
-/** Links to neighbours, as they are shown. */
+/** The links to neighbours, as shown to the user. */
 export interface NeighbourLinks {
   neighbours(): Array<{ peer: PeerKey; rttMs: number | null }>
 }
 
-/** A row of a search, as far as `get N` needs it. */
+/** The fields of a search result row that `get N` needs. */
 export interface SavedRow {
-  /** For a subfolder, `PEER/PATH`. */
+  /** The cid, or `PEER/PATH` for a subfolder. */
   cid: string
   name: string
   size: number
   restricted?: true | undefined
-  /** The peer that was shown with it. */
+  /** The provider that was shown in the row. */
   from?: PeerKey | undefined
-  /** In that peer's list. */
+  /** The path in that provider's file list. */
   path?: string | undefined
-  /** A folder that has a number, but is not among the results. */
+  /** Whether the row is a folder that has a number but is not shown in the results. */
   isHidden?: boolean | undefined
-  /** The next rows are shown under it. */
+  /** Whether the following rows are shown under this row. */
   isHeading?: boolean | undefined
-  /** `PEER/PATH` of its other copies. */
+  /** The other locations of the same content, each as `PEER/PATH`. */
   copies?: string[] | undefined
-  /** In which it was listed; none for a script. */
+  /** The terminal in which the row was listed; undefined for a script. */
   terminal?: string | undefined
 }
 
-/** The rows that were listed last, across restarts. */
+/** Persists the most recently listed rows across restarts. */
 export type RowStore = StoredList<SavedRow>
 
-/** Looks at the machine: disk, folders, limits. */
+/** Runs diagnostic checks on this machine: disk, folders and limits. */
 export interface MachineCheck {
   run(signal: AbortSignal): Promise<DoctorCheck[]>
 }

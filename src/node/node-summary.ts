@@ -8,8 +8,11 @@ import { type ReachStatus, reachView } from './reach/reach-view.ts'
 import { sumsOf } from './share/share-summary.ts'
 import { brieflyCached } from './timing/briefly-cached.ts'
 
-/** Asking the system for this machine's addresses takes twenty times as long as the rest of a status. */
-const PLACE_AGE_MS = 100
+/**
+ * How long the addresses and reachability are cached: querying the OS for addresses takes twenty times as long as the rest of a
+ * status.
+ */
+const ADDRESS_CACHE_MS = 100
 
 /** A feature's part of `stats` and `status`. */
 export interface Reporter {
@@ -32,15 +35,15 @@ export interface SummaryPorts extends Pick<Status, 'nickname' | 'version' | 'dat
 }
 
 export class NodeSummary {
-  readonly #parts: SummaryPorts
+  readonly #ports: SummaryPorts
   readonly #startedAt: number
-  readonly #place: () => Pick<Status, 'addresses' | 'reachability' | 'reach'>
+  readonly #addressStatus: () => Pick<Status, 'addresses' | 'reachability' | 'reach'>
 
-  constructor(parts: SummaryPorts, nameOf: (peer: PeerKey) => string) {
-    const { host, reach, clock } = parts
-    this.#parts = parts
+  constructor(ports: SummaryPorts, nameOf: (peer: PeerKey) => string) {
+    const { host, reach, clock } = ports
+    this.#ports = ports
     this.#startedAt = clock.now()
-    this.#place = brieflyCached(clock, PLACE_AGE_MS, () => ({
+    this.#addressStatus = brieflyCached(clock, ADDRESS_CACHE_MS, () => ({
       addresses: host.addresses(),
       reachability: host.isPublic() ? 'public' : 'lan',
       reach: reachView(reach.facts(), nameOf, clock.now())
@@ -48,10 +51,10 @@ export class NodeSummary {
   }
 
   status(): Status {
-    const { self, nickname, version, data, downloadsFolder, host, links, catalog } = this.#parts
-    const { count, files, bytes, pending } = sumsOf(this.#parts.shares())
-    const { addresses, reachability, reach } = this.#place()
-    const warningDetails = this.#parts.reporters.flatMap(each => each.warnings?.() ?? []).map(problemOf)
+    const { self, nickname, version, data, downloadsFolder, host, links, catalog } = this.#ports
+    const { count, files, bytes, pending } = sumsOf(this.#ports.shares())
+    const { addresses, reachability, reach } = this.#addressStatus()
+    const warningDetails = this.#ports.reporters.flatMap(each => each.warnings?.() ?? []).map(problemOf)
     return {
       peerId: self,
       nickname,
@@ -59,7 +62,7 @@ export class NodeSummary {
       addresses: [...addresses],
       data,
       downloads: downloadsFolder,
-      group: this.#parts.group(),
+      group: this.#ports.group(),
       startedAt: this.#startedAt,
       peers: host.contacts().length,
       neighbours: links.neighbours().length,
@@ -68,18 +71,18 @@ export class NodeSummary {
       dht: host.dht(),
       reachability,
       reach,
-      rates: this.#parts.rates,
+      rates: this.#ports.rates,
       warnings: warningDetails.map(({ message }) => message),
       warningDetails
     }
   }
 
   async doctor({ signal }: { signal: AbortSignal }): Promise<DoctorCheck[]> {
-    const network = networkChecks(this.status(), this.#parts.reach.facts())
-    return [...network, ...(await this.#parts.machine.run(signal))]
+    const network = networkChecks(this.status(), this.#ports.reach.facts())
+    return [...network, ...(await this.#ports.machine.run(signal))]
   }
 
   stats(): Stats {
-    return Object.assign({}, ...this.#parts.reporters.map(each => each.stats?.()))
+    return Object.assign({}, ...this.#ports.reporters.map(each => each.stats?.()))
   }
 }

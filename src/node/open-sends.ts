@@ -1,5 +1,5 @@
 /**
- * The sends that are open, as they are listed: without their codes.
+ * Lists the sends in progress, without their codes.
  */
 import type { OpenSend, SendEvent } from './api/api.ts'
 
@@ -15,7 +15,7 @@ export class OpenSends {
     return [...this.#open.values()]
   }
 
-  /** Passes the events of a send through, and lists it until they end or `signal` aborts. */
+  /** Forwards the events of a send, and lists the send until the events end or `signal` aborts. */
   async *follow(
     events: AsyncIterable<SendEvent>,
     name: string,

@@ -42,7 +42,7 @@ export class PeerRequests {
   }
 
   async connect(typed: string, { signal }: { signal: AbortSignal }): Promise<Contact> {
-    // A host name goes to the DNS server.
+    // Text that is neither a multiaddr nor a URL may be resolved as a host name, which would leak a secret to the DNS server.
     if (!/^\s*(\/|\w+:\/\/)/.test(typed)) refuseSecrets('address', typed)
     const address = checkMultiaddr('address', typed, EXAMPLE_ADDRESS)
     this.#checkAddress(address)

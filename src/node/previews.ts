@@ -1,5 +1,6 @@
 /**
- * Fetches files only to show them. They are buffered in a private folder, never listed or served, and deleted after their last reader.
+ * Fetches files for preview only. The files are buffered in a private folder, never listed or served, and deleted after their
+ * last reader closes.
  */
 import { sep } from 'node:path'
 import { isAudio } from '../base/hit-folders.ts'
@@ -9,9 +10,12 @@ import type { DownloadTarget } from './download/download-record.ts'
 import type { Downloads } from './download/downloads.ts'
 import { readSparsely, type SparsePorts } from './listings/sparse-reads.ts'
 
-/** How long a buffer outlives its last reader, ms: a player that seeks reconnects. */
+/** How long a buffer outlives its last reader, in ms, because a media player reconnects when it seeks. */
 const LINGER_MS = 10_000
-/** A browser closes its request during a pause, so the buffers of the latest tracks stay longer: the previous, the current and the next. */
+/**
+ * A browser closes its request while playback is paused, so the buffers of the latest tracks (previous, current and next) are
+ * retained longer.
+ */
 const TRACK_LINGER_MS = 60 * 60_000
 const LINGERING_TRACKS = 3
 
@@ -28,28 +32,30 @@ export interface PreviewPorts {
 
 export class Previews {
   readonly #ports: PreviewPorts
-  /** By cid. */
+  /** The reader count and expiry timer of each buffer, by cid. */
   readonly #uses = new Map<string, { readers: number; cancelExpiry?: () => void }>()
-  /** The cids of the tracks that were opened last, the latest at the end. */
+  /** The cids of the most recently opened tracks, oldest first. */
   readonly #tracks = new Set<string>()
 
   constructor(ports: PreviewPorts) {
     this.#ports = ports
   }
 
-  /** Deletes what a crash has left. */
+  /** Deletes any buffers left over from a crash. */
   async start(): Promise<void> {
     await this.#clear()
   }
 
-  /** Call it after the downloads have stopped. */
+  /** Deletes all buffers. Must be called after the downloads have stopped. */
   async stop(): Promise<void> {
     for (const { cancelExpiry } of this.#uses.values()) cancelExpiry?.()
     this.#uses.clear()
     await this.#clear()
   }
 
-  /** Reads from the user's own download of the file, if there is one. @throws as `Downloads.read` */
+  /**
+   * Opens a file for preview, reusing the user's own download of it if one exists. @throws the same errors as `Downloads.read`
+   */
   async read(target: DownloadTarget, options: ReadOptions): Promise<BlockReader> {
     const { downloads, folder } = this.#ports
     using opening = new DisposableStack()
@@ -69,7 +75,7 @@ export class Previews {
     }
   }
 
-  /** Fetches only the blocks that are read, unless the file is being fetched anyway. @throws as `read` */
+  /** Fetches only the blocks that are read, unless the file is already being fetched. @throws the same errors as `read` */
   async readSparsely(target: DownloadTarget, options: ReadOptions): Promise<BlockReader> {
     const download = (): Promise<BlockReader> => this.read(target, options)
     if (this.#uses.has(target.cid) || (await this.#readableDownload(target.cid)) !== undefined)
@@ -107,7 +113,7 @@ export class Previews {
     this.#expire(oldest)
   }
 
-  /** Plans the deletion of a buffer that has no reader. */
+  /** Schedules the deletion of a buffer that has no readers. */
   #expire(cid: string): void {
     const { clock, onError } = this.#ports
     const use = this.#uses.get(cid)

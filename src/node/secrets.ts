@@ -1,12 +1,12 @@
 /**
- * Keeps codes, invitations and the keys of `p2pe:` links, out of text that others can read.
+ * Keeps codes, invitations and the keys of `p2pe:` links out of text that other users or nodes can read.
  */
 import { codeParts, codesIn, nearestWord } from '../typed/code-text.ts'
 import { withoutInvitations } from '../typed/invitation-text.ts'
 import { parseText, resemblesSecret, type Target } from '../typed/parse-target.ts'
 import { badInput } from './api/errors.ts'
 
-/** These also match inside URLs, and never match a quote or backslash, so JSON stays valid. */
+/** These patterns also match inside URLs, and never match a quote or backslash, so redacted JSON stays valid. */
 const KEY = /(key(?:=|%3D))[\w-]{20,}/gi
 const WORD = '(?:[-_.,+ \\u2010-\\u2015]|%20)+(?:yo-yo|[a-z]+)'
 const CODE_SHAPE = new RegExp(`(?<!\\\\u?\\d{0,3})(\\d{4}(?:${WORD}){3})(${WORD})?`, 'gi')
@@ -17,7 +17,7 @@ export function withoutSecrets(text: string): string {
     .replace(KEY, `$1${HIDDEN}`)
     .replace(CODE_SHAPE, (found, code: string, next = '') => {
       if (codesIn(code).length === 0) return found
-      // It may be the last word of an Internet code, however that was typed.
+      // The next word may be the last word of an Internet code, whichever separator was typed.
       const isCodeWord =
         /^[-_\u2010-\u2015]/.test(next) || nearestWord(codeParts(next).join('')) !== undefined
       return isCodeWord ? HIDDEN : HIDDEN + next
@@ -33,19 +33,25 @@ const REFUSALS: Partial<Record<Target['kind'], string>> = {
     'this looks like part of a link or of a secret invitation, or a URL that p2pnode cannot use; copy the whole link again'
 }
 
-/** @throws NodeError `bad-input`, which does not repeat the text */
+/** @throws NodeError `bad-input` if the text is an invitation; the message does not repeat the text */
 export function refuseInvitation(field: string, text: string): void {
   if (parseText(text).kind === 'invitation') refuseSecrets(field, text)
 }
 
-/** @returns whether the query resembles part of a secret, and so should stay on this node. @throws as `refuseSecrets` for a whole one */
+/**
+ * @returns whether the query resembles part of a secret, and so must stay on this node @throws the same error as `refuseSecrets`
+ *   for a complete secret
+ */
 export function checkQueryText(field: string, text: string): boolean {
   if (resemblesSecret(text)) return true
   refuseSecrets(field, text)
   return false
 }
 
-/** Checks a text that other nodes would receive. @throws NodeError `bad-input`, which does not repeat the text */
+/**
+ * Rejects text that contains a secret before other nodes receive it. @throws NodeError `bad-input`, whose message does not repeat
+ * the text
+ */
 export function refuseSecrets(field: string, text: string): void {
   const message = REFUSALS[parseText(text).kind]
   if (message !== undefined) throw badInput(field, message, 'misplaced-secret')

@@ -4,20 +4,20 @@
 import { basename, join } from 'node:path'
 
 /**
- * What happens to an entry when the node changes its network.
+ * How an entry is handled when the node switches networks.
  *
- * - `own`: it stays, because it is neither served nor learned from peers
- * - `learned`: it is deleted, because it describes the old network
- * - `served`: it is offered to the members on joining, and moved to the archive on leaving
- * - `edited`: it is partly each, and has its own step in the change
+ * - `own`: retained, because it is neither served nor learned from peers
+ * - `learned`: deleted, because it describes the old network
+ * - `served`: served to the members on joining, and moved to the archive on leaving
+ * - `edited`: a mix of the above, handled by a dedicated step of the switch
  */
 export type Scope = 'own' | 'learned' | 'served' | 'edited'
 
 interface Entry {
   scope: Scope
-  /** A confirmed change survives a power cut. */
+  /** Whether an acknowledged change survives a power failure. */
   durable: boolean
-  /** Without it, peers would get more, so its loss is treated as damage. */
+  /** The entry restricts what peers can access, so its loss is treated as damage. */
   restricts?: true
 }
 
@@ -37,7 +37,7 @@ export const STATE = {
   'open.html': { scope: 'own', durable: false },
 
   'group.json': { scope: 'served', durable: true },
-  // Each folder records its group.
+  // Each group folder records the group that it belongs to.
   'group-folders.json': { scope: 'own', durable: true },
   'members.json': { scope: 'learned', durable: false },
   'accepted-senders.json': { scope: 'learned', durable: true },
@@ -66,12 +66,12 @@ export const STATE = {
   'hashes.db': { scope: 'own', durable: false },
   'tags.db': { scope: 'own', durable: false },
   'catalogue.db': { scope: 'own', durable: false },
-  // Only the rows of listed shares are offered, and the others are deleted at the next start.
+  // Only the rows of listed shares are served; the remaining rows are deleted at the next start.
   'files.db': { scope: 'own', durable: false },
 
   downloads: { scope: 'edited', durable: true },
   'placed.db': { scope: 'edited', durable: true },
-  // Each follow records its network, and is paused in any other.
+  // Each follow records its network, and is paused in any other network.
   'follows.json': { scope: 'own', durable: true },
   'version-history.json': { scope: 'own', durable: true },
   'recoveries.json': { scope: 'own', durable: true },
@@ -87,7 +87,7 @@ export const STATE = {
   'replica-drops.json': { scope: 'served', durable: true },
   'put-keys': { scope: 'own', durable: true },
   replicas: { scope: 'served', durable: true },
-  // Served only for a share or a replica that refers to it.
+  // A stored folder is served only if a share or a replica refers to it.
   folders: { scope: 'own', durable: true },
 
   peers: { scope: 'edited', durable: false },
@@ -100,12 +100,15 @@ export type NameIn<Of extends Scope> = {
   [Name in StateName]: (typeof STATE)[Name]['scope'] extends Of ? Name : never
 }[StateName]
 
-/** The only way to a path in a data folder. */
+/** Returns the path of an entry in a data folder. All such paths must be built with this function. */
 export function inData(folder: string, name: StateName): string {
   return join(folder, name)
 }
 
-/** An entry with the files that belong to it: the journal of a list, and those of SQLite. */
+/**
+ * Returns an entry's path and the paths of its companion files: a list's journal, and SQLite's WAL, shared-memory and journal
+ * files.
+ */
 export function withCompanions(path: string): string[] {
   return ['', '.journal', '-wal', '-shm', '-journal'].map(suffix => path + suffix)
 }
@@ -114,7 +117,7 @@ export function namesIn<Of extends Scope>(scope: Of): Array<NameIn<Of>> {
   return Object.entries(STATE).flatMap(([name, entry]) => (entry.scope === scope ? (name as NameIn<Of>) : []))
 }
 
-/** A file is durable unless its entry says otherwise. */
+/** Whether writes to a file must be durable. True for files that `STATE` does not list. */
 export function isDurable(path: string): boolean {
   return entryAt(path)?.durable ?? true
 }

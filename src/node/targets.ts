@@ -1,5 +1,5 @@
 /**
- * What people mean by a row, a cid, a link, a path or the name of a peer; and links for others.
+ * Resolves user input (a row number, cid, link, path or peer name) to content or a peer, and creates links to content.
  */
 
 import { isAbsolute } from 'node:path'
@@ -48,8 +48,8 @@ import { isInside } from './share/share-refusals.ts'
 import type { Shares } from './share/shares.ts'
 
 const NAME_SEARCH_MS = 3_000
-/** Places of one cid that are saved with its download. */
-const MAX_PLACES = 16
+/** The maximum number of remote paths of one cid that are saved with its download. */
+const MAX_REMOTE_PATHS = 16
 
 interface Nicknames {
   nickname(peer: PeerKey): string | undefined
@@ -57,7 +57,7 @@ interface Nicknames {
 
 export interface TargetPorts {
   resolveFolder: Listings['resolve']
-  /** What is at the path of an offline member, according to its kept list. */
+  /** Returns the content at a path of an offline member, according to the member's kept list. */
   kept?(place: RemotePath): Promise<KeptContent | undefined>
   uniqueName?: PeerFolders['uniqueName']
   self: PeerKey
@@ -78,35 +78,41 @@ export interface TargetPorts {
   searchRows?: GuestApi['search']
   /** Files and folders that this node shares. */
   own: BlockSource
-  /** PeerId at the end of a multiaddr, if there is one. Throws NodeError when the text is no multiaddr. */
+  /** Returns the PeerId at the end of a multiaddr, if any. Throws NodeError if the text is not a multiaddr. */
   peerOf(address: string): PeerKey | undefined
 }
 
 export interface ResolveOptions extends Partial<AskOptions> {
-  /** The lists of an account, or a snapshot, in place of the owner's. */
+  /** The rows to use instead of the owner's: an account's rows, or a snapshot. */
   rows?: ListedRows
-  /** For a series of targets: how long each peer has left a request unanswered, ms. No later target waits for it that long again. */
+  /**
+   * The longest timeout that each peer has already hit in a series of targets, in ms. Later targets do not wait that long for the
+   * peer again.
+   */
   unanswered?: Map<PeerKey, number>
-  /** A name must then mean a folder of exactly one other node. */
+  /** Requires a name to match a folder of exactly one other node. */
   isFolderOfPeer?: boolean
-  /** A name is not searched for. */
+  /** Disables the search by name. */
   isKnownOnly?: boolean
-  /** The name of a bare cid is searched for, if no cached provider has it. That reveals the cid, as its download does. */
+  /**
+   * Searches for the name of a bare cid if no cached provider has the cid. The search reveals the cid, as the download would
+   * anyway.
+   */
   findsName?: boolean
-  /** If the peer of a `PEER/PATH` cannot be reached, the result has only its place. */
+  /** If the peer of a `PEER/PATH` is unreachable, returns a target with the remote path but no cid, instead of throwing. */
   mayWait?: boolean
-  /** Refuses a hidden row. */
+  /** Rejects a row that the search did not show. */
   ifShown?: boolean | undefined
-  /** Finds `Target.folder` where the text does not give it. */
+  /** Looks up `Target.folder` if the text does not specify it. */
   identify?: (author: PeerKey, folder: FolderByName) => Promise<FolderId | undefined>
 }
 
 export interface Resolved extends DownloadTarget {
-  /** It was found by its name, in an incomplete search. */
+  /** The gaps of the search, if the target was found by name in an incomplete search. */
   gaps?: Gap[] | undefined
 }
 
-/** @throws NodeError `bad-input` for what is no target anywhere: an invitation, part of a link, several links */
+/** @throws NodeError `bad-input` for text that is never a valid target: an invitation, part of a link, or several links */
 export function checkedTarget(text: string): Typed {
   if (typeof text !== 'string') throw badInput('target', 'target must be text, such as a link or a code')
   const target = parseTarget(text)
@@ -116,7 +122,9 @@ export function checkedTarget(text: string): Typed {
   return target
 }
 
-/** @throws `error`, unless the download may wait for the peer */
+/**
+ * Returns a placeholder target without a cid for an unreachable peer. @throws `error`, unless the download may wait for the peer
+ */
 function unresolved(
   peer: PeerKey,
   typed: string,
@@ -145,7 +153,7 @@ export class Targets {
 
   async link(target: string, options: ResolveOptions = {}): Promise<LinkView> {
     const isPath = isAbsolute(target) && !target.startsWith('/ipfs/')
-    const found = isPath ? await this.#ports.shares.locate(target) : await this.#named(target, options)
+    const found = isPath ? await this.#ports.shares.locate(target) : await this.#metadataOf(target, options)
     const isOwn = isPath || this.#ports.shares.content.has(found.cid)
     const { cid, name, size } = found
     const { folder, unavailable } = isPath
@@ -165,16 +173,16 @@ export class Targets {
     return { ...view, ...(unavailable && { unavailable }) }
   }
 
-  /** Offered by this node to some only, or fetched from somebody who does so. */
+  /** Whether this node shares the content with a limited audience, or obtained it from a peer's restricted share. */
   async #isRestricted(cid: string, target: string): Promise<boolean> {
     const { own, self, shares, downloads, finder } = this.#ports
     const file = await own.find(cid, self)
     if (file !== undefined) return file.restricted === true
-    // What was hashed just now is not served yet.
-    const around = shares
+    // Content that has only just been hashed is not served yet, so check the shares too.
+    const enclosing = shares
       .list()
       .filter(share => share.cid === cid || (isAbsolute(target) && isInside(share.path, target)))
-    if (around.length > 0) return around.every(({ to }) => to !== 'all')
+    if (enclosing.length > 0) return enclosing.every(({ to }) => to !== 'all')
     if (finder.restricted?.cids.get(cid) !== undefined) return true
     return downloads.list(cid).some(download => download.restricted === true)
   }
@@ -188,14 +196,16 @@ export class Targets {
     return links.nickname(peer) ?? members?.nickname(peer) ?? catalog.nickname(peer)
   }
 
-  /** A row, a cid, a link, `PEER/PATH` or a name, with all that is known of it. @throws NodeError */
+  /** Resolves a row number, cid, link, `PEER/PATH` or name to a target with all known metadata. @throws NodeError */
   async resolve(text: string, options: ResolveOptions = {}): Promise<Resolved> {
     const { listed, ...target } = await this.#resolve(text, options)
     if (options.findsName && target.name === undefined && !target.restricted)
       target.name = await this.#searchName(target.cid, options)
     const { cid, name = cid, from, folder } = target
     const places =
-      from !== undefined && listed !== undefined ? [{ peer: from, path: listed }] : this.#placesOf(target)
+      from !== undefined && listed !== undefined
+        ? [{ peer: from, path: listed }]
+        : this.#remotePathsOf(target)
     if (places.length > 0) target.places = places
     const listedAt = target.listedAt ?? (places.find(({ peer }) => peer === from) ?? places[0])?.path
     if (listedAt !== undefined) target.listedAt = listedAt
@@ -209,7 +219,7 @@ export class Targets {
     return { ...target, folder: await options.identify(from, { cid, name, listed }) }
   }
 
-  /** What is at a place now. @throws NodeError */
+  /** Resolves a remote path to its current content. @throws NodeError */
   async atRemotePath(
     { peer, path, pinned = path, publicOnly }: RemotePath,
     signal: AbortSignal
@@ -221,11 +231,11 @@ export class Targets {
     })
   }
 
-  #placesOf({ cid, name }: DownloadTarget): NonNullable<DownloadTarget['places']> {
+  #remotePathsOf({ cid, name }: DownloadTarget): NonNullable<DownloadTarget['places']> {
     return this.#ports.store
       .byCid(cid)
       .flatMap(({ provider, entry }) => (entry.name === name ? { peer: provider, path: entry.path } : []))
-      .slice(0, MAX_PLACES)
+      .slice(0, MAX_REMOTE_PATHS)
   }
 
   async #resolve(text: string, options: ResolveOptions): Promise<Resolved & Pick<FolderByName, 'listed'>> {
@@ -259,7 +269,9 @@ export class Targets {
           unresolved(typed.peer, typed.path, options, error)
         )
       case 'words':
-        return isCid(typed.text) ? await this.#linked(typed.text) : await this.#byName(typed, options)
+        return isCid(typed.text)
+          ? await this.#resolveLink(typed.text)
+          : await this.#resolveName(typed, options)
       case 'code':
       case 'encrypted':
         throw badInput(
@@ -268,7 +280,7 @@ export class Targets {
           'misplaced-secret'
         )
       default:
-        return await this.#linked(typed.text)
+        return await this.#resolveLink(typed.text)
     }
   }
 
@@ -293,7 +305,7 @@ export class Targets {
     return undefined
   }
 
-  /** A peer, and the path in its list that a target names; the path is empty for the peer itself. */
+  /** Resolves a target to a peer and a path in that peer's file list. The path is empty if the target names only the peer. */
   async place(text: string, options: ResolveOptions): Promise<{ peer: PeerKey; path: string }> {
     if (this.#peersNamed(text).length > 0) return { peer: this.peer(text), path: '' }
     const typed = checkedTarget(text)
@@ -308,10 +320,11 @@ export class Targets {
         ? this.#noSuchPeer(typed.peer)
         : error
     })
-    const offer = this.#ports.store
+    const providerEntry = this.#ports.store
       .byCid(cid)
       .find(({ provider }) => (from === undefined ? provider !== this.#ports.self : provider === from))
-    if (offer !== undefined) return { peer: this.peer(offer.provider), path: offer.entry.path }
+    if (providerEntry !== undefined)
+      return { peer: this.peer(providerEntry.provider), path: providerEntry.entry.path }
     const message = 'no known peer lists this content; to see what a peer shares, run: p2pnode browse PEER'
     throw notFound(message)
   }
@@ -326,7 +339,7 @@ export class Targets {
     return row
   }
 
-  async #linked(text: string): Promise<DownloadTarget> {
+  async #resolveLink(text: string): Promise<DownloadTarget> {
     const link = checkedLink(text, '; you can also use a link or a search result number')
     await this.#remember(link)
     const [from] = link.addresses.flatMap(address => this.#peerAt(address) ?? [])
@@ -363,7 +376,7 @@ export class Targets {
     return { ...target, from: peer }
   }
 
-  /** The owner is asked again when it returns. */
+  /** Resolves a path from an offline member's kept list. The member is queried again when it is back online. */
   async #fromKeptList(
     peer: PeerKey,
     path: string
@@ -375,18 +388,21 @@ export class Targets {
     return { cid, name, from: peer, listed: path, place: { peer, path, isFolder: folder !== undefined } }
   }
 
-  /** `NICKNAME/PATH` if that peer has it, and otherwise the name, or the end of the path, of anyone's file. */
-  async #byName({ text, peer, path }: Typed & { kind: 'words' }, options: ResolveOptions): Promise<Resolved> {
+  /** Resolves text as `NICKNAME/PATH` if that peer has the path, and otherwise as the name or path suffix of any peer's file. */
+  async #resolveName(
+    { text, peer, path }: Typed & { kind: 'words' },
+    options: ResolveOptions
+  ): Promise<Resolved> {
     const isPeer = this.#peersNamed(peer).length > 0
     const isSelf = !isPeer && this.#isSelf(peer)
-    if (path === '' || !(isPeer || isSelf)) return await this.#searched(text, options)
+    if (path === '' || !(isPeer || isSelf)) return await this.#resolveBySearch(text, options)
     try {
       return await this.#atPeer(isSelf ? this.#ports.self : this.peer(peer), path, options)
     } catch (error) {
       const isMissing = hasFault(error, 'not-found')
       if (!(isMissing || hasFault(error, 'unreachable')) || options.isFolderOfPeer) throw error
-      // The path may be that of a restricted share.
-      return await this.#searched(text, options, true).catch(second => {
+      // The path may belong to a restricted share.
+      return await this.#resolveBySearch(text, options, true).catch(second => {
         if (reasonOf(second) !== 'unknown-name') throw second
         if (isMissing) throw badInput('target', error.message, error)
         return unresolved(this.peer(peer), path, options, error)
@@ -394,8 +410,8 @@ export class Targets {
     }
   }
 
-  async #searched(text: string, options: ResolveOptions, isLocal = false): Promise<Resolved> {
-    if (options.isKnownOnly) return await this.#linked(text)
+  async #resolveBySearch(text: string, options: ResolveOptions, isLocal = false): Promise<Resolved> {
+    if (options.isKnownOnly) return await this.#resolveLink(text)
     const { self, searches, searchRows, finder } = this.#ports
     const { signal = new AbortController().signal, publicOnly, isFolderOfPeer = false } = options
     const node: Parameters<typeof filesNamed>[0] = {
@@ -424,7 +440,7 @@ export class Targets {
     )
     const from = isFolderOfPeer ? sources[0]?.peerId : undefined
     return {
-      ...(await this.#linked(file.link)),
+      ...(await this.#resolveLink(file.link)),
       listedAt: file.path,
       ...(from !== undefined && { from }),
       ...(gaps.length > 0 && { gaps })
@@ -440,9 +456,9 @@ export class Targets {
   }
 
   /**
-   * Asks the providers of restricted shares for a cid that would otherwise be flooded. They only become its first sources: if a
-   * mere claim made it restricted, any peer could cut a public download off from the network. Their name for it is not used,
-   * because a later query would contain it.
+   * Queries the providers of restricted shares for a cid that would otherwise be flooded. Matching providers only become its
+   * first sources: if a mere claim marked the cid as restricted, any peer could isolate a public download from the network. The
+   * name that they report is ignored, because a later query would reveal it.
    */
   async #locateRestricted(cid: string): Promise<void> {
     const { finder, own, self } = this.#ports
@@ -450,8 +466,8 @@ export class Targets {
     finder.name(cid, (await finder.restricted?.locate(cid)) ?? [])
   }
 
-  /** What the catalog knows of a target. */
-  async #named(
+  /** Returns the cid of a target, with the name and size from the catalog if known. */
+  async #metadataOf(
     text: string,
     options: ResolveOptions
   ): Promise<{ cid: string; name: string | null; size: number | null }> {
@@ -475,7 +491,7 @@ export class Targets {
     if (restricted && peers.length > 0) await this.#ports.finder.restricted?.cids.add(peers, [{ cid, name }])
   }
 
-  /** The last address of a link may have been cut: then it names nobody. */
+  /** Returns the PeerId in an address, or undefined if the address is invalid, e.g. because the link was truncated. */
   #peerAt(address: string): PeerKey | undefined {
     try {
       return this.#ports.peerOf(address)
@@ -484,7 +500,7 @@ export class Targets {
     }
   }
 
-  /** PeerId of `12D3…`, `nick~7f3k` or, when only one has it, `nick`. */
+  /** Resolves `12D3…`, `nick~7f3k` or an unambiguous `nick` to a PeerId. */
   peer(text: string): PeerKey {
     const [first, ...others] = this.#peersNamed(text)
     if (first === undefined) {
@@ -499,7 +515,10 @@ export class Targets {
     throw conflict(message, 'ambiguous-name')
   }
 
-  /** Peers that are known to be online come first: a stale catalog entry must not make their names ambiguous. */
+  /**
+   * Returns the peers that match a name. Online peers take precedence, so that a stale catalog entry cannot make their names
+   * ambiguous.
+   */
   #peersNamed(text: string): PeerKey[] {
     const { host, catalog } = this.#ports
     const members = this.#ports.members?.list() ?? []
@@ -540,7 +559,7 @@ export function checkedLink(text: string, advice = ''): Link {
   }
 }
 
-/** A cid in a rare encoding looks like any other word. */
+/** Whether the text parses as a cid. A cid in a rare encoding otherwise looks like an ordinary word. */
 export function isCid(text: string): boolean {
   return tryOrUndefined(ContentError, () => parseCid(text)) !== undefined
 }

@@ -56,15 +56,15 @@ export function createTransfer({
     peerBytesPerSecond: rates.peerUpload ?? undefined,
     offers: (peer, root) => catalog.store.byCid(root).some(({ provider }) => provider === peer),
     folderOf: (peer, root) => {
-      const [open] = library.entriesWith('public', root)
-      const folder = folderOf((open ?? library.entriesWith({ peer }, root)[0])?.path ?? '')
-      return folder === '' ? {} : { folder, ...(open === undefined && { restricted: true }) }
+      const [publicEntry] = library.entriesWith('public', root)
+      const folder = folderOf((publicEntry ?? library.entriesWith({ peer }, root)[0])?.path ?? '')
+      return folder === '' ? {} : { folder, ...(publicEntry === undefined && { restricted: true }) }
     },
     onBegan: upload => events.emit({ type: 'upload:began', ...upload })
   })
   const partial = (): ContentSource['partial'] => offers.all(offer => offer.partial)[0]
   const downloads: NonNullable<ContentSource['partial']> = {
-    find: async (root, asker) => await partial()?.find(root, asker),
+    find: async (root, requester) => await partial()?.find(root, requester),
     follow: (root, follower) => partial()?.follow(root, follower),
     sourcesOf: root => partial()?.sourcesOf(root) ?? []
   }
@@ -73,8 +73,8 @@ export function createTransfer({
     sources: [holdings, downloads],
     downloads,
     uploads,
-    knownSources: (root, asker) =>
-      knownSources(root, asker, {
+    knownSources: (root, requester) =>
+      knownSources(root, requester, {
         self,
         store: search.searches.relayed,
         uploads,

@@ -1,5 +1,5 @@
 /**
- * The list of recent arrivals.
+ * Wires the list of recently received files.
  */
 import * as z from 'zod'
 import { JsonFile } from '../../adapters/files/common/state-files.ts'
@@ -22,11 +22,11 @@ export function createArrivals(
     ),
     follows: () => follows.list(),
     clock,
-    // Listeners must get the event that caused this one first.
+    // Deferred, so that listeners first receive the event that caused the change.
     onChange: () => queueMicrotask(() => events.emit({ type: 'arrivals:changed' })),
     onError
   })
-  // Before the downloads resume.
+  // Starts in the `host` phase, before the downloads resume.
   return {
     arrivals,
     api: { arrivals: () => arrivals.list() },

@@ -1,5 +1,5 @@
 /**
- * Keeps the shares in step with the `shares` option, which comes from flags, a variable or a config file.
+ * Keeps the shares in sync with the `shares` option, which is set by flags, an environment variable or a config file.
  */
 
 import { existsSync } from 'node:fs'
@@ -23,7 +23,7 @@ export class ConfiguredShares {
   readonly #shares: Shares
   readonly #store: JsonConfiguredShareStore
   #paths: readonly string[] = []
-  /** The list of withheld paths was damaged, so every configured path joins it. */
+  /** Whether the list of withheld paths was damaged, in which case every configured path is added to it. */
   #isWithheldUnknown = false
 
   constructor(context: NodeContext, shares: Shares) {
@@ -34,16 +34,19 @@ export class ConfiguredShares {
 
   async start(): Promise<void> {
     const { shares = [] } = this.#context.options
-    // What the user has withdrawn since the process started stays withdrawn.
+    // On an in-process restart, paths that the user has unshared are not shared again.
     if (this.#context.listenedOn !== undefined) this.#paths = shares
     await this.set(shares)
   }
 
-  /** A path that cannot be shared is reported, and the others are shared. @throws NodeError `disk` */
+  /**
+   * Applies the configured paths. A path that cannot be shared causes a warning and does not affect the rest. @throws NodeError
+   * `disk`
+   */
   async set(paths: readonly string[]): Promise<void> {
     const { sharesFromFile: fromFile = false } = this.#context.options
     const before = await this.#store.load()
-    // After an upgrade or damage, any share may have come from the config file.
+    // If the state file is missing (after an upgrade or damage), any share may have come from the config file.
     const isUnknown = fromFile && !existsSync(this.#context.inData(FILE))
     const byRealPath = new Map<string, string>()
     for (const path of paths) byRealPath.set(await realPathOrOriginal(path), path)
@@ -76,7 +79,10 @@ export class ConfiguredShares {
       .flatMap(({ id, path, reshared }) => (reshared ? [] : { id, path, fromFile: false }))
   }
 
-  /** Only a config file describes a state. Flags and variables add shares, which outlast a restart. */
+  /**
+   * Handles a share that is no longer configured. Only a config file is declarative: shares added by flags or environment
+   * variables persist across restarts.
+   */
   async #onUnlisted({ id, path, fromFile }: ConfiguredShare, isFileInUse: boolean): Promise<void> {
     const { log } = this.#context
     if (fromFile && isFileInUse) {
@@ -92,13 +98,13 @@ export class ConfiguredShares {
       if (!isShared()) this.#warn(homeFolderWarning(path), isShared)
       return
     }
-    const around = await this.#shares.around(path)
-    if (around !== undefined && around.to !== 'all')
+    const enclosing = await this.#shares.around(path)
+    if (enclosing !== undefined && enclosing.to !== 'all')
       return this.#warn(
-        `${path} stays restricted, because it belongs to a restricted share. To make it public, first run: p2pnode unshare ${around.id}`,
-        () => !this.#shares.list().some(({ id, to }) => id === around.id && to !== 'all')
+        `${path} stays restricted, because it belongs to a restricted share. To make it public, first run: p2pnode unshare ${enclosing.id}`,
+        () => !this.#shares.list().some(({ id, to }) => id === enclosing.id && to !== 'all')
       )
-    // `status` explains these.
+    // Skip paths that overlap a suspended share; `status` already reports those shares.
     if (this.#shares.suspended().some(share => isInside(share.path, real) || isInside(real, share.path)))
       return
     if (await this.#isWithheld(path, real))
@@ -111,7 +117,10 @@ export class ConfiguredShares {
     })
   }
 
-  /** A service or a config file repeats its paths at every start; that is no decision to publish them after `group leave`. */
+  /**
+   * Whether a path must stay unshared after `group leave`. A service or config file repeats its paths at every start, which is
+   * not consent to publish them in the new network.
+   */
   async #isWithheld(path: string, real: string): Promise<boolean> {
     const onCorrupt = (aside: string, error: unknown): void => {
       this.#isWithheldUnknown = true
@@ -130,9 +139,9 @@ export class ConfiguredShares {
     return false
   }
 
-  #warn(warning: Warning, isOver?: () => boolean): void {
+  #warn(warning: Warning, isResolved?: () => boolean): void {
     const { message, reason } = problemOf(warning)
     this.#context.log.warn(message)
-    this.#context.warn(message, reason, isOver)
+    this.#context.warn(message, reason, isResolved)
   }
 }

@@ -11,7 +11,7 @@ import { batchPorts } from '../core/batch-ports.ts'
 import type { Feature } from '../core/feature.ts'
 import type { FeatureBase } from './downloads.ts'
 
-/** @param features - all others, whose statistics and warnings it reports */
+/** @param features - all other features, whose statistics and warnings the summary reports */
 export function createSummary(
   { context, network, catalog, search, transfer, targets, disks }: FeatureBase,
   features: readonly Feature[]
@@ -81,7 +81,7 @@ export function createGuests(base: FeatureBase, more: Pick<GuestPorts, 'wants' |
   return { api: { asGuest }, services: {} }
 }
 
-/** What the node serves besides its shares. */
+/** Creates the API that lists the sends, replicas and downloads that the node serves in addition to its shares. */
 export function createServed({ downloads }: FeatureBase, sends: OpenSends, replicas?: ReplicasApi): Feature {
   const served: NodeApi['served'] = async () => ({
     sends: sends.list(),

@@ -1,5 +1,5 @@
 /**
- * Wires downloads, and the ways in which users find and name what to download.
+ * Wires downloads, and the search and target resolution that lead to them.
  */
 
 import { join } from 'node:path'
@@ -31,7 +31,7 @@ export interface DownloadFeature extends Feature {
   targets: Targets
 }
 
-/** What every further feature may build on. */
+/** The core, share and download components on which all other features build. */
 export type FeatureBase = Core & Omit<ShareFeature & DownloadFeature, keyof Feature>
 
 export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeature {
@@ -67,8 +67,8 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     neighbours: network.neighbours,
     nicknameOf: peer => targets.nickname(peer),
     remotePaths: {
-      resolve: (place, signal) => targets.atRemotePath(place, signal),
-      keptFolder: async place => (await keptContentAt(catalog.kept?.library, place))?.folder,
+      resolve: (remotePath, signal) => targets.atRemotePath(remotePath, signal),
+      keptFolder: async remotePath => (await keptContentAt(catalog.kept?.library, remotePath))?.folder,
       async *filesAt({ peer, path, pinned = path }, signal) {
         const depth = path.split('/').length
         for await (const entry of peerFolders.entries(peer, pinned, { signal, offline: pinned === path }))
@@ -113,9 +113,9 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
       searchRows: (...request) => lookups.search(...request),
       own: holdings,
       peerOf,
-      // A node without neighbours does not know who is offline.
-      kept: async place =>
-        network.neighbours().length > 0 ? await keptContentAt(catalog.kept?.library, place) : undefined,
+      // A node without neighbours cannot know which members are offline.
+      kept: async remotePath =>
+        network.neighbours().length > 0 ? await keptContentAt(catalog.kept?.library, remotePath) : undefined,
       uniqueName: (...share) => peerFolders.uniqueName(...share),
       resolveFolder: (...folder) => listings.resolve(...folder)
     },
@@ -133,10 +133,10 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
   const listed = createListings({ ...core, ...sharing, downloads, targets, offlineMember })
   const { listings, downloaded, peerFolders } = listed
   const thumbnails = createThumbnails(core, { listings, downloaded, peerFolders })
-  const asking = { targets, peerFolders, onUserWaits: () => transfer.hashPool.giveWay() }
+  const requestPorts = { targets, peerFolders, onUserWaits: () => transfer.hashPool.giveWay() }
   const folders = { data: context.dataFolder, downloadsFolder: options.downloads }
   const fetching = new FetchRequests({
-    ...asking,
+    ...requestPorts,
     ...folders,
     self,
     holdings,
@@ -156,7 +156,7 @@ export function createDownloads(core: Core, sharing: ShareFeature): DownloadFeat
     onError: err => log.debug({ err }, 'folders of a search')
   })
   const lookups: Lookups = new Lookups({
-    ...asking,
+    ...requestPorts,
     ...search,
     places,
     clock,

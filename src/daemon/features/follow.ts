@@ -1,5 +1,5 @@
 /**
- * Wires both sides of following: the versions of this node's folders, and the folders that it follows.
+ * Wires both sides of following: publishing versions of this node's folders, and following the folders of other nodes.
  */
 
 import { HistoryFile, JsonFollowStore, RecoveryFile } from '../../adapters/files/common/follow-files.ts'
@@ -47,11 +47,11 @@ export function createFollows(
   const links = new FollowStreams({
     dial: network.dialer.dialBriefly,
     protocols: network.protocols,
-    answer: (request, asker, signal) => {
-      if (request.trace && 'share' in request.folder) return loops.answer(request.folder, asker)
-      if (request.author === asker) return follows.answerAuthor(request, signal)
-      recoveries.onAsked(request, asker)
-      return versions.answer(request, asker, signal)
+    answer: (request, requester, signal) => {
+      if (request.trace && 'share' in request.folder) return loops.answer(request.folder, requester)
+      if (request.author === requester) return follows.answerAuthor(request, signal)
+      recoveries.onAsked(request, requester)
+      return versions.answer(request, requester, signal)
     }
   })
   const recoveries: Recoveries = new Recoveries({
@@ -132,7 +132,7 @@ export function createFollows(
     on: { event: onEvent, access: onAccess, group: onExclusions },
     services: {
       load: [{ start: () => follows.load() }],
-      // After the shares have loaded: until then, every folder would look withdrawn.
+      // These services start after the shares have loaded; until then, every folder would appear to be unshared.
       work: [recoveries, links],
       peers: [follows]
     }

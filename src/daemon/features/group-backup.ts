@@ -1,7 +1,7 @@
 /**
- * Moves a node's identity and its place in a group to another data folder.
+ * Backs up a node's identity and group membership, and restores them into another data folder.
  *
- * A restore only adds, and writes the identity last, so one that was interrupted can be repeated.
+ * A restore only adds state and writes the identity last, so an interrupted restore can be repeated.
  */
 
 import { existsSync } from 'node:fs'
@@ -55,7 +55,10 @@ import type { Log } from '../core/options.ts'
 import { savedNameIn } from '../core/saved-settings.ts'
 import { ledgerStoreIn } from './ledger-store.ts'
 
-/** A restored node dials these members, because they know only its former address. */
+/**
+ * The maximum number of members whose addresses are backed up. A restored node must dial members, because they know only its
+ * former address.
+ */
 const MAX_DIALED_MEMBERS = 16
 const MAX_ADDRESSES_PER_MEMBER = 8
 
@@ -64,7 +67,7 @@ const statements = new GroupStatements(GROUP_SEALS)
 type Moves = NonNullable<RestoreOptions['moved']>
 
 export interface RestorePlan {
-  /** The node must be stopped. Its next start completes the change of network. */
+  /** Performs the restore. The node must be stopped; its next start completes the network switch. */
   apply(): Promise<RestoredGroup>
 }
 
@@ -84,7 +87,7 @@ export class GroupBackups {
     this.#folder = new GroupStorage(data)
   }
 
-  /** @param live - of the running node, which may have locked its databases @throws NodeError */
+  /** @param live - the stores of the running node, which may have locked its databases @throws NodeError */
   async write(
     path: string,
     group: Membership,
@@ -93,8 +96,8 @@ export class GroupBackups {
     live?: { published: PublishedStore; ledgerStore: SqliteLedgerStore; name?: string | undefined }
   ): Promise<GroupBackup> {
     const { id } = group.state
-    const offers = await this.#shareStore().load()
-    const shares = offers.filter(({ kind, network = id }) => kind === 'share' && network === id)
+    const savedShares = await this.#shareStore().load()
+    const shares = savedShares.filter(({ kind, network = id }) => kind === 'share' && network === id)
     const real = await this.#realPath(path)
     if (isInside(await this.#realPath(this.#data), real))
       throw badInput('path', `${path} is inside the data folder; save the backup on another disk`)
@@ -117,7 +120,7 @@ export class GroupBackups {
       groupFolders: (await this.#folderFile().load()).filter(
         each => each.isJoined && each.group === group.view().id
       ),
-      follows: await this.#follows(id, offers),
+      follows: await this.#follows(id, savedShares),
       name: live?.name ?? (await savedNameIn(this.#data)),
       // Accounts are not part of a backup.
       wants: (await this.#wantFile().load()).filter(({ account }) => account === undefined),
@@ -127,16 +130,16 @@ export class GroupBackups {
     return { ...group.view(), path, peerId: self }
   }
 
-  async #follows(network: string, offers: readonly SavedShare[]): Promise<SavedFollow[]> {
+  async #follows(network: string, savedShares: readonly SavedShare[]): Promise<SavedFollow[]> {
     const follows = (await this.#followFile().load()).filter(each => each.network === network)
     for (const follow of follows.filter(({ groupFolder, isNew }) => !groupFolder && !isNew)) {
       const real = await this.#realPath(follow.path)
-      if (!offers.some(({ path, to }) => path === real && to === 'all')) follow.isUnshared = true
+      if (!savedShares.some(({ path, to }) => path === real && to === 'all')) follow.isUnshared = true
     }
     return follows
   }
 
-  /** Checks a restore, and changes nothing. @throws NodeError */
+  /** Validates a restore without changing anything. @throws NodeError */
   async plan(path: string, options: RestoreOptions): Promise<RestorePlan> {
     const backup = await readBackup(path)
     const { self, group } = await this.#open(backup).catch(err => {
@@ -150,13 +153,13 @@ export class GroupBackups {
       )
     const isSelf = (await this.#identity()) === self
     const wasInGroup = current !== undefined || (isSelf && (await isGroupIdentity(this.#in('key'))))
-    const isHome = isSelf && wasInGroup
-    if (!isHome && options.force !== true) await this.#refuseStranding()
+    const isSameNode = isSelf && wasInGroup
+    if (!isSameNode && options.force !== true) await this.#refuseStranding()
     const existing = await this.#shareStore().load()
-    // The node's own list is newer than the backup, which would bring withdrawn shares back.
-    const hasNewerState = isHome && existsSync(this.#in('shares.json'))
+    // The node's own share list is newer than the backup, which would reinstate removed shares.
+    const hasNewerState = isSameNode && existsSync(this.#in('shares.json'))
     const addsShares = options.shares !== false && !hasNewerState
-    // Those of the replaced identity. Their subfolders would stay shared, and no `leave` would end that.
+    // The group folders of the replaced identity. Their subfolders would otherwise stay shared, with no way to `leave` them.
     const ended = isSelf
       ? []
       : (await this.#folderFile().load()).filter(({ group }) => group === backup.group.id)
@@ -182,10 +185,10 @@ export class GroupBackups {
       await this.#folder.file.save({ ...state.state, isEntering: !wasInGroup || current?.isEntering })
       const store = this.#shareStore()
       await store.load()
-      const gone = existing.filter(({ id }) => !shares.some(share => share.id === id))
+      const removed = existing.filter(({ id }) => !shares.some(share => share.id === id))
       await store.update(
         shares,
-        gone.map(({ id }) => id)
+        removed.map(({ id }) => id)
       )
       await store.compact()
       if (ended.length > 0) await this.#forgetGroupFolders(new Set(ended.map(({ id }) => id)))
@@ -223,7 +226,10 @@ export class GroupBackups {
     return Membership.open(state, { self, statements, save: async () => {}, onError })
   }
 
-  /** The backup, with what the folder knows of the same group: later invitations and removals, and a later ticket. */
+  /**
+   * Merges the backup's group state with the data folder's state of the same group, which may have later invitations, removals
+   * and a later ticket.
+   */
   async #merged({ state }: Membership, self: PeerKey, local: SavedGroup | undefined): Promise<Membership> {
     if (local === undefined) return await this.#membership(state, self)
     const isOwnTicket = (await statements.invitationOf(local.ticket, state.id, self)) !== undefined
@@ -250,7 +256,10 @@ export class GroupBackups {
     return merged
   }
 
-  /** Followers know a share by its id, so a folder that is shared here already takes the id from the backup. */
+  /**
+   * Returns the share list after the restore. Followers identify a share by its id, so a folder that is already shared locally
+   * takes the id from the backup.
+   */
   async #sharesAfter(
     existing: readonly SavedShare[],
     backup: Backup,
@@ -270,17 +279,17 @@ export class GroupBackups {
       const overlaps = (other: string): boolean => isInside(other, path) || isInside(path, other)
       if (same !== undefined) {
         shares.delete(same.id)
-        // Its audience was chosen later than the backup's. What either of them withholds stays withheld.
+        // The existing share's audience is newer than the backup's. Files withheld by either share stay withheld.
         const withheld = [...new Set([...(same.withheld ?? []), ...(saved.withheld ?? [])])]
         shares.set(saved.id, { ...same, id: saved.id, withheld })
       } else if (overlaps(data) || others.some(other => overlaps(other.path))) skipped.push(path)
       else {
-        // A path of another system stays as it is, so that `moved` can name it.
-        const place = move || resolve(saved.path) === saved.path ? path : saved.path
+        // A path from another operating system is left unchanged, so that `moved` can refer to it.
+        const targetPath = move || resolve(saved.path) === saved.path ? path : saved.path
         shares.set(saved.id, {
           ...(known ?? saved),
           network: backup.group.id,
-          path: place,
+          path: targetPath,
           given: undefined,
           missingSince: undefined
         })
@@ -299,7 +308,10 @@ export class GroupBackups {
         )
   }
 
-  /** Holders know a put by its author's identity, and in one network. */
+  /**
+   * Refuses a restore that would cut the node off from its replicas: holders identify a put by its author's identity, within one
+   * network.
+   */
   async #refuseStranding(): Promise<void> {
     const self = await this.#identity()
     const files = await new JsonReplicaStore(this.#in('replicas.json'), this.#files).load()
@@ -314,7 +326,7 @@ export class GroupBackups {
       })
   }
 
-  /** Keeps what a restore replaces. @returns the folder, if there was anything */
+  /** Archives the files that a restore replaces. @returns the archive folder, or undefined if there was nothing to archive */
   async #archive(keepsKey: boolean): Promise<string | undefined> {
     const replaced: StateName[] = keepsKey ? ['group.json'] : ['group.json', 'key']
     const names = replaced.filter(name => existsSync(this.#in(name)))
@@ -336,7 +348,10 @@ export class GroupBackups {
     await this.#seqFile().save(Math.max(versionSeq, await this.#seqFile().load()))
   }
 
-  /** Files may have been received privately since the backup. Until the owner confirms, shares publish only what they did before. */
+  /**
+   * Limits shares to the files that they have already published, until the owner confirms them, because files may have been
+   * received privately since the backup.
+   */
   #limitToPublished(
     { published = {} }: Backup,
     shares: readonly SavedShare[],
@@ -344,8 +359,8 @@ export class GroupBackups {
   ): void {
     using store = this.#published()
     for (const { id, path } of shares) {
-      const here = store.load(existing.find(share => share.path === path)?.id ?? id)
-      store.update(id, new Map([...(published[id] ?? []), ...here]))
+      const local = store.load(existing.find(share => share.path === path)?.id ?? id)
+      store.update(id, new Map([...(published[id] ?? []), ...local]))
     }
   }
 
@@ -355,7 +370,9 @@ export class GroupBackups {
     await folders.save((await folders.load()).filter(({ id }) => !ids.has(id)))
   }
 
-  /** One whose directory is missing stays joined, so that the other members keep following it. */
+  /**
+   * Restores the group folders. A folder whose directory is missing stays joined, so that the other members keep following it.
+   */
   async #addGroupFolders(
     backup: Backup,
     shares: readonly SavedShare[],
@@ -369,17 +386,20 @@ export class GroupBackups {
       const move = movedTo(folder.path, moved)
       const current = adds ? folder : folders.get(folder.id)
       if (!current?.isJoined || (!adds && move === undefined)) continue
-      const place = move ?? folder.path
-      const isHere = (await this.#scanner.inspect(place)) !== 'missing'
-      const isInPlace = own === undefined || dirname(own) === (await this.#realPath(place))
-      if (isHere ? isInPlace : move !== undefined || !folders.has(folder.id))
-        folders.set(folder.id, { ...current, path: await this.#realPath(place) })
+      const targetPath = move ?? folder.path
+      const exists = (await this.#scanner.inspect(targetPath)) !== 'missing'
+      const isInPlace = own === undefined || dirname(own) === (await this.#realPath(targetPath))
+      if (exists ? isInPlace : move !== undefined || !folders.has(folder.id))
+        folders.set(folder.id, { ...current, path: await this.#realPath(targetPath) })
     }
     if (adds || folders.size > 0) await file.save([...folders.values()])
     return folders
   }
 
-  /** Each starts like a new follow by a link to the version that it had applied, which explains the files that were copied. */
+  /**
+   * Restores the follows. Each starts as a new follow of the version that it last applied, so that the files copied from the old
+   * machine are recognised.
+   */
   async #addFollows(
     backup: Backup,
     folders: ReadonlyMap<string, SavedGroupFolder>,
@@ -391,7 +411,7 @@ export class GroupBackups {
     for (const follow of backup.follows ?? []) {
       const { id, groupFolder, author, applied } = follow
       const [folder, move] = [folders.get(groupFolder ?? ''), movedTo(follow.path, moved)]
-      // The path of another system has to be moved first.
+      // A path from another operating system is restored only if `moved` maps it.
       const isForeign = resolve(follow.path) !== follow.path
       if (follows.has(id) || isForeign ? move === undefined : !adds) continue
       const path = groupFolder
@@ -403,7 +423,7 @@ export class GroupBackups {
         path,
         cid: applied ?? follow.cid,
         isNew: true,
-        // Without `folder`, only the version says which share is followed.
+        // Without `folder`, only the version identifies the followed share.
         version: follow.folder ? undefined : follow.version,
         listed: undefined,
         forgotten: undefined,
@@ -418,11 +438,11 @@ export class GroupBackups {
   async #addNameAndSearches({ name, wants = [] }: Backup): Promise<void> {
     await savedNameIn(this.#data, name)
     const file = this.#wantFile()
-    const here = await file.load()
+    const local = await file.load()
     const added = wants.filter(
-      ({ id, text }) => !here.some(each => each.id === id || (each.text === text && !each.account))
+      ({ id, text }) => !local.some(each => each.id === id || (each.text === text && !each.account))
     )
-    if (added.length > 0) await file.save([...here, ...added])
+    if (added.length > 0) await file.save([...local, ...added])
   }
 
   #wantFile(): JsonWantStore {
@@ -453,7 +473,7 @@ export class GroupBackups {
     return found
   }
 
-  /** Undefined when the key is missing or damaged. */
+  /** Returns the data folder's peer id, or undefined if the key is missing or damaged. */
   async #identity(): Promise<PeerKey | undefined> {
     if (!existsSync(this.#in('key'))) return undefined
     const key = await loadIdentity(this.#in('key')).catch(err => void this.#log.debug({ err }, 'identity'))
@@ -464,7 +484,7 @@ export class GroupBackups {
     return new JsonShareStore(this.#in('shares.json'), this.#files)
   }
 
-  /** The node must be stopped. Changes are durable when it resolves. */
+  /** Runs `use` on the opened ledger. The node must be stopped. Changes are durable when the promise resolves. */
   async #withLedger<Result>(use: (store: SqliteLedgerStore) => Result): Promise<Result> {
     const store = ledgerStoreIn(this.#data, this.#files.onCorrupt)
     await using opened = new AsyncDisposableStack()
@@ -513,27 +533,32 @@ async function memberAddresses(group: Membership, self: PeerKey, peers: PeerStor
   return members.flat()
 }
 
-/** @throws NodeError `bad-input` for a move that applies to nothing */
+/** @throws NodeError `bad-input` for a move that matches no path in the backup */
 function checkMoves({ shares, groupFolders = [], follows = [] }: Backup, moved: Moves): void {
   const paths = [...shares, ...groupFolders, ...follows.filter(each => !each.groupFolder)].map(
     ({ path }) => path
   )
   for (const { from } of moved)
-    if (!paths.some(path => below(from, path)))
+    if (!paths.some(path => segmentsBelow(from, path)))
       throw badInput(
         'moved',
         `the backup has no share under ${from} (the old path must be absolute); its shares and folders are: ${formatPathList(paths)}`
       )
 }
 
-/** By the most specific move; undefined if none applies. */
+/** Returns the new path according to the most specific move, or undefined if no move applies. */
 function movedTo(path: string, moved: Moves): string | undefined {
-  const move = moved.toSorted((a, b) => b.from.length - a.from.length).find(({ from }) => below(from, path))
-  return move && resolve(move.to, ...(below(move.from, path) ?? []))
+  const move = moved
+    .toSorted((a, b) => b.from.length - a.from.length)
+    .find(({ from }) => segmentsBelow(from, path))
+  return move && resolve(move.to, ...(segmentsBelow(move.from, path) ?? []))
 }
 
-/** The names that lead from `folder` to `path`, both of any system. Undefined if it is not inside. */
-function below(folder: string, path: string): string[] | undefined {
+/**
+ * Returns the segments of `path` below `folder`, or undefined if it is not inside. Both may use any operating system's
+ * separators.
+ */
+function segmentsBelow(folder: string, path: string): string[] | undefined {
   const [outer, inner] = [folder, path].map(each => each.split(/[/\\]/).filter(Boolean)) as [
     string[],
     string[]

@@ -37,14 +37,17 @@ import type { Log } from '../core/options.ts'
 import type { FeatureBase } from './downloads.ts'
 import { GroupBackups } from './group-backup.ts'
 
-/** How long `join` waits for a neighbour: after a member has answered, and for LAN discovery alone, ms. */
+/**
+ * How long `join` waits for a neighbour, in ms: EXPECTED_MS if a member has admitted this node, LAN_MS if it relies on LAN
+ * discovery alone.
+ */
 const EXPECTED_MS = 10_000
 const LAN_MS = 3_000
 const POLL_MS = 25
-/** Of the addresses in an invitation; the rest is left for the founder's own. */
+/** The maximum number of other members listed in an invitation; the remaining space is for the founder's own addresses. */
 const MAX_OTHER_MEMBERS = 4
 
-/** `group backup` for a stopped node. @throws NodeError */
+/** Implements `group backup` for a stopped node. @throws NodeError */
 export async function backUpFolder(
   dataFolder: string,
   path: string,
@@ -57,7 +60,7 @@ export async function backUpFolder(
   try {
     const { privateKey, group } = await openIdentity(data, [], log)
     if (group === undefined) throw notInGroup
-    // Never started: it only reads the stored addresses, and must not expire any.
+    // This libp2p instance is never started: it only reads the stored addresses, and must not expire any.
     const { peerStore } = await createLibp2p({
       start: false,
       privateKey,
@@ -70,7 +73,7 @@ export async function backUpFolder(
   }
 }
 
-/** `group restore` for a stopped node, also one that cannot start. @throws NodeError */
+/** Implements `group restore` for a stopped node, even one that cannot start. @throws NodeError */
 export async function restoreFolder(
   dataFolder: string,
   path: string,
@@ -80,7 +83,7 @@ export async function restoreFolder(
   const data = await openDataFolder(dataFolder)
   try {
     const folder = new GroupStorage(dataFolder)
-    // Completed later, it would undo the restore.
+    // Complete a pending leave first, because completing it later would undo the restore.
     if (folder.isLeaving()) await folder.settle(data, [], log)
     const restored = await (await new GroupBackups(dataFolder, log).plan(path, options)).apply()
     await folder.settle(data, [], log)
@@ -95,7 +98,7 @@ export function createGroup(base: FeatureBase): Feature & { isChanging(): boolea
   const { members } = network
   const { self, nickname, group: membership, privateKey, options, events, log } = context
   const { node, settings, restart } = context
-  // The goodbye can take seconds, so serving ends first.
+  // Announcing the departure can take seconds, so the node stops serving first.
   const withdraw = async (): Promise<boolean> => {
     base.shares.pauseHashing()
     const [, isReceived] = await Promise.all([
@@ -167,8 +170,11 @@ export function createGroup(base: FeatureBase): Feature & { isChanging(): boolea
       const direct = addresses
         .map(parseAddress)
         .filter(each => !isCircuit(each) && !network.policy.isBlocked(each))
-      const place = usesDht ? trial.internet : undefined
-      const dht = place && { nodes: dhtNodes(place.nodes, settings.options()), topic: groupTopic(place) }
+      const internet = usesDht ? trial.internet : undefined
+      const dht = internet && {
+        nodes: dhtNodes(internet.nodes, settings.options()),
+        topic: groupTopic(internet)
+      }
       return probeGroup({ privateKey, membership: trial, addresses: direct, dht, onFailure: onError })
     },
     checkSpace: () => folder.checkSpace(log),
@@ -250,7 +256,10 @@ function twinWarning(key: string, membership: Membership | undefined): Problem {
   }
 }
 
-/** Connected members with a public address, so that the founder may be offline; then the founder's own. */
+/**
+ * Returns the addresses for an invitation: first those of connected members with a public address, so that joining works while
+ * the founder is offline, then the founder's own.
+ */
 async function invitationAddresses({ host, view, contacts }: Network): Promise<string[]> {
   const members: string[][] = []
   for (const { peer, address, direction } of contacts.list()) {
@@ -258,16 +267,21 @@ async function invitationAddresses({ host, view, contacts }: Network): Promise<s
     const [remote, id] = [parseAddress(address), peerIdFromString(peer)]
     const { addresses = [] } = (await host.peerStore.has(id)) ? await host.peerStore.get(id) : {}
     const dialled = direction === 'outbound' && !isPunchedPath(remote) ? [remote] : []
-    const places = [...dialled, ...addresses.map(({ multiaddr }) => multiaddr)].filter(isPublicDirectAddress)
-    const isServer = places.some(isWebSocket)
-    const tcp = places.find(each => !isWebSocket(each) && (isServer || ipOf(each) === ipOf(remote)))
-    const usable = [tcp ?? [], places.find(isWebSocket) ?? []].flat()
+    const publicAddresses = [...dialled, ...addresses.map(({ multiaddr }) => multiaddr)].filter(
+      isPublicDirectAddress
+    )
+    const isServer = publicAddresses.some(isWebSocket)
+    const tcp = publicAddresses.find(each => !isWebSocket(each) && (isServer || ipOf(each) === ipOf(remote)))
+    const usable = [tcp ?? [], publicAddresses.find(isWebSocket) ?? []].flat()
     if (usable.length > 0) members.push(usable.map(each => `${withoutPeer(each)}/p2p/${peer}`))
   }
   const own = view
     .addresses()
     .map(parseAddress)
     .filter(address => !hasZone(address))
-  const outward = own.filter(address => scopeOf(address) !== 'loopback')
-  return [...members.flat(), ...(outward.some(each => !isWebSocket(each)) ? outward : own).map(String)]
+  const nonLoopback = own.filter(address => scopeOf(address) !== 'loopback')
+  return [
+    ...members.flat(),
+    ...(nonLoopback.some(each => !isWebSocket(each)) ? nonLoopback : own).map(String)
+  ]
 }

@@ -12,25 +12,28 @@ export class InternetCodes {
   readonly #context: NodeContext
   readonly #network: Network
   readonly #setting: () => readonly string[]
-  readonly #boards = new AsyncDisposableStack()
+  readonly #rendezvous = new AsyncDisposableStack()
 
-  /** @param setting - the bootstrap nodes for a request that names none */
+  /** @param setting - returns the DHT bootstrap nodes to use when a request specifies none */
   constructor(context: NodeContext, network: Network, setting: () => readonly string[]) {
     this.#context = context
     this.#network = network
     this.#setting = setting
   }
 
-  /** After the host has stopped, so that receivers get its last messages. */
+  /** Runs after the libp2p host has stopped, so that receivers get the host's last messages. */
   async stop(): Promise<void> {
-    await this.#boards.disposeAsync()
+    await this.#rendezvous.disposeAsync()
   }
 
-  /** Only for a node that serves nothing else: anyone who finds the topic can connect. */
+  /**
+   * Opens a DHT announcer for a code. Use it only on a node that serves nothing else, because any peer that finds the topic can
+   * connect.
+   */
   async openBoard(given: readonly string[] | undefined, signal: AbortSignal): Promise<CodeAnnouncer> {
     const nodes = [...(given ?? this.#setting())]
     const { upgrading } = this.#network.host.services
-    const rendezvous = this.#boards.use(new Rendezvous({ nodes, upgrading, onDebug: this.#onDebug }))
+    const rendezvous = this.#rendezvous.use(new Rendezvous({ nodes, upgrading, onDebug: this.#onDebug }))
     await rendezvous.dht.check(signal)
     return {
       nodes,
@@ -39,7 +42,7 @@ export class InternetCodes {
   }
 
   async meet(topic: Uint8Array, given: readonly string[] | undefined): Promise<CodeRendezvous> {
-    // The same for the same code, because a code is bound to its first receiver, who may resume after a restart.
+    // The key is deterministic per code, because a code is bound to its first receiver, which may resume after a restart.
     const seed = deriveKey(this.#context.privateKey.raw, `receiver ${Buffer.from(topic).toString('hex')}`)
     const host = await CodeHost.create({
       privateKey: await generateKeyPairFromSeed('Ed25519', seed),

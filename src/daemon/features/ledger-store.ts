@@ -7,23 +7,24 @@ import { hadLedger, storeFormat } from '../../adapters/system/data-format.ts'
 import type { LedgerEvidence } from '../../node/share/privacy/ports.ts'
 import { inData } from '../../node/stored-state.ts'
 
-/** The private ledger of a data folder, which the caller has locked. */
+/** Creates the store for a data folder's private ledger. The caller must hold the folder's lock. */
 export function ledgerStoreIn(
   data: string,
   onCorrupt: (path: string, error: unknown) => void
 ): SqliteLedgerStore {
-  const witness = LossMarker.of(inData(data, 'private.db')) as LossMarker
+  const lossMarker = LossMarker.of(inData(data, 'private.db')) as LossMarker
   let isInFormatFile = false
   const evidence: LedgerEvidence = {
     async expectedCommits() {
       isInFormatFile = await hadLedger(data)
-      return Math.max(witness.expectedBytes(), Number(isInFormatFile))
+      return Math.max(lossMarker.expectedBytes(), Number(isInFormatFile))
     },
     async expect(commits) {
-      await witness.expect(commits)
+      await lossMarker.expect(commits)
       if (!isInFormatFile) await storeFormat(data, true)
       isInFormatFile = true
-      // From now on, earlier backups lack a commit. A copy keeps its old mark until it is confirmed.
+      // Renew the mark, because earlier backups now lack a commit. A copied data folder keeps its old mark until the user
+      // confirms it.
       if (detectDataFolderCopy(data) === undefined) markOriginal(data)
     },
     detectCopy: () => detectDataFolderCopy(data),

@@ -18,13 +18,13 @@ import type { SourceError } from '../../swarm/index.ts'
 import type { Feature } from '../core/feature.ts'
 import type { FeatureBase } from './downloads.ts'
 
-const GROUP_FOLDER_NEWS = new Set<NodeEvent['type']>([
+const GROUP_FOLDER_EVENTS = new Set<NodeEvent['type']>([
   'follow:updated',
   'share:updated',
   'group-folders:changed'
 ])
 
-interface Listed extends Feature {
+interface ListingsFeature extends Feature {
   listings: Listings
   downloaded: Pick<DownloadedFiles, 'open'> & Pick<LocalCopySearch, 'matching'>
   peerFolders: PeerFolders
@@ -32,7 +32,7 @@ interface Listed extends Feature {
 
 export function createListings(
   base: Omit<FeatureBase, 'fetching'> & { offlineMember(peer: PeerKey): OfflineMember }
-): Listed {
+): ListingsFeature {
   const { self, nickname, events, clock, group, log, node } = base.context
   const { contacts, access } = base.network
   const { client, providers, library } = base.search
@@ -51,7 +51,10 @@ export function createListings(
     read: readRange
   })
   const nameOf = (peer: PeerKey): string => targets.nickname(peer) ?? peer
-  const reach = async (peer: PeerKey, signal: AbortSignal): Promise<AsyncDisposable | undefined> => {
+  const ensureConnected = async (
+    peer: PeerKey,
+    signal: AbortSignal
+  ): Promise<AsyncDisposable | undefined> => {
     if (contacts.connectedAt(peer) !== undefined) return undefined
     const session = await client.open(peer, { signal }).catch(cause => {
       signal.throwIfAborted()
@@ -78,7 +81,7 @@ export function createListings(
       if (library === undefined || state === undefined || state === 'no-room') return undefined
       return { owner: base.offlineMember(peer), page: request => library.list(peer, request) }
     },
-    reach,
+    reach: ensureConnected,
     request: (...request) => library.request(...request),
     wholeList: (peer, options) => catalog.sync.browse(peer, options),
     restrictedCids: base.restricted.listings.cids,
@@ -117,7 +120,7 @@ export function createListings(
     if (event.type.startsWith('share:')) listings.forget(self)
     if (event.type === 'catalogue:changed')
       for (const each of [listings, newFolders]) each.forget(event.provider)
-    else if (GROUP_FOLDER_NEWS.has(event.type)) listings.forgetGroupFolders()
+    else if (GROUP_FOLDER_EVENTS.has(event.type)) listings.forgetGroupFolders()
   }
   return {
     listings,

@@ -1,5 +1,5 @@
 /**
- * Sends through a temporary node with a fresh identity, which serves nothing else: to the Internet, or out of a group.
+ * Sends over the Internet or outside a group, through a temporary node that has a fresh identity and serves nothing else.
  */
 import { scratchFolder } from '../../adapters/system/scratch-folder.ts'
 import type { SendEvent, SendRequest } from '../../node/api/api.ts'
@@ -8,7 +8,7 @@ import type { Network } from '../core/network.ts'
 import type { NodeContext } from '../core/node-context.ts'
 import { type ParsedOptions, type RunningNode, secondNodeListen, TEMPORARY } from '../core/options.ts'
 
-/** Such a node meets only those who find it through the DHT, and tells them no name. */
+/** Options for an Internet sender: it connects only with peers that find it through the DHT, and does not reveal the nickname. */
 const INTERNET_ONLY: Partial<ParsedOptions> = {
   isInternetSender: true,
   name: 'sender',
@@ -41,7 +41,7 @@ export class OutsideSends {
     return internet === true ? options.isInternetSender !== true : outside === true && group !== undefined
   }
 
-  /** @throws as `Sends.send` */
+  /** @throws the same errors as `Sends.send` */
   async *send(request: SendRequest, given: AbortSignal): AsyncGenerator<SendEvent> {
     if (request.internet === true && request.web === true)
       throw badInput(
@@ -60,7 +60,7 @@ export class OutsideSends {
       return closing
     }
     this.#closers.add(close)
-    // A caller that aborts may never read on, and the node must not outlive the send.
+    // A caller that aborts may never resume the generator, and the temporary node must not outlive the send.
     signal.addEventListener('abort', close)
     try {
       yield* (await starting).node.send(request, { signal })
@@ -92,7 +92,7 @@ export class OutsideSends {
         name: nickname,
         listen: secondNodeListen(options.listen, this.#network.view.addresses()),
         announce: [],
-        // Saved settings must not override these.
+        // Saved settings must not override these options.
         fixedBy: { ...options.fixedBy, name: 'send', bootstrap: 'send', rendezvous: 'send' },
         ...(internet === true && INTERNET_ONLY)
       })

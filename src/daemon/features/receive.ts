@@ -1,5 +1,5 @@
 /**
- * Wires the uploads of the page, the API and phones.
+ * Wires uploads from the web UI, the API and phones.
  */
 
 import { join } from 'node:path'

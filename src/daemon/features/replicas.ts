@@ -37,7 +37,7 @@ export function createReplicas(base: FeatureBase, added: IncomingFiles): Feature
   const scanner = new Scanner()
   const proofs = new BlockProofs({ clock, client: search.client, own, self, random, onDebug })
   const entries = new ReplicaEntries(catalog.index, mimeType, onError)
-  const copies = new ReplicaStorage({
+  const storage = new ReplicaStorage({
     disk: new DiskReplicaFolders(inData('replicas'), self),
     reserveMs: options.replicaTimes?.reserveMs ?? REPLICA_DEFAULTS.reserveMs,
     downloads,
@@ -60,7 +60,7 @@ export function createReplicas(base: FeatureBase, added: IncomingFiles): Feature
     },
     store: new JsonReplicaStore(inData('replicas.json'), { onCorrupt }),
     tombstoneStore: new JsonTombstoneStore(inData('replica-drops.json'), { onCorrupt }),
-    disk: copies,
+    disk: storage,
     proofs,
     own,
     pledge: options.pledge,

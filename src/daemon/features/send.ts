@@ -1,5 +1,5 @@
 /**
- * Sending with codes, and receiving.
+ * Wires sending and receiving with codes.
  */
 
 import { rm } from 'node:fs/promises'
@@ -114,13 +114,13 @@ export function createSend(base: FeatureBase): Feature & { open: OpenSends } {
     },
     services: {
       protocols: [internet, streams, protocol],
-      // A node that ends with its command takes no offers.
+      // A temporary node accepts no transfer offers.
       work: [sends, outside, receiving, options.temporary ? undefined : incoming]
     }
   }
 }
 
-/** The first of the node's addresses that is on a LAN. */
+/** Returns the node's first IPv4 address on a LAN, or the loopback address if it has none. */
 export function lanAddress(addresses: readonly string[]): string {
   const listening = addresses.map(parseAddress).map(ipOf)
   const own = interfaces().filter(one => one.family === 'IPv4' && !one.internal && isLan(one))

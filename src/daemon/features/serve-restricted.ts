@@ -3,7 +3,7 @@ import { ListingResponder } from '../../node/restricted/listing-responder.ts'
 import type { Feature } from '../core/feature.ts'
 import type { FeatureBase } from './downloads.ts'
 
-/** Lists this node's restricted shares to their audiences. */
+/** Serves listings of this node's restricted shares to their audiences. */
 export function serveRestricted({
   context,
   network,
@@ -15,9 +15,9 @@ export function serveRestricted({
   const { events, clock, log } = context
   const { host, access } = network
   const onError = (err: unknown): void => log.debug({ err }, 'restricted shares')
-  const answers = new ListingResponder({ library, budget: search.answerBudget, clock })
+  const responder = new ListingResponder({ library, budget: search.answerBudget, clock })
   streams.serve(
-    (...request) => answers.answer(...request),
+    (...request) => responder.answer(...request),
     peer => library.listing({ peer }, true)
   )
   const notices = new AudienceNotices({

@@ -121,11 +121,17 @@ export function createShares({ context, network, catalog, search, transfer, offe
       if (gateOfReal(path)?.mount === mount || containsReal(path, mount))
         shares.scan(id, { signal }).catch(err => log.debug({ err }, 'scan of a disk that has returned'))
   }
-  /** The catalog of a release is the sign that the node has run before, so it stays until that is no longer needed. */
+  /**
+   * Deletes the legacy catalog database. Its presence shows that the node has run before, so it is retained until the LAN trust
+   * upgrade has been saved.
+   */
   const endUpgrade = async (): Promise<void> => {
     if (await access.lan.endUpgrade()) deleteDatabase(inData('catalogue.db'))
   }
-  /** In a group, whose members keep the names of public files. */
+  /**
+   * Sets `isStillListed` if no neighbour has received the withdrawal of a public share, because group members retain the names of
+   * public files.
+   */
   const afterWithdrawal = async (share: Share, wasPublic: boolean): Promise<Share> => {
     const hasMembers = Boolean(network.members?.devices().length)
     if (!wasPublic || !hasMembers || (!options.temporary && (await catalog.sync.deliver()))) return share

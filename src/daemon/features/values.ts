@@ -1,5 +1,5 @@
 /**
- * Numbers that a node holds, and questions to the whole network about them.
+ * Wires a node's numeric values and the network-wide aggregate queries over them.
  */
 
 import { JsonValueStore } from '../../adapters/files/index.ts'

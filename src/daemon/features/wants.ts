@@ -1,5 +1,5 @@
 /**
- * Saved searches, and the downloads that they start.
+ * Wires saved searches and the downloads that they start.
  */
 
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
@@ -68,13 +68,15 @@ export function createWants({
     })
   })
   const searchKnown = async (query: ParsedQuery, limit: number): Promise<ProviderEntry[]> => {
-    const offers: ProviderEntry[] = []
+    const cachedMatches: ProviderEntry[] = []
     for (const provider of catalog.sync.providers()) {
-      if (offers.length === limit || catalog.store.count(provider) === 0) continue
-      offers.push(...matchingEntries(catalog.store, query, { limit: limit - offers.length, provider }).offers)
+      if (cachedMatches.length === limit || catalog.store.count(provider) === 0) continue
+      cachedMatches.push(
+        ...matchingEntries(catalog.store, query, { limit: limit - cachedMatches.length, provider }).offers
+      )
       await yieldToOthers()
     }
-    // What a search has just shown, of providers for which the cache cannot answer.
+    // Add recent search results from providers that the cache does not fully cover.
     const cached = new Set(
       catalog.sync
         .census()
@@ -84,14 +86,14 @@ export function createWants({
     )
     const isKnown = (peer: PeerKey): boolean =>
       links.isNeighbour(peer) || catalog.sync.filesOf(peer) !== undefined
-    const shown = searches.found
+    const recentResults = searches.found
       .values()
       .filter(({ provider, entry }) => !cached.has(provider) && isKnown(provider) && matches(query, entry))
     return [
-      ...offers,
-      ...shown
+      ...cachedMatches,
+      ...recentResults
         .filter(({ provider, entry }) => visible(provider, [entry]).length > 0)
-        .take(limit - offers.length)
+        .take(limit - cachedMatches.length)
     ]
   }
   const wants: Wants = new Wants({

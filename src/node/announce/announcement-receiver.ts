@@ -1,5 +1,5 @@
 /**
- * Heads and announcements as they come in: rate, signature, then the catalog decides.
+ * Handles incoming heads and announcements: applies rate limits, verifies signatures, then passes them to the catalog.
  */
 
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
@@ -21,30 +21,36 @@ import { WireError } from '../../wire/errors.ts'
 import type { SignedHead } from '../../wire/head.ts'
 import { MAX_ANNOUNCEMENT_BYTES } from '../../wire/limits.ts'
 
-/** Heads that one peer can have checked: all that a full table holds when it joins, then what changes. */
+/**
+ * The rate limit for verifying one peer's heads. The burst covers a full table when the peer joins; the rate covers later
+ * changes.
+ */
 const HEAD_RATE = { burst: 20_000, perSecond: 100 }
-/** Announcements that one neighbour can have checked. 200 nodes that change something all the time make 400/s over 12 links. */
+/** The rate limit for verifying one neighbour's announcements. 200 constantly changing nodes produce 400/s over 12 links. */
 const ANNOUNCEMENT_RATE = { burst: 500, perSecond: 50 }
 /**
- * Entries looked at for changes that one neighbour brings, right or wrong: half a second of work, then 3 % of a core. That is 8
- * announcements that change 16 full pages each, and one every 2 s.
+ * The rate limit for entries examined to apply one neighbour's deltas, valid or not: half a second of CPU time, then 3 % of a
+ * core. This allows 8 announcements that change 16 full pages each, then one every 2 s.
  */
 const CHANGE_RATE = { burst: 32_768, perSecond: 2_048 }
-/** Peers whose rate is known; the one silent longest makes room. */
+/** The maximum number of peers with a token bucket; the least recently active peer is evicted. */
 const MAX_SENDERS = 512
-/** Signatures checked before others get a turn. A guess at a few ms. */
-const CHECKS_PER_TURN = 20
+/** The number of signatures verified before yielding to the event loop. Estimated to take a few ms. */
+const CHECKS_PER_TICK = 20
 
 export interface AnnouncementReceiverInit {
   known: KnownCatalog
   opener: HeadOpener
   clock: Clock
   isBlocked?: ((provider: PeerKey) => boolean) | undefined
-  /** Gets every verified head first. @param teller - has its kept pages @returns false if the cache must ignore it */
-  onVerified?: ((signed: SignedHead, from: PeerKey, teller: PeerKey | undefined) => boolean) | undefined
-  /** What the catalog made of a head that it did not refuse. `forwarded`: the topic takes it on. */
+  /**
+   * Called first for every verified head. @param source - a peer that has the head's kept pages @returns false if the cache must
+   * ignore the head
+   */
+  onVerified?: ((signed: SignedHead, from: PeerKey, source: PeerKey | undefined) => boolean) | undefined
+  /** Reports the catalog's verdict on a head that it did not refuse. `forwarded`: whether the head is forwarded on the topic. */
   onVerdict(verdict: Exclude<HeadVerdict, { kind: 'refused' }>, forwarded: boolean): void
-  /** Entries that an announcement adds for an uncached provider. No signature covers them. */
+  /** Reports the entries that an announcement adds for an uncached provider. No signature covers them. */
   onHints?: ((provider: PeerKey, entries: readonly Entry[]) => void) | undefined
 }
 
@@ -54,7 +60,7 @@ export class AnnouncementReceiver {
   readonly #headRates = new PeerBuckets(HEAD_RATE, MAX_SENDERS)
   readonly #announcementRates = new PeerBuckets(ANNOUNCEMENT_RATE, MAX_SENDERS)
   readonly #changeRates = new PeerBuckets(CHANGE_RATE, MAX_SENDERS)
-  /** Why heads and announcements were dropped before the catalog saw them, and what was not forwarded. */
+  /** Counts, by reason, the heads and announcements that were dropped before reaching the catalog, forwarded or not forwarded. */
   readonly counts = new Counters()
 
   constructor(init: AnnouncementReceiverInit) {
@@ -62,7 +68,7 @@ export class AnnouncementReceiver {
     this.#budget = new AnnounceBudget(init.clock.now())
   }
 
-  /** Heads that a peer pushed. The rest of a message is dropped after one that its provider did not sign. */
+  /** Handles the heads that a peer has pushed. After a head that fails verification, the rest of the message is dropped. */
   async onHeads(from: PeerKey, heads: readonly HeadNotice[], areKept = false): Promise<void> {
     const { known, opener, clock, onVerdict } = this.#init
     let checks = 0
@@ -72,7 +78,7 @@ export class AnnouncementReceiver {
           this.counts.add('head-over-rate')
           continue
         }
-        if (++checks % CHECKS_PER_TURN === 0) await yieldToOthers()
+        if (++checks % CHECKS_PER_TICK === 0) await yieldToOthers()
       }
       const opened = await opener.open(envelope)
       if (opened.kind === 'bad') {
@@ -86,7 +92,7 @@ export class AnnouncementReceiver {
     }
   }
 
-  /** An announcement on the topic. What is learned is passed on only while the channel's budget allows. */
+  /** Handles an announcement from the topic. It is forwarded only while the channel's budget allows. */
   async onAnnouncement(bytes: Uint8Array, from: PeerKey): Promise<TopicVerdict> {
     const { known, opener, clock, onVerdict } = this.#init
     if (!this.#announcementRates.of(from, clock.now()).take(1, clock.now())) {
@@ -107,14 +113,14 @@ export class AnnouncementReceiver {
     )
     if (verdict.kind === 'refused') {
       if (verdict.reason === 'bad-ttl') return 'reject'
-      // Two announcements of one provider can overtake each other, and clocks can be wrong, which is nobody's fault.
+      // Announcements can arrive out of order and clocks can be wrong, so the sender is not penalised.
       if (['old-seq', 'too-old', 'future-seq', 'own'].includes(verdict.reason)) return 'ignore'
     }
     const forward = this.#budget.take(from, bytes.length, clock.now())
     if (verdict.kind !== 'refused') {
-      const goesOn = forward === 'forward'
-      if (goesOn) known.onForwarded(verdict.provider)
-      onVerdict(verdict, goesOn)
+      const isForwarded = forward === 'forward'
+      if (isForwarded) known.onForwarded(verdict.provider)
+      onVerdict(verdict, isForwarded)
       if (!verdict.complete && announcement.added.length > 0)
         this.#init.onHints?.(verdict.provider, announcement.added)
     }
@@ -124,8 +130,8 @@ export class AnnouncementReceiver {
   }
 
   #isCurrent(signed: SignedHead, from: PeerKey, hasKeptPages: boolean): boolean {
-    const teller = hasKeptPages || from === signed.head.provider ? from : undefined
-    return this.#init.onVerified?.(signed, from, teller) !== false
+    const source = hasKeptPages || from === signed.head.provider ? from : undefined
+    return this.#init.onVerified?.(signed, from, source) !== false
   }
 
   #count(reason: string, verdict: TopicVerdict): TopicVerdict {

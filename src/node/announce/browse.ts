@@ -1,5 +1,5 @@
 /**
- * Everything that one peer offers, straight from that peer, verified against its signed head.
+ * Reads a peer's complete file list directly from that peer, and verifies it against the peer's signed head.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { CatalogLinks, HeadOpener } from '../../catalog/index.ts'
@@ -8,12 +8,15 @@ import type { Head } from '../../wire/head.ts'
 import { comparePageKeys, decodePage, pageHash, pageKey, pagesRoot } from '../../wire/page.ts'
 import { badContent, NodeError, notFound, unreachable } from '../api/errors.ts'
 
-/** Pages of one request: the first entries come soon, and who stops reading has asked for little. */
+/**
+ * The number of pages per request. Small, so that the first entries arrive quickly and little is wasted if the caller stops
+ * reading.
+ */
 const PAGES_PER_REQUEST = 8
-/** Times that a peer can change what was not read yet. */
+/** The maximum number of times that the page list is fetched, if the peer keeps changing unread pages. */
 const MAX_LISTS = 20
-/** Entries that are sorted together, 40 MB of them: whoever offers more is listed in sorted parts. */
-const SORTED_AT_ONCE = 100_000
+/** The number of entries that are sorted together (about 40 MB). A longer list is yielded in separately sorted batches. */
+const SORT_BATCH_SIZE = 100_000
 
 export interface BrowseInit {
   links: CatalogLinks
@@ -22,9 +25,10 @@ export interface BrowseInit {
 }
 
 /**
- * Entries of `peer` in page order. What changes meanwhile is listed as it was or as it is when its place in the order comes.
+ * Yields the entries of `peer` in page order. An entry that changes during the listing is yielded in either its old or its new
+ * state.
  *
- * @throws NodeError `unreachable` when it does not answer, `bad-content` when what it says does not fit its head
+ * @throws NodeError `unreachable` if the peer does not respond, `bad-content` if its response does not match its head
  */
 export async function* browse(peer: PeerKey, init: BrowseInit, signal: AbortSignal): AsyncGenerator<Entry> {
   const request = init.links.request.bind(init.links)
@@ -33,8 +37,8 @@ export async function* browse(peer: PeerKey, init: BrowseInit, signal: AbortSign
   for (let lists = 1; ; lists++) {
     const list = await pageListOf(peer, request, signal)
     if (list === undefined) return
-    await check(peer, list, init)
-    // Pages are in the order of their entries: what comes behind the last one that was read is new.
+    await verifyPageList(peer, list, init)
+    // Pages are ordered by their entries, so only the pages after the last one read can have unread entries.
     const hashes = list.hashes.slice(list.hashes.findLastIndex(hash => read.has(hash)) + 1)
     for await (const page of pagesOf(peer, hashes, request, signal)) {
       for (const entry of entriesOf(peer, page)) {
@@ -46,20 +50,21 @@ export async function* browse(peer: PeerKey, init: BrowseInit, signal: AbortSign
       read.add(pageHash(page))
     }
     if (hashes.every(hash => read.has(hash))) return
-    // It keeps old pages for a minute only, which is not enough for a slow reader of a large list.
+    // The peer retains old pages for only a minute, which is not enough for a slow reader of a large list.
     if (lists === MAX_LISTS) throw badContent(`${peer} sent an incomplete file list: try again`)
   }
 }
 
 export interface PageReader {
-  /** The hashes to read, out of all hashes in the peer's newest head. */
+  /** Selects the hashes to read from all page hashes of the peer's newest head. */
   choose(hashes: readonly string[]): string[]
   onPage(hash: string, entries: Entry[]): void
 }
 
 /**
- * Reads some pages of `peer`. @returns its head, if it has one, and whether it still had every chosen page
- * @throws NodeError as `browse`
+ * Reads the pages of `peer` that `reader` chooses. @returns the peer's head, if any, and whether the peer still had every chosen
+ * page
+ * @throws NodeError in the same cases as `browse`
  */
 export async function readPages(
   peer: PeerKey,
@@ -70,7 +75,7 @@ export async function readPages(
   const request = init.links.request.bind(init.links)
   const list = await pageListOf(peer, request, signal)
   if (list === undefined) return { head: undefined, isWhole: true }
-  const head = await check(peer, list, init)
+  const head = await verifyPageList(peer, list, init)
   const chosen = reader.choose(list.hashes)
   let read = 0
   for await (const page of pagesOf(peer, chosen, request, signal))
@@ -78,15 +83,15 @@ export async function readPages(
   return { head, isWhole: read === chosen.length }
 }
 
-/** The same entries in the order of their paths. */
+/** Yields the entries sorted by path. */
 export async function* byPath<E extends Entry>(
   entries: AsyncIterable<E>,
-  atOnce = SORTED_AT_ONCE
+  batchSize = SORT_BATCH_SIZE
 ): AsyncGenerator<E> {
   let part: E[] = []
   for await (const entry of entries) {
     part.push(entry)
-    if (part.length < atOnce) continue
+    if (part.length < batchSize) continue
     yield* part.sort(comparePaths)
     part = []
   }
@@ -97,7 +102,7 @@ function comparePaths(a: Entry, b: Entry): number {
   return a.path < b.path ? -1 : Number(a.path > b.path)
 }
 
-async function check(
+async function verifyPageList(
   peer: PeerKey,
   list: { envelope: Uint8Array; hashes: string[] },
   { opener }: BrowseInit
@@ -112,12 +117,12 @@ async function check(
   return opened.signed.head
 }
 
-/** Undefined when the peer has said nothing yet, because it offers nothing. */
+/** Fetches a peer's page list. Returns undefined if the peer has published no head because it shares nothing. */
 async function pageListOf(peer: PeerKey, request: CatalogLinks['request'], signal: AbortSignal) {
   try {
-    for await (const answer of request(peer, { type: 'get-page-list', provider: peer }, signal)) {
-      if (answer.type === 'page-list') return answer
-      if (answer.type === 'unknown') return undefined
+    for await (const response of request(peer, { type: 'get-page-list', provider: peer }, signal)) {
+      if (response.type === 'page-list') return response
+      if (response.type === 'unknown') return undefined
       break
     }
   } catch (error) {
@@ -126,7 +131,7 @@ async function pageListOf(peer: PeerKey, request: CatalogLinks['request'], signa
   throw unreachable(`${peer} did not send its file list`)
 }
 
-/** Pages in the order of `hashes`; ends early when the peer has one no more. */
+/** Yields pages in the order of `hashes`; ends early if the peer no longer has one of them. */
 async function* pagesOf(
   peer: PeerKey,
   hashes: string[],
@@ -135,19 +140,19 @@ async function* pagesOf(
 ): AsyncGenerator<Uint8Array> {
   for (let i = 0; i < hashes.length; i += PAGES_PER_REQUEST) {
     const wanted = hashes.slice(i, i + PAGES_PER_REQUEST)
-    const answers = request(peer, { type: 'get-pages', provider: peer, hashes: wanted }, signal)[
+    const responses = request(peer, { type: 'get-pages', provider: peer, hashes: wanted }, signal)[
       Symbol.asyncIterator
     ]()
     try {
       for (const hash of wanted) {
-        const { value, done } = await answers.next().catch(error => {
+        const { value, done } = await responses.next().catch(error => {
           throw requestFailed(peer, signal, error)
         })
         if (done === true || value.type !== 'page' || pageHash(value.bytes) !== hash) return
         yield value.bytes
       }
     } finally {
-      await answers.return?.()
+      await responses.return?.()
     }
   }
 }
@@ -160,7 +165,7 @@ function entriesOf(peer: PeerKey, page: Uint8Array): Entry[] {
   }
 }
 
-/** An abort of ours goes on as it is. */
+/** Wraps a request failure as `unreachable`. If this node aborted the request, the error is returned unchanged. */
 function requestFailed(peer: PeerKey, signal: AbortSignal, cause: unknown): unknown {
   if (signal.aborted) return cause
   return new NodeError(
@@ -169,7 +174,9 @@ function requestFailed(peer: PeerKey, signal: AbortSignal, cause: unknown): unkn
   )
 }
 
-/** The entries at or inside `path`; all of them if it is empty. @throws NodeError `not-found` when there is none */
+/**
+ * Yields the entries at or inside `path`, or all entries if `path` is empty. @throws NodeError `not-found` if no entry matches
+ */
 export async function* below<E extends { path: string }>(
   path: string,
   entries: AsyncIterable<E>

@@ -1,6 +1,7 @@
 /**
- * Pulls what the catalog lacks: the page list of a provider, then the pages that differ, from a peer that told its
- * head; from another one when that fails. One pull for each provider, a few side by side.
+ * Pulls missing catalog data: a provider's page list, then the pages that differ. Both are requested from a source (a peer that
+ * advertised the provider's head), with fallback to the next source. Each provider has at most one pull, and several run
+ * concurrently.
  */
 
 import { backoffMs } from '../../base/backoff.ts'
@@ -14,30 +15,36 @@ import { DelayedTask } from '../timing/delayed-task.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 import { workTime } from '../timing/work-time.ts'
 
-/** Providers that are pulled at the same time. Each may hold about a MiB that has come. */
+/** The maximum number of concurrent pulls. Each may buffer about 1 MiB. */
 const MAX_PULLS = 32
-/** Pulls for which one peer is asked at the same time: it cannot keep us from others by letting them all wait. */
-const MAX_PULLS_PER_TELLER = 4
-/** Providers with one page that a teller must have for a batch. A superpeer would otherwise serve two streams for each pair of guests. */
+/** The maximum number of concurrent pulls from one source, so that a stalling peer cannot occupy all slots. */
+const MAX_PULLS_PER_SOURCE = 4
+/**
+ * The minimum number of single-page providers at one source for a batch request. Without batches, a superpeer would serve two
+ * streams for each pair of clients.
+ */
 const MIN_BATCH = 4
-/** Wanted providers that are examined for batches. */
+/** The maximum number of wanted providers that are examined for batches. */
 const MAX_EXAMINED = 1_024
 const BATCH_TIMEOUT_MS = 60_000
-/** Pages of one request. About 1 MB: a new head, or a peer that goes away, costs no more than that. */
+/** The number of pages per request, about 1 MB. A new head or a disconnect wastes no more than that. */
 const PAGES_PER_REQUEST = 24
-/** A pull waits so long for an announcement that makes it needless: it comes by another way than the head. */
+/**
+ * The delay before a pull. An announcement, which takes a different route than the head, may still arrive and make the pull
+ * unnecessary.
+ */
 const PULL_DELAY_MS = 50
 /**
- * Pause after a pull ended and before the next ones are chosen, in times of what choosing took before: a tenth of a core at most.
- * It takes 3 ms with 15,000 providers to choose from.
+ * The delay between the end of a pull and the next selection, as a multiple of the last selection's duration. Limits selection to
+ * a tenth of a core; it takes 3 ms with 15,000 providers.
  */
-const CHOICE_PAUSE = 10
-/** At most so long, ms: what it took may have been somebody else's turn. */
-const MAX_CHOICE_PAUSE_MS = 50
-/** Pause after tellers failed and the rest did not have all; it doubles each time. */
-const FIRST_PAUSE_MS = 500
-const LONGEST_PAUSE_MS = 60_000
-/** A whole pull. Each message within has its own limit, and what came in is kept. */
+const SELECTION_DELAY_FACTOR = 10
+/** The upper bound of that delay, in ms, because the measured duration may include unrelated work. */
+const MAX_SELECTION_DELAY_MS = 50
+/** The initial backoff after no source could complete a pull; it doubles after each failure. */
+const INITIAL_BACKOFF_MS = 500
+const MAX_BACKOFF_MS = 60_000
+/** The timeout of a complete pull. Each message has its own timeout, and pages already received are retained. */
 const PULL_TIMEOUT_MS = 10 * 60_000
 
 type PullOutcome = 'complete' | 'uncached' | 'outdated' | 'failed'
@@ -47,9 +54,9 @@ export interface CatalogPullsInit {
   opener: HeadOpener
   links: Pick<CatalogLinks, 'request'>
   clock: Clock
-  /** A teller has answered with a later head than it had told. */
-  onLaterHead(signed: SignedHead, teller: PeerKey): void
-  /** Entries of a provider came or went. */
+  /** Called when a source responds with a later head than it advertised. */
+  onLaterHead(signed: SignedHead, source: PeerKey): void
+  /** Called when entries of a provider were added or removed. */
   onChange(provider: PeerKey): void
   onError(error: unknown): void
 }
@@ -57,17 +64,19 @@ export interface CatalogPullsInit {
 export class CatalogPulls {
   readonly #init: CatalogPullsInit
   readonly #active = new Map<PeerKey, Promise<void>>()
-  /** Pulls for which a peer is being asked. */
-  readonly #asked = new Map<PeerKey, number>()
-  /** Providers whose pull failed. Swept with every pump, so never more than there are heads. */
-  readonly #pauses = new Map<PeerKey, { tries: number; until: number }>()
-  /** Running batches, by teller. */
+  /** The number of pulls in flight to each source. */
+  readonly #inFlight = new Map<PeerKey, number>()
+  /**
+   * The backoff state of providers whose pull failed. Pruned on every pump, so it never has more entries than there are heads.
+   */
+  readonly #backoffs = new Map<PeerKey, { tries: number; until: number }>()
+  /** The running batches, by source. */
   readonly #batches = new Map<PeerKey, Promise<void>>()
-  /** Providers that a batch is fetching (true) or has left for a pull of their own (false). */
+  /** Providers that a batch is fetching (true), or that a finished batch has left to an individual pull (false). */
   readonly #batched = new Map<PeerKey, boolean>()
   readonly #pump: DelayedTask
-  /** How long it took to choose pulls the last time. */
-  #choiceMs = 0
+  /** The duration of the last selection of pulls, in ms. */
+  #selectionMs = 0
   #signal = AbortSignal.abort()
   readonly counts = new Counters<PullOutcome | 'teller-failed' | 'batches'>()
 
@@ -76,20 +85,23 @@ export class CatalogPulls {
     this.#pump = new DelayedTask(init.clock, () => this.#start(), init.onError)
   }
 
-  /** From now on what is wanted is pulled. `signal` ends all pulls. */
+  /** Starts pulling wanted providers. `signal` aborts all pulls. */
   start(signal: AbortSignal): void {
     this.#signal = signal
     this.wake()
   }
 
-  /** Something may be wanted. `provider`: one that can be tried again at once, because of a new head or teller. */
+  /**
+   * Schedules a check for wanted providers. @param provider - a provider whose backoff is cleared, because it has a new head or
+   * source
+   */
   wake(provider?: PeerKey): void {
     if (this.#signal.aborted) return
-    if (provider != null) this.#pauses.delete(provider)
+    if (provider != null) this.#backoffs.delete(provider)
     this.#pump.within(PULL_DELAY_MS)
   }
 
-  /** Resolves when no pull runs any more; abort the signal first. */
+  /** Resolves when all pulls have ended; abort the signal first. */
   async stop(): Promise<void> {
     await this.#pump.cancel()
     await Promise.all([...this.#active.values(), ...this.#batches.values()])
@@ -100,37 +112,37 @@ export class CatalogPulls {
     const now = this.#init.clock.steadyNow()
     if (this.#active.size < MAX_PULLS) this.#startPulls(now)
 
-    for (const provider of this.#pauses.keys()) {
-      if (this.#init.known.head(provider) == null) this.#pauses.delete(provider)
+    for (const provider of this.#backoffs.keys()) {
+      if (this.#init.known.head(provider) == null) this.#backoffs.delete(provider)
     }
     for (const [provider, isRunning] of this.#batched)
       if (!isRunning && (this.#init.known.head(provider) == null || this.#init.known.hasAllOf(provider)))
         this.#batched.delete(provider)
-    const ends = Array.from(this.#pauses.values(), ({ until }) => until).filter(until => until > now)
+    const ends = Array.from(this.#backoffs.values(), ({ until }) => until).filter(until => until > now)
     if (ends.length > 0) this.#pump.within(Math.min(...ends) - now)
   }
 
   #startPulls(now: number): void {
-    const waits = (provider: PeerKey): boolean => (this.#pauses.get(provider)?.until ?? 0) > now
+    const isBackingOff = (provider: PeerKey): boolean => (this.#backoffs.get(provider)?.until ?? 0) > now
     const start = workTime()
-    const isTaken = (provider: PeerKey): boolean => this.#active.has(provider) || waits(provider)
+    const isTaken = (provider: PeerKey): boolean => this.#active.has(provider) || isBackingOff(provider)
     const queued = this.#startBatches(isTaken)
     const wanted = this.#init.known.wanted(
-      (provider, tellers) =>
+      (provider, sources) =>
         isTaken(provider) ||
         queued.has(provider) ||
         this.#batched.get(provider) === true ||
-        tellers.every(teller => this.#isBusy(teller))
+        sources.every(source => this.#isBusy(source))
     )
-    this.#choiceMs = workTime() - start
+    this.#selectionMs = workTime() - start
     for (const want of wanted) {
-      // Each takes room at the peer that is asked first, so the next one may have to wait.
+      // Each pull takes a slot at its first source, so the next pull may have to wait.
       this.#active.set(want.provider, this.#run(want))
       if (this.#active.size === MAX_PULLS) break
     }
   }
 
-  /** @returns the providers that wait for the next batch of their teller */
+  /** @returns the providers that are waiting for their source's next batch */
   #startBatches(isTaken: (provider: PeerKey) => boolean): Set<PeerKey> {
     const { known, onError } = this.#init
     const small = known
@@ -138,42 +150,45 @@ export class CatalogPulls {
       .take(MAX_EXAMINED)
       .filter(({ provider }) => known.head(provider)?.head.pageCount === 1)
     const queued = new Set<PeerKey>()
-    for (const [teller, wants] of Map.groupBy(small, ({ tellers }) => tellers[0] as PeerKey)) {
+    for (const [source, wants] of Map.groupBy(small, ({ tellers: sources }) => sources[0] as PeerKey)) {
       if (wants.length < MIN_BATCH) continue
       for (const { provider } of wants) queued.add(provider)
-      if (this.#batches.has(teller)) continue
+      if (this.#batches.has(source)) continue
       const batch = wants.slice(0, MAX_SINGLE_PAGES)
       for (const { provider } of batch) this.#batched.set(provider, true)
-      const running = this.#pullBatch(teller, batch)
+      const running = this.#pullBatch(source, batch)
         .catch(onError)
         .finally(() => {
-          this.#batches.delete(teller)
+          this.#batches.delete(source)
           for (const { provider } of batch) this.#batched.set(provider, false)
           if (!this.#signal.aborted) this.#pump.within(0)
         })
-      this.#batches.set(teller, running)
+      this.#batches.set(source, running)
     }
     return queued
   }
 
-  /** A page needs no list: the head's root covers its hash. An older teller ignores `single`, and sends no page. */
-  async #pullBatch(teller: PeerKey, batch: readonly PendingPull[]): Promise<void> {
+  /**
+   * Pulls single-page providers in one request. No page list is needed, because the head's root covers the page's hash. A legacy
+   * source ignores `single` and sends no page.
+   */
+  async #pullBatch(source: PeerKey, batch: readonly PendingPull[]): Promise<void> {
     const { known, links, onChange } = this.#init
     const hex = (bytes: Uint8Array = new Uint8Array()): string => Buffer.from(bytes).toString('hex')
     const byRoot = Map.groupBy(batch, ({ provider }) => hex(known.head(provider)?.head.pagesRoot))
     const single = [...byRoot.values()].map(([first]) => (first as PendingPull).provider)
-    // The message must name a page, and no page has a root as its hash.
+    // The message must contain a page hash, so a root is sent as a placeholder that matches no page.
     const request = { provider: single[0] as PeerKey, hashes: [...byRoot.keys().take(1)], single }
     using limit = timeLimit(this.#init.clock, BATCH_TIMEOUT_MS, this.#signal)
     this.counts.add('batches')
     let pages = 0
-    for await (const answer of links.request(teller, { type: 'get-pages', ...request }, limit.signal)) {
-      if (answer.type !== 'page' || ++pages > single.length) return
-      const hashes = [pageHash(answer.bytes)]
+    for await (const response of links.request(source, { type: 'get-pages', ...request }, limit.signal)) {
+      if (response.type !== 'page' || ++pages > single.length) return
+      const hashes = [pageHash(response.bytes)]
       for (const want of byRoot.get(hex(pagesRoot(hashes))) ?? []) {
         const { provider, seq } = want
         if (this.#isOutdated(want)) continue
-        if (known.onPageList(provider, seq, hashes).kind === 'pull') known.onPage(provider, answer.bytes)
+        if (known.onPageList(provider, seq, hashes).kind === 'pull') known.onPage(provider, response.bytes)
         if (!known.hasAllOf(provider)) continue
         this.counts.add('complete')
         onChange(provider)
@@ -193,42 +208,43 @@ export class CatalogPulls {
     this.#active.delete(provider)
     this.counts.add(outcome)
     if (outcome === 'failed') {
-      const tries = (this.#pauses.get(provider)?.tries ?? 0) + 1
-      const pause = backoffMs(tries - 1, FIRST_PAUSE_MS, LONGEST_PAUSE_MS)
-      this.#pauses.set(provider, { tries, until: clock.steadyNow() + pause })
+      const tries = (this.#backoffs.get(provider)?.tries ?? 0) + 1
+      const delayMs = backoffMs(tries - 1, INITIAL_BACKOFF_MS, MAX_BACKOFF_MS)
+      this.#backoffs.set(provider, { tries, until: clock.steadyNow() + delayMs })
     } else {
-      this.#pauses.delete(provider)
+      this.#backoffs.delete(provider)
     }
     if (outcome !== 'failed') onChange(provider)
-    if (!this.#signal.aborted) this.#pump.within(Math.min(CHOICE_PAUSE * this.#choiceMs, MAX_CHOICE_PAUSE_MS))
+    if (!this.#signal.aborted)
+      this.#pump.within(Math.min(SELECTION_DELAY_FACTOR * this.#selectionMs, MAX_SELECTION_DELAY_MS))
   }
 
   async #pull(want: PendingPull): Promise<PullOutcome> {
     using limit = timeLimit(this.#init.clock, PULL_TIMEOUT_MS, this.#signal)
-    for (const teller of want.tellers) {
+    for (const source of want.tellers) {
       if (this.#isOutdated(want)) return 'outdated'
       if (this.#signal.aborted) return 'failed'
-      if (this.#isBusy(teller)) continue
-      this.#asked.set(teller, (this.#asked.get(teller) ?? 0) + 1)
+      if (this.#isBusy(source)) continue
+      this.#inFlight.set(source, (this.#inFlight.get(source) ?? 0) + 1)
       try {
-        const outcome = await this.#pullFrom(teller, want, limit.signal)
+        const outcome = await this.#pullFrom(source, want, limit.signal)
         if (outcome !== 'failed') return outcome
       } catch {
-        // Peers go away, stall and break the protocol every day; the next teller is asked, and this is counted.
+        // Disconnects, stalls and protocol violations are routine: count the failure and try the next source.
       } finally {
-        this.#leave(teller)
+        this.#releaseSlot(source)
       }
       this.counts.add('teller-failed')
     }
     return this.#isOutdated(want) ? 'outdated' : 'failed'
   }
 
-  async #pullFrom(teller: PeerKey, want: PendingPull, signal: AbortSignal): Promise<PullOutcome> {
-    const listed = await this.#pullList(teller, want, signal)
+  async #pullFrom(source: PeerKey, want: PendingPull, signal: AbortSignal): Promise<PullOutcome> {
+    const listed = await this.#pullList(source, want, signal)
     if (listed.kind !== 'pull') return listed.kind
     for (let i = 0; i < listed.missing.length; i += PAGES_PER_REQUEST) {
       const outcome = await this.#pullPages(
-        teller,
+        source,
         want.provider,
         listed.missing.slice(i, i + PAGES_PER_REQUEST),
         signal
@@ -237,57 +253,60 @@ export class CatalogPulls {
       if (outcome !== 'some') return outcome
       if (this.#isOutdated(want)) return 'outdated'
     }
-    // A teller that has got a later head meanwhile has dropped pages of this one.
-    const again = await this.#pullList(teller, want, signal)
+    // A source that has since received a later head has dropped pages of this head.
+    const again = await this.#pullList(source, want, signal)
     if (again.kind !== 'pull') return again.kind
     return this.#isOutdated(want) ? 'outdated' : 'failed'
   }
 
   async #pullList(
-    teller: PeerKey,
+    source: PeerKey,
     { provider, seq }: PendingPull,
     signal: AbortSignal
   ): Promise<{ kind: 'pull'; missing: string[] } | { kind: PullOutcome }> {
     const { known, opener, links } = this.#init
-    const answer = await first(links.request(teller, { type: 'get-page-list', provider }, signal))
-    if (answer?.type !== 'page-list') return { kind: 'failed' }
-    const opened = await opener.open(answer.envelope)
+    const response = await first(links.request(source, { type: 'get-page-list', provider }, signal))
+    if (response?.type !== 'page-list') return { kind: 'failed' }
+    const opened = await opener.open(response.envelope)
     if (opened.kind === 'bad' || opened.signed.head.provider !== provider) return { kind: 'failed' }
-    if (opened.signed.head.seq > seq) this.#init.onLaterHead(opened.signed, teller)
-    const verdict = known.onPageList(provider, opened.signed.head.seq, answer.hashes)
+    if (opened.signed.head.seq > seq) this.#init.onLaterHead(opened.signed, source)
+    const verdict = known.onPageList(provider, opened.signed.head.seq, response.hashes)
     return verdict.kind === 'reject' ? { kind: 'failed' } : verdict
   }
 
-  /** `some`, `none`: of these pages came, and the teller has no more of them. */
+  /**
+   * Requests pages from a source. Returns `some` or `none` if the response ended with the pull incomplete, depending on whether
+   * any page arrived.
+   */
   async #pullPages(
-    teller: PeerKey,
+    source: PeerKey,
     provider: PeerKey,
     hashes: string[],
     signal: AbortSignal
   ): Promise<PullOutcome | 'some' | 'none'> {
     const { known, links } = this.#init
     let outcome: 'some' | 'none' = 'none'
-    for await (const answer of links.request(teller, { type: 'get-pages', provider, hashes }, signal)) {
-      if (answer.type === 'end') return outcome
-      if (answer.type !== 'page') return 'failed'
-      const verdict = known.onPage(provider, answer.bytes)
+    for await (const response of links.request(source, { type: 'get-pages', provider, hashes }, signal)) {
+      if (response.type === 'end') return outcome
+      if (response.type !== 'page') return 'failed'
+      const verdict = known.onPage(provider, response.bytes)
       if (verdict.kind === 'uncached') return 'uncached'
       if (verdict.kind === 'reject') return 'failed'
       if (verdict.complete) return 'complete'
       outcome = 'some'
     }
-    // The stream ended before `end`: what is missing is asked of the next teller.
+    // The stream closed before `end`, so the missing pages are requested from the next source.
     return 'failed'
   }
 
-  #isBusy(teller: PeerKey): boolean {
-    return (this.#asked.get(teller) ?? 0) >= MAX_PULLS_PER_TELLER
+  #isBusy(source: PeerKey): boolean {
+    return (this.#inFlight.get(source) ?? 0) >= MAX_PULLS_PER_SOURCE
   }
 
-  #leave(teller: PeerKey): void {
-    const left = (this.#asked.get(teller) ?? 1) - 1
-    if (left > 0) this.#asked.set(teller, left)
-    else this.#asked.delete(teller)
+  #releaseSlot(source: PeerKey): void {
+    const left = (this.#inFlight.get(source) ?? 1) - 1
+    if (left > 0) this.#inFlight.set(source, left)
+    else this.#inFlight.delete(source)
   }
 
   #isOutdated({ provider, seq }: PendingPull): boolean {

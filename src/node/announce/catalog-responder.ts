@@ -1,5 +1,5 @@
 /**
- * Answers to those who pull pages from this node, its own and those it knows of others.
+ * Responds to peers that pull catalog pages from this node: its own pages, and the stored pages of other providers.
  */
 
 import { Counters } from '../../base/counters.ts'
@@ -10,16 +10,19 @@ import type { CatalogMessage } from '../../wire/catalog-message.ts'
 import { HASH_BYTES } from '../../wire/limits.ts'
 import { sleep } from '../timing/timers.ts'
 
-/** What one peer can pull: at once the catalog of a small network, then a little, delayed and never punished. */
+/**
+ * The pull rate limit per peer, in bytes. The burst covers the catalog of a small network; excess requests are delayed, never
+ * penalised.
+ */
 export const PULL_RATE = { burst: 8 * 1024 * 1024, perSecond: 64 * 1024 }
-/** Peers with a bucket of their own; the one silent longest makes room and starts afresh. */
+/** The maximum number of peers with a token bucket. The least recently active peer is evicted, which resets its bucket. */
 const MAX_PULLERS = 512
 
 export interface CatalogResponderInit {
   self: PeerKey
   own: OwnCatalog
   known: KnownCatalog
-  /** Only in a group. */
+  /** The members' kept lists; undefined outside a group. */
   kept?: KeptCatalog | undefined
   clock: Clock
 }
@@ -35,7 +38,7 @@ export class CatalogResponder {
     this.#init = init
   }
 
-  /** Answers to one request, each when its asker may have it. */
+  /** Yields the responses to one request, each as soon as the requester's rate limit allows. */
   async *answer(from: PeerKey, request: CatalogMessage, signal: AbortSignal): AsyncGenerator<CatalogMessage> {
     const others = 'kept' in request && request.kept ? this.#init.kept : this.#init.known
     switch (request.type) {
@@ -46,7 +49,7 @@ export class CatalogResponder {
         for (const [provider, hash] of this.#requested(request, others)) {
           const bytes = this.#pageBytes(provider, hash, others)
           if (bytes == null) continue
-          await this.#pay(from, bytes.length, signal)
+          await this.#throttle(from, bytes.length, signal)
           this.counts.add('pages')
           this.counts.add('page-bytes', bytes.length)
           yield { type: 'page', bytes }
@@ -80,7 +83,7 @@ export class CatalogResponder {
       this.counts.add('unknown')
       return { type: 'unknown' }
     }
-    await this.#pay(from, list.envelope.length + list.hashes.length * HASH_BYTES, signal)
+    await this.#throttle(from, list.envelope.length + list.hashes.length * HASH_BYTES, signal)
     this.counts.add('page-lists')
     return { type: 'page-list', ...list }
   }
@@ -90,7 +93,7 @@ export class CatalogResponder {
     return provider === self ? own.pageBytes(hash) : others?.pageBytes(provider, hash)
   }
 
-  async #pay(from: PeerKey, bytes: number, signal: AbortSignal): Promise<void> {
+  async #throttle(from: PeerKey, bytes: number, signal: AbortSignal): Promise<void> {
     const { self, clock } = this.#init
     if (from === self) return
     const bucket = this.#buckets.of(from, clock.now())

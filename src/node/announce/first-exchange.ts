@@ -1,17 +1,20 @@
 /**
- * Whether this node has heard of the providers that its neighbours know. Pure.
+ * Tracks whether this node has received its neighbours' initial lists of heads. Pure.
  */
 import type { PeerKey } from '../../base/ports.ts'
 
-/** A released neighbour does not mark its last message of heads, and sends none if it knows none. It is given this long, ms. */
-const RELEASED_MS = 1_000
-/** How long a further neighbour is waited for, and the first one, ms. */
+/**
+ * How long to wait for a legacy neighbour, in ms. It does not mark its last message of heads, and sends none if it knows no
+ * heads.
+ */
+const LEGACY_MS = 1_000
+/** How long to wait for a neighbour, in ms: FIRST_MS until one has finished, FURTHER_MS afterwards. */
 const FURTHER_MS = 2_000
 const FIRST_MS = 30_000
 
 export class FirstExchange {
   readonly #linkedAt = new Map<PeerKey, { at: number; hasLibrary: boolean }>()
-  /** Its last message may arrive before its link is established here. */
+  /** The peers whose last message of heads has arrived, which can happen before the link is established locally. */
   readonly #finished = new Set<PeerKey>()
 
   onJoined(neighbour: PeerKey, hasLibrary: boolean, now: number): void {
@@ -24,7 +27,7 @@ export class FirstExchange {
   }
 
   onFinished(peer: PeerKey): void {
-    // Any connected peer can send heads, so the set is bounded by forgetting strangers.
+    // Any connected peer can send heads, so the set is bounded by removing non-neighbours.
     if (this.#finished.size > 2 * this.#linkedAt.size + 64)
       for (const each of this.#finished) if (!this.#linkedAt.has(each)) this.#finished.delete(each)
     this.#finished.add(peer)
@@ -32,9 +35,7 @@ export class FirstExchange {
 
   isUnfinished(now: number): boolean {
     const waiting = [...this.#linkedAt]
-      .filter(([peer, { at, hasLibrary }]) =>
-        hasLibrary ? !this.#finished.has(peer) : now - at < RELEASED_MS
-      )
+      .filter(([peer, { at, hasLibrary }]) => (hasLibrary ? !this.#finished.has(peer) : now - at < LEGACY_MS))
       .map(([, link]) => link)
     if (waiting.length === this.#linkedAt.size) return waiting.some(({ at }) => now - at < FIRST_MS)
     return waiting.some(({ at, hasLibrary }) => hasLibrary && now - at < FURTHER_MS)

@@ -1,5 +1,5 @@
 /**
- * Tells neighbours the heads that this node knows: all of them once, then what changes.
+ * Pushes the heads that this node knows to its neighbours: all heads once, then only changes.
  */
 
 import { Counters } from '../../base/counters.ts'
@@ -12,22 +12,24 @@ import { MAX_HEADS_PER_FRAME } from '../../wire/limits.ts'
 import { DelayedTask } from '../timing/delayed-task.ts'
 import { timeLimit } from '../timing/time-limit.ts'
 
-/** How often heads of others are told: at once while that is rare, else what changed in 2 s goes together. */
+/**
+ * The rate limit for pushing other providers' heads. Rare changes are pushed immediately; frequent changes are batched every 2 s.
+ */
 const PUSH_RATE = { burst: 20, perSecond: 1 / 2 }
-/** Changes that come together, or by another way, have so long to go together, ms. */
+/** The delay before a push, in ms, so that changes that arrive close together or by another route are batched. */
 const GATHER_MS = 50
-/** What the topic takes on, neighbours outside its mesh are told after this, ms: most have it by then. */
+/** The delay before a head forwarded on the topic is pushed to neighbours outside the mesh, in ms. Most have it by then. */
 const TOPIC_MS = 5_000
 /** Delay before pushing a head whose pages are not cached, ms. If they arrive in time, one push is enough. */
 const PULL_MS = 500
 /**
- * How often one peer is told everything, when that is more than one message: a peer that says hello again and again
- * must not make us send it megabytes each time. It is told later all the same.
+ * The rate limit for pushing all heads to one peer, if they need more than one message. A peer that keeps rejoining must not make
+ * this node send megabytes each time. A limited push is only delayed.
  */
-const TELL_ALL_RATE = { burst: 4, perSecond: 1 / 15 }
-/** Peers whose rate is known; the one told longest ago makes room. */
-const MAX_RATED = 512
-/** One message to one neighbour. */
+const FULL_PUSH_RATE = { burst: 4, perSecond: 1 / 15 }
+/** The maximum number of peers with a token bucket; the least recently used bucket is evicted. */
+const MAX_BUCKETS = 512
+/** The timeout for one message to one neighbour. */
 const PUSH_TIMEOUT_MS = 10_000
 
 export interface HeadPushesInit {
@@ -39,74 +41,79 @@ export interface HeadPushesInit {
   onError(error: unknown): void
 }
 
-/** What a neighbour was told. */
-interface Told {
+/** Records which heads have been pushed to a neighbour. */
+interface PushState {
   ownSeq: number
   version: number
-  /** It was told every head once. */
+  /** Whether the initial push of all heads is complete. */
   hasAll: boolean
   busy: boolean
 }
 
 export class HeadPushes {
   readonly #init: HeadPushesInit
-  readonly #told = new Map<PeerKey, Told>()
-  readonly #tellAll = new PeerBuckets(TELL_ALL_RATE, MAX_RATED)
-  readonly #later: DelayedTask
+  readonly #states = new Map<PeerKey, PushState>()
+  readonly #fullPushRates = new PeerBuckets(FULL_PUSH_RATE, MAX_BUCKETS)
+  readonly #pushTask: DelayedTask
   readonly #rate: TokenBucket
-  #isPlanned = false
+  #isScheduled = false
   #signal = AbortSignal.abort()
   readonly counts = new Counters<'frames' | 'heads' | 'failed'>()
 
   constructor(init: HeadPushesInit) {
     this.#init = init
     this.#rate = new TokenBucket(PUSH_RATE, init.clock.now())
-    this.#later = new DelayedTask(init.clock, () => this.#pushAll(), init.onError)
+    this.#pushTask = new DelayedTask(init.clock, () => this.#pushAll(), init.onError)
   }
 
   start(signal: AbortSignal): void {
     this.#signal = signal
-    this.#later.within(0)
+    this.#pushTask.within(0)
   }
 
   async stop(): Promise<void> {
-    await this.#later.cancel()
+    await this.#pushTask.cancel()
   }
 
-  /** Another node's head changed. */
+  /** Schedules a push after another node's head has changed. */
   soon(): void {
-    this.#within(GATHER_MS)
+    this.#scheduleWithin(GATHER_MS)
   }
 
-  /** Another node's head changed, and its pages are not here. */
+  /** Schedules a push for a changed head whose pages are not cached yet. */
   afterPull(): void {
-    this.#within(PULL_MS)
+    this.#scheduleWithin(PULL_MS)
   }
 
-  /** Another node's head changed, and the topic takes that on. */
+  /** Schedules a push for a changed head that is also forwarded on the topic. */
   afterTopic(): void {
-    this.#within(TOPIC_MS)
+    this.#scheduleWithin(TOPIC_MS)
   }
 
-  /** The topic has brought our head to these peers. It does not say how near we are, so each is told one by us all the same. */
+  /**
+   * Records that the topic has delivered this node's head to these peers. The topic carries no hop count, so each neighbour still
+   * gets one direct push.
+   */
   onPublished(seq: number, reached: readonly PeerKey[]): void {
     for (const peer of reached) {
-      const told = this.#told.get(peer)
-      if (told != null && told.ownSeq > 0) told.ownSeq = Math.max(told.ownSeq, seq)
+      const state = this.#states.get(peer)
+      if (state != null && state.ownSeq > 0) state.ownSeq = Math.max(state.ownSeq, seq)
     }
   }
 
-  /** Our own head changed, or somebody became a neighbour. */
+  /** Pushes immediately, because this node's head has changed or a neighbour has joined. */
   now(): void {
-    if (!this.#signal.aborted) this.#later.within(0)
+    if (!this.#signal.aborted) this.#pushTask.within(0)
   }
 
-  /** A neighbour that comes back is told everything again. */
+  /** Forgets a neighbour's push state, so that it receives all heads again if it rejoins. */
   forget(peer: PeerKey): void {
-    this.#told.delete(peer)
+    this.#states.delete(peer)
   }
 
-  /** Tells our own head to all neighbours. @returns for each, whether it has taken it before `signal` aborted */
+  /**
+   * Pushes this node's head to all neighbours. @returns for each neighbour, whether it received the head before `signal` aborted
+   */
   pushOwn(signal: AbortSignal): Array<Promise<boolean>> {
     const { own, links, onError } = this.#init
     const envelope = own.current?.envelope
@@ -122,66 +129,66 @@ export class HeadPushes {
     )
   }
 
-  #within(ms: number): void {
+  #scheduleWithin(ms: number): void {
     if (this.#signal.aborted) return
-    this.#isPlanned = true
-    this.#later.within(Math.max(ms, this.#rate.waitMs(1, this.#init.clock.now())))
+    this.#isScheduled = true
+    this.#pushTask.within(Math.max(ms, this.#rate.waitMs(1, this.#init.clock.now())))
   }
 
   #pushAll(): void {
-    if (this.#isPlanned) this.#rate.take(1, this.#init.clock.now())
-    this.#isPlanned = false
+    if (this.#isScheduled) this.#rate.take(1, this.#init.clock.now())
+    this.#isScheduled = false
     const neighbours = new Set(this.#init.links.neighbours())
-    for (const peer of this.#told.keys()) if (!neighbours.has(peer)) this.#told.delete(peer)
+    for (const peer of this.#states.keys()) if (!neighbours.has(peer)) this.#states.delete(peer)
     for (const peer of neighbours) void this.#pushTo(peer).catch(this.#init.onError)
   }
 
   async #pushTo(peer: PeerKey): Promise<void> {
-    const told = this.#told.get(peer) ?? { ownSeq: 0, version: 0, hasAll: false, busy: false }
-    this.#told.set(peer, told)
-    if (told.busy) return
-    told.busy = true
+    const state = this.#states.get(peer) ?? { ownSeq: 0, version: 0, hasAll: false, busy: false }
+    this.#states.set(peer, state)
+    if (state.busy) return
+    state.busy = true
     try {
-      while (this.#told.get(peer) === told && !this.#signal.aborted) {
-        const { heads, ownSeq, version, isAll } = this.#newsFor(peer, told)
-        const isLast = isAll && !told.hasAll && this.#init.links.hasLibrary(peer)
+      while (this.#states.get(peer) === state && !this.#signal.aborted) {
+        const { heads, ownSeq, version, isAll } = this.#pendingFor(peer, state)
+        const isLast = isAll && !state.hasAll && this.#init.links.hasLibrary(peer)
         if (heads.length > 0 || isLast) await this.#send(peer, heads, isLast)
-        told.hasAll ||= isAll
-        told.ownSeq = ownSeq
-        told.version = version
+        state.hasAll ||= isAll
+        state.ownSeq = ownSeq
+        state.version = version
         if (heads.length === 0 && !isLast) break
       }
     } catch {
-      // The neighbour is going away, or too slow just now. While it stays, the same heads are tried again.
+      // The neighbour is disconnecting or temporarily slow. The same heads are retried while it remains a neighbour.
       this.counts.add('failed')
       this.soon()
     } finally {
-      told.busy = false
+      state.busy = false
     }
   }
 
-  #mayTellAll(peer: PeerKey): boolean {
+  #mayPushAll(peer: PeerKey): boolean {
     const now = this.#init.clock.now()
-    const bucket = this.#tellAll.of(peer, now)
+    const bucket = this.#fullPushRates.of(peer, now)
     const waitMs = bucket.waitMs(1, now)
-    if (waitMs > 0) this.#later.within(waitMs)
+    if (waitMs > 0) this.#pushTask.within(waitMs)
     return bucket.take(1, now)
   }
 
-  #newsFor(
+  #pendingFor(
     peer: PeerKey,
-    told: Told
+    state: PushState
   ): { heads: HeadNotice[]; ownSeq: number; version: number; isAll: boolean } {
     const { own, known, topic, links, clock } = this.#init
-    // A newcomer has missed what the topic brought before.
-    const hasForwarded = told.version > 0 && topic.mesh().includes(peer)
+    // A new neighbour has missed the heads that were forwarded on the topic before it joined.
+    const hasForwarded = state.version > 0 && topic.mesh().includes(peer)
     const about = { hasForwarded, hasLibrary: links.hasLibrary(peer) }
-    const news = known.notices(peer, told.version, clock.now(), about)
-    const isAll = told.version > 0 || news.heads.length <= MAX_HEADS_PER_FRAME || this.#mayTellAll(peer)
-    const { heads, version } = isAll ? news : { heads: [] as HeadNotice[], version: 0 }
+    const pending = known.notices(peer, state.version, clock.now(), about)
+    const isAll = state.version > 0 || pending.heads.length <= MAX_HEADS_PER_FRAME || this.#mayPushAll(peer)
+    const { heads, version } = isAll ? pending : { heads: [] as HeadNotice[], version: 0 }
     const current = own.current
     const ownSeq = current?.head.seq ?? 0
-    if (current != null && ownSeq > told.ownSeq) heads.unshift({ envelope: current.envelope, hops: 0 })
+    if (current != null && ownSeq > state.ownSeq) heads.unshift({ envelope: current.envelope, hops: 0 })
     return { heads, ownSeq, version, isAll }
   }
 

@@ -1,5 +1,5 @@
 /**
- * Keeps the lists of a group's members in step with the neighbours, and stores their heads.
+ * Synchronises the kept lists of a group's members with the neighbours, and stores their heads.
  */
 import { setImmediate as yieldToOthers } from 'node:timers/promises'
 import type { Clock, PeerKey } from '../../base/ports.ts'
@@ -21,9 +21,9 @@ import { timeLimit } from '../timing/time-limit.ts'
 import { CatalogPulls } from './catalog-pulls.ts'
 import type { CatalogResponder } from './catalog-responder.ts'
 
-/** An entry with its indexes, on the disk. */
+/** The disk space that one entry takes, including its indexes. */
 const ENTRY_BYTES = 700
-/** Changes within this time go to the neighbours together. */
+/** Changes within this interval are pushed to the neighbours together. */
 const PUSH_MS = 500
 const RETRY_MS = 5_000
 const PUSH_TIMEOUT_MS = 10_000
@@ -33,15 +33,15 @@ const SWEEP_MS = 10_000
 export interface KeptListsPorts extends Pick<KeptCatalogInit, 'isMember' | 'limits'> {
   store: KeptStore
   heads: { load(): Promise<Uint8Array[]>; save(envelopes: Uint8Array[]): Promise<void> }
-  /** The entries of a provider have changed. */
+  /** Called when the entries of a provider have changed. */
   onChange(provider: PeerKey): void
-  /** Held while pages arrive. A long list makes much garbage, and the heap would keep the size that it has grown to. */
+  /** Limits heap growth while pages arrive. A long list produces much garbage, and the heap would not shrink afterwards. */
   limitHeapGrowth?(): Disposable
 }
 
 export interface KeptListsInit extends KeptListsPorts {
   self: PeerKey
-  /** The cache of the online providers. Pages that it has are not pulled a second time. */
+  /** The cache of the online providers. Pages that are already cached are not pulled again. */
   known: KnownCatalog
   answers(): CatalogResponder
   opener: HeadOpener
@@ -50,7 +50,9 @@ export interface KeptListsInit extends KeptListsPorts {
   onError(error: unknown): void
 }
 
-/** A neighbour that keeps lists. `version`: of what it was told; undefined until it was told everything. */
+/**
+ * A neighbour that keeps lists. `version` is the catalog version last pushed to it; undefined until the initial push is complete.
+ */
 interface Keeper {
   version: number | undefined
   isBusy: boolean
@@ -63,12 +65,12 @@ export class KeptLists {
   readonly #saving: DelayedTask
   readonly #pushing: DelayedTask
   readonly #keepers = new Map<PeerKey, Keeper>()
-  /** Neighbours that have not been asked for their heads. */
-  readonly #unasked = new Set<PeerKey>()
+  /** Neighbours whose kept heads have not been requested yet. */
+  readonly #unrequested = new Set<PeerKey>()
   /** Providers whose heads have arrived before their device records. */
   readonly #early = new Set<PeerKey>()
   readonly #receipts = new ChangeSignal()
-  /** The newest head of this node of which a neighbour has all pages. */
+  /** The `seq` of this node's newest head for which a neighbour has all pages. */
   #receiptSeq = 0
   #isUnsaved = false
   #signal = AbortSignal.abort()
@@ -94,7 +96,7 @@ export class KeptLists {
         wanted: skip => this.#wanted(skip)
       },
       links: { request: (...request) => this.#request(...request) },
-      onLaterHead: (signed, teller) => this.onHead(signed, teller === init.self ? undefined : teller),
+      onLaterHead: (signed, source) => this.onHead(signed, source === init.self ? undefined : source),
       onChange: provider => this.#onChanged(provider)
     })
   }
@@ -113,23 +115,23 @@ export class KeptLists {
     this.sweep()
   }
 
-  /** Abort the signal first. */
+  /** Stops pulling and pushing, and saves the heads. Abort the signal first. */
   async stop(): Promise<void> {
     this.#stopSweeping?.()
     await Promise.all([this.#pulls.stop(), this.#pushing.cancel(), this.#saving.cancel()])
     await this.#save().catch(this.#init.onError)
   }
 
-  /** A verified head, however it has arrived. @param teller - has its pages */
-  onHead(signed: SignedHead, teller: PeerKey | undefined): void {
+  /** Handles a verified head, regardless of how it arrived. @param source - a peer that has the head's pages */
+  onHead(signed: SignedHead, source: PeerKey | undefined): void {
     const { self, clock, isMember } = this.#init
     const { provider, seq } = signed.head
     if (this.#signal.aborted) return
-    if (provider === self && teller !== undefined && teller !== self) {
+    if (provider === self && source !== undefined && source !== self) {
       this.#receiptSeq = Math.max(this.#receiptSeq, seq)
       this.#receipts.notify()
     }
-    if (this.catalog.onHead(signed, teller, clock.now())) {
+    if (this.catalog.onHead(signed, source, clock.now())) {
       if (!isMember(provider)) this.#early.add(provider)
       this.#isUnsaved = true
       this.#saving.within(0)
@@ -138,12 +140,12 @@ export class KeptLists {
     if (!this.catalog.hasAllOf(provider)) this.#pulls.wake(provider)
   }
 
-  /** The cache has got or lost the pages of a provider. */
+  /** Called when the cache has gained or lost the pages of a provider. */
   onCached(provider: PeerKey): void {
     if (this.catalog.head(provider) !== undefined) this.#pulls.wake(provider)
   }
 
-  /** A peer has sent kept heads. @param wantsAll - it has asked for ours */
+  /** Called when a peer has sent kept heads. @param wantsAll - whether the peer has requested all of this node's kept heads */
   onKeeper(peer: PeerKey, wantsAll: boolean): void {
     if (!wantsAll && this.#keepers.has(peer)) return
     this.#keepers.set(peer, { version: undefined, isBusy: false })
@@ -152,23 +154,23 @@ export class KeptLists {
 
   onNeighbourJoined(peer: PeerKey): void {
     if (!this.#init.links.hasLibrary(peer)) return
-    this.#unasked.add(peer)
+    this.#unrequested.add(peer)
     this.#pushing.within(0)
   }
 
   onNeighbourLeft(peer: PeerKey): void {
     this.#keepers.delete(peer)
-    this.#unasked.delete(peer)
+    this.#unrequested.delete(peer)
     this.catalog.forgetTeller(peer)
   }
 
-  /** Resolves when a neighbour has all pages of this node's head, when none keeps lists, or when `signal` aborts. */
+  /** Resolves when a neighbour has all pages of this node's head, when no neighbour keeps lists, or when `signal` aborts. */
   async handOver(seq: number, signal: AbortSignal): Promise<void> {
     while (this.#keepers.size > 0 && this.#receiptSeq < seq && !signal.aborted)
       await this.#receipts.after(this.#receipts.count, signal)
   }
 
-  /** Call it when the members or the blocks have changed. */
+  /** Re-evaluates which lists to keep. Call it when the members or the blocks have changed. */
   sweep(): void {
     const { store, clock, isMember, onChange, onError } = this.#init
     if (this.#signal.aborted) return
@@ -196,8 +198,8 @@ export class KeptLists {
       const isSame = known.head(provider)?.head.seq === seq
       pulled ??= new Set(known.wanted().map(each => each.provider))
       if (isSame && pulled.has(provider)) continue
-      const tellers = isSame && known.hasAllOf(provider) ? [self] : want.tellers
-      if (tellers.length > 0 && !skip?.(provider, tellers)) yield { ...want, tellers }
+      const sources = isSame && known.hasAllOf(provider) ? [self] : want.tellers
+      if (sources.length > 0 && !skip?.(provider, sources)) yield { ...want, tellers: sources }
     }
   }
 
@@ -211,14 +213,14 @@ export class KeptLists {
     using _limit = this.#init.limitHeapGrowth?.()
     const isCache = peer === self
     let isFirst = true
-    for await (const answer of isCache
+    for await (const response of isCache
       ? answers().answer(self, message, signal)
       : links.request(peer, { ...message, kept: true }, signal)) {
-      // It tells the head again when it has more.
-      if (isFirst && (answer.type === 'unknown' || (answer.type === 'end' && !('single' in message))))
+      // The peer lacks the requested data. It advertises the head again once it has more pages.
+      if (isFirst && (response.type === 'unknown' || (response.type === 'end' && !('single' in message))))
         this.catalog.forgetTeller(peer, message.provider)
       isFirst = false
-      yield answer
+      yield response
       await yieldToOthers(undefined, { signal })
     }
   }
@@ -242,10 +244,10 @@ export class KeptLists {
   }
 
   #pushAll(): void {
-    for (const peer of this.#unasked) {
-      this.#unasked.delete(peer)
+    for (const peer of this.#unrequested) {
+      this.#unrequested.delete(peer)
       this.#send(peer, { type: 'heads', heads: [], kept: true, wantsKept: true }).catch(error => {
-        if (this.#init.links.neighbours().includes(peer)) this.#unasked.add(peer)
+        if (this.#init.links.neighbours().includes(peer)) this.#unrequested.add(peer)
         this.#onPushFailed(error)
       })
     }

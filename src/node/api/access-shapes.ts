@@ -9,7 +9,7 @@ export const blockSchema = z
     target: z.string(),
     /** The nickname of a peer when it was blocked. */
     name: z.string().optional(),
-    /** Of a subnet: the peers that were connected from it. They are blocked at any address. */
+    /** For a subnet block, the peers that were connected from the subnet. They are blocked at any address. */
     peers: z.array(z.string()).optional(),
     since: z.number()
   })
@@ -21,21 +21,21 @@ export const lanSchema = z
     networks: z.array(
       z.object({
         subnet: z.string(),
-        /** The hardware address of its router. */
+        /** The hardware address of the network's router. */
         gateway: z.string().nullable(),
         isPresent: z.boolean(),
         isTrusted: z.boolean(),
-        /** When it was trusted; absent for trust from `--trust-lan`. */
+        /** The time at which the network was trusted; absent if it is trusted through `--trust-lan`. */
         since: z.number().optional()
       })
     ),
-    /** What is withheld, and how to allow it. */
+    /** Messages that describe what is withheld and how to allow it. */
     warnings: z.array(z.string())
   })
   .meta({ id: 'Lan' })
 export type Lan = z.infer<typeof lanSchema>
 
-/** Changes are durable when they resolve. All may throw NodeError. */
+/** A change is durable once its promise resolves. All methods may throw NodeError. */
 export interface AccessApi {
   blocks(): Block[]
   /** @param target - a PeerId, the name of a known peer, an IP address, a subnet, a cid or a link */

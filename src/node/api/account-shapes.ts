@@ -1,11 +1,11 @@
 /**
- * The JSON of accounts and sessions.
+ * JSON schemas of accounts and sessions.
  */
 
 import * as z from 'zod'
 import { failsWith } from './reason-shapes.ts'
 
-/** From least to most. */
+/** The roles, from least to most privileged. */
 export const ROLES = ['viewer', 'user', 'admin'] as const
 export type Role = (typeof ROLES)[number]
 
@@ -40,14 +40,14 @@ const role = z.enum(ROLES).meta({
 export const userSchema = z.object({ name: z.string(), role, createdAt: z.number() }).meta({ id: 'User' })
 export type User = z.infer<typeof userSchema>
 export const removedUserSchema = userSchema.extend({
-  /** Paths of its uploads that remain shared. */
+  /** The paths of the account's uploads that remain shared. */
   stillShared: z.array(z.string())
 })
 export const addUserBodySchema = z.object({ name, password: newPassword, role: role.default('user') })
 export const passwordBodySchema = addUserBodySchema.pick({ password: true })
 export const userParamsSchema = addUserBodySchema.pick({ name: true })
 
-/** What `POST /login` takes from people. */
+/** The user name and password that `POST /login` accepts. */
 export const credentialsSchema = z.object({
   user: z
     .string()

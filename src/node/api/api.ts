@@ -1,5 +1,5 @@
 /**
- * What a node can be asked, by the library, the HTTP API and the CLI alike. The shapes here are the JSON of all three.
+ * The node's API, used by the library, the HTTP API and the CLI. All three share the JSON types defined here.
  */
 
 import type { FileResult, FolderResult, ResultRow, SessionEvent as SearchEvent } from '../../search/index.ts'
@@ -170,100 +170,108 @@ export type {
 export type { FileResult, FolderResult, ResultRow, SearchEvent, SelectedFile, SettingsApi }
 
 export interface ContentRequest {
-  /** A cid, a link, a code, an address of IPFS such as `/ipfs/CID`, a row of the last search, `PEER/PATH` or a name. */
+  /** A cid, a link, a code, an IPFS path such as `/ipfs/CID`, a row number of the last search, `PEER/PATH` or a name. */
   target: string
-  /** How long to wait for a source, ms: at first, and whenever there is none. */
+  /** How long to wait for a source, in ms, both initially and whenever the download has no source. */
   timeoutMs?: number | undefined
-  /** Neither keeps nor shares a file that has to be fetched. */
+  /** If the file has to be fetched, it is neither kept nor shared. */
   preview?: boolean | undefined
-  /** With `preview`: fetches only the blocks that are read, if a known provider serves them at once. */
+  /** With `preview`: fetches only the blocks that are read, if a known provider serves them immediately. */
   sparse?: boolean | undefined
   /** With `preview`: the blocks that are read get no priority over other downloads. */
   ahead?: boolean | undefined
 }
 
-/** A file that can be read by position, also while it is still being fetched. */
+/** A file that supports random access, even while it is still being fetched. */
 export interface Content {
   cid: string
   name: string
   size: number
   mime: string
-  /** Verified bytes from `start` up to `end`, in order. What is not here yet is waited for. */
+  /** Yields the verified bytes from `start` up to `end`, in order, waiting for any that have not been fetched yet. */
   read(range?: { start?: number; end?: number }): AsyncIterable<Uint8Array>
-  /** Nobody reads any more: a download that was begun for readers only is paused. Safe to call twice. */
+  /** Ends reading, and pauses a download that was started only for readers. Safe to call twice. */
   close(): void
 }
 
-/** A file by its bytes. */
+/** A file to upload, as a stream of bytes. */
 export interface FileToAdd {
-  /** Its name, with folders before it. */
+  /** The file name, optionally preceded by folders. */
   path: string
   /** A chunk is not used after the next one is requested. */
   bytes: AsyncIterable<Uint8Array>
-  /** When it is known: then no other number of bytes is taken. */
+  /** The size in bytes, if known. A stream of any other length is rejected. */
   size?: number | undefined
 }
 
 export interface AddedFile {
-  /** Where it lies now. */
+  /** The path at which the file is stored. */
   path: string
   size: number
 }
 
-/** An event with its place in the stream, for replay: ids grow by one. */
+/** An event with its position in the stream, for replay. Ids increase by one. */
 export interface NumberedEvent {
   id: number
   at: number
   event: NodeEvent
 }
 
-/** Of a request that lists numbered rows, or that may name one. */
+/** Options of a request that lists numbered rows or may refer to a row. */
 export interface AskOptions {
   signal: AbortSignal
   /**
-   * The terminal that a person asks from: a row's number means a row of its own last list. Empty for none, as in a script: then
-   * it means the last list of all, and so it does without this field. `browse` numbers its rows only for who gives it.
+   * The user's terminal; row numbers refer to that terminal's last list. If empty (as in a script) or undefined, they refer to
+   * the most recent list from any terminal. `browse` numbers its rows only if this field is set.
    */
   terminal?: string | undefined
-  /** `search` and `browse` leave out restricted shares. */
+  /** Makes `search` and `browse` omit restricted shares. */
   publicOnly?: boolean | undefined
-  /** `browse` uses the kept list of an offline member of the group. */
+  /** Makes `browse` use the kept list of an offline group member. */
   offline?: boolean | undefined
 }
 
 export interface BrowseOptions extends AskOptions {
-  /** With more files than this, only the first level is listed, and its folders have entries too. */
+  /** If there are more files than this, only the top level is listed, including entries for its folders. */
   collapseAbove?: number | undefined
-  /** Filled in by the end of the list. */
+  /** An output object that is filled in by the time the listing ends. */
   summary?: BrowseSummary | undefined
 }
 
 export interface SearchOptions extends AskOptions {
-  /** Leaves out entries that match the query and are not wanted. They do not count towards the limit. */
+  /** Filters the entries that match the query. Rejected entries do not count towards the limit. */
   accepts?: ((entry: Entry) => boolean) | undefined
 }
 
 /** The DHT as this node sees it. */
 export interface DhtApi {
   table(): DhtTable
-  /** Asks others who is nearest to a PeerId, a cid or any text. */
+  /** Looks up the peers closest to a PeerId, a cid or any text. */
   closest(key: string, options: { signal: AbortSignal }): Promise<DhtPeer[]>
-  /** Asks others who is said to have a cid. */
+  /** Looks up the peers that claim to provide a cid. */
   providers(cid: string, options: { signal: AbortSignal }): Promise<DhtPeer[]>
   ring(): Ring
 }
 
-/** Files that nodes keep for one another. */
+/** Replicas: content that nodes store for one another. */
 export interface ReplicasApi {
-  /** Shares something from where it lies, and has other nodes keep copies; the last event has fewer when nobody has room. */
+  /**
+   * Shares a file or folder in place, and stores replicas on other nodes. The last event reports fewer replicas than requested if
+   * too few nodes have free space.
+   */
   put(request: PutRequest, options: { signal: AbortSignal }): AsyncIterable<PutEvent>
-  /** What others keep for this node, and this node for them. `isOwner: false` omits local paths and keys. */
+  /**
+   * Lists the replicas that other nodes store for this node, and those that this node stores for them. `isOwner: false` omits
+   * local paths and keys.
+   */
   list(cid?: string, options?: { isOwner?: boolean }): Promise<Replicas>
-  /** `target`: a cid, the PeerId of an author, or `all` that is kept for others. Gives what was dropped. */
+  /**
+   * Drops replicas and returns them. `target`: a cid, the PeerId of an author, or `all` for every replica stored for other nodes.
+   */
   drop(target: string): Promise<Replica[]>
-  /** Gives others copies of what would go with this node, before it leaves for good. */
+  /** Stores replicas on other nodes of the content that would be lost when this node leaves permanently. */
   handOver(request: HandOverRequest, options: { signal: AbortSignal }): AsyncIterable<HandOverEvent>
-  /** Gets the list of own puts back from the holders, and downloads all of them. */
+  /** Recovers the list of this node's puts from the holders, and downloads all of them. */
   restore(request: RestoreRequest, options: { signal: AbortSignal }): AsyncIterable<RestoreEvent>
 }
 
@@ -276,9 +284,9 @@ export interface DropShareOptions {
 
 /** Uploaded files that stay private until they are shared or sent. */
 export interface DropsApi {
-  /** Yields the id of a new drop. When `signal` aborts, whatever was not shared is deleted. */
+  /** Yields the id of a new drop. When `signal` aborts, its unshared files are deleted. */
   open(options: { signal: AbortSignal }, resume?: string): AsyncIterable<DropEvent>
-  /** `item`: path of the top-level file or folder, for `send`. */
+  /** Adds a file to a drop. In the result, `item` is the path of the top-level file or folder, for `send`. */
   add(id: string, file: FileToAdd, options: { signal: AbortSignal }): Promise<AddedFile & { item: string }>
   /** Makes a share of each top-level file or folder. */
   share(id: string, options: DropShareOptions): Promise<SharedDrop>
@@ -322,7 +330,10 @@ export interface NodeApi {
   readonly replicas: ReplicasApi
   readonly drops: DropsApi
   readonly offers: OffersApi
-  /** The node as an account without administrator rights sees it: public content, shares, and what that account brought. */
+  /**
+   * Returns the API for an account without administrator rights, limited to public content, shares, and the items that the
+   * account added.
+   */
   asGuest(account: string): GuestApi
   readonly access: AccessApi
   readonly follows: FollowsApi
@@ -338,10 +349,10 @@ export interface NodeApi {
 
   shares(): Share[]
   /**
-   * Adds a share, or tells why not (NodeError `bad-input`). Resolves before hashing is done. `secrets`: also what looks like a
-   * secret, such as a private key. `withPrivate`: also private downloads; inside an existing share, it releases those at `path`.
-   * `includeReceived`: whether the share, new or existing, publishes the files that are received from now on.
-   * `tags`: whether its music is also found by artist, album and title.
+   * Adds a share, or throws NodeError `bad-input` with the reason. Resolves before hashing is done. `secrets`: includes files
+   * that look like secrets, such as private keys. `withPrivate`: includes private downloads; inside an existing share, it
+   * releases those at `path`. `includeReceived`: whether the share, new or existing, publishes the files that are received from
+   * now on. `tags`: whether its music is also searchable by artist, album and title.
    */
   share(
     path: string,
@@ -353,33 +364,33 @@ export interface NodeApi {
       tags?: boolean
     }
   ): Promise<Share>
-  /** `target`: id or path of a share. */
+  /** Removes a share. `target`: its id or path. */
   unshare(target: string): Promise<Share>
-  /** Changes the audience of a share in one step, and nothing else about it. */
+  /** Changes the audience of a share in one step, and leaves its other settings unchanged. */
   setAudience(target: string, to: Audience): Promise<Share>
   /**
-   * Continues a share, named by its id or former path, at a new path. It keeps its id, audience, links and followers.
+   * Moves a share, given by its id or former path, to a new path. The share keeps its id, audience, links and followers.
    *
-   * @param ifRelated - refuses a folder that has none of the share's files
+   * @param ifRelated - rejects a folder that has none of the share's files
    */
   moveShare(target: string, path: string, ifRelated?: boolean): Promise<Share>
-  /** Starts fetching the files that followers have kept of a restored share. `Share.kept` ends when they are back. */
+  /** Starts fetching a restored share's lost files from its followers. `Share.kept` is cleared when the files are recovered. */
   recoverShare(target: string): Promise<Share>
-  /** Declares the disk that was mounted at `path`, inside a share, gone for good: followers delete its files. */
+  /** Declares that the disk that was mounted at `path`, inside a share, is permanently removed, so followers delete its files. */
   forgetDisk(path: string): Promise<Share>
   /**
-   * After a restore, or damage to the list of private downloads: publishes the files that were withheld for that reason.
-   * It first waits for a scan, and reports each file that it publishes.
+   * Publishes the files that were withheld after a restore, or after damage to the list of private downloads. Waits for a scan
+   * first, and reports each published file.
    *
-   * @param replaced - a share whose top folder was replaced: publishes only its deletions instead
-   * @param scope - confirms only this share: its withheld files, or else its deletions
+   * @param replaced - a share whose top folder was replaced; only its deletions are published instead
+   * @param scope - the only share to confirm: its withheld files or, if it has none, its deletions
    */
   confirmShares(replaced?: string, scope?: string, options?: { signal: AbortSignal }): Promise<Share[]>
-  /** What this node serves besides its shares. */
+  /** Lists the content that this node serves in addition to its shares. */
   served(): Promise<Served>
-  /** Looks for changes in one share or in all. Resolves when they are hashed. */
+  /** Scans one share, or all shares, for changes. Resolves when the changes are hashed. */
   scan(id: string | undefined, options: { signal: AbortSignal }): Promise<Share[]>
-  /** What sharing a folder would offer, and what not and why; offers nothing. */
+  /** Reports which files of a folder would be shared, and which would be excluded and why. Shares nothing. */
   previewShare(
     path: string,
     options: { signal: AbortSignal; secrets?: boolean; withPrivate?: boolean }
@@ -387,17 +398,21 @@ export interface NodeApi {
   /** Stops hashing until `resumeHashing`, or until the node starts again. */
   pauseHashing(): Share[]
   resumeHashing(): Share[]
-  /** `target`: a cid, or the path of something shared. Throws NodeError `not-found`, or `conflict` when it is not hashed yet. */
+  /**
+   * Creates a link. `target`: a cid, or a shared path. Throws NodeError `not-found`, or `conflict` if the target is not hashed
+   * yet.
+   */
   link(target: string): Promise<LinkView>
   /** Every public entry in the catalog that has this cid. A search reports only one of their names. */
   entriesOf(cid: string): Entry[]
-  /** Own entries. */
+  /** Returns this node's own entries. */
   entries(): Entry[]
-  /** Keeps a file among the downloads, and shares it. It is there whole, or not at all. */
+  /** Saves a file in the downloads folder and shares it. The file is saved completely or not at all. */
   addFile(file: FileToAdd, options: { signal: AbortSignal }): Promise<AddedFile>
   /**
-   * Sends files and folders to whoever gets them with the code that comes first, until they have arrived there, or until `signal`
-   * aborts. Nothing of it is announced, and nobody else can have it. With `to`, they are offered to that device of the group alone.
+   * Sends files and folders to the receiver that presents the code from the first event. Runs until they are delivered or
+   * `signal` aborts. Nothing is announced, and no other peer can fetch them. With `to`, they are offered only to that device of
+   * the group.
    */
   send(request: SendRequest, options: { signal: AbortSignal }): AsyncIterable<SendEvent>
   /** Opens an unencrypted upload page for browsers on the LAN, until `signal` aborts. The files are not shared. */
@@ -406,22 +421,22 @@ export interface NodeApi {
   arrivals(): Arrival[]
 
   search(request: SearchQuery, options: SearchOptions): AsyncIterable<SearchEvent>
-  /** What a peer offers, sorted by path. `peer` may also be `PEER/PATH`, or any other target that names a folder. */
+  /** Lists a peer's shared files, sorted by path. `peer` may also be `PEER/PATH`, or any other target that names a folder. */
   browse(peer: string, options: BrowseOptions): AsyncIterable<ListedEntry>
-  /** One page of a folder of a peer, of this node's shares, or of a finished download. */
+  /** Lists one page of a folder in a peer's shares, this node's shares, or a finished download. */
   list(request: ListingRequest, options: AskOptions): Promise<Listing>
-  /** Every file at or below some items of such a folder. */
+  /** Returns every file at or below the selected items of a folder that `list` can show. */
   selectFiles(selection: Selection, options: AskOptions): Promise<SelectedFile[]>
-  /** A small JPEG of a picture, of a track's cover, or of a folder's cover. One from a peer is not verified. */
+  /** Returns a small JPEG of a picture, a track's cover, or a folder's cover. A thumbnail from a peer is not verified. */
   thumbnail(query: ThumbnailQuery, options: AskOptions): Promise<ThumbnailResult>
   /** The folders that the connected peers have shared most recently. */
   news(options: AskOptions): Promise<News>
 
-  /** Starts a download or joins an unfinished one, and tells its progress until it is done. Throws NodeError when it fails. */
+  /** Starts a download or joins an unfinished one, and reports its progress until it is done. Throws NodeError if it fails. */
   get(request: GetRequest, options: AskOptions): AsyncIterable<GetEvent>
   /**
-   * Queues downloads in order, and resolves without waiting for them. An item that fails does not stop the others. Row numbers refer
-   * to the list at the time of the call; if it lacks the highest, nothing is queued (NodeError `bad-input`).
+   * Queues downloads in order, and resolves without waiting for them. A failing item does not affect the rest. Row numbers refer
+   * to the list at the time of the call; if the highest number is not in that list, nothing is queued (NodeError `bad-input`).
    */
   getBatch(items: readonly BatchItem[], options: AskOptions): Promise<Batch>
   /** The events of `get` for an existing download. Without `timeoutMs`, it waits for a source indefinitely. */
@@ -431,10 +446,12 @@ export interface NodeApi {
   resume(id: string, options?: ResumeOptions): Promise<Download>
   /** Hides the finished downloads, and returns them. They stay shared, and can still be updated. */
   clearDownloads(): Promise<Download[]>
-  /** Ends an unfinished download and deletes its part file; a finished one leaves the list, its file stays. */
+  /**
+   * Cancels an unfinished download and deletes its part file. A finished download is removed from the list, but its file is kept.
+   */
   cancel(id: string): Promise<Download>
   uploads(): Upload[]
-  /** Opens a file of this node, or begins to fetch it. Throws NodeError when nobody has it in time, and for folders. */
+  /** Opens a local file, or starts fetching it. Throws NodeError if no source is found in time, or if the target is a folder. */
   openContent(request: ContentRequest, options: AskOptions): Promise<Content>
 
   wants(): Want[]
@@ -443,11 +460,14 @@ export interface NodeApi {
 
   /** All values of this node, or those under one name. */
   values(name?: string): NamedValue[]
-  /** Adds all or none; gives what was added. `name`: `value` when undefined. Throws NodeError `bad-input`. */
+  /** Adds values atomically and returns them. `name` defaults to `value`. Throws NodeError `bad-input`. */
   addValues(name: string | undefined, values: readonly string[]): Promise<NamedValue[]>
-  /** Removes each value once, or all under the name; none when one is not there (NodeError `not-found`). */
+  /**
+   * Removes one occurrence of each value, or all values under the name. If a value does not exist, removes nothing and throws
+   * NodeError `not-found`.
+   */
   removeValues(name: string | undefined, values: readonly string[] | 'all'): Promise<NamedValue[]>
-  /** Asks all nodes that can be reached. An incomplete answer is an answer: it names the links that failed. */
+  /** Queries all reachable nodes. An incomplete answer is still returned, and lists the links that failed. */
   aggregate(request: AggregateRequest, options: { signal: AbortSignal }): Promise<AggregateAnswer>
 
   peers(): Peer[]
@@ -456,9 +476,9 @@ export interface NodeApi {
   /** `peer`: PeerId, or `nick~7f3k`. */
   disconnect(peer: string): Promise<Contact>
 
-  /** Events from now on, or those after `sinceId` that are still remembered. Ends when `signal` aborts. */
+  /** Yields new events, preceded by any buffered events after `sinceId`. Ends when `signal` aborts. */
   events(options: { signal: AbortSignal; sinceId?: number }): AsyncIterable<NumberedEvent>
 
-  /** Says goodbye to the network, then stops the node. With `keep`, the members of its group keep its list of files. */
+  /** Sends a goodbye to the network, then stops the node. With `keep`, the members of its group keep its file list. */
   leave(options?: { keep?: boolean | undefined }): Promise<void>
 }

@@ -1,5 +1,5 @@
 /**
- * The JSON of recent arrivals.
+ * JSON schema of the list of recently received files.
  */
 import * as z from 'zod'
 
@@ -7,17 +7,17 @@ export const arrivalSchema = z
   .object({
     /** `upload`: from a browser, through an upload page. */
     kind: z.enum(['download', 'follow', 'upload']),
-    /** Of the latest file, ms since the epoch. */
+    /** The time at which the latest file arrived, in ms since the epoch. */
     at: z.number(),
-    /** Of the download, of the followed folder, or of the latest uploaded file. */
+    /** The name of the download, the followed folder, or the latest uploaded file. */
     name: z.string(),
     /** The downloaded file or folder, the followed folder, or the folder that the uploads went to. */
     path: z.string(),
-    /** New and replaced files. Null for a folder that arrived as a whole. */
+    /** The number of new and replaced files. Null for a folder that was downloaded in full. */
     files: z.number().nullable(),
-    /** Of the download or the follow. */
+    /** The id of the download or the follow. */
     id: z.string().optional(),
-    /** Of a follow. */
+    /** The author of the followed folder; set only for a follow. */
     author: z.object({ peerId: z.string(), nickname: z.string().nullable() }).optional()
   })
   .meta({ id: 'Arrival' })

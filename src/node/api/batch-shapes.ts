@@ -1,5 +1,5 @@
 /**
- * Many downloads in one request.
+ * JSON schemas for queuing many downloads in one request.
  */
 import * as z from 'zod'
 import { MAX_BATCH_ITEMS } from '../../base/batch-limit.ts'

@@ -1,5 +1,5 @@
 /**
- * What can go wrong with a request to a node. HTTP statuses and exit codes are mapped from `code` at their edges.
+ * The errors of node requests. The HTTP API and the CLI map `code` to HTTP statuses and exit codes.
  */
 import { type Reason, reasonOf, withReason } from '../../base/reasons.ts'
 
@@ -13,25 +13,28 @@ type Category =
   /** `missing`: the paths in a folder that have not arrived. */
   | { code: 'no-source'; message: string; missing?: string[] }
   | { code: 'bad-content'; message: string }
-  /** `isLasting`: waiting for the disk does not help, as with a name that is too long for it. `isAway`: it is not mounted, or not responding. */
+  /**
+   * `isLasting`: retrying cannot help, e.g. because a name is too long for the file system. `isAway`: the disk is unmounted or
+   * not responding.
+   */
   | { code: 'disk'; message: string; isLasting?: true; isAway?: true }
   /** `field`: the option that overrides the refusal, or `network` while the node switches networks. */
   | { code: 'conflict'; message: string; field?: string }
-  /** It would go later: others take all the room now. */
+  /** The node or peer is at capacity; a later retry may succeed. */
   | { code: 'busy'; message: string }
-  /** Only a part was delivered. */
+  /** Only part of the content was delivered. */
   | { code: 'incomplete'; message: string }
   | { code: 'unreachable'; message: string }
   | { code: 'stopping'; message: string }
 
-/** Characters of a wrong value that an error repeats. */
+/** The maximum number of characters of an invalid value that an error message quotes. */
 const MAX_SHOWN = 200
 
 export class NodeError extends Error {
   override readonly name = 'NodeError'
   readonly fault: NodeFault
 
-  /** A fault without a reason takes that of `options.cause`. */
+  /** A fault without a reason inherits the reason of `options.cause`. */
   constructor(fault: NodeFault, options?: ErrorOptions) {
     super(fault.message, options)
     this.fault = { ...fault, ...withReason(fault.reason ?? reasonOf(options?.cause)) }
@@ -45,14 +48,14 @@ export class NodeError extends Error {
     return this.fault.reason
   }
 
-  /** The input that was refused. */
+  /** The name of the input field that was rejected. */
   get field(): string | undefined {
     return 'field' in this.fault ? this.fault.field : undefined
   }
 }
 
 /**
- * @param message - says what would do instead
+ * @param message - explains what input would be valid
  * @param why - the reason, or the error that caused this one
  */
 export function badInput(field: string, message: string, why?: Reason | Error): NodeError {
@@ -74,7 +77,7 @@ function explained(fault: Category, why: Reason | Error | undefined): NodeError 
   return new NodeError(fault, why === undefined ? undefined : { cause: why })
 }
 
-/** Names the field, the value that was given and a valid one. */
+/** Creates a `bad-input` error that names the field, the given value and a valid example. */
 export function badValue(
   field: string,
   value: string,
@@ -94,12 +97,12 @@ export function hasFault(error: unknown, code: NodeFault['code']): error is Node
   return error instanceof NodeError && error.fault.code === code
 }
 
-/** The disk takes nothing now, and may do so later: it is full, or away. */
+/** Whether an error is a temporary disk error, e.g. because the disk is full or unmounted. */
 export function isDiskPause(error: unknown): boolean {
   return error instanceof NodeError && error.fault.code === 'disk' && error.fault.isLasting !== true
 }
 
-/** Why everything under way ends when the node does. */
+/** Creates the error with which operations in progress are aborted when the node stops. */
 export function stoppingError(): NodeError {
   return new NodeError({ code: 'stopping', message: 'the node is stopping' })
 }
@@ -107,13 +110,13 @@ export function stoppingError(): NodeError {
 /**
  * Why a download has no source.
  *
- * - `lied`: what each of them sent was wrong
- * - `refused`: somebody was reached, and does not offer it any more
- * - `not-dialled`: this node is connected with none of them, and may not dial them
- * - `behind-router`: nobody can call any of them, and no relay leads there
- * - `not-at-relay`: this node has a relay, but none of them has a reservation there
- * - `relay-used-up`: the relay between them and us passes on no more today
- * - `random-ports`: they were found through the DHT, but the routers of both sides use random ports
+ * - `lied`: every source sent corrupt data
+ * - `refused`: a provider was reached, but no longer serves the content
+ * - `not-dialled`: this node is not connected to any provider, and may not dial them
+ * - `behind-router`: no provider is dialable, directly or through a relay
+ * - `not-at-relay`: this node has a relay, but no provider has a reservation there
+ * - `relay-used-up`: the relay to the providers has exhausted its daily quota
+ * - `random-ports`: the providers were found through the DHT, but the routers on both sides use random ports
  */
 export type NoSourceReason =
   | 'lied'
@@ -138,32 +141,32 @@ const SOURCE_REASONS = {
 export const RANDOM_PORTS =
   'both sides are behind routers that use random ports, which prevents a direct connection; move one side to another network, or connect both to a node with a public address'
 
-/** @param who - one who has it */
-export function noSource(name: string, trouble: NoSourceReason, who = 'somebody'): NodeError {
-  if (trouble === 'lied') return badContent(`every source of ${name} sent corrupt data`, 'corrupt-sources')
+/** @param provider - the display name of a peer that has the content */
+export function noSource(name: string, reason: NoSourceReason, provider = 'somebody'): NodeError {
+  if (reason === 'lied') return badContent(`every source of ${name} sent corrupt data`, 'corrupt-sources')
   const messages = {
     refused: `${name} has changed or is not shared with you; search for it again`,
     'not-dialled': `this node does not dial the peers that have ${name} (for example, because of --no-dial); connect to one of those peers with: p2pnode connect ADDRESS`,
-    'behind-router': `${who} has ${name}, but that node and yours are both behind routers that block inbound connections; both must be connected to the same relay (a node with a public address and relaying enabled), or both must be in a group with the Internet option (see: p2pnode doctor)`,
-    'not-at-relay': `${who} has ${name}, but cannot be reached through your relay; that node may be offline or use another relay, or the relay may be full`,
-    'relay-used-up': `${who} has ${name}, but the relay between you has used up its daily quota; try again later (the quota refills over 24 hours), or ask the owner of the relay to stop it and start it with a larger quota (--relay SIZE); a direct connection has no quota (to set one up, see: p2pnode doctor)`,
-    'random-ports': `${who} has ${name}, but ${RANDOM_PORTS}`,
+    'behind-router': `${provider} has ${name}, but that node and yours are both behind routers that block inbound connections; both must be connected to the same relay (a node with a public address and relaying enabled), or both must be in a group with the Internet option (see: p2pnode doctor)`,
+    'not-at-relay': `${provider} has ${name}, but cannot be reached through your relay; that node may be offline or use another relay, or the relay may be full`,
+    'relay-used-up': `${provider} has ${name}, but the relay between you has used up its daily quota; try again later (the quota refills over 24 hours), or ask the owner of the relay to stop it and start it with a larger quota (--relay SIZE); a direct connection has no quota (to set one up, see: p2pnode doctor)`,
+    'random-ports': `${provider} has ${name}, but ${RANDOM_PORTS}`,
     unreachable: `no source of ${name} could be reached`
   }
-  return new NodeError({ code: 'no-source', reason: SOURCE_REASONS[trouble], message: messages[trouble] })
+  return new NodeError({ code: 'no-source', reason: SOURCE_REASONS[reason], message: messages[reason] })
 }
 
 export function blockedContent(name: string): NodeError {
   return badInput('target', `${name} is blocked on this node; see: p2pnode blocks`, 'blocked-content')
 }
 
-/** Where a file is to be read, and the cid is that of a folder. */
+/** Creates the error for an attempt to read a folder's cid as a file. */
 export function notAFileError(cid: string): NodeError {
   const message = `${cid} is a folder, and only files can be read`
   return badInput('target', message)
 }
 
-/** Paths spelled out in one message; the rest are counted. */
+/** The maximum number of paths listed in one message; the rest are only counted. */
 const MAX_LISTED = 50
 
 export function formatPathList(paths: readonly string[], total = paths.length): string {

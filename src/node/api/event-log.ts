@@ -1,21 +1,24 @@
 /**
- * The node's events: numbered, remembered for a while so that a listener who was away can catch up.
+ * Numbers the node's events and buffers the latest ones, so that a listener that reconnects can catch up.
  */
 import type { Clock } from '../../base/ports.ts'
 import type { NodeEvent, NumberedEvent } from './api.ts'
 
 /** Events kept for replay. */
-const MAX_REMEMBERED = 1_000
-/** Events that a slow listener may be behind; beyond it the oldest are lost to that listener, which sees the gap in the ids. */
-const MAX_BEHIND = 10_000
+const MAX_BUFFERED = 1_000
+/**
+ * The maximum number of events queued for a slow listener. Beyond it, the oldest are dropped, and the listener sees a gap in the
+ * ids.
+ */
+const MAX_QUEUED = 10_000
 
 export class EventLog {
   readonly #clock: Clock
-  readonly #remembered: NumberedEvent[] = []
+  readonly #buffered: NumberedEvent[] = []
   readonly #listeners = new Set<(event: NumberedEvent) => void>()
   /**
-   * Ids go on from the time of the start, so that those of an earlier run are lower. It had fewer events than milliseconds, or the
-   * machine would have done nothing else.
+   * Ids start at the start time in ms, so the ids of an earlier run are lower, assuming that it averaged less than one event per
+   * ms.
    */
   #lastId: number
   readonly #closing = new AbortController()
@@ -27,12 +30,12 @@ export class EventLog {
 
   emit(event: NodeEvent): void {
     const numbered = { id: ++this.#lastId, at: this.#clock.now(), event }
-    this.#remembered.push(numbered)
-    if (this.#remembered.length > MAX_REMEMBERED) this.#remembered.shift()
+    this.#buffered.push(numbered)
+    if (this.#buffered.length > MAX_BUFFERED) this.#buffered.shift()
     for (const listener of this.#listeners) listener(numbered)
   }
 
-  /** Ends every `follow` after the events that it has not yielded yet. */
+  /** Ends every `follow` iterator once it has yielded its queued events. */
   close(): void {
     this.#closing.abort()
   }
@@ -45,17 +48,17 @@ export class EventLog {
   }
 
   /**
-   * Events after `sinceId` that are remembered, then those to come; without it only those to come. Ends with `signal`. An id that was
-   * not given yet is of an earlier run, when the clock was ahead: nothing of this one is known to its owner.
+   * Yields the buffered events after `sinceId`, if given, then new events until `signal` aborts. A `sinceId` that has not been
+   * issued yet is from an earlier run whose clock was ahead, so all buffered events are replayed.
    */
   async *follow(options: { signal: AbortSignal; sinceId?: number }): AsyncGenerator<NumberedEvent> {
     const { signal, sinceId } = options
     const after = sinceId !== undefined && sinceId > this.#lastId ? 0 : sinceId
-    const queue = after === undefined ? [] : this.#remembered.filter(({ id }) => id > after)
+    const queue = after === undefined ? [] : this.#buffered.filter(({ id }) => id > after)
     let wake: (() => void) | undefined
     const onEvent = (event: NumberedEvent): void => {
       queue.push(event)
-      if (queue.length > MAX_BEHIND) queue.shift()
+      if (queue.length > MAX_QUEUED) queue.shift()
       wake?.()
     }
     const onAbort = (): void => wake?.()

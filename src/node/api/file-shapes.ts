@@ -1,5 +1,5 @@
 /**
- * The JSON of uploads and of the folder picker.
+ * JSON schemas of uploads and of the folder picker.
  */
 
 import { isAbsolute } from 'node:path'
@@ -13,7 +13,7 @@ export const addedFileSchema = z
   .object({
     path: z.string(),
     size: z.number(),
-    /** When copies were ordered; they are on their way. */
+    /** Present if replicas were requested; they are still being transferred. */
     replica: replicaSchema.optional()
   })
   .meta({ id: 'AddedFile' })
@@ -64,12 +64,12 @@ export const folderSchema = z
     path: z.string(),
     name: z.string(),
     parent: z.string().nullable(),
-    /** Sharing it needs a confirmation. */
+    /** Whether the folder is or contains the home folder, so that sharing it needs confirmation. */
     holdsHome: z.boolean(),
     entries: z.array(
       z.object({ name: z.string(), path: z.string(), isFolder: z.boolean(), size: z.number() })
     ),
-    /** That are not in `entries`. */
+    /** The number of further items that `entries` omits. */
     more: z.number()
   })
   .meta({ id: 'Folder' })

@@ -1,5 +1,5 @@
 /**
- * The JSON of followed folders.
+ * JSON schemas of followed folders.
  */
 
 import * as z from 'zod'
@@ -14,14 +14,14 @@ export const followSchema = z
     path: z.string(),
     author: z.object({ peerId: z.string(), nickname: z.string().nullable() }),
     only: z.array(z.string()).optional(),
-    /** The id of the group folder that it belongs to. */
+    /** The id of the group folder that the follow belongs to. */
     groupFolder: z.string().optional(),
     /** Files that the author deletes are kept. */
     keepDeleted: z.boolean().optional(),
     state: z.enum(['waiting', 'updating', 'up-to-date', 'needs-confirmation', 'paused', 'failed']),
-    /** When the version on this disk was last known to be the author's newest, ms since the epoch. */
+    /** The last time that the local version was known to be the author's newest, in ms since the epoch. */
     asOf: z.number().nullable(),
-    /** Why no newer version can be had now. */
+    /** The reason why a newer version cannot currently be fetched. */
     obstacle: z
       .enum([
         'author-unreachable',
@@ -34,9 +34,9 @@ export const followSchema = z
         'removed'
       ])
       .nullable(),
-    /** Of an update that is paused, has failed or needs confirmation. */
+    /** The error message of an update that is paused, has failed or needs confirmation. */
     error: z.string().nullable(),
-    /** Of `error`. */
+    /** The machine-readable reason for `error`. */
     reason: reasonSchema.optional(),
     /** The download that applies a newer version. `bytes` is null until the version is listed. */
     pending: z
@@ -47,23 +47,29 @@ export const followSchema = z
         stalled: z.literal(true).optional()
       })
       .nullable(),
-    /** Local edits that were kept. `savedAs`: the author's version; null when the author's version has no such file. */
+    /**
+     * Local edits that were kept. `savedAs` is the path of the author's version of the file, or null if the author no longer has
+     * the file.
+     */
     conflicts: z.array(z.object({ path: z.string(), savedAs: z.string().nullable() })),
     /** Paths that updates never write, such as those through a symlink. */
     skipped: z.array(z.string()),
     /** Files and folders whose names some systems would reject or confuse. `name` is the author's path; `path` is where it was saved. */
     renamed: z.array(z.object({ name: z.string(), path: z.string() })),
-    /** Changed only here. The following lists are absent when they are empty; each list has at most 1,000 paths. */
+    /**
+     * Files that were changed only locally. This list and the following lists are absent when empty; each has at most 1,000
+     * paths.
+     */
     edited: z.array(z.string()).optional(),
     /** Files that the last update could not fetch, write or remove. They are retried. */
     waiting: z
       .array(z.object({ path: z.string(), message: z.string(), reason: reasonSchema.optional() }))
       .optional(),
-    /** Kept as they were, because the author cannot offer them now. */
+    /** Files that are left unchanged, because the author cannot currently serve them. */
     unavailable: z.array(z.string()).optional(),
     /** Files that the author has lost by restoring a backup. */
     kept: z.array(z.string()).optional(),
-    /** Files beyond those in `kept`. */
+    /** The number of further files that `kept` omits. */
     moreKept: z.number().optional(),
     /** Files that are not in the author's folder. */
     extra: z.array(z.string()).optional()
@@ -95,26 +101,29 @@ export type ResolveRequest = z.infer<typeof resolveBodySchema>
 export interface FollowRequest {
   /** A link, a row, or `PEERID/PATH`. */
   target: string
-  /** As for `get`. */
+  /** The destination path, as for `get`. */
   output?: string | undefined
   only?: string[] | undefined
-  /** Never remove a file. Repeating a follow with another value changes it. */
+  /** Never removes a file. Adding the same follow again with another value changes the setting. */
   keepDeleted?: boolean | undefined
 }
 
 export interface FollowsApi {
-  /** Resolves when the follow is stored; the node does the rest. @throws NodeError `bad-input`, `conflict` or `disk` */
+  /**
+   * Resolves when the follow is stored; the download continues in the background. @throws NodeError `bad-input`, `conflict` or
+   * `disk`
+   */
   add(
     request: FollowRequest,
     options?: { terminal?: string | undefined; signal?: AbortSignal }
   ): Promise<Follow>
   list(): Follow[]
-  /** The files stay. @param follow - its id, name or path */
+  /** Stops following a folder, and keeps its files. @param follow - the follow's id, name or path */
   remove(follow: string): Promise<Follow>
-  /** Allows the waiting update to remove most of the folder, or to overflow the trash. */
+  /** Allows the pending update to remove most of the folder, or to exceed the trash limit. */
   confirm(follow: string): Promise<Follow>
-  /** Applies the waiting update without its deletions. */
+  /** Applies the pending update without its deletions. */
   decline(follow: string): Promise<Follow>
-  /** Ends a conflict, or discards an edit. The other version goes to the trash. @throws NodeError `not-found` */
+  /** Resolves a conflict, or discards an edit. The other version is moved to the trash. @throws NodeError `not-found` */
   resolve(request: ResolveRequest): Promise<Follow>
 }

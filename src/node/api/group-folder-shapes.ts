@@ -10,7 +10,7 @@ import { reasonSchema } from './reason-shapes.ts'
 import { absolutePath } from './requests.ts'
 import { shareSchema } from './shapes.ts'
 
-const placeSchema = z.strictObject({
+const locationSchema = z.strictObject({
   output: absolutePath.optional().meta({
     description:
       "the group folder's directory, or an existing parent directory; the downloads folder by default",
@@ -21,16 +21,16 @@ const placeSchema = z.strictObject({
     .optional()
     .meta({ description: "share the files that are already in this device's subfolder" })
 })
-export type GroupFolderLocation = z.infer<typeof placeSchema>
+export type GroupFolderLocation = z.infer<typeof locationSchema>
 
-export const groupFolderCreateSchema = placeSchema.extend({
+export const groupFolderCreateSchema = locationSchema.extend({
   name: groupLabelSchema.shape.label,
   inbox: z
     .boolean()
     .optional()
     .meta({ description: 'only this device receives the files that other members add' })
 })
-export const groupFolderJoinSchema = placeSchema.nullish()
+export const groupFolderJoinSchema = locationSchema.nullish()
 export const groupFolderParamsSchema = z.object({
   id: z
     .string()
@@ -51,11 +51,14 @@ const deviceSchema = z.object({ peerId: z.string(), nickname: z.string().nullabl
 const problemSchema = z.object({ message: z.string(), reason: reasonSchema.optional() })
 
 const handInSchema = problemSchema.partial().extend({
-  /** Inside this device's subfolder. */
+  /** The file's path inside this device's subfolder. */
   path: z.string(),
-  /** `received`: the creator has verified and stored this content. `withheld`: it is not offered, and `message` says why. */
+  /**
+   * `received`: the creator has verified and stored this content. `withheld`: the file is not shared, and `message` gives the
+   * reason.
+   */
   state: z.enum(['received', 'waiting', 'withheld']),
-  /** As in the `errors` of a share. */
+  /** The rule that excludes the file, as in the `errors` of a share. */
   rule: z.string().optional()
 })
 export type HandIn = z.infer<typeof handInSchema>
@@ -64,34 +67,40 @@ export const groupFolderSchema = z
   .object({
     id: z.string(),
     name: z.string(),
-    /** Only its creator receives files. */
+    /** Whether only the folder's creator receives files. */
     isInbox: z.boolean(),
     creator: deviceSchema.extend({ isSelf: z.boolean() }),
     isJoined: z.boolean(),
-    /** Its directory on this machine. Null unless it is joined. */
+    /** The folder's directory on this machine. Null unless this device has joined the folder. */
     path: z.string().nullable(),
-    /** The subfolder that this device shares. Null unless it is joined, and for the creator of an inbox. */
+    /** The subfolder that this device shares. Null if this device has not joined, or is the creator of an inbox. */
     own: z
       .object({ path: z.string(), share: z.string().nullable(), kept: shareSchema.shape.kept })
       .nullable(),
-    /** In another device's inbox: the files of `own`. */
+    /** The delivery state of each file in `own`, if the folder is another device's inbox. */
     handIns: z.array(handInSchema).optional(),
-    /** The other devices that add to it, or whose files this device has kept. In an inbox, only the creator sees them. */
+    /**
+     * The other devices that add files to the folder, or whose files this device has kept. In an inbox, only the creator sees
+     * them.
+     */
     members: z.array(
       deviceSchema.extend({
-        /** `left` and `removed`: its files stay, and are no longer updated. */
+        /** In the states `left` and `removed`, the device's files are kept but no longer updated. */
         state: z.enum(['joined', 'left', 'removed']),
-        /** Its subfolder on this machine. Null unless the folder is joined. */
+        /** The device's subfolder on this machine. Null unless the folder is joined. */
         path: z.string().nullable(),
-        /** Without an `asOf`, the obstacle `unavailable` means that it has not added a file yet. */
+        /**
+         * The follow of the device's subfolder. Without `asOf`, the obstacle `unavailable` means that the device has not added a
+         * file yet.
+         */
         follow: followSchema.nullable(),
-        /** Why it is not followed. This is retried. */
+        /** The error that prevents following the device. The node retries automatically. */
         problem: problemSchema.optional()
       })
     ),
     /** Files and folders that are not shared, because they are outside `own`. At most 1,000. */
     strays: z.array(z.string()),
-    /** Why this device adds nothing. Joining again solves it. */
+    /** The error that prevents this device from adding files. Joining again resolves it. */
     problem: problemSchema.optional()
   })
   .meta({ id: 'GroupFolder' })
@@ -100,16 +109,16 @@ export type GroupFolder = z.infer<typeof groupFolderSchema>
 export const movedStraysSchema = z.object({ moved: z.array(z.object({ from: z.string(), to: z.string() })) })
 export type MovedStrays = z.infer<typeof movedStraysSchema>
 
-/** A folder is named by its id, or by its name if only one folder has it. */
+/** A folder is identified by its id, or by its name if the name is unique. */
 export interface GroupFoldersApi {
-  /** Those that this device has joined or could join. Empty outside a group. */
+  /** Lists the folders that this device has joined or could join. Empty outside a group. */
   list(): Promise<GroupFolder[]>
-  /** Announces a folder, and joins it. @throws as `join` */
+  /** Announces a folder, and joins it. @throws the same errors as `join` */
   create(name: string, options?: GroupFolderLocation & { inbox?: boolean | undefined }): Promise<GroupFolder>
   /** @throws NodeError `conflict` with the reason `existing-files` unless `yes` is set */
   join(folder: string, options?: GroupFolderLocation): Promise<GroupFolder>
-  /** Stops sharing and receiving. All files stay. Resolves with the folder as it was. */
+  /** Stops sharing and receiving, and keeps all files. Resolves with the folder's state before leaving. */
   leave(folder: string): Promise<GroupFolder>
-  /** Moves strays into this device's subfolder, which shares them. Nothing is overwritten. */
+  /** Moves unshared files (`strays`) into this device's subfolder, where they are shared. Nothing is overwritten. */
   move(folder: string, paths?: readonly string[]): Promise<MovedStrays>
 }

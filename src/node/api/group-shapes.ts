@@ -33,7 +33,7 @@ export const rendezvousChoice = z
     examples: [['dht.example.org:49737']]
   })
 export interface DhtChoice {
-  /** For the founder: bootstrap nodes of a private DHT, in place of the setting. */
+  /** The bootstrap nodes of a private DHT, overriding the `rendezvous` setting. Founder only. */
   rendezvous?: string[] | undefined
 }
 
@@ -105,7 +105,7 @@ export const groupSchema = z
     name: z.string(),
     isFounder: z.boolean(),
     isRemoved: z.boolean(),
-    /** Only after leaving: no member has received the withdrawal of this node's list of files. */
+    /** Set only after leaving, if no member has received the withdrawal of this node's file list. */
     isStillListed: z.literal(true).optional(),
     /** Present while the group's Internet option is on. This node uses the DHT only in the state `on`. */
     internet: z.object({ state: z.enum(['on', 'asking', 'declined']), rendezvous }).optional()
@@ -113,7 +113,7 @@ export const groupSchema = z
   .meta({ id: 'Group' })
 export type Group = z.infer<typeof groupSchema>
 
-/** `isReached`: a member has admitted this node. Otherwise the node keeps trying. */
+/** `isReached`: whether a member has admitted this node. If not, the node keeps trying. */
 export const joinedGroupSchema = groupSchema.extend({
   isReached: z.boolean(),
   /** Present if the node was already in the group, with another invitation. */
@@ -126,7 +126,7 @@ export const invitationSchema = z.object({
   link: z.string(),
   /** Present if the link works only on this node's network. */
   isLocalOnly: z.literal(true).optional(),
-  /** Present if joining with it uses a DHT. */
+  /** Present if joining with this invitation uses a DHT. */
   rendezvous: rendezvous.optional()
 })
 export type Invitation = z.infer<typeof invitationSchema>
@@ -134,7 +134,7 @@ export type Invitation = z.infer<typeof invitationSchema>
 const strandedSchema = z.object({
   cid: z.string(),
   name: z.string(),
-  /** True: only other nodes have this put. False: this node may hold a peer's last copy. */
+  /** True if this is a put of this node that only other nodes still store; false if this node may hold a peer's last replica. */
   isOwn: z.boolean()
 })
 export type Stranded = z.infer<typeof strandedSchema>
@@ -149,15 +149,15 @@ export const groupBackupSchema = groupSchema.extend({ path: z.string(), peerId: 
 export type GroupBackup = z.infer<typeof groupBackupSchema>
 
 export const restoredGroupSchema = groupSchema.extend({
-  /** The node's identity from now on. */
+  /** The node's identity after the restore. */
   peerId: z.string(),
-  /** Of the backup, ms since the epoch. */
+  /** The creation time of the backup, in ms since the epoch. */
   createdAt: z.number(),
-  /** What members will see. */
+  /** The shares that members will see. */
   shares: z.array(exposedShareSchema.extend({ isMissing: z.boolean() })),
   /** Paths in the backup that overlap another share or the data folder. */
   skippedShares: z.array(z.string()),
-  /** The folder that keeps the key and the group file which were replaced. */
+  /** The folder in which the replaced key and group file are archived. */
   replaced: z.string().optional()
 })
 export type RestoredGroup = z.infer<typeof restoredGroupSchema>
@@ -165,7 +165,7 @@ export type RestoredGroup = z.infer<typeof restoredGroupSchema>
 export const groupPreviewSchema = z.object({
   id: z.string(),
   name: z.string(),
-  /** What members will see, including reshared downloads. */
+  /** The shares that members will see, including reshared downloads. */
   shares: z.array(exposedShareSchema),
   /** Names of the values that members can aggregate. */
   values: z.array(z.string()),
@@ -179,64 +179,70 @@ export const groupDeviceSchema = z.object({
   peerId: z.string(),
   nickname: z.string().nullable(),
   isConnected: z.boolean(),
-  /** Connected to this node, or to a member that this node can reach. */
+  /** Whether the device is connected to this node, or to a member that this node can reach. */
   isOnline: z.boolean(),
-  /** Of a device that is offline: ms since the epoch. Absent if it is unknown. */
+  /** When an offline device was last seen, in ms since the epoch. Absent if unknown. */
   lastSeenAt: z.number().optional(),
-  /** That it shares with all members, once it has said so. */
+  /** The number of files that the device shares with all members, once it has reported it. */
   files: z.number().optional(),
-  /** The command line and the page do not list it. */
+  /** Set if the CLI and the web UI do not list the device. */
   isHidden: z.literal(true).optional()
 })
 export type GroupDevice = z.infer<typeof groupDeviceSchema>
 
 export const groupMemberSchema = z
   .object({
-    /** Of the invitation. */
+    /** The id of the invitation. */
     id: z.string(),
-    /** Only the founder knows labels. */
+    /** The invitation's label, which only the founder knows. */
     label: z.string().nullable(),
     isRemoved: z.boolean(),
-    /** Only in the response to a removal: the invitation was already revoked. */
+    /** Whether the invitation was already revoked. Present only in the response to a removal. */
     wasRemoved: z.boolean().optional(),
-    /** Of a removed invitation: how many of the `members` that remain have confirmed the removal since this node started. */
+    /** For a revoked invitation, how many of the remaining `members` have confirmed the removal since this node started. */
     confirmations: z.object({ confirmed: z.number(), members: z.number() }).optional(),
-    /** Only in the response to a removal: this node's puts that no other holder has. Without `hasOriginal`, they are out of reach. */
+    /**
+     * This node's puts that no remaining holder has; they are inaccessible unless `hasOriginal` is true. Present only in the
+     * response to a removal.
+     */
     lastCopies: z.array(z.object({ cid: z.string(), name: z.string(), hasOriginal: z.boolean() })).optional(),
-    /** Including this node, and devices that only other members have met. */
+    /** The devices that use the invitation, including this node and devices that have connected only to other members. */
     devices: z.array(groupDeviceSchema)
   })
   .meta({ id: 'GroupMember' })
 export type GroupMember = z.infer<typeof groupMemberSchema>
 
 export interface SwitchOptions {
-  /** Proceed even if a last copy would be stranded in the old network. */
+  /** Proceed even if the last copy of a file would become unreachable in the old network. */
   force?: boolean | undefined
 }
 
 /** `create`, `join`, `restore` and `leave` restart the node inside its process, and pause unfinished downloads. */
 export interface GroupApi {
-  /** Null in the open network. */
+  /** Returns the node's group, or null in the open network. */
   current(): Group | null
   create(
     name: string,
     options?: SwitchOptions & DhtChoice & { internet?: boolean | undefined }
   ): Promise<Group>
-  /** The founder switches the group's Internet option. Any other member decides whether this node takes part. */
+  /** On the founder, switches the Internet option for the group. On any other member, sets whether this node takes part. */
   setInternet(isOn: boolean, options?: DhtChoice): Promise<Group>
   /** Founder only. The link is a secret, and works for any number of devices. */
   invite(label: string): Promise<Invitation>
-  /** What joining would expose and strand. Changes nothing and dials nobody. */
+  /** Reports what joining would expose or make unreachable. Changes nothing and dials no peer. */
   preview(link: string): Promise<GroupPreview>
   join(link: string, options?: SwitchOptions): Promise<JoinedGroup>
   members(): Promise<GroupMember[]>
-  /** Founder only. Revokes an invitation, by its label, its id or one of its devices, and waits briefly for members to confirm. */
+  /**
+   * Founder only. Revokes an invitation, given by its label, its id or one of its devices, and waits briefly for members to
+   * confirm.
+   */
   remove(label: string, options?: SwitchOptions): Promise<GroupMember>
   /** Marks an offline device as hidden on this node, until it is online again. It stays a member. */
   hide(device: string): Promise<GroupDevice>
   /** Writes the identity, the group and the list of shares to a private file. `force` replaces an existing one. */
   backup(path: string, options?: { force?: boolean | undefined }): Promise<GroupBackup>
-  /** Takes the identity and the group from such a file. The node's PeerId changes. */
+  /** Restores the identity and the group from a backup file. The node's PeerId changes. */
   restore(path: string, options?: RestoreOptions): Promise<RestoredGroup>
   /** Returns to the open network with nothing shared. Resolves with the group that was left. */
   leave(options?: SwitchOptions): Promise<Group>
@@ -251,8 +257,8 @@ export type TrashPaths = z.infer<typeof trashPathsSchema>
 
 /** Paths are relative to a group folder, as in its listing. Both methods resolve with the new paths. */
 export interface GroupTrashApi {
-  /** Moves files of this device's subfolder to its trash: all of them, or none. */
+  /** Moves files from this device's subfolder to its trash, either all or none. */
   add(folder: string, paths: readonly string[]): Promise<TrashPaths>
-  /** Takes the result of `add`. A file whose name has been taken gets a numbered one. */
+  /** Restores files, given the paths that `add` returned. If a file's name is now taken, it gets a numbered name. */
   restore(folder: string, paths: readonly string[]): Promise<TrashPaths>
 }

@@ -1,30 +1,30 @@
 /**
- * How much one request may ask for.
+ * Size and time limits of API requests.
  */
 
-/** Body of a request, bytes. The longest one is a path. */
+/** The default maximum size of a request body, in bytes. The largest such body contains a path. */
 export const MAX_BODY_BYTES = 64 * 1024
-/** Body with numbers, bytes: as many as a node holds, of a hundred digits. */
+/** The maximum size of a body with values, in bytes: enough for as many 100-digit numbers as a node can hold. */
 export const MAX_VALUES_BYTES = 1024 * 1024
-/** A path, name or link, characters: the longest one is the path of a share (PATH_MAX of Linux). */
+/** The maximum length of a path, name or link, in characters. The longest is the path of a share (PATH_MAX on Linux). */
 export const MAX_PARAM_LENGTH = 4_096
-/** Distinct results that one search may ask for: what a page can show. */
+/** The maximum number of distinct results that one search may request, which is as many as a page can show. */
 export const MAX_SEARCH_LIMIT = 1_000
-/** Rows of one list that can be named by their number: about a megabyte where they are saved. */
+/** The maximum number of rows in a list that can be referred to by number. They take about a megabyte when saved. */
 export const MAX_LISTED_ROWS = 10_000
-/** Longest search, ms. */
+/** The maximum duration of a search, in ms. */
 export const MAX_SEARCH_MS = 10 * 60_000
-/** Longest that a download may look for a source, ms. */
+/** The maximum time that a download may search for a source, in ms. */
 export const MAX_GET_MS = 24 * 60 * 60_000
-/** Patterns of what is wanted of a folder. */
+/** The maximum number of patterns that select files from a folder. */
 export const MAX_PATTERNS = 64
-/** Body with `MAX_BATCH_ITEMS` links and paths, bytes. */
+/** The maximum size of a body with `MAX_BATCH_ITEMS` links and paths, in bytes. */
 export const MAX_BATCH_BODY_BYTES = 32 * 1024 * 1024
-/** Peers that a share may be limited to. */
+/** The maximum number of peers in a share's audience. */
 export const MAX_AUDIENCE = 256
-/** Paths that are sent with one code. */
+/** The maximum number of paths sent with one code. */
 export const MAX_SENT_PATHS = 200_000
-/** Body with paths to send, bytes. */
+/** The maximum size of a body with paths to send, in bytes. */
 export const MAX_SEND_BODY_BYTES = 64 * 1024 * 1024
-/** Files of each kind that a follow lists: edited, waiting, in conflict and so on. */
+/** The maximum number of files of each kind that a follow lists: edited, waiting, in conflict and so on. */
 export const MAX_LISTED_DIFFERENCES = 1_000

@@ -1,5 +1,5 @@
 /**
- * The JSON of folder listings.
+ * JSON schemas of folder listings.
  */
 
 import * as z from 'zod'
@@ -8,7 +8,7 @@ import type { Thumbnail } from '../../wire/thumbnail-message.ts'
 import { MAX_PARAM_LENGTH } from './limits.ts'
 import { hitSchema, offlineMemberSchema, soundFields } from './search-shapes.ts'
 
-/** Items of one response. */
+/** The maximum number of items in one response. */
 const MAX_LISTING_LIMIT = 200
 
 export const offlineField = z
@@ -110,7 +110,7 @@ export const thumbnailQuerySchema = folderSchema.extend({
 })
 export type ThumbnailQuery = z.infer<typeof thumbnailQuerySchema>
 
-/** `isUnsupported`: the node that has the file makes no thumbnails. */
+/** `isUnsupported`: the node that has the file does not generate thumbnails. */
 export type ThumbnailResult = Thumbnail & { isUnsupported?: true }
 
 const incomplete = z.enum(['scanning', 'partial']).optional().meta({
@@ -189,17 +189,20 @@ const listingItemSchema = z
     size: z.number(),
     modified: z.number(),
     mime: z.string(),
-    /** Files at or below it. */
+    /** The number of files at or below this item. */
     files: z.number(),
-    /** For `get` and `openContent`. Null for a folder that is already on this node. */
+    /** The target to pass to `get` and `openContent`. Null for a folder that is already on this node. */
     target: z.string().nullable(),
     restricted: z.literal(true).optional(),
     ...contentFields,
     tags: hitSchema.shape.tags,
     ...soundFields,
-    /** Of a file in a group folder. There, `modified` is when a photo was taken, if it says so. */
+    /**
+     * The author of a file in a group folder. For such a file, `modified` is the time at which a photo was taken, if its metadata
+     * has it.
+     */
     author: z.object({ peerId: z.string(), name: z.string() }).optional(),
-    /** Of a file in a group folder: differs after each change, which `target` and `modified` may not. */
+    /** The version of a file in a group folder. Unlike `target` and `modified`, it differs after every change. */
     version: z.string().optional()
   })
   .meta({ id: 'ListingItem' })
@@ -208,10 +211,10 @@ export type ListingItem = z.infer<typeof listingItemSchema>
 export const listingSchema = z
   .object({
     path: z.string(),
-    /** Items that match, on all pages. */
+    /** The number of matching items, across all pages. */
     total: z.number(),
     offset: z.number(),
-    /** Of all files below it, as is `size`. */
+    /** The number of files at any depth below the folder; `size` is their total size. */
     files: z.number().optional(),
     size: z.number(),
     target: z.string().nullable(),
@@ -229,7 +232,7 @@ export const listingSchema = z
   .meta({ id: 'Listing' })
 export type Listing = z.infer<typeof listingSchema>
 
-/** A file of a selection. `path` starts below the folder in which it was selected. */
+/** A selected file. `path` is relative to the folder in which it was selected. */
 export interface SelectedFile extends Pick<ListingItem, 'path' | 'size' | 'modified'> {
   cid: string
   target: string

@@ -1,6 +1,6 @@
 /**
- * The methods of a node, as the table of operations declares them. A method without a row, or a row that does not fit its
- * method, does not compile.
+ * The methods of a node, as declared by the table of operations. A method without a row, or a row that does not match its method,
+ * is a compile error.
  */
 import type { NodeApi } from './api.ts'
 import {
@@ -15,7 +15,7 @@ import {
 } from './operations.ts'
 
 export interface Method {
-  /** Such as `share` or `group.create`. */
+  /** The method's name, such as `share` or `group.create`. */
   name: string
   rule: GateRule
   route?: OperationName
@@ -29,7 +29,7 @@ const WITHOUT_ROUTE = [
   { name: 'group.current', rule: 'read' }
 ] as const
 
-/** The gate implements `asGuest` and `leave` itself. */
+/** All methods except `asGuest` and `leave`, which the gate implements itself. */
 export const METHODS: readonly Method[] = [
   ...Object.entries<Operation>(OPERATIONS).flatMap(([route, { handled, call = handled }]) =>
     call === undefined ? [] : { name: call[1], rule: call[0], route: route as OperationName }
@@ -37,7 +37,7 @@ export const METHODS: readonly Method[] = [
   ...WITHOUT_ROUTE
 ]
 
-/** An object with those methods for which there is an implementation. */
+/** Builds an API object from the methods for which `implement` returns an implementation. */
 export function buildApi<Api = NodeApi>(implement: (method: Method) => Implementation | undefined): Api {
   const api: Record<string, object> = {}
   for (const method of METHODS) {
@@ -49,19 +49,22 @@ export function buildApi<Api = NodeApi>(implement: (method: Method) => Implement
   return api as Api
 }
 
-/** Bound to its owner. */
+/** Returns the method with the given dotted name, bound to its owner. */
 export function methodOf(api: object, name: string): Implementation | undefined {
   const [outer = '', inner] = name.split('.')
   const owner = inner === undefined ? api : Reflect.get(api, outer)
   return owner?.[inner ?? outer]?.bind(owner)
 }
 
-/** The methods of a service that are named as in `NodeApi`. @param others - those that only share a name */
+/**
+ * Returns the methods of a service whose names appear in `NodeApi`. @param excluded - methods that only coincidentally have such
+ * a name
+ */
 export function apiOf<Service extends object, Other extends keyof Service = never>(
   service: Service,
-  ...others: Other[]
+  ...excluded: Other[]
 ): Pick<Service, Exclude<keyof Service & keyof NodeApi, Other>> {
-  return buildApi(({ name }) => (others.includes(name as Other) ? undefined : methodOf(service, name)))
+  return buildApi(({ name }) => (excluded.includes(name as Other) ? undefined : methodOf(service, name)))
 }
 
 type Table = typeof OPERATIONS
@@ -87,7 +90,7 @@ type Result<Name extends OperationName, Of> = Of extends `stream${string}`
   : Of extends `wait${string}`
     ? Promise<Value<Name>>
     : Value<Name>
-type Misfit<Name extends OperationsWith<'call'>> = Name extends unknown
+type Mismatch<Name extends OperationsWith<'call'>> = Name extends unknown
   ? Table[Name]['call'] extends readonly [infer Of, infer Path, ...infer Sources]
     ? At<NodeApi, Path> extends (...args: Argument<Name, Sources>) => Result<Name, Of>
       ? never
@@ -102,9 +105,9 @@ type Declared =
   | (typeof WITHOUT_ROUTE)[number]['name']
 type None<Found extends never> = Found
 
-/** The compiler's error names the row or method. */
+/** Checks the table against `NodeApi` at compile time. The compiler's error names the offending row or method. */
 export type OperationsTypeCheck = [
-  None<Misfit<OperationsWith<'call'>>>,
+  None<Mismatch<OperationsWith<'call'>>>,
   None<Exclude<MethodName, Declared>>,
   None<Exclude<Declared, MethodName>>
 ]

@@ -11,13 +11,13 @@ export const offerSchema = z
   .object({
     id: z.string(),
     from: offerSenderSchema,
-    /** Of the file or folder that would be saved. */
+    /** The name of the file or folder that would be saved. */
     name: z.string(),
     size: z.number(),
     files: z.number(),
-    /** Of the first ten files, as the sender states them. */
+    /** The names of the first ten files, as stated by the sender. */
     names: z.array(z.string()),
-    /** Its sender is always accepted, but it exceeds the daily limit for that. */
+    /** Set if the sender's offers are accepted automatically, but this offer exceeds the daily limit for that. */
     isOverLimit: z.literal(true).optional()
   })
   .meta({ id: 'Offer' })
@@ -37,7 +37,7 @@ export const acceptBodySchema = z.strictObject({
 })
 
 export interface OffersApi {
-  /** The offers that wait for an answer, and the devices that need none. */
+  /** Lists the offers that await the user's answer, and the devices whose offers are accepted automatically. */
   list(): OfferList
   /** Resolves when the download has begun. */
   accept(id: string, options?: z.infer<typeof acceptBodySchema>): Promise<Download>

@@ -1,5 +1,6 @@
 /**
- * Every operation of the node. Routes, plain handlers, rights, the gate, OpenAPI and all clients derive from this table.
+ * Every operation of the node. Routes, default handlers, permissions, the gate, OpenAPI and all clients are derived from this
+ * table.
  */
 
 import * as z from 'zod'
@@ -39,14 +40,14 @@ import * as shapes from './shapes.ts'
  * How the gate treats a method.
  *
  * - `read`: reads only memory, so it also works while the node restarts and after it has stopped
- * - `now`: needs a running node, and cannot wait for one because it returns at once
- * - `wait`, `stream`: waits for a restart to end
- * - `reveals`: tells peers a name, a cid or content, or adds to what they can see. It is refused during a change of network,
- *   because timing alone would decide which network learns it
+ * - `now`: needs a running node, and cannot wait for one because it is synchronous
+ * - `wait`, `stream`: waits for a restart to finish
+ * - `reveals`: discloses a name, a cid or content to peers, or adds to what they can see. It is refused during a network switch,
+ *   because timing alone would decide which network receives the information
  */
 export type GateRule = 'read' | `${'now' | 'wait' | 'stream'}${'' | ', reveals'}`
 
-/** Where an argument comes from: a part of the request, one field of it, or the caller's signal and terminal. */
+/** The source of an argument: a part of the request, one field of a part, or the caller's signal and terminal. */
 export type ArgumentSource = 'options' | `${'params' | 'query' | 'body'}${'' | `.${string}`}`
 
 export type MethodCall = readonly [rule: GateRule, method: string, ...sources: ArgumentSource[]]
@@ -55,11 +56,11 @@ export interface Operation {
   summary: string
   /** The method of `NodeApi` whose result is the response. */
   call?: MethodCall
-  /** The same for an operation whose handler is written by hand. Its sources are needed only by the test network. */
+  /** Like `call`, but for an operation with a custom handler. Its argument sources are needed only by the test network. */
   handled?: MethodCall
-  /** The method returns an array, and the response has it under this key. */
+  /** The key under which the response contains the array that the method returns. */
   list?: string
-  /** The least role that may call it; `admin` by default. */
+  /** The least privileged role that may call the operation; `admin` by default. */
   role?: accounts.Role
   params?: z.ZodType
   query?: z.ZodType
@@ -73,9 +74,9 @@ export interface Operation {
   maxBodyBytes?: number
   /** The request body is the bytes of a file. */
   isUpload?: true
-  /** It publishes to everyone, so a request that names an audience is refused. */
+  /** The operation always publishes to all peers, so a request that specifies an audience is refused. */
   isAlwaysPublic?: true
-  /** Left out of the OpenAPI description. */
+  /** Omits the operation from the OpenAPI description. */
   isHidden?: true
 }
 
@@ -865,12 +866,12 @@ type Part = 'params' | 'query' | 'body' | 'output' | 'events'
 
 export type OperationName = keyof Table
 
-/** The operations that have a part. */
+/** The names of the operations that define the property `P`. */
 export type OperationsWith<P extends Part | 'isUpload' | 'call' | 'handled'> = {
   [Name in OperationName]: P extends keyof Table[Name] ? Name : never
 }[OperationName]
 
-/** A part of an operation after validation; `never` when it has none. */
+/** The type of a part of an operation after validation; `never` if the operation has no such part. */
 export type Parsed<Name extends OperationName, P extends Part> = Name extends unknown
   ? Table[Name] extends Record<P, infer Schema>
     ? z.output<Schema>
@@ -880,17 +881,17 @@ export type Parsed<Name extends OperationName, P extends Part> = Name extends un
 export type OperationOutput<Name extends OperationName> = Parsed<Name, 'output'>
 export type EventOf<Name extends OperationName> = Parsed<Name, 'events'>
 
-/** One field of a call: absent when the operation has no such part, and optional when an empty one is valid. */
+/** One field of a call: absent if the operation has no such part, and optional if an empty object is valid. */
 type Field<Key extends string, Value> = [Value] extends [never]
   ? { [K in Key]?: undefined }
   : Record<never, never> extends Value
     ? { [K in Key]?: Value | undefined }
     : { [K in Key]: Value }
 
-/** What a client passes to an operation. */
+/** The input that a client passes to an operation. */
 export type OperationInput<Name extends OperationName> = Field<'params', Parsed<Name, 'params'>> &
   Field<'query', Parsed<Name, 'query'>> &
   Field<'body', Table[Name] extends { body: infer Schema } ? z.input<Schema> : never>
 
-/** The arguments after the name of an operation: `Call` may be omitted when it requires nothing. */
+/** The arguments after an operation's name. `Call` may be omitted if it has no required fields. */
 export type Arguments<Call> = Record<never, never> extends Call ? [call?: Call] : [call: Call]
