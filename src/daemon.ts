@@ -1,5 +1,5 @@
 /**
- * The composition root: which adapter goes into which port, and in what order things start. Stopping is the reverse.
+ * The composition root: connects adapters to ports and defines the start order. Services stop in reverse order.
  */
 
 import pino from 'pino'
@@ -60,7 +60,7 @@ export type { DaemonOptions, Log, RunningDaemon, RunningNode } from './daemon/co
 /** How often the node checks that its data folder and its databases are still there, ms. */
 const FOLDER_CHECK_MS = 1_000
 
-/** What a node has besides its core. */
+/** The features that a node has in addition to its core. */
 export interface Features {
   list: Feature[]
   configured?: ConfiguredShares
@@ -69,7 +69,7 @@ export interface Features {
 
 /** Builds the core (discover, announce, search, transfer), then shares and downloads, then the other features. */
 async function assemble(
-  lasting: LongLivedContext,
+  longLived: LongLivedContext,
   run: Omit<RunContext, 'notify'>,
   featuresOf: typeof allFeatures
 ) {
@@ -77,7 +77,7 @@ async function assemble(
   const notify: Notify = react => {
     for (const { on } of features) if (on !== undefined) react(on)
   }
-  const core = await createCore(lasting, { ...run, notify })
+  const core = await createCore(longLived, { ...run, notify })
   const shares = createShares(core)
   const downloads = createDownloads(core, shares)
   const base = { ...core, ...shares, ...downloads }
@@ -86,7 +86,7 @@ async function assemble(
   return { ...core, ...controls, features, node: nodeOf(features) }
 }
 
-/** In the order in which they start. */
+/** Creates all features, listed in start order. */
 function allFeatures(base: FeatureBase, shares: Feature, downloads: Feature): Features {
   const { context } = base
   const group = createGroup(base)
@@ -159,7 +159,7 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
   const { running, runs, gate, settings } = await startNode({ ...options, log })
   const { context } = runs.parts
   starting.use(running)
-  // That of a killed node would send commands here with the wrong token.
+  // An API file left by a killed node would direct commands to this node with the wrong token.
   await removeApiFile(options.data)
   const token = newToken()
   const api = await startApi({
@@ -217,7 +217,10 @@ export async function runDaemon(options: DaemonOptions): Promise<RunningDaemon> 
   }
 }
 
-/** Starts a node without a local API. Resolves when it listens; scanning and finding peers go on. @throws NodeError */
+/**
+ * Starts a node without a local API. Resolves once it listens; scanning and peer discovery continue in the background. @throws
+ * NodeError
+ */
 export async function createNode(options: NodeOptions): Promise<RunningNode> {
   return (await startNode(parseOptions(options))).running
 }
@@ -269,7 +272,7 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
     closed
   })
   const runs: NodeRuns<Parts> = new NodeRuns<Parts>(async (closing, signal) => {
-    const lasting: LongLivedContext = {
+    const longLived: LongLivedContext = {
       clock,
       folder,
       events,
@@ -282,7 +285,7 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
     }
     // Closing a database would merge its log into a file that has replaced it.
     signal.addEventListener('abort', checkDatabases)
-    const parts = await assemble(lasting, { closing, signal, listenedOn }, featuresOf)
+    const parts = await assemble(longLived, { closing, signal, listenedOn }, featuresOf)
     node = parts.node
     await warnWhileUnwritable(parts.context, signal)
     return parts
@@ -301,7 +304,7 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
     else stopSoon()
   }
   const folderCheck = starting.use(setInterval(checkFolder, FOLDER_CHECK_MS))
-  // A program's own timers may ignore `keepAlive`.
+  // Timers supplied by the embedding program may ignore `keepAlive`.
   if (given.clock?.timers === undefined) folderCheck.unref()
 
   const started = starting.move()
@@ -311,7 +314,7 @@ export async function startNode(given: ParsedOptions, featuresOf = allFeatures):
   }
   const running = {
     node: gate.node,
-    /** `group.restore` changes it. */
+    /** The current peer id, which `group.restore` can change. */
     get peerId() {
       return runs.parts.context.self
     },

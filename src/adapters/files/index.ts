@@ -1,5 +1,5 @@
 /**
- * Files on disk: what is shared, how it is hashed and watched, and where downloads are written.
+ * File system adapters: scanning, hashing and watching shares, and writing downloads.
  */
 
 export { numberedName, safeName } from '../../content/safe-name.ts'

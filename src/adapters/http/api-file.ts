@@ -1,5 +1,5 @@
 /**
- * `api.json` in the data folder: how commands find a running node, and prove that they may talk to it.
+ * `api.json` in the data folder, which CLI commands use to find a running node and authenticate to it.
  */
 
 import { readFile } from 'node:fs/promises'
@@ -11,11 +11,11 @@ export interface ApiAccess {
   /** `http://host:port` or `https://host:port`, without a path. */
   url: string
   token: string
-  /** Process of the node. */
+  /** The node's process id. */
   pid: number
-  /** PEM, with `https`: the only one that a command trusts, whatever name it is for. */
+  /** The server's certificate in PEM, with `https`. Commands trust only this certificate, regardless of its host name. */
   certificate?: string | undefined
-  /** The node ends with the `send` or `get` that started it. */
+  /** Whether the node exits with the `send` or `get` that started it. */
   temporary?: boolean | undefined
   /** The flags of `start` that start this node again. Absent up to version 0.2.0. */
   args?: string[] | undefined
@@ -26,10 +26,10 @@ export interface ApiAccess {
 }
 
 const FILE = 'api.json'
-/** Lends its block on a full disk. */
+/** A spare file whose disk block is reused for `api.json` when the disk is full. */
 const SPARE = 'datastore'
 
-/** Written whole or not at all, readable by its owner only: who has the token has the node. */
+/** Writes the file atomically. Only its owner can read it, because the token grants full control of the node. */
 export async function writeApiFile(dataFolder: string, access: ApiAccess): Promise<void> {
   const [path, text] = [inData(dataFolder, FILE), `${JSON.stringify(access)}\n`]
   await writeAtomically(path, text, { durable: false }).catch(error =>
@@ -37,7 +37,7 @@ export async function writeApiFile(dataFolder: string, access: ApiAccess): Promi
   )
 }
 
-/** @returns undefined when there is none, or what is there was not written by us */
+/** Reads the file. @returns undefined if it is missing or invalid */
 export async function readApiFile(dataFolder: string): Promise<ApiAccess | undefined> {
   try {
     const access = JSON.parse(await readFile(inData(dataFolder, FILE), 'utf8')) as Partial<ApiAccess> | null

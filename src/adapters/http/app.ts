@@ -1,5 +1,5 @@
 /**
- * The HTTP API as an application that is not listening yet; tests call it as it is.
+ * Builds the HTTP API as an application that is not yet listening, so that tests can call it directly.
  */
 
 import { isIP } from 'node:net'
@@ -44,32 +44,32 @@ import type { Certificate } from './tls-files.ts'
 
 export interface ApiOptions {
   node: NodeApi
-  /** What callers must show; see `newToken`. */
+  /** The bearer token that callers must present; see `newToken`. */
   token: string
-  /** Browsers that may come in, too; without it nobody remembers them. */
+  /** The browser sessions that may also access the API. If omitted, sessions are not persisted. */
   sessions?: Sessions
-  /** People who may come in with a password; none without it. */
+  /** The accounts that may log in with a password. If omitted, there are none. */
   accounts?: Accounts
-  /** Name or address that the server is told to listen on. Loopback is always allowed as Host. */
+  /** The name or address that the server is configured to listen on. Loopback is always allowed as Host. */
   host?: string
   /** See `Site.origin`. */
   origin?: string | undefined
   /** Subnets of reverse proxies, in addition to loopback. */
   trustedProxies?: readonly string[] | undefined
-  /** With it the API speaks TLS only. */
+  /** If set, the API is served over TLS only. */
   tls?: Certificate | undefined
-  /** Absent for a node that was not started by `p2pnode start`. */
+  /** Controls starting the node at login. Absent for a node that was not started by `p2pnode start`. */
   login?: LoginApi | undefined
   heartbeatMs?: number
-  /** Requests wait for the promise, if there is one. */
+  /** Returns a promise while the node restarts. Requests wait for it. */
   restarting?(): Promise<void> | undefined
-  /** Hears of errors that are bugs of ours. */
+  /** Called with unexpected errors, which indicate bugs. */
   onError?: (error: unknown) => void
 }
 
 const API_PATH = '/api/v1'
 const LOGIN_ROUTE = '/login'
-/** The only route that a ticket opens. */
+/** The only route that accepts a ticket. */
 const CONTENT_ROUTE = '/content/:cid'
 const METRICS_PATH = '/metrics'
 const DESCRIPTION =
@@ -77,7 +77,7 @@ const DESCRIPTION =
   'because EventSource also uses `error` for connection errors. Event ids in `/events` are consecutive; a gap means that events ' +
   'were missed or are hidden from the account, or the node was restarted.'
 const OPEN_PATHS = new Set(['/healthz', '/readyz', LOGIN_ROUTE, `${API_PATH}${LOGIN_ROUTE}`, ...PAGE_PATHS])
-/** Routes that may end the caller's own session, and still have to answer. */
+/** Routes that may end the caller's own session, and must still respond. */
 const ENDS_SESSIONS = /\/logout$|\/users\/:name/
 /** Running requests are checked for expired sessions at this interval, ms. */
 const EXPIRY_CHECK_MS = 60_000
@@ -92,10 +92,10 @@ export function buildApi(options: ApiOptions): Api {
   const isProxy = inSubnets(['127.0.0.0/8', '::1/128', ...(options.trustedProxies ?? [])])
   const app = fastify({
     bodyLimit: MAX_BODY_BYTES,
-    // HEAD of a stream would run it for nobody.
+    // A HEAD request for a stream would run the stream with no reader.
     exposeHeadRoutes: false,
     routerOptions: { maxParamLength: MAX_PARAM_LENGTH },
-    // Its own answers to what no route ever sees have another shape than ours.
+    // Fastify's own responses to requests that reach no route have a different shape from this API's errors.
     frameworkErrors: (error, request, reply) => sendError(error, request, reply),
     clientErrorHandler: rejectUnparsableRequest,
     return503OnClosing: false,
@@ -103,9 +103,9 @@ export function buildApi(options: ApiOptions): Api {
     trustProxy: ip => isIP(ip) !== 0 && isProxy(ip),
     ...(tls === undefined ? {} : { https: { cert: tls.cert, key: tls.key } })
   }).withTypeProvider<ZodTypeProvider>()
-  const answers = new Responses(closing.signal, heartbeatMs)
-  const running = new OpenRequests(sessions, answers)
-  /** Undefined for the token of the node. A ticket has the rights of whoever requested it. */
+  const responses = new Responses(closing.signal, heartbeatMs)
+  const running = new OpenRequests(sessions, responses)
+  /** Returns the caller's session, or undefined for the node's token. A ticket has the rights of the caller that requested it. */
   const callerOf = (request: FastifyRequest): SavedSession | undefined => {
     const takesTicket = request.routeOptions.url === `${API_PATH}${CONTENT_ROUTE}`
     const key = takesTicket ? ticketKey(request, [token, ...sessions.hashes]) : undefined
@@ -119,7 +119,10 @@ export function buildApi(options: ApiOptions): Api {
   }
   const nodeFor = (request: FastifyRequest): NodeApi =>
     roleOf(request) === 'admin' ? node : guestView(node, accountOf(request) ?? '')
-  /** Prometheus can keep a name and a password, and cannot log in. */
+  /**
+   * Returns the role of a metrics client. Accepts Basic authentication, because Prometheus can store a name and password but
+   * cannot log in.
+   */
   const monitorRole = async (request: FastifyRequest): Promise<Role> => {
     const [, given] = /^basic +(\S+)$/i.exec(request.headers.authorization ?? '') ?? []
     if (given === undefined) return roleOf(request)
@@ -130,7 +133,8 @@ export function buildApi(options: ApiOptions): Api {
   app.addHook('onRoute', route => methods.add(route))
   limitNesting(app)
   app.setValidatorCompiler(validatorCompiler)
-  // What the node says is typed already; parsing a list of 100,000 entries once more would hold up everything else.
+  // Skip response validation: the node's results are already typed, and parsing a list of 100,000 entries again would block the
+  // event loop.
   app.setSerializerCompiler(() => data => JSON.stringify(data))
 
   app.addHook('onRequest', (request, reply, done) => {
@@ -162,7 +166,7 @@ export function buildApi(options: ApiOptions): Api {
   limitBodies(app, ({ routeOptions }) => routeOptions.schema?.consumes !== undefined)
   app.addHook('onSend', (_request, reply, _payload, done) => {
     reply.header('x-content-type-options', 'nosniff')
-    // A connection kept alive would keep a closing server waiting.
+    // A keep-alive connection would delay the server's shutdown.
     if (closing.signal.aborted) reply.header('connection', 'close')
     done()
   })
@@ -228,15 +232,15 @@ export function buildApi(options: ApiOptions): Api {
       })
     }
   }
-  app.register(async scope => addAliases(scope as Api, node, answers, callers))
+  app.register(async scope => addAliases(scope as Api, node, responses, callers))
   app.register(
     async scope =>
       addOperations(
         scope as Api,
-        { answers, nodeFor },
+        { answers: responses, nodeFor },
         {
-          ...nodeHandlers(answers, callers),
-          ...fileHandlers(node, answers, callers, err => app.log.debug({ err }, 'an upload was paused')),
+          ...nodeHandlers(responses, callers),
+          ...fileHandlers(node, responses, callers, err => app.log.debug({ err }, 'an upload was paused')),
           ...sessionHandlers(callers),
           ...userHandlers(accounts, { sharedBy: account => node.drops.sharedBy(account) }, name =>
             sessions.endAllOf(name)
@@ -255,7 +259,7 @@ export function buildApi(options: ApiOptions): Api {
   return app
 }
 
-/** A password that others could read on its way opens no more than a user may do. */
+/** Returns the role of a login. An admin gets only the `user` role if the password could have been read in transit. */
 function grantedRole({ role }: Account, { protocol, ip }: FastifyRequest): Role {
   const isPrivate = protocol === 'https' || isLoopback(ip.replace(/^::ffff:/, ''))
   return role === 'admin' && !isPrivate ? 'user' : role

@@ -2,15 +2,15 @@
  * The Range header for one range of bytes (RFC 9110, section 14).
  */
 
-/** `end` is the byte behind the last one. */
+/** A range of bytes; `end` is exclusive. */
 export interface ByteRange {
   start: number
   end: number
 }
 
 /**
- * The range that is asked for; undefined means all of it, as section 14.2 has it for what is not understood, several
- * ranges at once among it. `unsatisfiable`: none of these bytes is there.
+ * Parses a Range header. Returns undefined, meaning the whole file, for a header that is not understood, including multiple
+ * ranges (section 14.2). Returns `unsatisfiable` if none of the requested bytes exist.
  */
 export function parseRange(
   header: string | undefined,

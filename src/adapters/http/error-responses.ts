@@ -1,5 +1,5 @@
 /**
- * Answers to requests that fail, those included that no route ever sees.
+ * Sends error responses, including those to requests that reach no route.
  */
 import type { Socket } from 'node:net'
 import type { FastifyReply, FastifyRequest } from 'fastify'
@@ -10,10 +10,10 @@ import { type ErrorBody, errorBody, type problemSchema, STATUS_BY_CODE } from '.
 /** An `import` would load `fetch` with it, and delay every start. */
 const { STATUS_CODES } = process.getBuiltinModule('node:http')
 
-/** Only for those who ask for it: others look for `application/json`. */
+/** Sent only to clients that accept it explicitly, because other clients expect `application/json`. */
 const PROBLEM_TYPE = 'application/problem+json'
 
-/** @param onError - hears of errors that are bugs of ours */
+/** @param onError - called with unexpected errors, which indicate bugs */
 export function sendError(
   error: unknown,
   request: FastifyRequest,
@@ -28,7 +28,7 @@ export function sendError(
   return reply.code(status).send(asProblem(body, status))
 }
 
-/** To what Node could not read as a request. */
+/** Sends an error response to a request that Node could not parse, and closes the socket. */
 export function rejectUnparsableRequest(error: Error & { code?: string }, socket: Socket): void {
   if (socket.writable && error.code !== 'ECONNRESET') {
     const [status, code, message] = reasonOf(error.code)
@@ -44,7 +44,7 @@ export function rejectUnparsableRequest(error: Error & { code?: string }, socket
   socket.destroySoon()
 }
 
-/** With the fields of RFC 9457; its `type` is always `error`, and `code` tells one problem from another. */
+/** Adds the fields of RFC 9457 to an error body. Its `type` is always `error`; `code` distinguishes the problems. */
 function asProblem(body: ErrorBody, status: number): ErrorBody & z.infer<typeof problemSchema> {
   return { ...body, title: STATUS_CODES[status] ?? 'Error', status, detail: body.message }
 }

@@ -1,5 +1,5 @@
 /**
- * What a failed request is answered with: one table of statuses, one shape of body.
+ * The API's errors: one table of HTTP statuses, and one format for error bodies.
  */
 
 import type { FastifyError, FastifyRequest } from 'fastify'
@@ -20,7 +20,7 @@ type HttpFault =
   | 'unexpected'
 export type ErrorCode = NodeFault['code'] | HttpFault
 
-/** Status of every error code. */
+/** The HTTP status of each error code. */
 export const STATUS_BY_CODE: Readonly<Record<ErrorCode, number>> = {
   'bad-input': 400,
   'not-authorised': 401,
@@ -48,7 +48,7 @@ const CODE_BY_STATUS: Readonly<Record<number, ErrorCode>> = {
   503: 'stopping'
 }
 
-/** What RFC 9457 adds to an answer; an error in a stream has none of it. */
+/** The fields that RFC 9457 adds to an error response. An error event in a stream has none of them. */
 export const problemSchema = z.object({ title: z.string(), status: z.number(), detail: z.string() })
 
 export const errorSchema = z
@@ -70,7 +70,7 @@ export interface ErrorBody {
   reason?: Reason
 }
 
-/** A request that the HTTP side refuses by itself. */
+/** An error for a request that the HTTP layer itself rejects. */
 export class HttpError extends Error {
   override readonly name = 'HttpError'
   readonly code: ErrorCode
@@ -82,8 +82,8 @@ export class HttpError extends Error {
 }
 
 /**
- * What the caller is told of `error`. A bug of ours is told as `unexpected` with its message only: the stack goes to
- * the log.
+ * Returns the error body to send to the caller. A bug is reported as `unexpected` with only its message; the stack goes to the
+ * log.
  */
 export function errorBody(thrown: unknown, request?: FastifyRequest): ErrorBody {
   const error = firstFailure(thrown)
@@ -114,7 +114,7 @@ function fastifyCode(error: unknown): ErrorCode {
   return CODE_BY_STATUS[status] ?? (status >= 400 && status < 500 ? 'bad-input' : 'unexpected')
 }
 
-/** Fastify quotes the URL in some of its errors. */
+/** Returns an error's message with secrets and tickets redacted, because Fastify quotes the URL in some of its errors. */
 function messageOf(error: unknown): string {
   const message = error instanceof Error ? error.message : String(error)
   return withoutSecrets(message).replace(/(?<=ticket=)[\w-]+/g, '[hidden]')
@@ -125,31 +125,33 @@ interface Invalid {
   validationContext?: string
 }
 
-/** Names the field, the value that came and a right one. */
+/** Builds a validation error that names the field, the received value and a valid example. */
 function invalidInput({ validation, validationContext }: Invalid, request: FastifyRequest): ErrorBody {
   const part = validationContext ?? 'body'
   const schema: unknown = (request.routeOptions.schema as Record<string, unknown> | undefined)?.[part]
-  const came = part === 'querystring' ? request.query : part === 'params' ? request.params : request.body
+  const received = part === 'querystring' ? request.query : part === 'params' ? request.params : request.body
 
   const field = validation[0]?.instancePath.split('/')[1] ?? ''
-  const why = validation[0]?.message ?? 'wrong'
-  if (field === '') return { type: 'error', code: 'bad-input', message: `request body: ${why}` }
-  const isMissing = (came as Record<string, unknown> | null | undefined)?.[field] === undefined
-  // It would stand on a screen, and in logs.
+  const problem = validation[0]?.message ?? 'wrong'
+  if (field === '') return { type: 'error', code: 'bad-input', message: `request body: ${problem}` }
+  const isMissing = (received as Record<string, unknown> | null | undefined)?.[field] === undefined
+  // Never quote a password, because it would appear on screen and in logs.
   if (field === 'password')
     return {
       type: 'error',
       code: 'bad-input',
-      message: `password: ${isMissing ? 'is required' : why}`,
+      message: `password: ${isMissing ? 'is required' : problem}`,
       field
     }
-  const value = shown((came as Record<string, unknown> | null | undefined)?.[field])
+  const value = quotedValue((received as Record<string, unknown> | null | undefined)?.[field])
   const example = exampleOf(schema, field)
-  const right = example === undefined ? '' : `; for example: ${JSON.stringify(example)}`
+  const exampleHint = example === undefined ? '' : `; for example: ${JSON.stringify(example)}`
   return {
     type: 'error',
     code: 'bad-input',
-    message: isMissing ? `${field}: is required${right}` : `${field}: ${why}, got ${value}${right}`,
+    message: isMissing
+      ? `${field}: is required${exampleHint}`
+      : `${field}: ${problem}, got ${value}${exampleHint}`,
     field
   }
 }
@@ -162,7 +164,7 @@ function exampleOf(schema: unknown, field: string): unknown {
   return shape instanceof z.ZodType ? (shape.meta()?.examples as unknown[] | undefined)?.[0] : undefined
 }
 
-function shown(value: unknown): string {
+function quotedValue(value: unknown): string {
   if (value === undefined) return 'nothing'
   const text = withoutSecrets(JSON.stringify(value))
   return text.length > MAX_SHOWN_VALUE ? `${text.slice(0, MAX_SHOWN_VALUE)}…` : text

@@ -1,11 +1,12 @@
 /**
- * Who may talk to the API: holders of the token, pages that its owner has opened, and no web page but our own.
+ * Access control for the API. It admits holders of the token and pages that the node's owner has opened, and rejects every web
+ * page except its own.
  *
- * A page of another site can send requests to loopback. Its Origin gives it away; and where it pretends to be us by
- * DNS rebinding, its Host does. Both are checked before the token, for the open routes, too.
+ * A page from another site can send requests to loopback. Its Origin header reveals it or, if it uses DNS rebinding, its Host
+ * header does. Both are checked before the token, for the open routes too.
  *
- * A player can send no header with what it plays. So a holder of the token can get a ticket, which stands in the address
- * and opens one content and nothing else: what leaks with an address is not worth more.
+ * A media player cannot send headers with its requests. So a holder of the token can get a ticket, which is part of the URL and
+ * grants access to one content only, so that a leaked URL exposes nothing else.
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
 import type { FastifyRequest } from 'fastify'
@@ -20,16 +21,16 @@ export function newToken(): string {
   return randomBytes(TOKEN_BYTES).toString('base64url')
 }
 
-/** Compares in a time that tells nothing of where the two differ. */
+/** Compares two tokens in constant time. */
 export function sameToken(a: string, b: string): boolean {
   const [one, other] = [Buffer.from(a), Buffer.from(b)]
   // The length of tokens and tickets is no secret.
   return one.length === other.length && timingSafeEqual(one, other)
 }
 
-/** Names by which this server is called, besides those of loopback. */
+/** The host names under which this server is reached, besides the loopback names. */
 export interface Site {
-  /** Name or address that the server was told to listen on. */
+  /** The name or address that the server is configured to listen on. */
   host?: string | undefined
   /** The URL at which browsers reach this server, without a trailing slash. A proxy strips its path, if it has one. */
   origin?: string | undefined
@@ -37,17 +38,20 @@ export interface Site {
   isCertified?(name: string): boolean
 }
 
-/** Where a browser shows the page of this server without a warning. @param port - on which it listens */
+/**
+ * Returns the URL at which a browser shows this server's page without a warning. @param port - the port on which the server
+ * listens
+ */
 export function pageAddress({ host, origin }: Site, tls: Certificate | undefined, port: number): string {
   if (origin !== undefined) return origin
-  // Who listens on all addresses is called by one of them.
+  // A server that listens on all addresses is reachable on loopback.
   const own = host === undefined || host === '0.0.0.0' || host === '::' ? '127.0.0.1' : host
   const name = tls === undefined || tls.isFor(own) ? own : (tls.name ?? own)
   return `http${tls === undefined ? '' : 's'}://${name.includes(':') ? `[${name}]` : name}:${port}`
 }
 
 /**
- * Refuses what a foreign web page could send.
+ * Rejects requests that a foreign web page could have sent.
  *
  * @throws HttpError `forbidden`
  */
@@ -60,7 +64,7 @@ export function checkSite(request: FastifyRequest, site: Site = {}): void {
     )
   }
   const { origin } = request.headers
-  // Whoever encrypts in front of us serves its pages by https.
+  // Behind a TLS-terminating proxy, the page's origin is https although this connection is unencrypted.
   const schemes = isEncrypted(request) ? ['https'] : ['http', 'https']
   const ours = [
     ...schemes.map(scheme => `${scheme}://${host.toLowerCase()}`),
@@ -71,12 +75,12 @@ export function checkSite(request: FastifyRequest, site: Site = {}): void {
   }
 }
 
-/** Opens the content that `target` names, for as long as `key` is good: a token, or the hash of one. */
+/** Returns a ticket for the content that `target` names. It is valid as long as `key` is: a token, or the hash of one. */
 export function contentTicket(key: string, target: string): string {
   return createHmac('sha256', key).update(`content ${target}`).digest('base64url')
 }
 
-/** The key whose ticket opens the requested content, if any. */
+/** Returns the key for which the request's content ticket is valid, if any. */
 export function ticketKey({ params, query }: FastifyRequest, keys: readonly string[]): string | undefined {
   const { cid } = params as { cid?: unknown }
   const { ticket } = query as { ticket?: unknown }
@@ -85,9 +89,9 @@ export function ticketKey({ params, query }: FastifyRequest, keys: readonly stri
 }
 
 /**
- * The hash of the session that asks; undefined for the token of the node.
+ * Returns the hash of the caller's session, or undefined if the caller uses the node's token.
  *
- * @throws HttpError `not-authorised` without the one or the other
+ * @throws HttpError `not-authorised` if the request has neither
  */
 export function sessionOf(
   { headers }: FastifyRequest,
@@ -107,9 +111,9 @@ export function sessionOf(
 }
 
 /**
- * Loopback names pass with any port: a forwarded port (ssh -L) is another one. A bound address passes with the port of
- * the socket. An address is safe where a name is not, because nobody can make a page's own address ours; a name is, when we have
- * a certificate for it, or when the owner said that a proxy has it.
+ * Whether a Host header names this server. Loopback names are accepted with any port, because a forwarded port (ssh -L) differs
+ * from the listening one. A bound address is accepted with the socket's port; unlike a name, an address cannot be rebound by an
+ * attacker. Another name is accepted if the certificate covers it, or the owner has configured it as a proxy's origin.
  */
 function isOurHost(host: string, request: FastifyRequest, site: Site): boolean {
   const parsed = /^(\[[0-9a-f:.]+\]|[^:[\]/@]+)(?::(\d{1,5}))?$/i.exec(host)

@@ -1,5 +1,5 @@
 /**
- * Local control over HTTP.
+ * The local HTTP API for controlling a node.
  */
 
 export { Accounts } from './accounts/accounts.ts'

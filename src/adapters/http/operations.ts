@@ -36,18 +36,18 @@ export type Api = FastifyInstance<
   ZodTypeProvider
 >
 
-/** A handler that streams sends the reply itself. */
+/** The result of a handler. A handler that streams sends the reply itself. */
 type Result<Name extends OperationName> = OperationOutput<Name> | FastifyReply
 
 type Handled = Exclude<OperationName, OperationsWith<'call'>>
 type Handler = (request: FastifyRequest, reply: FastifyReply, node: NodeApi) => unknown
 
-interface Serving {
+interface RouteContext {
   answers: Responses
   nodeFor(request: FastifyRequest): NodeApi
 }
 
-/** `node` is the caller's view. */
+/** The handlers by operation name. Their `node` argument is the caller's view of the node. */
 export type Handlers = {
   [Name in Handled]: (
     request: FastifyRequest<{
@@ -60,26 +60,31 @@ export type Handlers = {
   ) => Result<Name> | Promise<Result<Name>>
 }
 
-/** Types the handlers of some operations. */
-export function handlers<Name extends Handled>(some: Pick<Handlers, Name>): Pick<Handlers, Name> {
-  return some
+/** Returns its argument unchanged; provides the types for the handlers of a subset of the operations. */
+export function handlers<Name extends Handled>(subset: Pick<Handlers, Name>): Pick<Handlers, Name> {
+  return subset
 }
 
-export function addOperations(app: Api, serving: Serving, all: Handlers): void {
+export function addOperations(app: Api, context: RouteContext, all: Handlers): void {
   const names = Object.keys(OPERATIONS) as OperationName[]
   const isUpload = (name: OperationName): boolean => 'isUpload' in OPERATIONS[name]
-  for (const name of names) if (!isUpload(name)) addOperation(app, name, serving, all)
+  for (const name of names) if (!isUpload(name)) addOperation(app, name, context, all)
   app.register(async scope => {
     scope.addContentTypeParser('application/octet-stream', async (_: unknown, body: Readable) => body)
-    for (const name of names.filter(isUpload)) addOperation(scope as Api, name, serving, all)
+    for (const name of names.filter(isUpload)) addOperation(scope as Api, name, context, all)
   })
 }
 
-function addOperation(app: Api, name: OperationName, { answers, nodeFor }: Serving, all: Handlers): void {
+function addOperation(
+  app: Api,
+  name: OperationName,
+  { answers: responses, nodeFor }: RouteContext,
+  all: Handlers
+): void {
   const operation: Operation = OPERATIONS[name]
   const { status = 200, output, events, maxBodyBytes, isAlwaysPublic } = operation
   const handler = operation.call
-    ? plainHandler(operation.call, operation, answers)
+    ? plainHandler(operation.call, operation, responses)
     : (all[name as Handled] as Handler)
   const [method, url] = splitOperation(name)
   app.route({
@@ -88,7 +93,7 @@ function addOperation(app: Api, name: OperationName, { answers, nodeFor }: Servi
     schema: routeSchema(operation),
     ...(maxBodyBytes && { bodyLimit: maxBodyBytes }),
     ...(isAlwaysPublic && { preValidation: refuseAudience }),
-    // Whoever logs in has no role yet, and so no methods.
+    // A caller that is logging in has no role yet, and so gets no node methods.
     handler: (request, reply) =>
       handler(request, reply.code(status), name === 'POST /login' ? ({} as NodeApi) : nodeFor(request))
   })
@@ -97,12 +102,12 @@ function addOperation(app: Api, name: OperationName, { answers, nodeFor }: Servi
 function plainHandler(
   [, name, ...sources]: MethodCall,
   { events, list }: Operation,
-  answers: Responses
+  responses: Responses
 ): Handler {
   return async (request, reply, node) => {
     const argument = (source: ArgumentSource, signal?: AbortSignal): unknown => {
       if (source === 'options')
-        return { signal: signal ?? answers.signal(reply), terminal: terminalOf(request) }
+        return { signal: signal ?? responses.signal(reply), terminal: terminalOf(request) }
       const [part = '', field] = source.split('.')
       const fields = Reflect.get(request, part) ?? {}
       return field === undefined ? fields : fields[field]
@@ -110,7 +115,7 @@ function plainHandler(
     const call = (signal?: AbortSignal): unknown =>
       (methodOf(node, name) as Implementation)(...sources.map(source => argument(source, signal)))
     if (events !== undefined)
-      return await answers.stream(reply, signal => call(signal) as AsyncIterable<{ type: string }>)
+      return await responses.stream(reply, signal => call(signal) as AsyncIterable<{ type: string }>)
     return list === undefined ? await call() : { [list]: await call() }
   }
 }

@@ -14,7 +14,7 @@ export async function containsHome(path: string): Promise<boolean> {
   return isInside(await real(path), await real(homedir()))
 }
 
-/** @throws NodeError `bad-input` for the whole home folder, unless the caller has confirmed it */
+/** @throws NodeError `bad-input` if the path contains the whole home folder, unless the caller has confirmed it */
 export async function checkHome({ path, yes }: { path: string; yes?: boolean | undefined }): Promise<void> {
   if (yes !== true && (await containsHome(path)))
     throw badInput('path', `${path} contains your entire home folder; to share it, set "yes" to true`)

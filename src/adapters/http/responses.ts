@@ -1,5 +1,5 @@
 /**
- * How the routes answer what does not fit one object: streams while the client listens, and collections of them.
+ * Responses that consist of more than one object: streams that last while the client listens, and their collected forms.
  */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Download, GetEvent, Hit, NumberedEvent, SearchEvent } from '../../node/api/api.ts'
@@ -16,33 +16,36 @@ export interface SearchResult {
   done: SearchDone
 }
 
-/** Knows when to stop: at the end of the server, of the client, or of the thing itself. */
+/** Sends streamed responses, and stops each when the server closes, the client disconnects or its source ends. */
 export class Responses {
   /** Aborts when the server closes. */
   readonly closing: AbortSignal
   readonly #heartbeatMs: number
-  readonly #waiting = new WeakMap<FastifyReply, AbortController>()
+  readonly #controllers = new WeakMap<FastifyReply, AbortController>()
 
   constructor(closing: AbortSignal, heartbeatMs: number) {
     this.closing = closing
     this.#heartbeatMs = heartbeatMs
   }
 
-  /** Aborts when nobody waits for this answer any more. */
+  /** Returns a signal that aborts when the response is closed or the server closes. */
   signal(reply: FastifyReply): AbortSignal {
-    const gone = this.#waiting.get(reply) ?? new AbortController()
-    this.#waiting.set(reply, gone)
-    reply.raw.once('close', () => gone.abort())
-    return AbortSignal.any([gone.signal, this.closing])
+    const controller = this.#controllers.get(reply) ?? new AbortController()
+    this.#controllers.set(reply, controller)
+    reply.raw.once('close', () => controller.abort())
+    return AbortSignal.any([controller.signal, this.closing])
   }
 
-  /** Stops an answer now. An event stream ends normally; any other answer breaks off, so that it cannot pass for complete. */
+  /**
+   * Stops a response immediately. An event stream ends normally; any other response is aborted, so that it cannot be mistaken for
+   * a complete one.
+   */
   cut(reply: FastifyReply): void {
-    this.#waiting.get(reply)?.abort(new HttpError('not-authorised', 'this session has ended'))
+    this.#controllers.get(reply)?.abort(new HttpError('not-authorised', 'this session has ended'))
     if (!String(reply.getHeader('content-type')).startsWith('text/event-stream')) reply.raw.destroy()
   }
 
-  /** @throws what `events` throws at once; later errors become the last event */
+  /** Sends an event stream. @throws an error that `events` throws immediately; later errors become the last event */
   async events(
     reply: FastifyReply,
     signal: AbortSignal,
@@ -67,7 +70,7 @@ export class Responses {
     return this.events(reply, signal, asEvents(call(signal)))
   }
 
-  /** @param summary - further fields, which are read after the last item */
+  /** Streams a JSON list. @param summary - further fields, which are read after the last item */
   async list<T>(
     reply: FastifyReply,
     name: string,
@@ -79,12 +82,12 @@ export class Responses {
   }
 }
 
-/** The same address answers with events or with one object, as the client prefers. */
+/** Whether the client accepts an event stream. The same URL responds with events or with one object, depending on that. */
 export function wantsEvents(request: FastifyRequest): boolean {
   return (request.headers.accept ?? '').includes('text/event-stream')
 }
 
-/** A search as one object: every hit once, in its latest state. */
+/** Collects a search into one object, with every hit once, in its latest state. */
 export async function collectSearch(events: AsyncIterable<SearchEvent>): Promise<SearchResult> {
   const hits = new Map<number, Hit>()
   const updated = new Map<number, Hit>()
@@ -103,9 +106,9 @@ export async function collectSearch(events: AsyncIterable<SearchEvent>): Promise
 }
 
 /**
- * The first news of a download that then goes on without a listener.
+ * Returns the first state of a download, which then continues without a listener.
  *
- * @throws what stands in the way of starting it; what comes later is told by `Download.error`
+ * @throws errors that prevent it from starting; later errors are reported in `Download.error`
  */
 export async function startDownload(events: AsyncIterable<GetEvent>): Promise<Download> {
   const iterator = events[Symbol.asyncIterator]()
@@ -115,7 +118,7 @@ export async function startDownload(events: AsyncIterable<GetEvent>): Promise<Do
   const drain = async () => {
     while ((await iterator.next()).done !== true);
   }
-  // The list of downloads tells this error to whoever asks.
+  // The error is reported in the list of downloads.
   drain().catch(() => undefined)
   return download
 }
@@ -124,7 +127,7 @@ async function* asEvents<T extends { type: string }>(events: AsyncIterable<T>): 
   for await (const data of events) yield { data }
 }
 
-/** Events of the node with ids for Last-Event-ID; `at` joins the fields of the event. */
+/** Converts the node's events to sent events with ids for Last-Event-ID, and adds `at` to each event's fields. */
 export async function* asNumbered(events: AsyncIterable<NumberedEvent>): AsyncGenerator<SentEvent> {
   for await (const { id, at, event } of events) {
     const data = { ...event, at }
@@ -132,7 +135,7 @@ export async function* asNumbered(events: AsyncIterable<NumberedEvent>): AsyncGe
   }
 }
 
-/** Entries as `entry` events, the number of them last. */
+/** Yields the entries as `entry` events, followed by a `done` event with their count. */
 export async function* asEntryEvents(
   entries: AsyncIterable<Entry>,
   summary?: object

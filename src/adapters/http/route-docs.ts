@@ -1,5 +1,5 @@
 /**
- * What a route says about itself in OpenAPI.
+ * The OpenAPI descriptions of the routes.
  */
 import * as z from 'zod'
 import type { Operation } from '../../node/api/operations.ts'
@@ -35,7 +35,7 @@ interface Body {
   content: Record<string, { schema?: { anyOf?: { type?: string }[] } }>
 }
 
-/** The plugin says of every body that it is required. One that may be null may be missing. */
+/** Marks nullable request bodies as optional, because the Swagger plugin declares every body as required. */
 export function withOptionalBodies(description: object): object {
   const { paths = {} } = description as { paths?: Record<string, Record<string, { requestBody?: Body }>> }
   for (const { requestBody } of Object.values(paths).flatMap(path => Object.values(path))) {

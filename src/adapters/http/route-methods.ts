@@ -1,5 +1,5 @@
 /**
- * Which methods a path takes: what the answer to another one has to say (RFC 9110, section 15.5.6).
+ * Tracks the methods that each path allows, for the Allow header of a 405 response (RFC 9110, section 15.5.6).
  */
 import type { RouteOptions } from 'fastify'
 
@@ -11,10 +11,10 @@ export class RouteMethods {
     this.#routes.push({ pattern, methods: [method].flat() })
   }
 
-  /** @param url - as it was asked for; none for a path that does not exist */
+  /** Returns the allowed methods, or none if the path does not exist. @param url - the URL as requested */
   of(url: string): string[] {
     const [path = ''] = url.split('?')
-    const fitting = this.#routes.filter(({ pattern }) => pattern.test(path))
-    return [...new Set(fitting.flatMap(({ methods }) => methods))]
+    const matching = this.#routes.filter(({ pattern }) => pattern.test(path))
+    return [...new Set(matching.flatMap(({ methods }) => methods))]
   }
 }

@@ -1,5 +1,6 @@
 /**
- * Handlers of the operations that are more than one call to the node. Where a stream is possible, the Accept header chooses.
+ * Handlers of the operations that need more than one call to the node. If an operation can stream, the Accept header selects the
+ * format.
  */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Download, DownloadState, NodeApi } from '../../node/api/api.ts'
@@ -24,7 +25,7 @@ import {
 import { terminalOf } from './terminal.ts'
 import { Archives } from './web-send/archives.ts'
 
-export function nodeHandlers(answers: Responses, { contentPath, roleOf }: Callers) {
+export function nodeHandlers(responses: Responses, { contentPath, roleOf }: Callers) {
   const archives = new Archives()
   const changeAll = async (
     node: NodeApi,
@@ -32,16 +33,16 @@ export function nodeHandlers(answers: Responses, { contentPath, roleOf }: Caller
     states: DownloadState[]
   ): Promise<{ downloads: Download[] }> => {
     const chosen = node.downloads().filter(({ state }) => states.includes(state))
-    // All at once: a paused download would let the next one in the queue start.
+    // Change all concurrently, because pausing one download would let the next one in the queue start.
     await Promise.all(chosen.map(({ id }) => node[change](id)))
     return { downloads: node.downloads() }
   }
   return handlers({
     'GET /events': (request, reply, node) => {
-      const signal = answers.signal(reply)
-      // A reconnecting EventSource repeats its original URL, so the header comes first.
+      const signal = responses.signal(reply)
+      // A reconnecting EventSource repeats its original URL, so the header takes precedence.
       const sinceId = lastEventId(request) ?? request.query.since
-      return answers.events(reply, signal, asNumbered(node.events({ signal, sinceId })))
+      return responses.events(reply, signal, asNumbered(node.events({ signal, sinceId })))
     },
     'POST /leave': (request, reply, node) => leave(node, request, reply, request.body?.keep),
     'POST /restart': (_request, _reply, node) => node.restart().then(() => ({ restarted: true as const })),
@@ -55,26 +56,27 @@ export function nodeHandlers(answers: Responses, { contentPath, roleOf }: Caller
       return await node.moveShare(params.id, body.path, body.ifRelated)
     },
     'POST /shares/preview': ({ body: { path, ...options } }, reply, node) =>
-      answers.stream(reply, signal => node.previewShare(path, { ...options, signal })),
+      responses.stream(reply, signal => node.previewShare(path, { ...options, signal })),
     'GET /entries': (request, reply, node) => {
       const entries = asAsyncIterable(node.entries())
-      if (wantsEvents(request)) return answers.events(reply, answers.signal(reply), asEntryEvents(entries))
-      return answers.list(reply, 'entries', entries)
+      if (wantsEvents(request))
+        return responses.events(reply, responses.signal(reply), asEntryEvents(entries))
+      return responses.list(reply, 'entries', entries)
     },
 
     'GET /search': (request, reply, node) => {
       const search = (signal: AbortSignal) =>
         node.search(request.query, { signal, terminal: terminalOf(request) })
       return wantsEvents(request)
-        ? answers.stream(reply, search)
-        : collectSearch(search(answers.signal(reply)))
+        ? responses.stream(reply, search)
+        : collectSearch(search(responses.signal(reply)))
     },
     'GET /lookup': async (request, reply, node) => {
-      const { files, gaps } = await filesNamed(node, request.query.name, answers.signal(reply))
+      const { files, gaps } = await filesNamed(node, request.query.name, responses.signal(reply))
       return { files, gaps }
     },
     'GET /browse/:peer': (request, reply, node) => {
-      const signal = answers.signal(reply)
+      const signal = responses.signal(reply)
       const summary = {}
       const entries = node.browse(request.params.peer, {
         ...request.query,
@@ -82,32 +84,32 @@ export function nodeHandlers(answers: Responses, { contentPath, roleOf }: Caller
         signal,
         terminal: terminalOf(request)
       })
-      if (wantsEvents(request)) return answers.events(reply, signal, asEntryEvents(entries, summary))
-      return answers.list(reply, 'entries', entries, summary)
+      if (wantsEvents(request)) return responses.events(reply, signal, asEntryEvents(entries, summary))
+      return responses.list(reply, 'entries', entries, summary)
     },
     'GET /thumbnail': async (request, reply, node) =>
-      sendThumbnail(reply, await node.thumbnail(request.query, { signal: answers.signal(reply) })),
+      sendThumbnail(reply, await node.thumbnail(request.query, { signal: responses.signal(reply) })),
     'POST /archives': async (request, reply, node) => {
-      // A browser shows an error here, but not once it has navigated to the archive.
-      await node.selectFiles(request.body, { signal: answers.signal(reply) })
+      // Validate the selection now, because a browser can show an error here, but not once it has navigated to the archive.
+      await node.selectFiles(request.body, { signal: responses.signal(reply) })
       return { path: contentPath(request, archives.add(request.body)) }
     },
 
     'POST /downloads': (request, reply, node) => {
       checkDownload(roleOf(request), request.body)
       const get = (signal: AbortSignal) => node.get(request.body, { signal, terminal: terminalOf(request) })
-      return wantsEvents(request) ? answers.stream(reply, get) : startDownload(get(answers.closing))
+      return wantsEvents(request) ? responses.stream(reply, get) : startDownload(get(responses.closing))
     },
     'POST /downloads/batch': (request, _reply, node) => {
       for (const item of request.body.items) checkDownload(roleOf(request), item)
-      return node.getBatch(request.body.items, { signal: answers.closing, terminal: terminalOf(request) })
+      return node.getBatch(request.body.items, { signal: responses.closing, terminal: terminalOf(request) })
     },
     'POST /downloads/pause': (_request, _reply, node) =>
       changeAll(node, 'pause', ['queued', 'finding', 'downloading', 'verifying']),
     'POST /downloads/resume': (_request, _reply, node) => changeAll(node, 'resume', ['paused']),
 
     'GET /content/:cid': async (request, reply, node) => {
-      const signal = answers.signal(reply)
+      const signal = responses.signal(reply)
       const { ticket: _, pdf, ...options } = request.query
       const wanted = { target: request.params.cid, ...options }
       const content =
@@ -120,10 +122,10 @@ export function nodeHandlers(answers: Responses, { contentPath, roleOf }: Caller
     },
     'POST /content/:cid/prefetch': async (request, reply, node) => {
       const wanted = { target: request.params.cid, ...request.query, preview: true, ahead: true }
-      // Reading the file of a code would tell its sender that it has arrived.
+      // Reading a file that was sent with a code would notify its sender that it has arrived.
       if (parseTarget(wanted.target).kind !== 'link')
         throw badInput('cid', 'only a cid or a p2p: link can be prefetched')
-      const content = await node.openContent(wanted, { signal: answers.signal(reply) })
+      const content = await node.openContent(wanted, { signal: responses.signal(reply) })
       try {
         let size = 0
         for await (const bytes of content.read()) size += bytes.length
@@ -137,7 +139,7 @@ export function nodeHandlers(answers: Responses, { contentPath, roleOf }: Caller
         throw badInput('cid', 'receipt can be confirmed only for a file sent with a code')
       const content = await node.openContent(
         { target: request.params.cid, ...request.query },
-        { signal: answers.signal(reply) }
+        { signal: responses.signal(reply) }
       )
       try {
         if (isSentContent(content)) await content.confirm()
@@ -151,7 +153,7 @@ export function nodeHandlers(answers: Responses, { contentPath, roleOf }: Caller
     'GET /replicas': (request, _reply, node) =>
       node.replicas.list(request.query.cid, { isOwner: roleOf(request) === 'admin' }),
     'POST /replicas': ({ body: { yes, ...put } }, reply, node) =>
-      answers.stream(reply, async function* (signal) {
+      responses.stream(reply, async function* (signal) {
         await checkHome({ path: put.path, yes })
         yield* node.replicas.put(put, { signal })
       }),
@@ -168,7 +170,7 @@ export function nodeHandlers(answers: Responses, { contentPath, roleOf }: Caller
   })
 }
 
-/** Leaving stops this server too, so it starts after the response is sent. */
+/** Makes the node leave once the response has been sent, because leaving also stops this server. */
 export function leave(
   node: NodeApi,
   request: FastifyRequest,

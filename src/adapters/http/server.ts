@@ -1,5 +1,5 @@
 /**
- * Listening: on the asked port, or on one nearby when it was not asked for by name.
+ * Starts the API server on the given port or, if that is in use and was not set explicitly, on a nearby one.
  */
 import type { AddressInfo } from 'node:net'
 import { badInput } from '../../node/api/errors.ts'
@@ -9,20 +9,20 @@ import type { Api } from './operations.ts'
 
 export interface ApiServerOptions extends ApiOptions {
   host: string
-  /** 0: any free one. */
+  /** The port to listen on; 0 for any free port. */
   port: number
-  /** The port was asked for: take it or fail. */
+  /** Whether the port was set explicitly. If so, no other port is tried. */
   explicit: boolean
 }
 
 export interface ApiServer {
-  /** `http://host:port`, or with `https`, with the port that was got. */
+  /** `http://host:port` or `https://host:port`, with the port that was actually bound. */
   url: string
-  /** Ends streams, lets other answers finish for a moment, then cuts. Safe to call twice. */
+  /** Ends streams, gives other responses a grace period, then closes all connections. Safe to call twice. */
   close(): Promise<void>
 }
 
-/** @throws NodeError `bad-input`, field `api`, when the address cannot be had */
+/** Starts the API server. @throws NodeError `bad-input`, field `api`, if the address cannot be bound */
 export async function startApi(options: ApiServerOptions): Promise<ApiServer> {
   const app = buildApi(options)
   await app.ready()
@@ -47,13 +47,13 @@ async function listen(app: Api, { host, port, explicit }: ApiServerOptions): Pro
       const { code } = error as NodeJS.ErrnoException
       if (code === 'EADDRINUSE' && !explicit) continue
       await app.close()
-      throw badInput('api', why(code, host, port, error), error as Error)
+      throw badInput('api', listenErrorMessage(code, host, port, error), error as Error)
     }
   }
   throw new Error('port 0 was taken')
 }
 
-function why(code: string | undefined, host: string, port: number, error: unknown): string {
+function listenErrorMessage(code: string | undefined, host: string, port: number, error: unknown): string {
   const address = `${host}:${port}`
   if (code === 'EADDRINUSE') {
     return `the API cannot listen on ${address}: the port is in use; try --api ${host}:0 for any free port`
@@ -68,8 +68,8 @@ function portsFrom(port: number): number[] {
   return [...near.filter(candidate => candidate < 65_536), 0]
 }
 
-/** Lets answers finish for a moment, then cuts. */
+/** Closes a server: gives responses a grace period, then closes all connections. */
 export async function close(app: Pick<Api, 'server' | 'close'>): Promise<void> {
-  using _cut = setTimeout(() => app.server.closeAllConnections(), CLOSE_GRACE_MS)
+  using _graceTimer = setTimeout(() => app.server.closeAllConnections(), CLOSE_GRACE_MS)
   await app.close()
 }

@@ -1,7 +1,7 @@
 /**
- * Answers that come bit by bit: server-sent events, and long JSON lists.
+ * Streamed responses: server-sent events, and long JSON lists.
  *
- * Both are pulled: nothing is asked of the node before the client has taken what was sent. Format of the events: HTML
+ * Both are pull-based: nothing is requested from the node until the client has consumed what was sent. Format of the events: HTML
  * Living Standard, section 9.2.
  */
 import { Readable } from 'node:stream'
@@ -18,21 +18,22 @@ const CHUNK_BYTES = 64 * 1024
 const ENTRIES_PER_CHUNK = 256
 
 /**
- * A body of server-sent events. An error in `events` is the last thing told, unless `signal` aborted: as `failed`, and as `error`,
- * which the EventSource of a browser cannot tell from a lost connection. Who closes the source at the first never hears the second.
+ * Returns a body of server-sent events. Unless `signal` has aborted, an error in `events` ends the stream with two events:
+ * `failed`, then `error`, which a browser's EventSource cannot distinguish from a lost connection. A client that closes the
+ * source on `failed` never receives `error`.
  *
- * @param heartbeatMs - pause after which a comment is sent
+ * @param heartbeatMs - idle time after which a comment is sent
  */
 export function eventStream(
   events: AsyncIterator<SentEvent>,
   { signal, heartbeatMs }: { signal: AbortSignal; heartbeatMs: number }
 ): Readable {
   async function* frames(): AsyncGenerator<string> {
-    // Sends the headers on their way, however long the first event takes.
+    // Flushes the headers, however long the first event takes.
     yield ': p2pnode\n\n'
     try {
       for (let next = events.next(); ; ) {
-        const step = await orSilence(next, heartbeatMs)
+        const step = await withIdleTimeout(next, heartbeatMs)
         if (step === 'silence') {
           yield ': still here\n\n'
           continue
@@ -51,7 +52,10 @@ export function eventStream(
   return Readable.from(frames(), { objectMode: false, highWaterMark: CHUNK_BYTES })
 }
 
-/** `{"<name>":[…]}`, written as the items come. An error ends the body in the middle, so that it is no JSON. */
+/**
+ * Returns a body of the form `{"<name>":[…]}`, written as the items arrive. An error truncates the body, so that it is not valid
+ * JSON.
+ */
 export function listStream<T>(name: string, items: AsyncIterator<T>, summary: object = {}): Readable {
   async function* parts(): AsyncGenerator<string> {
     let text = `{${JSON.stringify(name)}:[`
@@ -72,14 +76,11 @@ export function listStream<T>(name: string, items: AsyncIterator<T>, summary: ob
   return Readable.from(parts(), { objectMode: false, highWaterMark: CHUNK_BYTES })
 }
 
-/**
- * Asks for the first item, and waits a moment for it, so that what is wrong from the start is thrown here: before a
- * status is sent.
- */
+/** Requests the first item and waits briefly for it, so that an immediate error is thrown here, before a status is sent. */
 export async function prefetchFirst<T>(items: AsyncIterable<T>): Promise<AsyncIterator<T>> {
   const iterator = items[Symbol.asyncIterator]()
   const first = iterator.next()
-  await orSilence(first, FIRST_EVENT_MS)
+  await withIdleTimeout(first, FIRST_EVENT_MS)
   let pending: typeof first | undefined = first
   return {
     next: () => {
@@ -91,7 +92,7 @@ export async function prefetchFirst<T>(items: AsyncIterable<T>): Promise<AsyncIt
   }
 }
 
-async function orSilence<T>(promise: Promise<T>, ms: number): Promise<T | 'silence'> {
+async function withIdleTimeout<T>(promise: Promise<T>, ms: number): Promise<T | 'silence'> {
   const silence = Promise.withResolvers<'silence'>()
   using _timer = setTimeout(silence.resolve, ms, 'silence').unref()
   return await Promise.race([promise, silence.promise])

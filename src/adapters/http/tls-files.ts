@@ -1,5 +1,5 @@
 /**
- * The certificate and the key with which the API speaks TLS.
+ * The TLS certificate and private key of the API.
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
@@ -7,23 +7,26 @@ import { isIP } from 'node:net'
 import { badInput } from '../../node/api/errors.ts'
 
 export interface TlsFiles {
-  /** PEM files; that of the certificate may hold those of its issuers, too. */
+  /** Paths of the PEM files. The certificate file may also contain the issuers' certificates. */
   cert: string
   key: string
 }
 
 export interface Certificate {
   cert: string
-  /** The server's own, without those of its issuers. */
+  /** The server's own certificate, without those of its issuers. */
   own: string
   key: string
-  /** Whether it is for this name or address. */
+  /** Whether the certificate is valid for this name or address. */
   isFor(name: string): boolean
-  /** A name that it is for, if it has one without a `*`. */
+  /** A DNS name of the certificate that has no wildcard, if any. */
   name: string | undefined
 }
 
-/** @throws NodeError `bad-input` for what is missing, no PEM, or does not belong together */
+/**
+ * Reads a certificate and its key. @throws NodeError `bad-input` if a file is missing or not PEM, or the key does not match the
+ * certificate
+ */
 export async function readCertificate(files: TlsFiles): Promise<Certificate> {
   const [cert, key] = await Promise.all([read('api-cert', files.cert), read('api-key', files.key)])
   const certificate = parsed('api-cert', files.cert, 'certificate', () => new X509Certificate(cert))

@@ -1,5 +1,5 @@
 /**
- * The stored access policy. Damage never widens access.
+ * The stored access policy. A damaged file never widens access.
  */
 import * as z from 'zod'
 import { type Block, blockSchema } from '../../../node/api/access-shapes.ts'
@@ -12,7 +12,7 @@ const BLOCKS = z.array(
   blockSchema.loose().refine(({ kind, target }) => kind !== 'subnet' || parseSubnet(target) === target)
 )
 
-/** A damaged list stops the start. */
+/** The stored blocklist. A damaged one prevents the node from starting. */
 export class BlockFile extends JsonFile<Block[]> {
   readonly #path: string
 
@@ -39,7 +39,7 @@ const TRUST = z.object({
   )
 })
 
-/** After damage no network is trusted, and none becomes trusted implicitly. */
+/** The stored list of trusted networks. If the file is damaged, no network is trusted, and none becomes trusted implicitly. */
 export class TrustFile extends JsonFile<SavedTrust | undefined> {
   #wasDamaged = false
 

@@ -1,6 +1,6 @@
 /**
- * The file of `group backup`: JSON and its checksum, in the armour of a private key. Shares withhold that form under any name,
- * and it survives a change of line endings.
+ * The file that `group backup` writes: JSON and its checksum, ASCII-armoured like a private key. Shares withhold files in that
+ * format whatever their name, and the armour survives a change of line endings.
  */
 
 import { createHash, randomBytes } from 'node:crypto'
@@ -34,10 +34,10 @@ const PUBLISHED = z.codec(z.string(), z.array(z.tuple([z.string(), z.string()]))
 const BACKUP = z.object({
   format: z.literal(FORMAT),
   createdAt: z.number(),
-  /** The identity, as libp2p encodes it. */
+  /** The identity key, in libp2p's encoding. */
   key: bytes,
   group: SAVED_GROUP,
-  /** The stores check their other fields. */
+  /** The shares. Their other fields are validated by the stores. */
   shares: z.array(
     z.looseObject({
       id: z.string(),
@@ -48,12 +48,12 @@ const BACKUP = z.object({
     })
   ),
   privateFiles: z.array(z.looseObject({ inode: z.string(), born: z.string(), at: z.number() })),
-  /** By share id. */
+  /** The published paths and cids, by share id. */
   published: z.record(z.string(), PUBLISHED).optional(),
   blocks: z.array(blockSchema.loose()),
   versionSeq: z.int().min(0),
   groupFolders: z.array(GROUP_FOLDER.extend({ envelope: bytes })).optional(),
-  /** With the versions that they had applied. */
+  /** The follows, with the versions that they had applied. */
   follows: z.array(FOLLOW).optional(),
   name: z.string().optional(),
   wants: z.array(WANT).optional(),
@@ -61,7 +61,10 @@ const BACKUP = z.object({
 })
 export type Backup = Omit<z.output<typeof BACKUP>, 'format'>
 
-/** Only its owner can read the file. @throws NodeError `conflict` when it exists, unless `replace` is set; `bad-input`; `disk` */
+/**
+ * Writes a backup file that only its owner can read. @throws NodeError `conflict` if the file exists, unless `replace` is set;
+ * `bad-input`; `disk`
+ */
 export async function writeBackup(path: string, backup: Backup, replace: boolean): Promise<void> {
   // Any failure of `stat` is reported by `open`.
   if ((await stat(path).catch(() => undefined))?.isDirectory() === true)
@@ -101,12 +104,14 @@ export async function writeBackup(path: string, backup: Backup, replace: boolean
   }
 }
 
-/** @throws NodeError `not-found`, `bad-input` or `disk`. None quotes the content. */
+/**
+ * Reads and validates a backup file. @throws NodeError `not-found`, `bad-input` or `disk`. No error quotes the file's content.
+ */
 export async function readBackup(path: string): Promise<Backup> {
   let text = ''
   try {
-    const facts = await stat(path)
-    if (facts.isFile() && facts.size <= MAX_BYTES) text = await readFile(path, 'latin1')
+    const stats = await stat(path)
+    if (stats.isFile() && stats.size <= MAX_BYTES) text = await readFile(path, 'latin1')
   } catch (error) {
     if (!isMissing(error)) throw diskError(error, 'read', path)
     throw notFound(`${path} does not exist`, error as Error)

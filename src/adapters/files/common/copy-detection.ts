@@ -1,7 +1,8 @@
 /**
- * Detects that the whole data folder was copied, as when it is restored from a backup. A file states when it was written, and its
- * own identity: a copy is created or written later. A new owner or mode changes only its ctime, which decides alone on disks
- * without birth times. Each mark creates a new file, so that an earlier one does not match even if it is copied in place.
+ * Detects that the whole data folder was copied, as when it is restored from a backup. A marker file records its write time and
+ * its own identity (inode and birth time); a copy of it is created or written later. A new owner or mode changes only the ctime,
+ * which is the only evidence on disks without birth times. Each marking creates a new file, so that an earlier marker does not
+ * match even if it is copied in place.
  */
 import { mkdirSync, readFileSync, rmSync, type Stats, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -11,13 +12,13 @@ import { inData } from '../../../node/stored-state.ts'
 /** FAT stores times in steps of two seconds. */
 const TOLERANCE_MS = 3_000
 
-/** Undefined for the original. A folder without a mark gets one. */
+/** Returns undefined if the data folder is the original. Creates the marker file if there is none. */
 export function detectDataFolderCopy(data: string): DataFolderCopy | undefined {
   const path = pathIn(data)
   const stats = statSync(path, { throwIfNoEntry: false })
   if (!stats?.size) return void markOriginal(data)
   const { ctimeMs, mtimeMs, birthtimeMs } = stats
-  // Earlier releases stated only the time, or no folder.
+  // Markers of earlier releases contain only the time, or lack the folder's identity.
   const [time, identity, folder] = readFileSync(path, 'utf8').split(' ')
   const markedAt = Number(time)
   const isOther = identity === undefined ? birthtimeMs > markedAt : identity !== identityOf(stats)
@@ -32,13 +33,13 @@ export function markOriginal(data: string): void {
   const path = pathIn(data)
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
   rmSync(path, { force: true })
-  // A network disk has its own clock.
+  // Takes the time from the file, because a network disk has its own clock.
   writeFileSync(path, '', { mode: 0o600 })
   const stats = statSync(path)
   writeFileSync(path, `${stats.ctimeMs} ${identityOf(stats)} ${identityOf(statSync(dirname(path)))}`)
 }
 
-/** On macOS and Windows, a copy can keep the birth time. */
+/** Includes the inode, because a copy can keep the birth time on macOS and Windows. */
 function identityOf({ ino, birthtimeMs }: Stats): string {
   return `${ino}-${birthtimeMs}`
 }

@@ -1,11 +1,11 @@
 /**
- * Errors of the file system in words for people.
+ * Converts file system errors to human-readable messages.
  */
 import { firstFailure } from '../../../base/reasons.ts'
 import { NodeError } from '../../../node/api/errors.ts'
 import { isHungDisk } from '../../os/disk-gate.ts'
 
-const MEANINGS: Readonly<Record<string, string>> = {
+const DESCRIPTIONS: Readonly<Record<string, string>> = {
   ENOSPC: 'the disk is full',
   EDQUOT: 'the disk quota is exceeded',
   EROFS: 'the disk is read-only',
@@ -13,7 +13,7 @@ const MEANINGS: Readonly<Record<string, string>> = {
   EPERM: 'permission denied',
   ENOENT: 'it does not exist',
   ENOTDIR: 'a part of its path is not a folder',
-  // Of a folder that was to be made.
+  // Raised when creating a folder.
   EEXIST: 'a part of its path is not a folder',
   EISDIR: 'it is a folder',
   EMFILE: 'too many open files',
@@ -22,10 +22,10 @@ const MEANINGS: Readonly<Record<string, string>> = {
   EIO: 'the disk reported an I/O error'
 }
 
-/** A file that cannot be there at all: its name, its size or its place is wrong for this disk. */
-const LASTING = new Set(['EFBIG', 'ENAMETOOLONG', 'EISDIR', 'ENOTDIR', 'EEXIST'])
+/** Error codes that a retry cannot fix: the file's name, size or path is invalid for this disk. */
+const PERMANENT_CODES = new Set(['EFBIG', 'ENAMETOOLONG', 'EISDIR', 'ENOTDIR', 'EEXIST'])
 
-/** The system's code, such as `ENOENT`, of something caught. */
+/** Returns the system error code, such as `ENOENT`, of a caught value. */
 export function errorCode(thrown: unknown): string | undefined {
   const error = firstFailure(thrown)
   const code = error instanceof Error && 'code' in error ? error.code : undefined
@@ -37,7 +37,10 @@ export function isMissing(error: unknown): boolean {
   return code === 'ENOENT' || code === 'ENOTDIR'
 }
 
-/** It says nothing about the file: no more can be open just now, or a disk or the way to it does not answer. */
+/**
+ * Whether the error is unrelated to the file itself, e.g. too many files are open, or the disk or its connection is not
+ * responding.
+ */
 export function isTransient(error: unknown): boolean {
   return [
     'EMFILE',
@@ -53,20 +56,20 @@ export function isTransient(error: unknown): boolean {
   ].includes(errorCode(error) ?? '')
 }
 
-/** What went wrong, without the path and in words where there are some. */
+/** Describes the error without the path, in plain words if its code is known. */
 export function describeDiskError(thrown: unknown): string {
   const error = firstFailure(thrown)
   const code = isHungDisk(error) ? undefined : errorCode(error)
-  const words = code == null ? undefined : MEANINGS[code]
-  return words ?? code ?? (error instanceof Error ? error.message : String(error))
+  const description = code == null ? undefined : DESCRIPTIONS[code]
+  return description ?? code ?? (error instanceof Error ? error.message : String(error))
 }
 
-/** NodeError `disk` that names the path. One that is a NodeError already stays as it is. */
-export function diskError(thrown: unknown, doing: string, path: string): NodeError {
+/** Wraps an error in a NodeError `disk` that names the path. Returns an existing NodeError unchanged. */
+export function diskError(thrown: unknown, action: string, path: string): NodeError {
   const error = firstFailure(thrown)
   if (error instanceof NodeError) return error
-  const message = `cannot ${doing} ${path}: ${describeDiskError(error)}`
-  const lasting = LASTING.has(errorCode(error) ?? '') ? { isLasting: true as const } : {}
+  const message = `cannot ${action} ${path}: ${describeDiskError(error)}`
+  const lasting = PERMANENT_CODES.has(errorCode(error) ?? '') ? { isLasting: true as const } : {}
   return new NodeError(
     { code: 'disk', message, ...lasting, ...(isHungDisk(error) && { isAway: true }) },
     { cause: error }

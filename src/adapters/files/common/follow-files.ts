@@ -1,5 +1,5 @@
 /**
- * The followed folders, and the history and recoveries of this node's own.
+ * Stores the followed folders, and the version history and recoveries of this node's own shared folders.
  */
 
 import { existsSync } from 'node:fs'
@@ -92,7 +92,7 @@ export class HistoryFile extends JsonFile<SavedHistory> {
     this.#counter = new SeqFile(inData(data, 'version-seq.json'), options)
   }
 
-  /** Versions up to 0.3.0 stored only their last number. */
+  /** Falls back to `version-seq.json`, because releases up to 0.3.0 stored only the last sequence number. */
   override async load(): Promise<SavedHistory> {
     return existsSync(this.#path)
       ? await super.load()

@@ -67,12 +67,12 @@ export class GroupFile {
     }
   }
 
-  /** In the order of the calls. @throws NodeError `disk` */
+  /** Saves the state. Writes happen in call order. @throws NodeError `disk` */
   async save(state: SavedGroup): Promise<void> {
     await this.#writer.save(SAVED_GROUP.encode({ ...state, format: 1 }))
   }
 
-  /** Only the founder can issue itself another ticket. */
+  /** Returns the error for a missing identity key. Only the founder can issue itself another ticket. */
   lacksIdentity(): NodeError {
     const message = `the group file ${this.path} belongs to an identity key that is missing from the data folder; restore the file named key, or run: p2pnode group restore FILE; to join as a new device instead, run: p2pnode group leave --force, start the node, and join with an invitation`
     return new NodeError({ code: 'disk', message })

@@ -1,5 +1,5 @@
 /**
- * A durable JSON list whose updates cost their own size, not that of the list.
+ * A durable JSON list in which the cost of an update depends on the size of the update, not of the list.
  *
  * A short list is rewritten on each update. Updates of a long one are appended to `NAME.journal`, one batch per line, and merged
  * into the list when the journal outgrows it. Replaying a journal over the merged list changes nothing, so a crash between the
@@ -21,17 +21,17 @@ import { syncFolder } from './sync-folder.ts'
 /** Up to this size a rewrite costs about as much as an append: one sync of a few pages. */
 const SHORT_LIST_BYTES = 16 * 1024
 
-/** New values by key; null removes. */
+/** New values by key; null removes the item. */
 type Batch<Item> = Map<string, Item | null>
 
 export class JournaledList<Item extends object> {
   readonly #list: JsonList<Item>
   readonly #journal: string
-  readonly #witness: LossMarker | undefined
+  readonly #lossMarker: LossMarker | undefined
   readonly #line: z.ZodType<Array<[string, Item | null]>>
   readonly #keyOf: (item: Item) => string
   readonly #options: StateFileOptions
-  /** Lends its block to the journal, so that a share can be removed on a full disk. */
+  /** A spare file whose disk block the journal can reuse, so that a share can be removed on a full disk. */
   readonly #spare: string | undefined
   /** The saved state. */
   #items = new Map<string, Item>()
@@ -48,7 +48,7 @@ export class JournaledList<Item extends object> {
   ) {
     this.#list = new JsonList<Item>(path, { schema, keyOf }, options)
     this.#journal = `${path}.journal`
-    this.#witness = LossMarker.of(path, '.journal')
+    this.#lossMarker = LossMarker.of(path, '.journal')
     this.#line = z.array(z.tuple([z.string(), z.nullable(schema as z.ZodType<Item>)]))
     this.#keyOf = keyOf
     this.#options = options
@@ -56,7 +56,7 @@ export class JournaledList<Item extends object> {
       path === inData(dirname(path), 'shares.json') ? inData(dirname(path), 'group-datastore') : undefined
   }
 
-  /** All readable items. Damaged files are set aside. Call it before any update. @throws NodeError `disk` */
+  /** Returns all readable items, and sets damaged files aside. Call it before any update. @throws NodeError `disk` */
   async load(): Promise<Item[]> {
     const items = await this.#list.load()
     this.#items = new Map(items.map(item => [this.#keyOf(item), item]))
@@ -65,30 +65,33 @@ export class JournaledList<Item extends object> {
     return structuredClone([...this.#items.values()])
   }
 
-  /** Durable when it resolves, and not applied when it rejects. Concurrent calls share one write. @throws NodeError `disk` */
+  /**
+   * Saves changes and removals. The update is durable once the promise resolves, and not applied if it rejects. Concurrent calls
+   * share one write. @throws NodeError `disk`
+   */
   update(changed: readonly Item[], removedKeys: readonly string[] = []): Promise<void> {
     if (this.#next === undefined) {
       const batch: Batch<Item> = new Map()
-      this.#next = { batch, written: this.#inTurn(() => this.#write(batch)) }
+      this.#next = { batch, written: this.#enqueue(() => this.#write(batch)) }
     }
     for (const key of removedKeys) this.#next.batch.set(key, null)
     for (const item of changed) this.#next.batch.set(this.#keyOf(item), item)
     return this.#next.written
   }
 
-  /** As `update`, with the removed items instead of their keys. */
+  /** Like `update`, but takes the removed items instead of their keys. */
   change(added: readonly Item[], removed: readonly Item[]): Promise<void> {
     return this.update(added, removed.map(this.#keyOf))
   }
 
   /** Waits for earlier updates, then merges the journal into the list. @throws NodeError `disk` */
   compact(): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#enqueue(async () => {
       if (this.#journalBytes > 0) await this.#rewrite(this.#items)
     })
   }
 
-  #inTurn(work: () => Promise<void>): Promise<void> {
+  #enqueue(work: () => Promise<void>): Promise<void> {
     this.#last = this.#last.then(work, work)
     return this.#last
   }
@@ -99,7 +102,7 @@ export class JournaledList<Item extends object> {
     const batch = structuredClone(pending)
     const spare = batch.values().some(item => item === null) ? this.#spare : undefined
     try {
-      // Other changes must not use up the journal that a full disk has left to a short list.
+      // A short list has a journal only after the disk was full. Merge it first, so that other changes do not use up its space.
       const isShort = this.#listBytes < SHORT_LIST_BYTES
       if (this.#journalBytes > (isShort ? 0 : this.#listBytes)) await this.#rewrite(this.#items)
       if (this.#journalBytes === 0 && this.#listBytes < SHORT_LIST_BYTES)
@@ -117,7 +120,7 @@ export class JournaledList<Item extends object> {
     this.#items = items
     this.#listBytes = JSON.stringify(all).length
     if (this.#journalBytes === 0) return
-    await this.#witness?.release()
+    await this.#lossMarker?.release()
     removeToSpareBlock(this.#journal, this.#spare)
     await syncFolder(dirname(this.#journal))
     this.#journalBytes = 0
@@ -140,20 +143,20 @@ export class JournaledList<Item extends object> {
     }
     if (at === 0) await syncFolder(dirname(this.#journal))
     this.#journalBytes += line.length
-    await this.#witness?.expect(this.#journalBytes)
+    await this.#lossMarker?.expect(this.#journalBytes)
   }
 
   async #replay(): Promise<void> {
-    // Read before and after the journal, because another node may be appending to it or merging it.
-    const expected = this.#witness?.expectedBytes() ?? 0
+    // The expected size is read before and after the journal, because another node may be appending to the journal or merging it.
+    const expected = this.#lossMarker?.expectedBytes() ?? 0
     const bytes = await readFile(this.#journal).catch(error => {
       if (isMissing(error)) return Buffer.alloc(0)
       throw diskError(error, 'read', this.#journal)
     })
-    // A line without its end was never confirmed to the caller.
+    // A line without a trailing newline was never confirmed to the caller.
     this.#journalBytes = bytes.lastIndexOf('\n') + 1
-    const isCut = this.#journalBytes < Math.min(expected, this.#witness?.expectedBytes() ?? 0)
-    let damage: unknown = isCut ? new Error(`${this.#journal} is missing or truncated`) : undefined
+    const isTruncated = this.#journalBytes < Math.min(expected, this.#lossMarker?.expectedBytes() ?? 0)
+    let damage: unknown = isTruncated ? new Error(`${this.#journal} is missing or truncated`) : undefined
     for (const line of bytes.toString().split('\n').slice(0, -1)) {
       try {
         apply(this.#items, this.#line.parse(JSON.parse(line)))
@@ -166,7 +169,7 @@ export class JournaledList<Item extends object> {
     await this.#rewrite(this.#items)
     const aside = setAside(this.#journal)
     this.#options.onCorrupt?.(aside, damage)
-    await this.#witness?.release()
+    await this.#lossMarker?.release()
   }
 }
 

@@ -1,6 +1,6 @@
 /**
- * Detects the loss of a stored file that restricts access, which would otherwise read as "no restrictions". A small file in
- * `witnesses/` states the least size, or number of changes, that it must have.
+ * Detects the loss of a stored file that restricts access, which would otherwise read as "no restrictions". A marker file in
+ * `witnesses/` records the minimum size, or number of changes, that the stored file must have.
  */
 import { hash } from 'node:crypto'
 import { readFileSync, rmSync } from 'node:fs'
@@ -20,29 +20,32 @@ export class LossMarker {
     this.path = path
   }
 
-  /** Undefined for a file whose loss widens no access. */
+  /** Returns the marker for the file at `path`, or undefined if losing that file cannot widen access. */
   static of(path: string, suffix = ''): LossMarker | undefined {
     return isRestricting(path)
       ? new LossMarker(join(inData(dirname(path), 'witnesses'), basename(path) + suffix))
       : undefined
   }
 
-  /** 0 if the file need not exist. */
+  /** Returns the recorded minimum, or 0 if the file need not exist. */
   expectedBytes(): number {
     return Number(this.#read()) || 0
   }
 
-  /** Call it once the file is durable. */
+  /** Records the minimum size. Call it once the file is durable. */
   async expect(bytes: number): Promise<void> {
     await this.#write(String(bytes))
   }
 
-  /** Whether the file had this content earlier, and other content since. Version 0.4.0 listed the versions of some files. */
+  /**
+   * Whether `text` is an earlier, since replaced, content of the file. Markers of version 0.4.0 listed the content digests of
+   * some files.
+   */
   isSuperseded(text: string): boolean {
     return this.#read().split(' ').indexOf(digestOf(text)) > 0
   }
 
-  /** Call it before the file is removed on purpose. */
+  /** Removes the marker. Call it before deliberately removing the file. */
   async release(): Promise<void> {
     rmSync(this.path, { force: true })
     await syncFolder(dirname(this.path))
@@ -57,7 +60,7 @@ export class LossMarker {
     }
   }
 
-  /** Never rejects: the file itself matters more. */
+  /** Never rejects, because a failure to write the marker must not fail the write of the file itself. */
   async #write(text: string): Promise<void> {
     if (this.#read() === text) return
     try {

@@ -1,5 +1,5 @@
 /**
- * Keys of encrypted puts: `put-keys/`. Each has a file of its own that is never rewritten, so damage cannot cost more than one.
+ * Keys of encrypted puts: `put-keys/`. Each key has its own file, which is never rewritten, so a damaged file loses only one key.
  */
 
 import { mkdir, readFile } from 'node:fs/promises'

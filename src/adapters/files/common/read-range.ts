@@ -4,7 +4,7 @@
 import { open } from '../../os/user-fs.ts'
 import { diskError } from './disk-error.ts'
 
-/** Shorter than `length` at the end of the file. @throws NodeError `disk` */
+/** Reads `length` bytes from `position`, or fewer at the end of the file. @throws NodeError `disk` */
 export async function readRange(path: string, position: number, length: number): Promise<Uint8Array> {
   try {
     await using file = await open(path)

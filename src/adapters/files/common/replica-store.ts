@@ -1,5 +1,6 @@
 /**
- * What a node remembers of the files that others keep for it, and it for them: `replicas.json` and `replica-drops.json`.
+ * Stores the state of the replicas that peers hold for this node, and that it holds for them: `replicas.json` and
+ * `replica-drops.json`.
  */
 import * as z from 'zod'
 import type { ListStore, ReplicatedFileStore } from '../../../node/replicas/ports.ts'
@@ -81,7 +82,7 @@ export class JsonReplicaStore implements ReplicatedFileStore {
   }
 
   async update(files: readonly ReplicatedFile[], removedKeys: readonly string[]): Promise<void> {
-    // Parsing strips the fields that last for one run only.
+    // Parsing strips the fields that are not persisted across restarts.
     const saved = files.map(({ order, envelope, ...rest }) =>
       SAVED.parse({ ...order, ...rest, salt: toBase64(order.salt), envelope: toBase64(envelope) })
     )
@@ -104,9 +105,9 @@ export class JsonTombstoneStore implements ListStore<Tombstone> {
     return (await this.#list.load()).map(saved => ({ ...saved, envelope: fromBase64(saved.envelope) }))
   }
 
-  async update(stones: readonly Tombstone[], removedKeys: readonly string[]): Promise<void> {
+  async update(tombstones: readonly Tombstone[], removedKeys: readonly string[]): Promise<void> {
     await this.#list.update(
-      stones.map(stone => ({ ...stone, envelope: toBase64(stone.envelope) })),
+      tombstones.map(tombstone => ({ ...tombstone, envelope: toBase64(tombstone.envelope) })),
       removedKeys
     )
   }

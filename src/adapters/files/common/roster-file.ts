@@ -1,5 +1,5 @@
 /**
- * What a node stores of a group's devices. Other members send it again if it is lost.
+ * Stores the records and heads of a group's devices. Other members resend them if they are lost.
  */
 import * as z from 'zod'
 import type { RosterEntry } from '../../../node/group/roster.ts'
@@ -19,7 +19,7 @@ const ENTRIES = z.array(
 )
 const HEADS = z.array(bytes)
 
-/** `members.json`: their records. */
+/** `members.json`: the records of the group's members. */
 export class RosterFile extends JsonFile<RosterEntry[]> {
   constructor(path: string, options: StateFileOptions) {
     super(path, { schema: ENTRIES, empty: [], encode: entries => ENTRIES.encode(entries) }, options)

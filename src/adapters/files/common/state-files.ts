@@ -1,6 +1,6 @@
 /**
- * What a node remembers in small files of JSON: its values, what it wants, the rows of its last search, the number of
- * its last head.
+ * Node state stored in small JSON files: its values, its wants, the rows of its last search and the sequence number of its last
+ * head.
  */
 
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
@@ -19,23 +19,23 @@ import { diskError, isMissing } from './disk-error.ts'
 import { LossMarker } from './loss-marker.ts'
 
 export interface StateFileOptions {
-  /** Told where a damaged file was moved. */
+  /** Called with the path to which a damaged file was moved. */
   onCorrupt?: (path: string, error: unknown) => void
 }
 
 interface FileKind<Value> {
   schema: z.ZodType<Value>
   empty: Value
-  /** For a value that is not plain JSON. */
+  /** Converts a value that is not plain JSON. */
   encode?(value: Value): unknown
 }
 
-/** One value in a file. What is damaged is set aside, and the value is `empty` again. */
+/** One value stored in a JSON file. A damaged file is set aside, and the value is reset to `empty`. */
 export class JsonFile<Value> {
   readonly #path: string
   readonly #kind: FileKind<Value>
   readonly #durable: boolean
-  readonly #witness: LossMarker | undefined
+  readonly #lossMarker: LossMarker | undefined
   readonly #options: StateFileOptions
   #last: Promise<void> = Promise.resolve()
 
@@ -43,11 +43,11 @@ export class JsonFile<Value> {
     this.#path = path
     this.#kind = kind
     this.#durable = isDurable(path)
-    this.#witness = LossMarker.of(path)
+    this.#lossMarker = LossMarker.of(path)
     this.#options = options
   }
 
-  /** `empty` when there is none yet, or when it was damaged. @throws NodeError `disk` */
+  /** Returns the stored value, or `empty` if the file does not exist yet or was damaged. @throws NodeError `disk` */
   async load(): Promise<Value> {
     const text = await this.#read().catch(error => {
       throw diskError(error, 'read', this.#path)
@@ -55,10 +55,10 @@ export class JsonFile<Value> {
     if (text === undefined) return this.#kind.empty
     try {
       const value = this.#kind.schema.parse(JSON.parse(text))
-      await this.#witness?.expect(1)
+      await this.#lossMarker?.expect(1)
       return value
     } catch (error) {
-      await this.#witness?.release()
+      await this.#lossMarker?.release()
       this.setAside(error)
       return this.#kind.empty
     }
@@ -66,7 +66,7 @@ export class JsonFile<Value> {
 
   /** A file that was lost is recreated empty, and so counts as damaged. */
   async #read(): Promise<string | undefined> {
-    const isExpected = (this.#witness?.expectedBytes() ?? 0) > 0
+    const isExpected = (this.#lossMarker?.expectedBytes() ?? 0) > 0
     try {
       return await readFile(this.#path, 'utf8')
     } catch (error) {
@@ -77,7 +77,7 @@ export class JsonFile<Value> {
     }
   }
 
-  /** In the order of the calls. @throws NodeError `disk` */
+  /** Saves the value. Writes happen in call order. @throws NodeError `disk` */
   async save(value: Value): Promise<void> {
     const text = `${JSON.stringify(this.#kind.encode?.(value) ?? value, undefined, 2)}\n`
     const write = async (): Promise<void> => {
@@ -85,7 +85,7 @@ export class JsonFile<Value> {
       try {
         await mkdir(dirname(this.#path), { recursive: true })
         await writeAtomically(this.#path, text, { durable: this.#durable })
-        await this.#witness?.expect(1)
+        await this.#lossMarker?.expect(1)
       } catch (error) {
         throw diskError(error, 'write', this.#path)
       }
@@ -101,8 +101,8 @@ export class JsonFile<Value> {
 }
 
 /**
- * Format of what is in the lists below; what says none has format 1. An element that this version of the program would misread
- * must get a higher one from the version that writes it.
+ * The format number of list elements; an element without one has format 1. A later version must use a higher number for any
+ * element that this version would misread.
  */
 const FORMAT = 1
 const ELEMENT = z.object({ format: z.number().default(1) })
@@ -113,8 +113,8 @@ interface Formats<Item> {
 }
 
 /**
- * Things in a file, each for itself: one that cannot be read costs no other. What a newer version wrote, fields or whole elements,
- * is not understood here, but is still there when that version comes back.
+ * A list stored in a JSON file. Each element is parsed separately, so an unreadable one does not affect the others. Fields and
+ * whole elements written by a newer version are ignored but preserved, so they survive a downgrade.
  */
 export class JsonList<Item extends object> {
   readonly #file: JsonFile<unknown[]>
@@ -124,7 +124,7 @@ export class JsonList<Item extends object> {
   #newer: unknown[] = []
   readonly #unknownFields = new Map<string, object>()
 
-  /** @param kind.keyOf - by which an item is known again when it is saved */
+  /** @param kind.keyOf - returns the key that matches a saved item with the one that was loaded */
   constructor(
     path: string,
     kind: {
@@ -142,7 +142,7 @@ export class JsonList<Item extends object> {
     this.#file = new JsonFile(path, { schema: z.array(z.unknown()).max(most), empty: [] }, options)
   }
 
-  /** What can be read. If that is not all, the file as it was is set aside. @throws NodeError `disk` */
+  /** Returns the readable items. If any is unreadable, the original file is set aside. @throws NodeError `disk` */
   async load(): Promise<Item[]> {
     const items: Item[] = []
     let damage: unknown
@@ -156,17 +156,17 @@ export class JsonList<Item extends object> {
       damage ??= error
       if (data === undefined) continue
       items.push(data)
-      this.#unknownFields.set(this.#keyOf(data), this.#unknownOf(element as object))
+      this.#unknownFields.set(this.#keyOf(data), this.#unknownFieldsOf(element as object))
     }
     if (damage !== undefined) {
       this.#file.setAside(damage)
-      // On a full disk the next change writes them.
+      // If the disk is full, the next change saves the items.
       await this.save(items).catch(() => {})
     }
     return items
   }
 
-  /** In the order of the calls. @throws NodeError `disk` */
+  /** Saves the items. Writes happen in call order. @throws NodeError `disk` */
   async save(items: readonly Item[]): Promise<void> {
     const known = items.map(item => ({
       ...this.#unknownFields.get(this.#keyOf(item)),
@@ -176,7 +176,7 @@ export class JsonList<Item extends object> {
     await this.#file.save([...known, ...this.#newer])
   }
 
-  #unknownOf(element: object): object {
+  #unknownFieldsOf(element: object): object {
     return Object.fromEntries(Object.entries(element).filter(([name]) => !(name in this.#schema.shape)))
   }
 }
@@ -225,7 +225,7 @@ const ACCOUNT = z.object({
   password: z.string()
 })
 
-/** Who may use the API with a password, of which only a hash is here. */
+/** The accounts that can log in to the API. Only a hash of each password is stored. */
 export class JsonAccountStore extends JsonList<z.infer<typeof ACCOUNT>> {
   constructor(path: string, options?: StateFileOptions) {
     super(path, { schema: ACCOUNT, keyOf: ({ name }) => name }, options)
@@ -247,14 +247,17 @@ const ROWS = z.array(
   })
 )
 
-/** All or none: rows are known by their place. */
+/** The rows of the last search. They are loaded all or none, because rows are identified by their position. */
 export class JsonRowStore extends JsonFile<SavedRow[]> implements RowStore {
   constructor(path: string, options?: StateFileOptions) {
     super(path, { schema: ROWS, empty: [] }, options)
   }
 }
 
-/** The `seq` of the last head or folder version, so that a clock set back does not make new ones look old. 0: there was none. */
+/**
+ * The `seq` of the last head or folder version, or 0 if there was none. It is stored so that a clock set back does not make new
+ * ones look old.
+ */
 export class SeqFile extends JsonFile<number> {
   constructor(path: string, options?: StateFileOptions) {
     super(path, { schema: z.int().min(0), empty: 0 }, options)

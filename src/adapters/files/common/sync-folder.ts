@@ -1,5 +1,5 @@
 /**
- * Makes the names in a folder as durable as the files behind them.
+ * Syncs a folder, so that its directory entries are as durable as the files that they name.
  */
 
 import { dirname } from 'node:path'
@@ -13,7 +13,9 @@ export function syncFolder(path: string): Promise<void> {
   return onDisk(path, () => sync(path)).catch(error => Promise.reject(diskError(error, 'write', path)))
 }
 
-/** As a recursive `mkdir`, which on Windows fails with EPERM for the root of a drive. */
+/**
+ * Creates a folder like a recursive `mkdir`, but also accepts the root of a drive, for which `mkdir` fails with EPERM on Windows.
+ */
 export async function ensureFolder(path: string): Promise<string | undefined> {
   DataFolderGuard.checkWritable(path)
   if (dirname(path) !== path) return await mkdir(path, { recursive: true })
@@ -21,10 +23,13 @@ export async function ensureFolder(path: string): Promise<string | undefined> {
   return undefined
 }
 
-/** Makes a folder that is missing, so that its name and those around it survive a power cut. @returns as `mkdir` */
+/**
+ * Creates a missing folder and its ancestors, and syncs them to survive a power cut. @returns the first folder created, as
+ * `mkdir` does
+ */
 export async function makeFolder(path: string): Promise<string | undefined> {
-  const made = await ensureFolder(path)
-  for (let at = path; made !== undefined && at.length >= made.length; at = dirname(at))
+  const created = await ensureFolder(path)
+  for (let at = path; created !== undefined && at.length >= created.length; at = dirname(at))
     await syncFolder(dirname(at))
-  return made
+  return created
 }

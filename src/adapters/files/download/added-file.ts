@@ -1,5 +1,5 @@
 /**
- * Writes files that come as a stream of unknown origin and, often, of unknown length.
+ * Writes files that arrive as a stream of unknown origin and, often, of unknown length.
  */
 
 import { randomBytes } from 'node:crypto'
@@ -15,16 +15,16 @@ import type { MountedDisks } from './mounted-disks.ts'
 import { partPath } from './part-file.ts'
 import { placeFile } from './place-file.ts'
 
-/** The disk is looked at again after so many bytes, and must have room for as many more, or for the rest. */
-const LOOK_BYTES = 64 * 1024 * 1024
+/** Bytes written between free space checks. Each check requires space for this many more bytes, or for the rest of the file. */
+const SPACE_CHECK_BYTES = 64 * 1024 * 1024
 
-/** @param self - PeerId, by which this node finds again what a crash has left */
+/** @param self - this node's peer id, used in part file names so that the node can find its leftovers after a crash */
 export function addedFileWriter(self: string, disks?: MountedDisks): FileWriter {
   return {
     async write(file) {
       const { folder, names, size, signal } = file
       const target = join(folder, ...names.map(name => safeName(name)))
-      // Beside the shared folder, so that no half a file is ever offered.
+      // The part file is written outside the shared folder, so that an incomplete file is never shared.
       const part = newPartPath(join(dirname(folder), safeName(names.at(-1) as string)), self)
       try {
         await disks?.check(folder)
@@ -46,19 +46,19 @@ export function newPartPath(target: string, self: string): string {
   return partPath(target, `${randomBytes(6).toString('hex')}_${self.slice(-4)}`)
 }
 
-/** Creates and syncs a part file. @returns its size @throws NodeError `bad-input` when that is not `size` */
+/** Creates and syncs a part file. @returns its size @throws NodeError `bad-input` if that differs from `size` */
 export async function writePart(
   path: string,
   { folder, bytes, size = Infinity, signal }: Omit<Parameters<FileWriter['write']>[0], 'names'>
 ): Promise<number> {
   await using file = await open(path, 'wx')
   let written = 0
-  let looked = 0
+  let writtenAtLastCheck = 0
   for await (const chunk of bytes) {
     signal.throwIfAborted()
-    if (written - looked >= LOOK_BYTES) {
-      await checkFreeSpace(folder, Math.min(LOOK_BYTES, size - written))
-      looked = written
+    if (written - writtenAtLastCheck >= SPACE_CHECK_BYTES) {
+      await checkFreeSpace(folder, Math.min(SPACE_CHECK_BYTES, size - written))
+      writtenAtLastCheck = written
     }
     await file.writeFile(chunk)
     written += chunk.byteLength

@@ -26,7 +26,7 @@ const EXCLUDE_ALL =
   '# Added by p2pnode: these files are shared one by one, never with a folder above them.\n*\n'
 
 export function addedFolders(disks: MountedDisks): AddedFolders {
-  // One at a time in each folder, so that two drops cannot take one name.
+  // Moves into a folder are serialised, so that two drops cannot take the same name.
   const moves = new TaskLanes(1)
   const writingIn = async <T>(folder: string, work: () => Promise<T>): Promise<T> => {
     try {
@@ -46,7 +46,7 @@ export function addedFolders(disks: MountedDisks): AddedFolders {
     createPrivate: path =>
       writingIn(dirname(path), async () => {
         await mkdir(path, { recursive: true, mode: 0o700 })
-        // A share around it may have a rule that includes hidden folders.
+        // An enclosing share may have a rule that includes hidden folders.
         await writeFile(join(path, '.p2pignore'), '*\n')
         return await realpath(path)
       }),
@@ -78,7 +78,7 @@ async function move(from: string, folder: string, reserved: ReadonlySet<string>)
   }
 }
 
-/** False when the name is taken. */
+/** Creates a folder. Returns false if the name is already in use. */
 async function createNew(path: string): Promise<boolean> {
   try {
     await mkdir(path)

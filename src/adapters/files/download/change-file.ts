@@ -23,24 +23,24 @@ import { isSameAfterRename, stampAfterRename, stampOf, statsAt, statsIfExpected,
 const CHANGES = { move, remove, restore }
 export type ChangeFunctions = typeof CHANGES
 
-/** While Windows refuses a rename, the whole step is repeated, with its check. */
+/** Runs a change. While Windows refuses a rename, the whole step is retried, including its check. */
 export function applyChange(change: keyof ChangeFunctions, args: readonly unknown[]): Promise<unknown> {
   return retryWhileOpen(() => Reflect.apply(CHANGES[change], undefined, args))
 }
 
 /**
- * Renames `from` over `target`, whose file goes to the trash.
+ * Renames `from` over `target`, and moves the old file to the trash.
  *
- * @returns where `from` is now: beside `target` if that was edited during the step. Undefined if it was edited before, and
- *   nothing was changed
+ * @returns the new path of `from`, which is beside `target` if the old file was edited during the step. Undefined if it was
+ *   edited earlier, in which case nothing is changed
  */
 export function replace(from: string, target: string, old: OldFile): string | undefined {
   const exchange = fileSwapperIn(dirname(from))
   const before = statsIfExpected(target, old)
   if (before === undefined) return undefined
-  const how = putInTrash(target, old)
-  if (how === 'changed') return undefined
-  const isLinked = how === 'linked'
+  const outcome = putInTrash(target, old)
+  if (outcome === 'changed') return undefined
+  const isLinked = outcome === 'linked'
   let isReplaced = false
   let displaced: string | undefined
   try {
@@ -65,7 +65,7 @@ export function replace(from: string, target: string, old: OldFile): string | un
   return wasEdited(old.trashed, before, old) ? restore(old.trashed, target) : target
 }
 
-/** With a second link, the old file keeps its name until the new one takes it. */
+/** Puts the old file in the trash, by a hard link if possible, so that it keeps its name until the new file replaces it. */
 function putInTrash(target: string, old: OldFile): 'linked' | 'moved' | 'changed' {
   try {
     if (tryLink(target, old.trashed) === 'linked') return 'linked'
@@ -79,7 +79,7 @@ function putInTrash(target: string, old: OldFile): 'linked' | 'moved' | 'changed
 }
 
 /**
- * Like a rename, but keeps whatever is at `target`, which may have been saved since the last check. The swap happens from the
+ * Works like a rename, but keeps the file at `target`, which may have been saved since the last check. The swap happens from the
  * trash, so that a crash cannot leave the wrong content at `from`.
  *
  * @returns the path of the displaced file; undefined if the swap failed, and nothing has changed
@@ -92,14 +92,18 @@ function swapIn(from: string, target: string, trashed: string, exchange: SwapFil
   return undefined
 }
 
-/** The last check of a file that has its link in the trash. Everything that may wait for the disk comes before it. */
+/**
+ * Whether a file that is hard-linked into the trash is still unchanged. The final check follows every step that may wait for the
+ * disk.
+ */
 function isReadyToReplace(target: string, before: Stats, old: OldFile): boolean {
   const linked = statsAt(target)
   if (!isSameAfterRename(before, linked) || linked.ino !== before.ino) return false
   const expected = { ...old, stamp: stampOf(linked) }
   syncFolderSync(dirname(old.trashed))
   try {
-    // An editor's rename can hold the folder's lock for milliseconds, while `lstat` still shows the old file. This waits for it.
+    // An editor's rename can hold the folder's lock for milliseconds, while `lstat` still shows the old file. This no-op rename
+    // waits for the lock.
     if (process.platform === 'linux') renameSync(target, target)
   } catch (error) {
     if (!isMissing(error)) throw error
@@ -107,7 +111,7 @@ function isReadyToReplace(target: string, before: Stats, old: OldFile): boolean 
   return statsIfExpected(target, expected) !== undefined
 }
 
-/** Moves a file to `trashed`, or deletes it. @returns false if it was edited, and stays */
+/** Moves a file to `trashed`, or deletes it. @returns false if the file was edited, in which case it is kept */
 export function remove(path: string, expected: ExpectedFile, trashed?: string): boolean {
   const to = trashed ?? temporaryBeside(path)
   const before = statsIfExpected(path, expected)
@@ -119,7 +123,7 @@ export function remove(path: string, expected: ExpectedFile, trashed?: string): 
   return !isEdited
 }
 
-/** As `PartFiles.move`. */
+/** Implements `PartFiles.move`. */
 export function move(from: string, to: string, { expected, replaces }: MoveOptions): PlaceResult | undefined {
   const before = expected === undefined ? lstatSync(from) : statsIfExpected(from, expected)
   if (before === undefined) return undefined
@@ -128,12 +132,14 @@ export function move(from: string, to: string, { expected, replaces }: MoveOptio
   if (path === undefined) return undefined
   const stamp = stampAfterRename(path, before)
   if (expected === undefined || !wasEdited(path, before, expected)) return { path, placed: true, stamp }
-  // The save may have been made under either name, so it keeps both where possible.
+  // The user may have saved the file under either name, so both names are kept where possible.
   if (tryLink(path, from) !== 'linked') putBack(path, from)
   return undefined
 }
 
-/** Gives a trashed file its name back. @returns the numbered name of the file that had taken it, or else `path` */
+/**
+ * Moves a trashed file back to `path`. @returns the numbered path to which a file that occupied `path` was moved, or else `path`
+ */
 export function restore(trashed: string, path: string): string {
   if (renameIfFree(trashed, path)) return path
   for (let number = 2; ; number++) {
@@ -145,7 +151,7 @@ export function restore(trashed: string, path: string): string {
   }
 }
 
-/** Under a numbered name if an even newer file is at `path`. */
+/** Moves a file back to `path`, or to a numbered name if an even newer file is at `path`. */
 function putBack(from: string, path: string): void {
   for (let number = 1; ; number++) if (renameIfFree(from, numbered(path, number))) return
 }
@@ -171,7 +177,7 @@ function numbered(path: string, number: number): string {
   return number === 1 ? path : join(dirname(path), numberedName(basename(path), number))
 }
 
-/** Named like a part file, which shares and follows ignore. */
+/** Returns a temporary path in the same folder. It is named like a part file, which shares and follows ignore. */
 function temporaryBeside(path: string): string {
   return join(dirname(path), `.${randomBytes(6).toString('hex')}_move.part`)
 }

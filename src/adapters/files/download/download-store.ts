@@ -1,6 +1,6 @@
 /**
- * Downloads across restarts: a record and a bitmap of verified blocks for each, in files of their own, so that one
- * that is damaged harms no other.
+ * Persists downloads across restarts. Each download has its own files for its record and its bitmap of verified blocks, so that a
+ * damaged file does not affect other downloads.
  */
 
 import { existsSync } from 'node:fs'
@@ -19,7 +19,7 @@ import { diskError, isMissing } from '../common/disk-error.ts'
 import { makeFolder } from '../common/sync-folder.ts'
 import { decodeRecord, encodeRecord } from './saved-record.ts'
 
-const DATA: readonly DownloadData[] = ['have', 'hashes', 'files', 'fetched', 'inherited', 'nodes']
+const DATA_KINDS: readonly DownloadData[] = ['have', 'hashes', 'files', 'fetched', 'inherited', 'nodes']
 
 /** Ids become file names. */
 const VALID_ID = /^[A-Za-z0-9_-]{1,64}$/
@@ -27,19 +27,19 @@ const VALID_ID = /^[A-Za-z0-9_-]{1,64}$/
 export class DiskDownloadStore implements DownloadStorePort {
   readonly #folder: string
   readonly #onCorrupt: (path: string, error: unknown) => void
-  /** Files of one id are written one after the other. */
-  readonly #turns = new TaskLanes(1)
+  /** Serialises the writes of each download id. */
+  readonly #writeQueues = new TaskLanes(1)
 
   /**
-   * @param folder - `<data>/downloads`; made on first use
-   * @param onCorrupt - told of each record that cannot be read; `path` is where it lies now
+   * @param folder - `<data>/downloads`; created on first use
+   * @param onCorrupt - called for each unreadable record, with the path to which it was moved
    */
   constructor(folder: string, onCorrupt: (path: string, error: unknown) => void = () => {}) {
     this.#folder = folder
     this.#onCorrupt = onCorrupt
   }
 
-  /** All downloads, in no order. For the start, before anything is saved. */
+  /** Returns all downloads, unordered. Call it at startup, before anything is saved. */
   async load(): Promise<SavedDownload[]> {
     // Versions up to 0.4.0 used this suffix for replicas and decryptions.
     for (const name of (await this.#names()).filter(name => name.endsWith('.json2'))) {
@@ -56,25 +56,25 @@ export class DiskDownloadStore implements DownloadStorePort {
     }
     const ids = new Set(downloads.map(({ record }) => record.id))
     const isOrphan = (name: string): boolean =>
-      DATA.some(kind => name.endsWith(`.${kind}`) && !ids.has(name.slice(0, -`.${kind}`.length)))
+      DATA_KINDS.some(kind => name.endsWith(`.${kind}`) && !ids.has(name.slice(0, -`.${kind}`.length)))
     const leftover = names.filter(name => name.endsWith(TEMPORARY_SUFFIX) || isOrphan(name))
     for (const name of leftover) await this.#delete(name)
     return downloads
   }
 
-  /** Durable when it resolves. Previews end with the node, and are not saved. @throws NodeError `disk` */
+  /** Saves a record durably. Previews are not saved, because they end when the node stops. @throws NodeError `disk` */
   async save(record: DownloadRecord): Promise<void> {
     if (record.owner === 'preview') return
     const text = encodeRecord(record)
-    await this.#inTurn(record.id, () => this.#write(`${record.id}.json`, text, true))
+    await this.#enqueue(record.id, () => this.#write(`${record.id}.json`, text, true))
   }
 
   async saveData(id: string, kind: DownloadData, bytes: Uint8Array): Promise<void> {
-    await this.#inTurn(id, () => this.#write(`${id}.${kind}`, bytes, false))
+    await this.#enqueue(id, () => this.#write(`${id}.${kind}`, bytes, false))
   }
 
   async removeData(id: string, kinds: readonly DownloadData[]): Promise<void> {
-    await this.#inTurn(id, async () => {
+    await this.#enqueue(id, async () => {
       for (const kind of kinds) await this.#delete(`${id}.${kind}`)
     })
   }
@@ -94,11 +94,11 @@ export class DiskDownloadStore implements DownloadStorePort {
     return VALID_ID.test(id) ? await this.#readBytes(`${id}.${kind}`) : undefined
   }
 
-  /** Safe to call for what is not there. */
+  /** Deletes a download's record and data. Missing files are ignored. */
   async remove(id: string): Promise<void> {
-    await this.#inTurn(id, async () => {
+    await this.#enqueue(id, async () => {
       await this.#delete(`${id}.json`)
-      for (const kind of DATA) await this.#delete(`${id}.${kind}`)
+      for (const kind of DATA_KINDS) await this.#delete(`${id}.${kind}`)
     })
   }
 
@@ -161,8 +161,8 @@ export class DiskDownloadStore implements DownloadStorePort {
     }
   }
 
-  async #inTurn(id: string, run: () => Promise<void>): Promise<void> {
+  async #enqueue(id: string, run: () => Promise<void>): Promise<void> {
     if (!VALID_ID.test(id)) throw new TypeError(`download id ${JSON.stringify(id)}`)
-    await this.#turns.run(id, run)
+    await this.#writeQueues.run(id, run)
   }
 }

@@ -1,14 +1,16 @@
 /**
- * The date of a file and the right to run it, from the disk of its source to ours. A stranger tells them: a date in the future is
- * not believed, and only what begins like a program may be run. Memory cards make every picture executable, and desktops trust
- * a launcher that is.
+ * Carries a file's modification time and executable bit from its source's disk to the local one. The source is untrusted, so a
+ * future date is ignored, and only a file that starts like a program is made executable. Memory cards mark every picture as
+ * executable, and desktops trust an executable launcher.
  */
 import type { FileTraits } from '../../../wire/file-message.ts'
 import { errorCode } from '../common/disk-error.ts'
 
-/** First bytes of scripts (#!), of ELF and of Mach-O. */
-const PROGRAMS = ['2321', '7f454c46', 'cffaedfe', 'cefaedfe', 'cafebabe'].map(hex => Buffer.from(hex, 'hex'))
-/** As many as the longest of them has. */
+/** The magic numbers of scripts (#!), ELF and Mach-O. */
+const PROGRAM_SIGNATURES = ['2321', '7f454c46', 'cffaedfe', 'cefaedfe', 'cafebabe'].map(hex =>
+  Buffer.from(hex, 'hex')
+)
+/** The length of the longest magic number in `PROGRAM_SIGNATURES`. */
 export const HEAD_BYTES = 4
 export const PRIVATE_FILE_MODE = 0o600
 export const PRIVATE_FOLDER_MODE = 0o700
@@ -22,10 +24,10 @@ export function traitsOf({ mode, mtimeNs }: { mode: number | bigint; mtimeNs: bi
 }
 
 /**
- * What to set on a complete file, as far as it is believed.
+ * Returns the mode and date to set on a complete file, leaving out traits that are not trusted.
  *
  * @param head - the first bytes of the file
- * @param mode - as the disk has it; whoever may read a program may run it
+ * @param mode - the current mode on disk; a program gets an execute bit for each read bit
  * @returns `date` in seconds, as `utimes` takes it
  */
 export function traitsToSet(
@@ -51,5 +53,5 @@ export async function ignoreUnsupportedChmod(chmod: Promise<void>): Promise<void
 }
 
 function isProgram(head: Uint8Array): boolean {
-  return PROGRAMS.some(start => start.equals(head.subarray(0, start.length)))
+  return PROGRAM_SIGNATURES.some(start => start.equals(head.subarray(0, start.length)))
 }

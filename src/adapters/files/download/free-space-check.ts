@@ -1,5 +1,5 @@
 /**
- * Whether a disk has room for what is to come.
+ * Checks whether a disk has enough free space for a write.
  */
 
 import { dirname } from 'node:path'
@@ -10,13 +10,13 @@ import { freeBytes, type StatfsResult } from '../../os/free-space.ts'
 import { stat, statfs } from '../../os/user-fs.ts'
 import { isMissing } from '../common/disk-error.ts'
 
-/** Why `bytes` more are too many for the disk of `folder`, if they are. */
+/** Returns a disk-full fault if `bytes` more do not fit on the disk of `folder`, otherwise undefined. */
 export function freeSpaceFault(folder: string, bytes: number, space: StatfsResult): NodeFault | undefined {
   const free = freeBytes(space) - RESERVE_BYTES
   return bytes <= free ? undefined : diskFull(folder, bytes, free)
 }
 
-/** The disk of a path, or of the nearest folder above it that is there. */
+/** Returns the id and free space of the disk that holds `path`, or its nearest existing ancestor. */
 export async function diskOf(path: string): Promise<Disk> {
   try {
     const [{ dev }, space] = await Promise.all([stat(path), statfs(path)])

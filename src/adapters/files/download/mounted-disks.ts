@@ -1,6 +1,7 @@
 /**
- * Remembers the mount points of disks that downloads were written to. When such a disk is unmounted, its mount point is an ordinary
- * folder: files written there would fill another disk, and be hidden once this one is back. A missing shared folder is treated alike.
+ * Remembers the mount points of disks that downloads were written to. When such a disk is unmounted, its mount point is an
+ * ordinary folder: files written there would fill another disk, and be hidden once the disk is remounted. A missing shared folder
+ * is handled the same way.
  */
 
 import { basename, dirname, join } from 'node:path'
@@ -14,7 +15,7 @@ import { realpath, stat } from '../../os/user-fs.ts'
 import { isMissing } from '../common/disk-error.ts'
 import { JsonList, type StateFileOptions } from '../common/state-files.ts'
 
-/** The oldest is forgotten. */
+/** The maximum number of remembered mount points. The oldest is evicted first. */
 const MAX_DISKS = 256
 
 export class MountedDisks {
@@ -23,7 +24,10 @@ export class MountedDisks {
   readonly #onError: (error: unknown) => void
   readonly #topFolders: () => TopFolder[]
   #known: Promise<string[]> | undefined
-  /** The path that was checked last, and its folder if it is missing. Empty if it is on one of the known disks or in a top folder. */
+  /**
+   * Paths that `recheck` skips: the path that was checked last and, if it does not exist, its folder. Empty if that path is on a
+   * known disk or in a top folder.
+   */
   #unwatched: string[] = []
 
   /** @param file - `<data>/disks.json` */
@@ -41,41 +45,44 @@ export class MountedDisks {
     )
   }
 
-  /** Call it before writing at `path`. @throws NodeError `disk` with `isAway` */
+  /**
+   * Checks that the disk and shared folder of `path` are present. Call it before writing at `path`. @throws NodeError `disk` with
+   * `isAway`
+   */
   async check(path: string): Promise<void> {
     // Any other problem with the path is reported by the write itself.
-    const away = await this.#missingPlace(path).catch(cause => {
+    const missing = await this.#findMissingRoot(path).catch(cause => {
       if (!isHungDisk(cause)) return this.#onError(cause)
       throw new NodeError({ code: 'disk', message: cause.message, isAway: true }, { cause })
     })
-    if (away === undefined) return
-    if (typeof away !== 'string') {
-      const message = `the shared folder ${away.path} is missing; put it back, or run: ${away.advice}`
+    if (missing === undefined) return
+    if (typeof missing !== 'string') {
+      const message = `the shared folder ${missing.path} is missing; put it back, or run: ${missing.advice}`
       throw new NodeError({ code: 'disk', reason: 'path-missing', message, isAway: true })
     }
-    // Reload next time: the user may follow the advice.
+    // Reload the list next time, because the user may delete its file as the message advises.
     this.#known = undefined
-    const message = `the disk at ${away} is not mounted (if the disk was permanently removed, delete ${this.#file})`
+    const message = `the disk at ${missing} is not mounted (if the disk was permanently removed, delete ${this.#file})`
     throw new NodeError({ code: 'disk', message, isAway: true })
   }
 
-  /** As `check`, for further files of a download whose folder was checked when it began. */
+  /** Like `check`, for further files of a download whose folder was checked when it started. */
   async recheck(path: string): Promise<void> {
     if (!this.#unwatched.includes(path)) await this.check(path)
   }
 
-  /** A mount point or a top folder. */
-  async #missingPlace(path: string): Promise<string | TopFolder | undefined> {
+  /** Returns the unmounted mount point or missing top folder that contains `path`, if any. */
+  async #findMissingRoot(path: string): Promise<string | TopFolder | undefined> {
     this.#known ??= this.#list.load().then(disks => disks.map(disk => disk.path))
     const [known, { real, existing }] = await Promise.all([this.#known, resolveExisting(path)])
     const mount = await mountPointOf(existing)
-    const away = known.find(disk => containsReal(disk, real) && !containsReal(disk, mount))
-    if (away === undefined && !known.includes(mount) && dirname(mount) !== mount)
+    const missing = known.find(disk => containsReal(disk, real) && !containsReal(disk, mount))
+    if (missing === undefined && !known.includes(mount) && dirname(mount) !== mount)
       await this.#remember(mount, known)
     const tops = this.#topFolders().filter(top => containsReal(top.path, real))
     const isWatched = tops.length > 0 || known.some(disk => containsReal(disk, real))
     this.#unwatched = isWatched ? [] : real === existing ? [path] : [path, dirname(path)]
-    return away ?? tops.find(top => !containsReal(top.path, existing))
+    return missing ?? tops.find(top => !containsReal(top.path, existing))
   }
 
   async #remember(mount: string, known: string[]): Promise<void> {
@@ -86,7 +93,7 @@ export class MountedDisks {
   }
 }
 
-/** The real form of a path that may not exist yet, and its nearest existing ancestor. */
+/** Returns the real path of a path that may not exist yet, and its nearest existing ancestor. */
 async function resolveExisting(path: string): Promise<{ real: string; existing: string }> {
   try {
     const real = await realpath(path)

@@ -27,14 +27,16 @@ const SYSTEM: MarkSystem = {
 
 export class OriginMarks {
   readonly #system: MarkSystem
-  /** By drive: whether it has alternate data streams. */
+  /** Whether each drive supports alternate data streams, by drive root. */
   readonly #hasStreams = new Map<string, boolean>()
 
   constructor(system: Partial<MarkSystem> = {}) {
     this.#system = { ...SYSTEM, ...system }
   }
 
-  /** Never throws. On Windows it changes the modification time. @returns the reasons for marks that were not set */
+  /**
+   * Marks the files, which on Windows changes their modification time. Never throws. @returns an error message for each failure
+   */
   mark(paths: readonly string[]): string[] {
     const { platform, run } = this.#system
     if (platform === 'win32') return paths.flatMap(path => failureOf(() => this.#writeZone(path)))
@@ -57,7 +59,7 @@ export class OriginMarks {
   }
 }
 
-/** The colon may be listed as another character. */
+/** Whether `name` is the `Zone.Identifier` stream of `file`. The colon may be listed as another character. */
 function isStreamName(name: string, file: string): boolean {
   return name.startsWith(file) && name.slice(file.length + 1) === 'Zone.Identifier'
 }

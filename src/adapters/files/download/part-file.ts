@@ -1,6 +1,6 @@
 /**
- * A download's file on disk: a `.part` beside the place where it will be, filled by position, and given its name
- * only when it is complete.
+ * A download's file on disk: a `.part` file beside the target path, written at block offsets, and renamed only when it is
+ * complete.
  */
 
 import { hash } from 'node:crypto'
@@ -20,29 +20,35 @@ import { ignoreUnsupportedChmod, PRIVATE_FILE_MODE } from './file-traits.ts'
 import { freeSpaceFault } from './free-space-check.ts'
 import type { WriteThread } from './write-thread.ts'
 
-/** Of a download's id in the name of its part file: enough to tell two downloads of one name apart, and whose it is. */
+/**
+ * The parts of a download's id that go into the name of its part file: enough to distinguish two downloads of the same name, and
+ * the suffix that identifies the owning node.
+ */
 const ID_IN_NAME = /^([0-9a-f]{8})[0-9a-f]*(_[0-9A-Za-z]+)?/
-/** So much is written before it is synced, while the rest still comes: at the end little is left to wait for, bytes. */
+/** Bytes written between background syncs, so that the final sync has little left to wait for. */
 const SYNC_BYTES = 32 * 1024 * 1024
-/** Names that nothing else gives. Those of version 0.1.0 do not say whose they are. */
+/**
+ * Matches the distinctive name of a part file, and captures its owning node. Names from version 0.1.0 have no owner and do not
+ * match.
+ */
 const PART_NAME = /\.[0-9a-f]{8}_([0-9A-Za-z]+)\.part$/
 
 export interface PartFileOptions {
-  /** Absolute path of the finished file. Its folder is made when it is missing. */
+  /** Absolute path of the finished file. Its folder is created if it is missing. */
   target: string
   /** Id of the download. */
   id: string
-  /** Bytes of the finished file, when known: the disk must have room for them. */
+  /** Size of the finished file in bytes, if known. The disk must have that much free space. */
   size?: number
   /** Blocks are encrypted with this key, and the file holds their plaintext. */
   key?: Uint8Array | undefined
 }
 
-/** Where the unfinished download `id` lies. */
+/** Returns the path of the part file of download `id`. */
 export function partPath(target: string, id: string): string {
   const suffix = suffixOf(id)
   const name = basename(target)
-  // Two long names may differ only in the part that is cut off.
+  // Two long names may differ only in the part that is truncated.
   const tag = Buffer.byteLength(name + suffix) > MAX_NAME_BYTES ? `.${hash('sha256', name).slice(0, 32)}` : ''
   return join(dirname(target), safeName(name, MAX_NAME_BYTES - tag.length - suffix.length) + tag + suffix)
 }
@@ -53,16 +59,16 @@ function suffixOf(id: string): string {
 }
 
 /**
- * Opens the part file of a download, or makes an empty one.
+ * Opens the part file of a download, or creates an empty one.
  *
- * @throws NodeError `disk` when it cannot be written, or when there is too little room
+ * @throws NodeError `disk` if the file cannot be written, or the disk has too little free space
  */
 export async function openPartFile(options: PartFileOptions, thread: WriteThread): Promise<DiskPartFile> {
   const path = partPath(options.target, options.id)
   try {
     const handle = await openOrCreate(path)
     try {
-      if (options.size != null) await checkRoom(handle, path, options.size)
+      if (options.size != null) await checkFreeSpace(handle, path, options.size)
     } catch (error) {
       await handle.close()
       throw error
@@ -81,7 +87,7 @@ export class DiskPartFile {
   readonly #thread: WriteThread
   readonly #gate: DiskGate | undefined
   #unsyncedBytes = 0
-  /** Rejects from the first one on that fails: the system tells of lost bytes only once. */
+  /** The chain of background syncs. Stays rejected after a failure, because the system reports a write error only once. */
   #syncing: Promise<void> = Promise.resolve()
   #closed = false
 
@@ -102,16 +108,16 @@ export class DiskPartFile {
   }
 
   /**
-   * Writes leaf `block` when its sha2-256 is `digest`. Takes over the memory of `bytes`.
+   * Writes leaf `block` if its sha2-256 is `digest`. Takes ownership of the memory of `bytes`.
    *
-   * @returns whether it is right
+   * @returns whether the digest matched
    * @throws NodeError `disk`
    */
   async write(block: number, bytes: Uint8Array<ArrayBuffer>, digest: Uint8Array): Promise<boolean> {
     const { length } = bytes
     const { fd } = this.#handle
     const position = block * BLOCK_BYTES
-    const isRight = await this.#thread.write(
+    const isValid = await this.#thread.write(
       { fd, path: this.path, position, bytes, digest, key: this.#key },
       this.#gate
     )
@@ -121,7 +127,7 @@ export class DiskPartFile {
       this.#syncing = this.#syncing.then(() => this.#handle.datasync())
       this.#syncing.catch(() => undefined)
     }
-    return isRight
+    return isValid
   }
 
   async makePrivate(): Promise<void> {
@@ -130,7 +136,10 @@ export class DiskPartFile {
     })
   }
 
-  /** What lies at the place of leaf `block`: its bytes, if they were written; fewer at the end of the file. */
+  /**
+   * Reads the bytes at the offset of leaf `block`, which are the block if it has been written. Returns fewer at the end of the
+   * file.
+   */
   async read(block: number): Promise<Uint8Array> {
     const bytes = Buffer.allocUnsafeSlow(BLOCK_BYTES)
     let length = 0
@@ -148,12 +157,12 @@ export class DiskPartFile {
   }
 
   /**
-   * Gives the complete file its name. The caller syncs the folder.
+   * Gives the complete file its final name. The caller syncs the folder.
    *
-   * @param size - bytes of the file; what an earlier attempt left behind them is cut off
-   * @param traits - as its sources told them
-   * @returns where it is now. `placed` is false when something was there and `onExists` is `skip`
-   * @throws NodeError `conflict` when something is there and `onExists` is `fail`; the part file stays
+   * @param size - file size in bytes; any excess left by an earlier attempt is truncated
+   * @param traits - the traits that the file's sources reported
+   * @returns the final path. `placed` is false if the target existed and `onExists` is `skip`
+   * @throws NodeError `conflict` if the target exists and `onExists` is `fail`; the part file is kept
    */
   async finish(size: number, onExists: PlacePolicy, traits: FileTraits = {}): Promise<PlaceResult> {
     try {
@@ -168,7 +177,7 @@ export class DiskPartFile {
     }
   }
 
-  /** Safe to call twice. */
+  /** Closes the file. Safe to call twice. */
   async close(): Promise<void> {
     if (this.#closed) return
     this.#closed = true
@@ -176,7 +185,7 @@ export class DiskPartFile {
   }
 }
 
-/** Deletes a part file that may be gone already. */
+/** Deletes a part file, if it still exists. */
 export async function deletePart(path: string): Promise<void> {
   try {
     await unlink(path)
@@ -185,12 +194,12 @@ export async function deletePart(path: string): Promise<void> {
   }
 }
 
-/** Deletes those of download `id` in a folder and below it; the folder may be gone already. */
+/** Recursively deletes the part files of download `id` in a folder, if the folder still exists. */
 export async function deletePartsIn(folder: string, id: string): Promise<void> {
   try {
-    for (const found of await readdir(folder, { recursive: true, withFileTypes: true })) {
-      if (found.isFile() && found.name.endsWith(suffixOf(id)))
-        await deletePart(join(found.parentPath, found.name))
+    for (const entry of await readdir(folder, { recursive: true, withFileTypes: true })) {
+      if (entry.isFile() && entry.name.endsWith(suffixOf(id)))
+        await deletePart(join(entry.parentPath, entry.name))
     }
   } catch (error) {
     if (!isMissing(error)) throw diskError(error, 'delete', folder)
@@ -198,16 +207,17 @@ export async function deletePartsIn(folder: string, id: string): Promise<void> {
 }
 
 /**
- * Deletes those in a folder that no download knows. What is another node's, or somebody's own `x.part`, stays. Never rejects.
+ * Deletes this node's part files in a folder that belong to no download. Keeps those of other nodes, and a user's own `x.part`.
+ * Never rejects.
  *
- * @param options.ids - of the downloads that have one, asked for when a part is found
+ * @param options.ids - returns the ids of the downloads that may have a part file; called for each part file found
  */
 export async function deleteStrayParts({ folder, self, ids }: StrayParts): Promise<void> {
-  for (const found of await readdir(folder, { withFileTypes: true }).catch(() => [])) {
-    if (!found.isFile() || !isOwnPart(found.name, self)) continue
-    if (ids().some(id => found.name.endsWith(suffixOf(id)))) continue
-    // One that cannot be deleted harms nobody; the next start tries again.
-    await deletePart(join(folder, found.name)).catch(() => undefined)
+  for (const entry of await readdir(folder, { withFileTypes: true }).catch(() => [])) {
+    if (!entry.isFile() || !isOwnPart(entry.name, self)) continue
+    if (ids().some(id => entry.name.endsWith(suffixOf(id)))) continue
+    // A part file that cannot be deleted is harmless; the next start tries again.
+    await deletePart(join(folder, entry.name)).catch(() => undefined)
   }
 }
 
@@ -216,7 +226,7 @@ export function isOwnPart(name: string, self: string): boolean {
   return owner !== undefined && self.endsWith(owner)
 }
 
-/** Most are new, and some of these the first in their folder. */
+/** Tries to create the file first, because most part files are new. Creates its folder if that is missing. */
 async function openOrCreate(path: string): Promise<FileHandle> {
   const create = (): Promise<FileHandle> => open(path, 'wx+')
   try {
@@ -229,10 +239,10 @@ async function openOrCreate(path: string): Promise<FileHandle> {
   }
 }
 
-async function checkRoom(handle: FileHandle, path: string, size: number): Promise<void> {
+async function checkFreeSpace(handle: FileHandle, path: string, size: number): Promise<void> {
   const folder = dirname(path)
   const [free, { blocks }] = await Promise.all([statfs(folder), handle.stat()])
-  // stat counts in units of 512 bytes whatever the file system does, and holes take none.
+  // `stat` counts 512-byte blocks on every file system, and the holes of a sparse file use none.
   const fault = freeSpaceFault(folder, size - (blocks ?? 0) * 512, free)
   if (fault !== undefined) throw new NodeError(fault)
 }

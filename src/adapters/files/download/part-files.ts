@@ -1,5 +1,5 @@
 /**
- * The disk as downloads see it.
+ * The disk implementation of `PartFiles`, the file operations that downloads use.
  */
 
 import { closeSync, open as openWithCallback, read, type Stats } from 'node:fs'
@@ -27,7 +27,7 @@ import { WriteThread } from './write-thread.ts'
 const openFd = promisify(openWithCallback)
 const readFd = promisify(read)
 
-/** `stop` ends the thread that writes; what it is doing is done. */
+/** Creates the `PartFiles` adapter. Its `stop` stops the write threads; see `WriteThread.stop`. */
 export function diskPartFiles(
   disks?: MountedDisks,
   onError?: (error: unknown) => void,
@@ -80,8 +80,8 @@ const FILES: Omit<
       Promise.reject(isHungDisk(error) ? diskError(error, 'read', path) : error)
     ),
   diskOf,
-  stat: path => factsOf(path, stat),
-  lstat: path => factsOf(path, lstat),
+  stat: path => targetStatsOf(path, stat),
+  lstat: path => targetStatsOf(path, lstat),
   async list(folder) {
     try {
       return (await readdir(folder, { withFileTypes: true })).map(each => ({
@@ -106,7 +106,8 @@ const FILES: Omit<
         return into.subarray(0, (await file.read(into, 0, into.length, block * BLOCK_BYTES)).bytesRead)
       }
       using opened = new DisposableStack()
-      // Closing a local file that was only read waits for no disk, and a turn on the thread pool costs as much as the read.
+      // Closes synchronously: closing a local file that was only read does not wait for the disk, and a thread pool round trip
+      // costs as much as the read.
       const fd = opened.adopt(await openFd(path, 'r'), closeSync)
       const { bytesRead } = await readFd(fd, into, 0, into.length, block * BLOCK_BYTES)
       return into.subarray(0, bytesRead)
@@ -116,7 +117,7 @@ const FILES: Omit<
   }
 }
 
-async function factsOf(
+async function targetStatsOf(
   path: string,
   read: (path: string) => Promise<Stats>
 ): Promise<TargetStats | undefined> {
@@ -132,26 +133,28 @@ async function openFolder(path: string, isPrivate = false): Promise<{ path: stri
   try {
     for (let number = 1; ; number++) {
       const folder = number === 1 ? path : join(dirname(path), numberedName(basename(path), number))
-      const facts = await stat(folder).catch(rethrowIfHung)
-      if (facts !== undefined && !facts.isDirectory()) continue
-      const made = await makeFolder(folder)
-      if (isPrivate && made !== undefined) await ignoreUnsupportedChmod(chmod(folder, PRIVATE_FOLDER_MODE))
-      return { path: folder, isNew: made !== undefined }
+      const stats = await stat(folder).catch(rethrowIfHung)
+      if (stats !== undefined && !stats.isDirectory()) continue
+      const created = await makeFolder(folder)
+      if (isPrivate && created !== undefined) await ignoreUnsupportedChmod(chmod(folder, PRIVATE_FOLDER_MODE))
+      return { path: folder, isNew: created !== undefined }
     }
   } catch (error) {
     throw diskError(error, 'write', path)
   }
 }
 
-/** A link is not followed: what it leads to was not put there by a download. */
+/**
+ * Hashes an existing file of the given size. Does not follow a symbolic link, because its target was not written by a download.
+ */
 async function hashExisting(
   path: string,
   size: number,
   signal: AbortSignal,
   key?: Uint8Array
 ): Promise<Manifest | undefined> {
-  const facts = await lstat(path).catch(rethrowIfHung)
-  if (facts?.isFile() !== true || facts.size !== size) return undefined
+  const stats = await lstat(path).catch(rethrowIfHung)
+  if (stats?.isFile() !== true || stats.size !== size) return undefined
   const handle = await open(path, 'r').catch(error => Promise.reject(diskError(error, 'read', path)))
   try {
     const memory = Buffer.allocUnsafe(Math.min(size, BLOCK_BYTES))

@@ -1,6 +1,6 @@
 /**
- * Gives a finished file its name. What stands there already is not lost unless the caller asked for that, also when
- * somebody else takes the name at the same moment.
+ * Gives a finished file its final name. An existing file is never overwritten unless the caller requests it, even if another
+ * process takes the name at the same moment.
  */
 import { linkSync, renameSync, unlinkSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
@@ -13,22 +13,22 @@ import { retryWhileOpen } from '../../os/rename.ts'
 import { link, rename, unlink, writeFile } from '../../os/user-fs.ts'
 import { errorCode } from '../common/disk-error.ts'
 
-/** Numbers tried for `name (2).ext`. A guess. */
+/** The highest number tried for `name (2).ext`. The value is a guess. */
 const MAX_NUMBER = 10_000
 
-/** Codes by which file systems say that they have no hard links: FAT, some network disks, Android; exFAT on Windows (EISDIR). */
+/** Error codes of file systems that have no hard links: FAT, some network disks, Android; exFAT on Windows (EISDIR). */
 const NO_LINKS = new Set(['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK', 'EXDEV', 'EINVAL', 'EISDIR'])
 
-/** Synchronous calls are cheaper, but only a worker may wait for a disk. */
+/** File operations for this thread. Synchronous calls are cheaper, but only a worker may block on a disk. */
 const disk = isMainThread
   ? { link, rename, unlink, writeFile }
   : { link: linkSync, rename: renameSync, unlink: unlinkSync, writeFile: writeFileSync }
 
 /**
- * Moves `from` to `target`, in the same folder or at least on the same disk.
+ * Moves `from` to `target`, which must be in the same folder or at least on the same disk.
  *
- * @param isReserved - paths that count as taken although nothing is there
- * @throws NodeError `conflict` for `fail`
+ * @param isReserved - whether a path counts as taken although no file exists there
+ * @throws NodeError `conflict` if the target exists and `onExists` is `fail`
  */
 export async function placeFile(
   from: string,
@@ -52,7 +52,7 @@ export async function placeFile(
   throw conflict(`${target} already exists, and so do ${MAX_NUMBER} numbered copies`)
 }
 
-/** Unlike rename, link never replaces what is there. */
+/** Moves a file unless `to` exists. Uses `link`, which unlike `rename` never replaces an existing file. */
 async function moveIfFree(from: string, to: string): Promise<boolean> {
   const addLink = async (): Promise<void> => await disk.link(from, to)
   const outcome = await retryWhileOpen(() => addLink().then(() => 'linked', whyNotLinked))
@@ -77,7 +77,7 @@ function whyNotLinked(error: unknown): 'taken' | 'no-links' {
   throw error
 }
 
-/** Takes the name with an empty file first, then replaces that one, which is ours. */
+/** Reserves the name by creating an empty file, then renames `from` over that file. */
 async function moveByReservation(from: string, to: string): Promise<boolean> {
   try {
     await disk.writeFile(to, '', { flag: 'wx' })

@@ -35,7 +35,7 @@ export class DiskReceivedFiles implements ReceivedFiles {
   readonly #list: JsonList<{ path: string }>
   readonly #writing = new Set<string>()
   readonly #folders = new UploadFolders()
-  /** By folded path, so that two equal uploads that end together are saved once. */
+  /** Serialises placing by case-folded path, so that two identical uploads that finish together are saved once. */
   readonly #placing = new TaskLanes<string>(1)
   #recorded: Promise<Set<string>> | undefined
 
@@ -47,7 +47,7 @@ export class DiskReceivedFiles implements ReceivedFiles {
     this.#list = new JsonList(file, { schema, keyOf: ({ path }) => path }, options)
   }
 
-  /** An upload is never hidden, so it cannot be a `.p2pignore` or a shell's startup file. */
+  /** Returns a safe name for an upload. The name is never hidden, so it cannot be a `.p2pignore` or a shell's startup file. */
   nameOf(text: string): string {
     const name = safeName(text)
     return isHiddenName(name) ? safeName(`_${name}`) : name
@@ -83,7 +83,7 @@ export class DiskReceivedFiles implements ReceivedFiles {
       return { ...placed, size }
     } catch (error) {
       signal.throwIfAborted()
-      // A disk that was unmounted meanwhile explains more than the error that it caused.
+      // If the disk was unmounted meanwhile, report that instead of the error that it caused.
       await this.#options.disks.check(folder)
       throw diskError(error, 'write', target)
     } finally {
@@ -99,17 +99,19 @@ export class DiskReceivedFiles implements ReceivedFiles {
   ): Promise<{ path: string; duplicate?: true }> {
     const { folder, subfolders, name, modified, signal } = file
     const { onError } = this.#options
-    const asked = join(folder, ...subfolders, name)
-    const copy = await findCopy(part, asked, { signal, onError })
-    if (copy !== undefined) return { path: copy, duplicate: true }
+    const requestedPath = join(folder, ...subfolders, name)
+    const duplicate = await findCopy(part, requestedPath, { signal, onError })
+    if (duplicate !== undefined) return { path: duplicate, duplicate: true }
     for (const reason of this.#marks.mark([part.path])) onError(new Error(reason))
-    // Before it is recorded as private: on some file systems that record has the modification time.
+    // Set the time before the file is recorded as private, because on some file systems that record includes the modification
+    // time.
     if (modified !== undefined) await utimes(part.path, new Date(), new Date(modified)).catch(onError)
     const reserved = new Set((await file.beforePlacing(part.path, cid)).map(foldedPath))
     const isReserved = (path: string): boolean => reserved.has(foldedPath(path))
     const target = join(await this.#folders.open(folder, subfolders, isReserved), name)
-    const moved = target === asked ? undefined : await findCopy(part, target, { signal, onError })
-    if (moved !== undefined) return { path: moved, duplicate: true }
+    const duplicateAtTarget =
+      target === requestedPath ? undefined : await findCopy(part, target, { signal, onError })
+    if (duplicateAtTarget !== undefined) return { path: duplicateAtTarget, duplicate: true }
     const { path } = await placeFile(part.path, target, 'rename', isReserved)
     await syncFolder(dirname(path))
     return { path }
@@ -121,7 +123,7 @@ export class DiskReceivedFiles implements ReceivedFiles {
       if (!this.#writing.has(part)) await this.#remove(part).catch(onError)
   }
 
-  /** The record stays while the disk is not mounted. */
+  /** Deletes a part file and its record. The record is kept while the disk is not mounted. */
   async #remove(part: string): Promise<void> {
     if (!(await this.#load()).has(part)) return
     await unlink(part).catch(async error => {
@@ -149,16 +151,19 @@ export class DiskReceivedFiles implements ReceivedFiles {
   }
 }
 
-/** Appends the digest of each block to `digests`. The last one is of the rest, which may be empty. */
+/**
+ * Passes the stream through, and appends the digest of each block to `digests`. The last digest covers the remainder, which may
+ * be empty.
+ */
 async function* hashed(bytes: AsyncIterable<Uint8Array>, digests: Uint8Array[]): AsyncGenerator<Uint8Array> {
   let hash = createHash('sha256')
   let missing = BLOCK_BYTES
   for await (const chunk of bytes) {
     for (let at = 0; at < chunk.length; ) {
-      const piece = chunk.subarray(at, at + missing)
-      hash.update(piece)
-      at += piece.length
-      missing -= piece.length
+      const slice = chunk.subarray(at, at + missing)
+      hash.update(slice)
+      at += slice.length
+      missing -= slice.length
       if (missing > 0) continue
       digests.push(hash.digest())
       hash = createHash('sha256')

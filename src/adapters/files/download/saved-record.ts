@@ -6,7 +6,7 @@ import type { DownloadRecord } from '../../../node/download/download-record.ts'
 
 const PATHS = z.array(z.string())
 const SOURCE = z.object({ peerId: z.string(), bytes: z.number(), rate: z.number(), state: z.string() })
-/** What a file must hold to be the record of a download. Fields of later versions are kept for them. */
+/** The schema of a download's record file. Fields written by later versions are preserved. */
 const SCHEMA = z.looseObject({
   id: z.string(),
   cid: z.string(),
@@ -84,7 +84,7 @@ const SCHEMA = z.looseObject({
   sources: z.array(SOURCE)
 })
 
-/** @throws if the text is not a record */
+/** Parses a stored record. @throws if the text is not a valid record */
 export function decodeRecord(text: string): DownloadRecord {
   const { forReaders, isReplica, isTemporary, restricted, decrypts, from, key, internetCode, ...rest } =
     SCHEMA.parse(JSON.parse(text))
@@ -99,7 +99,7 @@ export function decodeRecord(text: string): DownloadRecord {
   }
 }
 
-/** A preference for some sources lasts only for one run of the node. */
+/** Serialises a record. A preference for certain sources is not stored, so it lasts only until the node restarts. */
 export function encodeRecord({
   owner,
   finish,

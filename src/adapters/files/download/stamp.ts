@@ -1,5 +1,5 @@
 /**
- * Whether a file is still the one that an update has examined. Synchronous, for the write worker.
+ * Checks whether a file is still the one that an update examined. The functions are synchronous, for use in the write worker.
  */
 import { hash } from 'node:crypto'
 import { type BigIntStats, closeSync, lstatSync, openSync, readSync, type Stats } from 'node:fs'
@@ -9,25 +9,27 @@ import { stableAttributesOf } from '../../os/disks.ts'
 import { isMissing } from '../common/disk-error.ts'
 import { traitsOf } from './file-traits.ts'
 
-/** A larger file is not read again after a rename. */
+/** The size of the largest file that is read again after a rename. */
 const MAX_REREAD_BYTES = 4 * BLOCK_BYTES
 
-/** See `TargetStats.stamp`. Both kinds of stats give the same stamp. */
+/** Returns a file's stamp; see `TargetStats.stamp`. `Stats` and `BigIntStats` give the same stamp. */
 export function stampOf(stats: Stats | BigIntStats): string {
-  const lasting = stableAttributesOf(stats)
+  const stable = stableAttributesOf(stats)
   const [inode, mtimeMs, ctimeMs] =
     'mtimeNs' in stats
       ? [Number(inodeOf(stats)), msOf(stats.mtimeNs), msOf(stats.ctimeNs)]
       : [stats.ino, stats.mtimeMs, stats.ctimeMs]
-  return [lasting.inode ? inode : 0, stats.size, mtimeMs, lasting.ctime ? ctimeMs : 0].join(' ')
+  return [stable.inode ? inode : 0, stats.size, mtimeMs, stable.ctime ? ctimeMs : 0].join(' ')
 }
 
-/** Node reports a number of 2^63 or more as negative in `BigIntStats`, and as positive in `Stats`. */
+/**
+ * Returns the unsigned inode number. Node reports one of 2^63 or more as negative in `BigIntStats`, and as positive in `Stats`.
+ */
 export function inodeOf({ ino }: BigIntStats): bigint {
   return BigInt.asUintN(64, ino)
 }
 
-/** Rounded exactly as in `Stats`. */
+/** Converts nanoseconds to milliseconds, rounded exactly as in `Stats`. */
 function msOf(ns: bigint): number {
   const second = 1_000_000_000n
   const rest = ((ns % second) + second) % second
@@ -53,7 +55,10 @@ export function statsAt(path: string): Stats | undefined {
   }
 }
 
-/** Undefined if the file has changed. A new mode or hard link changes the stamp too, so the content decides then. */
+/**
+ * Returns the file's stats, or undefined if it has changed. A new mode or hard link also changes the stamp, so if the stamp
+ * differs, the content is compared with `digests`.
+ */
 export function statsIfExpected(path: string, { stamp, size, digests }: ExpectedFile): Stats | undefined {
   const stats = statsAt(path)
   if (stats?.isFile() !== true || stats.size !== size) return undefined
@@ -62,7 +67,10 @@ export function statsIfExpected(path: string, { stamp, size, digests }: Expected
   return statsIfExpected(path, { stamp: stampOf(stats), size })
 }
 
-/** Ignores what a link or rename changes: the ctime, the link count and, on some disks, the inode number. */
+/**
+ * Whether the size and mtime are unchanged. Ignores what a link or rename changes: the ctime, the link count and, on some disks,
+ * the inode number.
+ */
 export function isSameAfterRename(before: Stats, now: Stats | undefined): now is Stats {
   return now?.size === before.size && now.mtimeMs === before.mtimeMs
 }
@@ -73,7 +81,10 @@ export function wasEdited(path: string, before: Stats, { size, digests }: Expect
   return digests !== undefined && size <= MAX_REREAD_BYTES && !hasContent(path, size, digests)
 }
 
-/** The stamp of a file that was just renamed to `path`. Empty, which matches no file, if it has changed already. */
+/**
+ * Returns the stamp of a file that was just renamed to `path`. If the file has already changed, returns an empty stamp, which
+ * matches no file.
+ */
 export function stampAfterRename(path: string, before: Stats): string {
   const now = statsAt(path)
   return isSameAfterRename(before, now) ? stampOf(now) : ''

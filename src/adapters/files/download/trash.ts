@@ -1,5 +1,6 @@
 /**
- * The trash of updates on disk: `.p2pnode-trash/TIME/PATH`. An ignore file keeps it out of every share and send.
+ * The trash for files that updates replace or remove: `.p2pnode-trash/TIME/PATH`. An ignore file keeps it out of every share and
+ * send.
  */
 
 import { dirname, join, relative, sep } from 'node:path'
@@ -25,7 +26,7 @@ const SMALL_TRASH_FILES = 32
 const RELIST_MS = 10 * 60_000
 
 export class DiskTrash implements Trash {
-  /** Of the large ones, by root. */
+  /** The time and total size of the last listing of each large trash, by root. */
   readonly #listed = new Map<string, { at: number; bytes: number }>()
   readonly #thread: WriteThread
 
@@ -103,13 +104,13 @@ async function unlessExists(creating: Promise<unknown>): Promise<void> {
   })
 }
 
-/** From `folder` up to, and without, `root`. */
+/** Removes `folder` and its ancestors while they are empty, up to but excluding `root`. */
 async function removeEmptyFolders(folder: string, root: string): Promise<void> {
   for (let at = folder; at.length > root.length && (await readdir(at)).length === 0; at = dirname(at))
     await rmdir(at)
 }
 
-/** Anything that is not in a folder named by a time was not put there by an update. */
+/** Lists the trashed files. Skips files outside a timestamp folder, because an update did not put them there. */
 async function listFiles(trash: string): Promise<Array<TrashedFile & { absolute: string }>> {
   const files: Array<TrashedFile & { absolute: string }> = []
   for (const entry of await readdir(trash, { recursive: true, withFileTypes: true })) {

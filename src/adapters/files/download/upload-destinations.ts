@@ -1,5 +1,5 @@
 /**
- * Where an upload belongs: in a file that already has its content, or in a folder that uploads have created.
+ * Finds the destination of an upload: an existing file with the same content, or a folder that was created for uploads.
  */
 
 import { basename, dirname, join } from 'node:path'
@@ -15,14 +15,14 @@ const MAX_REMEMBERED = 10_000
 const COMPARE_BYTES = 256 * 1024
 
 /**
- * An upload never enters a folder that it finds in the inbox: that may be a group folder, the data folder, a link, or a place
- * from which the system runs programs.
+ * Creates the folders for uploads. An upload never enters a folder that already existed in the inbox, because that may be a group
+ * folder, the data folder, a link, or a folder from which the system runs programs.
  */
 export class UploadFolders {
   /** The inode of each top-level folder that was created for uploads, by path. */
   readonly #created = new Map<string, bigint>()
 
-  /** Creates what is missing of the folders `names` inside `inbox`. A name that is taken gets a number. */
+  /** Creates the nested folders `names` inside `inbox`, where missing. A name that is already in use gets a number. */
   async open(
     inbox: string,
     names: readonly string[],
@@ -46,18 +46,18 @@ export class UploadFolders {
         () => true,
         error => (errorCode(error) === 'EEXIST' ? false : Promise.reject(error))
       )
-      const facts = await lstat(path, { bigint: true })
-      const identity = facts.ino
+      const stats = await lstat(path, { bigint: true })
+      const identity = stats.ino
       if (isNew) await syncFolder(parent)
       if (isNew && isTop) setMostRecent(this.#created, path, identity, MAX_REMEMBERED)
-      if (facts.isDirectory() && (!isTop || this.#created.get(path) === identity)) return path
+      if (stats.isDirectory() && (!isTop || this.#created.get(path) === identity)) return path
     }
     const message = `${join(parent, name)} already exists, and so do ${MAX_NUMBER} numbered copies`
     throw new NodeError({ code: 'conflict', message })
   }
 }
 
-/** The file at `target`, or under a numbered form of that name, that has the same bytes as `part`. */
+/** Finds a file with the same bytes as `part`, at `target` or under a numbered form of that name. */
 export async function findCopy(
   part: { path: string; size: number },
   target: string,
@@ -73,23 +73,23 @@ export async function findCopy(
     const forms = number === undefined ? [name] : [name, numberedName(name, Number(number))]
     if (!forms.some(form => foldedPath(form) === foldedPath(other))) continue
     const path = join(folder, other)
-    if (await isCopy(part, path, options.signal).catch(options.onError)) return path
+    if (await hasSameBytes(part, path, options.signal).catch(options.onError)) return path
   }
   return undefined
 }
 
-/** Some file systems ignore case and normalization. */
+/** Normalises a path for comparison, because some file systems ignore case and Unicode normalisation. */
 export function foldedPath(path: string): string {
   return path.normalize('NFC').toLowerCase()
 }
 
-async function isCopy(
+async function hasSameBytes(
   part: { path: string; size: number },
   path: string,
   signal: AbortSignal
 ): Promise<boolean> {
-  const facts = await lstat(path)
-  if (!facts.isFile() || facts.size !== part.size) return false
+  const stats = await lstat(path)
+  if (!stats.isFile() || stats.size !== part.size) return false
   await using ours = await open(part.path)
   await using theirs = await open(path)
   const [a, b] = [Buffer.alloc(COMPARE_BYTES), Buffer.alloc(COMPARE_BYTES)]

@@ -1,5 +1,5 @@
 /**
- * The thread that writes what downloads bring, so that the event loop is free for the network. Each network disk has its own.
+ * The thread that writes downloaded data, so that the event loop is free for the network. Each network disk has its own thread.
  */
 
 import { dirname } from 'node:path'
@@ -23,7 +23,10 @@ import type {
   WriteResponse
 } from './write-worker.ts'
 
-/** On a slow line or a busy CPU, blocks arrive many seconds apart. Restarting the thread costs more than writing 20 of them. */
+/**
+ * Idle time before the thread exits. On a slow connection or a busy CPU, blocks arrive many seconds apart, and restarting the
+ * thread costs more than writing 20 of them.
+ */
 const IDLE_MS = 60_000
 
 export class WriteThread {
@@ -38,34 +41,34 @@ export class WriteThread {
     this.#openFiles = openFiles
   }
 
-  /** Work is coming: to start takes as long as placing a hundred files. */
+  /** Starts the thread ahead of expected work, because starting takes as long as placing a hundred files. */
   start(): void {
     this.#threadOf(undefined).start()
   }
 
-  /** @returns whether the block is right; then it is written. @throws NodeError `disk` */
+  /** Verifies a block, and writes it if it is valid. @returns whether it was valid @throws NodeError `disk` */
   async write(block: BlockToWrite, gate: DiskGate | undefined): Promise<boolean> {
-    // The digest is a part of those of the whole file, which would go along.
+    // Copy the digest: it is a view into the digests of the whole file, which would all be cloned with it.
     const request = { ...block, digest: new Uint8Array(block.digest) }
-    const answer = await this.#ask(gate, request, [block.bytes.buffer]).catch(error =>
+    const response = await this.#request(gate, request, [block.bytes.buffer]).catch(error =>
       Promise.reject(diskError(error, 'write', block.path))
     )
-    if (typeof answer === 'boolean') return answer
-    throw new NodeError((answer as FaultResponse).fault)
+    if (typeof response === 'boolean') return response
+    throw new NodeError((response as FaultResponse).fault)
   }
 
-  /** @returns for each where it is, or why not */
+  /** Gives complete files their final names. @returns a result or an error for each file */
   async place(files: FileToPlace[]): Promise<Array<PlaceResult | NodeError>> {
     if (files.length === 0) return []
     try {
       const replaced = files.flatMap(file =>
         file.onExists === 'overwrite' || trashOf(file) ? file.target : []
       )
-      const answers = await this.#openFiles.whileClosed(replaced, () =>
+      const results = await this.#openFiles.whileClosed(replaced, () =>
         byDisk(files, ({ target }) => target, this.#placeOn.bind(this))
       )
       for (const folder of new Set(files.flatMap(file => trashOf(file) ?? []))) await syncFolder(folder)
-      return answers.map(answer => ('fault' in answer ? new NodeError(answer.fault) : answer))
+      return results.map(response => ('fault' in response ? new NodeError(response.fault) : response))
     } catch (error) {
       return files.map(({ target }) => diskError(error, 'write', target))
     }
@@ -77,25 +80,25 @@ export class WriteThread {
     ...args: Parameters<ChangeFunctions[Name]>
   ): Promise<ReturnType<ChangeFunctions[Name]>> {
     const paths = args.filter(each => typeof each === 'string')
-    const answer = (await this.#openFiles
-      .whileClosed(paths, async () => this.#ask(await gateOf(args[0], false), { change, args }))
+    const response = (await this.#openFiles
+      .whileClosed(paths, async () => this.#request(await gateOf(args[0], false), { change, args }))
       .catch(error => Promise.reject(diskError(error, change, args[0])))) as StepResult<
       ReturnType<ChangeFunctions[Name]>
     >
-    if ('fault' in answer) throw new NodeError(answer.fault)
-    return answer.value
+    if ('fault' in response) throw new NodeError(response.fault)
+    return response.value
   }
 
   /** @throws NodeError `disk` */
   async lstatAll(paths: string[]): Promise<Array<TargetStats | undefined>> {
     return await byDisk(paths, String, async (gate, lstat) => {
-      const answer = (await this.#ask(gate, { lstat })) as StepResult<Array<TargetStats | undefined>>
-      if ('fault' in answer) throw new NodeError(answer.fault)
-      return answer.value
+      const response = (await this.#request(gate, { lstat })) as StepResult<Array<TargetStats | undefined>>
+      if ('fault' in response) throw new NodeError(response.fault)
+      return response.value
     }).catch(error => Promise.reject(diskError(error, 'read', paths[0] ?? '')))
   }
 
-  /** What is under way fails. */
+  /** Stops all threads. Pending requests fail, except on a network disk, whose thread exits after its last response. */
   async stop(): Promise<void> {
     this.#isStopped = true
     await Promise.all(this.#threads.values().map(thread => thread.stop()))
@@ -115,13 +118,19 @@ export class WriteThread {
       bytes: file.bytes && moved(file.bytes),
       isOnNetwork: gate !== undefined
     }))
-    const { answers, unmarked } = (await this.#ask(gate, batch, [memory.buffer])) as BatchResponse
+    const { answers: results, unmarked } = (await this.#request(gate, batch, [
+      memory.buffer
+    ])) as BatchResponse
     for (const reason of new Set(unmarked))
       this.#onError?.(new Error(`cannot mark a file as downloaded: ${reason}`))
-    return answers
+    return results
   }
 
-  #ask(gate: DiskGate | undefined, request: WriteRequest, transfer?: ArrayBuffer[]): Promise<WriteResponse> {
+  #request(
+    gate: DiskGate | undefined,
+    request: WriteRequest,
+    transfer?: ArrayBuffer[]
+  ): Promise<WriteResponse> {
     return this.#threadOf(gate).ask(request, transfer, gate)
   }
 
@@ -134,22 +143,24 @@ export class WriteThread {
   }
 }
 
-/** The folder that receives the replaced file. */
+/** Returns the trash folder that receives the replaced file, if any. */
 function trashOf({ onExists }: FileToPlace): string | undefined {
   return typeof onExists === 'string' ? undefined : onExists.replaces && dirname(onExists.replaces.trashed)
 }
 
-/** Another disk may be mounted inside a folder. @returns the answers in the order of the items */
-async function byDisk<Item, Answer>(
+/**
+ * Sends one request per disk, because another disk may be mounted inside a folder. @returns the results in the order of the items
+ */
+async function byDisk<Item, Result>(
   items: Item[],
   pathOf: (item: Item) => string,
-  ask: (gate: DiskGate | undefined, some: Item[]) => Promise<Answer[]>
-): Promise<Answer[]> {
+  send: (gate: DiskGate | undefined, group: Item[]) => Promise<Result[]>
+): Promise<Result[]> {
   const gates = await Promise.all(items.map(item => gateOf(pathOf(item), false)))
-  const all: Answer[] = []
+  const all: Result[] = []
   for (const [gate, indexes] of Map.groupBy(items.keys(), i => gates[i])) {
-    const some = indexes.map(i => items[i]!)
-    for (const [i, answer] of (await ask(gate, some)).entries()) all[indexes[i]!] = answer
+    const group = indexes.map(i => items[i]!)
+    for (const [i, response] of (await send(gate, group)).entries()) all[indexes[i]!] = response
   }
   return all
 }

@@ -1,8 +1,8 @@
 /**
- * Worker thread of downloads: verifies blocks and writes them, and gives complete files their names.
+ * The worker thread for downloads: verifies and writes blocks, and gives complete files their final names.
  *
- * Files are synced while the next blocks are hashed. All other calls are synchronous: nothing else runs here, and
- * they take a third of the processor time of those that wait for one another.
+ * Files are synced while the next blocks are hashed. All other calls are synchronous, because nothing else runs in this thread
+ * and they take a third of the CPU time of asynchronous calls.
  */
 
 import { hash } from 'node:crypto'
@@ -37,12 +37,12 @@ import { OriginMarks } from './origin-marks.ts'
 import { placeFile } from './place-file.ts'
 import { stampAfterRename, statsAt, targetStats } from './stamp.ts'
 
-/** A block that came. It is written when its sha2-256 is `digest`. */
+/** A received block. It is written only if its sha2-256 is `digest`. */
 export interface BlockToWrite {
   fd: number
   path: string
   position: number
-  /** This thread's from now on. */
+  /** The block's data. Ownership is transferred to the worker. */
   bytes: Uint8Array<ArrayBuffer>
   digest: Uint8Array
   /** Decrypts the block once it is verified. */
@@ -50,14 +50,17 @@ export interface BlockToWrite {
 }
 
 export interface FileToPlace {
-  /** Where it lies until it is whole. */
+  /** The path of the part file, which holds the file until it is complete. */
   part: string
   target: string
   onExists: PlacePolicy
   traits?: FileTraits | undefined
-  /** All of the file: what lies in `part` is the rest of an earlier run. Undefined: `part` has it, and it stays there when this fails. */
+  /**
+   * The complete content, which overwrites anything that an earlier run left in `part`. Undefined if `part` already has the
+   * content; the part file is then kept on failure.
+   */
   bytes?: Uint8Array | undefined
-  /** Bytes of the file. */
+  /** The file size in bytes. */
   size: number
   isOnNetwork?: boolean
 }
@@ -77,7 +80,7 @@ export interface BatchResponse {
   /** Reasons why files were not marked as downloaded. */
   unmarked: string[]
 }
-/** Of a block: whether it is right. */
+/** The worker's response. For a block, it is a boolean: whether the digest matched. */
 export type WriteResponse = boolean | StepResult<unknown> | BatchResponse
 
 const marks = new OriginMarks()
@@ -113,28 +116,28 @@ function writeBlock({ fd, path, position, bytes, digest, key }: BlockToWrite): b
   } catch (error) {
     return { fault: diskError(error, 'write', path).fault }
   } finally {
-    // Now, and not when V8 comes to it: with a MiB for each block that would be late.
+    // Free the buffer now instead of waiting for garbage collection, because each block holds a MiB.
     bytes.buffer.transfer(0)
   }
 }
 
-/** All are written before the first one is synced: then the file system does it together. */
+/** Places a batch of files. All are written before the first is synced, so that the file system can flush them together. */
 async function placeAll(files: readonly FileToPlace[]): Promise<BatchResponse> {
-  const fault = noRoomFor(files)
+  const fault = freeSpaceFaultFor(files)
   if (fault !== undefined) return { answers: files.map(() => ({ fault })), unmarked: [] }
   const written = files.map(file => attempt(file, () => prepare(file)))
-  // They share one buffer. See `writeBlock`.
+  // Free the one buffer that all files share. See `writeBlock`.
   ;(files[0]?.bytes?.buffer as ArrayBuffer | undefined)?.transfer(0)
-  // A mark can change the modification time, so it comes before the traits.
+  // Marking can change the modification time, so it is done before the traits are set.
   const unmarked = marks.mark(files.filter((_, i) => 'value' in written[i]!).map(({ part }) => part))
   for (const [i, step] of written.entries())
     if ('value' in step) setTraits(step.value, files[i]!.traits ?? {})
   const failures = await Promise.all(
     written.map((step, i) => ('fault' in step ? undefined : sync(step.value, files[i]!)))
   )
-  // Together, so that the waits for files that are open elsewhere overlap.
-  const answers = await Promise.all(files.map((file, i) => place(file, written[i]!, failures[i])))
-  return { answers, unmarked }
+  // Place the files concurrently, so that the waits for files that are open elsewhere overlap.
+  const results = await Promise.all(files.map((file, i) => place(file, written[i]!, failures[i])))
+  return { answers: results, unmarked }
 }
 
 async function place(
@@ -144,10 +147,10 @@ async function place(
 ): Promise<PlaceResponse> {
   if ('fault' in written) return written
   if (failure !== undefined) return failed(file, failure)
-  return await giveName(file).catch(error => failed(file, error))
+  return await renameToTarget(file).catch(error => failed(file, error))
 }
 
-async function giveName({ part, target, onExists }: FileToPlace): Promise<PlaceResult> {
+async function renameToTarget({ part, target, onExists }: FileToPlace): Promise<PlaceResult> {
   if (typeof onExists === 'string') return await placeFile(part, target, onExists)
   const { replaces } = onExists
   const before = lstatSync(part)
@@ -163,20 +166,20 @@ async function giveName({ part, target, onExists }: FileToPlace): Promise<PlaceR
   return (await retryWhileOpen(replaceOld)) ?? stamped((await placeFile(part, target, 'rename')).path)
 }
 
-function noRoomFor(files: readonly FileToPlace[]): NodeFault | undefined {
+function freeSpaceFaultFor(files: readonly FileToPlace[]): NodeFault | undefined {
   const bytes = files.reduce((sum, file) => sum + (file.bytes?.length ?? 0), 0)
   const folder = dirname((files[0] as FileToPlace).target)
   try {
     return bytes === 0 ? undefined : freeSpaceFault(folder, bytes, statfsSync(folder))
   } catch {
-    // A folder that is not there yet: it will be in one that was asked.
+    // The folder may not exist yet, in which case the check is skipped.
     return undefined
   }
 }
 
 export type StepResult<T> = { value: T } | FaultResponse
 
-/** One that fails keeps none of the others from its place. */
+/** Converts an error to a fault, so that one failing file does not prevent the others from being placed. */
 function attempt<T>(file: FileToPlace, work: () => T): StepResult<T> {
   try {
     return { value: work() }
@@ -189,7 +192,7 @@ function failed({ part, target, bytes }: FileToPlace, error: unknown): FaultResp
   try {
     if (bytes !== undefined) unlinkSync(part)
   } catch {
-    // It was not made, or the disk takes no more calls: what it said first is what counts.
+    // The part file was not created, or the disk is failing; the original error is the one to report.
   }
   return { fault: diskError(error, 'write', target).fault }
 }
@@ -199,7 +202,7 @@ function prepare({ part, bytes, size, traits = {} }: FileToPlace): number {
     bytes === undefined ? openSync(part, 'r+') : create(part, traits.private ? PRIVATE_FILE_MODE : undefined)
   try {
     for (let at = 0; bytes !== undefined && at < size; ) at += writeSync(fd, bytes, at, size - at, at)
-    // An earlier run may have left more behind it.
+    // An earlier run may have left data beyond `size`.
     if (bytes === undefined && fstatSync(fd).size !== size) ftruncateSync(fd, size)
     return fd
   } catch (error) {
@@ -208,7 +211,7 @@ function prepare({ part, bytes, size, traits = {} }: FileToPlace): number {
   }
 }
 
-/** A disk without dates or rights keeps its own: the content is what was asked for. */
+/** Sets the date and mode. Ignores errors from a disk that does not support them, because only the content matters. */
 function setTraits(fd: number, traits: FileTraits): void {
   if (traits.modified === undefined && traits.executable === undefined && !traits.private) return
   try {
@@ -231,7 +234,7 @@ function create(part: string, mode?: number): number {
   }
 }
 
-/** Also closes the file. Resolves with what went wrong. */
+/** Syncs and closes the file. Resolves with the error, if any. */
 function sync(fd: number, { isOnNetwork }: FileToPlace): Promise<Error | undefined> {
   const flush = isOnNetwork ? fsyncInThread : fsync
   return new Promise(resolve => {
@@ -239,14 +242,14 @@ function sync(fd: number, { isOnNetwork }: FileToPlace): Promise<Error | undefin
       try {
         closeSync(fd)
         resolve(error ?? undefined)
-      } catch (closing) {
-        resolve(error ?? (closing as Error))
+      } catch (closeError) {
+        resolve(error ?? (closeError as Error))
       }
     })
   })
 }
 
-/** Workers share libuv's pool with the main thread, and a hung disk would fill it. */
+/** Syncs in this thread, because workers share libuv's pool with the main thread, and a hung disk would exhaust it. */
 function fsyncInThread(fd: number, done: (error: Error | null) => void): void {
   try {
     fsyncSync(fd)

@@ -9,27 +9,33 @@ import type { AudioProperties } from '../../../wire/tags.ts'
 const OGG_PAGE_BYTES = 65_307
 const OGG_HEADER_BYTES = 27
 const OPUS_RATE = 48_000
-/** An MP3 has a constant bitrate if it has a run of frames of that bitrate at each of these parts of its length. */
+/**
+ * Probe positions, as fractions of the length. An MP3 counts as constant bitrate if it has a run of frames of that bitrate at
+ * each.
+ */
 const PROBES = [0.2, 0.4, 0.6, 0.8]
 const PROBE_BYTES = 12_000
 const PROBE_FRAMES = 5
 
 export interface Readable {
   size: number
-  /** Shorter at the end of the file. */
+  /** Reads `length` bytes from `start`, or fewer at the end of the file. */
   read(start: number, length: number): Buffer
 }
 
-/** Either is undefined if it is not known. Neither is rounded. */
+/** Returns the duration and bitrate, unrounded. Either is undefined if it is not known. */
 export function readAudioProperties(format: IFormat, file: Readable): AudioProperties {
   const { container = '', duration, bitrate } = format
-  if (container === 'Ogg') return oggFacts(format, file) ?? { duration, bitrate }
+  if (container === 'Ogg') return oggProperties(format, file) ?? { duration, bitrate }
   if (container.startsWith('ADTS')) return {}
-  return container === 'MPEG' ? mpegFacts(format, file) : { duration, bitrate }
+  return container === 'MPEG' ? mpegProperties(format, file) : { duration, bitrate }
 }
 
-/** The last page has the number of samples. Undefined for chained streams and damaged files. */
-function oggFacts({ codec, sampleRate }: IFormat, { size, read }: Readable): AudioProperties | undefined {
+/** Derives the properties from the sample count in the last Ogg page. Undefined for chained streams and damaged files. */
+function oggProperties(
+  { codec, sampleRate }: IFormat,
+  { size, read }: Readable
+): AudioProperties | undefined {
   const first = read(0, OGG_HEADER_BYTES + 20)
   const tail = read(Math.max(0, size - 2 * OGG_PAGE_BYTES), 2 * OGG_PAGE_BYTES)
   const last = tail.subarray(Math.max(0, tail.lastIndexOf('OggS\0')))
@@ -55,7 +61,7 @@ function isOggPage(bytes: Buffer): boolean {
   return bytes.length >= OGG_HEADER_BYTES && bytes.toString('latin1', 0, 4) === 'OggS'
 }
 
-function mpegFacts(format: IFormat, file: Readable): AudioProperties {
+function mpegProperties(format: IFormat, file: Readable): AudioProperties {
   const { codecProfile = '', duration, bitrate, numberOfSamples = 0, sampleRate = 1 } = format
   if (codecProfile.startsWith('V')) return { duration, bitrate }
   const header = file.read(0, 10)

@@ -1,10 +1,10 @@
 /**
- * The shares that the node's settings have named: `configured-shares.json`.
+ * The shares that were added from the node's settings: `configured-shares.json`.
  */
 import * as z from 'zod'
 import { JsonList, type StateFileOptions } from '../common/state-files.ts'
 
-/** `path` is as the settings gave it. */
+/** A configured share. `path` is spelled as in the settings. */
 const CONFIGURED_SHARE = z.object({ id: z.string(), path: z.string(), fromFile: z.boolean() })
 export type ConfiguredShare = z.infer<typeof CONFIGURED_SHARE>
 

@@ -27,14 +27,14 @@ import { isUnchanged, traitsIfUnchanged } from './file-metadata.ts'
 import { HandleCache } from './handle-cache.ts'
 import { batched } from './read-thread.ts'
 
-/** How long it may go unnoticed that a path names another file. The open file itself is checked with every block. */
+/** Interval between checks that the path still names the same file. The open file itself is checked with every block. */
 const PATH_CHECK_MS = 1_000
 /** Files up to this size are requested in groups, which the read thread handles in one message. */
 const MAX_GROUPED_BYTES = 64 * 1024
 
 const traitsInGroup = batched('traits', traitsOnDisk)
 
-/** Block digests of a file in its state, packed. Requested only for files of more than one block. */
+/** Returns the packed block digests of a file in the given state. Called only for files of more than one block. */
 type Digests = (file: FileMetadata) => Promise<Uint8Array> | Uint8Array | undefined
 
 export class DiskReader implements FileReader, OpenFiles {
@@ -69,12 +69,12 @@ export class DiskReader implements FileReader, OpenFiles {
     await this.#handles.close()
   }
 
-  /** Undefined when it is not there, or not as it was. */
+  /** Returns undefined if the file is missing or has changed, and `unknown` if its disk is not responding. */
   async #traitsOf(file: FileMetadata): Promise<FileTraits | 'unknown' | undefined> {
     try {
       return await currentTraits(file)
     } catch (error) {
-      // Gone, or not readable: the asker is told the same.
+      // A deleted file and an unreadable one look the same to the requester.
       return isHungDisk(error) ? 'unknown' : undefined
     }
   }
@@ -132,14 +132,14 @@ export class DiskReader implements FileReader, OpenFiles {
     if (file.size <= BLOCK_BYTES) return []
     const digests = await this.#digestsOf(held)
     const nodes = digests == null ? [] : await runInSlices(innerNodesInSteps(digests, file.size))
-    // Digests of another state of the file are as good as none.
+    // Digests of another state of the file are treated as missing.
     const top = nodes[0]
     if (top == null || cidText('dag-pb', sha256(top)) !== root)
       throw new ContentError({ code: 'changed', name })
     return nodes
   }
 
-  /** Undefined if the file has changed. */
+  /** Reads one block. Returns undefined if the file has changed. */
   async #read(file: FileMetadata, block: number, into?: Uint8Array): Promise<Uint8Array | undefined> {
     const length = blockLength(file, block)
     return await this.#handles.use(file.absolute, async handle => {
@@ -150,7 +150,7 @@ export class DiskReader implements FileReader, OpenFiles {
         if (bytesRead === 0) return undefined
         read += bytesRead
       }
-      // After reading, not before: what was written up to now is seen, too.
+      // Check after reading, not before, so that a write during the read is detected too.
       return isUnchanged(file, await handle.stat({ bigint: true })) ? bytes.subarray(0, length) : undefined
     })
   }
@@ -168,7 +168,7 @@ async function traitsOnDisk(file: FileMetadata): Promise<FileTraits | undefined>
   return traitsIfUnchanged(file, await stat(file.absolute, { bigint: true }))
 }
 
-/** Names the file as peers know it, never its path. */
+/** Converts a read error to one that contains only the file's name, which peers know, and never its path. */
 function readError(error: unknown, name: string): unknown {
   if (error instanceof ContentError || error instanceof RangeError) return error
   if (isMissing(error)) return new ContentError({ code: 'vanished', name }, { cause: error })

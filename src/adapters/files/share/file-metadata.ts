@@ -1,5 +1,5 @@
 /**
- * The state of a file, by which a change of its content is noticed.
+ * The file metadata that is used to detect a change of content.
  */
 
 import { type BigIntStats, constants, openSync, readSync } from 'node:fs'
@@ -10,7 +10,7 @@ import { READ_FLAGS } from '../common/read-flags.ts'
 import { traitsOf } from '../download/file-traits.ts'
 import { inodeOf, stampOf } from '../download/stamp.ts'
 
-/** What a scan needs of `BigIntStats`. An array is the cheapest to pass between threads. */
+/** The fields of `BigIntStats` that a scan needs, as an array because that is cheapest to pass between threads. */
 export type PackedStats = [
   mode: number,
   modified: number,
@@ -24,10 +24,10 @@ export type PackedStats = [
 
 export function packStats(stats: BigIntStats): PackedStats {
   const { size, mtimeMs, mtimeNs, birthtimeNs, ctimeNs, mode, nlink, uid, gid } = stats
-  const lasting = stableAttributesOf(stats)
-  // Joined, because a concatenation would keep all its parts in memory.
-  const status = [lasting.ctime ? ctimeNs : 0, `${mode}-${nlink}-${uid}-${gid}`].join(' ')
-  const isRenumbered = !lasting.inode
+  const stable = stableAttributesOf(stats)
+  // Uses `join`, because a concatenated string would keep all its parts in memory.
+  const status = [stable.ctime ? ctimeNs : 0, `${mode}-${nlink}-${uid}-${gid}`].join(' ')
+  const isRenumbered = !stable.inode
   return [
     Number(mode),
     Number(mtimeMs),
@@ -54,7 +54,7 @@ export function metadataOf({ mode, mtimeMs }: BigIntStats): { mode: number; modi
   return { mode: Number(mode) & 0o777, modified: Number(mtimeMs) }
 }
 
-/** Whether `stats` are those of `file`, as far as can be told without reading it. */
+/** Whether `stats` match `file`, as far as can be determined without reading the content. */
 export function isUnchanged(file: FileMetadata, stats: BigIntStats): boolean {
   if (file.written !== undefined) return file.written.stamp === stampOf(stats)
   return (
@@ -69,7 +69,7 @@ export function traitsIfUnchanged(file: FileMetadata, stats: BigIntStats): FileT
   return isUnchanged(file, stats) ? traitsOf(stats) : undefined
 }
 
-/** Undefined if it is neither a file nor a folder. */
+/** Returns the metadata of a share's root, or undefined if it is neither a file nor a folder. */
 export function rootMetadataOf(real: string, stats: BigIntStats): RootMetadata | undefined {
   if (!stats.isFile() && !stats.isDirectory()) return undefined
   return {
@@ -85,12 +85,12 @@ export function neededAccess({ kind }: RootMetadata): number {
   return kind === 'file' ? constants.R_OK : constants.R_OK | constants.X_OK
 }
 
-/** Opens a file to read it. Whether it is one, `isUnchanged` tells. */
+/** Opens a path for reading. Use `isUnchanged` to check that it is still a regular file. */
 export function openToRead(path: string): number {
   return openSync(path, READ_FLAGS)
 }
 
-/** Fills `into` from `position` of a file on; waits for the disk. False when the file ends before. */
+/** Fills `into` from the file, starting at `position`. Blocks on the disk. Returns false if the file ends first. */
 export function readFully(fd: number, into: Uint8Array, position: number): boolean {
   for (let read = 0; read < into.length; ) {
     const bytes = readSync(fd, into, read, into.length - read, position + read)

@@ -1,15 +1,18 @@
 /**
- * The names in a folder, apart from those that are not valid UTF-8.
+ * Splits the names in a folder into those that are valid UTF-8 and those that are not.
  */
 import { isUtf8 } from 'node:buffer'
 
-/** `good` is sorted. `bad` is decoded as Latin-1. */
+/** The names in a folder: `good` has the valid UTF-8 names, sorted; `bad` has the others, decoded as Latin-1. */
 export interface FolderNames {
   good: string[]
   bad: string[]
 }
 
-/** Undefined if a name may have been malformed. The folder must then be read as bytes, which is much slower. */
+/**
+ * Sorts names that were read as text. Returns undefined if a name may have been malformed; the folder must then be read as bytes,
+ * which is much slower.
+ */
 export function namesOfText(names: string[]): FolderNames | undefined {
   return names.some(name => name.includes('\ufffd')) ? undefined : { good: names.sort(), bad: [] }
 }

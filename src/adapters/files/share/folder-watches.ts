@@ -1,5 +1,5 @@
 /**
- * The system's watches on single folders, each taken once however many want it.
+ * The operating system's watches on individual folders. All listeners of a folder share one watch.
  */
 
 import { MultiMap } from '../../../base/multi-map.ts'
@@ -9,31 +9,32 @@ import { errorCode } from '../common/disk-error.ts'
 import { type FolderListener, type SystemWatch, startWatch, startWatchOn } from './system-watch.ts'
 
 /**
- * Events in one turn of the event loop after which others may have been lost: Linux keeps 16,384 for a process (see
- * fs.inotify.max_queued_events) and Node does not say that there were more. Some are of folders that nobody wants any more.
+ * The number of events in one event-loop tick above which others may have been lost: Linux queues 16,384 per process (see
+ * fs.inotify.max_queued_events), and Node does not report an overflow. Some queued events belong to folders that are no longer
+ * watched.
  */
 const MANY_EVENTS = 8_192
 const MANY_FOLDERS = 10_000
 
-type OnHeard = (watch: FolderWatch, name: string | null) => void
+type OnWatchEvent = (watch: FolderWatch, name: string | null) => void
 
 /** The watch on one folder. */
-class Watched implements FolderListener {
+class SharedWatch implements FolderListener {
   readonly key: string
   readonly watcher: SystemWatch
-  readonly #onHeard: OnHeard
+  readonly #onWatchEvent: OnWatchEvent
   listeners: FolderListener[] = []
-  /** A folder of downloads has a listener for each of its files. */
+  /** Listeners for a single file, by file name. A folder of downloads has one for each of its files. */
   named: MultiMap<string, FolderListener> | undefined
 
-  constructor(key: string, onHeard: OnHeard, start: (listener: FolderListener) => SystemWatch) {
+  constructor(key: string, onWatchEvent: OnWatchEvent, start: (listener: FolderListener) => SystemWatch) {
     this.key = key
-    this.#onHeard = onHeard
+    this.#onWatchEvent = onWatchEvent
     this.watcher = start(this)
   }
 
   onEvent(type: 'change' | 'rename', name: string | null): void {
-    this.#onHeard(this, name)
+    this.#onWatchEvent(this, name)
     this.tell(type, name)
   }
 
@@ -43,29 +44,30 @@ class Watched implements FolderListener {
   }
 }
 
-export type FolderWatch = Pick<Watched, 'key' | 'watcher' | 'listeners' | 'named'>
+export type FolderWatch = Pick<SharedWatch, 'key' | 'watcher' | 'listeners' | 'named'>
 
 export class FolderWatches {
-  readonly #watched = new Map<string, Watched>()
-  /** Events in this turn of the event loop. */
-  #heard = 0
+  readonly #watched = new Map<string, SharedWatch>()
+  /** The number of events in the current event-loop tick. */
+  #eventCount = 0
   #heapLimit: Disposable | undefined
 
-  /** Folders that are watched. */
+  /** The number of watched folders. */
   get size(): number {
     return this.#watched.size
   }
 
   /**
-   * Watches what happens in a folder, not below it; with `recursive`, which only macOS and Windows do well, also below.
+   * Watches the direct children of a folder. With `recursive`, which only macOS and Windows support well, also watches its
+   * subfolders.
    *
-   * @throws when the folder is not there, or the system has no more watches (ENOSPC, EMFILE)
+   * @throws if the folder does not exist, or the system has run out of watches (ENOSPC, EMFILE)
    */
   add(folder: string, recursive: boolean, gate: DiskGate | undefined, listener: FolderListener): FolderWatch {
     const key = recursive ? `${folder}\0recursive` : folder
     const watched =
       this.#watched.get(key) ??
-      new Watched(key, this.#onHeard, own =>
+      new SharedWatch(key, this.#onWatchEvent, own =>
         gate ? startWatchOn(gate, folder, recursive, own) : startWatch(folder, recursive, own)
       )
     if (this.#watched.set(key, watched).size === MANY_FOLDERS) this.#heapLimit ??= limitHeapGrowth()
@@ -96,21 +98,21 @@ export class FolderWatches {
     this.#heapLimit = undefined
   }
 
-  readonly #onHeard: OnHeard = (watch, name) => {
+  readonly #onWatchEvent: OnWatchEvent = (watch, name) => {
     // The watch may have ended with its folder, so later listeners get a new one.
     if (name === null && this.#watched.get(watch.key) === watch) this.#watched.delete(watch.key)
-    if (this.#heard++ === 0) setImmediate(() => this.#onTurn())
+    if (this.#eventCount++ === 0) setImmediate(() => this.#checkForOverflow())
   }
 
-  #onTurn(): void {
-    const heard = this.#heard
-    this.#heard = 0
-    if (heard < MANY_EVENTS) return
+  #checkForOverflow(): void {
+    const eventCount = this.#eventCount
+    this.#eventCount = 0
+    if (eventCount < MANY_EVENTS) return
     for (const watched of [...this.#watched.values()]) watched.tell('rename', null)
   }
 }
 
-/** Whether the system has no watches left, so that changes will be noticed by looking only. */
+/** Whether the system has run out of watches, so that changes will be detected only by polling. */
 export function isOutOfWatches(error: unknown): boolean {
   return ['ENOSPC', 'EMFILE', 'ENFILE'].includes(errorCode(error) ?? '')
 }

@@ -1,6 +1,6 @@
 /**
- * Open files, kept for a moment because the next block is likely to be asked for soon; few, and not for long, because
- * an open file cannot be deleted on Windows and keeps its disk from being ejected.
+ * Caches open file handles, because the next block is likely to be requested soon. Keeps only a few, and briefly, because an open
+ * file cannot be deleted on Windows and prevents its disk from being ejected.
  */
 
 import { basename, dirname, join } from 'node:path'
@@ -10,14 +10,17 @@ import type { OpenFiles } from '../common/open-files.ts'
 import { READ_FLAGS } from '../common/read-flags.ts'
 
 export interface HandleCacheOptions {
-  /** Open files that nobody reads from. Those in use are not counted: the upload slots bound them. */
+  /** The maximum number of idle handles. Handles in use are not limited here, because the upload slots bound them. */
   maxIdle: number
-  /** After which an open file that nobody reads from is closed. */
+  /** The time after which an idle handle is closed. */
   idleMs: number
 }
 
 const DEFAULTS: Readonly<HandleCacheOptions> = { maxIdle: 64, idleMs: 5_000 }
-/** A file that is open on a hung disk can keep the process from exiting. */
+/**
+ * The idle time for a handle on a network disk. It is short, because a file that is open on a hung disk can keep the process from
+ * exiting.
+ */
 const NETWORK_IDLE_MS = 100
 
 interface Slot {
@@ -30,19 +33,19 @@ interface Slot {
 
 export class HandleCache implements OpenFiles {
   readonly #options: HandleCacheOptions
-  /** By path; the one released longest ago first. */
+  /** The open handles by path, least recently released first. */
   readonly #slots = new Map<string, Slot>()
   /** Paths that must stay closed, until their promise resolves. */
-  readonly #barred = new Map<string, Promise<void>>()
+  readonly #blockedPaths = new Map<string, Promise<void>>()
   #sweep: NodeJS.Timeout | undefined
 
   constructor(options: Partial<HandleCacheOptions> = {}) {
     this.#options = { ...DEFAULTS, ...options }
   }
 
-  /** Calls `read` with an open handle, which must not be kept. Errors of opening pass through. */
+  /** Calls `read` with an open handle, which it must not retain. Errors from opening the file are propagated. */
   async use<Result>(path: string, read: (handle: FileHandle) => Promise<Result>): Promise<Result> {
-    while (this.#barred.has(path)) await this.#barred.get(path)
+    while (this.#blockedPaths.has(path)) await this.#blockedPaths.get(path)
     const slot = this.#slots.get(path) ?? this.#open(path)
     slot.users++
     clearTimeout(slot.idleTimer)
@@ -60,7 +63,7 @@ export class HandleCache implements OpenFiles {
     const { promise, resolve } = Promise.withResolvers<void>()
     const closing = all.map(path => {
       const slot = this.#slots.get(path)
-      this.#barred.set(path, promise)
+      this.#blockedPaths.set(path, promise)
       this.drop(path)
       return slot?.closed.promise
     })
@@ -68,17 +71,17 @@ export class HandleCache implements OpenFiles {
       await Promise.all(closing)
       return await work()
     } finally {
-      for (const path of all) if (this.#barred.get(path) === promise) this.#barred.delete(path)
+      for (const path of all) if (this.#blockedPaths.get(path) === promise) this.#blockedPaths.delete(path)
       resolve()
     }
   }
 
-  /** Files that are open or being opened. */
+  /** The number of files that are open or being opened. */
   get size(): number {
     return this.#slots.size
   }
 
-  /** Forgets a handle: the path may name another file now. */
+  /** Evicts a handle, because the path may now name another file. */
   drop(path: string): void {
     const slot = this.#slots.get(path)
     if (slot == null) return
@@ -86,7 +89,7 @@ export class HandleCache implements OpenFiles {
     if (slot.users === 0) void close(slot)
   }
 
-  /** Closes all; those in use when their reader is done. */
+  /** Closes all handles. A handle in use is closed when its reader has finished. */
   async close(): Promise<void> {
     clearInterval(this.#sweep)
     this.#sweep = undefined
@@ -140,12 +143,14 @@ async function close(slot: Slot): Promise<void> {
   try {
     await (await slot.opening).close()
   } catch {
-    // It was opened for reading only: nothing can be lost by it.
+    // The file was opened read-only, so a failed close loses no data.
   }
   slot.closed.resolve()
 }
 
-/** Shares know a file by its real path, and downloads by the one that the user gave. */
+/**
+ * Adds the real path of each path, because shares identify a file by its real path, and downloads by the path that the user gave.
+ */
 async function withRealPaths(paths: readonly string[]): Promise<string[]> {
   const all = new Set(paths)
   for (const [folder, inside] of Map.groupBy(paths, path => dirname(path))) {

@@ -1,8 +1,8 @@
 /**
- * Hashing on all cores, off the main thread.
+ * Hashes files on all cores, off the main thread.
  *
- * A large file is cut into ranges, which several workers hash at once; small files travel many in one message. Workers
- * are started when there is work and end when there was none for a while.
+ * A large file is split into ranges, which several workers hash concurrently; small files are batched, many to a message. Workers
+ * start on demand and exit after being idle for a while.
  */
 
 import { availableParallelism } from 'node:os'
@@ -16,21 +16,24 @@ import { gateOfReal } from '../../os/disks.ts'
 import { describeDiskError } from '../common/disk-error.ts'
 import { newReadThread, type ReadThread, sharedReadThread } from './read-thread.ts'
 
-/** Blocks of one unit: some 50 ms of work, which is how long a cancelled one goes on. */
+/** Blocks per unit: about 50 ms of work, which is how long a cancelled unit keeps running. */
 const UNIT_BLOCKS = 64
-/** Units and blocks of one message: enough to make its cost small beside the work. */
+/** The maximum units and blocks per message: enough to make the messaging overhead small compared with the hashing. */
 const MAX_BATCH_UNITS = 64
 const MAX_BATCH_BLOCKS = UNIT_BLOCKS
-/** Hashing gives way for this time after the user's last search or streamed block, ms. */
-const GIVE_WAY_MS = 500
-/** The pause after each batch, as a multiple of the time the batch took. Hashing never stops: a film lasts for hours. */
+/** How long hashing is throttled after the user's last search or streamed block, in ms. */
+const THROTTLE_MS = 500
+/**
+ * The pause after each batch while throttled, as a multiple of the time the batch took. Hashing never stops completely, because
+ * streaming a film takes hours.
+ */
 const PAUSE_FACTOR = 9
-/** Smaller batches cause no pause, so that a file that was just saved is found at once. */
+/** Batches below this size cause no pause, so that a file that was just saved becomes searchable immediately. */
 const MIN_PAUSING_BYTES = 8 * BLOCK_BYTES
 const SMALL_FILE_BYTES = 64 * 1_024
-const STOPS = new Error('the node is stopping')
+const STOPPING_ERROR = new Error('the node is stopping')
 
-/** A range of blocks of a file in one state. */
+/** A range of blocks to hash, and the expected state of their file. */
 export interface HashUnit {
   file: FileMetadata
   firstBlock: number
@@ -45,13 +48,13 @@ export type HashResponse =
 interface Task {
   unit: HashUnit
   gate: DiskGate | undefined
-  /** A file that failed, or is not wanted any more: the rest of its units need not be hashed. */
+  /** Whether the file has failed or is no longer wanted, so that its remaining units need not be hashed. */
   isDead(): boolean
-  resolve(answer: HashResponse): void
+  resolve(response: HashResponse): void
 }
 
 export interface HashPoolOptions {
-  /** At most so many workers. */
+  /** The maximum number of workers. */
   threads?: number
 }
 
@@ -63,9 +66,9 @@ export class HashPool implements FileHasher {
   #bytesHashed = 0
   readonly #stopping = new AbortController()
   #paused = false
-  #givesWayUntil = 0
-  /** Threads that pause for the user. */
-  readonly #resting = new Set<ReadThread>()
+  #throttledUntil = 0
+  /** Threads that are paused by throttling. */
+  readonly #throttled = new Set<ReadThread>()
   #usesSharedThread = false
 
   constructor(options: HashPoolOptions = {}) {
@@ -82,7 +85,7 @@ export class HashPool implements FileHasher {
     return this.#paused
   }
 
-  /** Workers that are running. */
+  /** The number of running workers. */
   get threads(): number {
     return this.#threads.filter(({ isRunning }) => isRunning).length
   }
@@ -105,7 +108,7 @@ export class HashPool implements FileHasher {
     })
   }
 
-  /** Units that are being hashed are finished: some 50 ms. */
+  /** Pauses hashing. Units already in progress still finish, which takes about 50 ms. */
   pause(): void {
     this.#paused = true
   }
@@ -115,19 +118,24 @@ export class HashPool implements FileHasher {
     this.#dispatch()
   }
 
-  /** The user waits for something else that needs processor or disk. Call it again while that lasts. */
+  /**
+   * Throttles hashing while the user waits for other work that needs the CPU or disk. Call it repeatedly while that work lasts.
+   */
   giveWay(): void {
-    this.#givesWayUntil = performance.now() + GIVE_WAY_MS
+    this.#throttledUntil = performance.now() + THROTTLE_MS
   }
 
-  /** Ends all workers. What is in flight fails. */
+  /** Stops all workers. Queued and in-flight work fails. */
   async stop(): Promise<void> {
     this.#stopping.abort()
-    for (const task of this.#queue.splice(0)) task.resolve({ kind: 'failed', code: STOPS.message })
+    for (const task of this.#queue.splice(0)) task.resolve({ kind: 'failed', code: STOPPING_ERROR.message })
     await Promise.all(this.#threads.map(thread => thread.stop()))
   }
 
-  /** Those to tell of an abort. A listener for each of the files of a share would make every one as dear as all before it. */
+  /**
+   * Returns the callbacks to notify when `signal` aborts. They share one listener, because adding a listener for each file of a
+   * share would take quadratic time.
+   */
   #waitingFor(signal: AbortSignal): Set<(reason: unknown) => void> {
     const known = this.#waiting.get(signal)
     if (known !== undefined) return known
@@ -147,12 +155,12 @@ export class HashPool implements FileHasher {
     const blocks = blockCount(file.size)
     const digests = new Uint8Array(blocks * HASH_BYTES)
     const take = async (unit: HashUnit): Promise<void> => {
-      const answer = await this.#submit(unit, () => work.dead || isWanted?.() === false)
-      if (answer.kind !== 'hashed') {
+      const response = await this.#submit(unit, () => work.dead || isWanted?.() === false)
+      if (response.kind !== 'hashed') {
         work.dead = true
-        throw answerError(file, answer)
+        throw responseError(file, response)
       }
-      digests.set(answer.digests, unit.firstBlock * HASH_BYTES)
+      digests.set(response.digests, unit.firstBlock * HASH_BYTES)
       const bytes = bytesOf(unit)
       this.#bytesHashed += bytes
       if (!work.dead) onProgress?.(bytes)
@@ -166,7 +174,7 @@ export class HashPool implements FileHasher {
       await take({ file, firstBlock: 0, blocks })
       return digests
     }
-    // Few at a time, so that a small file that comes later does not wait for all of a large one.
+    // Submit only a few units at a time, so that a small file that arrives later does not wait for all of a large one.
     const units = unitsOf(file)
     const takeNext = async (): Promise<void> => {
       for (let unit = units.next(); !unit.done; unit = units.next()) await take(unit.value)
@@ -176,10 +184,11 @@ export class HashPool implements FileHasher {
   }
 
   #submit(unit: HashUnit, isDead: () => boolean): Promise<HashResponse> {
-    if (this.#stopping.signal.aborted) return Promise.resolve({ kind: 'failed', code: STOPS.message })
+    if (this.#stopping.signal.aborted)
+      return Promise.resolve({ kind: 'failed', code: STOPPING_ERROR.message })
     return new Promise(resolve => {
       this.#queue.push({ unit, gate: gateOfReal(unit.file.absolute), isDead, resolve })
-      // All that is submitted in this turn of the event loop goes out together.
+      // All units submitted in this event-loop tick are dispatched together.
       if (this.#queue.length === 1) setImmediate(() => this.#dispatch())
       else if (this.#queue.length >= MAX_BATCH_UNITS * this.#maxThreads) this.#dispatch()
     })
@@ -200,40 +209,41 @@ export class HashPool implements FileHasher {
     const began = performance.now()
     const isShared = thread === sharedReadThread
     if (isShared) this.#usesSharedThread = true
-    const answers = await thread
+    const responses = await thread
       .ask({ call: 'hash', items: batch.map(({ unit }) => unit) }, [], batch[0]?.gate)
       .then(({ results }) => results)
       .catch((error: Error) => batch.map((): HashResponse => ({ kind: 'failed', code: error.message })))
     if (isShared) this.#usesSharedThread = false
-    // It is stuck on a disk that does not respond.
+    // Replace the thread, because it is stuck on a disk that is not responding.
     if (!isShared && thread.open > 0) {
       this.#threads[this.#threads.indexOf(thread)] = newReadThread()
       await thread.stop()
     }
-    for (const [i, task] of batch.entries()) task.resolve(answers[i] as HashResponse)
+    for (const [i, task] of batch.entries()) task.resolve(responses[i] as HashResponse)
     const bytes = batch.reduce((sum, { unit }) => sum + bytesOf(unit), 0)
-    if (bytes >= MIN_PAUSING_BYTES) await this.#rest(thread, PAUSE_FACTOR * (performance.now() - began))
+    if (bytes >= MIN_PAUSING_BYTES)
+      await this.#throttleThread(thread, PAUSE_FACTOR * (performance.now() - began))
     this.#dispatch()
   }
 
-  /** Keeps a thread from work while hashing gives way, at most for `ms`. */
-  async #rest(thread: ReadThread, ms: number): Promise<void> {
+  /** Keeps a thread idle while hashing is throttled, for at most `ms`. */
+  async #throttleThread(thread: ReadThread, ms: number): Promise<void> {
     const end = performance.now() + ms
-    const leftMs = (): number => Math.min(end, this.#givesWayUntil) - performance.now()
+    const leftMs = (): number => Math.min(end, this.#throttledUntil) - performance.now()
     const { signal } = this.#stopping
-    this.#resting.add(thread)
+    this.#throttled.add(thread)
     for (let left = leftMs(); left > 0 && !signal.aborted; left = leftMs())
       await sleep(left, undefined, { signal }).catch(() => undefined)
-    this.#resting.delete(thread)
+    this.#throttled.delete(thread)
   }
 
-  /** One that runs, if there is one. */
+  /** Returns an idle thread, preferring one whose worker is already running. */
   #idleThread(): ReadThread | undefined {
-    const idle = this.#threads.filter(thread => thread.open === 0 && !this.#resting.has(thread))
+    const idle = this.#threads.filter(thread => thread.open === 0 && !this.#throttled.has(thread))
     return idle.find(({ isRunning }) => isRunning) ?? idle[0]
   }
 
-  /** The next units of one disk, few enough that the other workers get some, too. */
+  /** Takes the next units of one disk from the queue, few enough to leave work for the other workers. */
   #takeBatch(): Task[] {
     const fairShare = Math.max(1, Math.ceil(this.#queue.length / this.#maxThreads))
     const batch: Task[] = []
@@ -244,7 +254,7 @@ export class HashPool implements FileHasher {
       if (full || (batch.length > 0 && blocks + task.unit.blocks > MAX_BATCH_BLOCKS)) break
       if (batch.length > 0 && task.gate !== batch[0]?.gate) break
       taken++
-      // Nobody waits for the answer; it only has to end.
+      // No caller needs the result, but the promise must still settle.
       if (task.isDead()) task.resolve({ kind: 'failed', code: 'cancelled' })
       else blocks += batch.push(task) && task.unit.blocks
     }
@@ -268,9 +278,9 @@ function bytesOf({ file, firstBlock, blocks }: HashUnit): number {
   return Math.min(blocks * BLOCK_BYTES, file.size - firstBlock * BLOCK_BYTES)
 }
 
-function answerError(file: FileMetadata, answer: Exclude<HashResponse, { kind: 'hashed' }>): Error {
-  if (answer.kind !== 'failed') return new ContentError({ code: answer.kind, name: file.absolute })
-  const cause = Object.assign(new Error(answer.code), { code: answer.code })
+function responseError(file: FileMetadata, response: Exclude<HashResponse, { kind: 'hashed' }>): Error {
+  if (response.kind !== 'failed') return new ContentError({ code: response.kind, name: file.absolute })
+  const cause = Object.assign(new Error(response.code), { code: response.code })
   return new NodeError(
     { code: 'disk', message: `cannot read ${file.absolute}: ${describeDiskError(cause)}` },
     { cause }

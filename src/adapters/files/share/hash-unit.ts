@@ -1,7 +1,7 @@
 /**
  * Hashes a range of a file, in a worker thread.
  *
- * It reads synchronously into one buffer that it keeps: nothing else runs here, and that is the quickest.
+ * Reads synchronously into one reused buffer, which is fastest because nothing else runs in the thread.
  */
 import { hash } from 'node:crypto'
 import { closeSync, fstatSync } from 'node:fs'
@@ -26,8 +26,8 @@ export function hashUnit(unit: HashUnit): HashResponse {
 
 function hashRange(fd: number, { file, firstBlock, blocks }: HashUnit): HashResponse {
   const digests = new Uint8Array(blocks * HASH_BYTES)
-  const isNow = (): boolean => isUnchanged(file, fstatSync(fd, { bigint: true }))
-  if (!isNow()) return { kind: 'changed' }
+  const isCurrent = (): boolean => isUnchanged(file, fstatSync(fd, { bigint: true }))
+  if (!isCurrent()) return { kind: 'changed' }
   for (let i = 0; i < blocks; i++) {
     const position = (firstBlock + i) * BLOCK_BYTES
     const length = Math.min(BLOCK_BYTES, file.size - position)
@@ -35,7 +35,7 @@ function hashRange(fd: number, { file, firstBlock, blocks }: HashUnit): HashResp
     if (!readFully(fd, block, position)) return { kind: 'changed' }
     digests.set(hash('sha256', block, 'buffer'), i * HASH_BYTES)
   }
-  // A change before this read shows, too.
-  if (!isNow()) return { kind: 'changed' }
+  // Check again, to detect a change made during the reads.
+  if (!isCurrent()) return { kind: 'changed' }
   return { kind: 'hashed', digests }
 }

@@ -5,7 +5,7 @@
 import { join, relative, sep } from 'node:path'
 import { run, windowsFolder } from '../../os/programs.ts'
 
-/** Folders that are listed separately before one listing of the whole tree replaces them. */
+/** The number of folders that are listed separately before one listing of the whole tree replaces them. */
 const MAX_SEPARATE_LISTINGS = 8
 const MAX_LISTING_BYTES = 256 * 1024 ** 2
 
@@ -22,7 +22,7 @@ export class HiddenFiles {
   readonly #signal: AbortSignal
   readonly #folders = new Map<string, Promise<Set<string>>>()
   #tree: Promise<Set<string>> | undefined
-  #isWhole = false
+  #isFullScan = false
   /** Set when a listing failed. The affected files count as visible. */
   failure: Error | undefined
 
@@ -34,21 +34,21 @@ export class HiddenFiles {
 
   /** Prepares for a scan of the whole share. The listing starts on first use, so that it never outlives the scan. */
   expectWholeTree(): void {
-    this.#isWhole = true
+    this.#isFullScan = true
   }
 
   /** Whether a path inside the share, or a folder above it, is hidden. The root itself does not count. */
   async has(path: string): Promise<boolean> {
     const names = path.split('/')
     for (let depth = 0; depth < names.length; depth++) {
-      const hidden = await this.#in(names.slice(0, depth).join('/'))
+      const hidden = await this.#hiddenIn(names.slice(0, depth).join('/'))
       if (hidden.has(keyOf(names.slice(0, depth + 1).join('/')))) return true
     }
     return false
   }
 
-  #in(folder: string): Promise<Set<string>> {
-    if (this.#isWhole || this.#folders.size >= MAX_SEPARATE_LISTINGS) this.#tree ??= this.#read('', true)
+  #hiddenIn(folder: string): Promise<Set<string>> {
+    if (this.#isFullScan || this.#folders.size >= MAX_SEPARATE_LISTINGS) this.#tree ??= this.#read('', true)
     if (this.#tree !== undefined) return this.#tree
     const listing = this.#folders.get(folder) ?? this.#read(folder, false)
     this.#folders.set(folder, listing)
@@ -89,5 +89,5 @@ const listWithDir: ListHidden = async (folder, { recursive, signal }) => {
   return recursive ? lines : lines.map(name => join(folder, name))
 }
 
-/** Undefined on systems where only a leading dot hides a file. */
+/** The platform's function for listing hidden files. Undefined on systems where only a leading dot hides a file. */
 export const listHidden: ListHidden | undefined = process.platform === 'win32' ? listWithDir : undefined

@@ -1,5 +1,6 @@
 /**
- * What of a folder is not shared: hidden, temporary and unfinished files, and what the owner's ignore files name.
+ * Decides which files of a folder are not shared: hidden, temporary and unfinished files, and those that the owner's ignore files
+ * match.
  */
 
 import { hash } from 'node:crypto'
@@ -11,18 +12,18 @@ import { describeDiskError, isMissing } from '../common/disk-error.ts'
 import { READ_FLAGS } from '../common/read-flags.ts'
 import { type IgnoreLine, ignoreLines } from './ignore-text.ts'
 
-/** In any folder of a share, with the rules of .gitignore. */
+/** The name of an ignore file. It may be in any folder of a share, and uses .gitignore syntax. */
 export const IGNORE_FILE = '.p2pignore'
-/** Notepad adds the end, and Windows does not show it. */
+/** The accepted ignore file names. Notepad appends `.txt`, and Windows hides that extension. */
 export const IGNORE_FILES = [IGNORE_FILE, `${IGNORE_FILE}.txt`]
-/** A guess: thousands of times what people write. */
+/** The size limit of an ignore file. The value is a guess: thousands of times the size of a typical one. */
 const MAX_IGNORE_BYTES = 1024 ** 2
 
 /**
- * Ends of names, in lower case: editors, browsers and download programs at work. `.part` is also ours. Those that real files
- * have, too, are not here: `Cargo.lock`, and `.swp`, since Vim hides its own.
+ * Lower-case name suffixes of the temporary files of editors, browsers and download programs. p2pnode also uses `.part`. Suffixes
+ * that real files have too are left out: that of `Cargo.lock`, and `.swp`, since Vim's own swap files are hidden.
  */
-const TEMPORARY_ENDS = [
+const TEMPORARY_SUFFIXES = [
   '~',
   '.tmp',
   '.temp',
@@ -36,10 +37,13 @@ const TEMPORARY_ENDS = [
   '.!qb',
   '.bc!'
 ]
-/** What Safari downloads into. Files with this end are scripts of a page that Chrome saved. */
-const TEMPORARY_FOLDER_END = '.download'
+/**
+ * The suffix of the folders that Safari downloads into. Files with this suffix are scripts of a page that Chrome saved, and are
+ * not ignored.
+ */
+const TEMPORARY_FOLDER_SUFFIX = '.download'
 
-/** Names, in lower case, that systems leave behind. Those with a dot are hidden anyway. */
+/** Lower-case names of files and folders that operating systems create. Names with a leading dot are hidden anyway. */
 const SYSTEM_NAMES = new Set([
   'thumbs.db',
   'ehthumbs.db',
@@ -65,7 +69,7 @@ const SYSTEM_FOLDER = 'system volume information'
 
 /** An ignore file that was read. */
 export interface IgnoreFile {
-  /** Inside the share. */
+  /** The file's path inside the share. */
   path: string
   lines: IgnoreLine[]
 }
@@ -75,10 +79,11 @@ export function isIgnoreFile(name: string): boolean {
 }
 
 /**
- * The ignore files that lie in a folder.
+ * Reads the ignore files in a folder.
  *
- * @param path - of the folder, inside the share; empty for the share itself
- * @throws when one is there but cannot be read: sharing what it names would be worse than sharing nothing
+ * @param path - the folder's path inside the share; empty for the share's root
+ * @throws if an ignore file exists but cannot be read, because sharing the files that it excludes would be worse than sharing
+ *   nothing
  */
 export async function readIgnoreFiles(absolute: string, path: string): Promise<IgnoreFile[]> {
   const files = await Promise.all(
@@ -96,14 +101,17 @@ export async function readIgnoreFiles(absolute: string, path: string): Promise<I
   return files.flat()
 }
 
-/** Changes with the rules of one folder. Undefined without an ignore file. */
+/** Returns a digest of one folder's rules, to detect changes. Undefined if the folder has no ignore file. */
 export function rulesDigest(files: readonly IgnoreFile[]): string | undefined {
   return files.length === 0
     ? undefined
     : hash('sha256', JSON.stringify(files.map(({ lines }) => lines))).slice(0, 16)
 }
 
-/** Finds the rules of folders inside `root`, and reads each ignore file once. @throws as `readIgnoreFiles` */
+/**
+ * Returns a function that finds the rules of a folder inside `root`, reading each ignore file only once. @throws as
+ * `readIgnoreFiles`
+ */
 export function rulesReader(root: string): (folder: string) => Promise<IgnoreRules> {
   const known = new Map<string, Promise<IgnoreRules>>()
   const read = async (folder: string): Promise<IgnoreRules> => {
@@ -119,57 +127,59 @@ export function rulesReader(root: string): (folder: string) => Promise<IgnoreRul
   return rulesIn
 }
 
-/** The rules for what lies in one folder: its own come after those of the folders above, and the last one that fits counts. */
+/**
+ * The ignore rules for the contents of one folder. Its own rules follow those of its ancestors, and the last matching rule wins.
+ */
 export class IgnoreRules {
-  /** Undefined without rules: the library remembers every path that it has tested. */
-  readonly #owners: Ignore | undefined
+  /** The matcher for the owner's rules. Undefined if there are none, because the library caches every path that it has tested. */
+  readonly #ownerRules: Ignore | undefined
 
-  /** @param above - rules of the folder above; with `files` these come after them */
+  /** @param above - the rules of the parent folder; the rules in `files` are added after them */
   constructor(above?: IgnoreRules, folder = '', files: readonly IgnoreFile[] = []) {
-    const inherited = above === undefined ? undefined : above.#owners
+    const inherited = above === undefined ? undefined : above.#ownerRules
     if (inherited === undefined && files.length === 0) return
     const isCaseIgnored = process.platform !== 'linux'
-    this.#owners = ignore({ ignorecase: isCaseIgnored, allowRelativePaths: true })
-    if (inherited !== undefined) this.#owners.add(inherited)
+    this.#ownerRules = ignore({ ignorecase: isCaseIgnored, allowRelativePaths: true })
+    if (inherited !== undefined) this.#ownerRules.add(inherited)
     for (const { path, lines } of files)
       for (const text of lines.flatMap(({ texts }) => texts))
-        this.#owners.add({ pattern: fromShare(folder, text).normalize('NFC'), mark: path })
+        this.#ownerRules.add({ pattern: relativeToShare(folder, text).normalize('NFC'), mark: path })
   }
 
-  /** @param path - inside the share, parts joined with `/`; also ignored when a folder above is */
+  /** Whether a path, or a folder above it, is ignored. @param path - the path inside the share, separated by `/` */
   ignores(path: string, isFolder: boolean): boolean {
     return this.why(path, isFolder) != null
   }
 
-  /** Why `path` is ignored; undefined when it is not. */
+  /** Returns the reason why `path` is ignored, or undefined if it is not. */
   why(path: string, isFolder: boolean): string | undefined {
     const names = path.split('/')
     for (const [i, name] of names.entries()) {
-      const reason = whyName(name, isFolder || i < names.length - 1)
+      const reason = builtInReason(name, isFolder || i < names.length - 1)
       if (reason != null) return reason
     }
     return this.whyListed(path, isFolder)
   }
 
-  /** As `why`, but only the owner's ignore files count. */
+  /** Like `ignoreReason`, but considers only the owner's ignore files. */
   whyListed(path: string, isFolder: boolean): string | undefined {
-    if (this.#owners === undefined) return undefined
-    const { ignored, rule } = this.#owners.test(path.normalize('NFC') + (isFolder ? '/' : ''))
+    if (this.#ownerRules === undefined) return undefined
+    const { ignored, rule } = this.#ownerRules.test(path.normalize('NFC') + (isFolder ? '/' : ''))
     return ignored ? `in ${rule?.mark}` : undefined
   }
 
-  /** Whether the owner wants the file shared, with a rule that begins with `!`. */
+  /** Whether the owner has re-included the file with a negated (`!`) rule. */
   bringsBack(path: string): boolean {
-    return this.#owners?.test(path.normalize('NFC')).unignored === true
+    return this.#ownerRules?.test(path.normalize('NFC')).unignored === true
   }
 }
 
-/** A rule of a folder's ignore file as the one of the share would have it. */
-function fromShare(folder: string, text: string): string {
+/** Rewrites a rule of a folder's ignore file so that it is relative to the share's root. */
+function relativeToShare(folder: string, text: string): string {
   const [, not = '', rule = ''] = /^(!?)(.*)$/s.exec(text) ?? []
   const bare = rule.replace(/^\//, '')
   if (folder === '' || text.startsWith('#') || bare.trim() === '') return text
-  // With a slash before its end it is a path from there, else a name at any depth.
+  // A rule with a slash before its last character is relative to the folder; any other matches a name at any depth.
   const depth = /\/./.test(rule.trimEnd()) ? '' : '**/'
   return `${not}/${folder.replace(/[\\*?[]/g, '\\$&')}/${depth}${bare}`
 }
@@ -182,15 +192,15 @@ async function readSmallFile(path: string): Promise<Buffer> {
   return await file.readFile()
 }
 
-function whyName(name: string, isFolder: boolean): string | undefined {
+function builtInReason(name: string, isFolder: boolean): string | undefined {
   const lower = name.toLowerCase()
   if (isHiddenName(name)) return 'hidden'
   if (SYSTEM_NAMES.has(lower) || lower === SYSTEM_FOLDER) return "the system's"
-  // Such as `Harbour ~Second Season~`.
+  // A folder title such as `Harbour ~Second Season~` is not a backup name.
   const isTitle = isFolder && name.endsWith('~') && name.includes(' ~')
   const isTemporary =
     lower.startsWith('~$') ||
-    (!isTitle && TEMPORARY_ENDS.some(end => lower.endsWith(end))) ||
-    (isFolder && lower.endsWith(TEMPORARY_FOLDER_END))
+    (!isTitle && TEMPORARY_SUFFIXES.some(suffix => lower.endsWith(suffix))) ||
+    (isFolder && lower.endsWith(TEMPORARY_FOLDER_SUFFIX))
   return isTemporary ? 'temporary' : undefined
 }

@@ -1,22 +1,24 @@
 /**
- * The lines of an ignore file, in the encodings in which people save one without knowing: a rule that is misread hides
- * nothing, and nobody sees that.
+ * Decodes the lines of an ignore file in any encoding that users may unknowingly save it in, because a misread rule would
+ * silently exclude nothing.
  */
 import { isUtf8 } from 'node:buffer'
 
-/** Encodings with two bytes for a letter that Windows had in Asia before UTF-8, by their names in TextDecoder. */
-const ASIAN = ['gb18030', 'shift_jis', 'big5', 'euc-kr']
+/** The legacy double-byte encodings of Windows in East Asia, by their `TextDecoder` names. */
+const ASIAN_ENCODINGS = ['gb18030', 'shift_jis', 'big5', 'euc-kr']
 
 export interface IgnoreLine {
-  /** From 1. */
+  /** The line number, starting at 1. */
   number: number
-  /** A rule of .gitignore, a comment, or nothing; several when the encoding is not known and each reading counts. */
+  /**
+   * The line's text: a .gitignore rule, a comment or empty. Has several decodings, which all apply, if the encoding is unknown.
+   */
   texts: string[]
-  /** How it is read, when that had to be guessed. */
+  /** The assumed text of the line, if its encoding had to be guessed. */
   guess?: string
 }
 
-/** @throws when it cannot be told which letters it holds */
+/** Decodes an ignore file into lines. @throws if its encoding cannot be determined */
 export function ignoreLines(bytes: Buffer): IgnoreLine[] {
   const encoding = utf16Of(bytes)
   const lines =
@@ -26,56 +28,60 @@ export function ignoreLines(bytes: Buffer): IgnoreLine[] {
   return lines.map((line, i) => ({ ...line, number: i + 1 }))
 }
 
-/** A CR alone ends a line, too: old Macs wrote it. */
+/** Splits text into lines. A lone CR also ends a line, as on old Macs. */
 function splitLines(text: string): string[] {
   return text.split(/\r\n|\r|\n/)
 }
 
-/** PowerShell 5 writes UTF-16 with a mark in front. Without one, the first letter shows it if it is a Latin one. */
+/**
+ * Detects UTF-16, which PowerShell 5 writes with a byte order mark. Without a mark, detection works if the first character is
+ * Latin.
+ */
 function utf16Of(bytes: Buffer): 'utf-16le' | 'utf-16be' | undefined {
   const [first, second] = bytes
   if (first === 0xff && second === 0xfe) return 'utf-16le'
   if (first === 0xfe && second === 0xff) return 'utf-16be'
   const zero = bytes.indexOf(0)
   if (zero < 0) return undefined
-  if (zero > 1) throw unclear()
+  if (zero > 1) throw encodingError()
   return zero === 1 ? 'utf-16le' : 'utf-16be'
 }
 
 function decodeUtf16(bytes: Buffer, encoding: string): string {
   try {
     const text = new TextDecoder(encoding, { fatal: true }).decode(bytes)
-    // `echo name >> .p2pignore` in another shell appends one byte for a letter: two of them look like one that is Chinese. Its
-    // line end shows it, at the end, or as U+0A0D, which no script has.
+    // `echo name >> .p2pignore` in another shell appends single-byte text, whose byte pairs decode as Chinese characters. Its
+    // line ending reveals it, either at the end of the file or as U+0A0D, which no script uses.
     const isMixed = /[^\0]\n$/.test(bytes.toString('latin1')) || text.includes('\u0a0d')
     if (!isMixed && !text.includes('\0')) return text
   } catch {
-    // Told as any other.
+    // Reported below, like any other invalid text.
   }
-  throw unclear()
+  throw encodingError()
 }
 
 function byteLine(bytes: Buffer): Omit<IgnoreLine, 'number'> {
   if (isUtf8(bytes)) return { texts: [bytes.toString('utf8').replace(/^\ufeff/, '')] }
-  // Better hide too much than too little: only one reading brings back what another rule hides.
+  // Use only one decoding for a negated (`!`) rule, because excluding too much is safer than excluding too little.
   if (bytes[0] === 0x21) {
     const text = new TextDecoder('windows-1252').decode(bytes)
     return { texts: [text], guess: text }
   }
-  // Windows-1252 in old editors, another one in a command window or in the east of Europe: all have a byte for a letter.
+  // Old editors use Windows-1252, and consoles and Eastern Europe use other code pages. All are single-byte, so each non-ASCII
+  // byte becomes a `?` wildcard.
   const guess = bytes.toString('latin1').replace(/\[[^\]]*[\x80-\xff][^\]]*\]|\\?[\x80-\xff]/g, '?')
-  return { texts: [guess, ...ASIAN.flatMap(encoding => decoded(bytes, encoding))], guess }
+  return { texts: [guess, ...ASIAN_ENCODINGS.flatMap(encoding => decoded(bytes, encoding))], guess }
 }
 
 function decoded(bytes: Buffer, encoding: string): string[] {
   try {
     return [new TextDecoder(encoding, { fatal: true }).decode(bytes)]
   } catch {
-    // Not in this one.
+    // The bytes are not valid in this encoding.
     return []
   }
 }
 
-function unclear(): Error {
+function encodingError(): Error {
   return new Error('it is neither valid UTF-8 nor UTF-16; save it as UTF-8')
 }

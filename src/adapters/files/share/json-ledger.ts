@@ -1,6 +1,6 @@
 /**
- * The private ledger of versions up to 0.4.0: `private-files.json`, `private-paths.json`, their journals and witnesses, and the
- * marker of missing records. Reading it changes nothing.
+ * The private ledger of versions up to 0.4.0: `private-files.json`, `private-paths.json`, their journals and loss markers, and
+ * the marker of missing records. Reading it does not modify any file.
  */
 import { existsSync, readFileSync, rmSync, statSync } from 'node:fs'
 import * as z from 'zod'
@@ -27,7 +27,7 @@ const PRIVATE_PATH = RECEIPT.extend({
   expected: STRINGS
 })
 const LIST = z.array(z.unknown())
-/** New values by key; null removes. */
+/** One journal line: new values by key, where null removes the item. */
 const JOURNAL_LINE = z.array(z.tuple([z.string(), z.unknown()]))
 
 export class JsonLedger implements LegacyLedger {
@@ -46,7 +46,7 @@ export class JsonLedger implements LegacyLedger {
   }
 
   stamp(): string {
-    return [...this.#witnesses().map(({ path }) => path), ...this.#parts()]
+    return [...this.#lossMarkers().map(({ path }) => path), ...this.#parts()]
       .flatMap(path => statSync(path, { throwIfNoEntry: false }) ?? [])
       .map(({ size, mtimeMs }) => `${size}-${mtimeMs}`)
       .join(' ')
@@ -54,7 +54,7 @@ export class JsonLedger implements LegacyLedger {
 
   read(): ReturnType<LegacyLedger['read']> {
     const keyOf = ({ inode, born, cid = '' }: PrivateFile): string => `${inode}:${born}:${cid}`
-    // A download writes its paths last.
+    // Read the paths first, because a download writes them last.
     const paths = this.#list(this.#paths, PRIVATE_PATH, privatePathKey)
     const files = this.#list<PrivateFile>(this.#files, PRIVATE_FILE, keyOf)
     const marker = readIfPresent(this.#marker)?.toString()
@@ -68,18 +68,21 @@ export class JsonLedger implements LegacyLedger {
   }
 
   async remove(onCorrupt: (path: string, error: unknown) => void): Promise<void> {
-    for (const witness of this.#witnesses()) await witness.release()
+    for (const lossMarker of this.#lossMarkers()) await lossMarker.release()
     for (const [path, error] of this.#damage) if (existsSync(path)) onCorrupt(setAside(path), error)
     for (const path of this.#parts()) rmSync(path, { force: true })
     await syncFolder(this.#data)
   }
 
-  /** A list comes before its journal: alone, it would bring removed records back. */
+  /**
+   * Returns the ledger's files in deletion order. A list precedes its journal, because without the journal it would restore
+   * removed records.
+   */
   #parts(): string[] {
     return [...[this.#files, this.#paths].flatMap(list => [list, `${list}.journal`]), this.#marker]
   }
 
-  #witnesses(): LossMarker[] {
+  #lossMarkers(): LossMarker[] {
     return [this.#files, this.#paths].flatMap(list =>
       ['', '.journal', '.versions'].flatMap(suffix => LossMarker.of(list, suffix) ?? [])
     )
@@ -100,7 +103,7 @@ export class JsonLedger implements LegacyLedger {
     }
     const journal = `${path}.journal`
     const bytes = readIfPresent(journal) ?? Buffer.alloc(0)
-    // A line without its end was never confirmed.
+    // A line without a trailing newline was never confirmed.
     if (bytes.lastIndexOf('\n') + 1 < (LossMarker.of(path, '.journal')?.expectedBytes() ?? 0))
       this.#damage.set(journal, new Error(`${journal} is missing or truncated`))
     for (const line of bytes.toString().split('\n').slice(0, -1))

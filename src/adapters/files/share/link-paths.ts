@@ -1,27 +1,27 @@
 /**
- * Where a path with symlinks in it leads.
+ * Resolves the symlinks in a path, step by step.
  */
 
 import { parse, resolve, sep } from 'node:path'
 import { rethrowIfHung } from '../../os/disk-gate.ts'
 import { readlink } from '../../os/user-fs.ts'
 
-/** As many as Linux follows; more, and the system says that they go in circles. */
+/** The number of symlinks that Linux follows before it reports a loop. */
 const MAX_LINKS = 40
 
 /**
- * All paths that mean the same: `path` itself, one for each link that is followed on its way, and last the real one.
+ * Returns all equivalent forms of a path: `path` itself, then one for each symlink that is followed, ending with the real path.
  *
- * @param folder - real path that `path` begins at
+ * @param folder - the real path that `path` is relative to
  */
 export async function symlinkChain(folder: string, path: string): Promise<string[]> {
   const paths: string[] = []
   let at = folder
-  let left = path.split(sep)
-  paths.push(resolve(at, ...left))
-  while (left.length > 0 && paths.length <= MAX_LINKS) {
-    const next = resolve(at, left.shift() as string)
-    // Of what is no link there is nothing to read.
+  let remaining = path.split(sep)
+  paths.push(resolve(at, ...remaining))
+  while (remaining.length > 0 && paths.length <= MAX_LINKS) {
+    const next = resolve(at, remaining.shift() as string)
+    // `readlink` fails for anything that is not a symlink.
     const target = await readlink(next).catch(rethrowIfHung)
     if (target === undefined) {
       at = next
@@ -29,8 +29,8 @@ export async function symlinkChain(folder: string, path: string): Promise<string
     }
     const { root } = parse(target)
     if (root !== '') at = root
-    left = [...target.slice(root.length).split(sep).filter(Boolean), ...left]
-    paths.push(resolve(at, ...left))
+    remaining = [...target.slice(root.length).split(sep).filter(Boolean), ...remaining]
+    paths.push(resolve(at, ...remaining))
   }
   return paths
 }

@@ -4,10 +4,10 @@
 import { extname } from 'node:path'
 import mime from 'mime'
 
-/** RFC 2046, 4.5.1: what nothing better is known of. */
+/** The media type for unknown content (RFC 2046, 4.5.1). */
 const UNKNOWN = 'application/octet-stream'
 
-/** @param name - of a file, with or without folders */
+/** @param name - a file name or path */
 export function mimeType(name: string): string {
   return mime.getType(extname(name)) ?? UNKNOWN
 }

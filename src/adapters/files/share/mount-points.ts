@@ -7,7 +7,7 @@ import { containsReal, pathInside } from '../../../node/share/share-refusals.ts'
 import { readFile, stat } from '../../os/user-fs.ts'
 import { isMissing } from '../common/disk-error.ts'
 
-/** Those of `folders`, which are paths inside `root` in NFC, that are mount points. */
+/** Returns the mount points among `folders`, which are NFC paths inside `root`. */
 export async function mountPointsAmong(root: string, folders: ReadonlySet<string>): Promise<string[]> {
   const listed = process.platform === 'linux' ? await listedMounts() : undefined
   if (listed !== undefined)
@@ -20,7 +20,7 @@ export async function mountPointsAmong(root: string, folders: ReadonlySet<string
   return found
 }
 
-/** Device numbers would miss bind mounts and count Btrfs subvolumes. Undefined without `/proc`. */
+/** Reads the mount table, because device numbers would miss bind mounts and count Btrfs subvolumes. Undefined without `/proc`. */
 async function listedMounts(): Promise<string[] | undefined> {
   const table = await readFile('/proc/self/mounts', 'utf8').catch(error => {
     if (!isMissing(error)) throw error
@@ -29,7 +29,7 @@ async function listedMounts(): Promise<string[] | undefined> {
   return table?.split('\n').map(line => (line.split(' ')[1] ?? '').replace(/\\([0-7]{3})/g, decoded))
 }
 
-/** False for a folder that cannot be examined: the scan reports that. */
+/** Whether a folder is on another device than its parent. False if it cannot be examined, which the scan reports. */
 async function isOnOtherDevice(folder: string): Promise<boolean> {
   const [own, above] = await Promise.allSettled([stat(folder), stat(dirname(folder))])
   return own.status === 'fulfilled' && above.status === 'fulfilled' && own.value.dev !== above.value.dev

@@ -1,11 +1,11 @@
 /**
- * Disks on which others can change files without this system noticing.
+ * Detects network disks, on which other machines can change files without this system noticing.
  */
 
 import { realpathSync, statfsSync, statSync } from 'node:fs'
 import { runSync } from '../../os/programs.ts'
 
-/** By the type that `statfs` gives on Linux; linux/magic.h. */
+/** Network file systems, by the type that `statfs` returns on Linux; see linux/magic.h. */
 const NETWORK_DISKS: ReadonlyMap<number, string> = new Map([
   [0x6969, 'NFS'],
   [0x517b, 'SMB'],
@@ -15,10 +15,10 @@ const NETWORK_DISKS: ReadonlyMap<number, string> = new Map([
   [0x00c36400, 'Ceph'],
   [0x786f4256, 'VirtualBox']
 ])
-/** A program serves it, mostly from elsewhere (SSH, clouds); but NTFS drives of this machine are read so, too. */
+/** The `statfs` type of FUSE. Most FUSE file systems are remote (SSH, cloud storage), but local NTFS drives use it too. */
 const FUSE = 0x65735546
 
-/** By the name that `mount` prints on macOS, where the numbers of `statfs` are not fixed. */
+/** Network file systems, by the name that `mount` prints on macOS, where the `statfs` type numbers are not fixed. */
 const MAC_DISKS: ReadonlyMap<string, string> = new Map([
   ['smbfs', 'SMB'],
   ['nfs', 'NFS'],
@@ -27,7 +27,7 @@ const MAC_DISKS: ReadonlyMap<string, string> = new Map([
   ['macfuse', 'FUSE'],
   ['osxfuse', 'FUSE']
 ])
-/** `SOURCE on FOLDER (TYPE, OPTION, ...)` */
+/** A line of `mount` output: `SOURCE on FOLDER (TYPE, OPTION, ...)`. */
 const MAC_MOUNT = /^.+? on (\/.*) \(([^()]+)\)$/gm
 /** The folders of the data volume also appear without this prefix. */
 const MAC_DATA_VOLUME = /^\/System\/Volumes\/Data(?=\/)/
@@ -35,21 +35,24 @@ const MOUNT_TIMEOUT_MS = 3_000
 /** The start of a UNC path. `\\?\C:` and `\\.\` are local. */
 const UNC_SERVER = /^\\\\(?:\?\\UNC\\)?([^\\?.][^\\]*)\\/i
 
-/** By device number: a process for each share would be too slow. The type tells a disk from a later one with its number. */
+/**
+ * Cached results by device number, because running `mount` for each share would be too slow. The key includes the type, to
+ * distinguish a later disk that reuses the number.
+ */
 const macDisks = new Map<string, string | undefined>()
 
 /**
- * What kind of such a disk it is on Linux; undefined when it is none.
+ * Returns the kind of network disk on Linux, or undefined for a local disk.
  *
- * @param type - of `statfs`
- * @param device - of `stat`
+ * @param type - the file system type from `statfs`
+ * @param device - the device number from `stat`
  */
 export function networkDisk(type: number, device: number): string | undefined {
-  if (type === FUSE) return hasDrive(device) ? undefined : 'FUSE'
+  if (type === FUSE) return hasBlockDevice(device) ? undefined : 'FUSE'
   return NETWORK_DISKS.get(type)
 }
 
-/** As `networkDisk`, on any system. */
+/** Like `networkDisk`, but for any platform. */
 export function networkDiskAt(path: string, type: number, device: number): string | undefined {
   try {
     if (process.platform === 'win32') return windowsDisk(realpathSync.native(path))
@@ -58,12 +61,12 @@ export function networkDiskAt(path: string, type: number, device: number): strin
     if (!macDisks.has(key)) macDisks.set(key, macDisk(realpathSync.native(path)))
     return macDisks.get(key)
   } catch {
-    // Some drivers of RAM disks resolve no paths, and a sandbox may forbid `mount`. The disk then counts as local.
+    // Some RAM disk drivers cannot resolve paths, and a sandbox may forbid `mount`. The disk then counts as local.
     return undefined
   }
 }
 
-/** Whether a folder lies on such a disk. */
+/** Whether a folder is on a network disk. */
 export function isOnNetworkDisk(folder: string): boolean {
   return networkDiskAt(folder, statfsSync(folder).type, statSync(folder).dev) !== undefined
 }
@@ -89,7 +92,7 @@ function macDisk(real: string): string | undefined {
   return options.includes('local') ? undefined : MAC_DISKS.get(type)
 }
 
-/** What lies on no drive has 0 as major number, which is in bits 8 to 19. */
-function hasDrive(device: number): boolean {
+/** Whether a file system is backed by a block device. Otherwise its major number, in bits 8 to 19, is 0. */
+function hasBlockDevice(device: number): boolean {
   return ((device >>> 8) & 0xfff) !== 0
 }

@@ -7,7 +7,7 @@ import { RequestThread } from '../../os/request-thread.ts'
 import { workerScript } from '../../os/workers.ts'
 import type { CallName, CallRequest, CallResponse } from './read-worker.ts'
 
-/** Fewer calls are not worth a message, and fewer in total are not worth starting the thread. */
+/** The minimum number of calls that justifies a message, and the minimum total that justifies starting the thread. */
 const MIN_CALLS = { message: 8, start: 500 }
 
 export type ReadThread = RequestThread<CallRequest, CallResponse<unknown>>
@@ -16,27 +16,28 @@ export function newReadThread(): ReadThread {
   return new RequestThread(workerScript('read-worker', import.meta))
 }
 
-/** For all short calls to local disks in this process, because each thread takes 20 MB. */
+/** The one thread for all short calls to local disks in this process. It is shared because each thread takes 20 MB. */
 export const sharedReadThread = newReadThread()
 
 /**
- * The calls of one turn of the event loop share a message to that thread. Only for local disks.
+ * Returns a function whose calls in one event-loop tick are sent to `sharedReadThread` in one message. Use it only for local
+ * disks.
  *
- * @param alone - makes the same call without the thread, while there are few
+ * @param direct - makes the same call without the thread; used while there are few calls
  */
 export function batched<Item extends CallRequest['items'][number], Result>(
   call: CallName,
-  alone?: (item: Item) => Promise<Result>
+  direct?: (item: Item) => Promise<Result>
 ): (item: Item) => Promise<Result> {
-  let callsWithout = 0
+  let directCalls = 0
   const isWorthIt = (calls: number): boolean => {
     if (calls < MIN_CALLS.message) return false
-    callsWithout = sharedReadThread.isRunning ? 0 : callsWithout + calls
-    return sharedReadThread.isRunning || callsWithout >= MIN_CALLS.start
+    directCalls = sharedReadThread.isRunning ? 0 : directCalls + calls
+    return sharedReadThread.isRunning || directCalls >= MIN_CALLS.start
   }
   return batchPerTick(async (items: Item[]) => {
-    if (alone !== undefined && !isWorthIt(items.length)) {
-      const calls = new Map(Array.from(new Set(items), item => [item, alone(item)]))
+    if (direct !== undefined && !isWorthIt(items.length)) {
+      const calls = new Map(Array.from(new Set(items), item => [item, direct(item)]))
       return (item: Item) => calls.get(item) as Promise<Result>
     }
     const { results, failures } = await sharedReadThread.ask({ call, items })

@@ -17,21 +17,21 @@ import { batched } from './read-thread.ts'
 import type { PeekResult } from './read-worker.ts'
 import { isGroupBackup } from './secrets.ts'
 
-/** A shorter scan would end before a worker has started. */
+/** The number of files after which a scan uses the worker. A shorter scan would end before the worker has started. */
 export const LONG_SCAN_FILES = 2_000
 const HUGE_SCAN_FILES = 100_000
 
-/** Takes about half the CPU time of the one in `node:fs/promises`. */
+/** A promisified callback `lstat`, which takes about half the CPU time of the one in `node:fs/promises`. */
 const fastLstat = promisify(lstatWithCallback)
 const lstatInWorker = batched<string, PackedStats>('lstat')
 const namesInWorker = batched<string, FolderNames>('names')
 const existsInWorker = batched<string, boolean>('exists')
 const peekInWorker = batched<string, PeekResult>('peek')
 
-/** The limit stays, because the share is rescanned regularly. */
+/** Whether heap growth has been limited. The limit is never lifted, because the share is rescanned regularly. */
 let isHeapLimited = false
 
-/** All paths are real. */
+/** The file system calls of one scan. All paths must be real paths. */
 export class ScanCalls {
   #files = 0
 
@@ -63,7 +63,10 @@ export class ScanCalls {
     }
   }
 
-  /** @returns also the digest of a small file, if it was read whole in the state `file` */
+  /**
+   * Checks whether a file is a group backup. @returns also the digest of a small file, if it was read completely and still
+   * matches `file`
+   */
   async peek(file: FileMetadata): Promise<{ isGroupBackup: boolean; digest?: Uint8Array | undefined }> {
     const { absolute } = file
     if (!this.isBatched(absolute)) return { isGroupBackup: await isGroupBackup(absolute) }

@@ -1,22 +1,22 @@
 /**
- * Files that people share by mistake: private keys, password databases and wallets, by name or by what is in them.
+ * Detects files that users share by mistake (private keys, password databases and wallets), by name or by content.
  */
 import { open } from '../../os/user-fs.ts'
 import { READ_FLAGS } from '../common/read-flags.ts'
 
-/** Put behind a name by people and programs that keep a copy. */
-const COPY_END = /(?:\.(?:bak|backup|old|orig|save)|[ _-]*copy|[ _]?\(\d+\))+$/
+/** Suffixes that users and programs append to the name of a backup or duplicate. */
+const COPY_SUFFIX = /(?:\.(?:bak|backup|old|orig|save)|[ _-]*copy|[ _]?\(\d+\))+$/
 
-/** Marks a hidden or temporary variant of a file. */
+/** The prefix or suffix that marks a hidden or temporary variant of a file. */
 const VARIANT = /^\.|(?:~|\.te?mp|\.part)$/g
 
 /** Hidden folders and files that hold credentials, by name in lower case. */
 const CREDENTIAL_FOLDER = /^\.(?:ssh|aws|gnupg)$/
 const CREDENTIAL_FILE = /^\.(?:env|netrc|pgpass|git-credentials)(?:$|[.~_-])/
-/** `.env.example` and the like are meant to be passed on. */
+/** Suffixes of templates such as `.env.example`, which are meant to be shared. */
 const TEMPLATE = /[._-](?:example|sample|template|dist)$/
 
-/** What is a secret whatever is in it, by name in lower case. */
+/** Lower-case names of files that count as secrets regardless of their content. */
 const BY_NAME: ReadonlyArray<[RegExp, string]> = [
   [/^id_(?:rsa|dsa|ecdsa|ed25519)(?:_sk)?$|\.ppk$/, 'a private key'],
   [/\.(?:p12|pfx|jks|jceks|bks|keystore)$/, 'a store of private keys'],
@@ -24,23 +24,23 @@ const BY_NAME: ReadonlyArray<[RegExp, string]> = [
   [/^wallet\.dat$/, 'a wallet']
 ]
 
-/** Names that also others have: these files are opened. */
+/** Names used by both secrets and harmless files. The content of these files is inspected. */
 const SUSPECT =
   /\.(?:pem|key|crt|cer|der|p8|pk8|priv|asc|gpg|pgp|ovpn)$|^id_|wallet|^utc--|\.backup$|^[^.]*(?:key|secret|backup|[rd]sa|ed25519|identity)[^.]*(?:\.txt)?$/
 
-/** A key may come behind its certificates. */
-const MAX_LOOK_BYTES = 64 * 1024
+/** The number of bytes inspected. It is large because a key may follow its certificates. */
+const MAX_INSPECTED_BYTES = 64 * 1024
 
-/** The first line, and `{"format":` in base64. A note may come before it. */
+/** The start of a group backup: its first line, then `{"format":` in base64. Other text may precede it. */
 const GROUP_BACKUP = /BEGIN P2PNODE GROUP PRIVATE KEY-----\s*eyJmb3JtYXQi/
 export const BACKUP_PREFIX_BYTES = 4_000
 
-/** What files are by their text: RFC 7468 has it so for PKCS #8; OpenSSL, OpenSSH, PGP and ssh.com add words. */
+/** Text signatures of secrets. RFC 7468 defines the label for PKCS #8; OpenSSL, OpenSSH, PGP and ssh.com add words to it. */
 const BY_TEXT: ReadonlyArray<[RegExp, string]> = [
   [/-----? ?BEGIN (?:[A-Z0-9]+ )*PRIVATE KEY|^PuTTY-User-Key-File-/, 'a private key'],
   [/<KeyFile>/, 'a password database']
 ]
-/** What others are by their first bytes, in hex. */
+/** Binary signatures of secrets: their first bytes, in hex. */
 const BY_BYTES: ReadonlyArray<[RegExp, string]> = [
   // PKCS #1, #8 and #12 in DER: a sequence that begins with a version. Certificates and public keys begin with a sequence.
   [/^30(?:[0-7].|81..|82.{4})0201(?:00|01|03)(?:02|04|30)/, 'a private key'],
@@ -48,17 +48,17 @@ const BY_BYTES: ReadonlyArray<[RegExp, string]> = [
   [/^(?:94..|95.{4}|c5[0-b].|c5[cd].{3})0[3-6]/, 'a private key'],
   [/^03d9a29a/, 'a password database']
 ]
-/** Of files that are called wallets: B-trees of Berkeley DB in either byte order, and SQLite. */
+/** Binary signatures for files with a wallet-like name: Berkeley DB B-trees in either byte order, and SQLite. */
 const WALLET_BYTES = /^.{24}(?:62310500|00053162)|^53514c69746520666f726d6174203300/
 const WALLET_TEXT = /"(?:ciphertext|seed_version)"/
 
 /**
- * What a file seems to be, in words; undefined when it seems to be no secret.
+ * Describes the kind of secret that a file appears to be. Undefined if it does not appear to be one.
  *
- * @param names - all that it has: a link to it may be called something else
- * @param isPaired - a file of the same name with `.pub` lies beside it, as `ssh-keygen` leaves it
+ * @param names - all names of the file, since a link to it may have a different name
+ * @param isPaired - a file of the same name plus `.pub` is in the same folder, as `ssh-keygen` creates it
  * @param isOwnerOnly - only its owner can read it, as with a new key or group backup and its copies
- * @throws when it cannot be read
+ * @throws if the file cannot be read
  */
 export async function secretIn(
   absolute: string,
@@ -71,7 +71,7 @@ export async function secretIn(
   for (const name of names) {
     const lower = name.toLowerCase()
     for (const each of [lower, lower.replace(VARIANT, '')]) {
-      const original = each.replace(COPY_END, '')
+      const original = each.replace(COPY_SUFFIX, '')
       if (!plain.includes(original)) plain.push(original)
     }
     isSuspect ||= !plain.includes(lower) && SUSPECT.test(lower)
@@ -82,7 +82,8 @@ export async function secretIn(
   const bytes = await firstBytes(absolute)
   const text = bytes.toString('latin1')
   const hex = bytes.toString('hex', 0, 32)
-  const found = BY_TEXT.find(([look]) => look.test(text)) ?? BY_BYTES.find(([look]) => look.test(hex))
+  const found =
+    BY_TEXT.find(([pattern]) => pattern.test(text)) ?? BY_BYTES.find(([pattern]) => pattern.test(hex))
   if (found != null) return found[1]
   const isWallet = plain.some(name => /wallet|^utc--/.test(name))
   return isWallet && (WALLET_BYTES.test(hex) || WALLET_TEXT.test(text)) ? 'a wallet' : undefined
@@ -100,13 +101,13 @@ export function startsGroupBackup(bytes: Buffer): boolean {
 /** Whether a path, with parts joined by `/`, is a well-known location of credentials or is inside one. */
 export function holdsCredentials(path: string, isFolder: boolean): boolean {
   if (!path.startsWith('.') && !path.includes('/.')) return false
-  const names = path.split('/').map(name => name.toLowerCase().replace(COPY_END, ''))
+  const names = path.split('/').map(name => name.toLowerCase().replace(COPY_SUFFIX, ''))
   if (names.some(name => CREDENTIAL_FOLDER.test(name))) return true
   const name = names.at(-1) ?? ''
   return !isFolder && CREDENTIAL_FILE.test(name) && !TEMPLATE.test(name)
 }
 
-async function firstBytes(absolute: string, length = MAX_LOOK_BYTES): Promise<Buffer> {
+async function firstBytes(absolute: string, length = MAX_INSPECTED_BYTES): Promise<Buffer> {
   await using file = await open(absolute, READ_FLAGS)
   const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(length), 0, length, 0)
   return buffer.subarray(0, bytesRead)

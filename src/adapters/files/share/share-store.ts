@@ -38,7 +38,7 @@ const SHARE = z.object({
   disks: z.array(z.string()).optional()
 })
 
-/** The oldest is forgotten. */
+/** The maximum number of revoked grants that are saved. The oldest is dropped first. */
 const MAX_REVOKED = 10_000
 
 export class JsonShareStore extends JournaledList<SavedShare> implements ShareStore {

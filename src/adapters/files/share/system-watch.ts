@@ -1,5 +1,5 @@
 /**
- * One watch of the system on a folder: in this thread, or for a network disk in a worker of that disk.
+ * One operating system watch on a folder. It runs in this thread, or in a per-disk worker if the folder is on a network disk.
  */
 import { type FSWatcher, watch } from 'node:fs'
 import { isAbsolute } from 'node:path'
@@ -7,23 +7,25 @@ import type { DiskGate } from '../../os/disk-gate.ts'
 import { RequestThread } from '../../os/request-thread.ts'
 import { workerScript } from '../../os/workers.ts'
 
-/** An object, not a closure, because a node may watch a hundred thousand folders. */
+/**
+ * Receives the events of a folder. It is an object rather than a closure, because a node may watch a hundred thousand folders.
+ */
 export interface FolderListener {
-  /** It receives no events of other names. */
+  /** If set, the listener receives events only for this file name. */
   readonly only?: string | undefined
-  /** @param name - in the folder; null when the system does not say which */
+  /** @param name - the name of the changed entry; null if the system does not report it */
   onEvent(type: 'change' | 'rename', name: string | null): void
 }
 export type WatchEvent = [id: number, ...Parameters<FolderListener['onEvent']>]
 
-/** Without `start`, it ends the watch. The answer is an error code, if any. */
+/** A request to the watch worker. Without `start`, it closes the watch. The response is an error code, if any. */
 export interface WatchCommand {
   id: number
   start?: [folder: string, recursive: boolean]
 }
 
 export interface SystemWatch {
-  /** Set for a watch that does not start, or fail, at once. */
+  /** Set if the watch starts asynchronously; settles when it has started or failed. */
   started?: Promise<void> | undefined
   close(): void
 }
@@ -47,12 +49,12 @@ function onChange(
   name: string | Buffer | null
 ): void {
   // On Windows, libuv repeats an event with the absolute path of a deleted folder until the watch is closed.
-  const isGone = name != null && isAbsolute(String(name))
-  if (isGone) this.close()
-  this.listener.onEvent(type as 'change' | 'rename', name == null || isGone ? null : String(name))
+  const isDeleted = name != null && isAbsolute(String(name))
+  if (isDeleted) this.close()
+  this.listener.onEvent(type as 'change' | 'rename', name == null || isDeleted ? null : String(name))
 }
 
-/** The folder went, or the drive: whoever looks again will see it. */
+/** Handles the loss of the folder or its drive by reporting an unnamed change, so that the listener rescans. */
 function onError(this: { listener: FolderListener }): void {
   this.listener.onEvent('rename', null)
 }
@@ -73,7 +75,7 @@ export function startWatchOn(
     close() {
       if (!listeners.delete(id)) return
       if (listeners.size === 0) threads.delete(gate)
-      // It fails only if the worker has ended, and its watches with it.
+      // The request fails only if the worker has exited, which also closes its watches.
       void Promise.allSettled([listeners.size === 0 ? thread.stop() : thread.ask({ id })])
     }
   }

@@ -1,5 +1,6 @@
 /**
- * Reads tags in worker threads, which alone load the parser. Each network disk has its own, so that it holds up no other.
+ * Reads tags in worker threads, so that only they load the parser. Each network disk has its own thread, so that it cannot block
+ * other disks.
  */
 import { abortable } from '../../../base/abort.ts'
 import { Counters } from '../../../base/counters.ts'
@@ -11,7 +12,7 @@ import { RequestThread } from '../../os/request-thread.ts'
 import { workerScript } from '../../os/workers.ts'
 
 export interface TagResponse {
-  /** As in `TagReader`. */
+  /** The tags, with the same meaning as in `TagReader`. */
   tags: MusicMetadata | undefined
   problem?: string
 }
@@ -30,10 +31,11 @@ export class TagThread implements TagReader {
     for (const [gate, all] of Map.groupBy(files, ({ file }) => gateOfReal(file.absolute))) {
       const thread = this.#threads.get(gate) ?? new RequestThread(workerScript('tag-worker', import.meta))
       this.#threads.set(gate, thread)
-      // A gate would take a long request for a hung disk.
+      // On a network disk, send one file per request, because the gate would mistake a long request for a hung disk.
       for (const batch of gate === undefined ? [all] : all.map(each => [each])) {
-        const answers = await abortable(thread.ask(batch, [], gate), signal)
-        for (const [i, each] of batch.entries()) read.set(each, this.#accept(each, answers[i] as TagResponse))
+        const responses = await abortable(thread.ask(batch, [], gate), signal)
+        for (const [i, each] of batch.entries())
+          read.set(each, this.#accept(each, responses[i] as TagResponse))
       }
     }
     return files.map(each => read.get(each))

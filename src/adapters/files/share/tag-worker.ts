@@ -12,23 +12,23 @@ import { type Readable, readAudioProperties } from './audio-properties.ts'
 import { isUnchanged, openToRead, readFully } from './file-metadata.ts'
 import type { TagResponse } from './tag-thread.ts'
 
-/** Per file. Most formats keep the cover picture among the tags. */
+/** The read budget per file. It is large because most formats store the cover picture among the tags. */
 const MAX_READ_BYTES = 16 * 1024 * 1024
-/** A shorter read is charged as this, which bounds their number. */
+/** The minimum that each read is charged against the budget, which bounds the number of reads. */
 const MIN_READ_BYTES = 512
 
 serveRequests(async (files: MusicFile[]) => {
-  const answers: TagResponse[] = []
-  for (const file of files) answers.push(await readTags(file))
-  return answers
+  const responses: TagResponse[] = []
+  for (const file of files) responses.push(await readTags(file))
+  return responses
 })
 
 async function readTags(music: MusicFile): Promise<TagResponse> {
   let fd: number | undefined
   try {
     fd = openToRead(music.file.absolute)
-    const answer = await parse(fd, music)
-    return isUnchanged(music.file, fstatSync(fd, { bigint: true })) ? answer : { tags: undefined }
+    const response = await parse(fd, music)
+    return isUnchanged(music.file, fstatSync(fd, { bigint: true })) ? response : { tags: undefined }
   } catch (error) {
     return { tags: undefined, problem: String(error) }
   } finally {
@@ -36,7 +36,7 @@ async function readTags(music: MusicFile): Promise<TagResponse> {
   }
 }
 
-/** @throws only errors of the disk */
+/** Parses the tags of an open file. @throws only disk errors */
 async function parse(fd: number, { file, mime }: MusicFile): Promise<TagResponse> {
   let left = MAX_READ_BYTES
   const read = (start: number, length: number): Buffer<ArrayBuffer> => {
@@ -66,13 +66,14 @@ async function parse(fd: number, { file, mime }: MusicFile): Promise<TagResponse
 }
 
 function tagsOf({ common, native, format }: IAudioMetadata, file: Readable): MusicMetadata {
-  // The parser splits the names of these versions at slashes, even AC/DC.
+  // The parser splits names in ID3v2.2 and ID3v2.3 at slashes, even AC/DC.
   const frames = native['ID3v2.3'] ?? native['ID3v2.2'] ?? []
   const namesIn = (ids: string[], parsed: readonly string[] = []): readonly string[] => {
     const parts = frames.filter(({ id }) => ids.includes(id)).map(({ value }) => value)
     return parts.length > 0 ? [parts.join('/')] : parsed
   }
-  // The parser joins the names of an ARTISTS tag if there is no ARTIST, which may also be a band of those people.
+  // Without an ARTIST tag, the parser sets `artist` to the joined names of the ARTISTS tag. A real ARTIST may instead name a band
+  // of those people.
   const { artist: credited = '', artists = [] } = common
   const names = [
     ...namesIn(
@@ -99,12 +100,12 @@ function tagsOf({ common, native, format }: IAudioMetadata, file: Readable): Mus
   }
 }
 
-/** A damaged header may state anything. */
+/** Rounds a value, and returns 0 if it is out of range, because a damaged header may contain any number. */
 function asUint32(value = 0): number {
   return value > 0 && value < 2 ** 31 ? Math.max(1, Math.round(value)) : 0
 }
 
-/** Cut to the limit of the wire, with an ellipsis. */
+/** Normalises a tag to one line, and truncates it to the wire limit with an ellipsis. */
 function oneLine(tag: string): string {
   const text = asUtf8(tag.slice(0, 8 * MAX_TAG_BYTES))
     .toWellFormed()
@@ -116,7 +117,10 @@ function oneLine(tag: string): string {
   return `${text.slice(0, read)}…`
 }
 
-/** Many programs write UTF-8 where ID3 prescribes Latin-1, and ID3v1 may cut its last character in two. */
+/**
+ * Repairs mis-decoded text: many programs write UTF-8 where ID3 prescribes Latin-1, and ID3v1 may truncate the last character
+ * midway.
+ */
 function asUtf8(text: string): string {
   // The parser has trimmed the second byte of a final à, which is a space in Latin-1.
   const whole = text.replace(/[a-z]\xc3$/, '$&\xa0')

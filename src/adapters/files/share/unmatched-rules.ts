@@ -1,32 +1,32 @@
 /**
- * Rules of ignore files that are not as their owner thinks: most are typos, or paths that start from another folder.
+ * Finds ignore rules that do not do what the owner intended. Most are typos, or paths relative to the wrong folder.
  */
 import { MAX_PATH_BYTES } from '../../../wire/limits.ts'
 import { type IgnoreFile, IgnoreRules } from './ignore-rules.ts'
 
-/** Remarks on single rules; the others are counted. */
+/** The maximum number of warnings about individual rules; further rules are only counted. */
 const MAX_REMARKS = 10
 
-interface NamingRule {
-  /** Inside the share: where the rule counts. */
+interface LiteralRule {
+  /** The path, inside the share, of the folder in which the rule applies. */
   folder: string
-  /** For what lies there. */
+  /** The rules for that folder's contents. */
   rules: IgnoreRules
-  /** Of a file or folder, or a path inside the share. */
+  /** The file or folder name, or the path inside the share, that the rule matches. */
   name: string
   isFolder: boolean
   isMet: boolean
   remark: string
 }
 
-/** Told all that is in a share, it knows the rules that name something else. */
+/** Checks ignore rules against every path in a share, and reports the rules that match none. */
 export class UnmatchedRules {
   readonly #guesses: string[] = []
-  readonly #rules: NamingRule[] = []
-  /** By path inside the share; those with a name for any depth by `**` and that. */
-  readonly #byName = new Map<string, NamingRule[]>()
+  readonly #rules: LiteralRule[] = []
+  /** Rules by their path inside the share. A rule that matches a name at any depth is keyed by `**` plus that name. */
+  readonly #byName = new Map<string, LiteralRule[]>()
 
-  /** @param rules - for what lies in `folder`, where the files are */
+  /** Registers the ignore files of `folder`. @param rules - the rules for that folder's contents */
   add(folder: string, files: readonly IgnoreFile[], rules: IgnoreRules): void {
     for (const { path, lines } of files) {
       for (const { number, texts, guess } of lines) {
@@ -37,7 +37,7 @@ export class UnmatchedRules {
     }
   }
 
-  /** Something is there, shared or not. */
+  /** Records that a path exists, whether or not it is shared. */
   meet(path: string, isFolder: boolean): void {
     if (this.#rules.length === 0) return
     const folded = fold(path)
@@ -48,8 +48,8 @@ export class UnmatchedRules {
   }
 
   remarks(): string[] {
-    const unmet = this.#rules.filter(rule => !rule.isMet && !isIgnoredAnyway(rule))
-    const all = [...this.#guesses, ...unmet.map(({ remark }) => remark)]
+    const unmatched = this.#rules.filter(rule => !rule.isMet && !isIgnoredAnyway(rule))
+    const all = [...this.#guesses, ...unmatched.map(({ remark }) => remark)]
     const more = all.length - MAX_REMARKS
     return more <= 0
       ? all
@@ -59,25 +59,27 @@ export class UnmatchedRules {
         ]
   }
 
-  /** Not those with wildcards: many are there by habit, such as `*.tmp`. */
-  #add(text: string, place: Pick<NamingRule, 'folder' | 'rules'>, remark: string): void {
+  /** Registers one rule. Skips rules with wildcards, because many are added by habit, such as `*.tmp`. */
+  #add(text: string, scope: Pick<LiteralRule, 'folder' | 'rules'>, remark: string): void {
     const rule = text.trimEnd()
     if (rule === '' || rule.length > MAX_PATH_BYTES || /^[#!]|(?<!\\)[*?[]/.test(rule)) return
     const isFolder = rule.endsWith('/')
     const bare = rule.slice(0, isFolder ? -1 : undefined).replace(/\\(.)/g, '$1')
     const isPath = bare.includes('/')
-    const name = isPath ? `${below(place.folder)}${bare.replace(/^\//, '')}`.slice(1) : bare
+    const name = isPath ? `${below(scope.folder)}${bare.replace(/^\//, '')}`.slice(1) : bare
     let hint = isPath ? ' (paths are relative to the folder that contains this file)' : ''
     if (rule.includes('\\')) hint = ' (use / as the path separator)'
-    const named = { ...place, name, isFolder, isMet: false, remark: `${remark}: ${rule}${hint}` }
+    const named = { ...scope, name, isFolder, isMet: false, remark: `${remark}: ${rule}${hint}` }
     this.#rules.push(named)
     const key = isPath ? fold(name) : `**${fold(name)}`
     this.#byName.set(key, [...(this.#byName.get(key) ?? []), named])
   }
 }
 
-/** As `.DS_Store` is, and what lies in a folder that was not entered. */
-function isIgnoredAnyway({ name, isFolder, rules }: NamingRule): boolean {
+/**
+ * Whether a rule's target is ignored anyway: by default, like `.DS_Store`, or because its folder is ignored and was not scanned.
+ */
+function isIgnoredAnyway({ name, isFolder, rules }: LiteralRule): boolean {
   const folder = name.slice(0, Math.max(0, name.lastIndexOf('/')))
   return new IgnoreRules().ignores(name, isFolder) || (folder !== '' && rules.ignores(folder, true))
 }

@@ -1,9 +1,9 @@
 /**
- * Notices changes in shares.
+ * Detects changes in shares.
  *
- * One watch for each folder; macOS and Windows take one for a whole tree. Measured on Linux with 20 folders of 500
- * files: `fs.watch` with `recursive` took 10,021 watches, 1.6 s, and missed that a renamed folder was gone; chokidar 6
- * took 21 watches, 300 ms and 60 MB to remember all files, which the shares know anyway; this takes 21 and 2 ms.
+ * Uses one watch per folder, or one per tree on macOS and Windows. Measured on Linux with 20 folders of 500 files: `fs.watch`
+ * with `recursive` took 10,021 watches and 1.6 s, and missed that a renamed folder had disappeared; chokidar 6 took 21 watches,
+ * 300 ms and 60 MB to remember all files, which the shares already know; this module takes 21 watches and 2 ms.
  */
 
 import { basename, dirname, join, sep } from 'node:path'
@@ -17,21 +17,21 @@ import { IgnoreRules, isIgnoreFile, readIgnoreFiles } from './ignore-rules.ts'
 import { networkDiskAt } from './network-disk.ts'
 import type { FolderListener } from './system-watch.ts'
 
-/** Quiet, ms, after which changes are told; and how long they are held back at most while there is none. */
+/** The quiet period after which changes are reported, and the maximum delay if changes keep arriving, in ms. */
 const QUIET_MS = 100
 const MAX_DELAY_MS = 500
-/** Changed paths told one by one; more, and anything may have changed. */
+/** The maximum number of changed paths reported individually. Above it, the whole share is reported as changed. */
 const MAX_PATHS = 1_000
 const CONCURRENT_FOLDERS = 4
 const CONCURRENT_LEVELS = 3
-/** The system can watch a tree by itself. On Linux Node only pretends, with one watch for each file. */
+/** Whether the system can watch a tree natively. On Linux, Node only emulates that, with one watch per file. */
 const WATCHES_TREES = process.platform === 'darwin' || process.platform === 'win32'
 
 type OnEvent = (prefix: string, type: 'change' | 'rename', name: string | null) => void
 
 class WatchedFolder implements FolderListener {
   readonly watch: FolderWatch
-  /** For what lies in it. */
+  /** The ignore rules for the folder's contents. */
   rules: IgnoreRules
   /** Prefixes of its subfolders, watched or not. */
   below: Set<string> | undefined
@@ -65,7 +65,7 @@ export class Watcher implements ShareWatcher {
     this.#statDisk = statDisk
   }
 
-  /** Folders that are watched, for all shares. */
+  /** The number of watched folders, across all shares. */
   get folders(): number {
     return this.#folders.size
   }
@@ -82,23 +82,23 @@ export class Watcher implements ShareWatcher {
 }
 
 class TreeWatch implements ShareWatch {
-  /** The only names directly inside the root that are watched. Undefined: all. */
+  /** The only names directly inside the root that are watched. Undefined if all are watched. */
   included: Set<string> | undefined
   readonly #root: string
   readonly #folders: FolderWatches
   readonly #changed: ChangeListener
   readonly #networkDisk: string | undefined
-  /** By path inside, with `/` after each part. */
+  /** The watched folders by prefix: the path inside the share, with `/` after each part. */
   readonly #watched = new Map<string, WatchedFolder>()
-  /** Paths to tell. Those in `#replaced` may be other folders now than were watched. */
+  /** The changed paths to report. A path that is also in `#replaced` may now be a different folder from the one being watched. */
   #pending = new Set<string>()
   #replaced = new Set<string>()
-  #everything = false
+  #needsFullRescan = false
   #timer: NodeJS.Timeout | undefined
   #firstAt = 0
   /** Prefixes of the outermost folders for which the system had no watch left. */
   readonly #unwatched = new Set<string>()
-  /** Folders were skipped because their disk did not respond. */
+  /** Whether folders were skipped because their disk did not respond. */
   #hasGaps = false
   #closed = false
 
@@ -147,7 +147,7 @@ class TreeWatch implements ShareWatch {
   async watchFile(): Promise<void> {
     const name = basename(this.#root)
     const gate = await gateOf(this.#root, false)
-    const onEvent: OnEvent = () => this.#note('', false)
+    const onEvent: OnEvent = () => this.#queueChange('', false)
     const folder = new WatchedFolder('', new IgnoreRules(), onEvent, listener =>
       this.#folders.add(dirname(this.#root), false, gate, Object.assign(listener, { only: name }))
     )
@@ -166,7 +166,7 @@ class TreeWatch implements ShareWatch {
     this.#watched.clear()
   }
 
-  /** @param above - rules of the folder that it lies in */
+  /** Watches a folder and its subfolders. @param above - the rules of the parent folder */
   async #watchTree(prefix: string, above: IgnoreRules): Promise<void> {
     const absolute = join(this.#root, prefix)
     const gate = await gateOf(absolute)
@@ -194,7 +194,7 @@ class TreeWatch implements ShareWatch {
           await this.#watchTree(`${inside}/`, folder.rules)
       })
     } catch (error) {
-      // A folder that is gone or closed to us is the scanner's to tell.
+      // A deleted or inaccessible folder is reported by the scanner.
       if (isOutOfWatches(error)) this.#unwatched.add(prefix)
       this.#onFailure(error)
     }
@@ -207,26 +207,29 @@ class TreeWatch implements ShareWatch {
   readonly #onEvent: OnEvent = (prefix, type, name) => {
     // An event of the watched folder itself has an empty name.
     const inside = name == null ? undefined : (prefix + name.split(sep).join('/')).replace(/\/$/, '')
-    if (inside == null || isIgnoreFile(basename(inside))) this.#noteAll()
+    if (inside == null || isIgnoreFile(basename(inside))) this.#queueFullRescan()
     else if (this.#isIncluded(inside) && !this.#isIgnored(prefix, inside))
-      this.#note(inside, type === 'rename')
+      this.#queueChange(inside, type === 'rename')
   }
 
-  /** As a file and as a folder: rules can tell them apart, and what is gone was either. */
+  /**
+   * Whether a path is ignored both as a file and as a folder. Rules can distinguish the two, and a deleted path may have been
+   * either.
+   */
   #isIgnored(prefix: string, inside: string): boolean {
     const rules = this.#watched.get(prefix)?.rules
     return rules?.ignores(inside, false) === true && rules.ignores(inside, true)
   }
 
-  #note(inside: string, replaced: boolean): void {
+  #queueChange(inside: string, replaced: boolean): void {
     this.#pending.add(inside)
     if (replaced) this.#replaced.add(inside)
-    if (this.#pending.size > MAX_PATHS) this.#everything = true
+    if (this.#pending.size > MAX_PATHS) this.#needsFullRescan = true
     this.#schedule()
   }
 
-  #noteAll(): void {
-    this.#everything = true
+  #queueFullRescan(): void {
+    this.#needsFullRescan = true
     this.#schedule()
   }
 
@@ -242,18 +245,21 @@ class TreeWatch implements ShareWatch {
   async #report(): Promise<void> {
     const paths = [...this.#pending]
     const replaced = [...this.#replaced]
-    const everything = this.#everything
+    const everything = this.#needsFullRescan
     this.#timer = undefined
     this.#pending = new Set()
     this.#replaced = new Set()
-    this.#everything = false
-    // Watch first, tell then: what happens in between is told twice rather than never.
-    if (everything) await this.#watchAgain()
+    this.#needsFullRescan = false
+    // Update the watches before reporting, so that a change in between is reported twice rather than missed.
+    if (everything) await this.#rewatchAll()
     else for (const inside of replaced) await this.#rewatch(`${inside}/`)
     if (!this.#closed) this.#changed(everything ? undefined : paths)
   }
 
-  /** A name came, went, or means another folder than before: its watches follow the old one, wherever that is now. */
+  /**
+   * Renews the watches of a name that was created, deleted or replaced, because its existing watches follow the old folder
+   * wherever it has moved.
+   */
   async #rewatch(prefix: string): Promise<void> {
     if (WATCHES_TREES || !this.#watched.has('')) return
     this.#unwatch(prefix)
@@ -279,7 +285,7 @@ class TreeWatch implements ShareWatch {
       : this.#watched.get(prefix.slice(0, prefix.slice(0, -1).lastIndexOf('/') + 1))
   }
 
-  async #watchAgain(): Promise<void> {
+  async #rewatchAll(): Promise<void> {
     const stats = await lstat(this.#root).catch(error => this.#onFailure(error))
     if (stats?.isDirectory() !== true || this.#closed) return
     this.#unwatchAll()
@@ -288,7 +294,7 @@ class TreeWatch implements ShareWatch {
   }
 }
 
-/** For what lies in a folder. An ignore file that cannot be read is the scanner's to tell. */
+/** Returns the rules for a folder's contents. An unreadable ignore file is skipped here, and reported by the scanner. */
 async function rulesOf(absolute: string, prefix: string, above: IgnoreRules): Promise<IgnoreRules> {
   const path = prefix.slice(0, -1)
   const files = await readIgnoreFiles(absolute, path).catch(() => [])

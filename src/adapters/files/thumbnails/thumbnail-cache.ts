@@ -1,5 +1,5 @@
 /**
- * A folder of thumbnails, named by cid and size. Nothing about it is kept in memory.
+ * A folder of thumbnails, named by cid and size. No index of it is kept in memory.
  */
 import { mkdir, readdir, readFile, rm, stat, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -17,8 +17,8 @@ export class DiskThumbnailCache implements ThumbnailCache {
   readonly #folder: string
   readonly #onError: (error: unknown) => void
   readonly #maxBytes: number
-  /** What may be written before the folder is measured again. */
-  #roomBytes = 0
+  /** The number of bytes that may be written before the folder's size is measured again. */
+  #availableBytes = 0
 
   constructor(folder: string, onError: (error: unknown) => void, maxBytes = MAX_BYTES) {
     this.#folder = folder
@@ -40,8 +40,8 @@ export class DiskThumbnailCache implements ThumbnailCache {
       const bytes = onDisk(jpeg.length)
       await mkdir(this.#folder, { recursive: true, mode: 0o700 })
       if (freeBytes(await statfs(this.#folder)) < RESERVE_BYTES + bytes) return
-      if (this.#roomBytes < bytes) await this.#makeRoom()
-      this.#roomBytes -= bytes
+      if (this.#availableBytes < bytes) await this.#evict()
+      this.#availableBytes -= bytes
       await writeAtomically(this.#pathOf(cid, size), jpeg, { durable: false })
     } catch (error) {
       this.#onError(error)
@@ -49,20 +49,20 @@ export class DiskThumbnailCache implements ThumbnailCache {
   }
 
   /** Deletes the oldest files until a tenth of the cache is free. */
-  async #makeRoom(): Promise<void> {
+  async #evict(): Promise<void> {
     const files: Array<{ path: string; bytes: number; madeAt: number }> = []
     for (const name of await readdir(this.#folder)) {
       const path = join(this.#folder, name)
       const { size, mtimeMs } = await stat(path)
       files.push({ path, bytes: onDisk(size), madeAt: mtimeMs })
     }
-    let room = files.reduce((left, { bytes }) => left - bytes, this.#maxBytes)
+    let available = files.reduce((left, { bytes }) => left - bytes, this.#maxBytes)
     for (const { path, bytes } of files.sort((a, b) => a.madeAt - b.madeAt)) {
-      if (room >= this.#maxBytes / 10) break
+      if (available >= this.#maxBytes / 10) break
       await rm(path, { force: true })
-      room += bytes
+      available += bytes
     }
-    this.#roomBytes = room
+    this.#availableBytes = available
   }
 
   #pathOf(cid: string, size: ThumbnailSize): string {

@@ -1,6 +1,6 @@
 /**
- * Decodes pictures in a child process, which ends when it is idle. A thread would leave tens of megabytes in this process's heap.
- * The child opens no file: it asks for blocks, and gets them on its standard input.
+ * Decodes pictures in a child process, which exits when idle. A thread would leave tens of megabytes in this process's heap. The
+ * child opens no file: it requests blocks, and receives them on its standard input.
  */
 import { on } from 'node:events'
 import { fileURLToPath } from 'node:url'
@@ -12,12 +12,12 @@ import type { ThumbnailSize } from '../../../wire/thumbnail-message.ts'
 import { type ChildProcess, spawn } from '../../os/programs.ts'
 import { workerEnvironment, workerScript } from '../../os/workers.ts'
 
-/** Starting the decoder takes about a second. */
+/** Idle time before the child is stopped. Restarting the decoder takes about a second. */
 const IDLE_MS = 15_000
 
 export interface DecodeRequest {
   fileBytes: number
-  /** Only for a track. */
+  /** The media type of an audio track. Undefined for other files. */
   trackMime: string | undefined
   size: ThumbnailSize
 }
@@ -29,11 +29,11 @@ export type FromDecoder =
 
 interface Running {
   child: ChildProcess
-  /** Every block passes through it, so that reading makes no garbage. */
+  /** The buffer that is reused for every block, so that reading creates no garbage. */
   buffer: Uint8Array
 }
 
-/** It decodes one picture at a time. */
+/** A thumbnail decoder in a child process. Decodes one picture at a time. */
 export class ThumbnailProcess implements ThumbnailDecoder {
   isAvailable = true
   readonly #onProblem: (problem: unknown) => void
@@ -50,11 +50,11 @@ export class ThumbnailProcess implements ThumbnailDecoder {
     clearTimeout(this.#idleTimer)
     const running = this.#running ?? this.#start()
     try {
-      const jpeg = await abortable(this.#ask(running, file, size, signal), signal)
+      const jpeg = await abortable(this.#request(running, file, size, signal), signal)
       this.#idleTimer = setTimeout(() => this.stop(), IDLE_MS).unref()
       return jpeg
     } catch (error) {
-      // It may be busy, or waiting for a block. The next picture gets a new one.
+      // The child may be busy, or waiting for a block. The next picture starts a new child.
       this.stop()
       throw error
     }
@@ -66,7 +66,7 @@ export class ThumbnailProcess implements ThumbnailDecoder {
     this.#running = undefined
   }
 
-  async #ask(
+  async #request(
     { child, buffer }: Running,
     file: PictureFile,
     size: ThumbnailSize,
@@ -98,7 +98,7 @@ export class ThumbnailProcess implements ThumbnailDecoder {
   #start(): Running {
     const script = fileURLToPath(workerScript('thumbnail-worker', import.meta))
     const child = spawn(process.execPath, [script], {
-      // The variable is for a host that embeds the node in Electron.
+      // `ELECTRON_RUN_AS_NODE` is needed when the node is embedded in Electron.
       env: { ...workerEnvironment(), ELECTRON_RUN_AS_NODE: '1' },
       stdio: ['pipe', 'ignore', 'ignore', 'ipc'],
       serialization: 'advanced',

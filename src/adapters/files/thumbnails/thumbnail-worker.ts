@@ -1,29 +1,29 @@
 /**
- * Child process: makes thumbnails with libvips, compiled to WebAssembly.
+ * Child process: creates thumbnails with libvips, compiled to WebAssembly.
  */
 import type Vips from 'wasm-vips'
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 import { THUMBNAIL_LIMITS } from '../../../wire/thumbnail-message.ts'
 import type { DecodeRequest, FromDecoder } from './thumbnail-process.ts'
 
-/** Of a picture, and of the parts of a track that hold its tags. */
+/** The maximum number of blocks read from a picture, and from the parts of a track that hold its tags. */
 const MAX_BLOCKS = { picture: 40, track: 18 }
 const LOADERS = ['Jpeg', 'Png', 'Webp', 'Nsgif']
-/** A baseline JPEG is reduced while it is read. Any other picture may be held in memory whole. */
+/** Pixel limits. A baseline JPEG is downscaled while it is read; any other picture may be held in memory completely. */
 const MAX_PIXELS = { streamed: 210e6, whole: 40e6 }
-/** Tried in turn until the JPEG is small enough. */
+/** JPEG qualities, tried in order until the thumbnail is small enough. */
 const QUALITIES = [80, 65, 45, 25, 10]
-/** No temporary files, and few threads, because each takes long to start. */
+/** libvips settings: no temporary files, and few threads, because each is slow to start. */
 const ENVIRONMENT = { VIPS_DISC_THRESHOLD: '2g', VIPS_MAX_THREADS: '3' }
 
 const input = process.stdin[Symbol.asyncIterator]()
 const loading = loadDecoder().catch(String)
 
-// The channel closes however the node ends.
+// The IPC channel closes whenever the node exits, even if it crashes.
 process.on('disconnect', () => process.kill(process.pid, 'SIGKILL'))
-process.on('message', async (request: DecodeRequest) => process.send?.(await answer(request)))
+process.on('message', async (request: DecodeRequest) => process.send?.(await respond(request)))
 
-async function answer(request: DecodeRequest): Promise<FromDecoder> {
+async function respond(request: DecodeRequest): Promise<FromDecoder> {
   const vips = await loading
   if (typeof vips === 'string') return { kind: 'unavailable', problem: vips }
   const { fileBytes, trackMime, size } = request
@@ -32,7 +32,7 @@ async function answer(request: DecodeRequest): Promise<FromDecoder> {
     const picture = await (trackMime ? embeddedCover(fileBytes, trackMime, read) : read(0, fileBytes))
     return { kind: 'made', jpeg: reduce(vips, picture, THUMBNAIL_LIMITS[size]) }
   } catch (error) {
-    // The module cannot be used after a trap, so this ends the process.
+    // The WebAssembly module is unusable after a trap, so rethrow to end the process.
     if ((error as Error).name === 'RuntimeError') throw error
     return { kind: 'none', problem: String((error as Error).message) }
   }
@@ -40,7 +40,7 @@ async function answer(request: DecodeRequest): Promise<FromDecoder> {
 
 type Read = (start: number, end: number) => Promise<Uint8Array<ArrayBuffer>>
 
-/** Asks the node for each block once. */
+/** Returns a reader that requests each block from the node only once. */
 function readerOf(fileBytes: number, maxBlocks: number): Read {
   const blocks = new Map<number, Buffer>()
   const fetch = async (block: number): Promise<Buffer> => {
@@ -109,7 +109,7 @@ function reduce(
   throw new Error('the thumbnail is too large')
 }
 
-/** @throws if there is none */
+/** Returns the cover picture embedded in a track. @throws if there is none */
 async function embeddedCover(size: number, mime: string, read: Read): Promise<Uint8Array> {
   const { parseBlob } = await import('music-metadata')
   const slice = (start: number, end: number): Pick<Blob, 'arrayBuffer'> => ({
