@@ -1,16 +1,16 @@
 /**
- * Whom this node calls because he asks for it. Pure.
+ * Limits the addresses that this node dials at a peer's request. Pure.
  *
- * Without these limits strangers could send us to any machine, or make many nodes knock at one.
+ * Without these limits, untrusted peers could make this node dial any machine, or make many nodes flood one target.
  */
 
-/** What it may dial for others in a minute. */
-const MAX_CALLS = 6
-const CALLS_MS = 60_000
-/** Pause between two calls to one IP, ms. */
+/** The maximum number of dials per minute on behalf of other peers. */
+const MAX_DIALS = 6
+const DIAL_WINDOW_MS = 60_000
+/** The minimum interval between two dials to the same IP address, in ms. */
 export const SAME_IP_MS = 30_000
-/** Below are the ports of other services. */
-const FIRST_FREE_PORT = 1_024
+/** Lower ports belong to other services. */
+const FIRST_UNPRIVILEGED_PORT = 1_024
 const HTTPS_PORT = 443
 
 export interface IpEndpoint {
@@ -19,21 +19,21 @@ export interface IpEndpoint {
 }
 
 export class DialBackLimits {
-  #calls: { ip: string; at: number }[] = []
+  #dials: { ip: string; at: number }[] = []
 
-  /** Takes note of the call when it may be made. `unwilling`: not for these places, whenever it is asked. */
-  take(places: readonly IpEndpoint[], now: number): 'call' | 'over-rate' | 'unwilling' {
-    const ip = places[0]?.ip
-    if (ip === undefined || !places.every(place => place.ip === ip && isFreePort(place.port)))
+  /** Checks whether the endpoints may be dialled, and records the dial if so. `unwilling` means that they are never allowed. */
+  take(endpoints: readonly IpEndpoint[], now: number): 'call' | 'over-rate' | 'unwilling' {
+    const ip = endpoints[0]?.ip
+    if (ip === undefined || !endpoints.every(endpoint => endpoint.ip === ip && isFreePort(endpoint.port)))
       return 'unwilling'
-    this.#calls = this.#calls.filter(({ at }) => now - at < CALLS_MS)
-    const isKnown = this.#calls.some(call => call.ip === ip && now - call.at < SAME_IP_MS)
-    if (isKnown || this.#calls.length >= MAX_CALLS) return 'over-rate'
-    this.#calls.push({ ip, at: now })
+    this.#dials = this.#dials.filter(({ at }) => now - at < DIAL_WINDOW_MS)
+    const isRecent = this.#dials.some(dial => dial.ip === ip && now - dial.at < SAME_IP_MS)
+    if (isRecent || this.#dials.length >= MAX_DIALS) return 'over-rate'
+    this.#dials.push({ ip, at: now })
     return 'call'
   }
 }
 
 export function isFreePort(port: number): boolean {
-  return port === HTTPS_PORT || port >= FIRST_FREE_PORT
+  return port === HTTPS_PORT || port >= FIRST_UNPRIVILEGED_PORT
 }

@@ -1,6 +1,6 @@
 /**
- * Shares a limited resource among networks: IPv4 addresses, or IPv6 /48s. One network may use whatever is free, because
- * schools and carriers put many honest nodes behind one address. When nothing is free, the network that holds most gives way.
+ * Shares a limited resource among networks (IPv4 addresses or IPv6 /48s). One network may use all free slots, because schools and
+ * carriers put many honest nodes behind one address. When no slot is free, the network that holds the most loses one.
  */
 
 /** @param holders - oldest first. @returns the holders to evict, none or one; undefined when the newcomer is refused */

@@ -1,24 +1,29 @@
 /**
- * Limits the connections that a relay carries at a time. Nobody closes a circuit after use, so idle ones make room for new ones.
+ * Limits the number of concurrent circuits on a relay. Peers do not close circuits after use, so idle ones are evicted for new
+ * ones.
  */
 import type { PeerKey } from '../base/ports.ts'
 import { fairEvictions } from './fair-share.ts'
 
 export const MAX_CIRCUITS = 512
-/** A class downloads from one peer. */
+/** High enough for a school class to download from one peer. */
 export const MAX_CIRCUITS_TO_PEER = 128
 export const MAX_CIRCUITS_FROM_PEER = 16
-/** Longer than a download waits for a direct path before it uses its circuit. */
+/**
+ * The idle time after which a circuit can be evicted. Longer than a download waits for a direct path before it uses its circuit.
+ */
 const IDLE_MS = 5_000
-/** Longer than a download waits between two requests in an upload queue. */
+/**
+ * The idle time after which a smaller network's circuit can be evicted. Longer than the gap between a queued download's requests.
+ */
 const UNUSED_MS = 20_000
 
 export interface Circuit {
   /** The dialler, and the peer that it dials. */
   ends: readonly [PeerKey, PeerKey]
-  /** Of the dialler. */
+  /** The dialler's network. */
   network: string
-  /** When it last carried bytes. */
+  /** The time at which the circuit last carried data. */
   usedAt: number
 }
 
@@ -46,7 +51,10 @@ export function circuitsToEvict<Open extends Circuit>(
   return closed
 }
 
-/** A network cannot take the place of a smaller one that merely pauses. */
+/**
+ * Returns the longest-idle circuit that may be evicted. A larger network cannot evict a smaller one's circuit that has only
+ * paused briefly.
+ */
 function idlest<Open extends Circuit>(
   rivals: readonly Open[],
   newcomer: string,

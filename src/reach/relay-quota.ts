@@ -1,33 +1,33 @@
 /**
- * How much this node passes on for others. Pure.
+ * The daily quota of bytes that this node relays for other peers. Pure.
  *
- * Counted by network, an IPv4 address or an IPv6 /48: a new PeerId costs nothing. A circuit without quota still gets what a
- * search and a few messages take.
+ * Usage is counted per network (an IPv4 address or an IPv6 /48), because a new PeerId costs nothing. A circuit without quota
+ * still gets enough for a search and a few messages.
  */
 import { PeerRates } from '../base/peer-buckets.ts'
 import { TokenBucket } from '../base/token-bucket.ts'
 
 const DAY_S = 24 * 60 * 60
-/** One network gets this part of the daily total, and at least the minimum. */
+/** One network gets this fraction of the daily total, but at least `MIN_NETWORK_BYTES`. */
 const NETWORK_SHARE = 1 / 16
 const MIN_NETWORK_BYTES = 64 * 1024 * 1024
-/** Networks that are remembered; the one silent longest makes room. */
+/** The maximum number of networks tracked. The least recently active one is evicted. */
 const MAX_NETWORKS = 4_096
-/** What a circuit gets in any case. */
-const LEAST_BYTES = 128 * 1024
-const LEAST_MS = 2 * 60_000
-/** A quota refills continuously, so it counts as used up while less than this part is left. */
+/** The allowance that every circuit gets, even without quota. */
+const MIN_CIRCUIT_BYTES = 128 * 1024
+const MIN_CIRCUIT_MS = 2 * 60_000
+/** A quota refills continuously, so it counts as used up while less than this fraction is left. */
 const LOW_SHARE = 1 / 20
 
 export interface QuotaUse {
-  /** Per day, in total and for each network. */
+  /** The daily quotas, in total and per network. */
   totalBytes: number
   networkBytes: number
   isTotalUsedUp: boolean
   networksUsedUp: number
 }
 
-/** How long a circuit may last; `ms` absent: as long as its bytes. */
+/** The limits of a circuit. Without `ms`, it lasts until its bytes are used up. */
 export interface CircuitAllowance {
   bytes: number
   ms?: number
@@ -39,7 +39,10 @@ export class RelayQuota {
   readonly #totalBytes: number
   readonly #networkBytes: number
 
-  /** @param bytes - for all together, a day @param isGroup - members are limited only by the total */
+  /**
+   * @param bytes - the daily total for all networks
+   * @param isGroup - whether the peers are group members, which are limited only by the total
+   */
   constructor(bytes: number, now: number, isGroup = false) {
     this.#all = new TokenBucket(daily(bytes), now)
     this.#totalBytes = bytes
@@ -48,13 +51,13 @@ export class RelayQuota {
     this.#networks = new PeerRates(at => new TokenBucket(each, at), MAX_NETWORKS)
   }
 
-  /** For a circuit between two networks. */
+  /** Returns the allowance for a new circuit between two networks. */
   grant(networks: readonly string[], now: number): CircuitAllowance {
     const bytes = Math.floor(Math.min(...this.#buckets(networks, now).map(each => each.available(now))))
-    return bytes > LEAST_BYTES ? { bytes } : { bytes: LEAST_BYTES, ms: LEAST_MS }
+    return bytes > MIN_CIRCUIT_BYTES ? { bytes } : { bytes: MIN_CIRCUIT_BYTES, ms: MIN_CIRCUIT_MS }
   }
 
-  /** Counts what was passed on. False: nothing is left for these two. */
+  /** Charges relayed bytes. Returns false if the total quota or that of either network is used up. */
   spend(networks: readonly string[], bytes: number, now: number): boolean {
     const buckets = this.#buckets(networks, now)
     for (const bucket of buckets) bucket.charge(bytes, now)

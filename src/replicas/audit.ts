@@ -1,27 +1,34 @@
 /**
- * When copies are audited, and how much an audit reads. An audit has two steps: the holder rehashes its whole copy, which finds
- * damage, and the auditor verifies random blocks against the cid, which finds a holder that only claims to have it.
+ * Decides when replicas are audited, and how much an audit reads. An audit has two steps: the holder rehashes its entire replica,
+ * which detects damage, and the auditor verifies random blocks against the cid, which detects a holder that only claims to have
+ * it.
  */
 import { BLOCK_BYTES } from '../wire/limits.ts'
 import type { Holder, ReplicatedFile } from './replicated-file.ts'
 
-/** What the audits of one holder may cost per `checkMs`. Guesses, small for a home server's disk and line. */
+/**
+ * The cost allowed for auditing one holder per `checkMs`. The values are estimates, small for a home server's disk and
+ * connection.
+ */
 const BUDGET = { rehashedBytes: 4 * 1024 ** 3, sentBytes: 32 * BLOCK_BYTES, copies: 1_000 }
 
-/** A holder rehashes a copy on its own after this many audit intervals without a request. */
+/** A holder rehashes a replica on its own after this many audit intervals without a request. */
 const MISSED_AUDITS = 4
 
 /** An audit in progress. */
 export interface Audit {
-  /** Becomes `checkedAt`. Null for an audit without a rehash, which vouches for no point in time. */
+  /**
+   * The start time, which becomes `checkedAt` if the audit passes. Null for an audit without a rehash, which vouches for no point
+   * in time.
+   */
   begunAt: number | null
   step: 'request-rehash' | 'await-rehash' | 'prove'
-  /** Uptime at which the holder first reported every byte, ms. */
+  /** This node's uptime when the holder first reported having every byte, in ms. */
   completeAt?: number | undefined
 }
 
 export interface BlockRef {
-  /** Of a file, or of a folder whose nodes are missing. */
+  /** The cid of a file, or of a folder whose nodes are missing. */
   cid: string
   block: number
 }
@@ -35,24 +42,24 @@ export interface AuditSample {
 export const AUDIT_SAMPLES = {
   /** One block that is not empty. */
   spot: { bytes: 1, requests: 256 },
-  /** For holders that do not rehash. */
+  /** The sample for holders that do not rehash. */
   wide: { bytes: 16 * BLOCK_BYTES, requests: 1_024 },
   all: { bytes: Infinity, requests: Infinity }
 } as const satisfies Record<string, AuditSample>
 
-/** One copy at another node. */
+/** One replica stored on another node. */
 export interface RemoteReplica {
   file: ReplicatedFile
   holder: Holder
 }
 
-/** The interval between two audits of each copy at one holder: `checkMs`, stretched to keep within the budget. */
+/** Returns the interval between audits of each replica at one holder: `checkMs`, stretched to stay within the budget. */
 export function auditIntervalMs(held: readonly RemoteReplica[], checkMs: number): number {
   let rehashed = 0
   let sent = 0
   for (const { file, holder } of held) {
     const { size, copies } = file.order
-    // The author and all other holders audit it.
+    // The author and all other holders audit each replica.
     rehashed += size * copies
     sent += Math.min(size, holder.isSampledOnly === true ? AUDIT_SAMPLES.wide.bytes : BLOCK_BYTES)
   }
@@ -62,7 +69,7 @@ export function auditIntervalMs(held: readonly RemoteReplica[], checkMs: number)
   )
 }
 
-/** A clock that was set back makes an audit due, too. */
+/** Whether a holder's replica is due for an audit. Setting the clock back also makes an audit due. */
 export function isAuditDue(
   { audit, verdict, hasAll, auditedAt = 0 }: Holder,
   now: number,
@@ -71,16 +78,16 @@ export function isAuditDue(
   return audit === undefined && (verdict === undefined || (hasAll && Math.abs(now - auditedAt) >= intervalMs))
 }
 
-/** The copies that a holder rehashes on its own, because their authors are away or never ask. */
+/** Returns the replicas that a holder should rehash on its own, because their authors are offline or never request an audit. */
 export function unaudited<File extends ReplicatedFile>(
-  copies: readonly File[],
+  replicas: readonly File[],
   now: number,
   checkMs: number
 ): File[] {
-  const bytes = copies.reduce((sum, { order }) => sum + order.size, 0)
+  const bytes = replicas.reduce((sum, { order }) => sum + order.size, 0)
   const intervalMs =
-    MISSED_AUDITS * checkMs * Math.max(1, bytes / BUDGET.rehashedBytes, copies.length / BUDGET.copies)
-  return copies.filter(
+    MISSED_AUDITS * checkMs * Math.max(1, bytes / BUDGET.rehashedBytes, replicas.length / BUDGET.copies)
+  return replicas.filter(
     ({ copy }) => copy?.hasAll === true && Math.abs(now - (copy.rehashedAt ?? copy.since)) >= intervalMs
   )
 }

@@ -1,22 +1,22 @@
 /**
- * How long things take among those who keep files for one another.
+ * The intervals and timeouts of replication.
  */
 const MINUTE_MS = 60_000
 const HOUR_MS = 60 * MINUTE_MS
 const DAY_MS = 24 * HOUR_MS
 
 export interface ReplicaOptions {
-  /** Pause between two questions to those who hold what this node cares for, ms. */
+  /** The interval between polls of a file's holders, in ms. */
   pollMs: number
-  /** A holder that did not answer for so long counts as gone, and another one is found, ms. */
+  /** A holder that has not responded for this long is considered lost and is replaced, in ms. */
   repairAfterMs: number
-  /** A copy may not be let go for so long after somebody counted on it, ms. */
+  /** A holder must keep a replica for this long after another node has relied on it, in ms. */
   leaseMs: number
-  /** Room that was promised is free again when nothing came for so long, ms. */
+  /** Reserved space is released if no data arrives for this long, in ms. */
   reserveMs: number
-  /** Shortest interval between two audits of a copy, ms. */
+  /** The minimum interval between two audits of a replica, in ms. */
   checkMs: number
-  /** A copy ends when its author was not heard for so long, ms. */
+  /** A replica expires after this long without contact from its author, in ms. */
   keepMs: number
 }
 

@@ -1,6 +1,6 @@
 /**
- * Who is to hold a file: rendezvous hashing. Everybody who knows the candidates comes to the same order of them, and when one
- * leaves, the others keep what they have.
+ * Chooses the holders of a file by rendezvous hashing. All nodes that know the same candidates compute the same order, and when
+ * one holder leaves, the other holders keep their replicas.
  *
  * Thaler and Ravishankar, "Using Name-Based Mappings to Increase Hit Rates" (1998).
  */
@@ -10,11 +10,11 @@ import type { ReplicaOrder } from '../wire/replica-message.ts'
 
 export interface HolderCandidate {
   peer: PeerKey
-  /** The /24 or /48 of a stranger; undefined for peers of the LAN, and for those that the owner named. */
+  /** The /24 or /48 of an untrusted peer. Undefined for LAN peers and for peers that the owner has named. */
   group: string | undefined
 }
 
-/** Peers in the order in which they are to hold a file. */
+/** Sorts peers in order of preference as holders of a file. */
 export function inPlacementOrder<Peer extends { peer: PeerKey }>(
   peers: readonly Peer[],
   { cid, salt }: Pick<ReplicaOrder, 'cid' | 'salt'>
@@ -27,9 +27,10 @@ export function inPlacementOrder<Peer extends { peer: PeerKey }>(
 }
 
 /**
- * Those to ask, the first one first. One for each network among strangers: many PeerIds cost nothing, and many networks do.
+ * Returns the candidates to send offers to, best first. At most one untrusted peer is chosen per network, because PeerIds are
+ * free to create and networks are not.
  *
- * @param taken - groups of those who hold it already
+ * @param taken - the groups of the existing holders
  */
 export function chooseHolders<Known extends HolderCandidate>(
   order: Pick<ReplicaOrder, 'cid' | 'salt'>,

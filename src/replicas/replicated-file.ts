@@ -1,9 +1,9 @@
 /**
- * One file of which several nodes keep copies, as each of them sees it. The author, and every holder, has such a view, and
- * corrects it by asking the others: what somebody tells about a third is only a reason to ask.
+ * One node's view of a replicated file. The author and every holder each keep such a view, and correct it by polling the other
+ * nodes. What one peer reports about another is only a reason to poll that peer.
  *
- *   holder   coming ──all has come──▶ here ──silent for an hour──▶ away ──answers──▶ here
- *               └────────────says that it does not have it────────────┴──▶ forgotten
+ *   holder   fetching ──all received──▶ complete ──silent for an hour──▶ offline ──responds──▶ complete
+ *                └──────────────reports that it has no replica──────────────┴──▶ forgotten
  */
 import type { PeerKey } from '../base/ports.ts'
 import type { KeptItem, OrderKey, ReplicaOrder } from '../wire/replica-message.ts'
@@ -11,56 +11,56 @@ import type { Audit, BlockRef } from './audit.ts'
 import type { ReplicaOptions } from './options.ts'
 import { inPlacementOrder } from './placement.ts'
 
-/** Another node that holds the file, or is to hold it. */
+/** Another node that holds the file, or has agreed to. */
 export interface Holder {
   peer: PeerKey
-  /** When it said that it would; ms since the epoch, for people. */
+  /** The time at which the peer was added as a holder, in ms since the epoch. */
   since: number
-  /** When the last audit that this copy passed began. */
+  /** The start time of the last audit that this replica passed. */
   checkedAt: number | null
-  /**
-   * For how long it has been silent while this node asked. Time in which this node slept does not count, nor does a clock that
-   * was set.
-   */
+  /** How long the holder has not responded to polls. Time in which this node was asleep does not count, nor do clock changes. */
   awayMs: number
   hasAll: boolean
-  /** Bytes that have arrived there. */
+  /** The number of bytes that the holder has received. */
   bytes: number
-  /** See `Candidate`. */
+  /** See `HolderCandidate`. */
   group?: string | undefined
-  /** Undefined until the copy is audited. `failed` also covers a transfer that has stalled. */
+  /** Undefined until the replica is audited. `failed` also covers a stalled transfer. */
   verdict?: 'passed' | 'failed' | undefined
-  /** Where its last proof failed. The next proof starts there. */
+  /** The block at which the last proof failed. The next proof starts there. */
   badBlock?: BlockRef | undefined
   /** When the last audit ended, whatever its verdict. */
   auditedAt?: number | undefined
-  /** It does not rehash its copy on request. */
+  /** Whether the holder can only be sampled, because it does not rehash its replica on request. */
   isSampledOnly?: boolean | undefined
 
   // The remaining fields are not stored.
-  /** Uptime at its last poll, ms. Undefined: its state is not trusted until it is polled. */
+  /** This node's uptime at the last poll, in ms. Undefined before the first poll, when the holder's state is not yet trusted. */
   polledAt?: number | undefined
   audit?: Audit | undefined
-  /** It has an earlier order than this node. */
+  /** Whether the holder has an older version of the order than this node. */
   needsOrder?: boolean
-  /** The other holders, as last reported to it. */
+  /** The list of other holders that was last sent to this holder. */
   told?: string | undefined
 }
 
-/** What this node itself keeps for the author. */
+/** The replica that this node stores for the author. */
 export interface OwnReplica {
   hasAll: boolean
-  /** It may have been complete, so what remains may be the last copy: a failed fetch must not delete it. */
+  /**
+   * Whether the replica may have been complete before. Its remains may be the last replica, so a failed fetch must not delete
+   * them.
+   */
   isRepair?: boolean | undefined
-  /** When it last passed a rehash. */
+  /** The time at which the replica last passed a rehash. */
   rehashedAt?: number | undefined
   since: number
-  /** Until then somebody counts on it. */
+  /** The time until which another node relies on this replica. */
   leaseUntil: number
   bytes: number
-  /** For how long nothing has come. */
+  /** How long no data has arrived, in ms. */
   stillMs: number
-  /** See `Claim`. */
+  /** See `StorageClaim`. */
   group?: string | undefined
 }
 
@@ -68,36 +68,36 @@ export interface ReplicatedFile {
   order: ReplicaOrder
   /** The order as its author signed it. */
   envelope: Uint8Array
-  /** Undefined at the author. */
+  /** This node's replica. Undefined on the author's node. */
   copy?: OwnReplica | undefined
   holders: Holder[]
-  /** As `Holder.awayMs`; 0 at the author. */
+  /** Like `Holder.awayMs`, but for the author. Always 0 on the author's node. */
   authorAwayMs: number
-  /** ms since the epoch. */
+  /** The time of the last contact from the author, in ms since the epoch. */
   authorHeardAt: number
-  /** At the author: the path from which it was last put. */
+  /** The path from which the file was last put. Set only on the author's node. */
   path?: string | undefined
-  /** No complete copy was reachable at the last poll, here or at a holder. Not stored. */
+  /** Whether the last poll found no complete replica, either locally or at a reachable holder. Not stored. */
   hasNoSource?: boolean
 }
 
-/** A holder that was away for so many times the time after which it was replaced is not expected any more. */
+/** A holder is forgotten after it has been offline for this many times `repairAfterMs`. */
 const FORGET_AFTER_REPAIRS = 7 * 24
 
 export interface RepairPlan {
-  /** This node is the one to find new holders. */
+  /** Whether this node is responsible for finding new holders. */
   isMine: boolean
-  /** Copies that are there or on their way, besides the author's. */
+  /** The number of replicas that are complete or being fetched, not counting the author's original. */
   alive: number
   missing: number
-  /** Those whose copies are needed: the first ones in order. */
+  /** The holders whose replicas are needed: complete replicas first, each set in placement order. */
   needed: ReadonlySet<PeerKey>
 }
 
 /**
- * What has to be done for a file, and whether it is for `self` to do.
+ * Returns the repairs that a file needs, and whether `self` is responsible for them.
  *
- * @param isLeaving - its own copy counts no more, and whoever leaves sees to it that others have one
+ * @param isLeaving - whether this node is leaving; its replica then no longer counts, and it must arrange a replacement
  */
 export function repairPlanOf(
   file: ReplicatedFile,
@@ -109,13 +109,13 @@ export function repairPlanOf(
   const others = holders.filter(({ awayMs, verdict }) => awayMs < repairAfterMs && verdict !== 'failed')
   const own = copy === undefined || isLeaving ? [] : [{ peer: self, hasAll: copy.hasAll }]
   const all = inPlacementOrder([...others, ...own], order)
-  const whole = all.filter(({ hasAll }) => hasAll)
-  const isAuthorThere = authorAwayMs < repairAfterMs
-  // Who is not there whole cannot give it to others.
+  const complete = all.filter(({ hasAll }) => hasAll)
+  const isAuthorOnline = authorAwayMs < repairAfterMs
+  // A node with an incomplete replica cannot serve it to new holders.
   const isMine =
-    copy === undefined || (isLeaving && copy.hasAll) || (!isAuthorThere && whole[0]?.peer === self)
-  // Those who have it first: a copy is let go only when another one has taken its place.
-  const needed = [...whole, ...all.filter(({ hasAll }) => !hasAll)].slice(0, order.copies)
+    copy === undefined || (isLeaving && copy.hasAll) || (!isAuthorOnline && complete[0]?.peer === self)
+  // Complete replicas come first, so that a replica is dropped only once its replacement is complete.
+  const needed = [...complete, ...all.filter(({ hasAll }) => !hasAll)].slice(0, order.copies)
   return {
     isMine,
     alive: all.length,
@@ -129,7 +129,7 @@ export function keyOf({ cid, author }: OrderKey): string {
   return `${cid} ${author}`
 }
 
-/** Adds a peer that is said to hold the file; polls and audits establish whether it does. */
+/** Adds a peer that is reported to hold the file; polls and audits establish whether it does. */
 export function addHolder(file: ReplicatedFile, peer: PeerKey, now: number): Holder {
   const known = file.holders.find(holder => holder.peer === peer)
   if (known !== undefined) return known
@@ -138,38 +138,38 @@ export function addHolder(file: ReplicatedFile, peer: PeerKey, now: number): Hol
   return holder
 }
 
-/** Whether a holder answers and its copy has passed its audit. */
+/** Whether a holder is responding and its replica has passed its audit. */
 export function isVerified({ hasAll, awayMs, verdict }: Holder): boolean {
   return hasAll && awayMs === 0 && verdict === 'passed'
 }
 
-/** Whether a holder answers and its copy is being fetched or awaits its verdict. */
+/** Whether a holder is responding and its replica is being fetched or awaits its verdict. */
 export function isInProgress({ awayMs, verdict }: Holder): boolean {
   return awayMs === 0 && verdict === undefined
 }
 
-/** Whether a holder answers and may have every byte. */
+/** Whether a holder is responding and may have every byte. */
 export function isSource({ awayMs, verdict, hasAll, bytes }: Holder, { size }: ReplicaOrder): boolean {
   return awayMs === 0 && verdict !== 'failed' && (hasAll || bytes >= size)
 }
 
-/** Verified copies on other nodes. */
+/** Returns the number of verified replicas on other nodes. */
 export function remoteReplicaCount({ holders }: ReplicatedFile): number {
   return holders.filter(isVerified).length
 }
 
-/** A holder said what it has. */
+/** Applies a holder's response to a poll. */
 export function onResponse(file: ReplicatedFile, peer: PeerKey, { state, bytes }: KeptItem): void {
   const holder = file.holders.find(each => each.peer === peer)
   if (holder === undefined) return
-  // A copy that was damaged, or has been repaired, needs a new verdict.
+  // A replica that was damaged, or has been repaired, needs a new verdict.
   if (holder.hasAll !== (state === 'here')) holder.verdict = undefined
   if (holder.hasAll && state !== 'here') holder.audit = undefined
   if (state === 'gone') file.holders = file.holders.filter(each => each !== holder)
   else Object.assign(holder, { awayMs: 0, hasAll: state === 'here', bytes })
 }
 
-/** A holder was asked, and did not answer; `elapsedMs` since it was asked before. */
+/** Records that a holder did not respond to a poll. `elapsedMs` is the time since the previous poll. */
 export function onSilence(
   file: ReplicatedFile,
   peer: PeerKey,
@@ -179,12 +179,12 @@ export function onSilence(
   const holder = file.holders.find(each => each.peer === peer)
   if (holder === undefined) return
   holder.awayMs += elapsedMs
-  // Room that nothing comes to is given free there, so it does not come back as a holder either.
-  const isOver = !holder.hasAll || holder.awayMs > FORGET_AFTER_REPAIRS * repairAfterMs
-  if (holder.awayMs >= repairAfterMs && isOver) file.holders = file.holders.filter(each => each !== holder)
+  // A holder releases reserved space if no data arrives, so one with an incomplete replica will not return as a holder.
+  const canForget = !holder.hasAll || holder.awayMs > FORGET_AFTER_REPAIRS * repairAfterMs
+  if (holder.awayMs >= repairAfterMs && canForget) file.holders = file.holders.filter(each => each !== holder)
 }
 
-/** Why this node's copy ends now; undefined: it does not. */
+/** Returns the reason why this node's replica has expired, or undefined if it has not. */
 export function expiryReasonOf(
   { copy, authorHeardAt }: ReplicatedFile,
   now: number,
@@ -196,8 +196,8 @@ export function expiryReasonOf(
 }
 
 /**
- * Whether this node's copy may be one too many: nobody counts on it, and as many others as were ordered say that they have theirs.
- * Before it goes, each of them has to show it.
+ * Whether this node's replica may be surplus: its lease has expired, and as many other holders as were ordered report complete
+ * replicas. Each of them must prove that before this replica is deleted.
  */
 export function isSurplus({ copy, order, holders }: ReplicatedFile, now: number): boolean {
   if (copy === undefined || !copy.hasAll || copy.leaseUntil > now) return false

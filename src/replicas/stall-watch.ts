@@ -1,5 +1,5 @@
 /**
- * Finds holders whose copies are on their way for ever. They would count as copies, and never be asked for a proof.
+ * Detects holders whose fetches never finish. Their replicas would otherwise be counted, but never audited.
  */
 import type { PeerKey } from '../base/ports.ts'
 import { BLOCK_BYTES } from '../wire/limits.ts'
@@ -7,19 +7,19 @@ import type { ReplicaOptions } from './options.ts'
 import type { ReplicatedFile } from './replicated-file.ts'
 
 export class StallWatch {
-  /** For each holder with copies on their way: the most that it has reported, and when. */
+  /** The highest progress reported by each holder with incomplete replicas, and when it was reported. */
   #marks = new Map<PeerKey, { progress: number; files: number; at: number }>()
 
   /**
-   * Holders that have received neither a block nor a whole file for twice the time after which an honest one gives up. All files
-   * count together, because a holder fetches a few at a time.
+   * Returns the holders that have received neither a block nor a complete file for twice the timeout after which an honest holder
+   * gives up. Progress is summed over all files, because a holder fetches only a few at a time.
    */
   stalled(
     files: readonly ReplicatedFile[],
     now: number,
     { reserveMs }: Pick<ReplicaOptions, 'reserveMs'>
   ): PeerKey[] {
-    const copies = files.flatMap(({ order, holders }) =>
+    const replicas = files.flatMap(({ order, holders }) =>
       holders.flatMap(({ peer, hasAll, bytes, verdict }) =>
         verdict === 'failed' ? [] : { peer, hasAll, bytes, size: order.size }
       )
@@ -27,7 +27,7 @@ export class StallWatch {
     const before = this.#marks
     this.#marks = new Map()
     const stalled: PeerKey[] = []
-    for (const [peer, held] of Map.groupBy(copies, ({ peer }) => peer)) {
+    for (const [peer, held] of Map.groupBy(replicas, ({ peer }) => peer)) {
       if (held.every(({ hasAll }) => hasAll)) continue
       const progress = held.reduce(
         (sum, { hasAll, bytes, size }) =>

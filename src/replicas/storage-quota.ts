@@ -1,35 +1,38 @@
 /**
- * Room that a node offers for files of others, and who may have how much of it.
+ * The storage that a node provides for other nodes' files, and how much of it each author may use.
  */
 import type { PeerKey } from '../base/ports.ts'
 import type { ReplicaRefusal } from '../wire/replica-message.ts'
 
-/** Each author, and each network from which offers come, may have one part in so many, unless the owner knows them. */
-const STRANGERS_PART = 10
-/** Files kept for others. */
+/**
+ * Each author, and each network that offers come from, may use the quota divided by this number, unless the owner knows the peer.
+ */
+const UNTRUSTED_QUOTA_DIVISOR = 10
+/** The maximum number of replicas stored for other nodes. */
 export const MAX_REPLICAS_HELD = 10_000
 
 export interface StorageQuota {
-  /** Bytes. */
+  /** The size of the quota, in bytes. */
   size: number
-  /** Also for strangers; else for peers of the LAN, and for those that are named. */
+  /** Whether untrusted peers may use the quota too. Otherwise, only LAN peers and named peers may. */
   forAll: boolean
 }
 
-/** What takes room, or is to take some. */
+/** The space that one replica uses or has reserved. */
 export interface StorageClaim {
   author: PeerKey
-  /** Bytes. */
+  /** The size in bytes. */
   size: number
-  /** The network that the offer came from; undefined for those whom the owner knows. */
+  /** The network that the offer came from. Undefined for peers that the owner knows. */
   group: string | undefined
 }
 
 /**
- * Whether there is room for another copy. Who accepts must count it before anything else is asked.
+ * Checks whether there is capacity for another replica. If the caller accepts the offer, it must record the claim before the next
+ * check.
  *
- * @param claims - what is held, and what was promised
- * @param freeBytes - on the disk, once all that was promised has come
+ * @param claims - the stored and the reserved replicas
+ * @param freeBytes - the free disk space that remains once all reserved replicas have arrived
  */
 export function checkCapacity(
   offer: StorageClaim & { isKnown: boolean },
@@ -42,11 +45,11 @@ export function checkCapacity(
   const used = sizeOf(claims)
   if (used + offer.size > pledge.size || offer.size > freeBytes) return 'full'
   if (offer.isKnown) return 'accept'
-  const part = pledge.size / STRANGERS_PART
+  const limit = pledge.size / UNTRUSTED_QUOTA_DIVISOR
   const ofAuthor = claims.filter(({ author }) => author === offer.author)
   const ofGroup = claims.filter(({ group }) => group !== undefined && group === offer.group)
-  const isTooMuch = Math.max(sizeOf(ofAuthor), sizeOf(ofGroup)) + offer.size > part
-  return isTooMuch ? 'full' : 'accept'
+  const isOverLimit = Math.max(sizeOf(ofAuthor), sizeOf(ofGroup)) + offer.size > limit
+  return isOverLimit ? 'full' : 'accept'
 }
 
 export function sizeOf(claims: readonly Pick<StorageClaim, 'size'>[]): number {

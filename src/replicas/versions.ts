@@ -5,33 +5,33 @@ import { MAX_ORIGINS, MAX_ORIGINS_BYTES } from '../wire/limits.ts'
 import type { PutOrigin } from '../wire/replica-order.ts'
 import type { ReplicatedFile } from './replicated-file.ts'
 
-/** Encoded size of an origin without its name, at most. */
+/** The maximum encoded size of an origin, excluding its name. */
 const ORIGIN_BYTES = 25
 
 export interface PutVersion {
   name: string
-  /** ms since the epoch. */
+  /** The time of the put, in ms since the epoch. */
   putAt: number
-  /** Other content was put from the same path later. */
+  /** Whether different content was later put from the same path. */
   isOld: boolean
 }
 
 /**
- * One version for each path from which a file was put.
+ * Returns one version for each path from which a file was put.
  *
- * @param newest - the latest `putAt` of a path among the orders of the same author
+ * @param newest - returns the latest `putAt` of a path among the orders of the same author
  */
 export function versionsOf(
   { order, copy, authorHeardAt }: ReplicatedFile,
   newest: (pathId: string) => number
 ): PutVersion[] {
-  // At the author, `authorHeardAt` stays at the time of the first put.
+  // On the author's node, `authorHeardAt` keeps the time of the first put.
   if (order.origins === undefined)
     return [{ name: order.name, putAt: copy?.since ?? authorHeardAt, isOld: false }]
   return order.origins.map(({ pathId, name, putAt }) => ({ name, putAt, isOld: putAt < newest(pathId) }))
 }
 
-/** Adds or renews an origin. Undefined when the order has no room for it. */
+/** Adds or renews an origin. Returns undefined if the origins would exceed the order's limits. */
 export function withOrigin(origins: readonly PutOrigin[], origin: PutOrigin): PutOrigin[] | undefined {
   const all = [...origins.filter(({ pathId }) => pathId !== origin.pathId), origin]
   const bytes = all.reduce((sum, { name }) => sum + ORIGIN_BYTES + Buffer.byteLength(name), 0)

@@ -1,8 +1,8 @@
 /**
- * Why a search may have missed matches. Light: the command line and the page need it too.
+ * The reasons why a search may have missed matches. Keep this module small: the command line and the page import it too.
  */
 
-/** In the order in which they are reported. */
+/** The reasons, in the order in which they are reported. */
 export const GAP_REASONS = [
   'more',
   'busy',

@@ -1,5 +1,5 @@
 /**
- * What one neighbour may cost us and what we may cost it: 1 + budget per query.
+ * Rate limits for the queries received from and sent to one neighbour. A query costs 1 + its budget.
  */
 import { StrikeWindow } from '../base/strike-window.ts'
 import { type BucketRate, TokenBucket } from '../base/token-bucket.ts'
@@ -11,13 +11,13 @@ import {
   STRIKE_WINDOW_MS
 } from './constants.ts'
 
-/** The rates of one link, as the engine asks for them. */
+/** The rate limits of one link, as the engine uses them. */
 export type LinkRates = Pick<
   NeighbourRates,
   'receive' | 'receiveUnasked' | 'refundReceived' | 'sendable' | 'spend' | 'refundSent'
 >
 
-/** Of a link that nothing bounds. */
+/** The rates of a link without limits. */
 export const FREE_LINK: LinkRates = {
   receive: () => 'carry',
   receiveUnasked: () => false,
@@ -41,24 +41,27 @@ export class NeighbourRates {
     this.#window = strikeWindow(perSecond, now)
   }
 
-  /** A query of `cost` came: may it be carried, must it be dropped, or is that more than carelessness? */
+  /** Charges a received query. Returns whether to process it, drop it, or give the sender a strike for far exceeding the rate. */
   receive(cost: number, now: number): 'carry' | 'drop' | 'strike' {
     if (this.#window.note(cost, now)) return 'strike'
     return this.#received.take(cost, now) ? 'carry' : 'drop'
   }
 
-  /** Something came that nobody asked for, so many hits or 1. True when there was so much of it that it is a strike. */
+  /** Charges an unsolicited message; `cost` is its number of hits, or 1. Returns true if the total warrants a strike. */
   receiveUnasked(cost: number, now: number): boolean {
     return this.#window.note(cost, now)
   }
 
-  /** The flood behind a received copy cost less than the copy allowed. The sender learns it from our report. */
+  /** Refunds the budget that a received query did not use. The sender learns the amount from this node's report. */
   refundReceived(cost: number, now: number): void {
     this.#received.giveBack(cost, now)
     this.#window.giveBack(cost)
   }
 
-  /** Most that one copy may cost now; 0: it cannot be sent. Forwarded copies leave a reserve for our own. */
+  /**
+   * Returns the maximum cost of a query sent now, or 0 if none can be sent. Forwarded queries leave a reserve for this node's
+   * own.
+   */
   sendable(own: boolean, now: number): number {
     const reserve = own ? 0 : OWN_QUERY_RESERVE * SENDER_SHARE * this.#rate.burst
     const available = this.#sent.available(now) - reserve
@@ -74,7 +77,7 @@ export class NeighbourRates {
   }
 }
 
-/** For a peer that may use up `perSecond`: some times more than that is a strike. */
+/** Creates the strike window for a peer with a rate of `perSecond`. Exceeding STRIKE_FACTOR times that rate is a strike. */
 export function strikeWindow(perSecond: number, now: number): StrikeWindow {
   return new StrikeWindow((STRIKE_FACTOR * perSecond * STRIKE_WINDOW_MS) / 1_000, STRIKE_WINDOW_MS, now)
 }

@@ -1,27 +1,27 @@
 /**
- * Tells a peer that is still working from one that has stopped, while its answer is awaited. Pure.
+ * Distinguishes a slow peer from an unresponsive one while its response is awaited. Pure.
  *
  *   awaited ──silent for 2 RTT + 250 ms──▶ pinged ──nothing for max(1 s, 4 RTT)──▶ silent
  *      ▲──────────── anything arrives ───────┘
  */
 
-/** Assumed until a link is measured, ms. */
+/** The round-trip time assumed until a link is measured, in ms. */
 export const UNMEASURED_RTT_MS = 500
 const QUIET_SLACK_MS = 250
 const MIN_PONG_MS = 1_000
 const DIAL_RTTS = 8
 const MIN_DIAL_MS = 1_500
-/** Released nodes answer one ping per second. */
+/** Legacy nodes respond to only one ping per second. */
 const PING_INTERVAL_MS = 1_100
 
 export interface LinkActivity {
-  /** Null until it was measured. */
+  /** The round-trip time. Null until it has been measured. */
   rttMs: number | null
-  /** Of the whole connection: on a busy one, a pong waits behind other data. */
+  /** The bytes read on the entire connection. They show liveness when a pong is queued behind other data. */
   bytesRead?: number | undefined
 }
 
-/** How long a dial may take: about six round trips, for which those of the slowest link stand in. */
+/** Returns the dial timeout. A dial takes about six round trips, estimated from the slowest existing link. */
 export function dialMs(links: readonly LinkActivity[]): number {
   return Math.max(MIN_DIAL_MS, ...links.map(({ rttMs }) => DIAL_RTTS * (rttMs ?? 0)))
 }
@@ -36,13 +36,13 @@ export class SilenceDetector {
     this.#quietSince = now
   }
 
-  /** Something arrived, or a new wait begins. */
+  /** Restarts the timer, because a message has arrived or a new wait begins. */
   reset(now: number): void {
     this.#quietSince = now
     this.#isPinged = false
   }
 
-  /** When `check` has something to say. */
+  /** Returns the time at which `check` should next be called. */
   dueAt({ rttMs }: LinkActivity): number {
     const rtt = rttMs ?? UNMEASURED_RTT_MS
     return this.#isPinged

@@ -1,16 +1,16 @@
 /**
- * Kinds of files as people tell them apart. Pure.
+ * Classifies files into the kinds that users distinguish. Pure.
  */
 export type Kind = 'folder' | 'picture' | 'video' | 'sound' | 'text' | 'other'
 
-/** With the types of text that are not called so. */
+/** The MIME types of text, including those outside `text/*`. */
 export const TEXT_TYPES = [
   'text',
   ...['json', 'xml', 'javascript', 'x-sh', 'toml', 'yaml', 'x-yaml', 'sql', 'x-subrip'].map(
     type => `application/${type}`
   )
 ]
-/** What a browser draws without running it. Only some browsers know HEIC. */
+/** Image types that a browser displays without running scripts. Only some browsers support HEIC. */
 const PICTURES = /^image\/(jpeg|png|gif|webp|avif|hei[cf]|bmp|x-icon|vnd\.microsoft\.icon)$/
 
 export function kindOf(mime: string): Kind {
@@ -21,7 +21,9 @@ export function kindOf(mime: string): Kind {
   return TEXT_TYPES.some(type => `${mime}/`.startsWith(`${type}/`)) ? 'text' : 'other'
 }
 
-/** How a browser may show it: what can hold scripts is never drawn, only read. */
+/**
+ * Returns how a browser may show a file. Types that can contain scripts are never rendered; at most their source text is shown.
+ */
 export function viewOf(mime: string): 'picture' | 'player' | 'text' | undefined {
   if (PICTURES.test(mime)) return 'picture'
   const kind = kindOf(mime)
@@ -29,12 +31,12 @@ export function viewOf(mime: string): 'picture' | 'player' | 'text' | undefined 
   return kind === 'text' ? 'text' : undefined
 }
 
-/** The end of a name, as on a small label; of no more than four letters. */
+/** Returns a file's extension in upper case for its badge, or an empty string if it has none of up to four characters. */
 export function labelOf(name: string): string {
   return (/\.([a-z\d]{1,4})$/i.exec(name)?.[1] ?? '').toUpperCase()
 }
 
-/** A name in parts, those that somebody searched for marked. */
+/** Splits a name into parts, and marks the parts that match the search words. */
 export function marked(name: string, text: string): { part: string; isMeant: boolean }[] {
   const words = text
     .split(/\s+/)

@@ -26,7 +26,7 @@ export function lazy<Props extends object>(
     const Part = loaded.value
     if (Part === undefined) return placeholder
     if (Part !== 'failed') return <Part {...props} />
-    // Browsers remember a failed import, and an upgrade renames the parts.
+    // Only a reload helps, because browsers cache a failed import and an upgrade renames the chunks.
     return (
       <p class="trouble unloaded" role="alert">
         {words.value.notLoaded}{' '}

@@ -6,14 +6,14 @@ import { useState } from 'preact/hooks'
 import { words } from '../words/words.ts'
 import type { Explanation } from './attempt.ts'
 
-const SHOWN = 10
+const COLLAPSED_ITEMS = 10
 
 export function ExpandableList({ items }: { items: readonly ComponentChild[] }) {
   const [isAll, setAll] = useState(false)
   return (
     <>
-      {isAll ? items : items.slice(0, SHOWN)}
-      {items.length > SHOWN && (
+      {isAll ? items : items.slice(0, COLLAPSED_ITEMS)}
+      {items.length > COLLAPSED_ITEMS && (
         <p>
           <button type="button" class="link" aria-expanded={isAll} onClick={() => setAll(!isAll)}>
             {words.value.group.showAll(items.length)}

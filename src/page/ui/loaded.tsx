@@ -4,17 +4,17 @@ import { type Explanation, useAttempt } from './attempt.ts'
 interface Loaded<Value> {
   value: Value | undefined
   isLoading: boolean
-  /** Why loading, or the last attempt, failed. */
+  /** The error of the last load or attempt. Empty if it succeeded. */
   trouble: Explanation
   attempt(work: Promise<unknown>): void
   reload(): Promise<void>
 }
 
-/** Loads a value when its component appears. */
+/** Loads a value when the component mounts. */
 export function useLoaded<Value>(load: (signal: AbortSignal) => Promise<Value>): Loaded<Value> {
   const [value, setValue] = useState<Value>()
   const [isLoading, setLoading] = useState(true)
-  const [trouble, attempt] = useAttempt()
+  const [problem, attempt] = useAttempt()
   const running = useRef<AbortController>(undefined)
   const reload = async (): Promise<void> => {
     running.current?.abort()
@@ -33,7 +33,7 @@ export function useLoaded<Value>(load: (signal: AbortSignal) => Promise<Value>):
     attempt(reload())
     return () => running.current?.abort()
   }, [])
-  return { value, isLoading, trouble, attempt, reload }
+  return { value, isLoading, trouble: problem, attempt, reload }
 }
 
 export function ErrorMessage({ text }: { text: Explanation }) {

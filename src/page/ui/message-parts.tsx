@@ -1,5 +1,5 @@
 /**
- * What stands beside a message of the node.
+ * The controls shown beside a message from the node.
  */
 import { useState } from 'preact/hooks'
 import type { Reason } from '../../base/reasons.ts'
@@ -7,7 +7,7 @@ import { isAdmin } from '../api/client.ts'
 import { words } from '../words/words.ts'
 import { currentRoute, pathTo } from './routes.ts'
 
-/** Where a problem is solved. */
+/** The view in which the user can fix each problem. */
 const REMEDIES: Partial<Record<Reason, 'settings' | 'myShares' | 'group'>> = {
   'blocked-content': 'settings',
   'downloads-on-hold': 'settings',
@@ -37,7 +37,7 @@ export function RemedyLink({ reason }: { reason: Reason | undefined }) {
   )
 }
 
-/** The node's own text names the files concerned, so a page in another language shows it on request. */
+/** Shows the node's original English message on request, because unlike the translation it names the affected files. */
 export function OriginalMessage({ text }: { text: string }) {
   const [isShown, setShown] = useState(false)
   return (

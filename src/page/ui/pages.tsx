@@ -1,19 +1,19 @@
 /**
- * A long list in parts: no more of it stands in the page than is drawn without a stutter.
+ * Pagination for long lists, so that no more rows are rendered than the browser can draw smoothly.
  */
 import { words } from '../words/words.ts'
 
-/** Rows at once. */
+/** The number of rows per page. */
 export const ROWS = 30
 
-/** The rows of the part that is shown. */
+/** Returns the rows of a page, and the index of its first row. */
 export function partOf<Row>(rows: readonly Row[], page: number): { from: number; visible: Row[] } {
   const last = Math.max(0, Math.ceil(rows.length / ROWS) - 1)
   const from = Math.min(page, last) * ROWS
   return { from, visible: rows.slice(from, from + ROWS) }
 }
 
-/** Nothing where one part is all. */
+/** The Previous and Next buttons. Renders nothing if the list fits on one page. */
 export function Pages({
   label,
   from,

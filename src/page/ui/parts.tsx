@@ -1,12 +1,12 @@
 /**
- * Small things that are drawn in several places.
+ * Small components that several views use.
  */
 import type { ComponentChildren } from 'preact'
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { Kind } from './kinds.ts'
 import { avatarPath, borderPoints, pathOf, stripPaths } from './shapes.ts'
 
-/** A person's mark. Their name stands beside it. */
+/** A peer's avatar. It is decorative, because the peer's name is shown beside it. */
 export function PeerAvatar({ seed, size, sea = false }: { seed: string; size: number; sea?: boolean }) {
   const radius = sea ? size * 0.185 : size * 0.36
   const path = useMemo(() => avatarPath(seed, radius), [seed, radius])
@@ -26,9 +26,9 @@ export function PeerAvatar({ seed, size, sea = false }: { seed: string; size: nu
 }
 
 /**
- * The border between what lies here and what others have, as long as its place.
+ * The decorative border between local and remote content. It spans its container.
  *
- * @param upright - land on the left
+ * @param upright - draws the border vertically, with the local side on the left
  */
 export function WavyBorder({
   from,
@@ -44,12 +44,12 @@ export function WavyBorder({
   const box = useRef<HTMLDivElement>(null)
   const [length, setLength] = useState(0)
   useEffect(() => {
-    const watcher = new ResizeObserver(([entry]) => {
+    const observer = new ResizeObserver(([entry]) => {
       const { width = 0, height = 0 } = entry?.contentRect ?? {}
       setLength(Math.ceil(upright ? height : width))
     })
-    if (box.current !== null) watcher.observe(box.current)
-    return () => watcher.disconnect()
+    if (box.current !== null) observer.observe(box.current)
+    return () => observer.disconnect()
   }, [upright])
   const points = length === 0 ? [] : borderPoints(length, from, to, upright ? 0.6 : 1)
   const line = pathOf(points.map(([along, across]) => (upright ? [across, along] : [along, across])))
@@ -68,7 +68,7 @@ export function WavyBorder({
   )
 }
 
-/** Pieces of a file in their order. The same stands beside it in words. */
+/** A progress strip that shows a file's pieces in order. It is decorative, because the progress is also given as text. */
 export function Strip({ pieces }: { pieces: string }) {
   const { missing, arriving, checked } = stripPaths(pieces)
   return (
@@ -85,7 +85,7 @@ export function Strip({ pieces }: { pieces: string }) {
   )
 }
 
-/** Something is alive: the node asks or waits. */
+/** An activity indicator, shown while the node is querying or waiting. */
 export function Wave() {
   return (
     <svg class="wave" width="32" height="12" viewBox="0 0 32 12" aria-hidden="true">
@@ -94,7 +94,7 @@ export function Wave() {
   )
 }
 
-/** One dot for each, full for those who are here. */
+/** Shows the ratio of `here` to `all` as up to three dots, filled for the available part. */
 export function Dots({ here, all }: { here: number; all: number }) {
   const shown = Math.min(all, 3)
   const full = here === 0 ? 0 : Math.max(1, Math.floor((here / all) * shown))
@@ -124,7 +124,7 @@ export function Badge({ kind, label }: { kind: Kind; label: string }) {
   )
 }
 
-/** A window above the page: Escape and a click beside it close it, and focus goes back to where it was. */
+/** A modal dialog. Escape or a click on the backdrop closes it, and the focus returns to where it was. */
 export function Dialog({
   title,
   class: className,
@@ -146,7 +146,7 @@ export function Dialog({
     current?.addEventListener('click', ({ target }) => target === current && close.current())
     return () => {
       current?.close()
-      // A browser does that itself only for a dialog that stays in the page.
+      // The browser restores the focus itself only for a dialog that stays in the DOM.
       if (before instanceof HTMLElement) before.focus()
     }
   }, [])

@@ -2,13 +2,13 @@ import type { OfflineMember } from '../../node/api/search-shapes.ts'
 import { type MemberDevice, shownName } from '../api/live.ts'
 import type { Words } from '../words/en.ts'
 
-/** Whether a member's device is online, or when it last was. */
+/** Describes whether a member's device is online, or when it was last seen. */
 export function presenceText({ isConnected, isOnline, lastSeenAt }: Partial<MemberDevice>, w: Words): string {
   if (isConnected || isOnline) return w.group.online
   return lastSeenAt === undefined ? w.group.offline : w.group.lastSeen(w.f.time(lastSeenAt))
 }
 
-/** When the owner of a kept list was last seen, and what the list lacks. */
+/** Describes when the owner of a kept list was last seen, and what the list lacks. */
 export function keptListText(member: OfflineMember, w: Words): string {
   return w.keptList[member.list ?? 'whole'](shownName(member), presenceText(member, w))
 }

@@ -1,9 +1,9 @@
 /**
- * Where in the page somebody is. It is kept in the URL, so that reload, Back and bookmarks work.
+ * The current route. It is stored in the URL, so that reload, Back and bookmarks work.
  */
 import { computed, signal } from '@preact/signals'
 
-/** Those in the navigation bar. */
+/** The routes shown in the navigation bar. */
 export const NAVIGATION_ROUTES = ['find', 'transfers', 'myShares', 'network'] as const
 export type Route = (typeof NAVIGATION_ROUTES)[number] | 'browse' | 'settings' | 'group'
 type Parameters = Readonly<Record<string, string | undefined>>
@@ -20,7 +20,7 @@ const PATHS: Readonly<Record<Route, string>> = {
 
 export const hash = signal(location.hash)
 export const currentRoute = computed(
-  () => (Object.keys(PATHS) as Route[]).find(one => PATHS[one] === hash.value.split('?', 1)[0]) ?? 'find'
+  () => (Object.keys(PATHS) as Route[]).find(route => PATHS[route] === hash.value.split('?', 1)[0]) ?? 'find'
 )
 export const parameters = computed<Parameters>(() =>
   Object.fromEntries(new URLSearchParams(hash.value.replace(/^[^?]*/, '')))
@@ -31,10 +31,10 @@ addEventListener('hashchange', () => {
   hash.value = location.hash
 })
 
-/** Empty parameters are left out. */
-export function pathTo(to: Route, given: Parameters = {}): string {
+/** Returns the URL fragment of a route. Empty parameters are omitted. */
+export function pathTo(to: Route, params: Parameters = {}): string {
   const query = new URLSearchParams(
-    Object.entries(given).flatMap(([name, value]) => (value ? [[name, value]] : []))
+    Object.entries(params).flatMap(([name, value]) => (value ? [[name, value]] : []))
   )
   return query.size === 0 ? PATHS[to] : `${PATHS[to]}?${query}`
 }
@@ -44,7 +44,7 @@ export function pathToFolder(at: string, path = ''): string {
   return pathTo('browse', { at, path })
 }
 
-export function navigate(to: Route, given: Parameters = {}): void {
-  location.hash = pathTo(to, given)
+export function navigate(to: Route, params: Parameters = {}): void {
+  location.hash = pathTo(to, params)
   hash.value = location.hash
 }

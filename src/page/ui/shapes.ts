@@ -1,9 +1,9 @@
 /**
- * The coast and the islands: paths from sines, the same for the same seed. Pure.
+ * Generates the wavy borders and the avatars as SVG paths from sums of sine waves, deterministically. Pure.
  */
 
-/** Wavelength and height of what bends a coast, px. The last ones are its rocks. */
-const COAST = [
+/** The wavelength and amplitude of each sine wave in a border, in px. The last ones add fine detail. */
+const BORDER_WAVES = [
   [940, 34],
   [430, 24],
   [185, 13],
@@ -11,16 +11,16 @@ const COAST = [
   [37, 3.2],
   [16, 1.8]
 ] as const
-/** Px between two points of a coast. */
+/** The distance between two points of a border, in px. */
 const STEP = 5
-/** A coast goes on behind both ends, so that no end of its water is seen, px. */
-const BEYOND = 130
-/** Of an island, and of one that is too small to show them all, px. */
-const ISLAND_POINTS = 72
+/** How far a border extends past both ends, so that the ends of its strokes are not visible, in px. */
+const OVERHANG = 130
+/** The number of points in an avatar's outline. An avatar with a radius below `SMALL_RADIUS` px gets fewer. */
+const AVATAR_POINTS = 72
 const SMALL_POINTS = 24
 const SMALL_RADIUS = 15
-/** How often and how far a sine bends a circle. */
-const ISLAND = [
+/** The frequency and relative amplitude of each sine wave that distorts an avatar's circle. */
+const AVATAR_WAVES = [
   [2, 0.15],
   [3, 0.12],
   [5, 0.07],
@@ -29,31 +29,31 @@ const ISLAND = [
   [21, 0.018]
 ] as const
 
-/** How far the coast is from its middle line, px, `at` px along it. */
+/** Returns the border's offset from its centre line at position `at`, both in px. */
 export function borderOffsetAt(at: number): number {
-  return COAST.reduce(
+  return BORDER_WAVES.reduce(
     (sum, [length, height], i) => sum + height * Math.sin((at / length) * 2 * Math.PI + i * 1.7),
     0
   )
 }
 
 /**
- * Points along a coast that lies between two ends.
+ * Returns the points of a wavy border.
  *
- * @param from, to - where its middle line is at both ends, px
- * @param wild - how far it leaves that line, of the usual
+ * @param from, to - the position of its centre line at each end, in px
+ * @param amplitude - a factor for its deviation from that line
  */
 export function borderPoints(
   length: number,
   from: number,
   to: number,
-  wild = 1
+  amplitude = 1
 ): [along: number, across: number][] {
-  const count = Math.ceil((length + 2 * BEYOND) / STEP)
+  const count = Math.ceil((length + 2 * OVERHANG) / STEP)
   return Array.from({ length: count + 1 }, (_, i) => {
-    const along = i * STEP - BEYOND
+    const along = i * STEP - OVERHANG
     const part = Math.max(0, Math.min(1, along / length))
-    return [along, from + (to - from) * part ** 3 + wild * borderOffsetAt(along)]
+    return [along, from + (to - from) * part ** 3 + amplitude * borderOffsetAt(along)]
   })
 }
 
@@ -61,14 +61,14 @@ export function pathOf(points: readonly (readonly [x: number, y: number])[]): st
   return `M${points.map(([x, y]) => `${x.toFixed(1)} ${y.toFixed(1)}`).join('L')}`
 }
 
-/** The mark of a peer: everywhere the same shape. */
+/** Returns the outline of a peer's avatar. The same seed always gives the same shape. */
 export function avatarPath(seed: string, radius: number): string {
-  const turns = seededTurns(seed)
-  const count = radius < SMALL_RADIUS ? SMALL_POINTS : ISLAND_POINTS
+  const phases = seededPhases(seed)
+  const count = radius < SMALL_RADIUS ? SMALL_POINTS : AVATAR_POINTS
   const points = Array.from({ length: count }, (_, i): [number, number] => {
     const angle = (i / count) * 2 * Math.PI
-    const bent = ISLAND.reduce(
-      (sum, [times, far], k) => sum + far * Math.sin(times * angle + (turns[k] as number)),
+    const bent = AVATAR_WAVES.reduce(
+      (sum, [frequency, weight], k) => sum + weight * Math.sin(frequency * angle + (phases[k] as number)),
       1
     )
     return [radius * bent * Math.cos(angle), radius * bent * Math.sin(angle)]
@@ -76,21 +76,21 @@ export function avatarPath(seed: string, radius: number): string {
   return `${pathOf(points)}Z`
 }
 
-/** One angle for each sine, from FNV-1a over the text. */
-function seededTurns(seed: string): number[] {
+/** Returns a phase for each sine wave, derived from the FNV-1a hash of the seed. */
+function seededPhases(seed: string): number[] {
   let hash = 0x811c9dc5
   const next = (code: number): number => {
     hash = Math.imul(hash ^ code, 0x01000193) >>> 0
     return hash
   }
   for (const letter of seed) next(letter.charCodeAt(0))
-  return ISLAND.map((_, i) => (next(i) / 2 ** 32) * 2 * Math.PI)
+  return AVATAR_WAVES.map((_, i) => (next(i) / 2 ** 32) * 2 * Math.PI)
 }
 
 /**
- * Cells of a strip as one path for each state.
+ * Returns the cells of a progress strip as one path per state.
  *
- * @param pieces - a letter for each cell: `0` missing, `1` arriving, `2` checked
+ * @param pieces - one character per cell: `0` missing, `1` arriving, `2` verified
  */
 export function stripPaths(pieces: string): { missing: string; arriving: string; checked: string } {
   const cells = (state: string): string =>
@@ -98,7 +98,7 @@ export function stripPaths(pieces: string): { missing: string; arriving: string;
   return { missing: cells('0'), arriving: cells('1'), checked: cells('2') }
 }
 
-/** Where nobody says which pieces are there: as if they came in order. */
+/** Returns piece states for a transfer that reports only its total progress, as if the pieces arrived in order. */
 export function sequentialPieces(part: number, isMoving: boolean, cells = 60): string {
   const done = Math.min(cells, Math.floor(part * cells))
   const arriving = isMoving && done < cells ? 1 : 0

@@ -8,7 +8,7 @@ import { words } from '../words/words.ts'
 import { type Explanation, explain } from './attempt.ts'
 
 export const SHORT_MS = 6_000
-/** For a message that reports a problem. */
+/** The display time of a message that reports a problem. */
 export const LONG_MS = 20_000
 
 const message = signal<{ text: Explanation; isTrouble: boolean } | undefined>(undefined)
@@ -21,7 +21,7 @@ export function warn(text: Explanation): void {
   message.value = { text, isTrouble: true }
 }
 
-/** Shows the failure of an action that has no place of its own for one. */
+/** Shows an error as a toast, for actions that have no error display of their own. */
 export function report(error: unknown): void {
   warn(explain(error))
 }
@@ -42,29 +42,29 @@ export function Message() {
 }
 
 interface ToastProps {
-  /** The time starts again when this changes. */
+  /** The timer restarts when this value changes. */
   about: unknown
-  /** Without it, the toast stays, and its button cancels. */
+  /** The display time. If undefined, the toast stays open and its button reads "Cancel". */
   ms: number | undefined
   onClose(): void
   children: ComponentChildren
 }
 
-/** Stays while the pointer or the focus is in it. */
+/** A toast. It stays open while it is hovered or focused. */
 export function Toast({ about, ms, onClose, children }: ToastProps) {
-  const [isRead, setRead] = useState(false)
+  const [isHeld, setHeld] = useState(false)
   useEffect(() => {
-    if (ms === undefined || isRead) return undefined
+    if (ms === undefined || isHeld) return undefined
     const timer = setTimeout(onClose, ms)
     return () => clearTimeout(timer)
-  }, [about, ms, isRead])
+  }, [about, ms, isHeld])
   return (
     <div
       class="toast"
-      onPointerEnter={() => setRead(true)}
-      onPointerLeave={() => setRead(false)}
-      onFocusIn={() => setRead(true)}
-      onFocusOut={() => setRead(false)}
+      onPointerEnter={() => setHeld(true)}
+      onPointerLeave={() => setHeld(false)}
+      onFocusIn={() => setHeld(true)}
+      onFocusOut={() => setHeld(false)}
     >
       {children}
       <button type="button" class="link" onClick={onClose}>

@@ -1,5 +1,5 @@
 /**
- * What the page does with the text of its search field. Pure.
+ * Decides what to do with the text in the search field. Pure.
  */
 import { isInternetCode } from '../../typed/code-text.ts'
 import { bootstrapIn, parseText, rendezvousIn, resemblesSecret } from '../../typed/parse-target.ts'
@@ -9,26 +9,26 @@ export type Typed = { action: 'nothing' | 'join' } | { action: 'search'; text: s
 
 export interface Fetch {
   action: 'fetch'
-  /** The node parses it again, and explains a damaged one. */
+  /** The code or link to download. The node parses it again, and reports an error if it is malformed. */
   target: string
   isCode: boolean
   bootstrap: string[]
-  /** Only for an Internet code: the bootstrap nodes of a DHT that the text names, if any. */
+  /** The DHT bootstrap nodes that the text names, if any. Set only for an Internet code. */
   rendezvous?: string[]
 }
 
-/** A query as it may appear in the address bar and the history. */
+/** Returns the query for the address bar and the history, or an empty string if it resembles a secret. */
 export function inAddress(text: string): string {
   return resemblesSecret(text) ? '' : text
 }
 
-/** @param peers - connected ones, for `NICKNAME/PATH` */
+/** @param peers - the connected peers, for resolving `NICKNAME/PATH` */
 export function readTyped(typed: string, peers: readonly NamedPeer[] = []): Typed {
   const target = parseText(typed)
   const { kind, text } = target
   if (kind === 'nothing') return { action: 'nothing' }
   if (kind === 'invitation') return { action: 'join' }
-  // After a number, code words are more likely a mistyped code than a name.
+  // Code words that follow a number are more likely a mistyped code than a file name.
   if (resemblesSecret(typed) && (kind !== 'code' || !/\d{3}/.test(text)))
     return { action: 'search', text: typed.trim() }
   const isQuery =

@@ -1,5 +1,5 @@
 /**
- * One breakpoint for phone, tablet and zoom, the same as in the style.
+ * The single width breakpoint for phones, tablets and zoom. It must match the stylesheet.
  */
 import { signal } from '@preact/signals'
 
@@ -13,7 +13,7 @@ query.addEventListener('change', ({ matches }) => {
 
 const low = matchMedia('(min-width: 1000px) and (max-height: 939px)')
 
-/** A laptop's window: the first page makes room for its actions. */
+/** Whether the window is wide but short, as on a laptop. The first page then makes more space for its actions. */
 export const isLow = signal(low.matches)
 
 low.addEventListener('change', ({ matches }) => {

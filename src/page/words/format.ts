@@ -1,13 +1,13 @@
 /**
- * Numbers, sizes and times as people of a language write them.
+ * Locale-specific formatting of numbers, sizes and times.
  */
 export interface Format {
   number(n: number): string
   bytes(n: number): string
-  /** How long something takes: `40 seconds`, `3 minutes`. */
+  /** Formats a duration, e.g. `40 seconds` or `3 minutes`. */
   duration(seconds: number): string
   time(ms: number): string
-  /** Empty for a time that is no date, as a peer may send it. */
+  /** Formats a date. Returns an empty string for an invalid timestamp, which a peer may send. */
   date(ms: number): string
   list(names: readonly string[]): string
 }
@@ -17,8 +17,8 @@ const MINUTE = 60
 const HOUR = 60 * MINUTE
 const DAY = 24 * HOUR
 
-/** These take milliseconds to make, and of most languages none is ever used. */
-function later<T>(make: () => T): () => T {
+/** Creates a value on first use. `Intl` formatters take milliseconds to create, and those of most languages are never used. */
+function lazily<T>(make: () => T): () => T {
   let made: T | undefined
   return () => {
     made ??= make()
@@ -26,23 +26,23 @@ function later<T>(make: () => T): () => T {
   }
 }
 
-export function formatFor(spoken: string): Format {
-  // People in London and in New York write other dates.
-  const language = navigator.languages.find(name => name.split('-')[0] === spoken) ?? spoken
-  const whole = later(() => new Intl.NumberFormat(language, { maximumFractionDigits: 0 }))
-  const short = later(() => new Intl.NumberFormat(language, { maximumSignificantDigits: 2 }))
-  const clock = later(() => new Intl.DateTimeFormat(language, { hour: '2-digit', minute: '2-digit' }))
-  const day = later(() => new Intl.DateTimeFormat(language, { day: 'numeric', month: 'short' }))
-  const dated = later(() => new Intl.DateTimeFormat(language, { dateStyle: 'medium' }))
-  const names = later(() => new Intl.ListFormat(language, { type: 'conjunction' }))
+export function formatFor(baseLanguage: string): Format {
+  // Prefer the browser's regional variant, because e.g. en-GB and en-US format dates differently.
+  const language = navigator.languages.find(name => name.split('-')[0] === baseLanguage) ?? baseLanguage
+  const integer = lazily(() => new Intl.NumberFormat(language, { maximumFractionDigits: 0 }))
+  const short = lazily(() => new Intl.NumberFormat(language, { maximumSignificantDigits: 2 }))
+  const clock = lazily(() => new Intl.DateTimeFormat(language, { hour: '2-digit', minute: '2-digit' }))
+  const day = lazily(() => new Intl.DateTimeFormat(language, { day: 'numeric', month: 'short' }))
+  const dated = lazily(() => new Intl.DateTimeFormat(language, { dateStyle: 'medium' }))
+  const names = lazily(() => new Intl.ListFormat(language, { type: 'conjunction' }))
   const counted = (n: number, unit: string): string =>
     new Intl.NumberFormat(language, { style: 'unit', unit, unitDisplay: 'long' }).format(n)
   return {
-    number: n => whole().format(n),
+    number: n => integer().format(n),
     bytes: n => {
       const power = Math.min(UNITS.length - 1, n < 1_000 ? 0 : Math.floor(Math.log10(n * 1.005) / 3))
       const value = n / 1_000 ** power
-      return `${(value < 10 && power > 0 ? short : whole)().format(value)} ${UNITS[power]}`
+      return `${(value < 10 && power > 0 ? short : integer)().format(value)} ${UNITS[power]}`
     },
     duration: seconds => {
       if (seconds < 90) return counted(Math.max(1, Math.round(seconds)), 'second')

@@ -1,5 +1,5 @@
 /**
- * The language of the page: what was chosen, else that of the browser, else English.
+ * The language of the page: the user's choice, otherwise the browser's language, otherwise English.
  */
 import { computed, effect, signal } from '@preact/signals'
 import { en, type Words } from './en.ts'
@@ -8,7 +8,7 @@ import { es } from './es.ts'
 const KEY = 'p2pnode-language'
 export const LANGUAGES: Readonly<Record<string, Words>> = { en, es }
 
-export const language = signal(chosen())
+export const language = signal(preferredLanguage())
 export const words = computed<Words>(() => LANGUAGES[language.value] ?? en)
 
 effect(() => {
@@ -17,7 +17,7 @@ effect(() => {
 
 addEventListener('storage', ({ key }) => {
   // The key is null when another tab has cleared the storage.
-  if (key === KEY || key === null) language.value = chosen()
+  if (key === KEY || key === null) language.value = preferredLanguage()
 })
 
 export function setLanguage(name: string): void {
@@ -25,9 +25,9 @@ export function setLanguage(name: string): void {
   language.value = name
 }
 
-function chosen(): string {
-  const wished = [localStorage.getItem(KEY) ?? '', ...navigator.languages].map(
+function preferredLanguage(): string {
+  const candidates = [localStorage.getItem(KEY) ?? '', ...navigator.languages].map(
     name => name.split('-')[0] as string
   )
-  return wished.find(name => name in LANGUAGES) ?? 'en'
+  return candidates.find(name => name in LANGUAGES) ?? 'en'
 }

@@ -1,9 +1,11 @@
 /**
- * Dividing a budget: how many copies of a query may go out, and what each may spend behind it.
+ * Divides a query's budget among the neighbours that it is sent to.
  */
 
-/** What receiver `index` of `copies` gets of `budget`, after 1 was paid for each copy. Shares differ by at most 1. */
-export function budgetShare(budget: number, copies: number, index: number): number {
-  const left = Math.max(0, budget - copies)
-  return Math.floor(left / copies) + (index < left % copies ? 1 : 0)
+/**
+ * Returns the share of `budget` for receiver `index`, after deducting 1 for each of the `receivers`. Shares differ by at most 1.
+ */
+export function budgetShare(budget: number, receivers: number, index: number): number {
+  const left = Math.max(0, budget - receivers)
+  return Math.floor(left / receivers) + (index < left % receivers ? 1 : 0)
 }

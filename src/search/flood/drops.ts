@@ -1,39 +1,39 @@
 /**
- * Why something of a search of this node is not shown, or did not go out. `--explain` tells how often.
+ * The reasons why a hit of this node's search is not shown, or its query was not sent. `--explain` prints the counts.
  */
 import type { SearchDrop } from './actions.ts'
 
-/** Hits that the engine does not hand over: the words are those of its counters. */
+/** The reasons why the engine does not deliver a hit, named as in its counters. */
 export type EngineHitDrop = Extract<SearchDrop, 'unasked-hits' | 'hit-limit' | 'cancelled'>
 
-/** A hit that came and is not shown; with `denied`, one of its providers, which is shown last. */
+/** The reasons why a received hit is not shown. `denied` instead applies to one of its providers, which is listed last. */
 export type HitDrop =
   | EngineHitDrop
-  /** The stage in which it was asked for was over. */
+  /** The hit arrived after the stage that requested it had ended. */
   | 'late'
   | 'not-matching'
-  /** It names nobody but this node, which knows better what it has. */
+  /** The hit's only provider is this node, whose own index is authoritative. */
   | 'own'
-  /** All that it says is in a row already. */
+  /** An existing row already has all of the hit's information. */
   | 'repeated'
-  /** Its row has as many providers as a row may. */
+  /** The hit's row already has the maximum number of providers. */
   | 'row-full'
-  /** The page was full. It is kept for the next one. */
+  /** The page was full. The hit is retained for the next page. */
   | 'limit'
-  /** Its sender was not tested, and the search has met a liar. */
+  /** The hit's sender is untested, and the search has found a liar. */
   | 'per-deliverer'
-  /** Its sender answers decoys. */
+  /** The hit's sender returns hits for decoys. */
   | 'liar'
-  /** The provider says that it does not have it. */
+  /** The provider denies having the file. */
   | 'denied'
 
-/** A copy of the query that this node did not send, or, with `no-report`, of which nobody said what became of it. */
+/** The reasons why this node did not send a query to a neighbour. `no-report` means that it was sent, but no report came back. */
 export type CopyDrop = Extract<SearchDrop, 'no-budget' | 'send-rate' | 'send-failed' | 'no-report'>
 
-/** How often each reason occurred; those that did not are left out. */
+/** The number of drops per reason. Reasons that did not occur are omitted. */
 export type DropCounts<Reason extends string> = Partial<Record<Reason, number>>
 
-/** The same with `by` more. */
+/** Returns new counts in which `reason` is increased by `by`. */
 export function withDrops<Reason extends string>(
   counts: DropCounts<Reason> = {},
   reason: Reason,

@@ -1,8 +1,8 @@
 /**
- * Hits of one query on their way to the peer that asked: merged, limited, and taken from the children in turn.
+ * Relays the hits of one query towards the requester: deduplicated, limited, and shared fairly among the children.
  *
- * Every source (this node and each child) may pass an equal part of the limit at once. What is more is held until
- * all have answered and then taken one from each in turn, so that a child with many hits cannot push out the others.
+ * Every source (this node and each child) may forward an equal part of the limit immediately. Further hits are held until all
+ * sources have responded, and then taken round-robin, so that a child with many hits cannot crowd out the others.
  */
 import { MAX_QUERY_HIT_BYTES, MAX_QUERY_HITS } from '../../wire/limits.ts'
 import type { WireHit } from '../../wire/search-message.ts'
@@ -10,21 +10,21 @@ import { MAX_HELD_BYTES, MAX_HELD_HITS, MAX_MERGE_KEYS } from '../constants.ts'
 
 export interface SizedHit {
   hit: WireHit
-  /** Bytes of a frame with this hit alone. */
+  /** The size in bytes of a frame that contains only this hit. */
   bytes: number
 }
 
 export interface Relayed {
   pass: SizedHit[]
-  /** Hits that said nothing new. */
+  /** The number of duplicate hits. */
   repeated: number
-  /** Hits for which there was no room. */
+  /** The number of hits dropped because of a limit. */
   dropped: number
 }
 
 export class HitRelay<Source> {
-  #passedHits = 0
-  #passedBytes = 0
+  #forwardedHits = 0
+  #forwardedBytes = 0
   #heldHits = 0
   #heldBytes = 0
   #released: boolean
@@ -35,7 +35,7 @@ export class HitRelay<Source> {
   readonly #merges: boolean
 
   /**
-   * @param released - nothing is held back, since all sources have had their time
+   * @param released - true if the sources' deadline has passed, so that no hits are held back
    * @param merges - false for hits that a receipt covers, which must arrive as they were sent
    */
   constructor(released = false, merges = true) {
@@ -48,25 +48,25 @@ export class HitRelay<Source> {
   }
 
   /**
-   * Takes the hits of one source and says which of them go out now.
+   * Accepts the hits of one source, and returns the hits to forward now.
    *
-   * @param sources - how many sources share the limit
-   * @param roomBytes - how much may be held, over all queries
+   * @param sources - the number of sources that share the limit
+   * @param freeBytes - the bytes that may still be held, over all queries
    */
   take(
     source: Source,
     hits: readonly WireHit[],
     sources: number,
-    roomBytes: number,
+    freeBytes: number,
     sizeOf: (hit: WireHit) => number
   ): Relayed {
     const result: Relayed = { pass: [], repeated: 0, dropped: 0 }
     const used = this.#bySource.get(source) ?? { hits: 0, bytes: 0 }
     this.#bySource.set(source, used)
-    let room = roomBytes
+    let remaining = freeBytes
     const parts = this.#released ? 1 : sources
-    for (const given of hits) {
-      const hit = this.#merges ? this.#news(given) : given
+    for (const received of hits) {
+      const hit = this.#merges ? this.#deduplicate(received) : received
       if (hit === undefined) {
         result.repeated++
         continue
@@ -78,9 +78,9 @@ export class HitRelay<Source> {
       if (fair && this.#fits(sized)) {
         used.hits++
         used.bytes += sized.bytes
-        this.#pass(sized, result.pass)
-      } else if (parts > 1 && this.#hold(source, sized, room)) {
-        room -= sized.bytes
+        this.#forward(sized, result.pass)
+      } else if (parts > 1 && this.#hold(source, sized, remaining)) {
+        remaining -= sized.bytes
       } else {
         result.dropped++
       }
@@ -88,19 +88,19 @@ export class HitRelay<Source> {
     return result
   }
 
-  /** All sources have answered, or had their time: what was held, one from each in turn, up to the limit. */
+  /** Returns the held hits round-robin, up to the limit. Call when all sources have responded or timed out. */
   release(): Relayed {
     const result: Relayed = { pass: [], repeated: 0, dropped: 0 }
     const queues = [...this.#held.values()]
-    for (let turn = 0; queues.some(queue => turn < queue.length); turn++) {
+    for (let index = 0; queues.some(queue => index < queue.length); index++) {
       for (const queue of queues) {
-        const sized = queue[turn]
+        const sized = queue[index]
         if (sized === undefined) continue
-        if (this.#fits(sized)) this.#pass(sized, result.pass)
+        if (this.#fits(sized)) this.#forward(sized, result.pass)
         else result.dropped++
       }
     }
-    // The query stays in the table for minutes: only the counts are kept, and what comes late goes straight on.
+    // The query stays in the table for minutes, so keep only the counts. Late hits are forwarded without being held.
     this.#released = true
     this.#held.clear()
     this.#known.clear()
@@ -109,8 +109,8 @@ export class HitRelay<Source> {
     return result
   }
 
-  /** The hit without the providers that were passed on before; undefined when none is left. */
-  #news(hit: WireHit): WireHit | undefined {
+  /** Returns the hit without the providers already seen for its cid, or undefined if none remains. */
+  #deduplicate(hit: WireHit): WireHit | undefined {
     const providers = hit.providers.filter(({ peer }) => !this.#known.has(`${hit.entry.cid} ${peer}`))
     if (providers.length === 0) return undefined
     for (const { peer } of providers) {
@@ -120,18 +120,18 @@ export class HitRelay<Source> {
   }
 
   #fits(sized: SizedHit): boolean {
-    return this.#passedHits < MAX_QUERY_HITS && this.#passedBytes + sized.bytes <= MAX_QUERY_HIT_BYTES
+    return this.#forwardedHits < MAX_QUERY_HITS && this.#forwardedBytes + sized.bytes <= MAX_QUERY_HIT_BYTES
   }
 
-  #pass(sized: SizedHit, out: SizedHit[]): void {
-    this.#passedHits++
-    this.#passedBytes += sized.bytes
+  #forward(sized: SizedHit, out: SizedHit[]): void {
+    this.#forwardedHits++
+    this.#forwardedBytes += sized.bytes
     out.push(sized)
   }
 
-  #hold(source: Source, sized: SizedHit, room: number): boolean {
+  #hold(source: Source, sized: SizedHit, remaining: number): boolean {
     if (this.#heldHits >= MAX_HELD_HITS || this.#heldBytes + sized.bytes > MAX_HELD_BYTES) return false
-    if (sized.bytes > room) return false
+    if (sized.bytes > remaining) return false
     const queue = this.#held.get(source)
     if (queue === undefined) this.#held.set(source, [sized])
     else queue.push(sized)

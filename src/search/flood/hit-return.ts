@@ -1,5 +1,5 @@
 /**
- * Sends hits back along the way of their query.
+ * Sends hits back along the reverse path of their query.
  */
 import type { Counters } from '../../base/counters.ts'
 import { MAX_HITS_PER_FRAME } from '../../wire/limits.ts'
@@ -14,7 +14,7 @@ import { addReport, emptyReport } from './report.ts'
 export interface HitReturnOptions<Peer> {
   drops: Counters<SearchDrop>
   sizeOf: (message: SearchMessage) => number
-  /** Returns the bytes of what it sends. */
+  /** Sends a message and returns its size in bytes. */
   send: (to: Peer, message: SearchMessage) => number
   isNeighbour: (peer: Peer) => boolean
 }
@@ -23,19 +23,22 @@ const NOTHING: Relayed = { pass: [], repeated: 0, dropped: 0 }
 
 export class HitReturn<Peer> {
   readonly #options: HitReturnOptions<Peer>
-  /** Bytes of the hits held back, of all queries. */
+  /** The size of the held hits of all queries, in bytes. */
   #heldBytes = 0
 
   constructor(options: HitReturnOptions<Peer>) {
     this.#options = options
   }
 
-  /** Where hits go: the sender of the first copy, or of the second if that one left. */
+  /** Returns the neighbour to send hits to: the query's first parent, or the second if the first has left. */
   wayBack(query: QueryState<Peer>): Peer | undefined {
     return query.parents.find(this.#options.isNeighbour)
   }
 
-  /** Passes on what one source gave, as far as it may now. `source` undefined: this node. A receipt is never held back. */
+  /**
+   * Forwards the hits of one source as far as its share allows. `source` is undefined for this node. A receipt is never held
+   * back.
+   */
   pass(
     query: QueryState<Peer>,
     source: Peer | undefined,
@@ -49,26 +52,26 @@ export class HitReturn<Peer> {
     }
     const sizeOf = (hit: WireHit): number => this.#options.sizeOf({ type: 'hits', id: query.id, hits: [hit] })
     const heldBefore = query.relay.heldBytes
-    const room = MAX_ALL_HELD_BYTES - this.#heldBytes
-    const relayed = query.relay.take(source, hits, query.sources, room, sizeOf)
+    const freeBytes = MAX_ALL_HELD_BYTES - this.#heldBytes
+    const relayed = query.relay.take(source, hits, query.sources, freeBytes, sizeOf)
     this.#heldBytes += query.relay.heldBytes - heldBefore
     this.#send(query, relayed, round, receipt)
   }
 
-  /** All sources are done: sends what was held back. */
+  /** Sends the held hits, once all sources are done. */
   release(query: QueryState<Peer>, round: FloodRound<Peer> | undefined): void {
     this.#heldBytes -= query.heldBytes
     const relayed = query.release()
     if (relayed !== undefined) this.#send(query, relayed, round)
   }
 
-  /** Nobody wants the hits any more. */
+  /** Discards the held hits of a cancelled query. */
   discard(query: QueryState<Peer>): void {
     this.#heldBytes -= query.heldBytes
     query.release()
   }
 
-  /** `round`: in whose report the messages are counted. */
+  /** @param round - the round whose report counts the messages */
   #send(
     query: QueryState<Peer>,
     relayed: Relayed,
@@ -78,7 +81,7 @@ export class HitReturn<Peer> {
     const { drops, send } = this.#options
     if (relayed.repeated > 0) drops.add('hit-repeated', relayed.repeated)
     if (relayed.dropped > 0) drops.add('hit-limit', relayed.dropped)
-    // With receipts, the asker sees for itself whose hits are missing.
+    // With receipts, the requester can detect which providers' hits are missing.
     if (relayed.dropped > 0 && round !== undefined && query.receipts === undefined)
       round.totals.truncated = true
     if (relayed.pass.length === 0 && receipt === undefined) return

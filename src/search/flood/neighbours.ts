@@ -1,6 +1,6 @@
 /**
- * The neighbours of an engine, each with its rates. Those that left keep theirs for a while: reconnecting must not refill a
- * bucket.
+ * The engine's neighbours and their rate limits. A departed neighbour's limits are retained for a while, because reconnecting
+ * must not refill a bucket.
  */
 import { SeenTable } from '../../base/seen-table.ts'
 import type { BucketRate } from '../../base/token-bucket.ts'
@@ -11,21 +11,21 @@ import type { EngineOptions, NeighbourInfo } from './actions.ts'
 const UNMEASURED: NeighbourInfo = { rttMs: null, hasLibrary: true }
 
 export class Neighbours<Peer> {
-  /** In the order in which they came. */
+  /** The rate limits of each neighbour, in the order in which the neighbours were added. */
   readonly rates = new Map<Peer, LinkRates>()
   readonly #rate: BucketRate | undefined
-  readonly #leavers: SeenTable<Peer, LinkRates>
-  /** Copies in a row of which a neighbour reported nothing in its time. */
+  readonly #departed: SeenTable<Peer, LinkRates>
+  /** The number of consecutive queries for which each neighbour did not report in time. */
   readonly #unreported = new Map<Peer, number>()
-  /** Those that did not answer a ping, until anything arrives from them. */
+  /** The neighbours that missed a ping and have sent nothing since. */
   readonly frozen = new Set<Peer>()
   readonly #linkOf: EngineOptions<Peer>['linkOf']
 
-  /** @param rate - of each link; undefined: nothing is bounded */
+  /** @param rate - the rate limit of each link, or undefined for no limit */
   constructor(rate: BucketRate | undefined, now: number, linkOf?: EngineOptions<Peer>['linkOf']) {
     this.#rate = rate
     this.#linkOf = linkOf
-    this.#leavers = new SeenTable({ lifetimeMs: DEPARTED_PEER_MS, capacity: MAX_DEPARTED_PEERS }, now)
+    this.#departed = new SeenTable({ lifetimeMs: DEPARTED_PEER_MS, capacity: MAX_DEPARTED_PEERS }, now)
   }
 
   has(peer: Peer): boolean {
@@ -47,28 +47,28 @@ export class Neighbours<Peer> {
   add(peer: Peer, now: number): void {
     if (this.rates.has(peer)) return
     const rates =
-      this.#rate === undefined ? FREE_LINK : (this.#leavers.get(peer) ?? new NeighbourRates(this.#rate, now))
+      this.#rate === undefined ? FREE_LINK : (this.#departed.get(peer) ?? new NeighbourRates(this.#rate, now))
     this.rates.set(peer, rates)
   }
 
-  /** False: it was none. */
+  /** Removes a neighbour. Returns false if the peer was not a neighbour. */
   remove(peer: Peer, now: number): boolean {
     const rates = this.rates.get(peer)
     if (rates === undefined) return false
     this.rates.delete(peer)
     this.#unreported.delete(peer)
     this.frozen.delete(peer)
-    this.#leavers.set(peer, rates, now)
+    this.#departed.set(peer, rates, now)
     return true
   }
 
-  /** It reported what became of a copy, or let the time for it go by. */
-  noteReport(peer: Peer, hasCome: boolean): void {
-    if (hasCome) this.#unreported.delete(peer)
+  /** Records whether a neighbour's report arrived in time. */
+  noteReport(peer: Peer, hasArrived: boolean): void {
+    if (hasArrived) this.#unreported.delete(peer)
     else if (this.rates.has(peer)) this.#unreported.set(peer, (this.#unreported.get(peer) ?? 0) + 1)
   }
 
-  /** It swallows what is sent to it: what it may spend of a budget is lost. */
+  /** Whether a neighbour appears to drop queries, so that any budget given to it would be wasted. */
   isSilent(peer: Peer): boolean {
     return this.frozen.has(peer) || (this.#unreported.get(peer) ?? 0) >= MAX_UNREPORTED_QUERIES
   }

@@ -1,5 +1,5 @@
 /**
- * Sends the copies of a query: as many as budget and rates allow, and divides what is left among them.
+ * Sends a query to as many neighbours as its budget and the rate limits allow, and divides the remaining budget among them.
  */
 import type { Random } from '../../base/ports.ts'
 import { sample } from '../../base/random.ts'
@@ -11,18 +11,18 @@ import type { FloodRound, QueryState } from './query-state.ts'
 import { forwardedWaitMs } from './rules.ts'
 import { costOf, isSweep } from './sweep.ts'
 
-/** What the copies of one round have in common; `budget` is that of all together. */
+/** The fields shared by the query messages of one round. `budget` is the total for all of them. */
 export type ForwardedFields = Pick<Query, 'ttl' | 'hops' | 'budget'>
 
 export interface QueryForwarderOptions<Peer> {
   onDropped: (query: QueryState<Peer>, reason: 'send-rate' | 'no-budget', count: number) => void
   neighbours: Neighbours<Peer>
   random: Random
-  /** Returns the bytes of what it sends. */
+  /** Sends a message and returns its size in bytes. */
   send: (to: Peer, message: SearchMessage) => number
 }
 
-/** A link that affords less budget than this is short because of recent floods: an idle one affords 1,300. */
+/** A link that affords less budget than this is rate-limited by recent floods; an idle link affords 1,300. */
 const RATE_LIMITED_BELOW = 1_024
 
 export class QueryForwarder<Peer> {
@@ -32,16 +32,19 @@ export class QueryForwarder<Peer> {
     this.#options = options
   }
 
-  /** With fewer budget than targets a random part of them is chosen, and the round is marked as truncated. */
-  spread(round: FloodRound<Peer>, copy: ForwardedFields, targets: readonly Peer[], now: number): void {
-    if (isSweep(round.query)) return void this.#sweep(round, copy, targets, now)
+  /**
+   * Sends the query to the targets. If the budget does not cover them all, a random subset is chosen and the round is marked as
+   * truncated.
+   */
+  spread(round: FloodRound<Peer>, fields: ForwardedFields, targets: readonly Peer[], now: number): void {
+    if (isSweep(round.query)) return void this.#sweep(round, fields, targets, now)
     const { onDropped, neighbours, random } = this.#options
     const { rates } = neighbours
     const open: Peer[] = []
     for (const peer of targets) {
       if ((rates.get(peer)?.sendable(round.query.ours, now) ?? 0) > 0) open.push(peer)
     }
-    const chosen = open.length <= copy.budget ? open : sample(open, copy.budget, random)
+    const chosen = open.length <= fields.budget ? open : sample(open, fields.budget, random)
     if (open.length < targets.length) onDropped(round.query, 'send-rate', targets.length - open.length)
     if (chosen.length < open.length) onDropped(round.query, 'no-budget', open.length - chosen.length)
     if (chosen.length < targets.length) round.totals.truncated = true
@@ -50,28 +53,28 @@ export class QueryForwarder<Peer> {
     const { silent = [], others = [] } = Object.groupBy(chosen, peer =>
       neighbours.isSilent(peer) ? 'silent' : 'others'
     )
-    // They may answer for themselves.
-    for (const peer of silent) this.#sendOne(round, peer, copy, 0, now)
+    // Silent neighbours get no budget, but may still respond for themselves.
+    for (const peer of silent) this.#sendOne(round, peer, fields, 0, now)
     let isShort = false
     for (const [i, peer] of others.entries()) {
       const affordable = (rates.get(peer)?.sendable(round.query.ours, now) ?? 1) - 1
-      const share = budgetShare(copy.budget - silent.length, others.length, i)
-      isShort ||= copy.ttl > 1 && affordable < Math.min(share, RATE_LIMITED_BELOW)
-      this.#sendOne(round, peer, copy, copy.ttl === 1 ? 0 : Math.min(share, affordable), now)
+      const share = budgetShare(fields.budget - silent.length, others.length, i)
+      isShort ||= fields.ttl > 1 && affordable < Math.min(share, RATE_LIMITED_BELOW)
+      this.#sendOne(round, peer, fields, fields.ttl === 1 ? 0 : Math.min(share, affordable), now)
     }
     round.isRateLimited = isShort
   }
 
-  #sweep(round: FloodRound<Peer>, copy: ForwardedFields, targets: readonly Peer[], now: number): void {
+  #sweep(round: FloodRound<Peer>, fields: ForwardedFields, targets: readonly Peer[], now: number): void {
     const { onDropped, neighbours } = this.#options
     const { query } = round
-    const cost = costOf({ ...copy, budget: 0, receipts: query.receipts })
+    const cost = costOf({ ...fields, budget: 0, receipts: query.receipts })
     for (const peer of targets) {
-      if (copy.hops >= SWEEP_FULL_HOPS && neighbours.link(peer).wantsSweeps === false) continue
+      if (fields.hops >= SWEEP_FULL_HOPS && neighbours.link(peer).wantsSweeps === false) continue
       if ((neighbours.get(peer)?.sendable(query.ours, now) ?? 0) < cost) onDropped(query, 'send-rate', 1)
-      else this.#sendOne(round, peer, copy, 0, now)
+      else this.#sendOne(round, peer, fields, 0, now)
     }
-    // No report will come.
+    // Sweeps have no reports to wait for.
     round.waiting.clear()
   }
 

@@ -1,5 +1,5 @@
 /**
- * Adding up what the parts of a flood cost.
+ * Aggregates the cost reports of a flood.
  */
 import {
   MAX_CONTROL_FRAME_BYTES,
@@ -9,8 +9,8 @@ import {
 } from '../../wire/limits.ts'
 import type { FloodReport, SearchMessage } from '../../wire/search-message.ts'
 
-/** Frames and bytes that one query brings over one link at most: the query, its hits, a report. */
-const MAX_LINK_ANSWERS = MAX_QUERY_HITS + 1
+/** The most frames and bytes that one query can cause on one link: the query, its hits and a report. */
+const MAX_LINK_RESPONSES = MAX_QUERY_HITS + 1
 const MAX_LINK_BYTES = MAX_QUERY_HIT_BYTES + 2 * MAX_CONTROL_FRAME_BYTES
 
 export type ReportMessage = Extract<SearchMessage, { type: 'report' }>
@@ -34,22 +34,22 @@ export function addReport(total: FloodReport, part: FloodReport): void {
 }
 
 /**
- * What can be true of a report from a peer that was given `budget`: it and those behind it sent at most that many
- * copies, so no more than one node each, and itself, can have answered, each over one link.
+ * Clamps a report to what is possible for a peer that was given `budget`. The peer and its descendants sent at most that many
+ * queries, so at most `budget + 1` nodes can have responded, each over one link.
  */
 export function clampReport(report: FloodReport, budget: number): FloodReport {
   return {
     ...report,
     nodes: Math.min(report.nodes, budget + 1),
     queries: Math.min(report.queries, budget),
-    answers: Math.min(report.answers, (budget + 1) * MAX_LINK_ANSWERS),
+    answers: Math.min(report.answers, (budget + 1) * MAX_LINK_RESPONSES),
     bytes: Math.min(report.bytes, (budget + 1) * MAX_LINK_BYTES),
     duplicates: Math.min(report.duplicates, budget + 1),
     visits: report.visits?.slice(0, budget + 1)
   }
 }
 
-/** The message for the parent. It counts itself, its bytes included. */
+/** Builds the report message for the parent. The totals include this message and its size. */
 export function sealReport(
   id: string,
   { nodes, queries, answers, bytes, duplicates, truncated, busy, released, visits }: FloodReport,
@@ -68,7 +68,7 @@ export function sealReport(
     ...(released && { released }),
     ...(visits === undefined ? {} : { visits })
   }
-  // The number of bytes takes bytes itself; the second round is right unless its own length just grew.
+  // Encoding the byte count changes the message's size, so repeat until the count is stable.
   for (let i = 0; i < 3; i++) {
     const counted = bytes + sizeOf(message)
     if (counted === message.bytes) break

@@ -1,5 +1,5 @@
 /**
- * Copies of queries that were passed on, until all who got one have reported what became of it, or had their time.
+ * Tracks each round of a forwarded query until all children have reported or timed out.
  */
 import type { Counters } from '../../base/counters.ts'
 import type { FloodReport, SearchMessage } from '../../wire/search-message.ts'
@@ -17,17 +17,17 @@ export interface RoundsOptions<Peer> {
   drops: Counters<SearchDrop>
   sizeOf: (message: SearchMessage) => number
   send: (to: Peer, message: SearchMessage) => void
-  /** All is known of a query of ours. */
+  /** Called with the final report when one of this node's queries ends. */
   onEnded: (query: QueryState<Peer>, report: FloodReport) => void
-  /** Nothing will be heard of one copy. */
+  /** Called for each child whose report will not arrive. */
   onUnreported: (query: QueryState<Peer>) => void
 }
 
 export class Rounds<Peer> {
   readonly #options: RoundsOptions<Peer>
-  /** Oldest first. */
+  /** The open rounds, oldest first. */
   readonly #open = new Set<FloodRound<Peer>>()
-  /** Of each child that a round with `waitMs` has waited for. */
+  /** A silence detector for each child that a round with `waitMs` has waited for. */
   readonly #silences = new Map<Peer, SilenceDetector>()
 
   constructor(options: RoundsOptions<Peer>) {
@@ -38,7 +38,7 @@ export class Rounds<Peer> {
     return this.#open.size
   }
 
-  /** When the time of the next one is over; undefined: none is open. */
+  /** The time of the next round deadline or silence check. Undefined if no round is open. */
   get nextDeadline(): number | undefined {
     let next: number | undefined
     for (const { endsAt, fixedEndsAt } of this.#open) next = Math.min(next ?? endsAt, endsAt, fixedEndsAt)
@@ -47,12 +47,12 @@ export class Rounds<Peer> {
     return next
   }
 
-  /** Those whose copy came from `parent`. */
+  /** Returns the open rounds whose query came from `parent`. */
   from(parent: Peer): FloodRound<Peer>[] {
     return [...this.#open].filter(round => round.parent === parent)
   }
 
-  /** Waits for the reports of a round whose copies were sent. The oldest is closed when there are too many. */
+  /** Waits for the reports of a round whose queries have been sent. Closes the oldest round if there are too many. */
   add(round: FloodRound<Peer>, now: number): void {
     if (round.waitMs !== undefined) this.#watch(round, now)
     this.#open.add(round)
@@ -62,7 +62,7 @@ export class Rounds<Peer> {
     this.#close(this.#open.values().next().value as FloodRound<Peer>, now)
   }
 
-  /** Nobody wants the report any more. */
+  /** Removes a round without sending its report. */
   remove(round: FloodRound<Peer>): void {
     this.#open.delete(round)
     round.query.closeRound(round)
@@ -72,10 +72,10 @@ export class Rounds<Peer> {
     if (round.waiting.size === 0) this.#close(round, now)
   }
 
-  onReport(round: FloodRound<Peer>, from: Peer, given: FloodReport, now: number): void {
+  onReport(round: FloodRound<Peer>, from: Peer, received: FloodReport, now: number): void {
     const { neighbours } = this.#options
     const budget = round.waiting.get(from) ?? 0
-    const report = clampReport(given, round.query.link(from).given)
+    const report = clampReport(received, round.query.link(from).given)
     neighbours.get(from)?.refundSent(Math.max(0, budget - report.queries), now)
     round.waiting.delete(from)
     neighbours.noteReport(from, true)
@@ -83,13 +83,13 @@ export class Rounds<Peer> {
     this.closeIfDone(round, now)
   }
 
-  /** Anything arrived from a neighbour. */
+  /** Records that a message has arrived from a neighbour. */
   onHeard(peer: Peer, now: number): void {
     this.#silences.get(peer)?.reset(now)
     this.#options.neighbours.frozen.delete(peer)
   }
 
-  /** A neighbour has left, or does not answer pings: it will report nothing. */
+  /** Stops waiting for a neighbour that has left or does not respond to pings. */
   onLeft(peer: Peer, now: number): void {
     this.#silences.delete(peer)
     for (const round of [...this.#open]) {
@@ -99,7 +99,7 @@ export class Rounds<Peer> {
     }
   }
 
-  /** Ends those whose time is over, and pings or abandons silent children. */
+  /** Closes expired rounds, and pings or abandons silent children. */
   tick(now: number): void {
     const { neighbours, send } = this.#options
     for (const round of [...this.#open]) {
@@ -125,7 +125,7 @@ export class Rounds<Peer> {
     return false
   }
 
-  /** Call it before the round is open. */
+  /** Starts watching a round's children for silence. Must be called before the round is added to `#open`. */
   #watch(round: FloodRound<Peer>, now: number): void {
     for (const child of [...round.waiting.keys()]) {
       const silence = this.#silences.get(child)
@@ -135,7 +135,9 @@ export class Rounds<Peer> {
     }
   }
 
-  /** Only children that obey `waitMs`, and that usually report, are waited for any longer. Hits are no longer held back for them. */
+  /**
+   * At the fixed deadline, keeps waiting only for children that honour `waitMs` and usually report, and releases the held hits.
+   */
   #onFixedDeadline(round: FloodRound<Peer>, now: number): void {
     const { neighbours, hits } = this.#options
     round.fixedEndsAt = Number.POSITIVE_INFINITY
@@ -170,7 +172,7 @@ export class Rounds<Peer> {
     send(parent, sealReport(query.id, totals, sizeOf))
   }
 
-  /** No report will come from this child: what it sent is all that is known of its part. */
+  /** Stops waiting for a child's report, and counts only the traffic received from that child. */
   #giveUp(round: FloodRound<Peer>, child: Peer): void {
     round.waiting.delete(child)
     const { frames, bytes } = round.query.link(child)
