@@ -1,6 +1,6 @@
 /**
- * Finds the rows of the index that a follow starts from: those of a released version, of an earlier download of the same folder, or
- * what hashing can explain after the index was lost.
+ * Finds the index rows that a follow starts from: rows migrated from a legacy version, rows of an earlier download of the same
+ * folder, or rows rebuilt by hashing after the index was lost.
  */
 
 import { basename, dirname, join, posix, relative, sep } from 'node:path'
@@ -35,7 +35,7 @@ export interface ClaimPorts
   downloads: Pick<Downloads, 'recordsAt'>
 }
 
-/** @returns a copy that belongs to the follow @throws NodeError `disk`, or the reason of `signal` */
+/** @returns the local copy that now belongs to the follow @throws NodeError `disk`, or the reason of `signal` */
 export async function claimCopy(
   saved: SavedFollow,
   version: SignedVersion,
@@ -47,32 +47,34 @@ export async function claimCopy(
   const isSame = (copy: LocalCopy): boolean =>
     copy.isFolder &&
     (copy.identity === identity || copy.cid === version.root || (saved.cid !== '' && copy.cid === saved.cid))
-  const here = placed.copies({ target: saved.path })
-  // Another share of the author's is here only if the user has named this folder.
+  const atPath = placed.copies({ target: saved.path })
+  // A local copy of another share by the same author is at this path only if the user chose the path explicitly.
   const isEnded = (copy: LocalCopy): boolean => isFormerFollow(copy, identity)
-  const earlier = saved.isNew ? (here.findLast(isSame) ?? here.findLast(isEnded)) : releasedCopy(saved, ports)
-  const isKept = earlier?.root === saved.path && placed.totals(earlier.id).written > 0
-  const id = isKept ? earlier.id : `follow-${saved.id}`
+  const earlier = saved.isNew
+    ? (atPath.findLast(isSame) ?? atPath.findLast(isEnded))
+    : legacyCopy(saved, ports)
+  const isReused = earlier?.root === saved.path && placed.totals(earlier.id).written > 0
+  const id = isReused ? earlier.id : `follow-${saved.id}`
   const rows: PlacedRow[] = []
   const exists = (await files.stat(saved.path))?.isFolder === true
   let moved: LocalCopy | undefined
-  if (!isKept && exists) {
+  if (!isReused && exists) {
     moved = saved.isNew ? await movedCopy(saved.path, { identity, name: saved.name }, ports) : undefined
     const other = placed.copies().findLast(copy => saved.isNew && copy.follow !== undefined && isSame(copy))
-    // A file that equals an earlier version of the author's is outdated, not edited.
-    let known = moved ? [...placed.rows(moved.id)] : await provenRows(saved, version, ports, signal)
+    // A file that matches an earlier version from the author is outdated, not edited.
+    let known = moved ? [...placed.rows(moved.id)] : await verifiedRows(saved, version, ports, signal)
     if (known.length === 0)
       known = other ? await equalRows(other, saved.path, ports, signal) : await ports.backup.rows(signal)
     for (const row of known) rows.push({ ...row, wanted: null, state: row.state === 'kept' ? 'kept' : null })
     if (saved.groupFolder !== undefined)
-      for await (const row of unexplainedRows(saved.path, known, ports, signal)) rows.push(row)
+      for await (const row of unknownFileRows(saved.path, known, ports, signal)) rows.push(row)
   }
-  // The first update checks every selected row. A pending one that `only` excludes would never be settled.
-  if (isKept)
+  // The first update checks every selected row. A pending row that `only` excludes would stay pending forever.
+  if (isReused)
     for (const row of placed.withState(id, ['pending', 'waiting'])) rows.push({ ...row, state: null })
   if (!saved.isNew) for (const row of unlistedRows(saved, id, ports)) rows.push(row)
-  if (!isKept) {
-    // Moving a group folder ends its reshares, which is not the user's choice.
+  if (!isReused) {
+    // Moving a group folder ends its reshares, which must not count as the user unsharing them.
     const isEarlier = (copy: LocalCopy): boolean =>
       !saved.groupFolder &&
       copy.isFolder &&
@@ -83,14 +85,17 @@ export async function claimCopy(
     placed.drop(id)
     placed.create({ id, target: saved.path, root: saved.path, isFolder: true, share })
   }
-  const isAdopting = saved.isNew === true || (!isKept && saved.applied === version.root)
+  const isAdopting = saved.isNew === true || (!isReused && saved.applied === version.root)
   const follow = { id: saved.id, cid: '', marks: [], keepsDeleted: saved.keepDeleted === true, isAdopting }
   placed.write(id, { copy: { follow, identity, hasFinished: false }, rows, isDurable: true })
   return placed.copy(id) as LocalCopy
 }
 
-/** In a member's subfolder, such a file may be one that the member once published, so it is kept, and never offered as the user's. */
-async function* unexplainedRows(
+/**
+ * Yields `kept` rows for the unknown files in a group member's subfolder. The member may once have published such a file, so it
+ * is retained, and never presented as the user's own.
+ */
+async function* unknownFileRows(
   root: string,
   known: readonly PlacedRow[],
   ports: ClaimPorts,
@@ -104,15 +109,15 @@ async function* unexplainedRows(
   }
 }
 
-/** The copy of this folder whose files are now at `path`, because it was moved or renamed within its disk. */
+/** Finds the local copy of this folder whose files are now at `path`, because it was moved or renamed on the same disk. */
 export async function movedCopy(
   path: string,
   { identity, name }: { identity: string | undefined; name: string | undefined },
   { placed, files, onError }: Pick<ClaimPorts, 'placed' | 'files' | 'onError'>
 ): Promise<LocalCopy | undefined> {
-  const isMeant = (copy: LocalCopy): boolean =>
+  const isMatch = (copy: LocalCopy): boolean =>
     copy.identity === identity || (isFormerFollow(copy, identity) && basename(copy.root) === name)
-  for (const copy of identity === undefined ? [] : placed.copies().filter(isMeant)) {
+  for (const copy of identity === undefined ? [] : placed.copies().filter(isMatch)) {
     const stamped = Iterator.from(placed.rows(copy.id)).filter(({ written }) => written?.stamp)
     for (const { path: inside, written } of stamped.take(SAMPLED_FILES)) {
       const isIn = async (root: string): Promise<boolean> =>
@@ -125,7 +130,7 @@ export async function movedCopy(
   return undefined
 }
 
-/** Where a missing copy is now, if it was renamed, or moved into a folder beside it. */
+/** Returns the new path of a missing local copy, if it was renamed or moved into a sibling folder. */
 export async function renamedTo(
   copy: LocalCopy,
   ports: ClaimPorts,
@@ -146,7 +151,10 @@ export async function renamedTo(
   return undefined
 }
 
-/** Most of its files must be there: the user may have saved a few, and deleted the rest. */
+/**
+ * Whether most files of the local copy are in `folder`. A few are not enough, because the user may have saved those and deleted
+ * the rest.
+ */
 async function hasMovedTo(
   folder: string,
   { id }: LocalCopy,
@@ -155,21 +163,27 @@ async function hasMovedTo(
   const rows = Iterator.from(placed.rows(id)).filter(row => row.written && !isFolderRow(row))
   let balance = 0
   for (const row of rows.take(SAMPLED_FILES).toArray()) {
-    const facts = await files.lstat(join(folder, savedPathOf(row))).catch(onError)
-    if (!facts) balance--
-    else if (facts.stamp === row.written?.stamp && !facts.stamp?.startsWith('0 ')) balance++
+    const stats = await files.lstat(join(folder, savedPathOf(row))).catch(onError)
+    if (!stats) balance--
+    else if (stats.stamp === row.written?.stamp && !stats.stamp?.startsWith('0 ')) balance++
   }
   return balance > 0
 }
 
-/** It has the same author and path. The share may be another one, as after the author has shared the folder again. */
+/**
+ * Whether the local copy belonged to a follow with the same author and path. The share may differ, e.g. if the author has shared
+ * the folder again.
+ */
 function isFormerFollow(copy: LocalCopy, identity: string | undefined): boolean {
   if (copy.follow === undefined || copy.identity === undefined || identity === undefined) return false
   const [[author, , path], [otherAuthor, , otherPath]] = [JSON.parse(identity), JSON.parse(copy.identity)]
   return author === otherAuthor && path === otherPath
 }
 
-/** The rows of a copy elsewhere whose files are in `root` too. A file that differs may be older, so it is no edit. */
+/**
+ * Returns the rows of another local copy whose files also exist unchanged in `root`. A file that differs may be older, so it is
+ * not recorded as edited.
+ */
 async function equalRows(
   copy: LocalCopy,
   root: string,
@@ -187,12 +201,12 @@ async function equalRows(
   return rows
 }
 
-function releasedCopy({ name, path }: SavedFollow, { downloads, placed }: ClaimPorts): LocalCopy | undefined {
+function legacyCopy({ name, path }: SavedFollow, { downloads, placed }: ClaimPorts): LocalCopy | undefined {
   const updates = downloads.recordsAt(path).filter(({ update }) => update !== undefined)
   return placed.copy(replacedBy({ name, target: path }, updates)?.copy ?? '')
 }
 
-/** What a released version kept outside the list of its last finished update. */
+/** Yields rows for the state that a legacy version stored outside the file list of its last finished update. */
 function* unlistedRows(
   { path: root, conflicts }: SavedFollow,
   id: string,
@@ -208,8 +222,11 @@ function* unlistedRows(
         yield { ...(placed.row(id, row.source) ?? row), placing: row.placing, state: 'pending' }
 }
 
-/** The files on disk, if together they are exactly a version that the follow has applied, or that its link names. */
-async function provenRows(
+/**
+ * Returns rows for the files on disk, if together they exactly match the version that the follow has applied or that its link
+ * names.
+ */
+async function verifiedRows(
   saved: SavedFollow,
   version: SignedVersion,
   ports: ClaimPorts,

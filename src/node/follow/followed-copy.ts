@@ -1,5 +1,5 @@
 /**
- * A follow's files on this disk: says how they differ from the author's, and ends conflicts.
+ * The local copy of a follow: reports how its files differ from the author's, and resolves conflicts.
  */
 
 import { dirname, isAbsolute, join, relative, sep } from 'node:path'
@@ -30,16 +30,16 @@ import type { SavedFollow } from './ports.ts'
 import { type BackupPorts, TreeBackup } from './tree-backup.ts'
 import type { SignedVersion } from './version-rules.ts'
 
-/** All files are checked at most this often, and for at most 1 % of the time. */
-const MIN_CHECK_PAUSE_MS = 20_000
-const PAUSE_FACTOR = 100
+/** A full check of all files runs at most this often, and for at most 1 % of the time. */
+const MIN_CHECK_INTERVAL_MS = 20_000
+const CHECK_INTERVAL_FACTOR = 100
 
 export interface CopyPorts extends ClaimPorts, BackupPorts {
   monitors: CopyMonitors
   holdings: KeptVersionsPorts['holdings']
   destinations: Destinations
   downloads: Pick<Downloads, 'recordsAt' | 'cancelUnfinished'>
-  /** Durable when it resolves. */
+  /** Saves the follow, and resolves once it is durable. */
   save(): Promise<void>
 }
 
@@ -47,23 +47,26 @@ export type Differences = Required<Pick<Follow, 'edited' | 'waiting' | 'unavaila
 
 export class FollowedCopy implements CopyObserver {
   differences: Differences = { edited: [], waiting: [], unavailable: [], extra: [], kept: [] }
-  /** When `check` will next look at every file, by `uptime`. */
+  /** The `uptime` at which `check` will next examine every file. */
   checkAt = 0
-  /** Every file has been checked since the node started. */
+  /** Whether every file has been checked since the node started. */
   isChecked = false
   readonly onNews: () => void
   readonly backup: TreeBackup
   readonly versions: KeptVersions
-  /** Kept files beyond those in `differences`. */
+  /** The number of kept files beyond those listed in `differences`. */
   moreKept = 0
   readonly #saved: SavedFollow
   readonly #ports: CopyPorts
   #monitor: CopyMonitor | undefined
-  /** Checked by the monitor, and not yet listed. */
+  /** The paths that the monitor has checked, but that are not yet reflected in `differences`. */
   #changed = new Set<string>()
-  /** Paths inside that have no row. */
+  /** The relative paths of the files that have no index row. */
   readonly #extra = new Set<string>()
-  /** The copies of conflicts before the last update. It leaves an edited one to the user, which no watch reports. */
+  /**
+   * The conflict copies before the last update. An update leaves an edited conflict copy to the user, and no file watcher reports
+   * that.
+   */
   #conflictCopies: string[] = []
   #needsRun = false
 
@@ -92,7 +95,7 @@ export class FollowedCopy implements CopyObserver {
   }
 
   /**
-   * Continues at the new path of a renamed copy.
+   * Switches to the new path of a local copy that was renamed.
    *
    * @throws NodeError `conflict` if the follow cannot continue there
    */
@@ -118,7 +121,10 @@ export class FollowedCopy implements CopyObserver {
     await save()
   }
 
-  /** Call it before each update. @param isDeclined - the user has declined its deletions @returns the id of the copy */
+  /**
+   * Prepares the local copy. Must be called before each update. @param isDeclined - whether the user has declined the update's
+   * deletions @returns the id of the local copy
+   */
   async prepare(version: SignedVersion, isDeclined: boolean, signal: AbortSignal): Promise<string> {
     const { placed } = this.#ports
     await this.#relocate(signal)
@@ -128,10 +134,10 @@ export class FollowedCopy implements CopyObserver {
       this.checkAt = 0
     }
     const { keepDeleted, groupFolder, applied, isDiverged } = this.#saved
-    const terms = {
+    const settings = {
       cid: version.root,
       marks: [...version.unreadable],
-      // A member who joins a group folder again has a new share, and what that lacks was not deleted.
+      // A member that rejoins a group folder has a new share, and files missing from that share do not count as deleted.
       keepsDeleted:
         keepDeleted === true ||
         isDeclined ||
@@ -139,12 +145,12 @@ export class FollowedCopy implements CopyObserver {
         (groupFolder !== undefined && applied === undefined),
       isDiverged
     }
-    // After a lost index, only the version that was on disk explains its files.
+    // After the index was lost, existing files are adopted only for the version that was last applied.
     const isAdopting =
       copy.follow?.isAdopting === true && (this.#saved.applied ?? version.root) === version.root
-    placed.write(copy.id, { copy: { follow: { id: this.#saved.id, ...terms, isAdopting } } })
+    placed.write(copy.id, { copy: { follow: { id: this.#saved.id, ...settings, isAdopting } } })
     this.#needsRun = false
-    this.#noteAbandonedCopies(copy)
+    this.#markAbandonedCopies(copy)
     this.#conflictCopies = placed
       .withState(copy.id, ['conflict', 'pending', 'waiting'], MAX_LISTED_DIFFERENCES)
       .flatMap(({ savedAs }) => savedAs ?? [])
@@ -152,18 +158,18 @@ export class FollowedCopy implements CopyObserver {
     return copy.id
   }
 
-  /** Looks at the files that have changed here, and from time to time at all of them. No update may be running. */
+  /** Checks the locally changed files, and periodically all files. Must not be called during an update. */
   async check(signal: AbortSignal): Promise<void> {
     const { files, placed } = this.#ports
     const copy = this.#copy()
     if (copy === undefined) return
     await files.checkMounted(copy.root)
-    const isThere = (await files.stat(copy.root))?.isFolder === true
+    const exists = (await files.stat(copy.root))?.isFolder === true
     const monitor = await this.#joinMonitor()
     await abortable(monitor.idle(), signal)
     const startedAt = this.#ports.clock.timers.uptime()
     await abortable(monitor.check(startedAt >= this.checkAt && !this.#changed.has('') ? [''] : []), signal)
-    this.#noteAbandonedCopies(copy)
+    this.#markAbandonedCopies(copy)
     const isFull = this.#changed.has('')
     const paths = isFull || this.#changed.size > MAX_LISTED_DIFFERENCES ? [''] : [...this.#changed]
     this.#changed = new Set()
@@ -171,10 +177,10 @@ export class FollowedCopy implements CopyObserver {
     const isAffected = (path: string): boolean =>
       paths.some(at => at === '' || path === at || path.startsWith(`${at}/`))
     const skipped = placed.withState(copy.id, ['skipped'], MAX_LISTED_DIFFERENCES)
-    if (!isThere || ((!isFull || !this.isChecked) && skipped.some(({ path }) => isAffected(path))))
+    if (!exists || ((!isFull || !this.isChecked) && skipped.some(({ path }) => isAffected(path))))
       this.#needsRun = true
     for (const path of this.#extra) if (isAffected(path)) this.#extra.delete(path)
-    for (const inside of isThere ? paths : [])
+    for (const inside of exists ? paths : [])
       for await (const path of unknownFiles(copy, inside, this.#ports)) {
         signal.throwIfAborted()
         if (this.#extra.size >= MAX_LISTED_DIFFERENCES) break
@@ -184,7 +190,7 @@ export class FollowedCopy implements CopyObserver {
       await this.backUp()
       const endedAt = this.#ports.clock.timers.uptime()
       this.isChecked = true
-      this.checkAt = endedAt + Math.max(MIN_CHECK_PAUSE_MS, PAUSE_FACTOR * (endedAt - startedAt))
+      this.checkAt = endedAt + Math.max(MIN_CHECK_INTERVAL_MS, CHECK_INTERVAL_FACTOR * (endedAt - startedAt))
     }
     this.list()
   }
@@ -212,7 +218,7 @@ export class FollowedCopy implements CopyObserver {
       skipped: rows('skipped').map(pathOf),
       renamed: renamedIn(copy, placed, MAX_LISTED_DIFFERENCES).map(({ name, path }) => ({ name, path }))
     })
-    // In a group folder, `extra` is offered to the user as their own files.
+    // In a group folder, `extra` is presented to the user as their own files.
     const kept = this.#saved.groupFolder === undefined ? rows('kept').filter(row => !isLostByAuthor(row)) : []
     const rescued = (this.#saved.forgotten ? placed.withState(copy.id, ['kept']) : rows('kept')).filter(
       isLostByAuthor
@@ -234,9 +240,10 @@ export class FollowedCopy implements CopyObserver {
   }
 
   /**
-   * Ends a conflict, or discards an edit. The version that loses goes to the trash.
+   * Resolves a conflict, or discards an edit. The discarded version is moved to the trash.
    *
-   * @param named - either file of the conflict: absolute, or inside the folder. The folder itself means the files kept after a restore
+   * @param named - the absolute or relative path of either file of the conflict. The folder itself selects the files kept after a
+   *   restore
    */
   async resolve(named: string, keep: 'mine' | 'theirs'): Promise<void> {
     const { files, placed } = this.#ports
@@ -255,16 +262,16 @@ export class FollowedCopy implements CopyObserver {
         message: `${named} has no conflict and was not edited; see: p2pnode follows`
       })
     const [mine, theirs] = [join(copy.root, row.path), row.savedAs && join(copy.root, row.savedAs)]
-    const loser = keep === 'mine' ? theirs : mine
-    const old = loser === null ? undefined : await this.#oldFile(copy, loser)
+    const discarded = keep === 'mine' ? theirs : mine
+    const old = discarded === null ? undefined : await this.#prepareTrash(copy, discarded)
     const isDone =
       keep === 'theirs' && theirs !== null && (await files.lstat(theirs)) !== undefined
         ? (await files.move(theirs, mine, { replaces: old }))?.path === mine
-        : loser === null || old === undefined || (await files.trash.add(copy.root, loser, old))
+        : discarded === null || old === undefined || (await files.trash.add(copy.root, discarded, old))
     if (!isDone)
       throw new NodeError({
         code: 'conflict',
-        message: `${loser} was just modified, so it was kept; check it, then retry`
+        message: `${discarded} was just modified, so it was kept; check it, then retry`
       })
     const next: PlacedRow = { ...row, savedAs: null, state: keep === 'mine' ? 'edited' : 'pending' }
     placed.write(copy.id, {
@@ -281,8 +288,8 @@ export class FollowedCopy implements CopyObserver {
       throw badInput('keep', 'these files are already kept; to discard them, use --keep theirs')
     for (const row of placed.withState(copy.id, ['kept']).filter(isLostByAuthor)) {
       const path = join(copy.root, savedPathOf(row))
-      const old = await this.#oldFile(copy, path)
-      // An update may have put the author's file there meanwhile.
+      const old = await this.#prepareTrash(copy, path)
+      // An update may have written the author's file to this path in the meantime.
       if (placed.row(copy.id, row.source)?.state !== 'kept') continue
       if (old === undefined || (await files.trash.add(copy.root, path, old)))
         placed.write(copy.id, { dropped: [row.source] })
@@ -291,17 +298,17 @@ export class FollowedCopy implements CopyObserver {
     this.onNews()
   }
 
-  async #oldFile({ root }: LocalCopy, path: string): Promise<OldFile | undefined> {
+  async #prepareTrash({ root }: LocalCopy, path: string): Promise<OldFile | undefined> {
     const { files, clock } = this.#ports
-    const facts = await files.lstat(path)
-    if (facts === undefined) return undefined
-    const { kind, stamp, size } = facts
+    const stats = await files.lstat(path)
+    if (stats === undefined) return undefined
+    const { kind, stamp, size } = stats
     if (kind !== 'file')
       throw badInput('path', `${path} is not a regular file; move or delete it, then retry`)
     return { stamp, size, trashed: await files.trash.prepare(root, path, { at: clock.now(), size }) }
   }
 
-  /** Does nothing while the files are between two versions. */
+  /** Backs up the directory nodes. Does nothing while an update is incomplete. */
   async backUp(): Promise<void> {
     const copy = this.#copy()
     const isSettled = copy?.hasFinished && this.#ports.placed.withState(copy.id, ['pending'], 1).length === 0
@@ -329,7 +336,7 @@ export class FollowedCopy implements CopyObserver {
     for (const path of paths) this.#changed.add(path)
   }
 
-  /** The last version that was examined would remove too many files. */
+  /** Whether the last examined version would remove so many files that it needs confirmation. */
   get isDeletionPending(): boolean {
     return this.#copy()?.shrinking?.until === null
   }
@@ -340,7 +347,7 @@ export class FollowedCopy implements CopyObserver {
       .find(({ follow }) => follow?.id === this.#saved.id)
   }
 
-  #noteAbandonedCopies({ id }: LocalCopy): void {
+  #markAbandonedCopies({ id }: LocalCopy): void {
     for (const path of this.#conflictCopies.splice(0))
       if (!this.#ports.placed.at(id, path).some(row => savedPathOf(row) === path)) this.#changed.add(path)
   }

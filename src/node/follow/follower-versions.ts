@@ -1,5 +1,5 @@
 /**
- * Asks a follower what it has of the versions that this node has forgotten.
+ * Queries a follower for the content that it has of versions that this node lost in a restore.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import type { HeadSeal } from '../../catalog/index.ts'
@@ -12,9 +12,9 @@ import type { VersionLinks } from './ports.ts'
 import type { FollowerVersion } from './recovery-plan.ts'
 import { isSameFolder } from './version-rules.ts'
 
-/** For all requests to one follower, which checks each file that it offers. */
+/** The timeout for all requests to one follower, which verifies each file that it lists. */
 const TIMEOUT_MS = 120_000
-/** Allows as many folders as files. */
+/** The maximum number of pages of cids, which allows for as many folders as files. */
 const MAX_PAGES = (2 * MAX_FOLLOWED_FILES) / MAX_KEPT_CIDS
 
 export interface FollowerVersionPorts {
@@ -25,7 +25,10 @@ export interface FollowerVersionPorts {
   versions: { hasForgotten(version: FolderVersion): Promise<boolean> }
 }
 
-/** Rejects if the peer cannot be reached, or sends a version that this node has not signed for this folder. */
+/**
+ * Returns the follower's versions that are missing from this node's history. Rejects if the peer is unreachable, or sends a
+ * version that this node has not signed for this folder.
+ */
 export async function fetchFollowerVersions(
   peer: PeerKey,
   folder: FolderId,
@@ -45,16 +48,16 @@ export async function fetchFollowerVersions(
     }
     throw new Error(`${peer} sent an incomplete list of kept files`)
   }
-  const offers: FollowerVersion[] = []
+  const found: FollowerVersion[] = []
   for (let count = 0; count <= MAX_FORGOTTEN_VERSIONS; count++) {
-    const answer = await links.ask(peer, request, limit.signal)
-    if (answer.type !== 'newer') break
-    const opened = await seal.open(answer.envelope)
+    const response = await links.ask(peer, request, limit.signal)
+    if (response.type !== 'newer') break
+    const opened = await seal.open(response.envelope)
     const version = opened?.signer === self ? decodeVersion(opened.payload) : undefined
     if (version === undefined || !isSameFolder(version, folder) || version.seq <= request.after)
       throw new Error(`${peer} sent a version that was not requested`)
-    if (await versions.hasForgotten(version)) offers.push({ peer, version, cids: await listCids() })
+    if (await versions.hasForgotten(version)) found.push({ peer, version, cids: await listCids() })
     request.after = version.seq
   }
-  return offers
+  return found
 }

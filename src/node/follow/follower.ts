@@ -21,7 +21,7 @@ import type { SavedFollow } from './ports.ts'
 import type { SignedVersion } from './version-rules.ts'
 import { VersionWatch, type WatchPorts } from './version-watch.ts'
 
-/** A newer version replaces an update that has had nothing for this long: its files may have changed at the author. */
+/** A newer version replaces an update that has stalled for this long, because the author may have changed the update's files. */
 const STALLED_MS = 2_000
 /** A stall of this length is shown to the user. */
 const SHOWN_STALL_MS = 10_000
@@ -48,39 +48,39 @@ export class Follower {
   readonly copy: FollowedCopy
   readonly #ports: FollowerPorts
   readonly #loopGuard: LoopGuard
-  readonly #news = new ChangeSignal()
+  readonly #changes = new ChangeSignal()
   #download: Download | undefined
   #isStalled = false
-  /** Why the update to `root` has not happened. */
+  /** The error that prevented the update to `root`. */
   #failure: { root: string; error: Error } | undefined
-  /** An unanswered question stays open while a newer version is examined. */
-  #earlierQuestion: NeedsConfirmation | undefined
-  /** The user's answer to the question about an update. Without `root`, it applies to the next update. */
+  /** An unanswered confirmation request, which stays pending while a newer version is examined. */
+  #earlierConfirmation: NeedsConfirmation | undefined
+  /** The user's answer to the confirmation request for an update. Without `root`, it applies to the next update. */
   #answer: { root?: string | undefined; choice: Choice } | undefined
   #running: { stop: AbortController; ended: Promise<unknown> } | undefined
   /** Ends the wait for the update in progress. */
   #outdated: AbortController | undefined
   #reported = ''
-  /** The files on disk are those of this version, apart from the listed differences. */
-  #reached: SignedVersion | undefined
+  /** The version that the files on disk match, apart from the listed differences. */
+  #currentVersion: SignedVersion | undefined
 
   constructor(saved: SavedFollow, ports: FollowerPorts) {
     this.saved = saved
     this.#ports = ports
     this.#loopGuard = new LoopGuard(saved, ports)
     this.watch = new VersionWatch(saved, ports)
-    this.copy = new FollowedCopy(saved, ports, () => this.#news.notify())
+    this.copy = new FollowedCopy(saved, ports, () => this.#changes.notify())
   }
 
   start(): void {
-    // Versions up to 0.3.0 stored no mark.
+    // Versions up to 0.3.0 did not store `mark`.
     if (this.watch.latest !== undefined && !this.saved.isNew)
       this.saved.mark ??= historyPointOf(this.watch.latest)
     if (this.watch.latest !== undefined) this.copy.versions.onVersion(this.watch.latest)
     this.watch.reportKept(this.copy.versions.lostFiles().length)
     const stop = new AbortController()
     const ended = Promise.all([
-      this.watch.run(() => this.#news.notify(), stop.signal),
+      this.watch.run(() => this.#changes.notify(), stop.signal),
       this.#run(stop.signal)
     ])
     this.#running = { stop, ended }
@@ -93,31 +93,34 @@ export class Follower {
     await this.copy.close()
   }
 
-  /** A confirmation applies only to the version that the user was asked about. @throws NodeError `conflict` */
+  /**
+   * Applies the user's answer to the pending confirmation request. A confirmation applies only to the version that the user was
+   * asked about. @throws NodeError `conflict`
+   */
   answer(choice: Choice): void {
-    if (this.#question() === undefined)
+    if (this.#pendingConfirmation() === undefined)
       throw new NodeError({ code: 'conflict', message: `no update of ${this.saved.name} needs confirmation` })
     if (choice === 'confirm' && this.#failure === undefined) {
       const message = `the author has changed ${this.saved.name} again; confirm once the changes have stopped`
       throw new NodeError({ code: 'conflict', message })
     }
     this.#answer = { root: choice === 'confirm' ? this.#failure?.root : undefined, choice }
-    this.#earlierQuestion = undefined
+    this.#earlierConfirmation = undefined
     this.#failure = undefined
-    this.#news.notify()
+    this.#changes.notify()
   }
 
-  /** The author may have been blocked or removed, or admitted again. */
+  /** Called when the author may have been blocked, removed or readmitted. */
   onAccessChanged(): void {
     if (this.watch.exclusion !== undefined) this.#outdated?.abort()
-    this.#news.notify()
+    this.#changes.notify()
   }
 
   view(): Follow {
     const { id, name, path, author, only, keepDeleted, groupFolder, asOf, conflicts, skipped, renamed } =
       this.saved
     const download = this.#download
-    const left = download?.size == null ? null : Math.max(0, download.size - download.bytesDone)
+    const bytesLeft = download?.size == null ? null : Math.max(0, download.size - download.bytesDone)
     this.saved.nickname = this.#ports.nicknameOf(author) ?? this.saved.nickname
     return {
       id,
@@ -135,7 +138,7 @@ export class Follower {
       pending:
         download === undefined
           ? null
-          : { download: download.id, bytes: left, ...(this.#isStalled && { stalled: true }) },
+          : { download: download.id, bytes: bytesLeft, ...(this.#isStalled && { stalled: true }) },
       conflicts,
       skipped,
       renamed,
@@ -151,14 +154,14 @@ export class Follower {
   #state(): Follow['state'] {
     if (this.#isSuspended()) return 'paused'
     if (this.watch.obstacle === 'other-network' || this.#download?.state === 'paused') return 'paused'
-    if (this.#question() !== undefined) return 'needs-confirmation'
+    if (this.#pendingConfirmation() !== undefined) return 'needs-confirmation'
     if (this.#download !== undefined) return 'updating'
     if (isDiskPause(this.#failure?.error)) return 'paused'
     if (this.#failure !== undefined) return 'failed'
     const { latest } = this.watch
     if (latest === undefined) return 'waiting'
     // A temporary node only reports what was stored.
-    const reached = this.#running === undefined ? this.saved.applied : this.#reached?.root
+    const reached = this.#running === undefined ? this.saved.applied : this.#currentVersion?.root
     if (latest.root !== reached) return 'updating'
     return this.#lacksFiles() ? 'waiting' : 'up-to-date'
   }
@@ -167,15 +170,15 @@ export class Follower {
     return this.watch.exclusion !== undefined || this.saved.loop !== undefined
   }
 
-  #question(): NeedsConfirmation | undefined {
+  #pendingConfirmation(): NeedsConfirmation | undefined {
     const error = this.#failure?.error
     if (error !== undefined) return error instanceof NeedsConfirmation ? error : undefined
-    return this.#earlierQuestion && this.copy.isDeletionPending ? this.#earlierQuestion : undefined
+    return this.#earlierConfirmation && this.copy.isDeletionPending ? this.#earlierConfirmation : undefined
   }
 
   #problem(): Error | undefined {
     return this.saved.loop === undefined
-      ? (this.#failure?.error ?? this.#question())
+      ? (this.#failure?.error ?? this.#pendingConfirmation())
       : followLoop(this.saved.name)
   }
 
@@ -184,35 +187,35 @@ export class Follower {
     return error instanceof NeedsConfirmation ? error.summary : (error?.message ?? null)
   }
 
-  /** Never rejects. */
+  /** Runs the update loop until `signal` aborts. Never rejects. */
   async #run(signal: AbortSignal): Promise<void> {
     let savedVersion = this.saved.version
     let { obstacle } = this.watch
     for (let failures = 0, retryAt = 0; !signal.aborted; ) {
-      const seen = this.#news.count
+      const seen = this.#changes.count
       const { latest } = this.watch
       if (this.#failure !== undefined && this.#failure.root !== latest?.root) {
-        this.#earlierQuestion = this.#question()
+        this.#earlierConfirmation = this.#pendingConfirmation()
         this.#failure = undefined
       }
-      // What failed while the author was away may succeed now.
+      // An update that failed while the author was offline may succeed now.
       if (obstacle !== null && this.watch.obstacle === null) retryAt = 0
       obstacle = this.watch.obstacle
-      const onlyAsks =
+      const onlyNeedsConfirmation =
         this.#failure?.error instanceof NeedsConfirmation && this.copy.differences.waiting.length === 0
-      const mayRetry = this.#ports.clock.timers.uptime() >= retryAt && !onlyAsks
+      const mayRetry = this.#ports.clock.timers.uptime() >= retryAt && !onlyNeedsConfirmation
       const answer = this.#answer
       try {
         if (latest !== undefined && this.watch.exclusion === undefined)
           await this.#loopGuard.check(latest, signal)
         if (this.#isSuspended()) {
           this.#failure = undefined
-          this.#earlierQuestion = undefined
-          this.#reached = undefined
+          this.#earlierConfirmation = undefined
+          this.#currentVersion = undefined
           await this.#ports.downloads.cancelUnfinished(this.saved.path, { exceptPaused: true })
         } else if (latest !== undefined && (this.#failure === undefined || mayRetry)) {
-          await this.#reach(latest, signal)
-          // The failure may have been that of a save.
+          await this.#syncTo(latest, signal)
+          // Save again, in case the earlier failure was a failed save.
           if (failures > 0) await this.#ports.save()
           failures = 0
         }
@@ -223,20 +226,21 @@ export class Follower {
       } catch (error) {
         if (signal.aborted) return
         this.#ports.onError(error)
-        this.#reached = undefined
+        this.#currentVersion = undefined
         // The user answered while this version was examined.
         if (error instanceof NeedsConfirmation && this.#answer !== answer) continue
         this.#failure = { root: latest?.root ?? '', error: error as Error }
-        const isAway = error instanceof NodeError && 'isAway' in error.fault
-        // A watch does not survive its disk, and files may change while that is elsewhere.
-        if (isAway) await this.copy.close()
+        const isDiskUnavailable = error instanceof NodeError && 'isAway' in error.fault
+        // File watchers do not survive an unmount, and files may change while the disk is mounted elsewhere.
+        if (isDiskUnavailable) await this.copy.close()
         retryAt =
-          this.#ports.clock.timers.uptime() + backoffMs(isAway ? 0 : failures++, FIRST_RETRY_MS, MAX_RETRY_MS)
+          this.#ports.clock.timers.uptime() +
+          backoffMs(isDiskUnavailable ? 0 : failures++, FIRST_RETRY_MS, MAX_RETRY_MS)
       }
       this.#report()
       const idleMs = this.saved.loop === undefined || obstacle !== null ? MAX_RETRY_MS : LOOP_CHECK_MS
       const untilCheck =
-        this.#reached === undefined
+        this.#currentVersion === undefined
           ? idleMs
           : Math.ceil(this.copy.checkAt - this.#ports.clock.timers.uptime())
       using pause = timeLimit(
@@ -244,11 +248,11 @@ export class Follower {
         this.#failure === undefined ? Math.max(STALL_CHECK_MS, untilCheck) : FIRST_RETRY_MS,
         signal
       )
-      await this.#news.after(seen, pause.signal)
+      await this.#changes.after(seen, pause.signal)
     }
   }
 
-  async #reach(version: SignedVersion, signal: AbortSignal): Promise<void> {
+  async #syncTo(version: SignedVersion, signal: AbortSignal): Promise<void> {
     const { saved } = this
     const { confirmedAt } = this.watch
     let isUpdated = false
@@ -259,10 +263,10 @@ export class Follower {
     }
     this.copy.versions.onVersion(version)
     saved.mark = historyPointOf(version)
-    // A new version comes first; checking all files takes longer than most updates.
+    // Apply a new version before checking, because checking all files takes longer than most updates.
     if (this.copy.has(version) || saved.applied === version.root) await this.copy.check(signal)
     if (!this.copy.has(version) || this.#hasUnfinishedUpdate()) {
-      this.#reached = undefined
+      this.#currentVersion = undefined
       if (!(await this.#update(version, signal))) return
       isUpdated = true
       if (saved.applied === undefined && this.copy.has(version)) {
@@ -271,12 +275,12 @@ export class Follower {
       } else await this.copy.check(signal)
     }
     this.#failure = undefined
-    this.#earlierQuestion = undefined
+    this.#earlierConfirmation = undefined
     this.#answer = undefined
-    // Something changed here during the update.
+    // Local files changed during the update.
     if (!this.copy.has(version) || !this.copy.isChecked)
-      return void this.#ports.clock.timers.after(STALL_CHECK_MS, () => this.#news.notify())
-    this.#reached = version
+      return void this.#ports.clock.timers.after(STALL_CHECK_MS, () => this.#changes.notify())
+    this.#currentVersion = version
     this.watch.reportKept(this.copy.versions.lostFiles().length)
     saved.isDiverged = undefined
     saved.applied = version.root
@@ -293,7 +297,10 @@ export class Follower {
     if (isUpdated) await this.#ports.save()
   }
 
-  /** The first check examines and reshares every file, so a newer version does not wait for it. @returns false if there is one */
+  /**
+   * Runs the first check, which examines and reshares every file, and aborts it if a newer version arrives. @returns false if
+   * there is a newer version
+   */
   async #checkUnlessOutdated({ root }: SignedVersion, signal: AbortSignal): Promise<boolean> {
     if (this.watch.latest?.root !== root) return false
     const outdated = new AbortController()
@@ -305,14 +312,17 @@ export class Follower {
     return !outdated.signal.aborted
   }
 
-  /** After a crash, the files may be complete although their download was never recorded as done, or reshared. */
+  /**
+   * Whether an update is unfinished or paused. After a crash, the files may be complete although their download was never
+   * recorded as done or reshared.
+   */
   #hasUnfinishedUpdate(): boolean {
     return this.#ports.downloads
       .recordsAt(this.saved.path)
       .some(({ update, state }) => update !== undefined && (state === 'unfinished' || state === 'paused'))
   }
 
-  /** @returns false when a newer version has taken over, or the author was excluded */
+  /** Downloads a version. @returns false if a newer version has superseded it, or the author was excluded */
   async #update(version: SignedVersion, signal: AbortSignal): Promise<boolean> {
     const { root, restricted, signer, share, path } = version
     const { downloads, finder, save } = this.#ports
@@ -324,7 +334,7 @@ export class Follower {
     const choice = this.#answer?.root === root ? this.#answer.choice : undefined
     const copy = await this.copy.prepare(version, choice === 'decline', signal)
     saved.isNew = undefined
-    // After a crash, an older version must not be applied over this one.
+    // Save first, so that an older version is not applied over this one after a crash.
     await save()
     if (outdated.signal.aborted) return false
     finder.name(root, [this.watch.source ?? signer, signer])

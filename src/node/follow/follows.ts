@@ -24,7 +24,7 @@ import { type FollowSource, followLoop } from './loops.ts'
 import type { FollowStore, SavedFollow } from './ports.ts'
 import { isSameFolder, type SignedVersion } from './version-rules.ts'
 
-/** Each holds one stream to its author. */
+/** The maximum number of follows. Each holds one stream to its author. */
 export const MAX_FOLLOWS = 256
 
 export interface FollowsPorts extends Omit<FollowerPorts, 'save' | 'onUpdated'> {
@@ -34,7 +34,7 @@ export interface FollowsPorts extends Omit<FollowerPorts, 'save' | 'onUpdated'> 
   holdings: Pick<Holdings, 'isPublic' | 'hold'>
   downloadsFolder: string
   dataFolder: string
-  /** The id of this node's group. Follows of another network are kept, but ask nobody. */
+  /** The id of this node's group. Follows of another network are retained, but send no requests. */
   network: string | undefined
   random: Random
   onUpdated(follow: Follow, removed?: true): void
@@ -56,7 +56,7 @@ export class Follows implements FollowsApi {
     this.#ports = ports
   }
 
-  /** Before the downloads start: they need to know which folders are followed. */
+  /** Loads the saved follows. Must run before the downloads start, which need to know the followed folders. */
   async load(): Promise<void> {
     for (const saved of await this.#ports.store.load()) {
       const { watch } = this.#track(saved)
@@ -85,10 +85,10 @@ export class Follows implements FollowsApi {
     return [...this.#followers.values()].map(follower => follower.view())
   }
 
-  /** Names the first follow that has failed or cannot continue. */
+  /** Returns a warning about the first follow that has failed or cannot continue. */
   warnings(): Problem[] {
     const [first, ...others] = this.list().flatMap(({ path, state, error, obstacle, groupFolder }) => {
-      // Members may leave a group folder, and the others have nothing to do about it.
+      // A member may leave a group folder, which requires no action from the other members.
       if (obstacle === 'not-shared' && groupFolder === undefined)
         return { path, state, error: 'the author does not share this folder with you' }
       return error !== null && ['paused', 'needs-confirmation', 'failed'].includes(state)
@@ -97,12 +97,15 @@ export class Follows implements FollowsApi {
     })
     if (first === undefined) return []
     const more = others.length === 0 ? '' : ` (${others.length + 1} followed folders need attention)`
-    const what = first.state === 'needs-confirmation' ? 'needs confirmation' : 'is not being updated'
-    const message = `${first.path} ${what}: ${first.error}${more}; see: p2pnode follows`
+    const status = first.state === 'needs-confirmation' ? 'needs confirmation' : 'is not being updated'
+    const message = `${first.path} ${status}: ${first.error}${more}; see: p2pnode follows`
     return [{ message, reason: 'follow-needs-attention' }]
   }
 
-  /** Paused follows count too, so that a loop stays paused. Only a version proves that a folder is not restricted. */
+  /**
+   * Returns the follows for loop detection. Paused follows are included, so that a loop stays paused. A folder counts as
+   * restricted until a version shows otherwise.
+   */
   feeds(): FollowSource[] {
     return [...this.#followers.values()].flatMap(({ saved, watch }) => {
       const folder = watch.latest ?? saved.folder
@@ -113,7 +116,10 @@ export class Follows implements FollowsApi {
     })
   }
 
-  /** Only a version whose folder this node serves to everyone, and whose author has not withdrawn it. */
+  /**
+   * Returns the requested version if this node may forward it: this node must serve its folder publicly, and the author must not
+   * have withdrawn it.
+   */
   forwarded({ author, folder }: VersionRequest): SignedVersion | undefined {
     const { self, holdings } = this.#ports
     for (const { watch } of this.#followers.values()) {
@@ -126,15 +132,15 @@ export class Follows implements FollowsApi {
         obstacle === 'other-network'
       )
         continue
-      const isMeant =
+      const isRequested =
         [latest.signer, self].includes(author) &&
         ('share' in folder ? isSameFolder(folder, latest) : folder.cid === latest.root)
-      if (isMeant && holdings.isPublic(latest.root)) return latest
+      if (isRequested && holdings.isPublic(latest.root)) return latest
     }
     return undefined
   }
 
-  /** Answers an author that asks for its own folder. */
+  /** Responds to an author's request for its own folder. */
   async answerAuthor(request: VersionRequest, signal: AbortSignal): Promise<VersionResponse | KeptPage> {
     const { author, folder } = request
     const follower = this.#followers.values().find(({ watch: { latest, exclusion, obstacle } }) => {
@@ -150,7 +156,7 @@ export class Follows implements FollowsApi {
         'target',
         'a code or an encrypted link never changes; only a shared folder can be followed'
       )
-    // It may have to list a slow peer, and must not hold up other changes.
+    // Resolve outside the change queue, because listing a slow peer must not block other changes.
     const target = await this.#ports.targets.resolve(request.target, {
       ...options,
       isFolderOfPeer: true,
@@ -172,9 +178,9 @@ export class Follows implements FollowsApi {
     if (trace === 'loop') throw followLoop(name)
   }
 
-  /** @throws as `add` */
+  /** Adds the follow of a group member's subfolder. @throws the same errors as `add` */
   async addMember({ share, ...member }: MemberFollow): Promise<Follow> {
-    const saved = { ...this.#blank(), ...member, cid: '', folder: { share, path: '' } }
+    const saved = { ...this.#defaults(), ...member, cid: '', folder: { share, path: '' } }
     return await this.#changes.run('all', () => this.#add(saved))
   }
 
@@ -186,7 +192,7 @@ export class Follows implements FollowsApi {
 
   async #add(saved: SavedFollow): Promise<Follow> {
     if (this.#isStopped) throw stoppingError()
-    const same = await this.#sameAs(saved)
+    const same = await this.#findIdentical(saved)
     if (same !== undefined) {
       same.saved.keepDeleted = saved.keepDeleted ?? same.saved.keepDeleted
       same.saved.groupFolder ??= saved.groupFolder
@@ -278,7 +284,7 @@ export class Follows implements FollowsApi {
     const isFile = targets.entriesOf(cid).some(({ mime }) => mime !== 'inode/directory')
     if (parseCid(cid).codec === 'raw' || isFile)
       throw badInput('target', `${name} is a file; only folders can be followed`)
-    // The author decides what is written here, so it is never a guess among several providers.
+    // The author controls what is written to this folder, so it is never guessed from several providers.
     const [known, ...others] = await finder.known(cid)
     const author = target.from ?? (others.length === 0 ? known : undefined)
     if (author === self)
@@ -288,7 +294,7 @@ export class Follows implements FollowsApi {
         'target',
         `the author of ${name} cannot be determined; use the author's link, PEER/PATH, or a row number from search or browse`
       )
-    const path = await this.#placeFor({ ...target, from: author }, output)
+    const path = await this.#destinationFor({ ...target, from: author }, output)
     const [real, data] = [await destinations.realPath(path), await destinations.realPath(dataFolder)]
     if (
       isInside(real, data) ||
@@ -297,17 +303,27 @@ export class Follows implements FollowsApi {
       throw badInput('output', `${path} overlaps the data folder of this node`, 'data-folder')
     if ((await files.stat(real))?.isFolder === false)
       throw badInput('output', `${path} is a file; choose another folder with -o`, 'not-a-folder')
-    return { ...this.#blank(), name, path, only, keepDeleted, author, cid, folder: target.folder, restricted }
+    return {
+      ...this.#defaults(),
+      name,
+      path,
+      only,
+      keepDeleted,
+      author,
+      cid,
+      folder: target.folder,
+      restricted
+    }
   }
 
-  #blank(): Omit<SavedFollow, 'name' | 'path' | 'author' | 'cid' | 'restricted'> {
+  #defaults(): Omit<SavedFollow, 'name' | 'path' | 'author' | 'cid' | 'restricted'> {
     const { random, network } = this.#ports
     const id = Buffer.from(random.bytes(4)).toString('hex')
     return { id, isNew: true, network, peers: [], asOf: null, conflicts: [], skipped: [], renamed: [] }
   }
 
-  /** Beside the folder of an unrelated download, if that has the name. */
-  async #placeFor(target: DownloadTarget, output: string | undefined): Promise<string> {
+  /** Chooses the destination of a new follow. The name is numbered if the folder of an unrelated download has it. */
+  async #destinationFor(target: DownloadTarget, output: string | undefined): Promise<string> {
     const { files, downloadsFolder, downloads } = this.#ports
     if (output !== undefined && this.#ports.destinations.follows.has(resolve(output))) return resolve(output)
     const named = resolve(
@@ -320,7 +336,7 @@ export class Follows implements FollowsApi {
       )
         return true
       if (this.#ports.destinations.follows.has(path) || (await files.lstat(path)) === undefined) return false
-      // Its downloads may have been removed from the list. Only `-o` continues the copy of another share.
+      // The folder's downloads may have been removed from the list. Only `-o` continues the local copy of another share.
       const folder = { identity: identityOf(target), name: target.name }
       const former = await movedCopy(path, folder, this.#ports)
       if (former !== undefined && former.identity !== folder.identity && former.cid !== target.cid)
@@ -334,7 +350,7 @@ export class Follows implements FollowsApi {
     return path
   }
 
-  /** Whether `output` is an existing copy, and not the folder in which to create `inside`. */
+  /** Whether `output` is an existing local copy, rather than the parent folder in which to create `inside`. */
   async #isCopyAt(output: string, inside: string, target: DownloadTarget): Promise<boolean> {
     const { files, downloads } = this.#ports
     const folder = { identity: identityOf(target), name: target.name }
@@ -346,8 +362,11 @@ export class Follows implements FollowsApi {
     )
   }
 
-  /** @throws NodeError `conflict` when another follow writes in or around the same folder */
-  async #sameAs(next: SavedFollow): Promise<Follower | undefined> {
+  /**
+   * Returns the existing follow that is identical to `next`, if any. @throws NodeError `conflict` when another follow's folder
+   * overlaps its path
+   */
+  async #findIdentical(next: SavedFollow): Promise<Follower | undefined> {
     const real = await this.#ports.destinations.realPath(next.path)
     for (const follower of this.#followers.values()) {
       const { path, name, author, only, id, network, cid, folder } = follower.saved
@@ -393,7 +412,10 @@ export class Follows implements FollowsApi {
   }
 }
 
-/** A download that does not say which folder it is may be an earlier version, if it came publicly from the same author. */
+/**
+ * Whether a download is unrelated to the target. A download with no known folder identity may be an earlier version, if it was
+ * fetched publicly from the same author.
+ */
 function isUnrelated(record: DownloadRecord, target: DownloadTarget): boolean {
   const { cid, identity, finish, update } = record
   const wanted = identityOf(target)

@@ -1,18 +1,18 @@
 /**
- * Whether an author knew an earlier version, as in Couchbase's failover log. A higher number does not show that: the author may
- * have been restored from a backup. Pure.
+ * Determines whether a version descends from an earlier one, as Couchbase's failover log does. A higher sequence number does not
+ * prove that, because the author may have been restored from a backup. Pure.
  */
 import { type FolderVersion, type HistoryPoint, MAX_RUNS } from '../../wire/follow-message.ts'
 
 /** The run to which all versions without a history belong. */
 export const FIRST_RUN = '0000000000000000'
 
-/** The change of the share that a version shows. */
+/** Returns the history point of the latest share change that a version contains. */
 export function historyPointOf({ history, seq }: FolderVersion): HistoryPoint {
   return history?.[0] ?? { run: FIRST_RUN, seq }
 }
 
-/** A version without a history is taken to continue everything. */
+/** Whether a version's history includes the point `earlier`. A version without a history is assumed to include every point. */
 export function continuesHistory(
   { history }: Pick<FolderVersion, 'history'>,
   earlier: HistoryPoint

@@ -1,5 +1,6 @@
 /**
- * The follower's side of a recovery: keeps the versions that a restored author has forgotten, and serves their files to that author.
+ * The follower's side of a recovery: retains the versions that an author has lost in a restore, and serves their files to that
+ * author.
  */
 import { join } from 'node:path'
 import {
@@ -25,7 +26,7 @@ import { forEachLimit } from '../timing/for-each-limit.ts'
 import type { SavedFollow, SavedVersion } from './ports.ts'
 import type { SignedVersion } from './version-rules.ts'
 
-/** Beyond that, the oldest version is dropped. Its files stay. */
+/** The maximum number of retained versions. Beyond it, the oldest version is dropped, but its files stay. */
 export const MAX_FORGOTTEN_VERSIONS = 8
 const CONCURRENT_FILES = 32
 
@@ -40,8 +41,8 @@ export class KeptVersions {
   readonly #saved: SavedFollow
   readonly #ports: KeptVersionsPorts
   readonly #copy: () => LocalCopy | undefined
-  /** What is served to the author, by the number of the version. */
-  readonly #offers = new Map<number, { cids: string[]; held: Disposable }>()
+  /** The content that is being served to the author, by sequence number of the version. */
+  readonly #served = new Map<number, { cids: string[]; held: Disposable }>()
   #applying: SignedVersion | undefined
 
   constructor(saved: SavedFollow, ports: KeptVersionsPorts, copy: () => LocalCopy | undefined) {
@@ -50,23 +51,25 @@ export class KeptVersions {
     this.#copy = copy
   }
 
-  /** Call it before a version is applied. */
+  /** Records the version that is about to be applied. */
   onVersion(version: SignedVersion): void {
-    this.#saved.listed = this.#listed()
+    this.#saved.listed = this.#indexedVersion()
     this.#applying = version
   }
 
-  /** Call it before applying a version that does not continue this copy. @throws NodeError `disk` */
+  /**
+   * Retains the current version. Must be called before applying a version that does not descend from it. @throws NodeError `disk`
+   */
   async onForgotten(): Promise<void> {
     const { folders, placed } = this.#ports
-    const [copy, listed, { forgotten = [] }] = [this.#copy(), this.#listed(), this.#saved]
+    const [copy, listed, { forgotten = [] }] = [this.#copy(), this.#indexedVersion(), this.#saved]
     if (copy === undefined || listed === undefined || forgotten.some(({ seq }) => seq === listed.seq)) return
     await folders.save(this.#keyOf(listed), placed.allNodes(copy.id))
     this.#saved.forgotten = [...forgotten, listed]
     await this.#drop(this.#saved.forgotten.splice(0, forgotten.length + 1 - MAX_FORGOTTEN_VERSIONS))
   }
 
-  /** The kept files whose content the author does not have under another name. */
+  /** Returns the kept files whose content the author does not have under another name. */
   lostFiles(): PlacedRow[] {
     const { placed } = this.#ports
     const copy = this.#saved.forgotten && this.#copy()
@@ -77,39 +80,41 @@ export class KeptVersions {
     return placed.withState(copy.id, ['kept']).filter(row => isLostByAuthor(row) && isLost(row))
   }
 
-  /** Answers the author with the oldest version after `after`, or with a page of the content that is here of it. */
+  /** Responds to the author with the oldest version after `after`, or with a page of that version's locally available cids. */
   async answer(
     { after, keptPage }: VersionRequest,
     signal: AbortSignal
   ): Promise<VersionResponse | KeptPage> {
     const copy = this.#copy()
-    const version = [...(this.#saved.forgotten ?? []), this.#listed()].find(each => each && each.seq > after)
+    const version = [...(this.#saved.forgotten ?? []), this.#indexedVersion()].find(
+      each => each && each.seq > after
+    )
     if (copy === undefined || version === undefined) return { type: 'no-newer', reason: 'unknown' }
     if (keptPage === undefined) return { type: 'newer', envelope: Buffer.from(version.envelope, 'base64') }
     const cids =
-      (keptPage > 1 && this.#offers.get(version.seq)?.cids) || (await this.#offer(copy, version, signal))
+      (keptPage > 1 && this.#served.get(version.seq)?.cids) || (await this.#serve(copy, version, signal))
     const end = keptPage * MAX_KEPT_CIDS
     return { type: 'kept', cids: cids.slice(end - MAX_KEPT_CIDS, end), hasMore: end < cids.length }
   }
 
   close(): void {
-    for (const seq of this.#offers.keys()) this.#withdraw(seq)
+    for (const seq of this.#served.keys()) this.#withdraw(seq)
   }
 
   async remove(): Promise<void> {
     await this.#drop(this.#saved.forgotten ?? [])
   }
 
-  /** @returns the cids of the version's folders, and of the files that are intact */
-  async #offer(copy: LocalCopy, version: SavedVersion, signal: AbortSignal): Promise<string[]> {
+  /** Starts serving a version to the author. @returns the cids of the version's folders, and of its intact files */
+  async #serve(copy: LocalCopy, version: SavedVersion, signal: AbortSignal): Promise<string[]> {
     const { placed, folders, holdings, onError } = this.#ports
-    const isListed = version.seq === this.#listed()?.seq
-    const nodes = isListed ? placed.allNodes(copy.id) : await folders.load(this.#keyOf(version))
+    const isIndexed = version.seq === this.#indexedVersion()?.seq
+    const nodes = isIndexed ? placed.allNodes(copy.id) : await folders.load(this.#keyOf(version))
     const tree = await verifyFolder(version.root, nodes ?? new Map())
     const signed = new Set(tree.files.map(({ cid }) => cid))
     const files: HeldFile[] = []
     await forEachLimit(
-      isListed ? [...placed.rows(copy.id)] : this.lostFiles(),
+      isIndexed ? [...placed.rows(copy.id)] : this.lostFiles(),
       CONCURRENT_FILES,
       async row => {
         signal.throwIfAborted()
@@ -126,15 +131,15 @@ export class KeptVersions {
     )
     const cids = [...tree.folders.map(({ root }) => root), ...files.map(({ cid }) => cid)]
     this.#withdraw(version.seq)
-    // The offer of a listed version ends when a later one is requested.
-    for (const seq of isListed ? this.#offers.keys() : [])
+    // Stop serving an earlier indexed version when a later one is requested.
+    for (const seq of isIndexed ? this.#served.keys() : [])
       if (!this.#saved.forgotten?.some(each => each.seq === seq)) this.#withdraw(seq)
-    this.#offers.set(version.seq, { cids, held })
+    this.#served.set(version.seq, { cids, held })
     return cids
   }
 
-  /** The version whose directory nodes are in the index. */
-  #listed(): SavedVersion | undefined {
+  /** Returns the version whose directory nodes are in the index. */
+  #indexedVersion(): SavedVersion | undefined {
     const cid = this.#copy()?.cid
     if (this.#applying === undefined || this.#applying.root !== cid)
       return this.#saved.listed?.root === cid ? this.#saved.listed : undefined
@@ -150,8 +155,8 @@ export class KeptVersions {
   }
 
   #withdraw(seq: number): void {
-    this.#offers.get(seq)?.held[Symbol.dispose]()
-    this.#offers.delete(seq)
+    this.#served.get(seq)?.held[Symbol.dispose]()
+    this.#served.delete(seq)
   }
 
   #keyOf({ seq }: SavedVersion): string {

@@ -1,6 +1,6 @@
 /**
- * Decides whether one follow is paused as part of a loop. Where a loop cannot be traced, as through a node of version 0.3.0, it is
- * recognised by an echo: something that this node created comes back in the author's version.
+ * Decides whether one follow is paused as part of a loop. A loop that cannot be traced, e.g. through a node of version 0.3.0, is
+ * detected by an echo: content that this node created reappears in the author's version.
  */
 import type { Clock } from '../../base/ports.ts'
 import { isFolderRow, type PlacedIndex } from '../placed/placed-index.ts'
@@ -18,7 +18,7 @@ export interface LoopGuardPorts {
   loops: Pick<Loops, 'trace' | 'servedAround'>
   placed: PlacedIndex
   clock: Clock
-  /** Durable when it resolves. */
+  /** Saves the follow, and resolves once it is durable. */
   save(): Promise<void>
 }
 
@@ -26,18 +26,18 @@ export class LoopGuard {
   readonly #saved: SavedFollow
   readonly #ports: LoopGuardPorts
   #checked: { root: string; at: number } | undefined
-  /** Echoes that were there at the last check. They may remain from a loop that has ended. */
+  /** The echoes found by the last check. They may be left over from a loop that has ended. */
   #echoes: Set<string> | undefined
   /** When the author was last unreachable, or this guard was created. */
-  #awayAt: number
+  #unreachableAt: number
 
   constructor(saved: SavedFollow, ports: LoopGuardPorts) {
     this.#saved = saved
     this.#ports = ports
-    this.#awayAt = ports.clock.steadyNow()
+    this.#unreachableAt = ports.clock.steadyNow()
   }
 
-  /** Updates `saved.loop`. Call it before a version is applied. */
+  /** Updates `saved.loop`. Must be called before a version is applied. */
   async check({ root, signer, share, path }: SignedVersion, signal: AbortSignal): Promise<void> {
     const { loops, clock, save } = this.#ports
     const saved = this.#saved
@@ -46,7 +46,7 @@ export class LoopGuard {
     const validMs = saved.loop === undefined ? LONG_POLL_MS : LOOP_CHECK_MS
     if (this.#checked?.root === root && clock.steadyNow() - this.#checked.at < validMs) return
     const at = clock.steadyNow()
-    const loop = await this.#judge(
+    const loop = await this.#classify(
       await loops.trace({ from: { author: signer, share, path }, into: saved.path }, signal)
     )
     this.#checked = { root, at }
@@ -55,27 +55,30 @@ export class LoopGuard {
     await save()
   }
 
-  async #judge(trace: LoopTrace): Promise<SavedFollow['loop']> {
+  async #classify(trace: LoopTrace): Promise<SavedFollow['loop']> {
     const { loop, path, restricted } = this.#saved
     const now = this.#ports.clock.steadyNow()
     if (trace === 'loop') return 'traced'
     if (trace === 'unreachable') {
-      this.#awayAt = now
+      this.#unreachableAt = now
       return loop
     }
-    // Other restricted follows are missing from a trace.
+    // A trace omits other restricted follows, so it cannot rule out a loop for a restricted follow.
     if (trace === 'none' && !restricted) return undefined
     const roots = await this.#ports.loops.servedAround(path)
     const before = this.#echoes
     this.#echoes = new Set(this.#findEchoes(roots ?? []))
     if (loop === 'echo')
-      return roots !== undefined || now - this.#awayAt < FOLLOWER_POLL_MS ? loop : undefined
+      return roots !== undefined || now - this.#unreachableAt < FOLLOWER_POLL_MS ? loop : undefined
     return roots !== undefined && before !== undefined && !this.#echoes.isSubsetOf(before)
       ? 'echo'
       : undefined
   }
 
-  /** The author's paths that hold a version of the folder around this copy, or the numbered copy of one of its conflicts. */
+  /**
+   * Yields the author's paths that contain a version of a parent folder of this local copy, or a numbered duplicate of one of its
+   * conflicts.
+   */
   *#findEchoes(roots: readonly string[]): Iterable<string> {
     const { placed } = this.#ports
     const { id, path } = this.#saved

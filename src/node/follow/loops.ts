@@ -1,6 +1,6 @@
 /**
- * Finds follow loops: a follow that writes into a shared folder from which its own author, directly or through others, gets files.
- * Each author says which followed folders feed its folder, and the follower traces them back.
+ * Detects follow loops: a follow that writes into a shared folder from which its own author gets files, directly or through other
+ * peers. Each author reports which followed folders write into its folder, and the follower traces them upstream.
  */
 import { join, relative, sep } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
@@ -14,12 +14,12 @@ import { timeLimit } from '../timing/time-limit.ts'
 import { LONG_POLL_MS } from './own-versions.ts'
 import type { WatchPorts } from './version-watch.ts'
 
-const ASK_MS = 3_000
-const TRACE_MS = 10_000
+const REQUEST_TIMEOUT_MS = 3_000
+const TRACE_TIMEOUT_MS = 10_000
 const MAX_TRACED_FOLDERS = 64
-/** A trace that keeps returning to ever deeper subfolders of the copy is a loop too. */
+/** A trace that returns this many times to ever deeper subfolders of the local copy also counts as a loop. */
 const MAX_RETURNS = 3
-/** A follower that is online asks at least this often. */
+/** A follower that is online sends a request at least this often. */
 export const FOLLOWER_POLL_MS = 1.5 * LONG_POLL_MS
 const MAX_SERVED_FOLDERS = 256
 const MAX_SERVED_ROOTS = 16
@@ -38,7 +38,9 @@ export interface LoopPorts extends Pick<WatchPorts, 'links' | 'clock' | 'onError
   realPath(path: string): Promise<string>
 }
 
-/** `incomplete`: some node did not name its sources. `unreachable`: the author itself did not respond. */
+/**
+ * The result of a trace. `incomplete`: some node did not report its sources. `unreachable`: the author itself did not respond.
+ */
 export type LoopTrace = 'loop' | 'none' | 'incomplete' | 'unreachable'
 
 export function followLoop(name: string): NodeError {
@@ -54,13 +56,13 @@ export class Loops {
     this.#ports = ports
   }
 
-  /** A restricted follow is named only to its own author. */
-  async answer(folder: FolderId, asker: PeerKey): Promise<VersionResponse> {
-    const isAllowed = this.#ports.shares.folders.folderFor(asker, folder) !== undefined
+  /** Responds to a trace request with the folder's upstream follows. A restricted follow is revealed only to its own author. */
+  async answer(folder: FolderId, requester: PeerKey): Promise<VersionResponse> {
+    const isAllowed = this.#ports.shares.folders.folderFor(requester, folder) !== undefined
     const feeds = (isAllowed ? await this.#feedsOf(folder) : [])
-      .filter(({ from, isRestricted }) => !isRestricted || from.author === asker)
+      .filter(({ from, isRestricted }) => !isRestricted || from.author === requester)
       .map(({ from }) => from)
-      .sort((a, b) => Number(b.author === asker) - Number(a.author === asker))
+      .sort((a, b) => Number(b.author === requester) - Number(a.author === requester))
     const upstream = {
       folders: feeds.slice(0, MAX_UPSTREAM_FOLDERS),
       isComplete: feeds.length <= MAX_UPSTREAM_FOLDERS
@@ -73,10 +75,10 @@ export class Loops {
     const { self, shares, realPath, onError } = this.#ports
     const real = await realPath(into)
     if (!shares.list().some(({ path, reshared }) => !reshared && overlap(path, real))) return 'none'
-    using limit = timeLimit(this.#ports.clock, TRACE_MS, signal)
+    using limit = timeLimit(this.#ports.clock, TRACE_TIMEOUT_MS, signal)
     const seen = new Set<string>()
     const found = new Set<LoopTrace>()
-    /** @param part - the part of the copy whose sources are being traced */
+    /** @param part - the part of the local copy whose sources are being traced */
     const visit = async (folder: AuthorFolder, part: string, returns: number): Promise<void> => {
       const own = folder.author === self ? this.#pathOf(folder) : undefined
       if (own !== undefined && overlap(own, part)) {
@@ -87,9 +89,9 @@ export class Loops {
       if (seen.has(key)) return
       if (seen.size === MAX_TRACED_FOLDERS) return void found.add('incomplete')
       seen.add(key)
-      const answer = await this.#ask(folder, limit.signal).catch(error => void onError(error))
-      if (answer === undefined && folder === from) found.add('unreachable')
-      const upstream = answer?.type === 'no-newer' ? answer.upstream : undefined
+      const response = await this.#requestUpstream(folder, limit.signal).catch(error => void onError(error))
+      if (response === undefined && folder === from) found.add('unreachable')
+      const upstream = response?.type === 'no-newer' ? response.upstream : undefined
       if (!upstream?.isComplete) found.add('incomplete')
       await Promise.all(upstream?.folders.map(each => visit(each, part, returns)) ?? [])
     }
@@ -98,7 +100,7 @@ export class Loops {
     return (['loop', 'unreachable', 'incomplete'] as const).find(trace => found.has(trace)) ?? 'none'
   }
 
-  /** A follower has asked for a folder of this node. */
+  /** Records that a follower has requested a folder of this node. */
   onAsked({ share, path }: FolderId, root: string | undefined): void {
     const key = `${share}/${path}`
     const roots = this.#served.get(key)?.roots ?? new Map<string, true>()
@@ -107,7 +109,10 @@ export class Loops {
     setMostRecent(this.#served, key, { folder: { share, path }, askedAt, roots }, MAX_SERVED_FOLDERS)
   }
 
-  /** The recent roots of the followed folders of this node that are above a path. Undefined if nobody follows any of its files. */
+  /**
+   * Returns the recently served root cids of this node's followed folders that contain `path`. Undefined if no peer follows any
+   * files at that path.
+   */
   async servedAround(path: string): Promise<string[] | undefined> {
     const { realPath, clock } = this.#ports
     const real = await realPath(path)
@@ -118,7 +123,7 @@ export class Loops {
     return followed.length === 0 ? undefined : followed.flat()
   }
 
-  async #ask(
+  async #requestUpstream(
     { author, ...folder }: AuthorFolder,
     signal: AbortSignal
   ): ReturnType<LoopPorts['links']['ask']> {
@@ -127,7 +132,7 @@ export class Loops {
       const folders = (await this.#feedsOf(folder)).map(({ from }) => from)
       return { type: 'no-newer', reason: 'current', upstream: { folders, isComplete: true } }
     }
-    using limit = timeLimit(this.#ports.clock, ASK_MS, signal)
+    using limit = timeLimit(this.#ports.clock, REQUEST_TIMEOUT_MS, signal)
     return await links.ask(
       author,
       { author, folder, after: Number.MAX_SAFE_INTEGER, wait: false, trace: true },
@@ -135,7 +140,7 @@ export class Loops {
     )
   }
 
-  /** The follows that write in a folder, each narrowed to the part of its source that arrives there. */
+  /** Returns the follows that write into a folder, each narrowed to the part of its source that is written there. */
   async #feedsOf(folder: FolderId): Promise<FollowSource[]> {
     const own = this.#pathOf(folder)
     if (own === undefined) return []
@@ -147,7 +152,7 @@ export class Loops {
     return feeds
   }
 
-  /** `path` is remote input, and must not leave its share. */
+  /** Returns the local path of a shared folder. `path` is remote input, and must not escape its share. */
   #pathOf({ share, path }: FolderId): string | undefined {
     const root = this.#ports.shares.list().find(({ id }) => id === share)?.path
     return root === undefined || path.split(/[/\\]/).includes('..') ? undefined : join(root, path)
@@ -158,7 +163,7 @@ function overlap(a: string, b: string): boolean {
   return isInside(a, b) || isInside(b, a)
 }
 
-/** The part of a followed folder that arrives at `local`, when its copy is at `into`. */
+/** Returns the part of a followed folder that is written to `local`, given that its local copy is at `into`. */
 function narrowed(from: AuthorFolder, into: string, local: string): AuthorFolder {
   const below = isInside(into, local) ? relative(into, local).split(sep) : []
   const path = [from.path, ...below].filter(Boolean).join('/')

@@ -8,13 +8,13 @@ import { FIRST_RUN, withChange } from './history.ts'
 export interface ShareHistory {
   id: string
   path: string
-  /** Changes whenever the share's content does. Undefined if that is not known. */
+  /** A fingerprint that changes whenever the share's content does. Undefined if it is not known. */
   state?: string | undefined
   runs: HistoryPoint[]
 }
 
 export interface SavedHistory {
-  /** The last number that a version without a history has had. */
+  /** The last sequence number used by a version without a history. */
   firstRunSeq: number
   shares: ShareHistory[]
 }
@@ -23,7 +23,7 @@ export interface OwnHistoryPorts {
   random: Random
   /** `save` is durable. */
   store: { load(): Promise<SavedHistory>; save(history: SavedHistory): Promise<void> }
-  /** See `SavedShare.historyKey`. */
+  /** Returns the share's history key; see `SavedShare.historyKey`. */
   pathOf(share: string): string
   isShared(share: string): boolean
 }
@@ -38,7 +38,7 @@ export class OwnHistory {
     this.#ports = ports
   }
 
-  /** The history for the version `seq` of a share, once it is stored. One call at a time. @throws NodeError `disk` */
+  /** Stores and returns the history for version `seq` of a share. Calls must not overlap. @throws NodeError `disk` */
   async record(id: string, state: string | undefined, seq: number): Promise<HistoryPoint[]> {
     const known = await this.of(id)
     if (state !== undefined && known.state === state) return known.runs
@@ -62,7 +62,7 @@ export class OwnHistory {
     const path = this.#ports.pathOf(id)
     const { firstRunSeq, shares } = await this.#load()
     const known = shares.find(share => share.id === id)
-    // Another directory may be an older copy.
+    // A different directory may be an older copy of the folder, so it starts with an empty history.
     if (known !== undefined) return known.path === path ? known : { id, path, runs: [] }
     return { id, path, runs: firstRunSeq > 0 ? [{ run: FIRST_RUN, seq: firstRunSeq }] : [] }
   }

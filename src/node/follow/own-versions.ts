@@ -1,5 +1,5 @@
 /**
- * Signs versions of this node's shared folders, and answers requests for them.
+ * Signs versions of this node's shared folders, and responds to requests for them.
  */
 
 import { hash } from 'node:crypto'
@@ -30,23 +30,23 @@ import { continuesHistory, historyPointOf } from './history.ts'
 import type { OwnHistory } from './own-history.ts'
 import type { SignedVersion } from './version-rules.ts'
 
-/** The longest that a request is held, and so the age of "up to date as of" while the author is online. */
+/** The maximum time that a request is held open, and so the maximum age of "up to date as of" while the author is online. */
 export const LONG_POLL_MS = 30_000
-/** A forgotten version is signed again with a higher number. */
+/** The maximum number of cached signed versions. An evicted version is signed again with a higher sequence number. */
 const MAX_SIGNED = 4_096
 
 export interface OwnVersionPorts {
   self: PeerKey
   shares: Pick<SharedFolders, 'folderFor' | 'findFolder'>
   seal: HeadSeal
-  /** The last sequence number, of all folders together. `save` is durable. */
+  /** Stores the last sequence number, which all folders share. `save` is durable. */
   seqStore: { load(): Promise<number>; save(seq: number): Promise<void> }
   history: Pick<OwnHistory, 'record' | 'of' | 'rewrite'>
-  /** A version of a folder that this node follows, and may forward. */
+  /** Returns a version of a folder that this node follows and may forward. */
   forwarded(request: VersionRequest): SignedVersion | undefined
-  /** A peer in its audience has asked for a folder. */
+  /** Called when a peer in a folder's audience has requested the folder. */
   onAsked?(folder: SharedFolder): void
-  /** The share has no version for now. */
+  /** Whether versions of the share are temporarily withheld. */
   isDelayed?(share: string): boolean
   safeName(name: string): string
   onError?(error: unknown): void
@@ -56,7 +56,7 @@ export interface OwnVersionPorts {
 type Signed = Pick<SignedVersion, 'seq' | 'root' | 'envelope' | 'unreadable'>
 
 export class OwnVersions {
-  /** Notify it when a share or an audience has changed. */
+  /** Must be notified when a share or an audience has changed. */
   readonly changes = new ChangeSignal()
   readonly #ports: OwnVersionPorts
   readonly #signed = new Map<string, Signed & { state: string }>()
@@ -67,9 +67,9 @@ export class OwnVersions {
     this.#ports = ports
   }
 
-  async answer(request: VersionRequest, asker: PeerKey, signal: AbortSignal): Promise<VersionResponse> {
+  async answer(request: VersionRequest, requester: PeerKey, signal: AbortSignal): Promise<VersionResponse> {
     try {
-      return await this.#hold(request, asker, signal)
+      return await this.#longPoll(request, requester, signal)
     } catch (error) {
       if (!hasFault(error, 'disk')) throw error
       this.#ports.onError?.(error)
@@ -83,12 +83,15 @@ export class OwnVersions {
     return !continuesHistory({ history: runs }, historyPointOf(version))
   }
 
-  /** Followers treat the next version of the share as a restore. @throws NodeError `disk` */
+  /** Clears the share's history, so that followers treat its next version as a restore. @throws NodeError `disk` */
   forget(share: string): Promise<void> {
     return this.#rewrite(share, () => [])
   }
 
-  /** All files of a forgotten version are back, so followers may apply deletions again. @throws NodeError `disk` */
+  /**
+   * Adds a lost version back to the history once all its files are recovered, so that followers apply deletions again. @throws
+   * NodeError `disk`
+   */
   remember(version: FolderVersion): Promise<void> {
     return this.#rewrite(version.share, runs => [...runs, ...(version.history ?? [historyPointOf(version)])])
   }
@@ -100,35 +103,40 @@ export class OwnVersions {
     })
   }
 
-  async #hold(request: VersionRequest, asker: PeerKey, signal: AbortSignal): Promise<VersionResponse> {
+  async #longPoll(
+    request: VersionRequest,
+    requester: PeerKey,
+    signal: AbortSignal
+  ): Promise<VersionResponse> {
     using hold = timeLimit(this.#ports.clock, LONG_POLL_MS, signal)
     for (;;) {
       const seen = this.changes.count
-      const answer = await this.#answerNow(request, asker)
-      if (answer.type === 'newer' || !request.wait || hold.signal.aborted) return answer
-      // A share is unavailable during every change, and the new version follows.
-      if (answer.reason === 'unknown' || answer.reason === 'ambiguous') return answer
+      const response = await this.#respondNow(request, requester)
+      if (response.type === 'newer' || !request.wait || hold.signal.aborted) return response
+      // Keep waiting on `unavailable`: a share is unavailable during every change, and a new version follows.
+      if (response.reason === 'unknown' || response.reason === 'ambiguous') return response
       await this.changes.after(seen, hold.signal)
     }
   }
 
-  async #answerNow(request: VersionRequest, asker: PeerKey): Promise<VersionResponse> {
+  async #respondNow(request: VersionRequest, requester: PeerKey): Promise<VersionResponse> {
     const { self, shares, forwarded } = this.#ports
-    // One at a time, so that the order of the numbers is the order in which the folder was read.
+    // Sign serially, so that sequence numbers follow the order in which the folder was read.
     const version = await this.#signing.run('all', async () => {
       const { author, folder } = request
-      const id = 'share' in folder ? folder : author === self ? shares.findFolder(asker, folder) : 'unknown'
-      const own = author === self && typeof id !== 'string' ? shares.folderFor(asker, id) : undefined
+      const id =
+        'share' in folder ? folder : author === self ? shares.findFolder(requester, folder) : 'unknown'
+      const own = author === self && typeof id !== 'string' ? shares.folderFor(requester, id) : undefined
       if (own !== undefined) this.#ports.onAsked?.(own)
       if (author === self && typeof id !== 'string' && this.#ports.isDelayed?.(id.share)) return 'unavailable'
       if (own !== undefined)
         return (
-          (await this.#versionOf(own, shares.folderFor(asker, { ...own, path: '' }), request.held)) ??
+          (await this.#versionOf(own, shares.folderFor(requester, { ...own, path: '' }), request.held)) ??
           'unavailable'
         )
       return forwarded(request) ?? (typeof id === 'string' ? id : 'unknown')
     })
-    // Version 0.2.0, which states no limit, does not know this reason.
+    // Version 0.2.0, which sends no `maxUnreadable`, does not support the reason `ambiguous`.
     if (version === 'ambiguous' && request.maxUnreadable === undefined)
       return { type: 'no-newer', reason: 'unknown' }
     if (typeof version === 'string') return { type: 'no-newer', reason: version }
@@ -141,7 +149,7 @@ export class OwnVersions {
 
   async #versionOf(
     { root, unreadable: paths, ...folder }: SharedFolder,
-    whole: SharedFolder | undefined,
+    shareRoot: SharedFolder | undefined,
     held: Uint8Array | undefined
   ): Promise<Signed | undefined> {
     const { seqStore, safeName, clock } = this.#ports
@@ -152,15 +160,16 @@ export class OwnVersions {
     const state = hash('sha256', JSON.stringify([root, folder.restricted, marks]))
     const known = this.#signed.get(key)
     const isHeld = held !== undefined && known !== undefined && Buffer.compare(held, known.envelope) === 0
-    const shown = isHeld ? 0 : await this.#ownSeqIn(held)
-    if (known?.state === state && known.seq > shown) return known
+    const followerSeq = isHeld ? 0 : await this.#ownSeqIn(held)
+    if (known?.state === state && known.seq > followerSeq) return known
     const unreadable = [...new Set(marks.map(path => pathHash(path.split('/'), safeName)))].sort()
     const issuedAt = Math.max(0, Math.floor(clock.now()))
-    // The clock keeps the numbers rising if the stored one is lost, and the stored one if the clock is set back.
-    const seq = Math.max((this.#seq ?? (await seqStore.load())) + 1, issuedAt, shown + 1)
+    // The clock keeps sequence numbers increasing if the stored number is lost; the stored number does so if the clock is set
+    // back.
+    const seq = Math.max((this.#seq ?? (await seqStore.load())) + 1, issuedAt, followerSeq + 1)
     this.#seq = seq
-    const content = whole?.root && hash('sha256', JSON.stringify([whole.root, whole.unreadable]))
-    // Before the number: a first history takes the stored one for that of an earlier release.
+    const content = shareRoot?.root && hash('sha256', JSON.stringify([shareRoot.root, shareRoot.unreadable]))
+    // Record the history before saving `seq`, because a new history treats the stored number as that of a legacy version.
     const history = await this.#ports.history.record(folder.share, content, seq)
     await seqStore.save(seq)
     const envelope = await this.#seal({ ...folder, root, unreadable, seq, issuedAt, history })
@@ -168,7 +177,7 @@ export class OwnVersions {
     return { seq, root, envelope, unreadable }
   }
 
-  /** Drops the oldest runs if version 0.2.0 would refuse the envelope only because of them. */
+  /** Signs a version. Drops the oldest history runs if version 0.2.0 would reject the envelope only because of their size. */
   async #seal(version: FolderVersion & { history: HistoryPoint[] }): Promise<Uint8Array> {
     const { history, unreadable } = version
     const envelope = await this.#ports.seal.seal(encodeVersion(version))
@@ -178,7 +187,10 @@ export class OwnVersions {
       : await this.#seal({ ...version, history: history.slice(0, -1) })
   }
 
-  /** 0 unless this node has signed it. A follower's bare `after` could exhaust the numbers. */
+  /**
+   * Returns the envelope's sequence number, or 0 unless this node signed it. Trusting a follower's unsigned `after` could exhaust
+   * the sequence numbers.
+   */
   async #ownSeqIn(envelope: Uint8Array | undefined): Promise<number> {
     const opened = envelope && (await this.#ports.seal.open(envelope))
     return opened?.signer === this.#ports.self ? decodeVersion(opened.payload).seq : 0

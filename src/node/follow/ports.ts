@@ -1,5 +1,5 @@
 /**
- * What following needs from outside.
+ * The stored types and external dependencies of follows.
  */
 
 import type { PeerKey } from '../../base/ports.ts'
@@ -15,7 +15,7 @@ import type { Follow } from '../api/api.ts'
 export interface SavedVersion {
   seq: number
   root: string
-  /** In base64. */
+  /** The signed envelope, in base64. */
   envelope: string
 }
 
@@ -33,33 +33,33 @@ export interface SavedFollow
     | 'renamed'
     | 'groupFolder'
   > {
-  /** Until the first version arrives, the peer that the link names. */
+  /** The author of the folder. Until the first version arrives, this is the peer named in the link. */
   author: PeerKey
   nickname?: string | undefined
-  /** From the link. Empty in a group folder. */
+  /** The cid from the link. Empty in a group folder. */
   cid: string
-  /** From the link, or from the author when the follow was added. */
+  /** The share and path, taken from the link or requested from the author when the follow was added. */
   folder?: FolderId | undefined
   restricted: boolean
-  /** The group in which it was added. */
+  /** The group in which the follow was added. */
   network?: string | undefined
   /** The signed envelope of the newest known version, in base64. */
   version?: string | undefined
   /** The root that was last applied completely. */
   applied?: string | undefined
-  /** Of the newest version from which files may have been placed. */
+  /** The history point of the newest version from which files may have been written. */
   mark?: HistoryPoint | undefined
-  /** The author has forgotten a version that is here. Until an update completes, nothing is removed or replaced. */
+  /** Set if the author has lost a version that this node has. Until an update completes, no file is removed or replaced. */
   isDiverged?: true | undefined
   /** The version that was in the index when the last update began. */
   listed?: SavedVersion | undefined
-  /** The versions that the author has forgotten, oldest first. */
+  /** The versions that the author has lost in a restore, oldest first. */
   forgotten?: SavedVersion[] | undefined
-  /** It has no rows in the index yet, so it may adopt the files in its folder. */
+  /** Set while the follow has no rows in the index, so that it may adopt the files in its folder. */
   isNew?: true | undefined
-  /** It comes from a backup, and was not reshared with everyone then. */
+  /** Set if the follow was restored from a backup, and was not publicly reshared at the time of the backup. */
   isUnshared?: true | undefined
-  /** It is paused as part of a loop, which was found in this way. */
+  /** Set while the follow is paused as part of a loop; the value is how the loop was detected. */
   loop?: 'traced' | 'echo' | undefined
   /** Other peers that had the folder. */
   peers: PeerKey[]
@@ -67,12 +67,12 @@ export interface SavedFollow
 
 export interface FollowStore {
   load(): Promise<SavedFollow[]>
-  /** Durable when it resolves. @throws NodeError `disk` */
+  /** Saves the follows, and resolves once they are durable. @throws NodeError `disk` */
   save(follows: readonly SavedFollow[]): Promise<void>
 }
 
 export interface VersionLinks {
-  /** Dials the peer if necessary. Rejects when it cannot be reached. */
+  /** Sends a version request, dialling the peer if necessary. Rejects if the peer is unreachable. */
   ask(
     peer: PeerKey,
     request: VersionRequest,

@@ -14,17 +14,21 @@ import type { Shares } from '../share/shares.ts'
 import type { OwnVersions } from './own-versions.ts'
 import { cancelRecoveries, type PossibleFollower, Recovery, type RecoveryPorts } from './recovery.ts'
 
-/** Per share. The one that has been silent longest is forgotten. */
-const MAX_KEEPERS = 256
-/** Between two attempts. Versions are published meanwhile. */
+/** The maximum number of followers tracked per share; the least recently seen is evicted. */
+const MAX_FOLLOWERS = 256
+/** The delay after a failed attempt. Versions are published in the meantime. */
 const RETRY_MS = 10_000
-const PARTIAL = 'the recovery may be incomplete: for some files, no reachable follower had an unedited copy'
+const PARTIAL_WARNING =
+  'the recovery may be incomplete: for some files, no reachable follower had an unedited copy'
 
 export interface SavedRecovery {
   share: string
-  /** What the user is waiting for. `folder`: all files of a folder that was missing. */
+  /** The recovery that the user has requested. `folder` means all files of a folder that was missing. */
   wanted?: 'files' | 'folder' | undefined
-  /** How many files each follower kept when a recovery last finished. The author had deleted any that remain. */
+  /**
+   * The number of files that each follower kept when the last recovery finished. Any files that remain were deleted by the
+   * author.
+   */
   settled: Record<string, number>
 }
 
@@ -39,16 +43,16 @@ export interface RecoveriesPorts extends RecoveryPorts {
 
 interface ShareState {
   saved: SavedRecovery
-  /** The followers that have asked for a version in this run, by `keyOf`. */
+  /** The followers that have requested a version since the node started, by `keyOf`. */
   keepers: Map<string, PossibleFollower & { kept: number; hasCopy: boolean }>
-  /** Of the share, at the last attempt. */
+  /** The path of the share at the last attempt. */
   path?: string | undefined
   running?: { recovery: Recovery; outdated: AbortController; ended: Promise<void> } | undefined
-  /** Runs after a failed attempt. */
+  /** Cancels the retry timer, which runs after a failed attempt. */
   cancelPause?: (() => void) | undefined
-  /** A follower has asked since the last attempt began. */
+  /** Whether a follower has sent a request since the last attempt began. */
   hasNews?: boolean
-  /** Of the last recovery in this run. */
+  /** Whether the last recovery since the node started was incomplete. */
   isPartial?: boolean
 }
 
@@ -65,7 +69,7 @@ export class Recoveries {
 
   async start(): Promise<void> {
     for (const saved of await this.#ports.store.load()) this.#stateOf(saved.share).saved = saved
-    for (const state of this.#states.values()) this.#show(state)
+    for (const state of this.#states.values()) this.#updateStatus(state)
   }
 
   async stop(): Promise<void> {
@@ -73,7 +77,10 @@ export class Recoveries {
     await Promise.all(this.#states.values().map(({ running }) => running?.ended))
   }
 
-  /** A version with only some of the files would make followers up to 0.3.0 remove the others. */
+  /**
+   * Whether the share's versions are withheld, because a version with only some of the files would make followers up to 0.3.0
+   * remove the others.
+   */
   delaysVersions(share: string): boolean {
     return this.forgottenShares.has(share) || this.#states.get(share)?.running?.recovery.isPaused === false
   }
@@ -84,17 +91,17 @@ export class Recoveries {
     const { share, path } = folder
     const state = this.#stateOf(share)
     const key = keyOf({ peer, path })
-    setMostRecent(state.keepers, key, { peer, path, kept, hasCopy: after > 0 }, MAX_KEEPERS)
+    setMostRecent(state.keepers, key, { peer, path, kept, hasCopy: after > 0 }, MAX_FOLLOWERS)
     if (kept === 0 && key in state.saved.settled) {
       delete state.saved.settled[key]
       this.#save().catch(this.#ports.onError)
     }
     state.hasNews = true
     if (state.cancelPause === undefined) this.#attempt(state)
-    this.#show(state)
+    this.#updateStatus(state)
   }
 
-  /** No download may continue at the former path of a share. */
+  /** Cancels the recovery downloads of a share that was moved or removed, so that none continues at the old path. */
   onShare({ id, path }: Pick<Share, 'id' | 'path'>): void {
     const state = this.#states.get(id)
     const isRemoved = !this.#ports.shares.hasId(id)
@@ -104,13 +111,16 @@ export class Recoveries {
     cancelRecoveries(id, path, this.#ports).catch(this.#ports.onError)
   }
 
-  /** Resolves once the recovery is stored; it continues in the background. @throws NodeError `not-found`, `conflict` or `disk` */
+  /**
+   * Starts a recovery, and resolves once the request is stored; the recovery continues in the background. @throws NodeError
+   * `not-found`, `conflict` or `disk`
+   */
   async recover(target: string): Promise<Share> {
     const { shares, files, destinations } = this.#ports
     const { id, path, reshared } = await shares.find(target)
-    const facts = await files.stat(path)
-    if (reshared || facts?.isFolder === false) throw conflict(`${path} is not one of your shared folders`)
-    if (facts === undefined) {
+    const stats = await files.stat(path)
+    if (reshared || stats?.isFolder === false) throw conflict(`${path} is not one of your shared folders`)
+    if (stats === undefined) {
       const groupFolder = destinations.groupFolderName(dirname(path))
       const advice = groupFolder
         ? `recover it with: p2pnode group folder join "${shellSafeName(groupFolder, 'NAME')}"`
@@ -119,7 +129,7 @@ export class Recoveries {
     }
     const [scanned] = await shares.scan(id, this.#stopped)
     const isMissing = shares.folders.isMissing(id)
-    // Followers count what they keep only after they have received a version.
+    // Followers count their kept files only after they have received a version.
     const hasVersion = !isMissing && !scanned?.errors.some(({ reason }) => reason === 'not-in-backup')
     const { saved, keepers } = this.#stateOf(id)
     if (hasVersion && !saved.wanted && keepers.size > 0 && keepers.values().every(({ kept }) => kept === 0))
@@ -130,15 +140,15 @@ export class Recoveries {
     return await shares.find(id)
   }
 
-  /** @throws NodeError `disk` */
+  /** Stores a recovery request, and starts an attempt. @throws NodeError `disk` */
   async want(share: string, wanted: 'files' | 'folder'): Promise<void> {
     const state = this.#stateOf(share)
-    // Followers then keep whatever does not come back.
+    // Clearing the history makes followers keep every file that is not recovered.
     if (wanted === 'folder') await this.#ports.versions.forget(share)
     if (state.saved.wanted !== 'folder') state.saved.wanted = wanted
     await this.#save()
     this.#attempt(state)
-    this.#show(state)
+    this.#updateStatus(state)
   }
 
   #attempt(state: ShareState): void {
@@ -158,7 +168,7 @@ export class Recoveries {
       .finally(() => {
         state.running = undefined
         if (outdated.signal.aborted) this.#attempt(state)
-        this.#show(state)
+        this.#updateStatus(state)
         this.#ports.versions.changes.notify()
       })
     state.running = { recovery, outdated, ended }
@@ -169,36 +179,36 @@ export class Recoveries {
     const { shares, neighbours } = this.#ports
     const { share } = saved
     const followers = [...keepers.values()]
-    // Soon after a start, not every follower has asked yet.
+    // Soon after startup, some followers have not sent a request yet, so the neighbours are queried too.
     const others = neighbours()
       .map(peer => ({ peer, path: '' }))
       .filter(each => !keepers.has(keyOf(each)))
-    const asked = [...followers, ...others].filter(({ peer, path }) =>
+    const candidates = [...followers, ...others].filter(({ peer, path }) =>
       shares.folders.folderFor(peer, { share, path })
     )
     const view = await shares.find(share)
     state.path = view.path
-    await recovery.run(view, asked, signal)
+    await recovery.run(view, candidates, signal)
     signal.throwIfAborted()
-    const answered = followers.filter(({ peer }) => recovery.answered.has(peer))
-    if (!recovery.hasOffers && answered.length === 0) {
+    const responders = followers.filter(({ peer }) => recovery.answered.has(peer))
+    if (!recovery.hasOffers && responders.length === 0) {
       if (followers.length === 0) return
       throw new Error(`no follower of the share ${share} is reachable`)
     }
     const [scanned] = await shares.scan(share, this.#stopped)
-    // A file that is back but not published would look deleted.
+    // A file that is recovered but not yet published would appear deleted.
     if (scanned?.state === 'ready' && scanned.pending + scanned.errors.length === 0)
       for (const version of recovery.complete) await this.#ports.versions.remember(version)
     if (!recovery.isCancelled) {
       if (saved.wanted === 'folder' && recovery.hasOffers) shares.folders.confirmLacking(share)
-      for (const keeper of answered) if (keeper.kept > 0) saved.settled[keyOf(keeper)] = keeper.kept
+      for (const keeper of responders) if (keeper.kept > 0) saved.settled[keyOf(keeper)] = keeper.kept
     }
     state.isPartial = recovery.isPartial
     saved.wanted = undefined
     await this.#save()
   }
 
-  #show({ saved: { share, wanted, settled }, keepers, isPartial }: ShareState): void {
+  #updateStatus({ saved: { share, wanted, settled }, keepers, isPartial }: ShareState): void {
     const { folders } = this.#ports.shares
     const files = Math.max(
       0,
@@ -209,7 +219,7 @@ export class Recoveries {
     folders.showKept(
       share,
       files > 0 || isFetching || isElsewhere ? { files: files || null, isFetching } : undefined,
-      isPartial ? PARTIAL : undefined
+      isPartial ? PARTIAL_WARNING : undefined
     )
   }
 

@@ -5,25 +5,31 @@ import type { PeerKey } from '../../base/ports.ts'
 import type { FolderVersion } from '../../wire/follow-message.ts'
 import { continuesHistory, historyPointOf } from './history.ts'
 
-/** What a follower has of a version that the author has signed and forgotten. */
+/** A follower's content for a version that the author signed and then lost. */
 export interface FollowerVersion {
   peer: PeerKey
   version: FolderVersion
-  /** Of files and folders. Undefined for a follower up to version 0.3.0, which offers only whole versions. */
+  /**
+   * The cids of the available files and folders. Undefined for a follower up to version 0.3.0, which serves only complete
+   * versions.
+   */
   cids: string[] | undefined
 }
 
 export interface RecoveryStep {
   version: FolderVersion
   peers: PeerKey[]
-  /** Undefined for all files of the version. */
+  /** The cids to fetch. Undefined means all files of the version. */
   cids: Set<string> | undefined
 }
 
-/** The last version before each restore, newest first. Followers with older versions supply files, but never bring back a deleted one. */
-export function planRecovery(offers: readonly FollowerVersion[]): RecoveryStep[] {
+/**
+ * Returns a step for the last version before each restore, newest first. Followers with older versions supply files, but never
+ * resurrect a deleted file.
+ */
+export function planRecovery(available: readonly FollowerVersion[]): RecoveryStep[] {
   const steps: RecoveryStep[] = []
-  for (const { peer, version, cids } of offers.toSorted((a, b) => b.version.seq - a.version.seq)) {
+  for (const { peer, version, cids } of available.toSorted((a, b) => b.version.seq - a.version.seq)) {
     let step = steps.find(
       ({ version: newer }) => newer.path === version.path && continuesHistory(newer, historyPointOf(version))
     )

@@ -15,7 +15,10 @@ import { type FollowerVersionPorts, fetchFollowerVersions } from './follower-ver
 import { type FollowerVersion, planRecovery, type RecoveryStep } from './recovery-plan.ts'
 
 const CONCURRENT_PEERS = 8
-/** The followers may have restarted or changed their files, and have to be asked again. */
+/**
+ * An attempt fails after a stall of this length, because the followers may have restarted or changed their files, and must be
+ * queried again.
+ */
 const STALLED_MS = 10_000
 const STALL_CHECK_MS = 500
 
@@ -31,17 +34,17 @@ export interface PossibleFollower {
   path: string
 }
 
-/** One attempt. */
+/** One attempt to recover a share. */
 export class Recovery {
-  /** The peers that have said what they have. */
+  /** The peers that have reported which versions they have. */
   readonly answered = new Set<PeerKey>()
-  /** The versions of the whole share of which every file is back. */
+  /** The versions of the entire share whose files have all been recovered. */
   readonly complete: FolderVersion[] = []
   hasOffers = false
-  /** Some files of a version were not offered. */
+  /** Whether some files of a version were not available. */
   isPartial = false
   isPaused = false
-  /** The user has cancelled its download. */
+  /** Whether the user has cancelled the recovery's download. */
   isCancelled = false
   readonly #ports: RecoveryPorts
 
@@ -49,20 +52,20 @@ export class Recovery {
     this.#ports = ports
   }
 
-  /** Rejects if a download stalls or fails. The next attempt resumes it. */
-  async run(share: Share, keepers: readonly PossibleFollower[], signal: AbortSignal): Promise<void> {
-    const offers: FollowerVersion[] = []
-    await forEachLimit(keepers, CONCURRENT_PEERS, async ({ peer, path }) => {
+  /** Queries the followers, and downloads the lost files. Rejects if a download stalls or fails; the next attempt resumes it. */
+  async run(share: Share, followers: readonly PossibleFollower[], signal: AbortSignal): Promise<void> {
+    const available: FollowerVersion[] = []
+    await forEachLimit(followers, CONCURRENT_PEERS, async ({ peer, path }) => {
       try {
-        offers.push(...(await fetchFollowerVersions(peer, { share: share.id, path }, this.#ports, signal)))
+        available.push(...(await fetchFollowerVersions(peer, { share: share.id, path }, this.#ports, signal)))
         this.answered.add(peer)
       } catch (error) {
         signal.throwIfAborted()
         this.#ports.onError(error)
       }
     })
-    this.hasOffers = offers.length > 0
-    for (const step of planRecovery(offers)) if (!this.isCancelled) await this.#fetch(share, step, signal)
+    this.hasOffers = available.length > 0
+    for (const step of planRecovery(available)) if (!this.isCancelled) await this.#fetch(share, step, signal)
   }
 
   async #fetch(
@@ -83,7 +86,7 @@ export class Recovery {
       destination: { name, target },
       sources: { first: peers, patienceMs: 0 },
       selection: cids,
-      // The restore may have brought back a wider audience than these files had.
+      // The restore may have reverted the share to a wider audience than these files had.
       recovery: { share, isPrivate: version.restricted && to === 'all' }
     })
     const stall = new AbortController()
@@ -100,9 +103,9 @@ export class Recovery {
     try {
       for await (const { state } of downloads.watch(id, AbortSignal.any([signal, stall.signal])))
         this.isPaused = state === 'paused'
-      const isWhole = downloads.recoveries().some(record => record.id === id && !record.filtered)
-      this.isPartial ||= !isWhole
-      if (isWhole && version.path === '' && version.unreadable.length === 0) this.complete.push(version)
+      const isComplete = downloads.recoveries().some(record => record.id === id && !record.filtered)
+      this.isPartial ||= !isComplete
+      if (isComplete && version.path === '' && version.unreadable.length === 0) this.complete.push(version)
     } catch (error) {
       this.isCancelled = !downloads.recoveries().some(record => record.id === id)
       if (!this.isCancelled) throw error
@@ -110,7 +113,9 @@ export class Recovery {
   }
 }
 
-/** Removes the downloads of a share. @param folder - where the share is now; their part files have moved with it */
+/**
+ * Removes the recovery downloads of a share. @param folder - the current path of the share, with which the part files have moved
+ */
 export async function cancelRecoveries(
   share: string,
   folder: string,

@@ -1,5 +1,5 @@
 /**
- * A second copy of a follow's directory nodes. If the index is lost, it says which files on disk are the author's.
+ * A backup of a follow's directory nodes. If the index is lost, the backup identifies which files on disk are the author's.
  */
 import { join, relative, sep } from 'node:path'
 import type { DownloadsOptions } from '../download/download-ports.ts'
@@ -15,7 +15,7 @@ export interface BackupPorts extends Pick<DownloadsOptions, 'files' | 'placed' |
   folders: FolderStore
 }
 
-/** A failure only makes a later recovery less precise, so no method rejects for it. */
+/** Storage errors only make a later recovery less precise, so the methods report them instead of rejecting. */
 export class TreeBackup {
   readonly #saved: SavedFollow
   readonly #ports: BackupPorts
@@ -28,7 +28,7 @@ export class TreeBackup {
     this.#key = `follow.${saved.id}`
   }
 
-  /** Its cost grows with the size of the folder, so do not call it for each version. */
+  /** Saves the directory nodes. The cost grows with the size of the folder, so do not call it for each version. */
   async save({ id, cid }: LocalCopy): Promise<void> {
     const { folders, placed, onError } = this.#ports
     if (cid === this.#cid) return
@@ -44,22 +44,25 @@ export class TreeBackup {
     await this.#ports.folders.remove(this.#key).catch(this.#ports.onError)
   }
 
-  /** A row for each file that is still at its path. The next update hashes it, and takes it as its own only if it has that cid. */
+  /**
+   * Returns a row for each file that is still at its path. The next update hashes the file, and adopts it only if the cid
+   * matches.
+   */
   async rows(signal: AbortSignal): Promise<PlacedRow[]> {
     const { files, onError } = this.#ports
     const { path: root, conflicts } = this.#saved
-    const beside = new Map(conflicts.map(({ path, savedAs }) => [path, savedAs]))
+    const savedAsByPath = new Map(conflicts.map(({ path, savedAs }) => [path, savedAs]))
     const listed = (await this.#files().catch(onError)) ?? []
     const all = listed.map(({ path: source, cid }): PlacedRow => {
       const path = source.split('/').map(files.safeName).join('/')
-      const savedAs = beside.get(join(root, path))
+      const savedAs = savedAsByPath.get(join(root, path))
       return {
         ...newRow(source, path),
         savedAs: savedAs == null ? null : relative(root, savedAs).replaceAll(sep, '/'),
         placing: cid
       }
     })
-    // Of names that some disks confuse, one has a number, and it is not known which.
+    // Skip names that collide on some disks: one of the files was numbered, and it is not known which.
     const distinct = Map.groupBy(all, ({ path }) => pathKey(path))
       .values()
       .flatMap(same => (same.length === 1 ? same : []))

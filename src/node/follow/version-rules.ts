@@ -10,10 +10,12 @@ export interface SignedVersion extends FolderVersion {
 }
 
 /**
- * @param followed.author - before the first version, the peer that the link names. It may be a follower itself, and only it may
- * name another author
- * @param followed.cid - from the link, as is `folder`
- * @param from - who delivered the version
+ * Classifies a received version relative to the follow's latest one.
+ *
+ * @param followed.author - the author; before the first version, the peer named in the link. That peer may itself be a follower,
+ *   and only it may name another author
+ * @param followed.cid - the cid from the link, which also supplies `folder`
+ * @param from - the peer that delivered the version
  */
 export function validateVersion(
   followed: {
@@ -28,16 +30,16 @@ export function validateVersion(
   const { author, latest, cid, folder } = followed
   if (latest === undefined) {
     if (signer !== author && from !== author) return 'foreign'
-    const isMeant =
+    const isRequested =
       folder === undefined ? from === author || root === cid : isSameFolder(folder, { share, path })
-    // It is no forgery: a follower of version 0.2.0 forwards by name.
-    return isMeant ? 'newer' : 'unrelated'
+    // A mismatch is not a forgery, because a follower of version 0.2.0 forwards by name.
+    return isRequested ? 'newer' : 'unrelated'
   }
   if (signer !== author || !isSameFolder(latest, { share, path })) return 'foreign'
   return seq > latest.seq ? 'newer' : 'older'
 }
 
-/** Of one author. */
+/** Whether two ids from the same author name the same folder. */
 export function isSameFolder(a: FolderId, b: FolderId): boolean {
   return a.share === b.share && a.path === b.path
 }

@@ -15,13 +15,16 @@ import { LONG_POLL_MS } from './own-versions.ts'
 import type { SavedFollow, VersionLinks } from './ports.ts'
 import { type SignedVersion, validateVersion } from './version-rules.ts'
 
-const ASK_MS = 20_000
-/** Also after a success, so that a peer that responds at once cannot keep this node busy. */
-const MIN_PAUSE_MS = 200
-const MAX_PAUSE_MS = 30_000
-const MAX_UNAVAILABLE_PAUSE_MS = 4_000
+const REQUEST_TIMEOUT_MS = 20_000
+/**
+ * The minimum interval between requests. It also applies after a success, so that a peer that responds immediately cannot keep
+ * this node busy.
+ */
+const MIN_INTERVAL_MS = 200
+const MAX_BACKOFF_MS = 30_000
+const MAX_UNAVAILABLE_BACKOFF_MS = 4_000
 const MAX_OTHERS = 32
-const CONCURRENT_ASKS = 8
+const CONCURRENT_REQUESTS = 8
 const OBSTACLES = {
   current: null,
   unknown: 'not-shared',
@@ -33,11 +36,11 @@ export interface WatchPorts {
   links: VersionLinks
   seal: Pick<HeadSeal, 'open'>
   neighbours(): PeerKey[]
-  /** Why nothing that this peer has signed may be applied, whoever forwards it. */
+  /** Returns the reason, if any, why versions signed by this peer must not be applied, even if another peer forwards them. */
   exclusionOf(peer: PeerKey): 'blocked' | 'removed' | undefined
   /** Notified for each new connection or neighbour, and when an exclusion may have changed. */
   peerChanges: ChangeSignal
-  /** The peer has sent a version with a wrong signature, or of another folder. */
+  /** Called when a peer has sent a version with an invalid signature, or for another folder. */
   onForged(peer: PeerKey): void
   onError(error: unknown): void
   clock: Clock
@@ -52,10 +55,10 @@ export class VersionWatch {
   obstacle: Follow['obstacle'] = null
   readonly #saved: SavedFollow
   readonly #ports: WatchPorts
-  /** The author has named another root as current, so it may have lost its counter. */
+  /** Whether the author has reported another root as current, so it may have lost its sequence counter. */
   #isAuthorBehind = false
   #kept = 0
-  /** Ends a held request whose `kept` is out of date. */
+  /** Aborts a long poll whose `kept` count is out of date. */
   #outdated = new AbortController()
 
   constructor(saved: SavedFollow, ports: WatchPorts) {
@@ -67,7 +70,7 @@ export class VersionWatch {
     return this.#ports.exclusionOf(this.#saved.author)
   }
 
-  /** Tells the author how many of the files that it has lost are here. */
+  /** Reports to the author how many of its lost files this node has. */
   reportKept(files: number): void {
     if (files === this.#kept) return
     this.#kept = files
@@ -80,48 +83,48 @@ export class VersionWatch {
     if (version !== undefined) this.latest = await this.#open(Buffer.from(version, 'base64'))
   }
 
-  /** Calls `onNews` after every round, until `signal` aborts. Never rejects. */
-  async run(onNews: () => void, signal: AbortSignal): Promise<void> {
+  /** Polls for versions, and calls `onChange` after every round, until `signal` aborts. Never rejects. */
+  async run(onChange: () => void, signal: AbortSignal): Promise<void> {
     const { peerChanges, onError } = this.#ports
     let isCurrent = false
     for (let failures = 0; !signal.aborted; ) {
       const seen = peerChanges.count
       if (this.exclusion !== undefined) {
         isCurrent = false
-        onNews()
+        onChange()
         await peerChanges.after(seen, signal)
         continue
       }
-      // The author also holds a request for the first version, as while its folder is empty.
+      // The author also holds a long poll for the first version, e.g. while its folder is empty.
       const mayWait: boolean = isCurrent || (this.obstacle === 'unavailable' && this.latest === undefined)
-      const asking = AbortSignal.any([signal, this.#outdated.signal])
-      this.obstacle = await this.#ask(this.#saved.author, mayWait, asking).catch(error => {
+      const requestSignal = AbortSignal.any([signal, this.#outdated.signal])
+      this.obstacle = await this.#requestVersion(this.#saved.author, mayWait, requestSignal).catch(error => {
         onError(error)
-        return asking.aborted ? this.obstacle : ('author-unreachable' as const)
+        return requestSignal.aborted ? this.obstacle : ('author-unreachable' as const)
       })
       isCurrent = this.obstacle === null
       failures = isCurrent ? 0 : failures + 1
-      if (this.obstacle === 'author-unreachable') await this.#askOthers(onNews, signal)
+      if (this.obstacle === 'author-unreachable') await this.#queryOtherPeers(onChange, signal)
       if (signal.aborted) return
-      onNews()
-      await sleep(this.#ports.clock, MIN_PAUSE_MS * (isCurrent ? 1 : 5), { signal }).catch(onError)
-      const longest = this.obstacle === 'unavailable' ? MAX_UNAVAILABLE_PAUSE_MS : MAX_PAUSE_MS
-      using pause = timeLimit(this.#ports.clock, backoffMs(failures, MIN_PAUSE_MS, longest), signal)
+      onChange()
+      await sleep(this.#ports.clock, MIN_INTERVAL_MS * (isCurrent ? 1 : 5), { signal }).catch(onError)
+      const longest = this.obstacle === 'unavailable' ? MAX_UNAVAILABLE_BACKOFF_MS : MAX_BACKOFF_MS
+      using pause = timeLimit(this.#ports.clock, backoffMs(failures, MIN_INTERVAL_MS, longest), signal)
       if (!isCurrent) await peerChanges.after(seen, pause.signal)
     }
   }
 
-  async #askOthers(onNews: () => void, signal: AbortSignal): Promise<void> {
+  async #queryOtherPeers(onChange: () => void, signal: AbortSignal): Promise<void> {
     const { neighbours, onError } = this.#ports
     const { author, peers, restricted } = this.#saved
     if (restricted || signal.aborted) return
     const others = [...new Set([...neighbours(), ...peers])].filter(peer => peer !== author)
-    await forEachLimit(others.slice(-MAX_OTHERS), CONCURRENT_ASKS, peer =>
-      this.#ask(peer, false, signal).then(onNews, onError)
+    await forEachLimit(others.slice(-MAX_OTHERS), CONCURRENT_REQUESTS, peer =>
+      this.#requestVersion(peer, false, signal).then(onChange, onError)
     )
   }
 
-  async #ask(peer: PeerKey, wait: boolean, signal: AbortSignal): Promise<Follow['obstacle']> {
+  async #requestVersion(peer: PeerKey, wait: boolean, signal: AbortSignal): Promise<Follow['obstacle']> {
     const { links, clock, onForged } = this.#ports
     const saved = this.#saved
     const { author, cid, name } = saved
@@ -129,9 +132,9 @@ export class VersionWatch {
       this.latest === undefined
         ? (saved.folder ?? { cid, name })
         : { share: this.latest.share, path: this.latest.path }
-    // An author that was downgraded to version 0.2.0 would take a large envelope for malformed.
-    const mayShow = this.#isAuthorBehind || (this.latest?.envelope.length ?? 0) <= MAX_ENVELOPE_BYTES
-    const held = peer === author && mayShow ? this.latest?.envelope : undefined
+    // An author that was downgraded to version 0.2.0 would reject a large envelope as malformed.
+    const maySendEnvelope = this.#isAuthorBehind || (this.latest?.envelope.length ?? 0) <= MAX_ENVELOPE_BYTES
+    const held = peer === author && maySendEnvelope ? this.latest?.envelope : undefined
     if (peer === author) this.#isAuthorBehind = false
     const request: VersionRequest = {
       author,
@@ -142,19 +145,19 @@ export class VersionWatch {
       ...(peer === author && this.#kept > 0 && { kept: this.#kept }),
       maxUnreadable: MAX_UNREADABLE_PATHS
     }
-    using limit = timeLimit(clock, ASK_MS + (wait ? LONG_POLL_MS : 0), signal)
-    const answer = await links.ask(peer, request, limit.signal)
-    if (answer.type === 'unsupported') return 'unsupported'
-    if (answer.type === 'kept') throw new Error(`${peer} sent a list that was not requested`)
-    if (answer.type === 'no-newer') {
-      if (answer.reason !== 'current' || peer !== author) return OBSTACLES[answer.reason]
-      // Version 0.2.0 names no root.
-      this.#isAuthorBehind = answer.root !== undefined && answer.root !== this.latest?.root
+    using limit = timeLimit(clock, REQUEST_TIMEOUT_MS + (wait ? LONG_POLL_MS : 0), signal)
+    const response = await links.ask(peer, request, limit.signal)
+    if (response.type === 'unsupported') return 'unsupported'
+    if (response.type === 'kept') throw new Error(`${peer} sent a list that was not requested`)
+    if (response.type === 'no-newer') {
+      if (response.reason !== 'current' || peer !== author) return OBSTACLES[response.reason]
+      // Version 0.2.0 sends no root.
+      this.#isAuthorBehind = response.root !== undefined && response.root !== this.latest?.root
       if (this.#isAuthorBehind) return 'unavailable'
       this.confirmedAt = clock.now()
       return null
     }
-    const version = await this.#open(answer.envelope)
+    const version = await this.#open(response.envelope)
     const verdict = version && validateVersion({ ...saved, latest: this.latest }, version, peer)
     if (verdict === undefined || verdict === 'foreign') onForged(peer)
     if (version === undefined || verdict !== 'newer')

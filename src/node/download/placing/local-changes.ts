@@ -37,7 +37,7 @@ export interface SeenFile {
   error?: unknown
 }
 
-interface MonitorOptions {
+interface Monitoring {
   onSeen(files: SeenFile[]): Promise<unknown>
   /** Absolute paths whose stamps need no check. */
   trusted: ReadonlySet<string> | undefined
@@ -53,7 +53,7 @@ export async function checkFiles(
   paths: readonly string[],
   ports: CheckPorts,
   signal: AbortSignal,
-  monitoring?: MonitorOptions
+  monitoring?: Monitoring
 ): Promise<void> {
   const isWanted = pathFilterFor(copy.only?.inside)
   const isLeftToRun = ({ state, path, source }: PlacedRow): boolean =>

@@ -1,15 +1,15 @@
 /**
- * The free space of the disks that downloads write to: as last measured, less what they have written since.
+ * Tracks the free space of the disks that downloads write to: the last measurement, minus the bytes written since.
  */
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 import { type DiskPausePorts, diskAt } from '../disk-pause.ts'
 
-/** Thousands of small downloads into one directory share a measurement for so long, ms. */
-const FRESH_MS = 1_000
+/** How long a measurement may be reused, in ms, so that thousands of small downloads into one directory can share it. */
+const MEASUREMENT_TTL_MS = 1_000
 const MAX_DIRECTORIES = 64
 
 export class DiskSpace {
-  /** By disk, without the reserve. */
+  /** The free bytes by disk id, excluding the safety reserve. */
   readonly freeBytes = new Map<number, number>()
   readonly #ports: DiskPausePorts
   readonly #recent = new Map<string, { at: number; id: Promise<number | undefined> }>()
@@ -18,10 +18,10 @@ export class DiskSpace {
     this.#ports = ports
   }
 
-  /** @returns the id of the directory's disk, or undefined if that does not answer */
+  /** Measures the free space of a directory's disk. @returns the disk id, or undefined if the disk does not respond */
   async measure(directory: string, { mayReuse = false } = {}): Promise<number | undefined> {
     const [recent, at] = [this.#recent.get(directory), this.#ports.clock.steadyNow()]
-    if (mayReuse && recent !== undefined && at - recent.at < FRESH_MS) return await recent.id
+    if (mayReuse && recent !== undefined && at - recent.at < MEASUREMENT_TTL_MS) return await recent.id
     const id = diskAt(directory, this.#ports).then(disk => {
       if (disk !== undefined) this.freeBytes.set(disk.id, disk.freeBytes)
       return disk?.id

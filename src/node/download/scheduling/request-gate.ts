@@ -5,50 +5,51 @@ import type { Clock, PeerKey } from '../../../base/ports.ts'
 import type { WantedBlock } from '../../../swarm/index.ts'
 import { mayRequest, type SourceLoad } from './request-order.ts'
 
-/** Time after which a received byte counts for 1/e in `recentBytes`, ms. */
+/** The time constant of the exponential decay of `recentBytes`, in ms. */
 const RECENT_MS = 2_000
 
-/** What the scheduler allows one download. */
+/** The permissions that the scheduler grants one download. */
 export interface Permissions {
   id: string
-  /** Whether it may request anything now. */
+  /** Whether the download may send requests now. */
   mayRun(): boolean
   hasTurn(peer: PeerKey): boolean
-  /** Its readers have left, so its open requests are unwanted. */
+  /** Whether all readers of the download have left, so that its pending requests are no longer needed. */
   isAbandoned(): boolean
-  /** It lacks at most one block. */
+  /** Whether the download lacks at most one block. */
   isSmall(): boolean
-  /** A swarm of it has requested its last missing block, so a source may be free. */
+  /** Called when one of the download's swarms has requested its last missing block, so a source may have become free. */
   onRequestedAll(): void
 }
 
 export interface Permit {
   isPrompt: boolean
   onBytes(bytes: number): void
-  /** The request was answered, or has failed. */
+  /** Called when the request has completed or failed. */
   end(): void
 }
 
 /** One swarm's access to the gate. */
 export interface Requester extends Pick<Permissions, 'hasTurn' | 'isAbandoned' | 'onRequestedAll'> {
   /**
-   * Call it before each round of `permit` calls, and with nothing when the swarm ends.
+   * Clears the swarm's waiting state. Must be called before each round of `permit` calls, and without arguments when the swarm
+   * ends.
    *
-   * @param awaited - the sources from which a reader of the swarm lacks one of its next blocks
+   * @param awaited - the sources from which a reader of the swarm needs one of its next blocks
    */
   reset(awaited?: readonly PeerKey[]): void
-  /** Undefined if the request has to wait. The swarm is then woken when it should try again. */
+  /** Returns a permit, or undefined if the request has to wait. The swarm is then woken when it should try again. */
   permit(wanted: WantedBlock, bytes: number): Permit | undefined
 }
 
 interface Client {
   download: Permissions
   wake(): void
-  /** Within a download, the oldest swarm is served first. */
+  /** The creation order. Within a download, the oldest swarm is served first. */
   serial: number
 }
 
-class Line implements SourceLoad {
+class SourceQueue implements SourceLoad {
   openBytes = 0
   recentBytes = 0
   bulkAt = -Infinity
@@ -56,17 +57,17 @@ class Line implements SourceLoad {
   readonly open = new Map<Permit, Client>()
   readonly waiting = new Set<Client>()
   readonly readers = new Set<Client>()
-  /** When each download was last served, as a count of requests. */
+  /** When each download was last served, as a request sequence number. */
   readonly served = new WeakMap<Permissions, number>()
-  #agedAt = -Infinity
+  #decayedAt = -Infinity
 
   get isIdle(): boolean {
     return this.open.size + this.waiting.size + this.readers.size === 0 && this.recentBytes < 1
   }
 
   at(now: number): this {
-    this.recentBytes *= Math.exp(Math.min(0, this.#agedAt - now) / RECENT_MS)
-    this.#agedAt = now
+    this.recentBytes *= Math.exp(Math.min(0, this.#decayedAt - now) / RECENT_MS)
+    this.#decayedAt = now
     return this
   }
 
@@ -79,7 +80,7 @@ class Line implements SourceLoad {
 
 export class RequestGate {
   readonly #clock: Pick<Clock, 'steadyNow'>
-  readonly #lines = new Map<PeerKey, Line>()
+  readonly #queues = new Map<PeerKey, SourceQueue>()
   /** Clients that wait for the scheduler. */
   readonly #unscheduled = new Set<Client>()
   #count = 0
@@ -91,95 +92,97 @@ export class RequestGate {
   /** @param wake - makes the swarm repeat its requests */
   requester(download: Permissions, wake: () => void): Requester {
     const client: Client = { download, wake, serial: this.#count++ }
-    /** The lines at which it waits or reads. */
-    const lines = new Set<Line>()
+    /** The queues of the sources at which this client is waiting or has a reader. */
+    const queues = new Set<SourceQueue>()
     return {
       hasTurn: download.hasTurn,
       isAbandoned: download.isAbandoned,
       onRequestedAll: download.onRequestedAll,
       reset: (awaited = []) => {
         this.#unscheduled.delete(client)
-        for (const line of lines) {
-          line.waiting.delete(client)
-          if (line.readers.delete(client)) queueMicrotask(() => this.#serve(line))
+        for (const queue of queues) {
+          queue.waiting.delete(client)
+          if (queue.readers.delete(client)) queueMicrotask(() => this.#serve(queue))
         }
-        lines.clear()
-        for (const line of awaited.map(peer => this.#lineOf(peer))) {
-          line.readers.add(client)
-          lines.add(line)
+        queues.clear()
+        for (const queue of awaited.map(peer => this.#queueOf(peer))) {
+          queue.readers.add(client)
+          queues.add(queue)
         }
       },
       permit: ({ peer, isRead, isRepeated }, bytes) => {
-        // A repeated request only replaces a slow one at the end of a download, so it needs no turn.
+        // A repeated request only replaces a slow one at the end of a download, so it needs no source slot.
         if (!download.mayRun() || !(isRead || isRepeated || download.hasTurn(peer)))
           return void this.#unscheduled.add(client)
-        const [line, isPrompt] = [this.#lineOf(peer), isRead || download.isSmall()]
-        if (line.allows(client, isPrompt, this.#clock.steadyNow()))
-          return this.#open(line, client, isPrompt, bytes)
-        line.waiting.add(client)
-        lines.add(line)
+        const [queue, isPrompt] = [this.#queueOf(peer), isRead || download.isSmall()]
+        if (queue.allows(client, isPrompt, this.#clock.steadyNow()))
+          return this.#open(queue, client, isPrompt, bytes)
+        queue.waiting.add(client)
+        queues.add(queue)
         return undefined
       }
     }
   }
 
-  /** The scheduler has changed what downloads may do. */
+  /** Wakes the clients that wait for the scheduler. Called when the schedule has changed. */
   wake(): void {
     for (const client of [...this.#unscheduled]) client.wake()
   }
 
-  /** The ids of the downloads that wait for the reader of another one, and have no open request. */
+  /** Returns the ids of the downloads that are waiting behind another download's reader, and have no open request. */
   behindReaders(): Set<string> {
-    const lines = [...this.#lines.values()]
+    const queues = [...this.#queues.values()]
     const idsOf = (clients: Iterable<Client>): string[] => Array.from(clients, ({ download }) => download.id)
-    const waiting = new Set(lines.flatMap(line => (line.readers.size > 0 ? idsOf(line.waiting) : [])))
+    const waiting = new Set(queues.flatMap(queue => (queue.readers.size > 0 ? idsOf(queue.waiting) : [])))
     if (waiting.size === 0) return waiting
-    return waiting.difference(new Set(lines.flatMap(line => idsOf([...line.open.values(), ...line.readers]))))
+    return waiting.difference(
+      new Set(queues.flatMap(queue => idsOf([...queue.open.values(), ...queue.readers])))
+    )
   }
 
   /** Forgets the sources that are no longer used. */
   prune(): void {
-    for (const [peer, line] of this.#lines)
-      if (line.at(this.#clock.steadyNow()).isIdle) this.#lines.delete(peer)
+    for (const [peer, queue] of this.#queues)
+      if (queue.at(this.#clock.steadyNow()).isIdle) this.#queues.delete(peer)
   }
 
-  #open(line: Line, client: Client, isPrompt: boolean, bytes: number): Permit {
-    let left = isPrompt ? 0 : bytes
+  #open(queue: SourceQueue, client: Client, isPrompt: boolean, bytes: number): Permit {
+    let remaining = isPrompt ? 0 : bytes
     const settle = (count: number): void => {
-      line.openBytes -= count
-      left -= count
-      this.#serve(line)
+      queue.openBytes -= count
+      remaining -= count
+      this.#serve(queue)
     }
     const permit: Permit = {
       isPrompt,
       onBytes: count => {
-        line.at(this.#clock.steadyNow()).recentBytes += count
-        settle(Math.min(left, count))
+        queue.at(this.#clock.steadyNow()).recentBytes += count
+        settle(Math.min(remaining, count))
       },
       end: () => {
-        line.open.delete(permit)
-        settle(left)
+        queue.open.delete(permit)
+        settle(remaining)
       }
     }
     if (isPrompt) return permit
-    line.openBytes += bytes
-    line.open.set(permit, client)
-    line.served.set(client.download, ++this.#count)
-    if (!line.readers.has(client)) line.bulkAt = this.#clock.steadyNow()
+    queue.openBytes += bytes
+    queue.open.set(permit, client)
+    queue.served.set(client.download, ++this.#count)
+    if (!queue.readers.has(client)) queue.bulkAt = this.#clock.steadyNow()
     return permit
   }
 
-  /** Downloads take turns. */
-  #serve(line: Line): void {
-    if (line.waiting.size === 0) return
-    const servedAt = ({ download }: Client): number => line.served.get(download) ?? 0
-    for (const client of [...line.waiting].sort((a, b) => servedAt(a) - servedAt(b) || a.serial - b.serial))
-      if (line.allows(client, false, this.#clock.steadyNow())) client.wake()
+  /** Wakes the waiting clients that may now send a request, in round-robin order by download. */
+  #serve(queue: SourceQueue): void {
+    if (queue.waiting.size === 0) return
+    const servedAt = ({ download }: Client): number => queue.served.get(download) ?? 0
+    for (const client of [...queue.waiting].sort((a, b) => servedAt(a) - servedAt(b) || a.serial - b.serial))
+      if (queue.allows(client, false, this.#clock.steadyNow())) client.wake()
   }
 
-  #lineOf(peer: PeerKey): Line {
-    const line = this.#lines.get(peer) ?? new Line()
-    this.#lines.set(peer, line)
-    return line
+  #queueOf(peer: PeerKey): SourceQueue {
+    const queue = this.#queues.get(peer) ?? new SourceQueue()
+    this.#queues.set(peer, queue)
+    return queue
   }
 }

@@ -4,24 +4,24 @@
  */
 import { BLOCK_BYTES } from '../../../wire/limits.ts'
 
-/** While a reader waits for a source, other downloads send it one bulk request in this time, ms. */
+/** The interval between bulk requests of other downloads to a source while a reader is waiting for that source, in ms. */
 export const BULK_INTERVAL_MS = 20_000
-/** Bulk bytes that may be open at a source that has delivered nothing recently. */
+/** The bulk bytes that may be in flight from a source that has delivered nothing recently. */
 const MIN_OPEN_BYTES = 64 * 1024
 
 export interface PendingRequest {
-  /** It is for one of a reader's next blocks, or for a download of at most one block. */
+  /** Whether the request is for one of a reader's next blocks, or for a download of at most one block. */
   isPrompt: boolean
-  /** The reader of another file lacks one of its next blocks from this source. */
+  /** Whether the reader of another file needs one of its next blocks from this source. */
   isBehindReader: boolean
-  /** No other file has open or waiting bulk requests at this source. */
+  /** Whether no other file has open or waiting bulk requests at this source. */
   isAlone: boolean
 }
 
 export interface SourceLoad {
-  /** Requested in bulk, and not received yet. */
+  /** The bytes of bulk requests that have not been received yet. */
   openBytes: number
-  /** Received in about the last two seconds. */
+  /** The bytes received in about the last two seconds. */
   recentBytes: number
   /** When the last bulk request was sent. */
   bulkAt: number

@@ -1,60 +1,65 @@
 /**
- * What the scheduler reads, and what it decides.
+ * The input and output types of the download scheduler.
  */
 import type { PeerKey } from '../../../base/ports.ts'
 import type { Download } from '../../api/api.ts'
 
 /**
+ * The scheduling class of a download.
+ *
  * - `folder`: a folder that lacks more than one block
- * - `file`: any other download of the user's
- * - `urgent`: a reader or a sender waits for it
+ * - `file`: any other download that the user started
+ * - `urgent`: a download that a reader or a sender is waiting for
  */
 export type DownloadKind = 'folder' | 'file' | 'follow' | 'replica' | 'urgent'
 
 export interface DiskClaim {
   id: number
-  /** Still to be written. */
+  /** The bytes that are still to be written. */
   bytes: number
-  /** The scheduler has accepted the claim. */
+  /** Whether the scheduler has accepted the claim. */
   isPromised: boolean
 }
 
 /** An unfinished download that is not paused. */
 export interface DownloadSnapshot {
   id: string
-  /** Empty for the owner of the node. */
+  /** The account that started the download. Empty for the owner of the node. */
   account: string
-  /** An administrator has moved it ahead of all accounts. */
+  /** Whether an administrator has moved the download ahead of all accounts. */
   isFirst: boolean
   kind: DownloadKind
-  /** `ending`: its run requests nothing more, but may still write. `restarting`: the same, and it keeps its place in the order. */
+  /**
+   * The run state. `ending`: the run sends no more requests, but may still write. `restarting`: like `ending`, but the download
+   * keeps its position in the queue.
+   */
   status: 'waiting' | 'searching' | 'running' | 'ending' | 'restarting'
-  /** Its size is known, and the files of a folder. */
+  /** Whether the download's size is known, and for a folder also its files. */
   isListed: boolean
-  /** A source delivers it, or is expected to. */
+  /** Whether a source is delivering the download, or is expected to. */
   hasSource: boolean
-  /** The connected peers from which it has something left to request, or, unless it is a folder, to receive. */
+  /** The connected peers from which the download still has content to request or, unless it is a folder, to receive. */
   sources: readonly PeerKey[]
-  /** False while it has work that needs no turn: open requests, a reader, or local content. */
+  /** Whether the download needs a source slot. False while it has open requests, a reader, or local content to copy. */
   needsTurn: boolean
-  /** The sources at which the last schedule gave it a turn. */
+  /** The sources at which the last schedule gave the download a slot. */
   turns: readonly PeerKey[]
-  /** What it writes, in comparable form. Undefined if it cannot collide with another download. */
+  /** The destination path, normalised for comparison. Undefined if the download cannot collide with another. */
   path: string | undefined
-  /** Undefined until it is planned, and for downloads that are checked per file. */
+  /** The disk space claim. Undefined until the download is planned, and for downloads whose space is checked per file. */
   disk: DiskClaim | undefined
-  /** Equal for downloads that are expected from the same peers. */
+  /** A key that is equal for downloads with the same candidate sources. */
   group: string
-  /** A caller with a timeout waits for it. */
+  /** Whether a caller with a timeout is waiting for the download. */
   isAwaited: boolean
-  /** When its current or last search or run began. */
+  /** When the download's current or last search or run began. */
   startedAt: number
 }
 
 export interface SchedulerInput {
-  /** In the order of the list. */
+  /** The downloads, in queue order. */
   downloads: readonly DownloadSnapshot[]
-  /** By disk, without the reserve. */
+  /** The free bytes by disk id, excluding the safety reserve. */
   freeBytes: ReadonlyMap<number, number>
   /** When a download of each account last began to run. */
   servedAt: ReadonlyMap<string, number>
@@ -62,7 +67,9 @@ export interface SchedulerInput {
 
 export type WaitReason = Exclude<Download['waitReason'], 'playback' | undefined>
 
-/** `search`: it looks for a source, or fetches its listing early, but requests no blocks. */
+/**
+ * The decision for one download. `search`: the download searches for a source or prefetches its listing, but requests no blocks.
+ */
 export type Decision =
   | { action: 'run'; turns: readonly PeerKey[] }
   | { action: 'search'; reason: 'no-source' | 'source-busy' }

@@ -15,29 +15,29 @@ import { chooseSearches } from './searches.ts'
 import { SourceSlots } from './source-slots.ts'
 
 export const MAX_RUNNING = 16
-/** Readers and sends that run beside those. Any more count as files. */
+/** The maximum number of readers and sends that run in addition to MAX_RUNNING. Any more count as files. */
 export const MAX_URGENT = 8
-/** Replicas run only while fewer downloads do, but one always may. */
+/** Replicas run only while fewer than this many downloads are running, but one replica may always run. */
 const MAX_WITH_REPLICAS = 4
-/** Waiting downloads of one group and kind whose listings are fetched early. */
+/** The number of waiting downloads per group and kind whose listings are prefetched. */
 export const FRONT_LENGTH = 32
 
 export interface Schedule {
-  /** By id, for every download that is not `ending` or `restarting`. */
+  /** The decision for each download that is not `ending` or `restarting`, by id. */
   decisions: ReadonlyMap<string, Decision>
-  /** Whether a source has a turn left, for a running download that has only just found it. */
+  /** Whether a source has a free slot, for a running download that has only just found that source. */
   isFree(peer: PeerKey, kind: DownloadKind): boolean
 }
 
 export function schedule({ downloads, freeBytes, servedAt }: SchedulerInput, now: number): Schedule {
-  const ordered = inOrderOfService(downloads, servedAt)
+  const ordered = sortByPriority(downloads, servedAt)
   const grants = new Grants(ordered, freeBytes)
   const decisions = new Map<string, Decision>()
   const serve = (download: DownloadSnapshot): void => {
     if (download.status === 'restarting') grants.turns.take(download)
     else decisions.set(download.id, grants.decide(download))
   }
-  // When few downloads can start, an idle source gets one before a busy source gets another.
+  // When few downloads can start, an idle source gets a download before a busy source gets a second one.
   const later: DownloadSnapshot[] = []
   for (const download of ordered.filter(({ status }) => status !== 'ending'))
     if (!isRunning(download) && grants.turns.isShared(download)) later.push(download)
@@ -55,13 +55,16 @@ export function schedule({ downloads, freeBytes, servedAt }: SchedulerInput, now
   return { decisions, isFree: (peer, kind) => grants.turns.isFree(peer, kind) }
 }
 
-/** A download that has lost its sources holds nothing. */
+/** Whether a download counts as running. A download that has lost its sources holds no resources. */
 function isRunning({ status, hasSource }: DownloadSnapshot): boolean {
   return status === 'running' && hasSource
 }
 
-/** Urgent downloads, those moved to the front, then the account that was served longest ago; replicas last. */
-function inOrderOfService(
+/**
+ * Sorts downloads by priority: urgent ones, those moved to the front, the rest by least recently served account, and replicas
+ * last.
+ */
+function sortByPriority(
   all: readonly DownloadSnapshot[],
   servedAt: SchedulerInput['servedAt']
 ): DownloadSnapshot[] {
@@ -81,12 +84,15 @@ function inOrderOfService(
 }
 
 function frontOf(waiting: readonly DownloadSnapshot[]): DownloadSnapshot[] {
-  const lines = Map.groupBy(waiting, ({ group, kind }) => `${kind} ${group}`)
-  const front = new Set([...lines.values()].flatMap(line => line.slice(0, FRONT_LENGTH)))
+  const queues = Map.groupBy(waiting, ({ group, kind }) => `${kind} ${group}`)
+  const front = new Set([...queues.values()].flatMap(queue => queue.slice(0, FRONT_LENGTH)))
   return waiting.filter(download => front.has(download) || download.status !== 'waiting')
 }
 
-/** What one schedule has given out: turns, paths, disk space and slots. A running download keeps the last three. */
+/**
+ * The resources that one schedule has allocated: source slots, paths, disk space and run slots. A running download keeps the last
+ * three.
+ */
 class Grants {
   readonly turns: SourceSlots
   readonly #paths: string[] = []
@@ -99,33 +105,37 @@ class Grants {
     this.turns = new SourceSlots(running)
     this.#freeBytes = new Map(freeBytes)
     for (const download of running) this.#occupy(download)
-    for (const download of running.filter(hasPromise)) this.#promise(download)
+    for (const download of running.filter(hasReservedSpace)) this.#reserveSpace(download)
     for (const { status, path } of downloads)
       if ((status === 'ending' || status === 'restarting') && path !== undefined) this.#paths.push(path)
   }
 
   decide(download: DownloadSnapshot): Decision {
-    const reason = this.#obstacleOf(download)
+    const reason = this.#waitReasonOf(download)
     if (reason !== undefined) return { action: 'wait', reason }
     if (!isRunning(download)) this.#occupy(download)
-    if (!hasPromise(download)) this.#promise(download)
+    if (!hasReservedSpace(download)) this.#reserveSpace(download)
     return { action: 'run', turns: this.turns.take(download) }
   }
 
-  #obstacleOf(download: DownloadSnapshot): WaitReason | undefined {
+  #waitReasonOf(download: DownloadSnapshot): WaitReason | undefined {
     const { path, disk, hasSource, status } = download
     const isStarting = !isRunning(download)
     if (isStarting && path !== undefined && this.#paths.some(other => overlapsReal(other, path)))
       return 'same-path'
-    if (disk && !hasPromise(download) && disk.bytes > Math.max(0, this.#freeBytes.get(disk.id) ?? Infinity))
+    if (
+      disk &&
+      !hasReservedSpace(download) &&
+      disk.bytes > Math.max(0, this.#freeBytes.get(disk.id) ?? Infinity)
+    )
       return 'disk'
-    // A search may succeed at once, so it begins only while its download could run.
-    if (!hasSource) return status === 'waiting' && !this.#hasSlot(download) ? 'limit' : 'no-source'
+    // A search may succeed immediately, so it starts only while its download could run.
+    if (!hasSource) return status === 'waiting' && !this.#hasRunSlot(download) ? 'limit' : 'no-source'
     if (this.turns.mustWait(download)) return 'source-busy'
-    return isStarting && !this.#hasSlot(download) ? 'limit' : undefined
+    return isStarting && !this.#hasRunSlot(download) ? 'limit' : undefined
   }
 
-  #hasSlot({ kind }: DownloadSnapshot): boolean {
+  #hasRunSlot({ kind }: DownloadSnapshot): boolean {
     if (kind === 'replica') return this.#replicas < Math.max(1, MAX_WITH_REPLICAS - this.#running)
     return kind === 'urgent' || this.#running < MAX_RUNNING
   }
@@ -136,11 +146,11 @@ class Grants {
     else if (kind !== 'urgent') this.#running++
   }
 
-  #promise({ disk }: DownloadSnapshot): void {
+  #reserveSpace({ disk }: DownloadSnapshot): void {
     if (disk) this.#freeBytes.set(disk.id, (this.#freeBytes.get(disk.id) ?? Infinity) - disk.bytes)
   }
 }
 
-function hasPromise(download: DownloadSnapshot): boolean {
+function hasReservedSpace(download: DownloadSnapshot): boolean {
   return isRunning(download) && download.disk?.isPromised === true
 }

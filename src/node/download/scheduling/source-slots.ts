@@ -1,5 +1,6 @@
 /**
- * Whom each source serves: one folder, beside a few files and a few follows. Readers, sends and replicas need no turn. Pure.
+ * Allocates the slots of each source: one for a folder, plus a few for files and for follows. Readers, sends and replicas need no
+ * slot. Pure.
  */
 import type { PeerKey } from '../../../base/ports.ts'
 import type { DownloadKind, DownloadSnapshot } from './scheduler-types.ts'
@@ -13,12 +14,15 @@ export const SLOTS_PER_SOURCE: Readonly<Record<DownloadKind, number>> = {
 }
 
 export class SourceSlots {
-  /** The ids of the downloads that have a turn, by kind and source. */
+  /** The ids of the downloads that hold a slot, by kind and source. */
   readonly #holders = new Map<string, Set<string>>()
   /** The account whose folder each source is serving. */
   readonly #accounts = new Map<PeerKey, string>()
 
-  /** A running file keeps its turns. A running folder keeps them only for its account, whose earlier folders overtake it. */
+  /**
+   * A running file keeps its slots. The slots of a running folder are only reserved for its account, so an earlier folder of that
+   * account can preempt it.
+   */
   constructor(running: readonly DownloadSnapshot[]) {
     for (const { id, kind, account, sources, turns } of running)
       for (const peer of turns.filter(each => sources.includes(each)))
@@ -27,36 +31,40 @@ export class SourceSlots {
   }
 
   isFree(peer: PeerKey, kind: DownloadKind): boolean {
-    return (this.#at(peer, kind)?.size ?? 0) < SLOTS_PER_SOURCE[kind]
+    return (this.#holdersAt(peer, kind)?.size ?? 0) < SLOTS_PER_SOURCE[kind]
   }
 
-  /** Whether it is a file, and each of its sources serves another one already. */
+  /** Whether the download is a file, and each of its sources is already serving another file. */
   isShared({ kind, sources }: DownloadSnapshot): boolean {
-    return kind === 'file' && sources.length > 0 && sources.every(peer => this.#at(peer, kind) !== undefined)
+    return (
+      kind === 'file' &&
+      sources.length > 0 &&
+      sources.every(peer => this.#holdersAt(peer, kind) !== undefined)
+    )
   }
 
   mustWait(download: DownloadSnapshot): boolean {
     const { needsTurn, sources } = download
-    return needsTurn && sources.length > 0 && !sources.some(peer => this.#mayHave(download, peer))
+    return needsTurn && sources.length > 0 && !sources.some(peer => this.#mayTakeSlot(download, peer))
   }
 
-  /** Gives a download a turn at each of its sources that has one. @returns those sources */
+  /** Gives a download a slot at each of its sources that has one free. @returns those sources */
   take(download: DownloadSnapshot): PeerKey[] {
-    const peers = download.sources.filter(peer => this.#mayHave(download, peer))
+    const peers = download.sources.filter(peer => this.#mayTakeSlot(download, peer))
     for (const peer of peers) this.#add(peer, download.kind, download.id)
     return peers
   }
 
-  #mayHave({ id, kind, account, isFirst }: DownloadSnapshot, peer: PeerKey): boolean {
+  #mayTakeSlot({ id, kind, account, isFirst }: DownloadSnapshot, peer: PeerKey): boolean {
     if (kind === 'folder' && !isFirst && (this.#accounts.get(peer) ?? account) !== account) return false
-    return this.isFree(peer, kind) || this.#at(peer, kind)?.has(id) === true
+    return this.isFree(peer, kind) || this.#holdersAt(peer, kind)?.has(id) === true
   }
 
-  #at(peer: PeerKey, kind: DownloadKind): Set<string> | undefined {
+  #holdersAt(peer: PeerKey, kind: DownloadKind): Set<string> | undefined {
     return this.#holders.get(`${kind} ${peer}`)
   }
 
   #add(peer: PeerKey, kind: DownloadKind, id: string): void {
-    this.#holders.set(`${kind} ${peer}`, (this.#at(peer, kind) ?? new Set<string>()).add(id))
+    this.#holders.set(`${kind} ${peer}`, (this.#holdersAt(peer, kind) ?? new Set<string>()).add(id))
   }
 }

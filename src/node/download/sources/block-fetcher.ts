@@ -12,22 +12,25 @@ import { type FetchedPiece, SwarmRunner } from './swarm-runner.ts'
 
 export interface FetcherPorts extends Omit<SourcePorts, 'files' | 'store'> {
   isInFolder: boolean
-  /** The first node says how large the file is: the others may be many, and need not come for a file without room. */
+  /**
+   * Reports the file size from the root node, so that the other nodes, which may be many, are not fetched for a file that does
+   * not fit on the disk.
+   */
   onSize(size: number): void
-  /** All inner nodes are there and verified. Resolves once `begin` was called. */
+  /** Called when all inner nodes have been received and verified. Resolves once `begin` has been called. */
   onManifest(verifier: ManifestVerifier): Promise<void>
-  /** The download cannot go on, whatever the sources do. */
+  /** Reports a fatal error that no other source can fix. */
   onFault(error: unknown): void
 }
 
-/** What is to be fetched, once the list of blocks is known. */
+/** The blocks to fetch, once the manifest is known. */
 export interface FilePlan {
   swarm: Swarm
   blocks: number
-  /** Bytes of the file; null while unknown, for a file of one block. */
+  /** The file size in bytes; null for a single-block file whose size is not known yet. */
   size: number | null
-  /** A block has come. False: its bytes are wrong. Rejects when it cannot be kept. */
-  keep(block: number, answer: Extract<BlockResponse, { kind: 'block' }>): Promise<boolean>
+  /** Verifies and writes a received block. Resolves to false if the block is invalid, and rejects if it cannot be written. */
+  keep(block: number, response: Extract<BlockResponse, { kind: 'block' }>): Promise<boolean>
 }
 
 export class BlockFetcher {
@@ -60,7 +63,7 @@ export class BlockFetcher {
     return this.#runner?.bytesPending ?? 0
   }
 
-  /** Bytes/s. */
+  /** The download rate, in bytes/s. */
   get rate(): number {
     return this.#runner?.rate ?? 0
   }
@@ -69,7 +72,7 @@ export class BlockFetcher {
     return this.#runner?.isHeld === true
   }
 
-  /** From now on blocks are requested. */
+  /** Starts requesting blocks. */
   begin({ swarm, blocks, size, keep }: FilePlan): void {
     const cid = this.#cid
     const lengthOf = (block: number): number | undefined =>
@@ -83,11 +86,11 @@ export class BlockFetcher {
         bytesOf: block => lengthOf(block) ?? BLOCK_BYTES,
         askHave: (session, signal) => requestHave(session, cid, { blocks, size }, signal),
         async fetch(session, block, options) {
-          const answer = await session.block(cid, block, { ...options, length: lengthOf(block) })
-          if (answer.kind === 'refused') return answer
+          const response = await session.block(cid, block, { ...options, length: lengthOf(block) })
+          if (response.kind === 'refused') return response
           const write: FetchedPiece['keep'] = async () =>
-            (await keep(block, answer)) ? 'whole' : { wrong: [{ root: cid, block }] }
-          return { kind: 'piece', bytes: answer.bytes.length, keep: write }
+            (await keep(block, response)) ? 'whole' : { wrong: [{ root: cid, block }] }
+          return { kind: 'piece', bytes: response.bytes.length, keep: write }
         }
       },
       this.#pool,

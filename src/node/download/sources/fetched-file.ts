@@ -1,5 +1,5 @@
 /**
- * A file that is being fetched, for those who read it meanwhile: a download of its own, or one file of a folder.
+ * Gives readers access to a file while it is being downloaded, either on its own or as part of a folder.
  */
 
 import { blockLength, ContentError, type Manifest, verifyBlock } from '../../../content/index.ts'
@@ -10,16 +10,16 @@ import type { PartFiles } from '../download-ports.ts'
 export interface FetchedFile {
   readonly cid: string
   readonly name: string
-  /** What is verified of it; undefined while nothing is known. */
+  /** Returns the verified part of the file, or undefined if nothing can be served yet. */
   served(): ServedFile | undefined
-  /** Where it is, once it is there. `manifest`: when it is at hand. */
+  /** Returns the file's final path once it has been placed, with its manifest if available. */
   placed(): { path: string; manifest?: Manifest } | undefined
-  /** Somebody reads from `block` on, until `endReading`: it is fetched before all else. */
+  /** Prioritises the blocks from `block` onwards for a reader, until `endReading` is called. */
   readAt(reader: ReaderId, block: number): void
   endReading(reader: ReaderId): void
 }
 
-/** Serves it from there; each block is verified once more, because anybody can have changed it. */
+/** Serves a file from its final path. Each block is verified again, because the file may have been modified. */
 export function servedFrom(
   name: string,
   { placed, manifest }: Pick<FolderFile, 'placed' | 'manifest'>,

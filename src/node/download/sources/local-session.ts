@@ -1,6 +1,5 @@
 /**
- * A file or folder that this node has itself, as a source of a download: what is shared here is copied and verified like
- * anything else.
+ * Presents a local file or folder as a download source, so that local content is copied and verified like remote content.
  */
 
 import { blockLength, ContentError } from '../../../content/index.ts'
@@ -25,7 +24,7 @@ export function localSession(file: ServedFile): BlockSession {
     },
     async block(_root, block, { onBytes }): Promise<BlockResponse> {
       try {
-        // What was read may be a part of memory that others look at, too.
+        // Copy the bytes, because the buffer may be shared with other readers.
         const bytes = new Uint8Array(await file.read(block))
         onBytes?.(bytes.length)
         if (bytes.length !== blockLength(file.size, block)) return { kind: 'refused', reason: 'changed' }
@@ -35,7 +34,7 @@ export function localSession(file: ServedFile): BlockSession {
         throw error
       }
     },
-    // Small files of a folder are asked for one by one here.
+    // Batch requests are refused, so the small files of a folder are requested individually.
     leaves: async roots => roots.map(() => ({ kind: 'refused', reason: 'not-found' })),
     watch: async () => ({ kind: 'complete' }),
     async reject(blocks) {

@@ -8,7 +8,10 @@ import type { PieceRun } from '../../../wire/file-message.ts'
 import { ChangeSignal } from '../../timing/change-signal.ts'
 
 export interface FollowedDownloads {
-  /** Undefined unless `root` is being downloaded and served. The download then tries `follower` as a source, too. */
+  /**
+   * Returns the piece log of `root`, or undefined unless it is being downloaded and served. The download then also tries
+   * `follower` as a source.
+   */
   follow(root: string, follower: PeerKey): PieceLog | undefined
 }
 
@@ -38,13 +41,13 @@ export class PieceLog {
     this.#changes.notify()
   }
 
-  /** Nothing more is reported. */
+  /** Closes the log, so that no more pieces are reported. */
   close(): void {
     this.#isClosed = true
     this.#changes.notify()
   }
 
-  /** Yields what there is, even if that is nothing, and then each addition. */
+  /** Yields the current pieces, even if there are none, and then each addition. */
   async *follow(maxRuns: number, signal: AbortSignal): AsyncGenerator<PieceRun[]> {
     using following = new DisposableStack()
     this.#followers++

@@ -1,6 +1,5 @@
 /**
- * Finds peers that may have a cid: those that were named with it, and those of the catalog; or those that a search and
- * the DHT find, side by side.
+ * Finds providers of a cid: from provider hints and the catalog, or by running a search and a DHT lookup concurrently.
  */
 
 import type { Clock, PeerKey } from '../../../base/ports.ts'
@@ -16,9 +15,9 @@ import { timeLimit } from '../../timing/time-limit.ts'
 import type { ContentRouting } from '../../word-index/ports.ts'
 import type { FindProviders } from '../download-ports.ts'
 
-/** Cids for which peers were named; the oldest goes. */
-const MAX_NAMED = 1_000
-/** Words of a name that are looked up beside its cid: the index asks for two. */
+/** The maximum number of cids with provider hints; the oldest is evicted. */
+const MAX_HINTED_CIDS = 1_000
+/** The maximum number of words of a name that are looked up with its cid. The word index uses two of them. */
 const MAX_NAME_WORDS = 3
 const SEARCH_TIMEOUT_MS = 5_000
 const ROUTING_TIMEOUT_MS = 20_000
@@ -30,16 +29,16 @@ export class ProviderFinder implements FindProviders {
   readonly #store: Pick<EntryStore, 'byCid'>
   readonly #searches: Pick<Searches, 'search'>
   readonly #routing: Pick<ContentRouting, 'find' | 'isReady'> | undefined
-  readonly #named = new Map<string, readonly PeerKey[]>()
-  /** Cids that were searched for: a retry floods only now and then. */
-  readonly #sought = new Map<string, true>()
+  readonly #hints = new Map<string, readonly PeerKey[]>()
+  /** The cids that have already been searched for. A retry is a background search, which floods only occasionally. */
+  readonly #searchedCids = new Map<string, true>()
 
   constructor(options: {
     clock: Clock
     self: PeerKey
     store: Pick<EntryStore, 'byCid'>
     searches: Pick<Searches, 'search'>
-    /** Undefined: there is no DHT. */
+    /** Undefined if there is no DHT. */
     routing?: Pick<ContentRouting, 'find' | 'isReady'> | undefined
     restricted?: RestrictedListings
   }) {
@@ -51,17 +50,20 @@ export class ProviderFinder implements FindProviders {
     this.#routing = options.routing
   }
 
-  /** A link or a search said that these peers have the cid; those of `denied` say that they do not, and are tried last. */
+  /**
+   * Records that a link or a search named these peers as providers. Peers in `denied` have reported not having the cid, and are
+   * tried last.
+   */
   name(cid: string, peers: readonly PeerKey[], denied: readonly PeerKey[] = []): void {
     if (peers.length === 0) return
-    const all = new Set([...(this.#named.get(cid) ?? []), ...peers])
+    const all = new Set([...(this.#hints.get(cid) ?? []), ...peers])
     for (const peer of denied) if (all.delete(peer)) all.add(peer)
-    setMostRecent(this.#named, cid, [...all], MAX_NAMED)
+    setMostRecent(this.#hints, cid, [...all], MAX_HINTED_CIDS)
   }
 
   async known(cid: string): Promise<PeerKey[]> {
     const listed = this.restricted?.cids.get(cid)?.peers ?? []
-    return [...new Set([...listed, ...(this.#named.get(cid) ?? []), ...this.announced(cid)])].filter(
+    return [...new Set([...listed, ...(this.#hints.get(cid) ?? []), ...this.announced(cid)])].filter(
       peer => peer !== this.#self
     )
   }
@@ -73,19 +75,19 @@ export class ProviderFinder implements FindProviders {
 
   async *find(cid: string, signal: AbortSignal, name = ''): AsyncGenerator<PeerKey> {
     if (this.restricted?.cids.get(cid) !== undefined) return
-    const isRetry = this.#sought.has(cid)
-    setMostRecent(this.#sought, cid, true, MAX_NAMED)
-    const told = new Set<PeerKey>([this.#self])
-    const byCid = this.#searched({ text: `cid:${cid}` }, signal, isRetry)
-    // The index knows words only; who keeps them looks at the cid, too.
+    const isRetry = this.#searchedCids.has(cid)
+    setMostRecent(this.#searchedCids, cid, true, MAX_HINTED_CIDS)
+    const seen = new Set<PeerKey>([this.#self])
+    const byCid = this.#search({ text: `cid:${cid}` }, signal, isRetry)
+    // The word index is keyed by words only, but its servers also filter by cid.
     const text = nameQuery(name, cid)
-    const byName = text === undefined ? [] : [this.#searched({ text, strategy: 'index' }, signal)]
-    for await (const peers of merged([byCid, ...byName, this.#routed(cid, signal)])) {
-      yield* news(told, peers)
+    const byName = text === undefined ? [] : [this.#search({ text, strategy: 'index' }, signal)]
+    for await (const peers of merged([byCid, ...byName, this.#findInDht(cid, signal)])) {
+      yield* unseenPeers(seen, peers)
     }
   }
 
-  async *#searched(
+  async *#search(
     request: Pick<SearchRequest, 'text' | 'strategy'>,
     signal: AbortSignal,
     isBackground = false
@@ -97,32 +99,32 @@ export class ProviderFinder implements FindProviders {
     }
   }
 
-  async *#routed(cid: string, signal: AbortSignal): AsyncGenerator<PeerKey[]> {
+  async *#findInDht(cid: string, signal: AbortSignal): AsyncGenerator<PeerKey[]> {
     if (this.#routing?.isReady !== true) return
     using limit = timeLimit(this.#clock, ROUTING_TIMEOUT_MS, signal)
     try {
       for await (const peer of this.#routing.find(cid, limit.signal)) yield [peer]
     } catch (error) {
-      // What the DHT cannot say, others may.
+      // Ignore DHT errors, because the searches may still find providers.
       if (signal.aborted) throw error
     }
   }
 }
 
-/** A query for what has this name and this cid; undefined when no word of the name can be looked up. */
+/** Returns a query for this name and cid, or undefined if no word of the name can be looked up. */
 function nameQuery(name: string, cid: string): string | undefined {
   const filter = `cid:${cid}`
   let text = ''
-  // The longest are the rarest, mostly.
+  // The longest words are usually the rarest.
   const words = (name === cid ? [] : indexWords(name)).sort((a, b) => b.length - a.length)
   for (const word of words.slice(0, MAX_NAME_WORDS)) {
     if (Buffer.byteLength(`${text}${word} ${filter}`) <= MAX_QUERY_TEXT_BYTES) text += `${word} `
   }
-  // A search refuses a name that looks like a code.
+  // A search rejects a name that looks like a transfer code.
   return text === '' || parseText(text + filter).kind !== 'words' ? undefined : text + filter
 }
 
-/** What any of `sources` gives, as it comes. */
+/** Yields the values of all `sources` in arrival order. */
 async function* merged<T>(sources: readonly AsyncGenerator<T>[]): AsyncGenerator<T> {
   const next = (source: AsyncGenerator<T>) => source.next().then(result => ({ source, result }))
   const pending = new Map(sources.map(source => [source, next(source)]))
@@ -136,17 +138,17 @@ async function* merged<T>(sources: readonly AsyncGenerator<T>[]): AsyncGenerator
       }
     }
   } finally {
-    // Whoever stops early does not wait for them: the signal ends them.
+    // If the caller stops early, do not wait for the sources: the abort signal ends them.
     for (const promise of pending.values()) promise.catch(() => {})
     for (const source of pending.keys()) void source.return(undefined).catch(() => {})
   }
 }
 
-/** Those of `peers` that are not in `told` yet; they are then. */
-function* news(told: Set<PeerKey>, peers: readonly PeerKey[]): Generator<PeerKey> {
+/** Yields the peers that are not in `seen` yet, and adds them to it. */
+function* unseenPeers(seen: Set<PeerKey>, peers: readonly PeerKey[]): Generator<PeerKey> {
   for (const peer of peers) {
-    if (told.has(peer)) continue
-    told.add(peer)
+    if (seen.has(peer)) continue
+    seen.add(peer)
     yield peer
   }
 }

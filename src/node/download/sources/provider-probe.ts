@@ -1,5 +1,5 @@
 /**
- * Asks a provider that somebody else named whether it has a file now: over the file protocol, as a download would.
+ * Checks whether a provider reported by another peer currently has a file, using the file protocol as a download would.
  */
 import type { Clock, PeerKey } from '../../../base/ports.ts'
 import { SeenTable } from '../../../base/seen-table.ts'
@@ -7,23 +7,26 @@ import type { ProviderCheck } from '../../search/ports.ts'
 import { timeLimit } from '../../timing/time-limit.ts'
 import type { BlockClient, HaveResponse } from '../download-ports.ts'
 
-/** For one provider, which may have to be dialled, ms. */
+/** The timeout for checking one provider, including any dial, in ms. */
 const TIMEOUT_MS = 1_500
-/** Part of it for finding out where the provider is, ms: it must still be dialled. */
+/** The part of TIMEOUT_MS allowed for looking up the provider's address, in ms. The rest is left for the dial. */
 const LOCATE_MS = 1_000
-/** Look-ups at a time, each of which asks a dozen peers or more: a search would otherwise cost several times as much. */
+/**
+ * The maximum number of concurrent address lookups. Each queries a dozen peers or more, which would otherwise multiply the cost
+ * of a search.
+ */
 const MAX_LOCATING = 2
-/** How long and of how many peers it is remembered that they were looked for, ms. */
+/** How long an address lookup is remembered, in ms, and for how many peers. */
 const LOCATED_MS = 60_000
 const MAX_LOCATED = 1_024
 
 export interface ProviderProbeOptions {
   client: Pick<BlockClient, 'open'>
-  /** It is connected, or there is an address. */
+  /** Whether the peer is connected or has a known address. */
   canReach(peer: PeerKey): boolean
-  /** Connects to a peer when it may; rejects when it cannot be reached. */
+  /** Connects to a peer if that is allowed; rejects if the peer is unreachable. */
   reach(peer: PeerKey, signal: AbortSignal): Promise<void>
-  /** Finds out by asking others where a peer is, so that it can be reached. May reject. Undefined: nobody can be asked. */
+  /** Looks up a peer's address by querying other peers. May reject. Undefined if lookups are not available. */
   locate?: ((peer: PeerKey, signal: AbortSignal) => Promise<void>) | undefined
   clock: Clock
 }
@@ -49,24 +52,26 @@ export class ProviderProbe implements ProviderCheck {
       await this.reach(peer, signal, MAX_LOCATING)
       const session = await client.open(peer, { signal })
       try {
-        return meaningOf(await session.have(cid, 0, { signal }))
+        return hasContent(await session.have(cid, 0, { signal }))
       } finally {
         await session.close()
       }
     } catch {
-      // Not reached in time: that says nothing of what it has.
+      // A failed or timed-out check does not show whether the peer has the file.
       return null
     }
   }
 
-  /** Connects to a peer, first looking up its address if necessary. @param maxLocating - look-ups at a time */
+  /**
+   * Connects to a peer, first looking up its address if necessary. @param maxLocating - the maximum number of concurrent lookups
+   */
   async reach(peer: PeerKey, signal: AbortSignal, maxLocating = Number.POSITIVE_INFINITY): Promise<void> {
     const { canReach, reach } = this.#options
     if (!canReach(peer)) await (this.#locating.get(peer) ?? this.#locate(peer, signal, maxLocating))
     await reach(peer, signal)
   }
 
-  /** Not again soon. */
+  /** Looks up a peer's address, at most once per LOCATED_MS. */
   async #locate(peer: PeerKey, signal: AbortSignal, maxLocating: number): Promise<void> {
     const { locate, clock } = this.#options
     const now = clock.steadyNow()
@@ -80,9 +85,9 @@ export class ProviderProbe implements ProviderCheck {
   }
 }
 
-function meaningOf(answer: HaveResponse): boolean | null {
-  if (answer.kind === 'have') return answer.bits.some(byte => byte !== 0)
-  // A folder has no blocks to tell of, so it is there.
-  if (answer.reason === 'bad-request') return true
-  return answer.reason === 'not-found' || answer.reason === 'changed' ? false : null
+function hasContent(response: HaveResponse): boolean | null {
+  if (response.kind === 'have') return response.bits.some(byte => byte !== 0)
+  // `bad-request` means that the peer has the cid as a folder, which has no blocks to report.
+  if (response.reason === 'bad-request') return true
+  return response.reason === 'not-found' || response.reason === 'changed' ? false : null
 }

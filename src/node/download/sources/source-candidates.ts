@@ -1,22 +1,22 @@
 /**
- * The peers that may have a download, or some files of its folder, and those of them that have failed to deliver.
+ * Tracks the peers that may have a download or some files of its folder, and which of those peers have failed to deliver.
  */
 import type { PeerKey } from '../../../base/ports.ts'
 import type { DownloadRecord } from '../download-record.ts'
 
-/** Files of a folder that are looked up in the catalog, spread evenly over it. */
+/** The maximum number of a folder's files that are looked up in the catalog, sampled evenly. */
 const MAX_LOOKED_UP = 2_000
-/** Of the peers that have some of those files, the ones with the most. */
+/** The maximum number of holders of those files to use; the peers with the most files are chosen. */
 const MAX_HOLDERS = 8
 const MAX_FOUND = 64
 
-/** Identifies the newest connection to a peer. Undefined without one. */
+/** Returns an id for the newest connection to a peer, or undefined if the peer is not connected. */
 export type ConnectionOf = (peer: PeerKey) => number | undefined
 
 export class SourceCandidates {
-  /** Sorted. */
+  /** The candidate peers, sorted. */
   peers: readonly PeerKey[] = []
-  /** Equal for equal peers. */
+  /** A key that is equal for equal sets of `peers`. */
   key = ''
   /** The cids of the folder's files that are looked up. */
   files: ReadonlySet<string> = new Set()
@@ -24,7 +24,7 @@ export class SourceCandidates {
   #holders = new Map<PeerKey, Set<string>>()
   /** Peers that the download has found by itself. */
   readonly #found = new Set<PeerKey>()
-  /** The connection on which each peer had nothing to give. A silent peer may only have been overloaded. */
+  /** The connection on which each peer failed to deliver. A peer that did not respond may only have been overloaded. */
   readonly #missed = new Map<PeerKey, { connection: number | undefined; wasSilent: boolean }>()
 
   /** The peers that list some of the folder's files. */
@@ -32,13 +32,13 @@ export class SourceCandidates {
     return [...this.#holders.keys()]
   }
 
-  /** @param offering - peers that offer the whole download now, in addition to those of its record */
-  update({ sourcePolicy: policy, peers = [], sources }: DownloadRecord, offering: readonly PeerKey[]): void {
+  /** @param providers - peers that currently serve the complete download, in addition to the peers in its record */
+  update({ sourcePolicy: policy, peers = [], sources }: DownloadRecord, providers: readonly PeerKey[]): void {
     const useful = sources.flatMap(({ peerId, bytes }) => (bytes > 0 ? peerId : []))
     this.#known =
       policy && 'only' in policy
         ? [policy.only]
-        : [...(policy?.first ?? []), ...offering, ...peers, ...useful]
+        : [...(policy?.first ?? []), ...providers, ...peers, ...useful]
     this.#merge()
   }
 
@@ -60,7 +60,7 @@ export class SourceCandidates {
     return this.#holders.get(peer)?.has(cid) !== false || !this.files.has(cid)
   }
 
-  /** The connected peers that have not missed on their current connection. */
+  /** Returns the connected candidates that have not failed on their current connection. */
   promising(connectionOf: ConnectionOf): PeerKey[] {
     return this.peers.filter(
       peer => ![undefined, this.#missed.get(peer)?.connection].includes(connectionOf(peer))
@@ -71,17 +71,17 @@ export class SourceCandidates {
     for (const peer of peers) this.#missed.set(peer, { connection: connectionOf(peer), wasSilent })
   }
 
-  /** @returns those that had been silent */
+  /** Records that these peers have responded. @returns the peers among them that had been unresponsive */
   onAnswered(peers: readonly PeerKey[]): PeerKey[] {
-    const news = peers.filter(peer => !this.peers.includes(peer)).slice(0, MAX_FOUND - this.#found.size)
-    for (const peer of news) this.#found.add(peer)
-    if (news.length > 0) this.#merge()
+    const newPeers = peers.filter(peer => !this.peers.includes(peer)).slice(0, MAX_FOUND - this.#found.size)
+    for (const peer of newPeers) this.#found.add(peer)
+    if (newPeers.length > 0) this.#merge()
     const recovered = peers.filter(peer => this.#missed.get(peer)?.wasSilent)
     for (const peer of peers) this.#missed.delete(peer)
     return recovered
   }
 
-  /** These peers have answered another download after a silence. */
+  /** Clears the failures of unresponsive peers that have since responded to another download. */
   onRecovered(peers: readonly PeerKey[]): void {
     for (const peer of peers) if (this.#missed.get(peer)?.wasSilent) this.#missed.delete(peer)
   }

@@ -1,6 +1,6 @@
 /**
- * The sources of one download, be it of a file or of a folder: found all the time, with one session each. One that failed is
- * tried again after a pause, and one that lied never.
+ * Manages the sources of one file or folder download, with one session each, and keeps searching for more. A source that failed
+ * is retried after a backoff; a source that sent invalid data is banned.
  */
 
 import { abortable } from '../../../base/abort.ts'
@@ -27,32 +27,35 @@ import {
   stateText
 } from './source-state.ts'
 
-/** Sessions of one download, those included that are just being opened. */
+/** The maximum number of sessions per download, including sessions that are being opened. */
 const MAX_SESSIONS = 32
-/** Guests are not admitted beyond this number of sessions, so that there is room for sources with everything. */
-const MAX_SESSIONS_FOR_GUESTS = 24
-/** Neighbours that are tried each time strangers are asked. */
-const NEIGHBOURS_AT_ONCE = 3
-/** Peers remembered as left or banned. The oldest goes. */
+/** Swarm peers are not admitted beyond this number of sessions, which leaves capacity for sources with the complete content. */
+const MAX_SESSIONS_FOR_SWARM_PEERS = 24
+/** The number of neighbours that are tried with each network search. */
+const NEIGHBOURS_PER_SEARCH = 3
+/** The maximum number of departed or banned peers to remember; the oldest is evicted. */
 const MAX_REMEMBERED = 256
-/** How often those who wait for a source look again, ms. */
-const LOOK_MS = 250
-/** Sources that have delivered nothing for this long no longer prevent dials to others, ms. */
-const ENOUGH_MS = 20_000
-/** One for all: of a thousand small files a stack each would show. */
+/** The polling interval while waiting for a source, in ms. */
+const SOURCE_POLL_MS = 250
+/** Sources that have delivered nothing for this long no longer prevent dials to other peers, in ms. */
+const IDLE_SOURCES_MS = 20_000
+/** A shared instance, because capturing a stack trace for each of thousands of small files would be measurably slow. */
 export const SOURCE_DROPPED_ERROR = new SourceError({ code: 'closed', reason: 'dropped' })
 
-const AWAITED_WAYS = ['behind-router', 'not-at-relay'] as const
+const AWAITING_PATH_REASONS = ['behind-router', 'not-at-relay'] as const
 
 export interface PooledSource {
   readonly peer: PeerKey
   readonly ended: AbortController
   session: BlockSession | undefined
-  /** Verified bytes that it gave. */
+  /** The verified bytes that the source has delivered. */
   bytes: number
-  /** It gave something already. */
+  /** Whether the source has responded that it can serve some content. */
   heard: boolean
-  /** Another downloader, known only from this swarm. It may have nothing, and is not missed when it leaves. */
+  /**
+   * Whether the source is another downloader, known only from this swarm. Such a peer may have no content, and its departure is
+   * not a failure.
+   */
   readonly isGuest: boolean
 }
 
@@ -77,16 +80,19 @@ export interface PoolPorts
   folderPool?: SourcePool | undefined
 }
 
-/** The job for which a pool works. */
+/** The job that uses a pool. */
 export interface PoolClient {
-  /** What is done with each source; it leaves with what this throws. Without it, sources wait until they are asked. */
+  /**
+   * Downloads from a source; if it rejects, the source is removed with that error. If absent, sources stay idle until a request
+   * is made.
+   */
   use?(source: PooledSource, session: BlockSession): Promise<void>
   local?: (() => Promise<ServedFile | undefined>) | undefined
-  /** It failed. */
+  /** Called when a source has failed and was removed. */
   onLeft?(peer: PeerKey): void
-  /** The download cannot go on, whatever the sources do. */
+  /** Reports a fatal error that no other source can fix. */
   onFault?(error: unknown): void
-  /** Knows of the sources of a file what they give now. */
+  /** Returns the job's swarm, which tracks what each source is currently delivering. */
   swarm?(): Swarm | undefined
   /** The number of blocks of a file, once it is known. */
   blocks?(): number | undefined
@@ -97,10 +103,10 @@ export class SourcePool {
   #ports: PoolPorts
   readonly #sources = new Map<PeerKey, PooledSource>()
   /** The sources that have left or were banned. */
-  readonly #gone = new Map<PeerKey, { bytes: number; state: SourceState }>()
-  readonly #guests = new Map<PeerKey, true>()
-  /** Peers that have offered the content, and then left. */
-  readonly #quitters = new Map<PeerKey, true>()
+  readonly #departed = new Map<PeerKey, { bytes: number; state: SourceState }>()
+  readonly #swarmPeers = new Map<PeerKey, true>()
+  /** The peers that responded with the content, and then left. */
+  readonly #leftAfterResponding = new Map<PeerKey, true>()
   readonly #retries = new SourceRetries()
   readonly #search: SourceSearch
   readonly #running = new Set<Promise<void>>()
@@ -108,20 +114,20 @@ export class SourcePool {
   /** The peers that the policy names. */
   readonly #chosen: readonly PeerKey[]
   /** When a source last delivered something, or this pool was created. */
-  #givenAt: number
+  #deliveredAt: number
   #joined = Promise.withResolvers<void>()
-  #honest = 0
-  #liars: number
-  #turn = 0
-  #heardAt = 0
+  #validDeliveries = 0
+  #banCount: number
+  #rotation = 0
+  #receivedAt = 0
   /** When a source last joined or delivered. */
   #progressAt = 0
-  /** Requests of `askInTurn` that await their answer. */
-  #asking = 0
+  /** The number of pending `requestFromAny` requests. */
+  #pendingRequests = 0
   #searching: Promise<void> | undefined
   readonly #closing = new AbortController()
 
-  /** @param download - `sources`: who was banned in earlier runs, and for what */
+  /** @param download - the download; its `sources` list the peers that were banned in earlier runs, with the reasons */
   constructor(
     {
       cid,
@@ -138,13 +144,13 @@ export class SourcePool {
     this.#policy = sourcePolicy
     this.#chosen =
       sourcePolicy === undefined ? [] : 'only' in sourcePolicy ? [sourcePolicy.only] : sourcePolicy.first
-    this.#givenAt = ports.clock.steadyNow()
+    this.#deliveredAt = ports.clock.steadyNow()
     for (const source of sources) {
       const state = stateOf(source)
       if (state.status === 'banned')
-        setMostRecent(this.#gone, source.peerId, { bytes: 0, state }, MAX_REMEMBERED)
+        setMostRecent(this.#departed, source.peerId, { bytes: 0, state }, MAX_REMEMBERED)
     }
-    this.#liars = this.#gone.size
+    this.#banCount = this.#departed.size
     const { finder, clock, secret } = ports
     this.#search = new SourceSearch(cid, {
       clock,
@@ -164,7 +170,7 @@ export class SourcePool {
       },
       isOpenToAll: () => this.isOpenToAll,
       join: peer => {
-        this.#guests.delete(peer)
+        this.#swarmPeers.delete(peer)
         return this.join(peer)
       },
       joinNeighbours: () => this.#joinNeighbours(),
@@ -180,23 +186,23 @@ export class SourcePool {
   /** Whether peers that the source policy does not name may be tried now. */
   get isOpenToAll(): boolean {
     const policy = this.#policy
-    return policy === undefined || ('first' in policy && this.#now() - this.#givenAt >= policy.patienceMs)
+    return policy === undefined || ('first' in policy && this.#now() - this.#deliveredAt >= policy.patienceMs)
   }
 
-  /** Sources that gave something and are still there. */
+  /** The number of current sources that have responded. */
   get count(): number {
     return this.#sources.values().reduce((count, { heard }) => count + Number(heard), 0)
   }
 
-  /** Other downloaders are among its sources, or one that has delivered has timed out. */
+  /** Whether the sources include other downloaders, or a source that delivered data has timed out. */
   get isCrowded(): boolean {
     return (
       this.#sources.values().some(({ isGuest, heard }) => isGuest && heard) ||
-      this.#gone.values().some(({ bytes, state }) => bytes > 0 && hasLeftFor(state, ['timeout']))
+      this.#departed.values().some(({ bytes, state }) => bytes > 0 && hasLeftFor(state, ['timeout']))
     )
   }
 
-  /** Those that are there, or are being reached. */
+  /** The number of sources, including those that are being dialled. */
   get size(): number {
     return this.#sources.size
   }
@@ -205,40 +211,40 @@ export class SourcePool {
     return this.#closing.signal.aborted
   }
 
-  /** When content last arrived, or a part of a pending answer, by `steadyNow`. Refusals do not count. */
+  /** The `steadyNow` time at which content, or part of a pending response, last arrived. Refusals do not count. */
   get fedAt(): number {
-    return Math.max(this.#givenAt, this.#asking > 0 ? this.#heardAt : 0)
+    return Math.max(this.#deliveredAt, this.#pendingRequests > 0 ? this.#receivedAt : 0)
   }
 
-  /** When any source last showed a sign of life. */
+  /** When data of any kind was last received from any source. */
   get heardAt(): number {
-    return this.#heardAt
+    return this.#receivedAt
   }
 
-  /** Why there is none. */
+  /** The reason why the download has no source. */
   get trouble(): NoSourceReason {
-    if (this.#liars > 0 && this.#honest === 0) return 'lied'
-    // One that is tried again has not got better yet.
+    if (this.#banCount > 0 && this.#validDeliveries === 0) return 'lied'
+    // A source that is being retried still counts with its last failure.
     const states = this.views()
-      .filter(({ peer }) => !this.#guests.has(peer))
-      .map(({ peer, state }) => this.#gone.get(peer)?.state ?? state)
+      .filter(({ peer }) => !this.#swarmPeers.has(peer))
+      .map(({ peer, state }) => this.#departed.get(peer)?.state ?? state)
     if (states.some(isRefusal)) return 'refused'
-    const ways = ['not-dialled', 'relay-used-up', 'random-ports', ...AWAITED_WAYS] as const
-    const isEach = (way: string): boolean => states.every(state => hasLeftFor(state, [way]))
-    return (states.length > 0 && ways.find(isEach)) || 'unreachable'
+    const reasons = ['not-dialled', 'relay-used-up', 'random-ports', ...AWAITING_PATH_REASONS] as const
+    const isEach = (reason: string): boolean => states.every(state => hasLeftFor(state, [reason]))
+    return (states.length > 0 && reasons.find(isEach)) || 'unreachable'
   }
 
-  /** Sources are known, but none can be reached until a relay or a reservation appears. */
+  /** Whether sources are known, but none can be reached until a relay or a reservation appears. */
   get awaitsPath(): boolean {
-    return this.count === 0 && AWAITED_WAYS.some(way => way === this.trouble)
+    return this.count === 0 && AWAITING_PATH_REASONS.some(reason => reason === this.trouble)
   }
 
-  /** Sources are known, and waiting brings no way to any of them. */
+  /** Whether sources are known, but all are unreachable for a reason that waiting will not fix. */
   get isCutOff(): boolean {
     return this.count === 0 && ['not-dialled', 'relay-used-up', 'random-ports'].includes(this.trouble)
   }
 
-  /** One who is said to have it. */
+  /** The nickname of a peer that is expected to have the content, if known. */
   get owner(): string | undefined {
     return this.views().flatMap(({ peer }) => this.#ports.nicknameOf?.(peer) ?? [])[0]
   }
@@ -247,144 +253,155 @@ export class SourcePool {
     return this.#sources.get(peer)
   }
 
-  /** Gives `user` the sources found so far, and looks for more until the pool is closed. */
-  workFor(user: PoolClient): void {
-    this.#ports = { ...this.#ports, local: undefined, ...user }
+  /** Passes the sources found so far to `client`, and searches for more until the pool is closed. */
+  workFor(client: PoolClient): void {
+    this.#ports = { ...this.#ports, local: undefined, ...client }
     const own = this.#sources.get(this.#ports.self)
-    if (own !== undefined && user.local === undefined) this.#hangUp(own)
+    if (own !== undefined && client.local === undefined) this.#disconnect(own)
     for (const [source, session] of this.open())
-      if (user.use) this.track(user.use(source, session).catch(error => this.leave(source, error)))
+      if (client.use) this.track(client.use(source, session).catch(error => this.leave(source, error)))
     this.#searching ??= this.#search.run(this.#closing.signal)
   }
 
-  /** Tries a peer as a source, if it is not one and may be one. */
+  /** Tries a peer as a source, unless it already is one or is not allowed. Returns whether it was added. */
   join(peer: PeerKey): boolean {
     const { client, self, onRestricted } = this.#ports
     if (peer === self || this.#isSurplus(peer)) return false
     const onAlive = (): void => {
-      this.#heardAt = this.#now()
-      this.#ports.swarm?.()?.onBytes(peer, 0, this.#heardAt)
+      this.#receivedAt = this.#now()
+      this.#ports.swarm?.()?.onBytes(peer, 0, this.#receivedAt)
     }
     return this.#join(peer, signal => client.open(peer, { signal, onAlive, onRestricted }))
   }
 
-  /** @param isFollower - it has just shown that it downloads the same content, so an earlier refusal is out of date */
+  /**
+   * Tries another downloader as a source. @param isFollower - whether the peer has just shown that it downloads the same content,
+   * which makes an earlier refusal obsolete
+   */
   joinGuest(peer: PeerKey, isFollower = false): void {
-    const isAllowed = this.isOpenToAll && !this.#ports.secret.aborted && this.size < MAX_SESSIONS_FOR_GUESTS
+    const isAllowed =
+      this.isOpenToAll && !this.#ports.secret.aborted && this.size < MAX_SESSIONS_FOR_SWARM_PEERS
     if (!isAllowed || this.#sources.has(peer) || this.#sources.has(this.#ports.self)) return
-    if (!this.#gone.has(peer)) setMostRecent(this.#guests, peer, true, MAX_REMEMBERED)
+    if (!this.#departed.has(peer)) setMostRecent(this.#swarmPeers, peer, true, MAX_REMEMBERED)
     if (isFollower) this.#retries.onBlock(peer)
     this.join(peer)
   }
 
-  /** The sources that have answered and are still there. */
+  /** Returns the current sources that have responded. */
   heard(): PeerKey[] {
     return [...this.#sources.values()].flatMap(({ peer, heard }) => (heard ? peer : []))
   }
 
-  /** Those of `peers` that have not been tried in vain. */
+  /** Filters out the peers that have been tried without success, and swarm peers that have not responded. */
   remaining(peers: readonly PeerKey[]): PeerKey[] {
     return peers.filter(
-      peer => this.#sources.get(peer)?.heard === true || !(this.#gone.has(peer) || this.#guests.has(peer))
+      peer =>
+        this.#sources.get(peer)?.heard === true || !(this.#departed.has(peer) || this.#swarmPeers.has(peer))
     )
   }
 
-  /** Sources whose session is open. */
+  /** Returns the sources whose session is open. */
   open(): Array<[PooledSource, BlockSession]> {
     return [...this.#sources.values()].flatMap(source => (source.session ? [[source, source.session]] : []))
   }
 
-  /** Only for the first node or listing. After that, the downloaders of a swarm find each other. */
+  /**
+   * Tries random neighbours as sources, only for the root node or listing. After that, the downloaders in a swarm find each
+   * other.
+   */
   #joinNeighbours(): void {
     const { neighbours, random, swarm, folderPool } = this.#ports
     if (neighbours === undefined || folderPool !== undefined || swarm?.() !== undefined) return
-    for (const peer of sample(neighbours(), NEIGHBOURS_AT_ONCE, random)) this.joinGuest(peer)
+    for (const peer of sample(neighbours(), NEIGHBOURS_PER_SEARCH, random)) this.joinGuest(peer)
   }
 
-  /** Joins the folder's guests. @returns its other sources, including those that just failed */
+  /** Adds the swarm peers of the folder's pool. @returns that pool's other sources, including recently failed ones */
   #joinFolder(): PeerKey[] {
     const { folderPool: folder } = this.#ports
     if (folder === undefined) return []
     const peers = folder.views().flatMap(({ peer, state }) => (state.status === 'banned' ? [] : peer))
-    for (const peer of peers) if (folder.#guests.has(peer)) this.joinGuest(peer)
-    return peers.filter(peer => !folder.#guests.has(peer))
+    for (const peer of peers) if (folder.#swarmPeers.has(peer)) this.joinGuest(peer)
+    return peers.filter(peer => !folder.#swarmPeers.has(peer))
   }
 
-  /** A local copy comes first, even one that was shared after the download began. @returns whether no peer is needed */
+  /**
+   * Adds this node as a source if it has the content, even if that was shared after the download began. @returns whether no peer
+   * is needed
+   */
   async #joinLocal(): Promise<boolean> {
     const { local, self } = this.#ports
     const file = await local?.()
     if (file === undefined) return false
     this.#join(self, async () => localSession(file))
-    return !this.#gone.has(self)
+    return !this.#departed.has(self)
   }
 
-  /** Tries those again that were of use, when it is time. */
+  /** Retries the useful sources whose backoff has expired. */
   retry(): void {
     this.#retries.wakeConnected(peer => this.#ports.connectedAt?.(peer))
     for (const peer of this.#retries.due(this.#now())) this.join(peer)
   }
 
   /**
-   * Asks one source after the other, each time another one first, until `ask` says that it was enough. One for which it throws
-   * leaves.
+   * Calls `request` for each source, starting with a different source each time, until it returns true. A source for which it
+   * throws is removed.
    *
-   * @returns whether it was enough
+   * @returns whether a request succeeded
    * @throws the reason of `signal`
    */
   async askInTurn(
-    ask: (session: BlockSession, onGiven: (bytes: number) => void) => Promise<boolean>,
+    request: (session: BlockSession, onGiven: (bytes: number) => void) => Promise<boolean>,
     signal: AbortSignal
   ): Promise<boolean> {
     const ready = [...this.#sources.values()].filter(({ session }) => session !== undefined)
-    const first = this.#turn++
+    const first = this.#rotation++
     for (const i of ready.keys()) {
       const source = ready[(first + i) % ready.length] as PooledSource
-      this.#asking++
+      this.#pendingRequests++
       try {
-        if (await ask(source.session as BlockSession, bytes => this.onGiven(source, bytes))) return true
+        if (await request(source.session as BlockSession, bytes => this.onGiven(source, bytes))) return true
       } catch (error) {
         signal.throwIfAborted()
         this.leave(source, error)
         signal.throwIfAborted()
       } finally {
-        this.#asking--
+        this.#pendingRequests--
       }
     }
     return false
   }
 
-  /** Resolves when there may be another one to ask. @throws the reason of `signal` */
+  /** Resolves when another source may be available. @throws the reason of `signal` */
   async more(signal: AbortSignal): Promise<void> {
     this.#search.wake()
     this.retry()
-    using limit = timeLimit(this.#ports.clock, LOOK_MS, signal)
+    using limit = timeLimit(this.#ports.clock, SOURCE_POLL_MS, signal)
     await abortable(this.#joined.promise, limit.signal).catch(() => undefined)
     signal.throwIfAborted()
   }
 
-  /** It gave what it was asked for. It may have left while its last block was being verified. */
+  /** Records that a source delivered the requested data. The source may have left while its last block was being verified. */
   onGiven(source: PooledSource, bytes: number): void {
-    const giver = this.#sources.get(source.peer) ?? this.#gone.get(source.peer) ?? source
-    giver.bytes += bytes
-    this.#honest++
-    this.#givenAt = this.#now()
+    const current = this.#sources.get(source.peer) ?? this.#departed.get(source.peer) ?? source
+    current.bytes += bytes
+    this.#validDeliveries++
+    this.#deliveredAt = this.#now()
     this.#retries.onBlock(source.peer)
     this.onHeard(source)
   }
 
-  /** It can give something. */
+  /** Records that a source has responded and can serve some content. */
   onHeard(source: PooledSource): void {
     this.#progressAt = this.#now()
     if (source.heard) return
     source.heard = true
     for (const other of [...this.#sources.values()])
-      if (other.session === undefined && this.#isSurplus(other.peer)) this.#hangUp(other)
-    this.#tell(source.peer, 'joined')
+      if (other.session === undefined && this.#isSurplus(other.peer)) this.#disconnect(other)
+    this.#logState(source.peer, 'joined')
     this.#ports.onChange()
   }
 
-  /** A source failed: it is gone, and banned when it broke the rules or lied. */
+  /** Removes a failed source, and bans it if it violated the protocol or sent invalid data. */
   leave(source: PooledSource, error: unknown): void {
     const { peer } = source
     if (this.#sources.get(peer) !== source) return
@@ -402,24 +419,24 @@ export class SourcePool {
   }
 
   /**
-   * Hangs up on a source, or bans one that has gone.
+   * Disconnects a source, or bans a source that has already left.
    *
-   * @param hasRefused - it does not have what it was asked for
+   * @param hasRefused - whether the source does not have the requested content
    */
   end(peer: PeerKey, state: SourceEnd, hasRefused = false): void {
-    // Several wrong blocks of one peer may be in hand when the first is found out.
+    // Several invalid blocks from one peer may already have arrived when the first is detected.
     if (this.#isBanned(peer)) return
     const source = this.#sources.get(peer)
-    if (state.status === 'banned') this.#liars++
-    const bytes = source?.bytes ?? this.#gone.get(peer)?.bytes ?? 0
-    if (bytes > 0 || state.status === 'banned' || !this.#guests.has(peer))
-      setMostRecent(this.#gone, peer, { bytes, state }, MAX_REMEMBERED)
-    this.#tell(peer, stateText(state))
+    if (state.status === 'banned') this.#banCount++
+    const bytes = source?.bytes ?? this.#departed.get(peer)?.bytes ?? 0
+    if (bytes > 0 || state.status === 'banned' || !this.#swarmPeers.has(peer))
+      setMostRecent(this.#departed, peer, { bytes, state }, MAX_REMEMBERED)
+    this.#logState(peer, stateText(state))
     if (source === undefined) return
-    if (source.heard) setMostRecent(this.#quitters, peer, true, MAX_REMEMBERED)
-    // A dial that timed out has had its pause, and may be about to succeed.
-    const hasNoPath = hasLeftFor(state, [...AWAITED_WAYS, 'dial-timeout'])
-    const how = hasNoPath
+    if (source.heard) setMostRecent(this.#leftAfterResponding, peer, true, MAX_REMEMBERED)
+    // A dial that timed out has already waited, and may be about to succeed, so it is retried soon.
+    const hasNoPath = hasLeftFor(state, [...AWAITING_PATH_REASONS, 'dial-timeout'])
+    const cause = hasNoPath
       ? 'no-path'
       : hasRefused
         ? 'refused'
@@ -429,19 +446,19 @@ export class SourcePool {
     // A chosen peer may itself still be fetching the file, so it is retried soon.
     this.#retries.onLeft(
       peer,
-      how,
+      cause,
       (source.heard && (source.isGuest || !hasRefused)) || this.#chosen.includes(peer),
       this.#now(),
       this.#ports.connectedAt?.(peer)
     )
-    this.#hangUp(source)
+    this.#disconnect(source)
     if (this.count === 0) this.#search.wake()
     this.#ports.onChange()
   }
 
   views(): SourceView[] {
     const views = new Map<PeerKey, SourceView>()
-    for (const [peer, { bytes, state }] of this.#gone) views.set(peer, { peer, bytes, rate: 0, state })
+    for (const [peer, { bytes, state }] of this.#departed) views.set(peer, { peer, bytes, rate: 0, state })
     for (const { peer, bytes } of this.#sources.values())
       views.set(peer, { peer, bytes, rate: 0, state: { status: 'waiting' } })
     for (const view of this.#ports.swarm?.()?.sources(this.#now()) ?? [])
@@ -453,20 +470,20 @@ export class SourcePool {
     this.#closing.signal.addEventListener('abort', listener)
   }
 
-  /** Work that is waited for before the pool is closed. */
+  /** Registers work that `close` must wait for. */
   track(work: Promise<void>): void {
     this.#running.add(work)
     void work.finally(() => this.#running.delete(work))
   }
 
-  /** Hangs up on all. Resolves when nothing is done with them any more. */
+  /** Closes all sessions, and resolves when all work on them has ended. */
   async close(): Promise<void> {
     this.#closing.abort(SOURCE_DROPPED_ERROR)
     for (const source of [...this.#sources.values()]) {
       const { peer, bytes, heard } = source
       if (heard && (bytes > 0 || !source.isGuest))
-        setMostRecent(this.#gone, peer, { bytes, state: { status: 'waiting' } }, MAX_REMEMBERED)
-      this.#hangUp(source)
+        setMostRecent(this.#departed, peer, { bytes, state: { status: 'waiting' } }, MAX_REMEMBERED)
+      this.#disconnect(source)
     }
     await this.#searching
     while (this.#running.size > 0) await Promise.all(this.#running)
@@ -476,33 +493,36 @@ export class SourcePool {
     return this.#ports.clock.steadyNow()
   }
 
-  /** A class that fetches a one-block file would otherwise open a relayed connection between every two of its nodes. */
+  /**
+   * Whether there are enough sources to skip dialling this peer. A classroom that fetches a one-block file would otherwise open a
+   * relayed connection between every pair of its nodes.
+   */
   #isSurplus(peer: PeerKey): boolean {
     const { blocks, connectedAt, swarm, self } = this.#ports
-    // A source that has left before without delivering anything may do so again, and must not keep others out.
+    // A source that has left before without delivering anything may do so again, so it must not block other sources.
     const promising = [...this.#sources.values()].filter(
-      ({ peer, heard, bytes }) => heard && (bytes > 0 || !this.#quitters.has(peer))
+      ({ peer, heard, bytes }) => heard && (bytes > 0 || !this.#leftAfterResponding.has(peer))
     )
     const hasEnough = promising.length > (blocks?.() ?? MAX_SESSIONS) && swarm?.()?.isCovered !== false
     const needsDial = peer !== self && connectedAt?.(peer) === undefined
-    return hasEnough && needsDial && this.#now() - this.#progressAt < ENOUGH_MS
+    return hasEnough && needsDial && this.#now() - this.#progressAt < IDLE_SOURCES_MS
   }
 
   #isBanned(peer: PeerKey): boolean {
-    return this.#gone.get(peer)?.state.status === 'banned'
+    return this.#departed.get(peer)?.state.status === 'banned'
   }
 
   #join(peer: PeerKey, open: (signal: AbortSignal) => Promise<BlockSession>): boolean {
     if (this.isClosed || this.#sources.has(peer) || this.#sources.size >= MAX_SESSIONS) return false
     if (this.#isBanned(peer) || !this.#retries.mayTry(peer, this.#now())) return false
-    const bytes = this.#gone.get(peer)?.bytes ?? 0
+    const bytes = this.#departed.get(peer)?.bytes ?? 0
     const source: PooledSource = {
       peer,
       ended: new AbortController(),
       session: undefined,
       bytes,
       heard: false,
-      isGuest: this.#guests.has(peer)
+      isGuest: this.#swarmPeers.has(peer)
     }
     this.#sources.set(peer, source)
     this.track(this.#use(source, open).catch(error => this.leave(source, error)))
@@ -519,14 +539,14 @@ export class SourcePool {
     await this.#ports.use?.(source, session)
   }
 
-  #hangUp(source: PooledSource): void {
+  #disconnect(source: PooledSource): void {
     this.#sources.delete(source.peer)
     source.ended.abort(SOURCE_DROPPED_ERROR)
     if (source.session !== undefined) this.track(source.session.close())
   }
 
-  /** Without these lines nobody could say from a log why a download stands still. */
-  #tell(peer: PeerKey, state: string): void {
+  /** Logs a change of a source's state, so that a stalled download can be diagnosed. */
+  #logState(peer: PeerKey, state: string): void {
     if (!this.isClosed) this.#ports.onSource?.(this.#cid, peer, state)
   }
 }

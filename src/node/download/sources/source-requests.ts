@@ -1,5 +1,5 @@
 /**
- * What a source says of a file beside its blocks, checked as it comes.
+ * Requests a file's manifest and block availability from a source, and validates the responses as they arrive.
  */
 import { Bitset } from '../../../base/bitset.ts'
 import { ManifestVerifier } from '../../../content/index.ts'
@@ -8,7 +8,7 @@ import type { FileTraits } from '../../../wire/file-message.ts'
 import { HAVE_WINDOW_BLOCKS } from '../../../wire/limits.ts'
 import type { BlockSession, Refused } from '../download-ports.ts'
 
-/** The peer does not serve what we ask for; nothing is wrong with it otherwise. */
+/** The peer does not serve the requested content, but has not misbehaved. */
 export class SourceRefused extends Error {
   readonly reason: string
   constructor({ reason }: Pick<Refused, 'reason'>) {
@@ -18,9 +18,9 @@ export class SourceRefused extends Error {
 }
 
 /**
- * All inner nodes of a file.
+ * Requests and verifies all inner nodes of a file.
  *
- * @param onNode - told of each node that was right
+ * @param onNode - called after each valid node
  * @throws ContentError, SourceError, SourceRefused
  */
 export async function requestManifest(
@@ -31,18 +31,18 @@ export async function requestManifest(
 ): Promise<ManifestVerifier> {
   const verifier = new ManifestVerifier(cid)
   if (verifier.done) return verifier
-  const take = (bytes: Uint8Array): void => {
+  const addNode = (bytes: Uint8Array): void => {
     verifier.add(bytes)
     onNode(verifier)
   }
-  const answer = await session.manifest(cid, take, { signal })
-  if (answer.kind === 'refused') throw new SourceRefused(answer)
+  const response = await session.manifest(cid, addNode, { signal })
+  if (response.kind === 'refused') throw new SourceRefused(response)
   if (!verifier.done) throw new SourceError({ code: 'protocol', reason: 'short-manifest' })
   return verifier
 }
 
 /**
- * Which blocks it has. A file of one block is either there or not, so it is not asked about.
+ * Requests which blocks a source has. No request is sent for a single-block file, which cannot be partially available.
  *
  * @throws SourceError, SourceRefused
  */
@@ -55,19 +55,23 @@ export async function requestHave(
   if (blocks === 1) return 'all'
   const have = new Bitset(blocks)
   for (let first = 0; first < blocks; first += HAVE_WINDOW_BLOCKS) {
-    const answer = await session.have(cid, first, { signal })
-    if (answer.kind === 'refused') throw new SourceRefused(answer)
-    if (answer.total !== size) throw new SourceError({ code: 'protocol', reason: 'wrong-size' })
+    const response = await session.have(cid, first, { signal })
+    if (response.kind === 'refused') throw new SourceRefused(response)
+    if (response.total !== size) throw new SourceError({ code: 'protocol', reason: 'wrong-size' })
     const count = Math.min(HAVE_WINDOW_BLOCKS, blocks - first)
-    if (answer.bits.length < Math.ceil(count / 8)) {
+    if (response.bits.length < Math.ceil(count / 8)) {
       throw new SourceError({ code: 'protocol', reason: 'wrong-length' })
     }
-    for (let i = 0; i < count; i++) if (((answer.bits[i >> 3] as number) >> (i & 7)) & 1) have.add(first + i)
+    for (let i = 0; i < count; i++)
+      if (((response.bits[i >> 3] as number) >> (i & 7)) & 1) have.add(first + i)
   }
   return have.count === blocks ? 'all' : have
 }
 
-/** Nobody can prove date and rights of a file. The oldest date counts: a copy may have that of its download. */
+/**
+ * Merges the date and permissions that sources report for a file, which cannot be verified. The oldest date wins, because a
+ * downloaded file may carry the date of its download.
+ */
 export function mergeTraits(
   known: FileTraits,
   { modified, executable, private: isPrivate }: FileTraits = {}

@@ -1,25 +1,28 @@
 /**
- * When a source that has gone is tried again: soon when it was of use, ever more rarely while it stays away.
+ * Decides when a source that has left is retried: soon if it was useful, and with exponential backoff while it keeps failing.
  */
 
 import { backoffMs } from '../../../base/backoff.ts'
 import type { PeerKey } from '../../../base/ports.ts'
 import { setMostRecent } from '../../../base/set-most-recent.ts'
 
-/** First pause for one that gave something and whose connection broke, ms: a node that restarts needs about a second. */
-const FIRST_PAUSE_MS = 250
-/** First pause for one that gave something and fell silent, ms. */
-const SILENT_PAUSE_MS = 2_000
-/** First pause for one that does not have it, ms: a file is served a moment after its link is known. */
-const REFUSED_PAUSE_MS = 500
+/** The initial backoff for a useful source whose connection closed, in ms. A node takes about a second to restart. */
+const CLOSED_BACKOFF_MS = 250
+/** The initial backoff for a useful source that timed out, in ms. */
+const TIMEOUT_BACKOFF_MS = 2_000
+/**
+ * The initial backoff for a source that does not have the content, in ms. A file may be served only a moment after its link is
+ * known.
+ */
+const REFUSED_BACKOFF_MS = 500
 const QUICK_REFUSALS = 4
-/** One that gave nothing, ms. */
-const USELESS_PAUSE_MS = 10_000
-/** For one that lacks a reservation, ms: a node that has just started gets one within seconds. */
-const NO_PATH_PAUSE_MS = 1_000
+/** The initial backoff for a source that delivered nothing, in ms. */
+const UNPRODUCTIVE_BACKOFF_MS = 10_000
+/** The retry interval for a source without a relay reservation, in ms. A node that has just started gets one within seconds. */
+const NO_PATH_RETRY_MS = 1_000
 const QUICK_PATH_RETRIES = 30
-const MAX_PAUSE_MS = 30_000
-/** Peers remembered; the oldest goes. */
+const MAX_BACKOFF_MS = 30_000
+/** The maximum number of peers to remember; the oldest is evicted. */
 const MAX_REMEMBERED = 256
 
 interface Retry {
@@ -35,43 +38,51 @@ interface Retry {
 export class SourceRetries {
   readonly #retries = new Map<PeerKey, Retry>()
 
-  /** @param isUseful - it gave something; only such a source is tried again without being found anew */
+  /**
+   * Schedules the next attempt for a source that has left. @param isUseful - whether the source delivered something; such a
+   * source is retried without being rediscovered
+   */
   onLeft(
     peer: PeerKey,
-    how: 'closed' | 'silent' | 'refused' | 'no-path',
+    cause: 'closed' | 'silent' | 'refused' | 'no-path',
     isUseful: boolean,
     now: number,
     connectedAt?: number
   ): void {
     const known = this.#retries.get(peer)
-    // One that comes back and breaks off again before it gave a block is no better than one that stays away.
+    // A source that reconnects and fails again before delivering a block backs off like one that stays offline.
     const failures = (known?.failures ?? 0) + 1
     const wasUseful = isUseful || known?.isUseful === true
-    const useless = how === 'refused' && failures <= QUICK_REFUSALS ? REFUSED_PAUSE_MS : USELESS_PAUSE_MS
-    const first = wasUseful ? (how === 'silent' ? SILENT_PAUSE_MS : FIRST_PAUSE_MS) : useless
-    const awaitsPath = how === 'no-path' && failures <= QUICK_PATH_RETRIES
-    const pauseMs = awaitsPath ? NO_PATH_PAUSE_MS : backoffMs(failures - 1, first, MAX_PAUSE_MS)
+    const unproductiveMs =
+      cause === 'refused' && failures <= QUICK_REFUSALS ? REFUSED_BACKOFF_MS : UNPRODUCTIVE_BACKOFF_MS
+    const initialMs = wasUseful
+      ? cause === 'silent'
+        ? TIMEOUT_BACKOFF_MS
+        : CLOSED_BACKOFF_MS
+      : unproductiveMs
+    const awaitsPath = cause === 'no-path' && failures <= QUICK_PATH_RETRIES
+    const delayMs = awaitsPath ? NO_PATH_RETRY_MS : backoffMs(failures - 1, initialMs, MAX_BACKOFF_MS)
     setMostRecent(
       this.#retries,
       peer,
       {
-        at: now + pauseMs,
+        at: now + delayMs,
         connectedAt,
         failures,
         isUseful: wasUseful,
         awaitsPath,
-        hasRefused: how === 'refused'
+        hasRefused: cause === 'refused'
       },
       MAX_REMEMBERED
     )
   }
 
-  /** It gave a block: what was before is forgiven. */
+  /** Resets the backoff of a source that has delivered a block. */
   onBlock(peer: PeerKey): void {
     this.#retries.delete(peer)
   }
 
-  /** It said that it does not give it. */
+  /** Whether the peer's last failure was a refusal to serve the content. */
   hasRefused(peer: PeerKey): boolean {
     return this.#retries.get(peer)?.hasRefused === true
   }
@@ -80,14 +91,14 @@ export class SourceRetries {
     return (this.#retries.get(peer)?.at ?? 0) <= now
   }
 
-  /** Ends the pause of useful sources that have a new connection. */
+  /** Ends the backoff of useful sources that have a new connection. */
   wakeConnected(connectedAt: (peer: PeerKey) => number | undefined): void {
     for (const [peer, retry] of this.#retries)
       if (retry.isUseful && (connectedAt(peer) ?? retry.connectedAt) !== retry.connectedAt)
         Object.assign(retry, { at: 0, failures: 0 })
   }
 
-  /** Those that were of use or await a path, and whose pause is over. */
+  /** Returns the sources that were useful or are waiting for a network path, and whose backoff has expired. */
   due(now: number): PeerKey[] {
     return [...this.#retries]
       .filter(([, { at, isUseful, awaitsPath }]) => (isUseful || awaitsPath) && at <= now)

@@ -1,6 +1,6 @@
 /**
- * The search for sources of one download: those that are known again and again, and strangers only when these do not give
- * it. Whoever is asked for a cid learns who wants it.
+ * Searches for the sources of one download. Known providers are tried repeatedly; the network is searched only if they do not
+ * deliver, because every queried peer learns that this node wants the cid.
  */
 import { abortable } from '../../../base/abort.ts'
 import { backoffMs } from '../../../base/backoff.ts'
@@ -9,36 +9,36 @@ import { timeLimit } from '../../timing/time-limit.ts'
 import { sleep } from '../../timing/timers.ts'
 import type { SourcePorts } from '../download-ports.ts'
 
-/** Pauses between two looks at who is known: the first and the longest, ms. */
-const MIN_PAUSE_MS = 1_000
-const MAX_PAUSE_MS = 60_000
+/** The minimum and maximum interval between checks of the known providers, in ms. */
+const MIN_INTERVAL_MS = 1_000
+const MAX_INTERVAL_MS = 60_000
 /**
- * Strangers are asked when no known source gave anything for so long, ms, or at once when all of them say that they do not
- * have it. A node that restarts, or is dialled over a slow line, needs two or three seconds; a `get` waits for 30.
+ * The network is searched when no known source has delivered for this long, in ms, or immediately when all have refused. A node
+ * that restarts, or is dialled over a slow link, needs two or three seconds; `get` waits for 30.
  */
-const STRANGERS_AFTER_MS = 5_000
-/** The longest pause until they are asked again, ms: what nobody has is looked for as long as the node runs. */
-const MAX_STRANGERS_PAUSE_MS = 10 * 60_000
+const NETWORK_SEARCH_DELAY_MS = 5_000
+/** The maximum interval between network searches, in ms. Unavailable content is searched for as long as the node runs. */
+const MAX_NETWORK_SEARCH_INTERVAL_MS = 10 * 60_000
 
 export interface SourceSearchPorts extends Pick<SourcePorts, 'finder' | 'clock' | 'secret'> {
-  /** The source policy allows strangers. */
+  /** Whether the source policy allows unknown peers. */
   isOpenToAll(): boolean
-  /** Tries a peer; says whether it is a new one. */
+  /** Tries a peer as a source, and returns whether it was newly added. */
   join(peer: PeerKey): boolean
   /** Tries some neighbours, which may be downloading the same content. */
   joinNeighbours(): void
-  /** It said that it does not have it, or lied. */
+  /** Whether the peer has reported not having the content, or was banned. */
   hasDenied(peer: PeerKey): boolean
-  /** There are sources that can give all of it. */
+  /** Whether the current sources together have all missing content. */
   isFed(): boolean
 }
 
 export class SourceSearch {
   readonly #cid: string
   readonly #ports: SourceSearchPorts
-  #hungrySince: number | undefined
-  #strangersAt = 0
-  #strangerRounds = 0
+  #stalledSince: number | undefined
+  #nextNetworkSearchAt = 0
+  #networkSearches = 0
   #wake: (() => void) | undefined
 
   constructor(cid: string, ports: SourceSearchPorts) {
@@ -50,76 +50,81 @@ export class SourceSearch {
   async run(signal: AbortSignal): Promise<void> {
     let quietRounds = 0
     while (!signal.aborted) {
-      let isNews = false
+      let hasNewSource = false
       try {
         const { finder, join } = this.#ports
         const known = await finder.known(this.#cid)
-        for (const peer of known) isNews = join(peer) || isNews
-        if (this.#mayAskStrangers(known)) {
-          // A source that serves a crowd may be too busy for a handshake, and no search finds those that it serves.
+        for (const peer of known) hasNewSource = join(peer) || hasNewSource
+        if (this.#maySearchNetwork(known)) {
+          // A source with many downloaders may be too busy for a handshake, and no search finds those downloaders.
           if (!known.every(this.#ports.hasDenied)) this.#ports.joinNeighbours()
-          isNews = (await this.#askStrangers(signal)) || isNews
+          hasNewSource = (await this.#searchNetwork(signal)) || hasNewSource
         }
       } catch {
-        // A search that fails found nothing; the next one may.
+        // A failed search counts as finding nothing; the next one may succeed.
       }
-      if (isNews) quietRounds = 0
-      const pauseMs = backoffMs(quietRounds, MIN_PAUSE_MS, MAX_PAUSE_MS)
-      const woken = await this.#pause(Math.min(pauseMs, this.#untilStrangers()), signal)
+      if (hasNewSource) quietRounds = 0
+      const intervalMs = backoffMs(quietRounds, MIN_INTERVAL_MS, MAX_INTERVAL_MS)
+      const woken = await this.#wait(Math.min(intervalMs, this.#untilNetworkSearch()), signal)
       quietRounds = woken ? 0 : quietRounds + 1
     }
   }
 
-  /** There is no source any more. */
+  /** Ends the current wait early. Called when another source is needed. */
   wake(): void {
     this.#wake?.()
   }
 
-  #mayAskStrangers(known: readonly PeerKey[]): boolean {
+  #maySearchNetwork(known: readonly PeerKey[]): boolean {
     const { clock, secret, hasDenied, isFed, isOpenToAll } = this.#ports
     const now = clock.steadyNow()
     if (isFed()) {
-      this.#hungrySince = undefined
-      this.#strangerRounds = 0
+      this.#stalledSince = undefined
+      this.#networkSearches = 0
       return false
     }
-    this.#hungrySince ??= now
-    if (secret.aborted || !isOpenToAll() || now < this.#strangersAt) return false
-    return known.every(hasDenied) || now - this.#hungrySince >= STRANGERS_AFTER_MS
+    this.#stalledSince ??= now
+    if (secret.aborted || !isOpenToAll() || now < this.#nextNetworkSearchAt) return false
+    return known.every(hasDenied) || now - this.#stalledSince >= NETWORK_SEARCH_DELAY_MS
   }
 
-  async #askStrangers(signal: AbortSignal): Promise<boolean> {
+  async #searchNetwork(signal: AbortSignal): Promise<boolean> {
     const { finder, clock, secret, join } = this.#ports
-    let isNews = false
-    const asking = new AbortController()
-    const end = (): void => asking.abort(new Error('strangers are not asked any more'))
+    let hasNewSource = false
+    const searching = new AbortController()
+    const end = (): void => searching.abort(new Error('strangers are not asked any more'))
     for (const each of [signal, secret]) each.addEventListener('abort', end)
     try {
-      for await (const peer of finder.find(this.#cid, asking.signal)) isNews = join(peer) || isNews
+      for await (const peer of finder.find(this.#cid, searching.signal))
+        hasNewSource = join(peer) || hasNewSource
     } finally {
       for (const each of [signal, secret]) each.removeEventListener('abort', end)
-      this.#strangersAt =
-        clock.steadyNow() + backoffMs(this.#strangerRounds++, MIN_PAUSE_MS, MAX_STRANGERS_PAUSE_MS)
+      this.#nextNetworkSearchAt =
+        clock.steadyNow() +
+        backoffMs(this.#networkSearches++, MIN_INTERVAL_MS, MAX_NETWORK_SEARCH_INTERVAL_MS)
     }
-    return isNews
+    return hasNewSource
   }
 
-  /** Until it may be their turn, ms. */
-  #untilStrangers(): number {
-    if (this.#ports.secret.aborted) return MAX_PAUSE_MS
-    // Nobody says when a source leaves that alone had some of it.
-    if (this.#hungrySince === undefined) return STRANGERS_AFTER_MS
-    const at = Math.max(this.#hungrySince + STRANGERS_AFTER_MS, this.#strangersAt)
-    return Math.max(MIN_PAUSE_MS, at - this.#ports.clock.steadyNow())
+  /** Returns the time until a network search may be due, in ms. */
+  #untilNetworkSearch(): number {
+    if (this.#ports.secret.aborted) return MAX_INTERVAL_MS
+    // Poll, because no event is raised when the only source of some blocks leaves.
+    if (this.#stalledSince === undefined) return NETWORK_SEARCH_DELAY_MS
+    const at = Math.max(this.#stalledSince + NETWORK_SEARCH_DELAY_MS, this.#nextNetworkSearchAt)
+    return Math.max(MIN_INTERVAL_MS, at - this.#ports.clock.steadyNow())
   }
 
-  /** True when it was cut short. Even then it takes the shortest pause, so that a source that leaves at once costs little. */
-  async #pause(ms: number, signal: AbortSignal): Promise<boolean> {
+  /**
+   * Waits for `ms`, and returns true if woken early. It always waits at least MIN_INTERVAL_MS, so that a source that leaves
+   * immediately costs little.
+   */
+  async #wait(ms: number, signal: AbortSignal): Promise<boolean> {
     const { promise, resolve } = Promise.withResolvers<true>()
     this.#wake = () => resolve(true)
     using limit = timeLimit(this.#ports.clock, ms, signal)
     const woken = abortable(promise, limit.signal).catch(() => false)
-    await sleep(this.#ports.clock, MIN_PAUSE_MS, { signal }).catch(() => undefined)
+    await sleep(this.#ports.clock, MIN_INTERVAL_MS, { signal }).catch(() => undefined)
     return await woken
   }
 }

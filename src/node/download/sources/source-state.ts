@@ -15,9 +15,9 @@ export type SourceState = SourceActivity | SourceEnd
 
 export interface SourceView {
   peer: PeerKey
-  /** Verified bytes that it has delivered. */
+  /** The verified bytes that the source has delivered. */
   bytes: number
-  /** Recent bytes/s. */
+  /** The recent download rate, in bytes/s. */
   rate: number
   state: SourceState
 }
@@ -32,12 +32,12 @@ export function hasLeftFor(state: SourceState, reasons: readonly string[]): bool
   return state.status === 'left' && reasons.includes(state.reason)
 }
 
-/** The source was reached, and does not have the content. */
+/** Whether the source was reached, and does not have the content. */
 export function isRefusal(state: SourceState): boolean {
   return hasLeftFor(state, REFUSALS)
 }
 
-/** Such as `active` or `banned: bad-block`. */
+/** Returns the text form of a state, e.g. `active` or `banned: bad-block`. */
 export function stateText(state: SourceState): string {
   return hasEnded(state) ? `${state.status}: ${state.reason}` : state.status
 }

@@ -1,6 +1,6 @@
 /**
- * Carries out what a swarm decides, for the blocks of a file or the groups of small files of a folder. It follows what each
- * source has, and asks sources for other downloaders.
+ * Executes the decisions of a swarm, for the blocks of a file or the groups of small files of a folder. It tracks which pieces
+ * each source has, and queries sources for other downloaders.
  */
 import { Bitset } from '../../../base/bitset.ts'
 import type { PeerKey } from '../../../base/ports.ts'
@@ -15,15 +15,19 @@ import { SourceRefused } from './source-requests.ts'
 
 /** Polling interval for a partial source that does not report its pieces, ms. */
 const POLL_MS = 5_000
-/** Pauses before a source is asked for other sources, ms; the last one repeats. */
-const SOURCES_PAUSES_MS = [1_000, 5_000, 30_000]
+/** The intervals between peer exchange requests to a source, in ms; the last one repeats. */
+const PEER_EXCHANGE_INTERVALS_MS = [1_000, 5_000, 30_000]
 /**
- * With this many sources no more are requested. Downloaders that find this one come on top, which doubles the number on average.
- * Each costs two streams and a report for every piece. A source that has no upload slot for this node does not count.
+ * No more sources are requested once there are this many. Downloaders that discover this node are added on top, which doubles the
+ * number on average. Each source costs two streams and a report for every piece. A source that has no upload slot for this node
+ * does not count.
  */
 export const ENOUGH_SOURCES = 6
 
-/** `keep` verifies and writes it, and rejects when the disk fails. `partial`: the source lacks some files of a group. */
+/**
+ * A received piece. `save` verifies and writes it, and rejects on a disk error. The result `partial` means that the source lacks
+ * some files of a group.
+ */
 export interface FetchedPiece {
   kind: 'piece'
   bytes: number
@@ -37,11 +41,13 @@ export interface FetchPlan {
   /** Expected size of a piece. */
   bytesOf(piece: number): number
   fetch(session: BlockSession, piece: number, options: PieceOptions): Promise<FetchedPiece | Refused>
-  /** Undefined for a folder, whose sources count as complete until they report otherwise. */
+  /**
+   * Requests the blocks that a source has. Undefined for a folder, whose sources count as complete until they report otherwise.
+   */
   askHave?: ((session: BlockSession, signal: AbortSignal) => Promise<BlockAvailability>) | undefined
-  /** The folder's download finds the other downloaders. */
+  /** Whether the file is part of a folder download, which discovers the other downloaders for it. */
   isInFolder?: boolean
-  /** Other downloaders would number the pieces differently. */
+  /** Whether other downloaders would number the pieces differently, so that pieces cannot be exchanged with them. */
   isAlone?: boolean
 }
 
@@ -49,20 +55,20 @@ export type RunnerPorts = Pick<
   SourcePorts,
   'limit' | 'clock' | 'random' | 'introduce' | 'secret' | 'requester' | 'onChange' | 'onError'
 > & {
-  /** The download cannot continue, whatever the sources do. */
+  /** Reports a fatal error that no other source can fix. */
   onFault(error: unknown): void
   onKept?(): void
 }
 
 export class SwarmRunner {
   readonly plan: FetchPlan
-  /** Received of the pieces that are on their way. */
+  /** The bytes received so far of the pieces in flight. */
   bytesPending = 0
   readonly #pool: SourcePool
   readonly #ports: RunnerPorts
   readonly #meter: RateMeter
   readonly #requester: Requester
-  /** Requests that await their answer, by piece and peer. */
+  /** The pending requests, by piece and peer. */
   readonly #fetches = new Map<string, AbortController>()
 
   #waitedAt = 0
@@ -77,44 +83,48 @@ export class SwarmRunner {
     pool.onClosed(() => this.#requester.reset())
   }
 
-  /** Bytes/s, verified or not: on a slow line one block takes a minute. */
+  /** The download rate in bytes/s. It includes unverified bytes, because one block can take a minute on a slow link. */
   get rate(): number {
     return this.#meter.rate(this.#now())
   }
 
-  /** When a requested piece last made progress. Waiting for a turn, in a source's queue or for the rate limit counts as progress. */
+  /**
+   * When a requested piece last made progress. Waiting for a source slot, in a source's queue or for the rate limit counts as
+   * progress.
+   */
   get fedAt(): number {
     const { swarm } = this.plan
     if (swarm.isDone || !swarm.canProgress) return 0
-    if (this.isHeld || this.#queues > 0 || this.#ports.limit?.mayAsk() === 0) this.#waitedAt = this.#now()
+    if (this.isHeld || this.#busySources > 0 || this.#ports.limit?.mayAsk() === 0)
+      this.#waitedAt = this.#now()
     return Math.max(this.#pool.heardAt, this.#waitedAt)
   }
 
-  /** It can do nothing until it gets a turn at one of its sources. */
+  /** Whether the swarm is blocked until it gets a slot at one of its sources. */
   get isHeld(): boolean {
     const { swarm } = this.plan
     const peers = swarm.isBusy ? [] : swarm.usefulPeers([])
     return peers.length > 0 && !peers.some(this.#requester.hasTurn)
   }
 
-  /** Downloads from a source until it leaves the pool. @throws why it has to leave */
+  /** Downloads from a source until it leaves the pool. @throws the error for which the source must be removed */
   async use(source: PooledSource, session: BlockSession): Promise<void> {
     const { pieces, askHave, isInFolder } = this.plan
-    // A folder finds other downloaders for its large files too, however few its groups are.
+    // A folder discovers other downloaders even if it has few groups, because its large files need them too.
     const isShared = pieces > 1 || askHave === undefined
     if (source.isGuest && isShared) {
-      // In a large crowd, the original source may be too busy to accept a connection.
-      const finding = isInFolder ? undefined : this.#findOthers(source, session)
+      // With many downloaders, the original source may be too busy to accept a connection.
+      const finding = isInFolder ? undefined : this.#exchangePeers(source, session)
       await Promise.all([finding, this.#follow(source, session)])
     } else {
-      const askedAt = this.#ports.clock.timers.uptime()
+      const requestedAt = this.#ports.clock.timers.uptime()
       const have = (await askHave?.(session, source.ended.signal)) ?? 'all'
-      const isAsked = askHave !== undefined && pieces > 1
-      // Before the first blocks, behind which the answer would wait.
-      const finding = isShared ? this.#findOthers(source, session) : undefined
+      const hasRequested = askHave !== undefined && pieces > 1
+      // Request other sources first, or the response would queue behind the blocks.
+      const finding = isShared ? this.#exchangePeers(source, session) : undefined
       const following = async (): Promise<void> => {
-        this.#add(source, have, isAsked ? this.#ports.clock.timers.uptime() - askedAt : undefined)
-        if (isAsked ? have !== 'all' : askHave === undefined && this.#isPublic)
+        this.#add(source, have, hasRequested ? this.#ports.clock.timers.uptime() - requestedAt : undefined)
+        if (hasRequested ? have !== 'all' : askHave === undefined && this.#isPublic)
           await this.#follow(source, session, true)
       }
       await Promise.all([finding, following()])
@@ -126,7 +136,7 @@ export class SwarmRunner {
     this.pump()
   }
 
-  /** Does what the swarm wants done now. */
+  /** Executes the swarm's next actions. */
   pump(): void {
     if (this.#pool.isClosed) return
     const { swarm, pieces, bytesOf } = this.plan
@@ -165,7 +175,7 @@ export class SwarmRunner {
     if (swarm.hasRequestedAll && !hadRequestedAll) this.#requester.onRequestedAll()
   }
 
-  /** Once for all the reports of this turn of the event loop: the busier the node, the more they are. */
+  /** Schedules one `pump` for all reports of this event-loop tick, so batches grow with the load. */
   #pumpSoon(): void {
     this.#nextPump ??= setImmediate(() => {
       this.#nextPump = undefined
@@ -178,12 +188,12 @@ export class SwarmRunner {
   }
 
   /** The number of sources in whose upload queue this node waits. */
-  get #queues(): number {
+  get #busySources(): number {
     return this.plan.swarm.sources(this.#now()).filter(({ state }) => state.status === 'busy').length
   }
 
   get #needsSources(): boolean {
-    return this.#pool.size - this.#queues < ENOUGH_SOURCES
+    return this.#pool.size - this.#busySources < ENOUGH_SOURCES
   }
 
   #now(): number {
@@ -199,7 +209,7 @@ export class SwarmRunner {
     this.pump()
   }
 
-  /** @param isAdded - the swarm has the source already */
+  /** Tracks the pieces that a source has. @param isAdded - whether the source is already in the swarm */
   async #follow(source: PooledSource, session: BlockSession, isAdded = false): Promise<void> {
     const { cid, swarm, pieces, askHave } = this.plan
     const { peer, ended, isGuest } = source
@@ -217,9 +227,9 @@ export class SwarmRunner {
       swarm.onPieces(peer, runs)
       this.#pumpSoon()
     }
-    const answer = await session.watch(cid, { total: pieces, onPieces, signal })
-    if (answer.kind === 'ended' && answer.cause !== undefined) this.#ports.onError?.(answer.cause)
-    let have: BlockAvailability | undefined = answer.kind === 'complete' ? 'all' : undefined
+    const response = await session.watch(cid, { total: pieces, onPieces, signal })
+    if (response.kind === 'ended' && response.cause !== undefined) this.#ports.onError?.(response.cause)
+    let have: BlockAvailability | undefined = response.kind === 'complete' ? 'all' : undefined
     if (have === undefined && askHave === undefined) {
       if (isGuest || !isFirst) throw new SourceRefused({ reason: 'not-found' })
       return
@@ -234,11 +244,14 @@ export class SwarmRunner {
     }
   }
 
-  async #findOthers({ peer: from, ended: { signal } }: PooledSource, session: BlockSession): Promise<void> {
+  async #exchangePeers(
+    { peer: from, ended: { signal } }: PooledSource,
+    session: BlockSession
+  ): Promise<void> {
     const { introduce, random, onError } = this.#ports
     if (introduce === undefined) return
-    for (let turn = 0; ; turn++) {
-      const isDue = this.#isPublic && this.#needsSources && (turn > 0 || !this.plan.isInFolder)
+    for (let round = 0; ; round++) {
+      const isDue = this.#isPublic && this.#needsSources && (round > 0 || !this.plan.isInFolder)
       const named = isDue ? await session.sources(this.plan.cid, { signal }) : []
       const others = named.filter(({ peer }) => this.#pool.get(peer) === undefined)
       for (const { peer, addresses } of sample(others, ENOUGH_SOURCES, random)) {
@@ -248,9 +261,13 @@ export class SwarmRunner {
           onError ?? (() => undefined)
         )
       }
-      await sleep(this.#ports.clock, SOURCES_PAUSES_MS[turn] ?? (SOURCES_PAUSES_MS.at(-1) as number), {
-        signal
-      })
+      await sleep(
+        this.#ports.clock,
+        PEER_EXCHANGE_INTERVALS_MS[round] ?? (PEER_EXCHANGE_INTERVALS_MS.at(-1) as number),
+        {
+          signal
+        }
+      )
     }
   }
 
@@ -259,7 +276,7 @@ export class SwarmRunner {
     const expectedBytes = this.plan.bytesOf(piece)
     const { limit, onChange } = this.#ports
     const { peer } = source
-    // Only for this piece: what ends with the source ends when its session is closed.
+    // This signal cancels only this piece. When the source is removed, closing its session ends the request.
     const cancelled = new AbortController()
     const key = `${piece} ${peer}`
     this.#fetches.set(key, cancelled)
@@ -275,17 +292,17 @@ export class SwarmRunner {
     try {
       const crowd = this.#isPublic && swarm.isInCrowd(peer, this.#now())
       const options = { signal: cancelled.signal, onBytes, crowd, isPrompt: permit.isPrompt }
-      const answer = await this.plan.fetch(session, piece, options).finally(permit.end)
-      limit?.onAsked((answer.kind === 'piece' ? answer.bytes : 0) - expectedBytes)
-      if (answer.kind === 'piece') {
+      const response = await this.plan.fetch(session, piece, options).finally(permit.end)
+      limit?.onAsked((response.kind === 'piece' ? response.bytes : 0) - expectedBytes)
+      if (response.kind === 'piece') {
         swarm.onReceived(peer, piece, this.#now())
         this.pump()
-        await this.#keep(source, session, piece, answer)
-      } else if (answer.reason === 'not-found' && source.isGuest) {
-        // It reported the piece, so it has just finished or stopped. It is retried shortly.
-        throw new SourceRefused(answer)
+        await this.#savePiece(source, session, piece, response)
+      } else if (response.reason === 'not-found' && source.isGuest) {
+        // The peer reported having the piece, so its download has just finished or stopped. It is retried shortly.
+        throw new SourceRefused(response)
       } else {
-        swarm.onRefused(peer, [piece], answer.reason, answer.position, this.#now())
+        swarm.onRefused(peer, [piece], response.reason, response.position, this.#now())
         onChange()
       }
     } catch (error) {
@@ -297,7 +314,7 @@ export class SwarmRunner {
     this.pump()
   }
 
-  async #keep(
+  async #savePiece(
     source: PooledSource,
     session: BlockSession,
     piece: number,

@@ -10,7 +10,7 @@ import type { DownloadRecord, DownloadTarget } from '../download-record.ts'
 const NOT_FOUND: Refused = { kind: 'refused', reason: 'not-found' }
 
 export interface LocalContent {
-  /** The result must stay private. */
+  /** Whether the result of the download must stay private. */
   isPrivate: boolean
   find(cid: string): Promise<ServedFile | undefined>
 }
@@ -22,7 +22,10 @@ export function refuseBlocked(
   if (ports.isBlocked?.(cid)) throw blockedContent(name)
 }
 
-/** What a download may copy from this node. Private content qualifies only if the user asked for exactly that, outside any share. */
+/**
+ * Returns the local content that a download may copy. Private content qualifies only if the user requested exactly that content,
+ * with a destination outside any share.
+ */
 export async function localContentFor(
   { cid, owner, target, sourcePolicy }: DownloadRecord,
   { holdings, self, destinations }: Pick<DownloadsOptions, 'holdings' | 'self' | 'destinations'>
@@ -35,7 +38,7 @@ export async function localContentFor(
   return { isPrivate: false, find: each => holdings.findPublic(each) }
 }
 
-/** A client whose sessions treat everything as missing from the first answer that the peer marks as restricted. */
+/** Wraps a client so that a session reports all content as not found once the peer marks a response as restricted. */
 export function publicOnly(client: BlockClient): BlockClient {
   return {
     async open(peer, options) {
@@ -44,10 +47,12 @@ export function publicOnly(client: BlockClient): BlockClient {
         isRestricted = true
       }
       const session = await client.open(peer, { ...options, onRestricted })
-      const checked = <Answer>(answer: Answer): Answer | Refused => (isRestricted ? NOT_FOUND : answer)
+      const checked = <Answer>(response: Answer): Answer | Refused => (isRestricted ? NOT_FOUND : response)
       return {
-        manifest: (root, onNode, ask) =>
-          session.manifest(root, node => (isRestricted ? undefined : onNode(node)), ask).then(checked),
+        manifest: (root, onNode, requestOptions) =>
+          session
+            .manifest(root, node => (isRestricted ? undefined : onNode(node)), requestOptions)
+            .then(checked),
         block: (...request) => session.block(...request).then(checked),
         leaves: async (...request) => (await session.leaves(...request)).map(checked),
         have: (...request) => session.have(...request),
