@@ -44,17 +44,17 @@ export function floodPlan(asker: string, visits: readonly QueryDelivery[]): Floo
   const children = childrenOf(asker, visits)
   const totalArc = arcOf(asker, 0, children, new Set())
   const ring = Math.max(MIN_RING_GAP, (MIN_NODE_GAP * totalArc) / (2 * Math.PI))
-  const places = new Map<string, NodePosition>()
+  const positions = new Map<string, NodePosition>()
   const put = (
     { peer, hops, hits }: Pick<QueryDelivery, 'peer' | 'hops' | 'hits'>,
     from: string | undefined,
     start: number,
     end: number
   ): void => {
-    if (places.has(peer)) return
+    if (positions.has(peer)) return
     const angle = (start + end) / 2
     const radius = hops * ring
-    places.set(peer, { x: radius * Math.cos(angle), y: radius * Math.sin(angle), angle, hops, hits, from })
+    positions.set(peer, { x: radius * Math.cos(angle), y: radius * Math.sin(angle), angle, hops, hits, from })
     const below = children.get(peer) ?? []
     const arcs = below.map(child => arcOf(child.peer, child.hops, children, new Set([peer])))
     const sum = arcs.reduce((a, b) => a + b, 0)
@@ -66,8 +66,8 @@ export function floodPlan(asker: string, visits: readonly QueryDelivery[]): Floo
     }
   }
   put({ peer: asker, hops: 0, hits: 0 }, undefined, 0, 2 * Math.PI)
-  const rings = Math.max(1, ...[...places.values()].map(({ hops }) => hops))
-  return { asker, places, rings, ring }
+  const rings = Math.max(1, ...[...positions.values()].map(({ hops }) => hops))
+  return { asker, places: positions, rings, ring }
 }
 
 function childrenOf(asker: string, visits: readonly QueryDelivery[]): Children {

@@ -1,5 +1,5 @@
 /**
- * A rate limit that allows bursts. Tokens drip in at `perSecond` up to `burst`; every cost takes some out.
+ * A rate limit that allows bursts. Tokens refill at `perSecond` up to `burst`, and each operation consumes its cost.
  */
 export interface BucketRate {
   perSecond: number
@@ -11,14 +11,14 @@ export class TokenBucket {
   #tokens: number
   #at: number
 
-  /** Starts full. `now`: ms, of the caller's clock. */
+  /** Creates a full bucket. `now` is in ms on the caller's clock. */
   constructor(rate: BucketRate, now: number) {
     this.#rate = rate
     this.#tokens = rate.burst
     this.#at = now
   }
 
-  /** Takes `cost` tokens when there are as many; says whether it did. */
+  /** Takes `cost` tokens if that many are available. Returns whether it did. */
   take(cost: number, now: number): boolean {
     this.#refill(now)
     if (cost > this.#tokens) return false
@@ -26,31 +26,34 @@ export class TokenBucket {
     return true
   }
 
-  /** Takes `cost` whether or not it is there, and says how long to wait until it is paid, ms: first come, first served. */
+  /**
+   * Takes `cost` tokens, going into debt if necessary, and returns the ms until the debt is repaid. Callers are thus served in
+   * order.
+   */
   reserve(cost: number, now: number): number {
     this.charge(cost, now)
     return this.#tokens >= 0 ? 0 : Math.ceil((-this.#tokens / this.#rate.perSecond) * 1000)
   }
 
-  /** Takes what something has cost, whether or not it is there: until the debt is paid off nothing is available. */
+  /** Takes `cost` tokens, going into debt if necessary. No tokens are available until the debt is repaid. */
   charge(cost: number, now: number): void {
     this.#refill(now)
     this.#tokens -= cost
   }
 
-  /** Tokens that could be taken now; below 0 for a debt. */
+  /** Returns the number of available tokens, which is negative while in debt. */
   available(now: number): number {
     this.#refill(now)
     return this.#tokens
   }
 
-  /** Returns tokens that were taken and turned out not to be needed. */
+  /** Refunds tokens that were taken but not needed. */
   giveBack(tokens: number, now: number): void {
     this.#refill(now)
     this.#tokens = Math.min(this.#rate.burst, this.#tokens + tokens)
   }
 
-  /** Milliseconds until `cost` tokens can be taken; 0 when they can be now. */
+  /** Returns the ms until `cost` tokens can be taken, or 0 if they are available now. */
   waitMs(cost: number, now: number): number {
     this.#refill(now)
     const missing = Math.min(cost, this.#rate.burst) - this.#tokens
@@ -58,7 +61,7 @@ export class TokenBucket {
   }
 
   #refill(now: number): void {
-    // A clock set back must not freeze the bucket, so time that runs backwards counts as none.
+    // Setting the clock back must not freeze the bucket, so negative elapsed time counts as 0.
     const elapsedMs = Math.max(0, now - this.#at)
     this.#at = now
     this.#tokens = Math.min(this.#rate.burst, this.#tokens + (elapsedMs / 1000) * this.#rate.perSecond)

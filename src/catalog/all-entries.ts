@@ -1,11 +1,12 @@
 /**
- * Own entries and those of others together. They lie apart: the own ones survive a restart, and neither hide the other.
+ * A combined view of this node's entries and other providers' entries. They are stored separately, so own entries survive a
+ * restart and neither set crowds out the other.
  */
 import type { PeerKey } from '../base/ports.ts'
 import type { EntryStore, FoundEntries, ProviderEntry, SearchRange } from './ports.ts'
 import { type ParsedQuery, requiredTags } from './query-text.ts'
 
-/** In a cursor: this store has no more matches. */
+/** Cursor value for a store that has no more matches. */
 const END = 'end'
 
 type Entries = Pick<EntryStore, 'search' | 'byCid' | 'count'>
@@ -14,7 +15,7 @@ export interface AllEntriesInit {
   self: PeerKey
   own: Entries
   others: Entries
-  /** The lists of offline members. */
+  /** The kept lists of offline group members. */
   kept?: Entries | undefined
   isBlocked?: (cid: string) => boolean
 }
@@ -22,9 +23,9 @@ export interface AllEntriesInit {
 export class AllEntries implements Entries {
   readonly #self: PeerKey
   readonly #own: Entries
-  /** Those of others. */
+  /** The stores of other providers' entries. */
   readonly #others: Entries[]
-  readonly #isShown: (offer: ProviderEntry) => boolean
+  readonly #isShown: (found: ProviderEntry) => boolean
 
   constructor({ self, own, others, kept, isBlocked }: AllEntriesInit) {
     this.#isShown = ({ entry }) => !isBlocked?.(entry.cid)
@@ -35,18 +36,20 @@ export class AllEntries implements Entries {
 
   /** Without a provider, `limit` applies to each store separately. */
   search(query: ParsedQuery, { limit, provider, cursor, usesTags }: SearchRange): FoundEntries {
-    // The entries of others have no tags.
+    // Other providers' entries have no tags.
     const search = (store: Entries, range: SearchRange): FoundEntries =>
       store === this.#own || requiredTags(query).size === 0
         ? store.search(query, { ...range, usesTags })
         : { offers: [] }
-    if (provider === this.#self) return this.#shown(search(this.#own, { limit, cursor }))
+    if (provider === this.#self) return this.#withoutBlocked(search(this.#own, { limit, cursor }))
     if (provider !== undefined)
-      return this.#shown(search(this.#storeOf(provider), { limit, provider, cursor }))
+      return this.#withoutBlocked(search(this.#storeOf(provider), { limit, provider, cursor }))
     const cursors = cursor?.split(' ') ?? []
     const steps = [this.#own, ...this.#others].map(
       (store, i): FoundEntries =>
-        cursors[i] === END ? { offers: [] } : this.#shown(search(store, { limit, cursor: cursors[i] }))
+        cursors[i] === END
+          ? { offers: [] }
+          : this.#withoutBlocked(search(store, { limit, cursor: cursors[i] }))
     )
     return {
       offers: steps.flatMap(({ offers }) => offers),
@@ -62,7 +65,7 @@ export class AllEntries implements Entries {
     return this.#others.findLast(store => store.count(provider) > 0) ?? (this.#others[0] as Entries)
   }
 
-  #shown(found: FoundEntries): FoundEntries {
+  #withoutBlocked(found: FoundEntries): FoundEntries {
     return { ...found, offers: found.offers.filter(this.#isShown) }
   }
 

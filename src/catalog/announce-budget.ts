@@ -1,15 +1,15 @@
 /**
- * What this node forwards on the announcement topic: a constant rate for the whole channel, however many talk.
+ * Limits what this node forwards on the announcement topic to a constant total rate, regardless of the number of publishers.
  *
- * Everything valid is learned; only what the budget allows goes on. So a small network hears everything, and in a
- * large one an announcement reaches a neighbourhood whose size settles by itself.
+ * Every valid announcement is processed, but only those within the budget are forwarded. So in a small network an announcement
+ * reaches every node, and in a large one it reaches a neighbourhood whose size regulates itself.
  */
 
 import { SharedBudget } from '../base/shared-budget.ts'
 
-/** Bytes per second that are forwarded. Each leaves about six times, so 1 KiB/s costs 6 KiB/s at the very most. */
+/** Bytes forwarded per second. Each message is sent to about six peers, so 1 KiB/s costs at most 6 KiB/s of upload. */
 export const FORWARD_BYTES_PER_SECOND = 1_024
-/** Bytes forwarded at once after silence: 4 announcements of the largest kind, or about 700 of one new file each. */
+/** Burst size after an idle period: 4 maximum-size announcements, or about 700 with one new file each. */
 export const FORWARD_BURST_BYTES = 256 * 1_024
 
 export class AnnounceBudget extends SharedBudget {

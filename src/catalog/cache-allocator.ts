@@ -1,5 +1,5 @@
 /**
- * Divides the cache among providers. A provider can take room only from providers that are farther away.
+ * Divides the cache among providers. A provider can evict only providers that are more hops away.
  */
 import type { PeerKey } from '../base/ports.ts'
 import type { CacheLimits } from './cache-size.ts'
@@ -22,7 +22,10 @@ export class CacheAllocator {
     this.#distanceOf = distanceOf
   }
 
-  /** A test for whether `reserve` would succeed. It is valid until the next change, and cheap for many providers. */
+  /**
+   * Returns a predicate for whether `reserve` would succeed. It is valid until the next change, and cheap to call for many
+   * providers.
+   */
   fitting(): (provider: PeerKey, size: CacheUsage) => boolean {
     const within = new Map<number, CacheUsage>()
     return (provider, size) => {
@@ -36,7 +39,7 @@ export class CacheAllocator {
     }
   }
 
-  /** Replaces a provider's reservation. @returns the providers that lose theirs; undefined: there is no room */
+  /** Replaces a provider's reservation. @returns the evicted providers, or undefined if there is not enough capacity */
   reserve(provider: PeerKey, size: CacheUsage): PeerKey[] | undefined {
     if (!this.fitting()(provider, size)) return undefined
     this.release(provider)

@@ -1,13 +1,13 @@
 import { type TaggedEntry, type Tags, tagTexts } from '../wire/tags.ts'
 
 export interface CacheLimits {
-  /** A provider with more entries is never cached; searches ask it. */
+  /** A provider with more entries than this is never cached; searches query it directly. */
   maxProviderEntries: number
-  /** Of all providers together. */
+  /** Maximum entries of all providers together. */
   maxEntries: number
-  /** As counted by `bytesOf` and PAGE_BYTES. */
+  /** Maximum total size, as counted by `bytesOf` and PAGE_BYTES. */
   maxBytes: number
-  /** Heads without pages that are forwarded to a neighbour. */
+  /** Maximum number of heads that are forwarded to a neighbour without their pages. */
   maxUncachedHeads: number
 }
 
@@ -18,13 +18,15 @@ export const CACHE_LIMITS: Readonly<CacheLimits> = {
   maxUncachedHeads: 512
 }
 
-/** Charged for each page, so that pages of one entry cannot fill the heap: a page's hashes and record take about 400 bytes. */
+/**
+ * Overhead charged per page, so that single-entry pages cannot fill the heap: a page's hashes and record take about 400 bytes.
+ */
 export const PAGE_BYTES = 256
-/** An encoded entry without its path and media type: cid, size, time, tags and lengths. */
+/** The size of an encoded entry without its path and media type: cid, size, time, field tags and lengths. */
 const ENTRY_BYTES = 56
 const SOUND_BYTES = 12
 
-/** The encoded size of entries, within a few bytes each. */
+/** Estimates the encoded size of entries, to within a few bytes each. */
 export function bytesOf(entries: readonly TaggedEntry[]): number {
   return entries.reduce(
     (sum, { path, mime, tags, duration, bitrate }) =>

@@ -1,48 +1,49 @@
 /**
- * What the heads that neighbours tell say about the clock of this machine. Each neighbour has one voice, whosever heads it tells:
- * providers can be invented.
+ * Estimates this machine's clock skew from the timestamps of received heads. Each neighbour gets one vote, regardless of whose
+ * heads it sends, because providers can be faked.
  *
- * When it is more than 10 minutes wrong, this node refuses every new head, or everybody refuses those of this node: then files are
- * not found, and nothing else tells why.
+ * If the clock is more than 10 minutes off, this node rejects every new head, or all peers reject this node's heads. Files are
+ * then not found, with no other sign of the cause.
  */
 import type { PeerKey } from '../base/ports.ts'
 import { setMostRecent } from '../base/set-most-recent.ts'
 import { MAX_CLOCK_AHEAD_MS } from '../wire/limits.ts'
 
-/** Neighbours whose word is enough, however many more there are. */
-const SEVERAL = 3
-/** Peers whose last word is kept: twice as many as there are neighbours, since others tell heads, too. */
-const MAX_WITNESSES = 64
+/** Samples from this many neighbours are enough, however many neighbours there are. */
+const MIN_SAMPLES = 3
+/** Maximum peers whose latest sample is retained: twice the number of neighbours, because other peers send heads too. */
+const MAX_SAMPLES = 64
 
 export class ClockSkewEstimate {
-  /** How far the clock of a peer is ahead of ours, ms, in order of last news. */
+  /** How far each peer's clock is ahead of ours, in ms, least recently updated first. */
   readonly #ahead = new Map<PeerKey, number>()
 
   /**
-   * A peer told a head, right or wrong.
+   * Records the timestamp of a head that a peer sent, whether or not the head is accepted.
    *
-   * @param isItsClock - it made the head itself just now. Any other one may be old, or from a clock that is behind: then it says nothing
+   * @param isPeerClock - the peer has just created the head itself. Any other head may simply be old, so it is not evidence that
+   *   a clock is behind
    */
-  onHead(from: PeerKey, seq: number, now: number, isItsClock: boolean): void {
+  onHead(from: PeerKey, seq: number, now: number, isPeerClock: boolean): void {
     const aheadMs = seq - now
-    if (isItsClock || aheadMs >= -MAX_CLOCK_AHEAD_MS) setMostRecent(this.#ahead, from, aheadMs, MAX_WITNESSES)
+    if (isPeerClock || aheadMs >= -MAX_CLOCK_AHEAD_MS) setMostRecent(this.#ahead, from, aheadMs, MAX_SAMPLES)
   }
 
-  /** Our clock was set. */
+  /** Discards all samples. Called when the local clock has been changed. */
   forget(): void {
     this.#ahead.clear()
   }
 
   /**
-   * How far the clocks of most `neighbours` are ahead of ours, ms, below 0 when they are behind. 0 when that does no harm, or when too
-   * few have said anything.
+   * Returns how far the clocks of a majority of `neighbours` are ahead of ours, in ms; negative if they are behind. Returns 0 if
+   * the skew is harmless, or if there are too few samples.
    */
   differenceMs(neighbours: readonly PeerKey[]): number {
     const all = neighbours.flatMap(peer => this.#ahead.get(peer) ?? []).sort((a, b) => a - b)
-    if (all.length < Math.min(SEVERAL, neighbours.length)) return 0
+    if (all.length < Math.min(MIN_SAMPLES, neighbours.length)) return 0
     const ahead = all.filter(ms => ms > MAX_CLOCK_AHEAD_MS)
     const behind = all.filter(ms => ms < -MAX_CLOCK_AHEAD_MS)
-    const most = [ahead, behind].find(({ length }) => 2 * length > all.length) ?? []
-    return most[most.length >> 1] ?? 0
+    const majority = [ahead, behind].find(({ length }) => 2 * length > all.length) ?? []
+    return majority[majority.length >> 1] ?? 0
   }
 }

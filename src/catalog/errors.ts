@@ -1,14 +1,14 @@
 /**
- * What can be wrong with a query that somebody typed, or that a peer sent.
+ * Errors for an invalid query, whether typed by the user or sent by a peer.
  */
 export type QueryFault =
-  /** Nothing to look for: no word and no filter. */
+  /** The query has no words and no filters. */
   | { code: 'empty' }
   | { code: 'too-long'; bytes: number; limit: number }
-  /** `field`: name of the filter. `example`: one that would do. */
+  /** `field` is the name of the filter, and `example` a valid use of it. */
   | { code: 'bad-filter'; field: string; value: string; example: string }
 
-/** A query that cannot be asked. Match on `fault.code`, not on the text. */
+/** An invalid query. Match on `fault.code`, not on the message. */
 export class QueryError extends Error {
   override readonly name = 'QueryError'
   readonly fault: QueryFault

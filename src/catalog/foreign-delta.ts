@@ -1,5 +1,5 @@
 /**
- * What an announced change makes of the pages of its provider that are here: those that the new head names, or nothing.
+ * Applies an announced delta to a provider's cached pages. The result is used only if it matches the new head.
  */
 import type { PeerKey } from '../base/ports.ts'
 import type { Announcement } from '../wire/announcement.ts'
@@ -10,45 +10,48 @@ import { MAX_PAGE_ENTRIES } from '../wire/limits.ts'
 import { type KeyedChange, keyedChanges, PageTree, type TreeChange } from './page-tree.ts'
 import type { EntryStore } from './ports.ts'
 
-/** Pages a delta may touch. Each takes 3 ms to take apart and encode again, in one go, and somebody else decides how many. */
+/**
+ * Maximum pages that a delta may touch. Each takes 3 ms to decode and re-encode synchronously, and the remote peer controls their
+ * number.
+ */
 export const MAX_DELTA_PAGES = 16
 
 export type Delta = Pick<Announcement, 'baseSeq' | 'added' | 'removed'>
 
-/** `put`: pages that are new. `hashes`: of all pages, in page order. */
+/** `put` holds the new pages, and `hashes` the hashes of all pages, in page order. */
 export type DeltaPages =
   | { kind: 'fits'; put: TreeChange['put']; hashes: string[] }
   | { kind: 'too-wide' | 'misfit' | 'over-rate' }
 
-/** Pays for work, in entries that are looked at: about 15 us each. False when there is not enough left for it. */
+/** Charges a work budget, in entries processed (about 15 µs each). Returns false if the budget is insufficient. */
 export type ChargeWork = (entries: number) => boolean
 
 /**
  * @param hashes - the pages that the delta starts from, in page order
- * @param pay - asked before each part of the work
+ * @param charge - called before each stage of the work
  */
 export function changePages(
   store: EntryStore,
   { provider, pagesRoot }: Head,
   hashes: readonly string[],
   { added, removed }: Delta,
-  pay: ChargeWork
+  charge: ChargeWork
 ): DeltaPages {
-  if (!pay(hashes.length + added.length + removed.length)) return { kind: 'over-rate' }
+  if (!charge(hashes.length + added.length + removed.length)) return { kind: 'over-rate' }
   const tree = treeOf(store, provider, hashes)
   if (tree == null) return { kind: 'misfit' }
   const changes = keyedChanges(added, removed)
   const touched = tree.pagesTouchedBy(changes)
   if (touched > MAX_DELTA_PAGES) return { kind: 'too-wide' }
-  if (!pay(Math.min(touched * MAX_PAGE_ENTRIES, tree.files))) return { kind: 'over-rate' }
-  const change = applyOrNothing(tree, changes)
+  if (!charge(Math.min(touched * MAX_PAGE_ENTRIES, tree.files))) return { kind: 'over-rate' }
+  const change = tryApply(tree, changes)
   if (change == null || Buffer.compare(tree.root(), pagesRoot) !== 0) return { kind: 'misfit' }
   return { kind: 'fits', put: change.put, hashes: tree.hashes() }
 }
 
 function treeOf(store: EntryStore, provider: PeerKey, hashes: readonly string[]): PageTree | undefined {
-  const facts = new Map(store.facts(provider).map(page => [page.hash, page]))
-  const pages = hashes.map(hash => facts.get(hash)).filter(page => page != null)
+  const summaries = new Map(store.facts(provider).map(page => [page.hash, page]))
+  const pages = hashes.map(hash => summaries.get(hash)).filter(page => page != null)
   if (pages.length < hashes.length) return undefined
   const entries = (hash: string): readonly Entry[] => store.page(provider, hash) ?? []
   return PageTree.over(
@@ -62,7 +65,7 @@ function treeOf(store: EntryStore, provider: PeerKey, hashes: readonly string[])
   )
 }
 
-function applyOrNothing(tree: PageTree, changes: readonly KeyedChange[]): TreeChange | undefined {
+function tryApply(tree: PageTree, changes: readonly KeyedChange[]): TreeChange | undefined {
   try {
     return tree.apply(changes)
   } catch (error) {

@@ -1,11 +1,12 @@
 /**
- * Pages of other providers. A provider is cached wholly or not at all; when the cache is full, nearer providers replace farther ones.
+ * The cached pages of other providers. A provider is cached completely or not at all; when the cache is full, nearer providers
+ * replace farther ones.
  *
- *   uncached ──page list, and room──▶ pulling ──last page──▶ complete ──new head──▶ outdated ──page list──▶ pulling
+ *   uncached ──page list that fits──▶ pulling ──last page──▶ complete ──new head──▶ outdated ──page list──▶ pulling
  *      ▲                                                        ▲                      │
  *      └── too large, evicted or malformed, from any state      └── delta that fits ───┘
  *
- * Until a new set of pages is complete the old ones stay, so nothing vanishes while it is only being replaced.
+ * The old pages stay until the new set is complete, so entries do not disappear during an update.
  */
 import type { PeerKey } from '../base/ports.ts'
 import type { Entry } from '../wire/entry.ts'
@@ -19,7 +20,7 @@ import type { EntryStore } from './ports.ts'
 
 export type DeltaVerdict = 'applied' | 'no-base' | 'too-wide' | 'misfit' | 'over-rate' | 'no-room'
 
-/** Nothing of this provider is kept. */
+/** Verdict that none of the provider's pages are cached. */
 interface Uncached {
   kind: 'uncached'
   reason: 'no-room' | 'malformed'
@@ -27,7 +28,7 @@ interface Uncached {
 
 export type PageListVerdict =
   | { kind: 'complete' }
-  /** `missing`: hashes of the pages to pull, in page order. */
+  /** `missing` holds the hashes of the pages to pull, in page order. */
   | { kind: 'pull'; missing: string[] }
   | Uncached
   | { kind: 'reject'; reason: 'unknown-provider' | 'other-head' | 'wrong-root' }
@@ -37,38 +38,41 @@ export type PageVerdict =
   | Uncached
   | { kind: 'reject'; reason: 'unasked' }
 
-/** Lists of hashes are those of all pages, in page order. */
+/** The cache state of one provider. Each hash list covers all pages of a head, in page order. */
 interface Content {
   head: Head
-  /** The last set of pages that was complete here. `stamp` differs for each such set. */
+  /** The last completely cached set of pages. `stamp` is unique to each such set. */
   base: { seq: number; root: Uint8Array; hashes: string[]; stamp: number } | undefined
-  /** Pages of `head`, while they are pulled. */
+  /** The page hashes of `head`, while its pages are being pulled. */
   list: string[] | undefined
   missing: Set<string>
   /** The pages that are in the store. */
   pages: Map<string, CacheUsage>
-  /** Room of earlier heads. It stays reserved while their pages may be in the store. */
+  /** The capacity reserved for earlier heads, which stays reserved while their pages may be in the store. */
   earlier: CacheUsage
-  /** The mean size of its entries, once a page was seen. It outlives the pages, so that they are not pulled in vain again. */
+  /**
+   * The provider's mean entry size, once a page has been seen. It outlives the pages, so that a catalog that does not fit is not
+   * pulled again.
+   */
   entryBytes: number
-  /** Its pages contradict `head`. */
+  /** Whether the provider's pages contradict `head`. */
   isMalformed: boolean
 }
 
 export interface ForeignPagesInit {
   store: EntryStore
   limits: CacheLimits
-  /** Hops to a provider. */
+  /** Returns the number of hops to a provider. */
   distanceOf(provider: PeerKey): number
   onEntries?: ((provider: PeerKey, entries: readonly Entry[]) => void) | undefined
-  /** Its pages were removed, although its head remains. */
+  /** Called when a provider's pages are removed but its head remains. */
   onUncached(provider: PeerKey): void
 }
 
 export class ForeignPages {
   readonly #init: ForeignPagesInit
   readonly #store: EntryStore
-  readonly #room: CacheAllocator
+  readonly #allocator: CacheAllocator
   readonly #contents = new Map<PeerKey, Content>()
   readonly #incomplete = new Set<PeerKey>()
   #stamps = 0
@@ -76,29 +80,32 @@ export class ForeignPages {
   constructor(init: ForeignPagesInit) {
     this.#init = init
     this.#store = init.store
-    this.#room = new CacheAllocator(init.limits, init.distanceOf)
+    this.#allocator = new CacheAllocator(init.limits, init.distanceOf)
   }
 
-  /** Providers whose newest head is not complete here. */
+  /** The providers whose newest head is not completely cached. */
   get incomplete(): ReadonlySet<PeerKey> {
     return this.#incomplete
   }
 
-  /** Those of them for which there is room. */
+  /** Returns the incomplete providers that fit in the cache and are not malformed. */
   wanted(): PeerKey[] {
-    const fits = this.#room.fitting()
+    const fits = this.#allocator.fitting()
     return [...this.#incomplete].filter(provider => {
       const content = this.#contents.get(provider) as Content
       return !content.isMalformed && fits(provider, sizeOf(content))
     })
   }
 
-  /** Providers of which at least one entry is here. */
+  /** The number of providers with at least one cached entry. */
   get providers(): number {
     return this.#contents.values().reduce((count, { pages }) => count + Number(pages.size > 0), 0)
   }
 
-  /** A provider's newest head. `changed`: entries were removed, because it has none, too many, or not as many as it says. */
+  /**
+   * Handles a provider's newest head. `changed` is true if cached entries were removed, because the head has no entries, too
+   * many, or a wrong count.
+   */
   onHead(head: Head): { changed: boolean } {
     const content = this.#contents.get(head.provider) ?? this.#begin(head)
     const before = content.pages.size
@@ -112,7 +119,7 @@ export class ForeignPages {
     } else if (content.base != null && equal(content.base.root, head.pagesRoot)) {
       const { hashes } = content.base
       if (this.#admit(content, hashes, new Map()) === undefined) this.#finish(content, hashes)
-    } else if (before === 0) this.#room.release(head.provider)
+    } else if (before === 0) this.#allocator.release(head.provider)
     else if (!this.#reserve(content)) this.#uncache(content, 'no-room')
     return { changed: content.pages.size !== before }
   }
@@ -121,22 +128,25 @@ export class ForeignPages {
     return this.#contents.has(provider) && !this.#incomplete.has(provider)
   }
 
-  /** Changes whenever its entries are replaced in the store. Undefined: its newest head is not complete here. */
+  /**
+   * Returns a stamp that changes whenever the provider's entries are replaced. Undefined if its newest head is not completely
+   * cached.
+   */
   stampOf(provider: PeerKey): number | undefined {
     return this.#incomplete.has(provider) ? undefined : this.#contents.get(provider)?.base?.stamp
   }
 
-  /** Pages of the newest head that are not here, in page order; undefined while nobody has listed them. */
+  /** Returns the uncached pages of the newest head, in page order. Undefined until its page list has been received. */
   missingOf(provider: PeerKey): string[] | undefined {
     const content = this.#contents.get(provider)
     return content?.list == null ? undefined : [...content.missing]
   }
 
-  /** Brings the last complete set of pages up to the newest head, when that is what the delta does. */
-  onDelta(provider: PeerKey, delta: Delta, pay: ChargeWork): DeltaVerdict {
+  /** Applies a delta to the last complete set of pages, if the result matches the newest head. */
+  onDelta(provider: PeerKey, delta: Delta, charge: ChargeWork): DeltaVerdict {
     const content = this.#contents.get(provider)
     if (content?.base == null || delta.baseSeq === 0 || content.base.seq !== delta.baseSeq) return 'no-base'
-    const changed = changePages(this.#store, content.head, content.base.hashes, delta, pay)
+    const changed = changePages(this.#store, content.head, content.base.hashes, delta, charge)
     if (changed.kind !== 'fits') return changed.kind
     const fresh = new Map(changed.put.map(({ hash, entries }) => [hash, entries]))
     if (this.#admit(content, changed.hashes, fresh) !== undefined) return 'no-room'
@@ -155,7 +165,7 @@ export class ForeignPages {
     if (hashes.length !== content.head.pageCount || !equal(pagesRoot(hashes), content.head.pagesRoot)) {
       return { kind: 'reject', reason: 'wrong-root' }
     }
-    // No two pages of a provider have an entry in common, and none is empty, so no two are equal.
+    // A provider's pages are disjoint and non-empty, so their hashes must be distinct.
     if (new Set(hashes).size < hashes.length) return this.#uncache(content, 'malformed')
     const refusal = this.#admit(content, hashes, new Map())
     if (refusal !== undefined) return refusal
@@ -170,13 +180,13 @@ export class ForeignPages {
     return { kind: 'pull', missing }
   }
 
-  /** One of the pages that are missing, as its provider encoded it. */
+  /** Handles a pulled page, in its provider's encoding. */
   onPage(provider: PeerKey, bytes: Uint8Array): PageVerdict {
     const content = this.#contents.get(provider)
     const hash = pageHash(bytes)
     if (content?.list == null || !content.missing.has(hash)) return { kind: 'reject', reason: 'unasked' }
-    const entries = decodeOrNothing(bytes)
-    // The hash is in the signed list, so the provider itself made a page that no one can read.
+    const entries = tryDecodePage(bytes)
+    // The hash is in the signed list, so the provider itself created the undecodable page.
     if (entries == null) return this.#uncache(content, 'malformed')
     const refusal = this.#admit(content, content.list, new Map([[hash, entries]]))
     if (refusal !== undefined) return refusal
@@ -187,18 +197,18 @@ export class ForeignPages {
     return { kind: 'kept', entries: entries.length, complete }
   }
 
-  /** All page hashes of the newest head, when it is complete here. */
+  /** Returns all page hashes of the newest head, if it is completely cached. */
   listOf(provider: PeerKey): string[] | undefined {
     return this.isComplete(provider) ? this.#contents.get(provider)?.base?.hashes : undefined
   }
 
-  /** Bytes of a page, as its provider encoded it. */
+  /** Returns a cached page in its provider's encoding. */
   pageBytes(provider: PeerKey, hash: string): Uint8Array | undefined {
     const entries = this.#contents.has(provider) ? this.#store.page(provider, hash) : undefined
     return entries == null ? undefined : encodePage(entries)
   }
 
-  /** Forgets a provider and returns how many entries went. */
+  /** Removes a provider and returns the number of entries removed. */
   drop(provider: PeerKey): number {
     const content = this.#contents.get(provider)
     if (content == null) return 0
@@ -209,7 +219,7 @@ export class ForeignPages {
     return entries
   }
 
-  /** The store lost everything: all is missing again. */
+  /** Marks all pages as missing, after the store has lost its contents. */
   reset(): void {
     for (const content of this.#contents.values()) {
       this.#clear(content)
@@ -232,7 +242,10 @@ export class ForeignPages {
     return content
   }
 
-  /** Checks the pages of `hashes` that are here or in `fresh` against the head and the limits. Undefined: they may be kept. */
+  /**
+   * Checks the pages of `hashes` that are cached or in `fresh` against the head and the limits. Returns undefined if they are
+   * accepted.
+   */
   #admit(
     content: Content,
     hashes: readonly string[],
@@ -247,7 +260,7 @@ export class ForeignPages {
       seen.entries += page.entries
       seen.bytes += page.bytes
     }
-    // No page is empty.
+    // Pages are never empty, so each unseen page has at least one entry.
     const unseen = hashes.length - seen.pages
     const { files, pageCount } = content.head
     if (hashes.length !== pageCount || (unseen > 0 ? seen.entries + unseen > files : seen.entries !== files))
@@ -256,9 +269,9 @@ export class ForeignPages {
     return this.#reserve(content) ? undefined : this.#uncache(content, 'no-room')
   }
 
-  /** Takes room for all entries of the head, if necessary from providers that are farther away. */
+  /** Reserves capacity for all entries of the head, evicting more distant providers if necessary. */
   #reserve(content: Content): boolean {
-    const evicted = this.#room.reserve(content.head.provider, sizeOf(content))
+    const evicted = this.#allocator.reserve(content.head.provider, sizeOf(content))
     for (const provider of evicted ?? []) this.#uncache(this.#contents.get(provider) as Content, 'no-room')
     return evicted !== undefined
   }
@@ -279,14 +292,14 @@ export class ForeignPages {
     content.list = undefined
     content.missing.clear()
     content.earlier = NO_USAGE
-    // No more than was reserved before.
+    // Cannot fail, because the new reservation is no larger than the previous one.
     if (hashes.length > 0) this.#reserve(content)
     this.#incomplete.delete(provider)
   }
 
   #put(content: Content, hash: string, entries: readonly Entry[]): void {
     const { provider } = content.head
-    // A delta can make a page that was pulled just before.
+    // A delta can produce a page that has just been pulled.
     if (content.pages.has(hash)) return
     this.#store.putPage(provider, hash, entries)
     this.#init.onEntries?.(provider, entries)
@@ -295,7 +308,7 @@ export class ForeignPages {
 
   #clear(content: Content): void {
     if (content.pages.size > 0) this.#store.dropProvider(content.head.provider)
-    this.#room.release(content.head.provider)
+    this.#allocator.release(content.head.provider)
     content.pages.clear()
     content.missing.clear()
     content.list = undefined
@@ -325,7 +338,7 @@ function pageSize(entries: readonly Entry[]): CacheUsage {
   return { entries: entries.length, bytes: bytesOf(entries) }
 }
 
-function decodeOrNothing(bytes: Uint8Array): Entry[] | undefined {
+function tryDecodePage(bytes: Uint8Array): Entry[] | undefined {
   try {
     return decodePage(bytes)
   } catch (error) {

@@ -1,6 +1,6 @@
 /**
- * The lists that a member keeps of the other members of its group: which head counts, which pages it lacks, and what it passes on.
- * Signatures are checked by the caller. Rules: ../wire/SPEC.md, "Kept lists".
+ * The kept lists: the catalogs that a group member stores for the other members. Tracks which head applies, which pages are
+ * missing, and which heads to forward. The caller verifies signatures. Rules: ../wire/SPEC.md, "Kept lists".
  */
 import type { PeerKey } from '../base/ports.ts'
 import { tryOrUndefined } from '../base/try-or-undefined.ts'
@@ -14,21 +14,24 @@ import type { PendingPull } from './known-catalog.ts'
 import type { PageList } from './own-catalog.ts'
 import type { EntryStore } from './ports.ts'
 
-/** 200,000 and 500,000 files, and their shares' folders. */
+/** Entry limits: 200,000 files per member and 500,000 in total, plus the folders of their shares. */
 export const KEPT_LIMITS = { memberEntries: 202_000, entries: 505_000 }
 export const KEPT_MS = 90 * 24 * 3_600_000
-/** Twice the devices of a group. A head can arrive before the record of its device. */
+/** Twice the maximum number of devices in a group, because a head can arrive before its device record. */
 const MAX_PROVIDERS = 8_000
 
-/** `partial`: pages are missing, or its provider could not list all its files. `no-room`: the list is not kept. */
+/**
+ * `partial`: pages are missing, or the provider could not list all its files. `no-room`: the list does not fit, and is not
+ * stored.
+ */
 export type KeptListState = 'whole' | 'partial' | 'no-room'
 
 export interface KeptCatalogInit {
   self: PeerKey
   store: EntryStore
-  /** It has a device record, and is not removed, blocked or hidden. */
+  /** Whether the peer has a device record, and is not removed, blocked or hidden. */
   isMember(peer: PeerKey): boolean
-  /** Whether the disk can take so many further entries. */
+  /** Whether the disk has space for this many more entries. */
   hasRoom(entries: number): boolean
   limits?: typeof KEPT_LIMITS | undefined
 }
@@ -37,13 +40,13 @@ interface Member {
   newest: SignedHead
   /** The head whose pages are kept. */
   kept: SignedHead | undefined
-  /** All pages of `kept`, once they are known. The store then has no others. */
+  /** All page hashes of `kept`, once they are known. The store then has no other pages of this member. */
   hashes: string[] | undefined
-  /** Its pages contradict `kept`. */
+  /** Whether the member's pages contradict `kept`. */
   isMalformed: boolean
   /** Peers that have pages of `kept`. */
   tellers: Set<PeerKey>
-  /** Of its last change that neighbours should hear of. */
+  /** The catalog version of this member's last change that neighbours must be notified of. */
   version: number
 }
 
@@ -58,12 +61,12 @@ export class KeptCatalog {
     this.#store = init.store
   }
 
-  /** Grows with every change that `notices` would tell. */
+  /** Increases with every change that `notices` would report. */
   get version(): number {
     return this.#version
   }
 
-  /** What must outlast a restart. */
+  /** Returns the heads that must persist across a restart. */
   heads(): SignedHead[] {
     return [...this.#members.values()].flatMap(headsOf)
   }
@@ -77,13 +80,18 @@ export class KeptCatalog {
     return this.#member(provider)?.kept
   }
 
-  /** @param teller - has pages of this head @returns whether the head is news */
-  onHead(signed: SignedHead, teller: PeerKey | undefined, now: number): boolean {
+  /**
+   * Handles a verified head.
+   *
+   * @param sender - a peer that has pages of this head
+   * @returns whether the newest or the kept head changed
+   */
+  onHead(signed: SignedHead, sender: PeerKey | undefined, now: number): boolean {
     const { provider, seq } = signed.head
     if (provider === this.#init.self || seq > now + MAX_CLOCK_AHEAD_MS) return false
     const known = this.#members.get(provider)
     const isNewer = seq > (known?.newest.head.seq ?? 0)
-    // A copy: the envelope may be a part of a large frame.
+    // Copied, because the envelope may be a view into a large frame.
     const copy = { head: signed.head, envelope: signed.envelope.slice() }
     const member = known ?? this.#add(copy)
     if (member === undefined) return false
@@ -92,24 +100,25 @@ export class KeptCatalog {
     const kept = [before, copy].find(each => each && keeps(member.newest.head, each.head, now))
     if (kept !== before) this.#setKept(member, kept)
     if (isNewer || kept !== before) this.#onChanged(member)
-    if (teller !== undefined && kept?.head.seq === seq) member.tellers.add(teller)
+    if (sender !== undefined && kept?.head.seq === seq) member.tellers.add(sender)
     return isNewer || kept !== before
   }
 
-  /** A peer has left, or has no more pages of one provider. */
+  /** Removes a peer as a source of pages: for all providers when it disconnects, or only for `provider`. */
   forgetTeller(peer: PeerKey, provider?: PeerKey): void {
-    for (const [each, { tellers }] of this.#members) if ((provider ?? each) === each) tellers.delete(peer)
+    for (const [each, { tellers: senders }] of this.#members)
+      if ((provider ?? each) === each) senders.delete(peer)
   }
 
-  /** The lists that lack pages, and for which there is room. */
+  /** Yields a pull for each incomplete list that fits within the limits. */
   *wanted(
-    skip: (provider: PeerKey, tellers: readonly PeerKey[]) => boolean = () => false
+    skip: (provider: PeerKey, senders: readonly PeerKey[]) => boolean = () => false
   ): Generator<PendingPull> {
     for (const [provider, member] of [...this.#members]) {
-      const tellers = [...member.tellers].reverse()
+      const senders = [...member.tellers].reverse()
       if (member.kept === undefined || member.isMalformed || this.hasAllOf(provider)) continue
-      if (!this.#init.isMember(provider) || !this.#fits(member.kept.head) || skip(provider, tellers)) continue
-      yield { provider, seq: member.kept.head.seq, pages: this.#missing(member), tellers }
+      if (!this.#init.isMember(provider) || !this.#fits(member.kept.head) || skip(provider, senders)) continue
+      yield { provider, seq: member.kept.head.seq, pages: this.#missing(member), tellers: senders }
     }
   }
 
@@ -158,12 +167,12 @@ export class KeptCatalog {
     return this.#member(provider)?.hashes !== undefined
   }
 
-  /** The providers of which some entries are shown. */
+  /** Returns the providers that have visible entries. */
   providers(): PeerKey[] {
     return [...this.#members.keys()].filter(peer => this.isShown(peer) && this.#store.count(peer) > 0)
   }
 
-  /** Undefined if the provider has no list that it wants kept. */
+  /** Returns the state of a provider's list, or undefined if the provider has no list that it wants kept. */
   stateOf(provider: PeerKey, now: number): KeptListState | undefined {
     const member = this.#member(provider)
     const head = member?.kept?.head
@@ -182,7 +191,10 @@ export class KeptCatalog {
     return entries && encodePage(entries)
   }
 
-  /** The heads that have changed after `version`. A neighbour gets its own only as a receipt for all its pages. */
+  /**
+   * Returns the heads that have changed since `version`. A neighbour gets its own head only as a receipt, once all its pages are
+   * stored.
+   */
   notices(neighbour: PeerKey, version: number): HeadNotice[] {
     return [...this.#members].flatMap(([provider, member]) => {
       if (member.version <= version || !this.#init.isMember(provider)) return []
@@ -196,13 +208,17 @@ export class KeptCatalog {
     })
   }
 
-  /** A provider has become a member, so its head is news for the neighbours. */
+  /** Marks a provider's head for sending to neighbours, now that the provider has become a member. */
   onAdmitted(provider: PeerKey): void {
     const member = this.#members.get(provider)
     if (member !== undefined) this.#onChanged(member)
   }
 
-  /** Deletes the lists that have expired, and those of former members. @param stored - the providers that the store has */
+  /**
+   * Deletes expired lists and the lists of former members.
+   *
+   * @param stored - the providers that have pages in the store
+   */
   sweep(stored: readonly PeerKey[], now: number): void {
     for (const member of this.#members.values())
       if (member.kept && !keeps(member.newest.head, member.kept.head, now)) this.#setKept(member, undefined)
@@ -221,9 +237,9 @@ export class KeptCatalog {
 
   #add(newest: SignedHead): Member | undefined {
     if (this.#members.size >= MAX_PROVIDERS) {
-      const stranger = this.#members.keys().find(peer => !this.#init.isMember(peer))
-      if (stranger === undefined) return undefined
-      this.#members.delete(stranger)
+      const nonMember = this.#members.keys().find(peer => !this.#init.isMember(peer))
+      if (nonMember === undefined) return undefined
+      this.#members.delete(nonMember)
     }
     const member = { newest, kept: undefined, hashes: undefined, isMalformed: false, version: 0 }
     return this.#members
@@ -231,7 +247,7 @@ export class KeptCatalog {
       .get(newest.head.provider)
   }
 
-  /** The pages of the earlier head stay hidden in the store, because the next list has most of them. */
+  /** Sets the kept head. The previous head's pages stay hidden in the store, because the next list reuses most of them. */
   #setKept(member: Member, kept: SignedHead | undefined): void {
     const { provider, keepsSeq } = member.newest.head
     const before = member.hashes ?? this.#storedHashes(provider)
@@ -252,14 +268,18 @@ export class KeptCatalog {
     return hashes?.filter(hash => !this.#store.hasPage(newest.head.provider, hash))
   }
 
-  /** A list that is being pulled has its room reserved. */
+  /** Whether a list fits within the limits and on the disk. Other lists that are being pulled count at their full size. */
   #fits({ provider, files }: Head): boolean {
     const { limits = KEPT_LIMITS, hasRoom } = this.#init
     let entries = files
     for (const [other, { kept, hashes }] of this.#members)
       if (other !== provider) entries += kept && hashes ? kept.head.files : this.#store.count(other)
-    const lacking = files - this.#store.count(provider)
-    return files <= limits.memberEntries && entries <= limits.entries && (lacking <= 0 || hasRoom(lacking))
+    const missingEntries = files - this.#store.count(provider)
+    return (
+      files <= limits.memberEntries &&
+      entries <= limits.entries &&
+      (missingEntries <= 0 || hasRoom(missingEntries))
+    )
   }
 
   #onMalformed(member: Member): { kind: 'uncached'; reason: 'malformed' } {

@@ -1,5 +1,5 @@
 /**
- * What this node knows of others, their newest heads and their pages: what is wanted of them, and what neighbours are told.
+ * The newest heads and cached pages of other providers. Decides which pages to pull and which heads to send to neighbours.
  */
 import { Counters } from '../base/counters.ts'
 import type { PeerKey } from '../base/ports.ts'
@@ -18,70 +18,73 @@ import { type HeadRefusal, type KnownHead, KnownHeads, MAX_HEADS, type ReceivedH
 import type { PageList } from './own-catalog.ts'
 import type { EntryStore } from './ports.ts'
 
-/** A provider that offers something, or is about to, according to its newest head. */
+/** A provider that shares files, or is about to, according to its newest head. */
 export interface KnownProvider {
   peer: PeerKey
   nickname: string
   seq: number
-  /** Without folders, if the head counts those. */
+  /** The number of files, excluding folders if the head counts them separately. */
   files: number
   listing: ListingState
-  /** It neither serves the library protocol nor signs receipts. */
+  /** Whether it runs a legacy version, which neither serves the library protocol nor signs receipts. */
   isReleased: boolean
   hops: number
-  /** The neighbour that first told of it. */
+  /** The neighbour that first sent a head of this provider. */
   via: PeerKey
-  /** Changes whenever its entries are replaced in the cache. Undefined: its newest head is not wholly cached. */
+  /** Changes whenever the provider's entries are replaced in the cache. Undefined if its newest head is not completely cached. */
   cacheStamp: number | undefined
   hasTags?: true | undefined
 }
 
-/** The provider as a query that depends on tags sees it: they are never cached. */
+/** Marks a provider that has tags as uncached, for a query that depends on tags, because tags are never cached. */
 export function withTaggedUncached(provider: KnownProvider): KnownProvider {
   return provider.hasTags ? { ...provider, cacheStamp: undefined } : provider
 }
 
 export type HeadVerdict =
-  /** News. `changed`: entries came or went at once. `complete`: nothing needs to be pulled. `isNew`: so is the provider. */
+  /**
+   * A new head. `changed`: cached entries changed immediately. `complete`: nothing needs to be pulled. `isNew`: the provider was
+   * unknown.
+   */
   | { kind: 'learned'; provider: PeerKey; changed: boolean; complete: boolean; isNew: boolean }
-  /** We had this very head. `changed`: by the delta. `newTeller`: one more peer can be asked for its pages. */
+  /** The head was already known. `changed`: its delta changed cached entries. `newTeller`: one more peer can serve its pages. */
   | { kind: 'known'; provider: PeerKey; changed: boolean; complete: boolean; newTeller: boolean }
   | { kind: 'refused'; reason: HeadRefusal }
 
-/** Something to pull: the list of a provider's pages while `pages` is undefined, then these pages. */
+/** A pull to perform: the provider's page list if `pages` is undefined, otherwise those pages. */
 export interface PendingPull {
   provider: PeerKey
   seq: number
   pages: string[] | undefined
-  /** Peers that offered the pages, the latest first. */
+  /** The peers that advertised the pages, most recent first. */
   tellers: PeerKey[]
 }
 
 export interface KnownStats {
   heads: number
-  /** Providers of which at least one entry is here. */
+  /** The number of providers with at least one cached entry. */
   providers: number
   entries: number
-  /** Heads whose pages are not all here. */
+  /** The number of heads whose pages are not all cached. */
   incomplete: number
-  /** Those that stay uncached, since there is no room or no neighbour has their pages. */
+  /** The number of heads that stay uncached, because they do not fit or no neighbour has their pages. */
   partial: number
-  /** Why heads, deltas and pages were refused, and how often. */
+  /** Counts of rejected heads and pages, and of delta outcomes, by reason. */
   counts: Record<string, number>
 }
 
 export interface KnownCatalogInit {
   self: PeerKey
   store: EntryStore
-  /** ms since the epoch. */
+  /** The current time, in ms since the epoch. */
   now: number
   limits?: Partial<CacheLimits & { maxHeads: number }>
-  /** Entries of a page that was learned; most of them may have been known with an earlier page. */
+  /** Called with the entries of each newly stored page. Most of them may already be known from an earlier page. */
   onEntries?: ((provider: PeerKey, entries: readonly Entry[]) => void) | undefined
 }
 
 export class KnownCatalog {
-  /** What neighbours say about the clock of this machine. */
+  /** This machine's clock skew, estimated from the heads that neighbours send. */
   readonly clocks = new ClockSkewEstimate()
   readonly #heads: KnownHeads
   readonly #pages: ForeignPages
@@ -114,7 +117,7 @@ export class KnownCatalog {
     return Array.from(this.#heads, ([provider]) => provider)
   }
 
-  /** Links to a provider. */
+  /** Returns the number of hops to a provider. */
   hops(provider: PeerKey): number | undefined {
     return this.#heads.get(provider)?.hops
   }
@@ -141,7 +144,7 @@ export class KnownCatalog {
     return providers
   }
 
-  /** A head that a peer pushed. `hops`: between that peer and the provider, as it says. */
+  /** Handles a head that a peer pushed. `hops` is the distance that the peer claims between itself and the provider. */
   onHead(
     signed: SignedHead,
     hops: number,
@@ -150,45 +153,52 @@ export class KnownCatalog {
     noPages = false,
     ageS = 0
   ): HeadVerdict {
-    // Nobody else is at distance 0, so a teller that says so is at least next to it.
-    const told = from === signed.head.provider ? 1 : Math.max(hops, 1) + 1
-    if (told > MAX_HEAD_HOPS && !noPages) return this.#refuse('too-far')
-    // A head without pages travels any distance, and its count of hops stops at the maximum.
-    const distance = told > MAX_HEAD_HOPS ? (this.hops(signed.head.provider) ?? MAX_HEAD_HOPS) : told
+    // Only the provider is at distance 0, so any other sender counts as at least one hop from it.
+    const reportedDistance = from === signed.head.provider ? 1 : Math.max(hops, 1) + 1
+    if (reportedDistance > MAX_HEAD_HOPS && !noPages) return this.#refuse('too-far')
+    // A head without pages may travel any distance; its hop count is capped at the maximum.
+    const distance =
+      reportedDistance > MAX_HEAD_HOPS ? (this.hops(signed.head.provider) ?? MAX_HEAD_HOPS) : reportedDistance
     this.clocks.onHead(from, signed.head.seq, now, false)
     return this.#learn(
-      { signed, distance, from, ageS, teller: { peer: from, hops: told - 1, hasPages: !noPages } },
+      {
+        signed,
+        distance,
+        from,
+        ageS,
+        teller: { peer: from, hops: reportedDistance - 1, hasPages: !noPages }
+      },
       now
     )
   }
 
   /**
-   * An announcement on the topic. `from`: the neighbour it came from, not its author.
+   * Handles an announcement from the topic. `from` is the neighbour that delivered it, not necessarily its author.
    *
-   * @param pay - for applying its changes; what is not paid for is left to a pull
+   * @param charge - the budget for applying its delta; if that runs out, the pages are pulled instead
    */
   onAnnouncement(
     signed: SignedHead,
     announcement: Announcement,
     from: PeerKey,
     now: number,
-    pay: ChargeWork = () => true
+    charge: ChargeWork = () => true
   ): HeadVerdict {
     const { provider } = signed.head
     const isAuthor = from === provider
     const known = this.#heads.get(provider)
     const distance = isAuthor ? 1 : (known?.hops ?? MAX_HEAD_HOPS)
-    // Who passes changes on has applied them, most likely. Without changes only the author has the pages for sure.
+    // A peer that forwards a delta has most likely applied it. Without a delta, only the author is sure to have the pages.
     const hops = isAuthor ? 0 : MAX_HEAD_HOPS
-    const hasOffered =
+    const hasAdvertised =
       known?.signed.head.seq === signed.head.seq &&
       known.tellers.some(({ peer, hasPages }) => peer === from && hasPages)
-    const teller = { peer: from, hops, hasPages: isAuthor || announcement.baseSeq > 0 || hasOffered }
-    // The topic brings heads within seconds; one that is pushed may be hours old.
+    const sender = { peer: from, hops, hasPages: isAuthor || announcement.baseSeq > 0 || hasAdvertised }
+    // The topic delivers heads within seconds, whereas a pushed head may be hours old.
     this.clocks.onHead(from, signed.head.seq, now, isAuthor)
-    const verdict = this.#learn({ signed, distance, from, teller }, now)
+    const verdict = this.#learn({ signed, distance, from, teller: sender }, now)
     if (verdict.kind === 'refused' || verdict.complete || announcement.baseSeq === 0) return verdict
-    const delta = this.#pages.onDelta(provider, announcement, pay)
+    const delta = this.#pages.onDelta(provider, announcement, charge)
     this.#counts.add(`delta-${delta}`)
     if (delta === 'no-room') return { ...verdict, changed: true }
     if (delta !== 'applied') return verdict
@@ -196,7 +206,7 @@ export class KnownCatalog {
     return { ...verdict, changed: true, complete: true }
   }
 
-  /** Answer to a request for the pages of a head; `seq` is that of the head that came with it. */
+  /** Handles the response to a page list request. `seq` is that of the head in the response. */
   onPageList(provider: PeerKey, seq: number, hashes: readonly string[]): PageListVerdict {
     const verdict = this.#pages.onPageList(provider, seq, hashes)
     if (verdict.kind === 'reject' || verdict.kind === 'uncached')
@@ -205,7 +215,7 @@ export class KnownCatalog {
     return verdict
   }
 
-  /** A page that was asked for. */
+  /** Handles a requested page. */
   onPage(provider: PeerKey, bytes: Uint8Array): PageVerdict {
     const verdict = this.#pages.onPage(provider, bytes)
     if (verdict.kind !== 'kept') this.#counts.add(`page-${verdict.reason}`)
@@ -214,12 +224,12 @@ export class KnownCatalog {
   }
 
   /**
-   * What to pull, near providers first. They are sorted now.
+   * Yields the pending pulls, nearest providers first. The order is fixed when this method is called.
    *
-   * @param skip - asked about each one when its turn comes, so it can go by what was done with those before
+   * @param skip - called lazily for each provider, so it can depend on how the earlier pulls were handled
    */
   wanted(
-    skip: (provider: PeerKey, tellers: readonly PeerKey[]) => boolean = () => false
+    skip: (provider: PeerKey, senders: readonly PeerKey[]) => boolean = () => false
   ): Generator<PendingPull> {
     const byHops = Map.groupBy(this.#pages.wanted(), provider => this.#heads.get(provider)?.hops)
     const distances = Array.from({ length: MAX_HEAD_HOPS }, (_, i) => byHops.get(i + 1) ?? [])
@@ -227,14 +237,14 @@ export class KnownCatalog {
   }
 
   /**
-   * Heads to tell a neighbour that changed after `version`, and the version to ask with next time; 0 for all.
+   * Returns the heads to send to a neighbour that changed after `version` (0 for all), and the version to pass next time.
    *
-   * Left out: what it told us itself, and heads in the second half of their life. A live provider renews long before that, and a
-   * dead one would otherwise live on from newcomer to newcomer. A released neighbour would ask for the pages of every head, so it
-   * receives only the heads whose pages are cached here.
+   * Omits heads that the neighbour itself sent, and heads in the second half of their lifetime. A live provider renews long
+   * before that, and a dead provider's head would otherwise survive by passing from one new node to the next. A legacy neighbour
+   * would request the pages of every head, so it receives only the heads whose pages are cached locally.
    *
-   * @param about.hasForwarded - the neighbour has what the topic took on from here; but the topic does not say how far away a
-   * provider is, so each is told once all the same
+   * @param about.hasForwarded - the neighbour has received the announcements that this node forwarded on the topic. Those carry
+   *   no hop count, so each provider's head is still sent once
    */
   notices(
     neighbour: PeerKey,
@@ -247,11 +257,11 @@ export class KnownCatalog {
     for (const [provider, known] of this.#heads) {
       if (known.version <= version || provider === neighbour) continue
       const hasPages = this.#canServe(provider, known)
-      const teller = known.tellers.find(({ peer }) => peer === neighbour)
+      const sender = known.tellers.find(({ peer }) => peer === neighbour)
       const hasHead =
-        (teller !== undefined && (teller.hasPages || !hasPages)) ||
+        (sender !== undefined && (sender.hasPages || !hasPages)) ||
         (about.hasForwarded === true && known.forwarded)
-      const isNearer = known.located > version && known.hops + 1 < (teller?.hops ?? MAX_HEAD_HOPS)
+      const isNearer = known.located > version && known.hops + 1 < (sender?.hops ?? MAX_HEAD_HOPS)
       if (hasHead && !isNearer) continue
       if (known.tellUntil <= now || !(hasPages || pageless?.has(provider))) known.owed = true
       else
@@ -265,19 +275,19 @@ export class KnownCatalog {
     return { heads, version: this.#heads.version }
   }
 
-  /** It may come back from a restart, without the heads that it once told us. */
+  /** Removes a neighbour as the sender of all heads, because it may restart and return without them. */
   onNeighbourLeft(neighbour: PeerKey): void {
     for (const [, known] of this.#heads)
       known.tellers = known.tellers.filter(({ peer }) => peer !== neighbour)
   }
 
-  /** A provider's announcement was forwarded on the pubsub topic. */
+  /** Records that a provider's announcement was forwarded on the pubsub topic. */
   onForwarded(provider: PeerKey): void {
     const known = this.#heads.get(provider)
     if (known != null) known.forwarded = true
   }
 
-  /** Grows with every change that `notices` would tell. */
+  /** Increases with every change that `notices` would report. */
   get version(): number {
     return this.#heads.version
   }
@@ -293,22 +303,22 @@ export class KnownCatalog {
     return this.#pages.pageBytes(provider, hash)
   }
 
-  /** Forgets providers whose head was not renewed in time; returns those whose entries went. */
+  /** Removes the providers whose head has expired. Returns those that had cached entries. */
   expire(now: number): PeerKey[] {
     return this.#heads.expired(now).filter(provider => this.drop(provider, now) > 0)
   }
 
-  /** The clock was set, or this node slept: what `KnownHeads` does then. */
+  /** Adjusts head lifetimes after a clock change or system sleep. See `KnownHeads.onClockStep`. */
   onClockStep(stepMs: number): void {
     this.#heads.onClockStep(stepMs)
   }
 
-  /** Somebody's head was made at a time that this clock takes for now: it cannot be far wrong. */
+  /** Whether any known head is recent by the local clock, which shows that the clock is not far ahead. */
   confirmsClock(now: number): boolean {
     return this.#heads.confirmsClock(now)
   }
 
-  /** The store lost everything: what was known is wanted again. */
+  /** Marks all pages for pulling again, after the store has lost its contents. */
   reset(): void {
     this.#pages.reset()
   }
@@ -323,12 +333,12 @@ export class KnownCatalog {
     return this.#pages.drop(provider)
   }
 
-  /** No head that we know of has pages that are not here. */
+  /** Whether the pages of every known head are cached. */
   isComplete(): boolean {
     return this.#pages.incomplete.size === 0
   }
 
-  /** All pages of a provider's newest head are here. */
+  /** Whether all pages of a provider's newest head are cached. */
   hasAllOf(provider: PeerKey): boolean {
     return this.#pages.isComplete(provider)
   }
@@ -344,32 +354,32 @@ export class KnownCatalog {
     }
   }
 
-  #learn(told: ReceivedHead, now: number): HeadVerdict {
-    const { head } = told.signed
-    const heard = this.#heads.hear(told, now)
+  #learn(received: ReceivedHead, now: number): HeadVerdict {
+    const { head } = received.signed
+    const outcome = this.#heads.hear(received, now)
     const { provider } = head
-    if (heard.kind === 'refused') return this.#refuse(heard.reason)
-    if (heard.kind === 'known') {
+    if (outcome.kind === 'refused') return this.#refuse(outcome.reason)
+    if (outcome.kind === 'known') {
       const complete = this.#pages.isComplete(provider)
-      return { ...heard, provider, changed: false, complete }
+      return { ...outcome, provider, changed: false, complete }
     }
-    if (heard.evicted !== undefined) this.#pages.drop(heard.evicted)
+    if (outcome.evicted !== undefined) this.#pages.drop(outcome.evicted)
     const { changed } = this.#pages.onHead(head)
     const complete = this.#pages.isComplete(provider)
-    return { kind: 'learned', provider, changed, complete, isNew: heard.isNew }
+    return { kind: 'learned', provider, changed, complete, isNew: outcome.isNew }
   }
 
   *#wantedOf(
     distances: PeerKey[][],
-    skip: (provider: PeerKey, tellers: readonly PeerKey[]) => boolean
+    skip: (provider: PeerKey, senders: readonly PeerKey[]) => boolean
   ): Generator<PendingPull> {
     for (const provider of distances.flat()) {
       const known = this.#heads.get(provider)
       if (known == null) continue
-      const tellers = known.tellers.flatMap(({ peer, hasPages }) => (hasPages ? peer : []))
-      if (tellers.length === 0 || skip(provider, tellers)) continue
+      const senders = known.tellers.flatMap(({ peer, hasPages }) => (hasPages ? peer : []))
+      if (senders.length === 0 || skip(provider, senders)) continue
       const pages = this.#pages.missingOf(provider)
-      yield { provider, seq: known.signed.head.seq, pages, tellers }
+      yield { provider, seq: known.signed.head.seq, pages, tellers: senders }
     }
   }
 
@@ -377,7 +387,10 @@ export class KnownCatalog {
     return hops < MAX_HEAD_HOPS && this.#pages.isComplete(provider)
   }
 
-  /** The largest providers whose pages cannot be served. File counts are claims, so the neighbours that told of them take turns. */
+  /**
+   * Chooses the heads to forward without pages: the largest providers whose pages this node cannot serve. File counts are
+   * unverified, so the choice is round-robin over the neighbours that introduced them.
+   */
   #choosePageless(): ReadonlySet<PeerKey> {
     const before = this.#pageless
     if (before.version === this.#heads.version && before.heads === this.#heads.size) return before.chosen
@@ -385,7 +398,7 @@ export class KnownCatalog {
       .filter(([provider, known]) => !this.#canServe(provider, known))
       .sort(([, a], [, b]) => b.signed.head.files - a.signed.head.files)
     const ranked = Array.from(roundRobin(largestFirst, ([, { introducedBy }]) => introducedBy))
-      // Receivers do not count empty heads, so they could not tell that one has displaced a provider.
+      // Empty heads go last: receivers do not count them, so they could not detect that one has displaced a provider.
       .sort(([, a], [, b]) => Number(isEmpty(a.signed.head)) - Number(isEmpty(b.signed.head)))
       .map(([provider]) => provider)
     const chosen = new Set(ranked.slice(0, this.#maxUncachedHeads))
@@ -401,7 +414,7 @@ export class KnownCatalog {
   }
 }
 
-/** Its provider offers nothing, and is not about to. */
+/** Whether the head's provider shares nothing, and is not about to. */
 function isEmpty({ files, listing = 'whole' }: Head): boolean {
   return files === 0 && listing === 'whole'
 }

@@ -1,23 +1,23 @@
 /**
- * The newest heads of others: which are believed, for how long, who told them and how far away their providers are.
+ * The newest accepted head of each other provider, with its expiry time, its senders and its distance in hops.
  *
- * Signatures are checked by the caller. A head counts only if its `seq` is above every earlier one of its provider, so
- * nobody can bring back what a provider has withdrawn. Rules: ../wire/SPEC.md, "Head".
+ * The caller verifies signatures. A head is accepted only if its `seq` exceeds that of every earlier head of its provider, so a
+ * replay cannot restore withdrawn entries. Rules: ../wire/SPEC.md, "Head".
  */
 import type { PeerKey } from '../base/ports.ts'
 import { SeenTable } from '../base/seen-table.ts'
 import type { SignedHead } from '../wire/head.ts'
 import { MAX_CLOCK_AHEAD_MS, MAX_HEAD_AGE_MS, MAX_HEAD_TTL_S } from '../wire/limits.ts'
 
-/** Providers whose head is known, with or without entries. */
+/** Maximum providers whose head is tracked, with or without entries. */
 export const MAX_HEADS = 20_000
-/** Part of them that one neighbour can have brought in: it cannot fill the table with inventions. */
-const MAX_TELLER_SHARE = 1 / 4
-/** Peers remembered as having told a head: enough to pull from another one when one fails. */
-const MAX_TELLERS = 8
-/** How long the `seq` of a provider that is gone is remembered, ms: no node keeps an older head for longer. */
-const GONE_MS = MAX_HEAD_TTL_S * 1_000
-const MAX_GONE = 2 * MAX_HEADS
+/** The fraction of the table that one neighbour may introduce, so that it cannot fill the table with fake providers. */
+const MAX_SENDER_SHARE = 1 / 4
+/** Maximum senders remembered per head: enough to pull from another peer when one fails. */
+const MAX_SENDERS = 8
+/** How long the `seq` of a removed provider is remembered, in ms. No node retains an older head for longer. */
+const TOMBSTONE_MS = MAX_HEAD_TTL_S * 1_000
+const MAX_TOMBSTONES = 2 * MAX_HEADS
 
 export type HeadRefusal =
   | 'own'
@@ -29,50 +29,56 @@ export type HeadRefusal =
   | 'full'
   | 'teller-share'
 
-/** A peer that has told a head. */
+/** A peer that has sent a head. */
 export interface HeadSender {
   peer: PeerKey
-  /** Links between it and the provider, as it says; MAX_HEAD_HOPS when it told by the topic, which does not say. */
+  /**
+   * The hops that the peer claims between itself and the provider. MAX_HEAD_HOPS if it forwarded the head on the topic, which
+   * carries no hop count.
+   */
   hops: number
-  /** It can be asked for the pages. */
+  /** Whether the peer can serve the head's pages. */
   hasPages: boolean
 }
 
 export interface KnownHead {
   signed: SignedHead
-  /** Links to the provider. MAX_HEAD_HOPS also when only the topic told us, which does not say. */
+  /** The hops to the provider. MAX_HEAD_HOPS if the head was only forwarded on the topic, which carries no hop count. */
   hops: number
   expiresAt: number
-  /** Until when it is told to others, ms. */
+  /** The time until which the head is forwarded to other peers, in ms. */
   tellUntil: number
-  /** Those with pages first, and among them the latest. */
+  /** The peers that sent this head: those with pages first, then most recent first. */
   tellers: HeadSender[]
   introducedBy: PeerKey
-  /** Grows over all heads with each change that neighbours should hear of. */
+  /** The table version of this head's last change that neighbours must be notified of. */
   version: number
-  /** The version with which neighbours could first be told where the provider is, or that it is nearer than before. */
+  /** The version at which the provider's distance could first be reported to neighbours, or last decreased. */
   located: number
-  /** A neighbour was not told, since the pages could not be had from here: it may not know where the provider is. */
+  /**
+   * Whether the head was withheld from a neighbour, e.g. because its pages were not cached. That neighbour may not know the
+   * provider's distance.
+   */
   owed: boolean
-  /** The topic took this change on from here. */
+  /** Whether this node forwarded the latest change on the topic. */
   forwarded: boolean
 }
 
-/** A head as it came. */
+/** A received head, with the route by which it arrived. */
 export interface ReceivedHead {
   signed: SignedHead
-  /** Links to the provider by this way. */
+  /** The hops to the provider via this route. */
   distance: number
   from: PeerKey
   teller: HeadSender
-  /** As the teller says. */
+  /** The age of the head in seconds, as claimed by the sender. */
   ageS?: number
 }
 
 export type HeadOutcome =
-  /** `evicted`: a provider that made room for this one. */
+  /** `evicted` is the provider that was removed to make space for this one. */
   | { kind: 'learned'; isNew: boolean; evicted: PeerKey | undefined }
-  /** We had this very head. */
+  /** The same head was already known. */
   | { kind: 'known'; newTeller: boolean }
   | { kind: 'refused'; reason: HeadRefusal }
 
@@ -82,13 +88,13 @@ export class KnownHeads {
   readonly #heads = new Map<PeerKey, KnownHead>()
   readonly #introduced = new Map<PeerKey, number>()
   /** `seq` of providers that expired or were dropped. */
-  readonly #gone: SeenTable<PeerKey, number>
+  readonly #tombstones: SeenTable<PeerKey, number>
   #version = 0
 
   constructor(self: PeerKey, maxHeads: number, now: number) {
     this.#self = self
     this.#maxHeads = maxHeads
-    this.#gone = new SeenTable({ lifetimeMs: GONE_MS, capacity: MAX_GONE }, now)
+    this.#tombstones = new SeenTable({ lifetimeMs: TOMBSTONE_MS, capacity: MAX_TOMBSTONES }, now)
   }
 
   get size(): number {
@@ -103,12 +109,12 @@ export class KnownHeads {
     return this.#heads[Symbol.iterator]()
   }
 
-  /** Grows with each change that neighbours should hear of. */
+  /** Increases with each change that neighbours must be notified of. */
   get version(): number {
     return this.#version
   }
 
-  /** The head, or how much of its pages is here, is news for neighbours. */
+  /** Marks a provider's head for sending to neighbours, because the head or the availability of its pages has changed. */
   tell(provider: PeerKey): void {
     const known = this.#heads.get(provider)
     if (known == null) return
@@ -118,21 +124,21 @@ export class KnownHeads {
     known.owed = false
   }
 
-  hear(told: ReceivedHead, now: number): HeadOutcome {
-    const { signed, distance, from } = told
+  hear(received: ReceivedHead, now: number): HeadOutcome {
+    const { signed, distance, from } = received
     const known = this.#heads.get(signed.head.provider)
-    const refusal = this.#whyNot(told, known, now)
-    // The topic may have brought a later head before somebody told where the provider is.
-    if (refusal === 'old-seq' && known != null && this.#comeNearer(known, distance)) {
+    const refusal = this.#refusalReason(received, known, now)
+    // An outdated head can still give the provider's distance, if a newer head arrived first via the topic.
+    if (refusal === 'old-seq' && known != null && this.#reduceHops(known, distance)) {
       return { kind: 'known', newTeller: false }
     }
     if (refusal != null) return { kind: 'refused', reason: refusal }
     if (known?.signed.head.seq === signed.head.seq) {
-      return { kind: 'known', newTeller: this.#hearAgain(known, told) }
+      return { kind: 'known', newTeller: this.#onDuplicate(known, received) }
     }
     let evicted: PeerKey | undefined
     if (known == null) {
-      if ((this.#introduced.get(from) ?? 0) >= this.#maxHeads * MAX_TELLER_SHARE) {
+      if ((this.#introduced.get(from) ?? 0) >= this.#maxHeads * MAX_SENDER_SHARE) {
         return { kind: 'refused', reason: 'teller-share' }
       }
       if (this.#heads.size >= this.#maxHeads) {
@@ -142,7 +148,7 @@ export class KnownHeads {
       }
       this.#countIntroduced(from, 1)
     }
-    this.#put(told, known, now)
+    this.#put(received, known, now)
     return { kind: 'learned', isNew: known == null, evicted }
   }
 
@@ -150,7 +156,7 @@ export class KnownHeads {
   drop(provider: PeerKey, now: number, mayReturn = false): void {
     const known = this.#heads.get(provider)
     if (known == null) return
-    this.#gone.set(provider, known.signed.head.seq - (mayReturn ? 1 : 0), now)
+    this.#tombstones.set(provider, known.signed.head.seq - (mayReturn ? 1 : 0), now)
     this.#heads.delete(provider)
     this.#countIntroduced(known.introducedBy, -1)
   }
@@ -161,10 +167,10 @@ export class KnownHeads {
   }
 
   /**
-   * The clock was set, or this node slept: heads last as long as they would have lasted. They could not be heard being renewed
-   * meanwhile, so their providers are not taken for gone; but nobody is told what may be old.
+   * Extends head lifetimes by the step after a clock change or system sleep. No renewals could be received meanwhile, so the
+   * providers do not expire. The forwarding deadline is not extended, because the heads may be stale.
    *
-   * @param stepMs - what the clock went beyond the time that passed, negative when it was set back
+   * @param stepMs - how far the clock advanced beyond the elapsed time; negative if it was set back
    */
   onClockStep(stepMs: number): void {
     for (const known of this.#heads.values()) {
@@ -173,7 +179,7 @@ export class KnownHeads {
     }
   }
 
-  /** Somebody's head was made at a time that this clock takes for now: it cannot be far wrong. */
+  /** Whether any known head is recent by the local clock, which shows that the clock is not far ahead. */
   confirmsClock(now: number): boolean {
     for (const { signed } of this.#heads.values()) {
       if (signed.head.seq > now - MAX_HEAD_TTL_S * 1_000) return true
@@ -181,7 +187,7 @@ export class KnownHeads {
     return false
   }
 
-  #whyNot(
+  #refusalReason(
     { signed: { head }, distance }: ReceivedHead,
     known: KnownHead | undefined,
     now: number
@@ -190,12 +196,13 @@ export class KnownHeads {
     if (head.seq > now + MAX_CLOCK_AHEAD_MS) return 'future-seq'
     if (head.ttlS < 1 || head.ttlS > MAX_HEAD_TTL_S) return 'bad-ttl'
     if (known == null) {
-      // Somebody has kept it to bring back what was withdrawn. A neighbour that says so itself is alive, and its clock is wrong.
+      // A very old relayed head is a replay of withdrawn entries. A provider that sends one directly is online, and just has a
+      // wrong clock.
       if (head.seq < now - MAX_HEAD_AGE_MS && distance > 1) return 'too-old'
-      return head.seq <= (this.#gone.get(head.provider) ?? 0) ? 'old-seq' : undefined
+      return head.seq <= (this.#tombstones.get(head.provider) ?? 0) ? 'old-seq' : undefined
     }
     if (head.seq < known.signed.head.seq) return 'old-seq'
-    // Two statements under one number: the one that came first stands.
+    // Of two conflicting heads with the same `seq`, the first one received wins.
     if (
       head.seq === known.signed.head.seq &&
       Buffer.compare(head.pagesRoot, known.signed.head.pagesRoot) !== 0
@@ -205,22 +212,22 @@ export class KnownHeads {
   }
 
   #put(
-    { signed, distance, from, teller, ageS = 0 }: ReceivedHead,
+    { signed, distance, from, teller: sender, ageS = 0 }: ReceivedHead,
     before: KnownHead | undefined,
     now: number
   ): void {
     const { head, envelope } = signed
     const lifeMs = head.ttlS * 1_000
-    // No honest node tells an older head. With half its lifetime left, it outlasts the next renewal.
+    // Honest nodes do not forward a head past half its lifetime. The remaining half outlasts the next renewal.
     const startedAt = now - Math.min(ageS * 1_000, lifeMs / 2)
     const version = ++this.#version
     this.#heads.set(head.provider, {
-      // A copy: what came may be a part of a frame that holds a hundred of them.
+      // Copied, because the envelope may be a view into a frame that holds a hundred heads.
       signed: { head, envelope: envelope.slice() },
       hops: distance,
       expiresAt: startedAt + lifeMs,
       tellUntil: startedAt + lifeMs / 2,
-      tellers: [teller],
+      tellers: [sender],
       introducedBy: before?.introducedBy ?? from,
       version,
       located: before == null || before.owed || distance < before.hops ? version : before.located,
@@ -229,18 +236,18 @@ export class KnownHeads {
     })
   }
 
-  /** Says whether somebody new can be asked for the pages. */
-  #hearAgain(known: KnownHead, { distance, teller }: ReceivedHead): boolean {
-    const before = known.tellers.find(({ peer }) => peer === teller.peer)
-    const newTeller = teller.hasPages === true && before?.hasPages !== true
-    known.tellers = [teller, ...known.tellers.filter(each => each !== before)]
+  /** Records the sender and distance of a known head. Returns whether the sender is a new source of its pages. */
+  #onDuplicate(known: KnownHead, { distance, teller: sender }: ReceivedHead): boolean {
+    const before = known.tellers.find(({ peer }) => peer === sender.peer)
+    const isNewSource = sender.hasPages === true && before?.hasPages !== true
+    known.tellers = [sender, ...known.tellers.filter(each => each !== before)]
       .sort((a, b) => Number(b.hasPages) - Number(a.hasPages))
-      .slice(0, MAX_TELLERS)
-    this.#comeNearer(known, distance)
-    return newTeller
+      .slice(0, MAX_SENDERS)
+    this.#reduceHops(known, distance)
+    return isNewSource
   }
 
-  #comeNearer(known: KnownHead, distance: number): boolean {
+  #reduceHops(known: KnownHead, distance: number): boolean {
     if (distance >= known.hops) return false
     known.hops = distance
     this.tell(known.signed.head.provider)

@@ -10,32 +10,35 @@ import type { EntryStore, FoundEntries, ProviderEntry, SearchRange } from './por
 import type { ParsedQuery } from './query-text.ts'
 import { rank, withEqualFolderFirst } from './ranking.ts'
 
-/** Read with one lookup, so that there is something to rank. */
+/** Candidates read per lookup, so that there are enough to rank. */
 const CANDIDATES = 200
-/** Enough for a long album. */
+/** Minimum matches from one folder that rank ahead of the rest: enough for a long album. */
 const FOLDER_MATCHES = 25
 
-/** Takes steps until it has `limit` matches. Stops earlier, with a cursor, when `hasTime` returns false; the first step is always taken. */
+/**
+ * Runs search steps until it has `limit` matches. Stops early, with a cursor, when `hasTime` returns false; the first step always
+ * runs.
+ */
 export function matchingEntries(
   store: Pick<EntryStore, 'search'>,
   query: ParsedQuery,
   range: SearchRange,
   hasTime: () => boolean = () => true
 ): FoundEntries {
-  const offers: ProviderEntry[] = []
+  const entries: ProviderEntry[] = []
   let { cursor } = range
   for (;;) {
-    const step = store.search(query, { ...range, cursor, limit: range.limit - offers.length })
-    offers.push(...step.offers)
+    const step = store.search(query, { ...range, cursor, limit: range.limit - entries.length })
+    entries.push(...step.offers)
     cursor = step.cursor
-    if (cursor === undefined || step.isFailed || offers.length >= range.limit || !hasTime())
-      return { ...step, offers }
+    if (cursor === undefined || step.isFailed || entries.length >= range.limit || !hasTime())
+      return { ...step, offers: entries }
   }
 }
 
 /**
- * The first step of a search. If there are more matches than it takes, it adds the best ones that the index can name, which
- * later steps repeat.
+ * Runs the first step of a search. If more matches remain, adds the best ones that the index can find by name; later steps return
+ * those again.
  *
  * @param providers - each gets a part of the result, however many matches the others have
  */
@@ -49,36 +52,39 @@ export function bestMatches(
   if (query.pieces.length === 0) return matchingEntries(store, query, range, hasTime)
   const first = matchingEntries(store, query, { ...range, limit: Math.max(range.limit, CANDIDATES) }, hasTime)
   if (first.cursor === undefined || first.isFailed) return first
-  const offers = new Map<string, ProviderEntry>()
+  const entries = new Map<string, ProviderEntry>()
   const add = (found: FoundEntries): void => {
-    for (const offer of found.offers) offers.set(`${offer.provider} ${entryId(offer.entry)}`, offer)
+    for (const match of found.offers) entries.set(`${match.provider} ${entryId(match.entry)}`, match)
   }
-  const addOfEach = (narrowed: ParsedQuery): void => {
+  const addPerProvider = (narrowed: ParsedQuery): void => {
     const all = providers()
     const limit = Math.ceil(CANDIDATES / all.length)
     if (all.length > 1) for (const provider of all) add(store.search(narrowed, { ...range, provider, limit }))
   }
-  let crowded: ParsedQuery | undefined
+  let truncatedQuery: ParsedQuery | undefined
   for (const marks of bestNameTerms(query)) {
-    if (offers.size >= 3 * CANDIDATES) break
+    if (entries.size >= 3 * CANDIDATES) break
     const found = store.search({ ...query, marks }, { ...range, limit: CANDIDATES })
-    if (found.cursor !== undefined) crowded ??= { ...query, marks }
+    if (found.cursor !== undefined) truncatedQuery ??= { ...query, marks }
     add(found)
   }
-  addOfEach(crowded ?? query)
+  addPerProvider(truncatedQuery ?? query)
   add(first)
-  return { ...first, offers: [...offers.values()] }
+  return { ...first, offers: [...entries.values()] }
 }
 
-/** Best first, for an answer that is cut at `limit`. One folder does not fill it while others have matches. */
+/**
+ * Sorts entries best first, for a response that is truncated at `limit`. One folder cannot fill the response while other folders
+ * have matches.
+ */
 export function leadingEntries<Found extends TaggedEntry>(
   query: ParsedQuery,
-  offers: ReadonlyArray<{ entry: Found }>,
+  entries: ReadonlyArray<{ entry: Found }>,
   limit: number
 ): Found[] {
   const counts = new Map<string, number>()
   const { leading = [], rest = [] } = Object.groupBy(
-    withEqualFolderFirst(rank(query, offers)),
+    withEqualFolderFirst(rank(query, entries)),
     ({ entry: { path } }) => {
       const count = (counts.get(folderOf(path)) ?? 0) + 1
       counts.set(folderOf(path), count)

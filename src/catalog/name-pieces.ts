@@ -1,11 +1,11 @@
 /**
- * Names as people type them: `Lab03`, `lab 3` and `LAB_3` have the same pieces. Only the positive words of a query use them, so
- * phrases, exclusions and the keys of the word index are unaffected.
+ * Splits names into pieces for loose matching: `Lab03`, `lab 3` and `LAB_3` have the same pieces. Only the required words of a
+ * query use them, so phrases, exclusions and the keys of the word index are unaffected.
  */
 import { ONLY_ASCII } from './wire-words.ts'
 import { plainText, queryWordsOf } from './words.ts'
 
-/** A word with more is a hash or the like. */
+/** A word with more pieces than this is probably a hash, and is not split. */
 const MAX_PIECES = 8
 const PIECE = /\d+|\D+/g
 const LEADING_ZEROS = /^0+(?=\d)/
@@ -19,7 +19,7 @@ const APOSTROPHE = /(?<=\p{L})'(?=\p{L})/gu
 const ASCII_APOSTROPHE = /(?<=[a-z])'(?=[a-z])/gi
 const ASCII_PIECE = /\d+|[A-Z]?[a-z]+|[A-Z]+(?![a-z])/g
 
-/** Its runs of letters, and its numbers without leading zeros. */
+/** Splits a word into its runs of letters and its numbers, without leading zeros. */
 export function piecesOf(word: string): string[] {
   const pieces = DIGIT.test(word) ? (word.match(PIECE) as string[]) : undefined
   return pieces === undefined || pieces.length > MAX_PIECES
@@ -27,7 +27,7 @@ export function piecesOf(word: string): string[] {
     : pieces.map(piece => piece.replace(LEADING_ZEROS, ''))
 }
 
-/** The extension is empty if there is none. */
+/** Splits a file name into stem and extension. The extension is empty if there is none. */
 export function splitExtension(name: string): [stem: string, extension: string] {
   const found = EXTENSION.exec(name)
   return found === null ? [name, ''] : [name.slice(0, found.index), found[1] as string]
@@ -40,22 +40,25 @@ export function splitExtension(name: string): [stem: string, extension: string] 
  */
 export function looseWordsOf(text: string, extension = ''): string[] {
   if (!MAY_HAVE_PIECES.test(text)) return []
-  const whole = extension.toLowerCase()
-  const cut = (spaced: string): string[] =>
-    queryWordsOf(spaced).flatMap(word => (word === whole ? word : piecesOf(word)))
+  const lowerExtension = extension.toLowerCase()
+  const split = (spaced: string): string[] =>
+    queryWordsOf(spaced).flatMap(word => (word === lowerExtension ? word : piecesOf(word)))
   const plain = plainText(text).replace(AND, ' and ')
-  const parted = DIGIT.test(plain) ? plain.replace(CASE_BORDER, ' ') : plain
-  return parted === plain ? cut(plain) : [...cut(plain), '', ...cut(parted)]
+  const caseSplit = DIGIT.test(plain) ? plain.replace(CASE_BORDER, ' ') : plain
+  return caseSplit === plain ? split(plain) : [...split(plain), '', ...split(caseSplit)]
 }
 
 export function loosePathWords(path: string): string[] {
   return looseWordsOf(...splitExtension(path))
 }
 
-/** What a name and a query are compared by. `and` is left out, because either may have it or a sign for it. */
+/**
+ * Returns the pieces by which names and queries are compared. `and` is omitted, because either side may write it as a word or a
+ * symbol.
+ */
 export function comparedPieces(name: string): string[] {
   const plain = plainText(name).replace(AND, ' ')
-  // Most names are ASCII, and one expression cuts those several times as fast.
+  // Most names are ASCII, which a single regular expression splits several times faster.
   const pieces = ONLY_ASCII.test(plain)
     ? (plain.replace(ASCII_APOSTROPHE, '').match(ASCII_PIECE) ?? [])
     : queryWordsOf(plain.replace(APOSTROPHE, '').replace(CASE_BORDER, ' ')).flatMap(
@@ -66,17 +69,17 @@ export function comparedPieces(name: string): string[] {
     .filter(piece => piece !== 'and')
 }
 
-/** Equal for names that differ only in case, spaces, punctuation and leading zeros. */
+/** Returns a key that is equal for names that differ only in case, spaces, punctuation and leading zeros. */
 export function keyOf(pieces: readonly string[]): string {
   return pieces.reduce(joinPiece, '')
 }
 
-/** Two numbers stay apart. */
+/** Appends a piece to a key, with a dot between adjacent numbers so that they do not merge. */
 export function joinPiece(key: string, piece: string): string {
   return isNumber(piece) && isNumber(key.slice(-1)) ? `${key}.${piece}` : key + piece
 }
 
-/** `love song` for `03 Love Song` and `1-03 Love Song`. Undefined if it has no such number. */
+/** Strips a leading track number: `03 Love Song` and `1-03 Love Song` become `love song`. Undefined if there is none. */
 export function withoutTrackNumber(pieces: readonly string[]): string[] | undefined {
   const start = pieces.findIndex((piece, i) => i === 2 || piece.length > 3 || !isNumber(piece))
   return start > 0 ? pieces.slice(start) : undefined

@@ -1,6 +1,6 @@
 /**
- * The heads that this node signs about its pages. Others learn of a change with the next one: `publish` when something has
- * changed or so that it does not expire, `goodbye` before leaving.
+ * Creates and signs the heads for this node's pages. Peers learn of a change from the next head: call `publish` after a change or
+ * before the head expires, and `goodbye` before leaving.
  */
 import type { PeerKey } from '../base/ports.ts'
 import { encodeAnnouncement } from '../wire/announcement.ts'
@@ -20,14 +20,16 @@ import { MAX_DELTA_PAGES } from './foreign-delta.ts'
 import type { HeadSeal, OwnPages, PageSet } from './ports.ts'
 import { sealHead } from './signed-head.ts'
 
-/** A million files, and their shares' folders. With keys evenly spread they take about 6,200 of the MAX_PAGES pages of a head. */
+/**
+ * A million files, plus the folders of their shares. With evenly spread keys they take about 6,200 of a head's MAX_PAGES pages.
+ */
 export const MAX_OWN_ENTRIES = 1_010_000
-/** How long the pages of a head can still be pulled after the next one, so that a slow peer is not cut off, ms. */
+/** How long the pages of a superseded head can still be pulled, in ms, so that a slow peer can finish. */
 export const RETIRED_PAGE_MS = 60_000
-/** An encoded entry without its cid, path and media type: two numbers, tags and lengths. */
+/** The size of an encoded entry without its cid, path and media type: two numbers, field tags and lengths. */
 const ENTRY_FRAME_BYTES = 32
 
-/** Whether a page has room for 256 entries like this one. Only a path of about 900 bytes is too long. */
+/** Whether 256 entries of this size fit in a page. Only paths of about 900 bytes or more are too long. */
 export function fitsPage({ path, mime }: Pick<Entry, 'path' | 'mime'>): boolean {
   const bytes = Buffer.byteLength(path) + mime.length + MAX_CID_BYTES + ENTRY_FRAME_BYTES
   return bytes <= MAX_PAGE_BYTES / MAX_PAGE_ENTRIES
@@ -38,11 +40,11 @@ export interface OwnCatalogInit {
   nickname: string
   pages: OwnPages
   seal: HeadSeal
-  /** Life of a head, s. */
+  /** The lifetime of a head, in seconds. */
   ttlS: number
   /** `seq` of the last head that was ever published with this key, 0 for none. */
   lastSeq: number
-  /** The node is in a group, whose members may keep its list. */
+  /** Whether the node is in a group, whose members may keep its list. */
   isKept?: boolean | undefined
 }
 
@@ -66,20 +68,20 @@ type Content = Pick<Head, 'listing' | 'hasTags' | 'isKept' | 'keepsSeq'>
 
 export class OwnCatalog {
   readonly #init: OwnCatalogInit
-  /** As of the last `settle`. */
+  /** The pages as of the last `buildPages`. */
   #pages: PageSet | undefined
-  #isCut = false
-  #waiting = 0
-  /** A withdrawal waits for `settle`, or is in the pages and waits for a head. */
+  #isTruncated = false
+  #pendingChanges = 0
+  /** The state of a withdrawal of entries: waiting for `buildPages`, or already in the pages and waiting for a head. */
   readonly #withdrawal = { isWaiting: false, isSettled: false }
-  /** The pages that peers may pull, and until when, ms since the epoch. */
-  readonly #offered = new Map<string, number>()
+  /** The hashes of the pages that peers may pull, each with its expiry time in ms since the epoch. */
+  readonly #servedPages = new Map<string, number>()
   #published: { signed: SignedHead; hashes: string[] } | undefined
-  /** Peers have the last head, so the next one can say what has changed since. */
+  /** Whether peers have the last head, so that the next announcement can carry a delta. */
   #hasBase = false
   #dirty = false
   #seq: number
-  /** Pages and heads are made one after the other. */
+  /** The tail of the queue that serialises page builds and publications. */
   #last: Promise<unknown> = Promise.resolve()
 
   constructor(init: OwnCatalogInit) {
@@ -87,9 +89,9 @@ export class OwnCatalog {
     this.#seq = init.lastSeq
   }
 
-  /** Something changed since the last head. */
+  /** Whether anything has changed since the last head. */
   get dirty(): boolean {
-    return this.#dirty || this.#waiting > 0
+    return this.#dirty || this.#pendingChanges > 0
   }
 
   /** The last head that was published. */
@@ -102,59 +104,62 @@ export class OwnCatalog {
     return this.#seq
   }
 
-  /** Entries in the pages. */
+  /** The number of entries in the pages. */
   get files(): number {
     return sumOf(this.#pages ?? [], 'files')
   }
 
-  /** Entries in the pages that are folders. */
+  /** The number of entries in the pages that are folders. */
   get folders(): number {
     return sumOf(this.#pages ?? [], 'folders')
   }
 
-  /** There are more entries than a head can list. */
+  /** Whether there are more entries than a head can list. */
   get isCut(): boolean {
-    return this.#isCut
+    return this.#isTruncated
   }
 
-  /** Changes that are not in pages yet: others do not hear of them. */
+  /** The number of changes that are not in the pages yet, and so not visible to peers. */
   get waiting(): number {
-    return this.#waiting
+    return this.#pendingChanges
   }
 
-  /** The last head lists something that is no longer public. */
+  /** Whether the last head lists entries that are no longer public. */
   get isWithdrawing(): boolean {
     return this.#withdrawal.isWaiting || this.#withdrawal.isSettled
   }
 
-  /** There is something to say, or something that was said in an earlier run to take back. */
+  /** Whether there are entries or changes to announce, or a head from an earlier run to supersede. */
   get needsHead(): boolean {
     return this.dirty || this.files > 0 || (this.#published == null && this.#seq > 0)
   }
 
-  /** So much changed that others will pull pages, not take a delta: better to wait until it is over. */
+  /**
+   * Whether the pending changes are too large for a delta. Peers would pull pages instead, so it is better to wait until the
+   * changes end.
+   */
   get wide(): boolean {
-    const touched = Math.min(this.#waiting, this.#pages?.length ?? 0)
-    return this.#waiting > MAX_DELTA_ENTRIES || touched > MAX_DELTA_PAGES
+    const touched = Math.min(this.#pendingChanges, this.#pages?.length ?? 0)
+    return this.#pendingChanges > MAX_DELTA_ENTRIES || touched > MAX_DELTA_PAGES
   }
 
-  /** @param isWithdrawal - the pages that it replaces cannot be pulled after the next head */
+  /** @param isWithdrawal - if true, the pages that this change replaces cannot be pulled after the next head */
   onChanged(count: number, isWithdrawal = false): void {
-    this.#waiting += count
+    this.#pendingChanges += count
     this.#withdrawal.isWaiting ||= isWithdrawal
   }
 
   /** Brings the pages up to date. */
   settle(): Promise<void> {
-    return this.#next(() => this.#settle())
+    return this.#enqueue(() => this.#buildPages())
   }
 
-  /** Signs the pages of the last `settle`. `now`: ms since the epoch. */
+  /** Signs a head for the pages of the last `buildPages`. `now` is in ms since the epoch. */
   publish(now: number, listing: ListingState = 'whole', hasTags = false): Promise<PublishedHead> {
-    return this.#next(async () => {
-      if (this.#pages === undefined || this.#withdrawal.isWaiting) await this.#settle()
+    return this.#enqueue(async () => {
+      if (this.#pages === undefined || this.#withdrawal.isWaiting) await this.#buildPages()
       const content = {
-        listing: this.#isCut && listing === 'whole' ? 'partial' : listing,
+        listing: this.#isTruncated && listing === 'whole' ? 'partial' : listing,
         ...(hasTags && { hasTags }),
         ...(this.#init.isKept && { isKept: true as const })
       }
@@ -163,21 +168,25 @@ export class OwnCatalog {
   }
 
   /**
-   * Begins to number heads by the clock again, after it was so far ahead that others refuse what was numbered then. Only when it
-   * is sure that the clock is right now: whoever took the later numbers will not take earlier ones.
+   * Restarts `seq` from the clock, after the clock was so far ahead that peers reject this node's heads. Call it only when the
+   * clock is known to be correct, because peers that accepted the higher numbers will reject lower ones.
    */
   renumber(): void {
     this.#seq = 0
     this.invalidate()
   }
 
-  /** Peers may not have the last head, so the next one is due, and is no delta. */
+  /** Forces a new head without a delta, because peers may not have the last one. */
   invalidate(): void {
     this.#hasBase = false
     this.#dirty = true
   }
 
-  /** Makes a head without entries. It does not wait for pages that are being built. @param keepsSeq - see `Head` */
+  /**
+   * Creates a head without entries. Does not wait for pages that are being built.
+   *
+   * @param keepsSeq - see `Head`
+   */
   async goodbye(now: number, keepsSeq?: number): Promise<PublishedHead> {
     this.#hasBase = false
     const published = await this.#announce([], keepsSeq === undefined ? {} : { keepsSeq }, now)
@@ -193,21 +202,21 @@ export class OwnCatalog {
 
   /** Bytes of a page of the newest head, or of one that was the newest within RETIRED_PAGE_MS. */
   pageBytes(hash: string): Uint8Array | undefined {
-    return this.#offered.has(hash) ? this.#init.pages.page(hash) : undefined
+    return this.#servedPages.has(hash) ? this.#init.pages.page(hash) : undefined
   }
 
-  #next<Result>(make: () => Promise<Result>): Promise<Result> {
+  #enqueue<Result>(make: () => Promise<Result>): Promise<Result> {
     const made = this.#last.then(make)
-    // The caller gets the error, and the next one does not depend on it.
+    // The caller receives the error; the next queued task runs regardless.
     this.#last = Promise.allSettled([made])
     return made
   }
 
-  async #settle(): Promise<void> {
-    const waiting = this.#waiting
+  async #buildPages(): Promise<void> {
+    const waiting = this.#pendingChanges
     const isWithdrawal = this.#withdrawal.isWaiting
     this.#withdrawal.isWaiting = false
-    const all = await this.#init.pages.update([...this.#offered.keys()]).catch(error => {
+    const all = await this.#init.pages.update([...this.#servedPages.keys()]).catch(error => {
       this.#withdrawal.isWaiting ||= isWithdrawal
       throw error
     })
@@ -221,8 +230,8 @@ export class OwnCatalog {
     this.#dirty ||= differs
     this.#withdrawal.isSettled ||= isWithdrawal && differs
     this.#pages = pages
-    this.#isCut = pages.length < all.length
-    this.#waiting -= waiting
+    this.#isTruncated = pages.length < all.length
+    this.#pendingChanges -= waiting
   }
 
   async #announce(pages: PageSet, content: Content, now: number): Promise<PublishedHead> {
@@ -258,28 +267,31 @@ export class OwnCatalog {
 
   #onPublished(signed: SignedHead, hashes: string[], now: number): void {
     this.#published = { signed, hashes }
-    for (const [hash, until] of this.#offered)
-      if (until <= now || this.#withdrawal.isSettled) this.#offered.delete(hash)
-      else this.#offered.set(hash, Math.min(until, now + RETIRED_PAGE_MS))
-    for (const hash of hashes) this.#offered.set(hash, Infinity)
+    for (const [hash, until] of this.#servedPages)
+      if (until <= now || this.#withdrawal.isSettled) this.#servedPages.delete(hash)
+      else this.#servedPages.set(hash, Math.min(until, now + RETIRED_PAGE_MS))
+    for (const hash of hashes) this.#servedPages.set(hash, Infinity)
     this.#withdrawal.isSettled = false
   }
 
-  /** The difference between the pages of the last head and these. Undefined if peers would rather pull it. */
+  /**
+   * Returns the delta from the last head's pages to `hashes`. Undefined if it is too large or a page was lost, so peers must pull
+   * instead.
+   */
   #deltaTo(hashes: readonly string[]): Delta | undefined {
     const [before, after] = [new Set(this.#published?.hashes), new Set(hashes)]
-    const [gone, fresh] = [before.difference(after), after.difference(before)]
-    if (gone.size > MAX_DELTA_PAGES || fresh.size > 2 * MAX_DELTA_PAGES) return undefined
-    const [old, now] = [this.#entriesIn(gone), this.#entriesIn(fresh)]
+    const [dropped, fresh] = [before.difference(after), after.difference(before)]
+    if (dropped.size > MAX_DELTA_PAGES || fresh.size > 2 * MAX_DELTA_PAGES) return undefined
+    const [old, now] = [this.#entriesIn(dropped), this.#entriesIn(fresh)]
     if (old === undefined || now === undefined) return undefined
-    const isKept = ([key, entry]: [string, Entry]): boolean =>
+    const isUnchanged = ([key, entry]: [string, Entry]): boolean =>
       JSON.stringify(old.get(key)) === JSON.stringify(entry)
-    const added = [...now].filter(each => !isKept(each)).map(([, entry]) => entry)
+    const added = [...now].filter(each => !isUnchanged(each)).map(([, entry]) => entry)
     const removed = [...old].filter(([key]) => !now.has(key)).map(([, { cid, path }]) => ({ cid, path }))
     return added.length + removed.length > MAX_DELTA_ENTRIES ? undefined : { added, removed }
   }
 
-  /** By cid and path. Undefined if a page was lost. */
+  /** Returns the entries of these pages, keyed by cid and path. Undefined if a page was lost. */
   #entriesIn(hashes: ReadonlySet<string>): Map<string, Entry> | undefined {
     const entries = new Map<string, Entry>()
     for (const hash of hashes) {
@@ -300,7 +312,7 @@ function encodeWithDelta(head: Uint8Array, baseSeq: number, delta: Delta | undef
     return encodeAnnouncement({ head, baseSeq, added: [], removed: [], ...delta })
   } catch (error) {
     if (!(error instanceof WireError) || baseSeq === 0) throw error
-    // Too long for the topic: the head alone goes out, and others pull the pages.
+    // The delta is too large for the topic, so only the head is announced, and peers pull the pages.
     return encodeAnnouncement({ head, baseSeq: 0, added: [], removed: [] })
   }
 }

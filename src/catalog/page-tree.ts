@@ -1,23 +1,23 @@
 /**
  * The pages of a set of entries: the leaves of a binary trie over the bits of `pageKey`, most significant first.
  *
- * A node of the trie stays one page while it has at most MAX_PAGE_ENTRIES entries, else it splits. So the pages
- * follow from the set alone, not from its history: whoever has the same entries has the same page hashes, and a
- * change touches one page, or the few that split or join. Rules: ../wire/SPEC.md, "Pages".
+ * A trie node is a single page while it has at most MAX_PAGE_ENTRIES entries, and splits otherwise. So the pages depend only on
+ * the set, not on its history: peers with the same entries have the same page hashes, and a change touches one page, or the few
+ * that split or merge. Rules: ../wire/SPEC.md, "Pages".
  */
 import { firstIndex } from '../base/first-index.ts'
 import type { Entry, EntryKey } from '../wire/entry.ts'
 import { HASH_BYTES, MAX_PAGE_ENTRIES } from '../wire/limits.ts'
 import { comparePageKeys, encodePage, pageHash, pageKey, pagesRoot } from '../wire/page.ts'
 
-/** A page and how to get at its entries; they are asked for only when the page changes. */
+/** A page whose entries are loaded lazily, only when the page changes. */
 export interface PageRef {
   hash: string
   count: number
-  /** Sum of the sizes of its files, bytes. */
+  /** The total size of the page's files, in bytes. */
   bytes: number
   entries(): readonly Entry[]
-  /** Key of its first entry, where it is at hand. */
+  /** The key of the page's first entry, if known. */
   firstKey?: Uint8Array
 }
 
@@ -26,7 +26,7 @@ export interface TreeChange {
   dropped: string[]
 }
 
-/** An entry that comes, or undefined for one that goes, under its key: what makes a change without computing it again. */
+/** An entry to add, or undefined for a removal, with its precomputed key. */
 export interface KeyedChange {
   key: Uint8Array
   entry: Entry | undefined
@@ -35,7 +35,7 @@ type Item = KeyedChange
 
 type Node =
   | { kind: 'page'; page: PageRef; fresh?: false }
-  /** A page that this change made, before its hash is known. */
+  /** A page created by the current change, whose hash is not computed yet. */
   | { kind: 'page'; items: Item[]; fresh: true }
   | { kind: 'split'; left: Node; right: Node; count: number }
 
@@ -48,9 +48,9 @@ export class PageTree {
   #pages: PageRef[] = []
 
   /**
-   * The tree whose pages are already known, without reading more than one entry of each.
+   * Builds the tree from existing pages, using only the first key of each.
    *
-   * Undefined when they cannot be the pages of any set of entries: a peer that lays out pages in its own way.
+   * Returns undefined if they cannot be the pages of any set of entries, e.g. because a peer uses a non-standard layout.
    */
   static over(pages: readonly PageRef[]): PageTree | undefined {
     const keyed = pages.map(page => ({
@@ -58,7 +58,7 @@ export class PageTree {
       key: page.count > 0 ? (page.firstKey ?? pageKey(page.entries()[0] as Entry)) : undefined
     }))
     if (keyed.some(({ key }) => key == null)) return undefined
-    const root = grow(keyed as Keyed[], 0)
+    const root = buildTrie(keyed as Keyed[], 0)
     if (root == null) return undefined
     const tree = new PageTree()
     tree.#root = root
@@ -67,12 +67,12 @@ export class PageTree {
   }
 
   /**
-   * Adds and removes entries, and tells which pages came and which went.
+   * Adds and removes entries, and returns the pages that were created and dropped.
    *
-   * An added entry takes the place of one with the same key; what is both removed and added is there afterwards;
-   * removing what is not there does nothing.
+   * An added entry replaces one with the same key. An entry that is both removed and added is present afterwards. Removing an
+   * absent entry does nothing.
    *
-   * @throws WireError when an added entry cannot be encoded; the tree stays as it was
+   * @throws WireError when an added entry cannot be encoded; the tree is then unchanged
    */
   apply(keyed: readonly KeyedChange[]): TreeChange {
     const items = lastOfEach([...keyed])
@@ -80,7 +80,7 @@ export class PageTree {
     const root = change(this.#root, items, 0, touched)
     const put = new Map<string, readonly Entry[]>()
     const pages: PageRef[] = []
-    this.#root = settle(
+    this.#root = hashPages(
       root,
       page => pages.push(page),
       (page, entries) => put.set(page.hash, entries)
@@ -91,7 +91,7 @@ export class PageTree {
     return { put: Array.from(put, ([hash, entries]) => ({ hash, entries })), dropped }
   }
 
-  /** How many pages a change would read: what it costs. */
+  /** Returns the number of pages that a change would read, as a measure of its cost. */
   pagesTouchedBy(keyed: readonly KeyedChange[]): number {
     return countTouched(this.#root, lastOfEach([...keyed]), 0)
   }
@@ -126,8 +126,8 @@ interface Keyed {
   key: Uint8Array
 }
 
-/** Finds the shape back: a node with one page is that page, one with more has more entries than a page takes. */
-function grow(pages: readonly Keyed[], depth: number): Node | undefined {
+/** Reconstructs the trie from its pages. Undefined if their keys are out of order, or a split node would fit in one page. */
+function buildTrie(pages: readonly Keyed[], depth: number): Node | undefined {
   if (pages.length === 0) return EMPTY
   if (pages.length === 1) return { kind: 'page', page: (pages[0] as Keyed).page }
   const count = pages.reduce((sum, { page }) => sum + page.count, 0)
@@ -135,20 +135,20 @@ function grow(pages: readonly Keyed[], depth: number): Node | undefined {
   const middle = splitAt(pages, depth)
   if (!pages.slice(0, middle).every(({ key }) => bit(key, depth) === 0)) return undefined
   if (!pages.slice(middle).every(({ key }) => bit(key, depth) === 1)) return undefined
-  const left = grow(pages.slice(0, middle), depth + 1)
-  const right = grow(pages.slice(middle), depth + 1)
+  const left = buildTrie(pages.slice(0, middle), depth + 1)
+  const right = buildTrie(pages.slice(middle), depth + 1)
   return left && right && { kind: 'split', left, right, count }
 }
 
-/** Removals first: what is both removed and added is there afterwards. */
+/** Computes the keys of a change. Removals go first, so an entry that is both removed and added is present afterwards. */
 export function keyedChanges(added: Iterable<Entry>, removed: Iterable<EntryKey>): KeyedChange[] {
   const items: Item[] = []
-  for (const gone of removed) items.push({ key: pageKey(gone), entry: undefined })
+  for (const removal of removed) items.push({ key: pageKey(removal), entry: undefined })
   for (const entry of added) items.push({ key: pageKey(entry), entry })
   return items
 }
 
-/** Sorted by key; of items with equal keys the one that came last. */
+/** Sorts the items by key, and keeps only the last item for each key. */
 function lastOfEach(items: Item[]): Item[] {
   items.sort((a, b) => comparePageKeys(a.key, b.key))
   return items.filter((item, i) => {
@@ -206,15 +206,15 @@ function countTouched(node: Node, items: readonly Item[], depth: number): number
   )
 }
 
-/** Gives fresh pages their hashes, and visits all pages in order. */
-function settle(
+/** Computes the hashes of fresh pages, and visits all pages in order. */
+function hashPages(
   node: Node,
   onPage: (page: PageRef) => void,
   onFresh: (page: PageRef, entries: readonly Entry[]) => void
 ): Node {
   if (node.kind === 'split') {
-    const left = settle(node.left, onPage, onFresh)
-    const right = settle(node.right, onPage, onFresh)
+    const left = hashPages(node.left, onPage, onFresh)
+    const right = hashPages(node.right, onPage, onFresh)
     return left === node.left && right === node.right ? node : { ...node, left, right }
   }
   if (!node.fresh) {
@@ -241,7 +241,7 @@ function pageOf(items: readonly Item[], entries: readonly Entry[]): PageRef {
   }
 }
 
-/** Index of the first of sorted `items` whose bit number `depth` is 1, when they agree in all bits before. */
+/** Returns the index of the first item whose bit `depth` is 1. `items` must be sorted and share all earlier bits. */
 function splitAt(items: ReadonlyArray<{ key: Uint8Array }>, depth: number): number {
   return firstIndex(items.length, i => bit((items[i] as { key: Uint8Array }).key, depth) === 1)
 }

@@ -1,5 +1,5 @@
 /**
- * What the catalog needs from outside: a place for entries, signatures, and ways to other nodes.
+ * The catalog's external dependencies: entry storage, signatures, and communication with other nodes.
  */
 import type { PeerKey } from '../base/ports.ts'
 import type { CatalogMessage } from '../wire/catalog-message.ts'
@@ -13,23 +13,23 @@ export interface ProviderEntry {
 }
 
 export interface SearchRange {
-  /** Most offers to return. */
+  /** Maximum number of entries to return. */
   limit: number
-  /** Undefined: all providers. */
+  /** The provider to search. Undefined for all providers. */
   provider?: PeerKey | undefined
-  /** Without `provider`: only these. */
+  /** The providers to search if `provider` is not set. */
   among?: readonly PeerKey[] | undefined
-  /** From the previous result. One of another run of the store starts again at the top. */
+  /** The cursor from the previous result. A cursor from an earlier run of the store restarts the search. */
   cursor?: string | undefined
-  /** Own entries also match by their tags, and come with them. */
+  /** Whether this node's own entries also match by their tags, and are returned with them. */
   usesTags?: boolean | undefined
 }
 
 export interface FoundEntries {
   offers: ProviderEntry[]
-  /** Where to continue; undefined: there are no more matches. It may come without offers. */
+  /** The position at which to continue, or undefined if there are no more matches. It may be set even if `offers` is empty. */
   cursor?: string | undefined
-  /** The store could not be read. */
+  /** Set if the store could not be read. */
   isFailed?: true
 }
 
@@ -37,59 +37,62 @@ export interface FoundEntries {
 export interface CachedFolder {
   files: number
   size: number
-  /** Of the first files, in the order of their paths. */
+  /** Returns the cids of the first `limit` files, in path order. */
   cids(limit: number): string[]
 }
 
-/** A page without its entries. */
+/** The metadata of a page, without its entries. */
 export interface PageFacts {
   hash: string
   count: number
-  /** Sum of the sizes of its files. */
+  /** The total size of the page's files. */
   bytes: number
   /** `pageKey` of its first entry; undefined when it has none. */
   firstKey: Uint8Array | undefined
 }
 
 /**
- * Entries of other providers, kept in pages: the unit in which they come, go and are paid for.
- * The same page hash under two providers is two pages. Page hashes are hex.
+ * Stores the entries of other providers in pages, the unit in which they are added, removed and accounted for. The same page hash
+ * under two providers is two pages. Page hashes are hex.
  *
- * An entry that comes with a second page of its provider - the same object, or one that `page` gave - moves there: it is
- * found once, and goes with that page. The first page still lists it as long as it is anywhere.
+ * If an entry (the same object, or one that `page` returned) is put again in a second page of its provider, it moves to that
+ * page: a search finds it once, and it is dropped with that page. The first page still lists it for as long as it is stored.
  */
 export interface EntryStore {
   putPage(provider: PeerKey, hash: string, entries: readonly Entry[]): void
   dropPage(provider: PeerKey, hash: string): void
   dropProvider(provider: PeerKey): void
   hasPage(provider: PeerKey, hash: string): boolean
-  /** All pages of a provider without reading their entries, in no order. */
+  /** Returns the metadata of all pages of a provider, unordered, without reading their entries. */
   facts(provider: PeerKey): PageFacts[]
   /** Entries of one page in the order they were put, or undefined. */
   page(provider: PeerKey, hash: string): readonly Entry[] | undefined
-  /** The matches among a bounded number of candidates, those stored last first; at the end, those stored since the search began. An entry keeps its position while it is stored. */
+  /**
+   * Returns the matches among a bounded number of candidates, most recently stored first. Entries stored since the search began
+   * are returned at the end. An entry keeps its position while it is stored.
+   */
   search(query: ParsedQuery, range: SearchRange): FoundEntries
-  /** Offers of one cid. If there are thousands, some may be left out, but no provider. */
+  /** Returns the provider entries for a cid. If there are thousands, some may be omitted, but every provider is included. */
   byCid(cid: string): ProviderEntry[]
-  /** Number of entries kept of `provider`, or of all. */
+  /** Returns the number of stored entries of `provider`, or of all providers. */
   count(provider?: PeerKey): number
-  /** What `run` puts and drops is written together, which is quicker, and survives a crash together or not at all. */
+  /** Runs `run` in one transaction, which is faster and makes its writes atomic across a crash. */
   batch<Result>(run: () => Result): Result
 }
 
-/** A store that outlasts its node's run, and that can be read by path. A range includes `from`, and not `to`. */
+/** A store that persists across restarts and can be read by path range. A range includes `from` and excludes `to`. */
 export interface KeptStore extends EntryStore {
   providers(): PeerKey[]
-  /** In the order of their paths. */
+  /** Returns the files in a range, in path order. */
   filesBetween(provider: PeerKey, from: string, to: string, limit: number): Entry[]
   totalsBetween(
     provider: PeerKey,
     from: string,
     to: string
   ): Pick<Entry, 'size' | 'modified'> & { files: number }
-  /** The entries that are folders. */
+  /** Returns the folder entries in a range. */
   foldersBetween(provider: PeerKey, from: string, to: string): Entry[]
-  /** Bytes that it may still take without touching the disk's reserve; negative if that is in use. */
+  /** Returns the bytes that the store may still use without touching the disk's reserve; negative if the reserve is in use. */
   freeBytes(): number
   /** Deletes everything, and returns the space to the disk. */
   clear(): void
@@ -105,47 +108,52 @@ export interface OwnPages {
   page(hash: string): Uint8Array | undefined
 }
 
-/** Signs and checks heads. The adapter uses libp2p's signed envelopes. */
+/** Signs and verifies heads. The adapter uses libp2p's signed envelopes. */
 export interface HeadSeal {
   /** Envelope of `payload` signed by this node. */
   seal(payload: Uint8Array): Promise<Uint8Array>
-  /** Signer and payload of an envelope; undefined when it is malformed or the signature does not fit. */
+  /** Returns the signer and payload of an envelope, or undefined if it is malformed or its signature is invalid. */
   open(envelope: Uint8Array): Promise<{ signer: PeerKey; payload: Uint8Array } | undefined>
 }
 
-/** Streams of the catalog exchange. A peer that is not connected is not dialled for it. */
+/** The streams of the catalog exchange protocol. It never dials a peer that is not connected. */
 export interface CatalogLinks {
-  /** Peers that heads go to. */
+  /** Returns the peers to which heads are sent. */
   neighbours(): PeerKey[]
   /** Whether a neighbour serves the library protocol, and so understands `noPages` and sends `last`. */
   hasLibrary(neighbour: PeerKey): boolean
-  /** Sends one message that has no answer. Rejects when the peer did not take it. */
+  /** Sends a one-way message. Rejects if the peer did not accept it. */
   push(peer: PeerKey, message: CatalogMessage, signal: AbortSignal): Promise<void>
-  /** Sends a request and gives its answers as they come; each wait has a time limit. */
+  /** Sends a request and yields its responses as they arrive. Each response has a timeout. */
   request(peer: PeerKey, message: CatalogMessage, signal: AbortSignal): AsyncIterable<CatalogMessage>
-  /** Who gets what others send; undefined: nobody any more. */
+  /** Sets the handler for incoming messages, or removes it if undefined. */
   serve(server: CatalogServer | undefined): void
 }
 
 /** The receiving side of the catalog exchange. */
 export interface CatalogServer {
   onHeads(from: PeerKey, message: Extract<CatalogMessage, { type: 'heads' }>): Promise<void>
-  /** Answers to a request, in order. Asking for the next one says that the peer took the one before. */
+  /**
+   * Yields the responses to a request, in order. The iterator is advanced only once the peer has accepted the previous response.
+   */
   answer(from: PeerKey, request: CatalogMessage, signal: AbortSignal): AsyncIterable<CatalogMessage>
 }
 
 /**
- * What becomes of a message on the topic: passed on, kept from others, or held against who sent it. `unread`: nobody looked at
- * it, and it may come from another neighbour.
+ * The validation result for a topic message. `accept` forwards it, `ignore` drops it, and `reject` also penalises its sender.
+ * `unread` drops it unvalidated, so that it can still be accepted from another neighbour.
  */
 export type TopicVerdict = 'accept' | 'ignore' | 'unread' | 'reject'
 
 export interface AnnounceTopic {
-  /** Whom it was sent to. */
+  /** Publishes an announcement and returns its recipients. */
   publish(announcement: Uint8Array): Promise<PeerKey[]>
-  /** Peers that get everything we publish or accept. */
+  /** Returns the peers that receive every message that this node publishes or accepts. */
   mesh(): PeerKey[]
-  /** `from`: the neighbour that delivered it, not its author. Undefined: leave the topic. */
+  /**
+   * Sets the announcement handler, or leaves the topic if it is undefined. `from` is the neighbour that delivered the message,
+   * not necessarily its author.
+   */
   onAnnouncement(
     handler: ((announcement: Uint8Array, from: PeerKey) => Promise<TopicVerdict>) | undefined
   ): void

@@ -1,6 +1,6 @@
 /**
- * Filters of a query as people write them: `size:>1 MB`, `ext:jpg, png`, `ext:*.jpg`. Each is read into the query, and also given
- * in the short form that every node reads.
+ * Parses query filters as users write them: `size:>1 MB`, `ext:jpg, png`, `ext:*.jpg`. Each filter is added to the query, and
+ * also returned in the canonical form that every node understands.
  */
 import { CID } from 'multiformats/cid'
 import { QueryError } from './errors.ts'
@@ -42,13 +42,13 @@ const UNIT_MS: Readonly<Record<string, number>> = {
   w: 7 * 86_400e3,
   y: 365 * 86_400e3
 }
-/** Units of time in full. */
-const TIMES = '(?:second|minute|hour|day|week|year)s?'
+/** Pattern for spelled-out time units. */
+const TIME_UNITS = '(?:second|minute|hour|day|week|year)s?'
 
-/** A filter in a text, with the spaces that belong to it. */
+/** Pattern for one filter in query text, including its inner spaces. */
 export const FILTER_TERM = [
   `-?size:\\s*[<>]\\s*=?\\s*\\d[\\d.]*(?:\\s+(?:${Object.keys(UNIT_BYTES).filter(Boolean).join('|')})(?!\\S)|\\S*)`,
-  `-?newer:\\s*\\d[\\d.]*(?:\\s+(?:[smhdwy]|${TIMES})(?!\\S)|\\S*)`,
+  `-?newer:\\s*\\d[\\d.]*(?:\\s+(?:[smhdwy]|${TIME_UNITS})(?!\\S)|\\S*)`,
   `-?(?:ext|mime|cid):\\s*[^\\s,]+(?:\\s*,\\s*[^\\s,]+)*,?`
 ].join('|')
 const FILTER = /^(-?)(mime|ext|size|newer|cid):(.*)$/is
@@ -58,10 +58,10 @@ export function isFilter(term: string): boolean {
 }
 
 /**
- * Reads a filter into the query.
+ * Parses a filter and adds it to the query.
  *
- * @returns the same as other nodes read it: one filter for each of its values, and a unit at each number, or a word behind it
- *   could be taken for one; undefined: `term` is no filter
+ * @returns the canonical form for other nodes, or undefined if `term` is not a filter. It has one filter per value and a unit on
+ *   every number, because a following word could otherwise be mistaken for the unit
  * @throws QueryError `bad-filter`
  */
 export function addFilter(query: ParsedQuery, term: string, now: number): string[] | undefined {
@@ -72,14 +72,17 @@ export function addFilter(query: ParsedQuery, term: string, now: number): string
     .replace(/\s/g, '')
     .split(field === 'size' || field === 'newer' ? /$/ : ',')
     .filter(each => each !== '')
-  const read = minus === '' ? values.map(each => READERS[field](query, each, now)) : []
-  if (read.length === 0 || read.includes(undefined))
+  const parsed = minus === '' ? values.map(each => PARSERS[field](query, each, now)) : []
+  if (parsed.length === 0 || parsed.includes(undefined))
     throw new QueryError({ code: 'bad-filter', field, value: term, example: EXAMPLES[field] })
-  return read.map(each => `${field}:${each}`)
+  return parsed.map(each => `${field}:${each}`)
 }
 
-/** Each reads one value into the query, and gives it in its short form; undefined: it cannot be read. */
-const READERS: Readonly<
+/**
+ * The parser for each filter. It adds one value to the query and returns its canonical form, or undefined if the value is
+ * invalid.
+ */
+const PARSERS: Readonly<
   Record<Filter, (query: ParsedQuery, value: string, now: number) => string | undefined>
 > = {
   mime(query, value) {
@@ -110,7 +113,7 @@ const READERS: Readonly<
   },
   newer(query, value, now) {
     const [, number, unit = ''] = /^(\d+(?:\.\d+)?)([a-z]*)$/i.exec(value) ?? []
-    const short = new RegExp(`^(?:${TIMES})$`, 'i').test(unit) ? unit.slice(0, 1) : unit
+    const short = new RegExp(`^(?:${TIME_UNITS})$`, 'i').test(unit) ? unit.slice(0, 1) : unit
     const unitMs = UNIT_MS[short.toLowerCase()]
     if (number === undefined || unitMs === undefined) return undefined
     query.newerThan = Math.max(query.newerThan, now - Number(number) * unitMs)
@@ -121,7 +124,7 @@ const READERS: Readonly<
       query.cids.push(CID.parse(value).toV1().toString())
       return value
     } catch {
-      // multiformats throws a different error for each thing that can be wrong; the user needs only one.
+      // multiformats throws many different errors; the user needs only one.
       return undefined
     }
   }

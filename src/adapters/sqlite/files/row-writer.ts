@@ -39,10 +39,10 @@ export interface StoredSection extends SectionKey {
 }
 
 /** A folder affected by this transaction, with the deltas of its totals. */
-interface TouchedFolder {
+interface Touched {
   id: number
   name: string
-  above: TouchedFolder | undefined
+  above: Touched | undefined
   isNew: boolean
   isSharded: boolean
   isDirty: boolean
@@ -66,7 +66,7 @@ export class RowWriter {
   readonly #section: StoredSection
   readonly #now: number
   /** The affected folders by path, each inserted after its parent. */
-  readonly #folders = new Map<string, TouchedFolder>()
+  readonly #folders = new Map<string, Touched>()
   readonly #buckets = new Set<number>()
 
   constructor(database: DatabaseFile, section: StoredSection, now: number) {
@@ -252,13 +252,13 @@ export class RowWriter {
   }
 
   #countIn(
-    folder: TouchedFolder,
+    folder: Touched,
     name: string,
     { size, modified }: Entry,
     sign: 1 | -1,
     isWithheld: boolean
   ): void {
-    for (let each: TouchedFolder | undefined = folder; each !== undefined; each = each.above) {
+    for (let each: Touched | undefined = folder; each !== undefined; each = each.above) {
       each.rows += sign
       if (isWithheld) continue
       each.isDirty = true
@@ -271,17 +271,17 @@ export class RowWriter {
     this.#markStale(folder, name)
   }
 
-  #markStale({ id, isSharded }: TouchedFolder, name: string): void {
+  #markStale({ id, isSharded }: Touched, name: string): void {
     if (isSharded)
       this.#database.sql('insert or ignore into stale values (?, ?, ?)').run(id, rootSlotOf(name), name)
   }
 
   /** Returns the folder at `path`, creating it if necessary. `#finish` deletes it again if it stays empty. */
-  #folder(path: string): TouchedFolder {
+  #folder(path: string): Touched {
     const known = this.#folders.get(path)
     if (known !== undefined) return known
     const [parentPath, name] = splitPath(path)
-    const above = path === '' ? undefined : this.#folder(parentPath)
+    const parent = path === '' ? undefined : this.#folder(parentPath)
     const { number } = this.#section
     const found = this.#database
       .sql('select id, is_sharded from folder where section = ? and path = ?')
@@ -290,11 +290,11 @@ export class RowWriter {
       found?.id ??
       this.#database
         .sql('insert into folder (section, parent, path, name) values (?, ?, ?, ?)')
-        .run(number, above?.id ?? null, path, storedName(name)).lastInsertRowid
-    const folder: TouchedFolder = {
+        .run(number, parent?.id ?? null, path, storedName(name)).lastInsertRowid
+    const folder: Touched = {
       id: Number(id),
       name,
-      above,
+      above: parent,
       isNew: found === undefined,
       isSharded: found?.is_sharded === 1,
       isDirty: false,
@@ -311,13 +311,13 @@ export class RowWriter {
   #finish(): void {
     const database = this.#database
     for (const folder of [...this.#folders.values()].reverse()) {
-      const { id, name, above, isDirty, rows, files, size, modified } = folder
+      const { id, name, above: parent, isDirty, rows, files, size, modified } = folder
       const left = database
         .sql(`update folder set rows = rows + ?, files = files + ?, size = size + ?, modified = max(modified, ?),
           link_bytes = link_bytes + ?, cid = iif(?, null, cid) where id = ? returning rows`)
         .get(rows, files, size, modified, folder.linkBytes, Number(isDirty), id)
-      if (above === undefined) continue
-      if (isDirty) this.#markStale(above, name)
+      if (parent === undefined) continue
+      if (isDirty) this.#markStale(parent, name)
       if (left?.rows !== 0) continue
       for (const from of ['folder where id', 'shard where folder', 'stale where folder'])
         database.sql(`delete from ${from} = ?`).run(id)
