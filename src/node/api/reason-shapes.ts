@@ -1,5 +1,5 @@
 /**
- * Reason codes as they appear in answers of the API.
+ * Reason codes as they appear in API responses.
  */
 import * as z from 'zod'
 import { REASONS, type Reason } from '../../base/reasons.ts'
@@ -8,7 +8,7 @@ export const reasonSchema = z
   .enum(REASONS)
   .meta({ id: 'Reason', description: 'a stable code for the cause; later versions may add codes' })
 
-/** The second argument of `refine`, for a failure that has a reason. */
+/** Builds the second argument of zod's `refine`, for a validation failure that has a reason code. */
 export function failsWith(reason: Reason, message: string): { message: string; params: { reason: Reason } } {
   return { message, params: { reason } }
 }

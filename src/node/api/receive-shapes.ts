@@ -26,7 +26,7 @@ export const receiveBodySchema = z.strictObject({
 })
 export type ReceiveRequest = z.infer<typeof receiveBodySchema>
 
-/** All events of one upload have the same `name`. `path` ends in a numbered name when that one was taken. */
+/** All events of one upload have the same `name`. `path` ends in a numbered name if `name` was already taken. */
 export const receiveEventSchema = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('ready'),
@@ -39,7 +39,7 @@ export const receiveEventSchema = z.discriminatedUnion('type', [
     name: z.string(),
     bytes: z.number(),
     size: z.number().nullable(),
-    /** The connection to the browser is lost; the upload continues when it is back. */
+    /** The connection to the browser is lost; the upload resumes when the browser reconnects. */
     paused: z.literal(true).optional()
   }),
   z.object({
@@ -56,7 +56,7 @@ export const receiveEventSchema = z.discriminatedUnion('type', [
     message: z.string(),
     reason: reasonSchema.optional()
   }),
-  /** The last event: the address has expired, and its uploads have ended. */
+  /** The last event: the upload page's URL has expired, and its uploads have ended. */
   z.object({ type: z.literal('expired') })
 ])
 export type ReceiveEvent = z.infer<typeof receiveEventSchema>

@@ -1,5 +1,5 @@
 /**
- * What a node answers about files that nodes keep for one another; as `shapes.ts`.
+ * Response schemas for replicas, the files that nodes store for one another. Used like those in `shapes.ts`.
  */
 
 import { isAbsolute } from 'node:path'
@@ -9,10 +9,10 @@ import { failsWith } from './reason-shapes.ts'
 import { downloadSchema } from './shapes.ts'
 
 const peerId = z.string()
-/** ms since the epoch. */
+/** A timestamp, in ms since the epoch. */
 const time = z.number()
 
-/** A file that other nodes keep for this one, or this one for others. */
+/** A file that other nodes store for this node, or that this node stores for another. */
 export const replicaSchema = z
   .object({
     cid: z.string(),
@@ -20,41 +20,41 @@ export const replicaSchema = z
     size: z.number(),
     author: peerId,
     nickname: z.string().nullable(),
-    /** This node ordered the copies; else it keeps one. */
+    /** True if this node ordered the replicas; false if it stores one of them. */
     isOwn: z.boolean(),
-    /** Copies that were ordered, besides the author's. */
+    /** The number of replicas ordered, not counting the author's original. */
     wanted: z.number(),
-    /** Verified copies at holders that answer, that of this node included. */
+    /** The number of verified replicas at responsive holders, including this node's replica. */
     copies: z.number(),
-    /** `lost`: neither this node nor a holder that answers has an intact copy. */
+    /** `lost`: neither this node nor any responsive holder has the content intact. */
     state: z.enum(['safe', 'copying', 'short', 'lost']),
-    /** Other nodes that hold it. */
+    /** The other nodes that hold a replica. */
     holders: z.array(
       z.object({
         peerId,
         nickname: z.string().nullable(),
-        /** `here`: its copy has passed the last audit. */
+        /** `here`: the holder's replica has passed the last audit. */
         state: z.enum(['here', 'coming', 'away']),
-        /** That have arrived there. */
+        /** The number of bytes that the holder has received. */
         bytes: z.number(),
         since: time,
-        /** When the last audit that this copy passed began. */
+        /** The start time of the last audit that this replica passed. */
         checkedAt: time.nullable(),
-        /** Its copy failed an audit, is being repaired, or has stalled. */
+        /** The holder's replica failed an audit, is being repaired, or has stalled. */
         isDamaged: z.boolean().optional()
       })
     ),
     putAt: time.optional(),
-    /** Other content was put from the same path later. */
+    /** A later put from the same path has superseded this version. */
     isOld: z.boolean().optional(),
-    /** The original has other content now. */
+    /** The original file has changed since the put. */
     hasChanged: z.boolean().optional(),
     isEncrypted: z.boolean().optional(),
-    /** Why it is not `safe`, for people. */
+    /** A human-readable explanation of why the state is not `safe`. */
     reason: z.string().optional(),
-    /** Of the original. For administrators only. */
+    /** The path of the original file. For administrators only. */
     path: z.string().optional(),
-    /** Includes the key of an encrypted put. For administrators only, and only when one cid is asked for. */
+    /** The link, including the key of an encrypted put. For administrators only, and only when a single cid is requested. */
     link: z.string().optional()
   })
   .meta({ id: 'Replica' })
@@ -63,29 +63,29 @@ export type Replica = z.infer<typeof replicaSchema>
 export const replicasSchema = z
   .object({
     replicas: z.array(replicaSchema),
-    /** Room for others, bytes; null: this node offers none. */
+    /** The space pledged to other nodes, in bytes; null if this node pledges none. */
     pledge: z.object({ size: z.number(), used: z.number(), forAll: z.boolean() }).nullable()
   })
   .meta({ id: 'Replicas' })
 export type Replicas = z.infer<typeof replicasSchema>
 
 const leftOutSchema = z.object({ path: z.string(), reason: z.string() })
-/** Something that is not in the copies. */
+/** A path that is not included in the replicas, and why. */
 export type LeftOut = z.infer<typeof leftOutSchema>
 const leftOut = z.array(leftOutSchema).optional()
-/** What a put publishes that its author may not expect. */
+/** Warnings that a put publishes something its author may not expect. */
 const warnings = z.array(z.string()).optional()
 
 export const putEventSchema = z.discriminatedUnion('type', [
-  /** The first one has `link`, `leftOut` and `warnings`. */
+  /** Only the first `progress` event has `link`, `leftOut` and `warnings`. */
   replicaSchema.extend({ type: z.literal('progress'), leftOut, warnings }),
-  /** Fewer copies than requested: no other node has space now, and this node keeps searching. */
+  /** May report fewer replicas than requested if no other node has space now; this node then keeps searching. */
   replicaSchema.extend({
     type: z.literal('done'),
     link: z.string(),
     leftOut,
     warnings,
-    /** The copies are encrypted, but the original is in a public share. */
+    /** The replicas are encrypted, but the original is in a public share. */
     isOriginalPublic: z.boolean().optional()
   })
 ])
@@ -97,12 +97,12 @@ const handOverSchema = z.object({
   bytes: z.number(),
   bytesDone: z.number(),
   etaS: z.number().nullable(),
-  /** Names of what no live holder has confirmed: some during the hand-over, all at its end. */
+  /** The names of files that no live holder has confirmed: a sample during the hand-over, all of them at its end. */
   missing: z.array(z.string())
 })
 export const handOverEventSchema = z.discriminatedUnion('type', [
   handOverSchema.extend({ type: z.literal('progress'), reason: z.string().optional() }),
-  /** `leftOut`: all that is missing, and all that was excluded. */
+  /** `leftOut` lists every missing file and every excluded file. */
   handOverSchema.extend({ type: z.literal('done'), leftOut })
 ])
 export type HandOverEvent = z.infer<typeof handOverEventSchema>
@@ -128,7 +128,7 @@ const versionSchema = z.object({
   isOld: z.boolean()
 })
 export const restoreEventSchema = z.discriminatedUnion('type', [
-  /** `state`: of its download. */
+  /** `state` is the state of the file's download. */
   versionSchema.extend({ type: z.literal('progress'), bytesDone: z.number(), state: z.string() }),
   versionSchema.extend({
     type: z.literal('restored'),
@@ -136,7 +136,7 @@ export const restoreEventSchema = z.discriminatedUnion('type', [
     renamed: downloadSchema.shape.renamed
   }),
   versionSchema.extend({ type: z.literal('failed'), reason: z.string() }),
-  /** `unlisted`: holders that did not send their list. */
+  /** `unlisted` names the holders that did not send their list of orders. */
   z.object({ type: z.literal('done'), restored: z.number(), failed: z.number(), unlisted: z.array(peerId) })
 ])
 export type RestoreEvent = z.infer<typeof restoreEventSchema>

@@ -1,6 +1,6 @@
 /**
- * What a node is asked, each shape once: the types of the library, validation by the HTTP API and its OpenAPI come from here.
- * A field that a caller fills carries an example, which its error message repeats.
+ * Request schemas, each defined once: the library's types, the HTTP API's validation and its OpenAPI document derive from them. A
+ * field that a caller fills in carries an example, which its error message repeats.
  */
 
 import { isAbsolute } from 'node:path'
@@ -96,7 +96,7 @@ export const searchQuerySchema = z
         description: 'query every reachable node, even in a large network',
         examples: ['true']
       }),
-    /** `visits` of the stage `flood`. */
+    /** Adds `visits` to the report of the `flood` stage. */
     trace: z
       .stringbool()
       .optional()
@@ -164,7 +164,7 @@ export const getBodySchema = z.object({
       description: 'a cid, a p2p: link, a row number from the last search, or a code',
       examples: [EXAMPLE_CID]
     }),
-  /** With a trailing slash, or when it is a folder, the folder to put the result in. */
+  /** The destination path. If it has a trailing slash or is an existing folder, the result is saved inside it. */
   output: absolutePath.optional().meta({ examples: ['/home/ana/summer.jpg'] }),
   onExists: z
     .enum(['rename', 'skip', 'overwrite', 'fail'])
@@ -207,7 +207,7 @@ export const getBodySchema = z.object({
       description: 'confirm an update that removes most of a folder or exceeds the trash limit',
       examples: [false]
     }),
-  /** Without a slash they mean names at any depth; a folder means all in it. */
+  /** A pattern without a slash matches names at any depth; a pattern that matches a folder selects everything in it. */
   only: z
     .array(z.string().min(1).max(MAX_PATH_BYTES))
     .min(1)
@@ -300,7 +300,7 @@ export const watchQuerySchema = contentQuerySchema.pick({ timeoutMs: true })
 export type WatchRequest = z.infer<typeof watchQuerySchema>
 export type ReadRequest = Pick<GetRequest, 'target'> &
   Omit<z.infer<typeof contentQuerySchema>, 'ticket' | 'pdf'> & { ahead?: boolean | undefined }
-/** A row of the last search is soon another one: no ticket is for that. */
+/** Rejects row numbers, because the next search gives the same number to different content. */
 export const ticketParamsSchema = z.object({
   cid: getBodySchema.shape.target
     .regex(/\D/, 'must be a cid or a link')
@@ -350,7 +350,7 @@ export const shareBodySchema = z.object({
 
 export const audienceBodySchema = shareBodySchema.pick({ to: true }).required()
 
-/** Extends the body of a call that publishes a path. */
+/** Extends the body of a request that publishes a path. */
 export const homeConfirmation = {
   yes: z
     .union([z.boolean(), z.stringbool()])
@@ -491,7 +491,7 @@ const valueName = z
     description: 'the name under which the values are stored; `value` by default',
     examples: ['temperature']
   })
-/** Text, because a number of JSON would lose digits. */
+/** Strings, because JSON numbers would lose precision. */
 const decimals = z
   .array(z.string().max(MAX_BODY_BYTES))
   .min(1)
@@ -506,7 +506,7 @@ export const removeValuesBodySchema = z.object({
     .meta({ description: 'the values to remove (one occurrence each), or `all`', examples: [['12']] })
 })
 
-/** Many clients and proxies drop the body of a DELETE. */
+/** The query-string form of the request, because many clients and proxies drop the body of a DELETE. */
 export const removeValuesQuerySchema = z.object({
   name: valueName,
   values: z
@@ -518,7 +518,7 @@ export const removeValuesQuerySchema = z.object({
 export const aggregateQuerySchema = z.object({
   op: operationSchema.meta({ examples: ['sum'] }),
   name: valueName,
-  /** `contributions` of the answer. */
+  /** Adds `contributions` to the answer. */
   audit: z
     .stringbool()
     .optional()

@@ -1,6 +1,6 @@
 /**
- * The JSON of entries and searches. Their types belong to pure code that has no schemas; `satisfies` and a type test keep
- * both in step.
+ * JSON schemas for entries and searches. Their types are declared in pure code that has no schemas; `satisfies` and a type test
+ * keep the schemas and the types in sync.
  */
 import * as z from 'zod'
 import { GAP_REASONS } from '../../search/gap-reasons.ts'
@@ -83,7 +83,7 @@ export const hitSchema = z
 export const namedFileSchema = hitSchema
   .pick({ cid: true, name: true, path: true, size: true, providers: true })
   .extend({ link: z.string() })
-/** `link` downloads it under this name. */
+/** A file found by name. `link` downloads it under that name. */
 export type NamedFile = z.infer<typeof namedFileSchema>
 
 const HIT_DROPS = [

@@ -7,7 +7,7 @@ import { MAX_PARAM_LENGTH } from './limits.ts'
 const MAX_LIST_VALUES = 64
 const text = z.string().max(MAX_PARAM_LENGTH)
 
-/** As its flag takes it. */
+/** A setting's value, in the format of its command-line flag. */
 const valueSchema = z.union([text, z.array(text).max(MAX_LIST_VALUES)]).nullable()
 export type SettingValue = z.infer<typeof valueSchema>
 
@@ -24,12 +24,12 @@ export const settingSchema = z
     name: z.string(),
     kind: z.enum(['text', 'path', 'rate', 'size', 'switch', 'list']),
     help: z.string(),
-    /** Null: none, or unlimited. */
+    /** Null means unset, or unlimited. */
     value: valueSchema,
     /** The flag, variable or config line that overrides a saved value. */
     fixedBy: z.string().nullable(),
     isSaved: z.boolean(),
-    /** The node still runs with another value. */
+    /** The running node still uses the previous value. */
     needsRestart: z.boolean()
   })
   .meta({ id: 'Setting' })
@@ -37,7 +37,11 @@ export type SettingView = z.infer<typeof settingSchema>
 
 export interface SettingsApi {
   list(): SettingView[]
-  /** Saves a value, and applies it if that needs no restart. @throws NodeError `bad-input`, or `conflict` when it is fixed */
+  /**
+   * Saves a value, and applies it if that needs no restart.
+   *
+   * @throws NodeError `bad-input`, or `conflict` if a flag, variable or config line overrides the setting
+   */
   set(name: string, value: SettingValue): Promise<SettingView>
 }
 

@@ -1,6 +1,6 @@
 /**
- * What a node answers, each shape once: the types of the library, the JSON of the HTTP API and its OpenAPI come from here.
- * The shapes of a search are those of src/search.
+ * Response schemas, each defined once: the library's types, the HTTP API's JSON and its OpenAPI document derive from them. The
+ * types of a search are declared in src/search.
  */
 
 import * as z from 'zod'
@@ -10,22 +10,22 @@ import { reasonSchema } from './reason-shapes.ts'
 import { gapSchema } from './search-shapes.ts'
 
 const peerId = z.string()
-/** ms since the epoch. */
+/** A timestamp, in ms since the epoch. */
 const time = z.number()
 
-/** How others reach this node. */
+/** How peers can reach this node. */
 const reachSchema = z.object({
-  /** `rendezvous`: members find it through a DHT, which needs the group's Internet option. */
+  /** `rendezvous`: members find this node through a DHT, which requires the group's Internet option. */
   by: z.enum(['address', 'relay', 'rendezvous', 'lan']),
-  /** In words. */
+  /** A human-readable description. */
   detail: z.string(),
-  /** Who called its public address last. */
+  /** The last dial-back test of this node's public address: the peer that dialled, the time and the result. */
   test: z.object({ peerId, at: time, succeeded: z.boolean() }).nullable(),
-  /** What would make it better; null when nothing would. */
+  /** Advice for improving reachability; null if there is none. */
   advice: z.string().nullable(),
   /** The public address that the router forwards to this node, by UPnP or NAT-PMP. */
   mappedPort: z.object({ ip: z.string(), port: z.number() }).optional(),
-  /** Bootstrap addresses without a connection; absent when there are none. */
+  /** Bootstrap addresses that this node is not connected to; absent if there are none. */
   unreachedBootstrap: z.array(z.string()).optional()
 })
 export type ReachView = z.infer<typeof reachSchema>
@@ -35,7 +35,7 @@ export const statusSchema = z
     peerId,
     nickname: z.string(),
     version: z.string(),
-    /** Multiaddrs with PeerId that others can dial. */
+    /** This node's dialable multiaddrs, including its PeerId. */
     addresses: z.array(z.string()),
     data: z.string(),
     downloads: z.string(),
@@ -49,20 +49,20 @@ export const statusSchema = z
       providers: z.number(),
       entries: z.number(),
       complete: z.boolean(),
-      /** Providers of whom only a part is kept. */
+      /** The number of providers whose entries are only partly stored. */
       partial: z.number()
     }),
     dht: z.enum(['off', 'client', 'server']),
     reachability: z.enum(['lan', 'public']),
     reach: reachSchema,
-    /** Limits, bytes/s; null: none. */
+    /** Rate limits, in bytes/s; null if unlimited. */
     rates: z.object({
       upload: z.number().nullable(),
-      /** To each peer. */
+      /** The upload limit per peer. */
       peerUpload: z.number().nullable(),
       download: z.number().nullable()
     }),
-    /** What a person should know, one sentence each; empty when all is well. */
+    /** Warnings for the user, one sentence each; empty if there are no problems. */
     warnings: z.array(z.string()),
     /** The same warnings, with their reasons. */
     warningDetails: z.array(z.object({ message: z.string(), reason: reasonSchema.optional() }))
@@ -71,7 +71,7 @@ export const statusSchema = z
 export type Status = z.infer<typeof statusSchema>
 export type TransferRates = Status['rates']
 
-/** Why messages were dropped, by part and reason; bytes and messages sent, by protocol. */
+/** Counters: dropped messages by component and reason, and bytes and messages sent by protocol. */
 export const statsSchema = z.record(z.string(), z.record(z.string(), z.number()))
 export type Stats = z.infer<typeof statsSchema>
 
@@ -79,7 +79,7 @@ export const checkSchema = z
   .object({
     name: z.string(),
     ok: z.boolean(),
-    /** What was seen and, when not ok, what to do. */
+    /** The result of the check and, if it failed, the remedy. */
     detail: z.string(),
     reason: reasonSchema.optional()
   })
@@ -96,7 +96,7 @@ export const peerSchema = z
     path: z.enum(['lan', 'direct', 'relayed']),
     rttMs: z.number().nullable(),
     since: time,
-    /** That it shares with everybody, once it has said so. */
+    /** The number of files that the peer shares publicly, once it has announced them. */
     files: z.number().optional()
   })
   .meta({ id: 'Peer' })
@@ -110,15 +110,15 @@ const shareErrorSchema = z.object({
   path: z.string(),
   message: z.string(),
   reason: reasonSchema.optional(),
-  /** With the reasons `ignored` and `possible-secret`: what matched, such as `hidden` or `a private key`. */
+  /** For the reasons `ignored` and `possible-secret`, the rule that matched, such as `hidden` or `a private key`. */
   rule: z.string().optional()
 })
-/** How hashing goes on, at the rates of late. */
+/** Hashing progress, based on recent rates. */
 const hashProgressSchema = z.object({
   bytesDone: z.number(),
   filesPerS: z.number(),
   bytesPerS: z.number(),
-  /** Null while nothing moves. */
+  /** The estimated time left, in seconds; null while hashing makes no progress. */
   etaS: z.number().nullable()
 })
 
@@ -126,7 +126,7 @@ const waitingFileSchema = z.object({
   /** A file or folder inside the share. */
   path: z.string(),
   why: z.enum(['busy', 'hashing', 'unreadable', 'withheld', 'disk-missing']),
-  /** It is marked as unavailable, and followers keep their copy. */
+  /** The path was published before, so it is marked as unavailable and followers keep their local copy. */
   wasPublished: z.boolean()
 })
 export type WaitingFile = z.infer<typeof waitingFileSchema>
@@ -134,50 +134,52 @@ export type WaitingFile = z.infer<typeof waitingFileSchema>
 export const shareSchema = z
   .object({
     id: z.string(),
-    /** Path on this machine. Never told to a peer. */
+    /** The local path. Never sent to a peer. */
     path: z.string(),
     name: z.string(),
-    /** Who may see and fetch it. Only a share for all is announced. */
+    /** The audience that may list and fetch the share. Only a share for `all` is announced. */
     to: z.union([z.enum(['all', 'lan']), z.array(peerId)]),
-    /** Of the file or of the whole folder; null until all is hashed. */
+    /** The cid of the shared file or folder; null until hashing is complete. */
     cid: z.string().nullable(),
     files: z.number(),
     bytes: z.number(),
     hashed: z.number(),
     pending: z.number(),
     errors: z.array(shareErrorSchema),
-    /** Errors beyond those in `errors`. */
+    /** The number of errors omitted from `errors`. */
     moreErrors: z.number(),
-    /** What the published folder lacks for now. Absent when nothing waits. */
+    /** Paths that are temporarily missing from the published folder. Absent if there are none. */
     waiting: z.array(waitingFileSchema).optional(),
-    /** Paths beyond those in `waiting`. */
+    /** The number of paths omitted from `waiting`. */
     moreWaiting: z.number().optional(),
-    /** Why some changes in it are noticed late; null when all is well. */
-    /** Of `warning`. */
+    /**
+     * The reason code of `warning`. `warning` explains why some changes in the share are detected late; it is null if there is no
+     * problem.
+     */
     reason: reasonSchema.optional(),
     warning: z.string().nullable(),
-    /** What its owner may want to know of it, while nothing is wrong. */
+    /** Informational notes about the share for its owner; they do not indicate a problem. */
     remarks: z.array(z.string()),
-    /** `paused`: its folder is missing, or hashing was paused. */
+    /** `paused`: the share's folder is missing, or hashing was paused. */
     state: z.enum(['scanning', 'ready', 'paused']),
-    /** Null when nothing is to be hashed. */
+    /** Null if no files are waiting to be hashed. */
     progress: hashProgressSchema.nullable(),
-    /** It publishes the files that are received from now on. */
+    /** The share publishes files that are received into it from now on. */
     includeReceived: z.literal(true).optional(),
-    /** Its music is also found by artist, album and title. */
+    /** The share's music is also searchable by artist, album and title. */
     tags: z.literal(true).optional(),
     hasMusic: z.literal(true).optional(),
-    /** It is mostly music, and its owner has not chosen whether to share tags. */
+    /** The share is mostly music, and its owner has not chosen whether to share tags. */
     suggestsTags: z.literal(true).optional(),
-    /** Followers have files that it has lost. `files` is null if their number is not known. */
+    /** Followers still have files that the share has lost. `files` is null if their number is unknown. */
     kept: z.object({ files: z.number().nullable(), isFetching: z.boolean() }).optional(),
-    /** It is a finished download. */
+    /** The share is a reshare of a finished download. */
     reshared: z.literal(true).optional(),
-    /** Only in the answer to a confirmation: the paths that it has published, or published as deleted. */
+    /** The paths that a confirmation has published, or published as deleted. Only in the response to a confirmation. */
     confirmed: z.object({ published: z.array(z.string()), deleted: z.array(z.string()) }).optional(),
-    /** Only in the answer to `unshare` or a narrower audience: no member of the group has received the withdrawal yet. */
+    /** No group member has received the withdrawal yet. Only in the response to `unshare` or to narrowing the audience. */
     isStillListed: z.literal(true).optional(),
-    /** Only in the answer to `unshare`: the config file still lists it, so it is public again at the next start. */
+    /** The config file still lists the share, so it becomes public again at the next start. Only in the response to `unshare`. */
     configured: z.literal(true).optional()
   })
   .meta({ id: 'Share' })
@@ -186,7 +188,7 @@ export type Audience = Share['to']
 export type ShareError = z.infer<typeof shareErrorSchema>
 export type HashProgress = z.infer<typeof hashProgressSchema>
 
-/** Something of a folder before it is shared. */
+/** One event in the preview of a folder that is about to be shared. */
 export const previewSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('file'), path: z.string(), size: z.number() }),
   z.object({ type: z.literal('ignored'), path: z.string(), reason: z.string() }),
@@ -207,41 +209,44 @@ export const previewSchema = z.discriminatedUnion('type', [
 ])
 export type SharePreview = z.infer<typeof previewSchema>
 
-/** A `p2p:` link and what it says. */
+/** A `p2p:` link and its parsed fields. */
 export const linkSchema = z
   .object({
     link: z.string(),
     cid: z.string(),
     name: z.string().nullable(),
-    /** Bytes; null when nobody said. */
+    /** The size in bytes; null if unknown. */
     size: z.number().nullable(),
     addresses: z.array(z.string()),
-    /** The same link in letters, digits and `: / . _ - + =`: it needs no quotes in a shell, and nodes of 0.1.0 do not read it. */
+    /**
+     * The same link using only letters, digits and `: / . _ - + =`, so it needs no quotes in a shell. Version 0.1.0 cannot parse
+     * it.
+     */
     plainLink: z.string(),
-    /** Of a shared folder: how many paths are unavailable. `cid` lacks them, so `get --update` would remove them. */
+    /** The number of unavailable paths in a shared folder. `cid` omits them, so `get --update` would remove them. */
     unavailable: z.number().optional()
   })
   .meta({ id: 'Link' })
 export type LinkView = z.infer<typeof linkSchema>
 
 const renamedFileSchema = z.object({
-  /** As the source calls it; inside a folder, its path there. */
+  /** The file's name at the source; for a file inside a folder, its path in that folder. */
   name: z.string(),
-  /** Where it was saved. */
+  /** The local path where the file was saved. */
   path: z.string(),
   /** `exists`: another file has the name. `not-portable`: some file systems would reject it or confuse it with another. */
   reason: z.enum(['exists', 'not-portable'])
 })
 export type RenamedFile = z.infer<typeof renamedFileSchema>
 
-/** Absolute paths. */
+/** The changes that an update made. All paths are absolute. */
 const updateReportSchema = z.object({
   added: z.number(),
   replaced: z.array(z.string()),
   removed: z.array(z.string()),
-  /** Local files that were kept. `savedAs`: the new version; null when that no longer has the file. */
+  /** Local files that were kept. `savedAs` is the path of the new version's file, or null if the new version no longer has it. */
   conflicts: z.array(z.object({ path: z.string(), savedAs: z.string().nullable() })),
-  /** Files that were edited here, and are the same in both versions. They were kept. */
+  /** Files that were edited locally and are the same in both versions. They were kept. */
   edited: z.array(z.string()).optional(),
   /** Files that only changed their path. */
   moved: z.array(z.object({ from: z.string(), to: z.string() })).optional(),
@@ -259,7 +264,7 @@ export const downloadSchema = z
     /** Null until the manifest is known. */
     size: z.number().nullable(),
     bytesDone: z.number(),
-    /** Received, but not verified yet: parts of blocks that are on their way. */
+    /** Bytes received but not yet verified: the parts of blocks that are still in flight. */
     bytesPending: z.number().optional(),
     state: z.enum(['queued', 'finding', 'downloading', 'verifying', 'paused', 'done', 'failed']),
     rate: z.number(),
@@ -267,63 +272,66 @@ export const downloadSchema = z
     sources: z.array(
       z.object({
         peerId,
-        /** Verified bytes it gave. */
+        /** Verified bytes received from this source. */
         bytes: z.number(),
-        /** Bytes/s, of late. */
+        /** The recent rate, in bytes/s. */
         rate: z.number(),
-        /** `banned: bad-block` and the like say why. */
+        /** The source's state, which may include a reason, e.g. `banned: bad-block`. */
         state: z.string(),
-        /** Our place in its queue, from 1, while it is busy. */
+        /** This node's position in the source's upload queue, starting at 1, while the source is busy. */
         position: z.number().optional()
       })
     ),
     path: z.string(),
     error: z.string().nullable(),
-    /** Of `error`. */
+    /** The reason code of `error`. */
     reason: reasonSchema.optional(),
-    /** While it is queued or has no source: up to three busy or offline peers that have it. */
+    /** Up to three busy or offline peers that have the content, while the download is queued or has no source. */
     waitingFor: z.array(z.object({ peerId, nickname: z.string() })).optional(),
     /**
-     * Why it waits. `source-busy`: its sources serve earlier downloads. `no-source`: no connected peer has it. `limit`: the node runs as
-     * many downloads as it may. `same-path`: another download writes to its destination. `disk`: see `error`.
-     * `playback`: it runs, but its source serves a reader first.
+     * Why the download is waiting. `source-busy`: its sources are serving earlier downloads. `no-source`: no connected peer has
+     * the content. `limit`: the limit on concurrent downloads is reached. `same-path`: another download writes to its
+     * destination. `disk`: see `error`. `playback`: the download is running, but its source serves a reader first.
      */
     waitReason: z.enum(['source-busy', 'no-source', 'limit', 'same-path', 'disk', 'playback']).optional(),
-    /** Once done: all its files were at their destination before this request. */
+    /** The download is done, and all its files were already at their destination before this request. */
     alreadySaved: z.boolean().optional(),
     /** The folder that holds the files that a newer version replaced during the download. */
     trash: z.string().optional(),
     /** Names of the selected files, if only part of the folder is downloaded. */
     names: z.array(z.string()).optional(),
-    /** Until it is done: the lowest starts first. */
+    /** The queue position of an unfinished download; the lowest starts first. */
     position: z.number().optional(),
-    /** If it was requested as `PEER/PATH`. */
+    /** The remote path, if the download was requested as `PEER/PATH`. */
     place: z.object({ peerId, path: z.string(), isFolder: z.boolean() }).optional(),
-    /** Its owner changed it after it was requested, and this is the new version. */
+    /** The owner changed the content after it was requested, and the download now targets the new version. */
     changed: z.boolean().optional(),
-    /** It is finished, but was no longer at `path` when a search last found it. */
+    /** The download is finished, but its result was no longer at `path` when a search last found it. */
     missing: z.boolean().optional(),
-    /** It is a finished folder, but some of its files had been removed or changed when a search last found it. */
+    /** The download is a finished folder, but some of its files had been removed or changed when a search last found it. */
     incomplete: z.boolean().optional(),
-    /** Of an unfinished file: 60 letters in its order, `2` for a piece that is here, `1` in part, `0` missing. */
+    /**
+     * The progress map of an unfinished file: 60 digits in file order, `2` for a complete section, `1` for a partial one, `0` for
+     * a missing one.
+     */
     pieces: z.string().optional(),
-    /** Once done: files and folders that were saved under another name. */
+    /** Files and folders that were saved under another name. Set once the download is done. */
     renamed: z.array(renamedFileSchema).optional(),
-    /** Once done: existing files that were kept, so that the source's versions were not saved. */
+    /** Existing files that were kept instead of the source's versions. Set once the download is done. */
     skipped: z.array(z.string()).optional(),
-    /** Once an update is done. */
+    /** The report of an update. Set once the update is done. */
     updated: updateReportSchema.optional(),
-    /** Present once a source has shown that it is one. */
+    /** Present once a source has shown that the target is a folder. */
     isFolder: z.boolean().optional(),
-    /** `only` excludes a part of the folder. */
+    /** The `only` patterns exclude part of the folder. */
     filtered: z.boolean().optional(),
-    /** Patterns of `only` that match nothing. */
+    /** The `only` patterns that match nothing. */
     unmatched: z.array(z.string()).optional(),
-    /** `path` has the plaintext of what `cid` names. */
+    /** `path` holds the decrypted content of `cid`. */
     decrypted: z.boolean().optional(),
-    /** It came from a share for some peers: it is not offered to others from here. */
+    /** The content came from a restricted share, so this node does not reshare it. */
     restricted: z.boolean().optional(),
-    /** The caller's account did not start it, and cannot pause, resume or cancel it. */
+    /** The caller's account did not start this download, and cannot pause, resume or cancel it. */
     readOnly: z.literal(true).optional()
   })
   .meta({ id: 'Download' })
@@ -346,13 +354,16 @@ export type GetEvent = z.infer<typeof getEventSchema>
 const sendProgressSchema = z.object({
   code: z.string(),
   name: z.string(),
-  /** Bytes; null until all is hashed. */
+  /** The size in bytes; null until hashing is complete. */
   size: z.number().nullable(),
   state: z.enum(['hashing', 'waiting', 'sending']),
   hashing: hashProgressSchema.nullable(),
-  /** It waits because the user has paused hashing. */
+  /** The send is waiting because the user has paused hashing. */
   isPaused: z.boolean().optional(),
-  /** Of a send to a device. `needs-code`: its version has no offers, so its user must enter the code. */
+  /**
+   * The offer, for a send to a device. `needs-code`: the device's version does not support offers, so its user must enter the
+   * code.
+   */
   offer: z
     .object({
       peerId,
@@ -362,53 +373,53 @@ const sendProgressSchema = z.object({
     .optional(),
   /** Why a receiver of an Internet code could not connect. */
   obstacle: z.object({ message: z.string(), reason: reasonSchema.optional() }).optional(),
-  /** Who has proved the code. */
+  /** The receivers that have proved that they know the code. */
   receivers: z.array(
     z.object({
       peerId,
       nickname: z.string().nullable(),
-      /** That have arrived. */
+      /** The number of bytes delivered to the receiver. */
       bytes: z.number(),
       rate: z.number(),
-      /** It has saved everything. For a browser, which confirms nothing: everything was sent. */
+      /** The receiver has saved everything. For a browser, which sends no confirmation, this means that everything was sent. */
       hasAll: z.boolean(),
-      /** False: it has gone, and may come back with the same code. */
+      /** False if the receiver has disconnected; it may reconnect with the same code. */
       isThere: z.boolean(),
-      /** It is a browser, and its `peerId` is an address of the LAN. */
+      /** The receiver is a browser, and `peerId` holds its LAN address. */
       isBrowser: z.literal(true).optional(),
-      /** Why its download ended without `hasAll`. */
+      /** Why the receiver's download ended without `hasAll`. */
       problem: z.string().optional(),
-      /** Of `problem`. */
+      /** The reason code of `problem`. */
       reason: reasonSchema.optional(),
-      /** Something to know about a download that succeeded. */
+      /** A warning about a download that succeeded. */
       warning: z.string().optional()
     })
   ),
-  /** Tries with a wrong code: after five this one ends. */
+  /** The number of attempts with a wrong code. The send ends after five. */
   wrongCodes: z.number(),
-  /** What is left out, and why: the first hundred in `progress`, all in `done`. */
+  /** The omitted paths, with reasons: the first hundred in a `progress` event, all of them in `done`. */
   errors: z.array(shareErrorSchema)
 })
 export type SendProgress = z.infer<typeof sendProgressSchema>
 
 export const sendEventSchema = z.discriminatedUnion('type', [
-  /** `command`: what the other person types. */
+  /** `command` is the command line that the recipient runs. */
   z.object({
     type: z.literal('code'),
     code: z.string(),
     command: z.string(),
-    /** The only device that can use the code. It gets it with the offer. */
+    /** The only device that can use the code. The device receives the code with the offer. */
     to: peerId.optional(),
     /** Present if only a receiver on this node's network can find the sender. */
     isLocalOnly: z.literal(true).optional(),
-    /** Of an Internet code: the DHT's bootstrap nodes, which `command` names too. Empty for the public DHT. */
+    /** For an Internet code, the DHT's bootstrap nodes, which `command` also names. Empty for the public DHT. */
     rendezvous: z.array(z.string()).optional(),
-    /** Everything that is left out, and why; absent when nothing is. */
+    /** All omitted paths, with reasons; absent if there are none. */
     errors: z.array(shareErrorSchema).optional(),
-    /** Arguments that are sent under a numbered name, because another one has theirs. */
+    /** Paths that are sent under a numbered name, because another sent path has the same name. */
     renamed: z.array(z.object({ path: z.string(), name: z.string() })).optional()
   }),
-  /** Only where `web` was asked for. `url`: what a phone opens. */
+  /** Emitted only if `web` was requested. `url` is the address to open in a browser, e.g. on a phone. */
   z.object({ type: z.literal('web'), url: z.string() }),
   sendProgressSchema.extend({ type: z.literal('progress') }),
   sendProgressSchema.extend({ type: z.literal('done') })
@@ -418,11 +429,11 @@ export type SendEvent = z.infer<typeof sendEventSchema>
 const openSendSchema = sendProgressSchema.pick({ name: true, size: true, state: true })
 export type OpenSend = z.infer<typeof openSendSchema>
 
-/** What a node serves besides its shares. Contains no codes or keys. */
+/** The content that a node serves besides its shares. Contains no codes or keys. */
 export const servedSchema = z
   .object({
     sends: z.array(openSendSchema),
-    /** Kept for other nodes. */
+    /** Replicas stored for other nodes. */
     copies: z.array(z.object({ cid: z.string(), name: z.string(), size: z.number(), author: peerId })),
     /** Running downloads whose verified blocks anyone can fetch. */
     downloads: z.array(downloadSchema.pick({ id: true, cid: true, name: true, size: true }))
@@ -435,7 +446,7 @@ export type DropEvent = z.infer<typeof dropEventSchema>
 
 export const sharedDropSchema = z
   .object({
-    /** Where its top-level files and folders are now. */
+    /** The current paths of the drop's top-level files and folders. */
     paths: z.array(z.string()),
     files: z.number(),
     leftOut: z.array(shareErrorSchema),
@@ -452,15 +463,15 @@ export const uploadSchema = z
     name: z.string(),
     bytes: z.number(),
     rate: z.number(),
-    /** `sent`: as many bytes went out as the file has; `arrived`: the peer offers the file itself by now. */
+    /** `sent`: as many bytes as the file has were sent. `arrived`: the peer now provides the file itself. */
     state: z.enum(['waiting', 'sending', 'sent', 'arrived']),
-    /** Its place in our queue, from 1, while it waits. */
+    /** The peer's position in this node's upload queue, starting at 1, while it waits. */
     position: z.number().nullable(),
-    /** When the last bytes went out; none while it waits. */
+    /** The time at which bytes were last sent; absent while the upload waits. */
     sentAt: time.optional(),
-    /** A folder in which that peer can list the file. */
+    /** A folder in which the peer can list the file. */
     folder: z.string().optional(),
-    /** That folder is not public. */
+    /** `folder` is not public. */
     restricted: z.literal(true).optional()
   })
   .meta({ id: 'Upload' })
@@ -484,13 +495,13 @@ export const wantSchema = z
   .object({
     id: z.string(),
     text: z.string(),
-    /** Fetch what matches, each cid once. */
+    /** Whether to download the matches, each cid once. */
     get: z.boolean(),
     /** The query is sent to providers that are not cached. */
     network: z.literal(true).optional(),
     createdAt: time,
     count: z.number(),
-    /** The last ones, oldest first. */
+    /** The most recent matches, oldest first. */
     matches: z.array(wantMatchSchema),
     /** Why matches may be missing. `more`: only the last 1,000 are kept. */
     gaps: z.array(gapSchema)
@@ -498,7 +509,7 @@ export const wantSchema = z
   .meta({ id: 'Want' })
 export type Want = z.infer<typeof wantSchema>
 
-/** A number that this node holds under a name. `value`: a decimal, exact, such as `-3.5`. */
+/** A number that this node stores under a name. `value` is an exact decimal, such as `-3.5`. */
 export const valueSchema = z.object({ name: z.string(), value: z.string() }).meta({ id: 'Value' })
 export type NamedValue = z.infer<typeof valueSchema>
 
@@ -509,15 +520,15 @@ export const aggregateSchema = z
   .object({
     op: operationSchema,
     name: z.string(),
-    /** A decimal; null where there is none: the mean or an extreme of no values. */
+    /** The result as a decimal; null for the mean, minimum or maximum of no values. */
     value: z.string().nullable(),
-    /** False: a mean that does not end, rounded half to even to 20 digits more than the sum has. */
+    /** False for a mean with a non-terminating expansion, which is rounded half to even to 20 more digits than the sum has. */
     exact: z.boolean(),
-    /** Nodes counted, also those without values. */
+    /** The number of nodes counted, including nodes without values. */
     nodes: z.number(),
-    /** Those of them that others have added up; the other ones signed what they hold. */
+    /** How many of `nodes` were counted through another peer's subtotal; the remaining nodes signed their own contributions. */
     trusted: z.number(),
-    /** Peers at the far ends of failed links. Who is behind them is not known. */
+    /** Peers at the far end of failed links. The nodes behind them are unknown. */
     missing: z.array(peerId),
     complete: z.boolean(),
     /** Links behind which nodes may be missing, and why: see src/wire/SPEC.md, aggregates. */
@@ -528,12 +539,15 @@ export const aggregateSchema = z
         reason: z.enum(['silent', 'gone', 'declined', 'bad', 'unsent', 'too-far', 'no-time'])
       })
     ),
-    /** Failed links that are not named. */
+    /** The number of failed links omitted from `failedLinks`. */
     moreFailedLinks: z.number(),
     elapsedMs: z.number(),
-    /** Above 0: the answer to the same question a moment ago. */
+    /** The age of the answer, in ms. Above 0 if the answer to an identical recent query was reused. */
     ageMs: z.number(),
-    /** With `audit`: what each node signed. `values`: how many it holds; `value`: the operation over them. */
+    /**
+     * Each node's signed contribution, only with `audit`. `values` is its number of values; `value` is the operation's result for
+     * them.
+     */
     contributions: z.array(z.object({ peerId, values: z.number(), value: z.string().nullable() })).optional()
   })
   .meta({ id: 'Aggregate' })
@@ -543,9 +557,9 @@ export type FailedLinkView = AggregateAnswer['failedLinks'][number]
 export const dhtPeerSchema = z
   .object({
     peerId,
-    /** Its place in the key space: sha2-256 of the PeerId, in hexadecimal digits. */
+    /** The peer's position in the key space: the sha2-256 of its PeerId, in hexadecimal. */
     id: z.string(),
-    /** Bits at the beginning that it has in common with the id of this node: more is nearer. */
+    /** The length in bits of the prefix that `id` shares with this node's id; longer means closer. */
     sharedBits: z.number()
   })
   .meta({ id: 'DhtPeer' })
@@ -557,7 +571,7 @@ export const dhtTableSchema = z
   .meta({ id: 'DhtTable' })
 export type DhtTable = z.infer<typeof dhtTableSchema>
 
-/** Known peers in the order of their ids, beginning behind this node. */
+/** Known peers in id order, starting with this node's successor. */
 export const ringSchema = z
   .object({
     id: z.string(),
@@ -580,24 +594,24 @@ export const nodeEventSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('offers:changed') }),
   z.object({ type: z.literal('arrivals:changed') }),
   z.object({ type: z.literal('replica:updated'), cid: z.string() }),
-  /** At this path lies something else than was fetched to it: from there nothing is offered any more. */
+  /** The file at this path differs from the downloaded content, so it is no longer served. */
   z.object({ type: z.literal('share:withheld'), id: z.string(), path: z.string() }),
   z.object({ type: z.literal('catalogue:changed'), provider: peerId, entries: z.number() }),
   z.object({ type: z.literal('search:started'), text: z.string() }),
   z.object({ type: z.literal('search:ended'), text: z.string(), hits: z.number() }),
-  /** `removed`: it was cancelled or removed from the list. */
+  /** `removed`: the download was cancelled or removed from the list. */
   z.object({
     type: z.literal('download:updated'),
     download: downloadSchema,
     removed: z.literal(true).optional()
   }),
-  /** After a pause in which nothing went out. */
+  /** Emitted when this node starts uploading after an idle period. */
   z.object({ type: z.literal('upload:began'), peerId, cid: z.string(), name: z.string() }),
   z.object({ type: z.literal('want:matched'), id: z.string(), text: z.string(), match: wantMatchSchema }),
   z.object({ type: z.literal('follow:updated'), follow: followSchema, removed: z.literal(true).optional() }),
-  /** The network, or the list of members. */
+  /** The node's network or the group's member list has changed. */
   z.object({ type: z.literal('group:changed'), group: groupSchema.nullable() }),
-  /** The list of group folders, or the members of one. */
+  /** The list of group folders, or the members of a group folder, has changed. */
   z.object({ type: z.literal('group-folders:changed') }),
   z.object({ type: z.literal('node:restarted') }),
   z.object({ type: z.literal('node:leaving') })

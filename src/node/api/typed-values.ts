@@ -6,16 +6,18 @@
 import { isIP } from 'node:net'
 import { badValue } from './errors.ts'
 
-/** Fixed, so that a firewall can be opened for it, and a host name is enough to dial a node. */
+/**
+ * The default listen port. It is fixed so that it can be opened in a firewall, and so that a host name is enough to dial a node.
+ */
 export const DEFAULT_PORT = 4801
 export const EXAMPLE_ADDRESS = `192.168.1.5:${DEFAULT_PORT}`
 
-/** As base58 writes it. */
+/** Matches a base58-encoded PeerId. */
 export const PEER_ID = /^[1-9A-HJ-NP-Za-km-z]{40,64}$/
 
 const EXPONENT_BY_PREFIX: Readonly<Record<string, number>> = { '': 0, k: 1, m: 2, g: 3, t: 4, p: 5 }
 
-/** Bytes of `10MB` (powers of 1,000), `10MiB` (powers of 1,024), or a bare number. */
+/** Parses a size such as `10MB` (powers of 1,000), `10MiB` (powers of 1,024) or a bare number into bytes. */
 export function parseSizeBytes(field: string, text: string): number {
   const [, number = '', prefix = '', binary] = /^(\d+(?:\.\d+)?)\s*([kmgtp]?)(i)?b?$/i.exec(text.trim()) ?? []
   const exponent = EXPONENT_BY_PREFIX[prefix.toLowerCase()] as number
@@ -26,10 +28,10 @@ export function parseSizeBytes(field: string, text: string): number {
   return bytes
 }
 
-/** Shared among all upload slots, a lower rate would leave each peer without a byte for longer than it waits, bytes/s. */
+/** The lowest allowed rate, in bytes/s. Divided among all upload slots, a lower rate would make peers time out between bytes. */
 const MIN_RATE = 8 * 1_024
 
-/** Bytes per second of `500KB`, `2MiB/s`. */
+/** Parses a rate such as `500KB` or `2MiB/s` into bytes per second. */
 export function parseRate(field: string, text: string): number {
   const rate = parseSizeBytes(field, text.trim().replace(/\/s$/i, ''))
   if (rate < MIN_RATE)
@@ -49,7 +51,7 @@ export function parseChoice<const T extends string>(field: string, text: string,
   return found
 }
 
-/** `host:port`, `[::1]:port`, or a bare port of loopback. */
+/** Parses `host:port`, `[::1]:port`, or a bare port, which implies the loopback address. */
 export function parseHostPort(field: string, text: string): { host: string; port: number } {
   const bare = /^\d+$/.test(text) ? `127.0.0.1:${text}` : text
   const [, bracketed, plain, digits] = /^(?:\[([0-9a-f:.]+)\]|([^:[\]/\s]+)):(\d{1,5})$/i.exec(bare) ?? []
@@ -60,7 +62,7 @@ export function parseHostPort(field: string, text: string): { host: string; port
   return { host, port }
 }
 
-/** `https://name` or `https://name:port`, as browsers write it. */
+/** Parses an HTTP(S) URL such as `https://name:port/path`, and normalises it as browsers do, without a trailing slash. */
 export function parseOrigin(field: string, text: string): string {
   const url = URL.canParse(text) ? new URL(text) : undefined
   if (url === undefined || !/^https?:$/.test(url.protocol) || url.href !== url.origin + url.pathname) {
@@ -96,7 +98,7 @@ export function checkMultiaddr(field: string, text: string, example: string): st
     ) ?? []
   const host = bracketed ?? (/^[\w.-]*$/.test(plain) ? plain : (URL.parse(`ws://${plain}`)?.hostname ?? ''))
   const port = Number(digits ?? defaultPort)
-  // A word alone is rather a nickname, and digits with points are no name.
+  // A single word is more likely a nickname, and digits with dots are not a host name.
   const isName =
     /[a-z]/i.test(host) &&
     (digits !== undefined || scheme !== '' || host.includes('.') || host === 'localhost')
@@ -114,13 +116,16 @@ export function checkMultiaddr(field: string, text: string, example: string): st
   return `/${protocol}/${host}/tcp/${port}${suffix}`
 }
 
-/** Makes a single word, such as `nas`, count as a host name. A code begins with digits, and must not reach a DNS server. */
+/**
+ * Appends the default port to a single word, such as `nas`, so that it counts as a host name. Skips send codes, which begin with
+ * digits and must not reach a DNS server.
+ */
 export function withDefaultPort(text: string): string {
   const word = text.trim()
   return /^(?!\d+(-|$))[\p{L}\w-]+$/u.test(word) && !PEER_ID.test(word) ? `${word}:${DEFAULT_PORT}` : text
 }
 
-/** Yes or no of an environment variable; unset or empty is undefined. */
+/** Parses a boolean environment variable. Returns undefined if it is unset or empty. */
 export function parseYesNo(field: string, text: string | undefined): boolean | undefined {
   if (text === undefined || text === '') return undefined
   if (/^(1|true|yes|on)$/i.test(text)) return true

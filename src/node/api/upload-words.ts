@@ -49,7 +49,7 @@ const ENGLISH = {
   hidden: 'Left out: this item is hidden. To send it, choose it directly.'
 }
 
-/** Why an upload failed. The phone gets no message of the node, which would name local paths. */
+/** Why an upload failed. The browser is not sent the node's error message, which would reveal local paths. */
 export type UploadFailure =
   | 'full'
   | 'unmounted'

@@ -1,5 +1,5 @@
 /**
- * Content read by position: from what this node has, or from a download while it runs. Every byte is verified.
+ * Random-access reads of content, from local files or from a running download. Every byte is verified.
  */
 
 import type { PeerKey } from '../../base/ports.ts'
@@ -10,11 +10,11 @@ import type { Content, ContentRequest } from '../api/api.ts'
 import { NodeError, notAFileError } from '../api/errors.ts'
 import type { DownloadTarget } from './download-record.ts'
 
-/** Where a reader gets blocks, wherever they come from. */
+/** Supplies the blocks of one file, whether it is local or still downloading. */
 export interface BlockReader {
   readonly name: string
   readonly manifest: Manifest
-  /** A block as it is there; waits for one that is not. */
+  /** Returns a block without verifying it, and waits if the block has not arrived yet. */
   read(block: number, signal: AbortSignal): Promise<Uint8Array>
   close(): void
 }
@@ -22,18 +22,18 @@ export interface BlockReader {
 export type ReadOptions = Pick<ContentRequest, 'timeoutMs' | 'ahead'> & { signal: AbortSignal }
 
 export interface ContentPorts {
-  /** Files that this node shares, and folders. */
+  /** The files and folders that this node shares. */
   own: BlockSource
   self: PeerKey
   mimeOf(name: string): string
-  /** Told before each block is read. */
+  /** Called before each block is read. */
   onRead?(): void
-  /** A reader of the download of a cid, which begins when there is none. */
+  /** Opens a reader on the download of a cid, and starts the download if there is none. */
   download(target: DownloadTarget, options: ReadOptions): Promise<BlockReader>
 }
 
 /**
- * Opens what a cid or a link names.
+ * Opens the content that a cid or a link identifies.
  *
  * @throws NodeError `no-source`, `busy`, `bad-content`, `disk`, or `bad-input` for a folder
  */
@@ -47,7 +47,11 @@ export async function openContent(
   return own ?? contentOf(await ports.download(target, { timeoutMs, ahead, signal }), cid, ports, signal)
 }
 
-/** Opens what lies here, undefined when it does not. @throws NodeError `bad-input` for a folder */
+/**
+ * Opens local content. Returns undefined if this node does not have it.
+ *
+ * @throws NodeError `bad-input` for a folder
+ */
 export async function openOwn(
   cid: string,
   ports: Omit<ContentPorts, 'download'>,
@@ -57,7 +61,7 @@ export async function openOwn(
   return reader && contentOf(reader, cid, ports, signal)
 }
 
-/** The blocks of a reader as verified bytes. */
+/** Wraps a block reader as `Content` that yields only verified bytes. */
 export function contentOf(
   reader: BlockReader,
   cid: string,
@@ -76,7 +80,7 @@ export function contentOf(
   }
 }
 
-/** The manifest of a file that is served from here. */
+/** Returns the manifest of a file that this node serves. */
 export async function servedManifest(file: ServedFile): Promise<Manifest> {
   const verifier = new ManifestVerifier(file.root)
   if (!verifier.done) for (const node of await file.innerNodes()) verifier.add(node)

@@ -1,5 +1,5 @@
 /**
- * Where the result of a download is to be saved.
+ * Chooses the local path where the result of a download is saved.
  */
 
 import { dirname, join, resolve } from 'node:path'
@@ -14,7 +14,7 @@ import { TRASH_FOLDER } from './placing/trash-rules.ts'
 
 type Ports = Pick<DownloadsOptions, 'folder' | 'files' | 'destinations' | 'dataFolder'>
 
-/** When `output` is a folder or ends with a slash, the result keeps its own name inside it. */
+/** Returns a request's destination. If `output` is a folder or ends with a slash, the result keeps its own name inside it. */
 export async function destinationOf(
   { target, output }: DownloadRequest,
   { folder, files }: Pick<Ports, 'folder' | 'files'>
@@ -28,7 +28,11 @@ export async function destinationOf(
   return { name, target: nativePath(`${parent}/${name}`), ...(name !== sourceName && { sourceName }) }
 }
 
-/** For `parents`, with which `output` is always a folder. @throws NodeError `bad-input` */
+/**
+ * Returns the destination of a request with `parents`, for which `output` is always a folder.
+ *
+ * @throws NodeError `bad-input`
+ */
 export async function destinationInTree(
   request: DownloadRequest,
   records: readonly DownloadRecord[],
@@ -44,14 +48,17 @@ export async function destinationInTree(
   return { ...destination, tree }
 }
 
-/** The folders between a target's share and the target. Untrusted text. */
+/** Returns the names of the folders between a target's share and the target. The names are untrusted. */
 export function parentsOf({ target, listedAt }: Pick<DownloadRequest, 'target' | 'listedAt'>): string[] {
   const linked = target.folder && `share/${target.folder.path}`
   const path = target.place?.path ?? listedAt ?? linked ?? target.listedAt ?? ''
   return path.split('/').filter(Boolean).slice(1, -1)
 }
 
-/** A track joins its album, also where that or a folder above it was saved apart from a namesake. */
+/**
+ * Returns the local names of a target's parent folders. A track is saved in its album's directory, even if that directory or an
+ * ancestor was renamed to avoid a name clash.
+ */
 function localParents(request: DownloadRequest, tree: string, records: readonly DownloadRecord[]): string[] {
   const { from, place, listedAt } = request.target
   const path = place?.path ?? request.listedAt ?? listedAt ?? ''
@@ -64,7 +71,7 @@ function localParents(request: DownloadRequest, tree: string, records: readonly 
       !path.startsWith(`${each.place.path}/`)
     )
       return false
-    // A top-level folder of a share has the same directory with and without its parents.
+    // A top-level folder of a share gets the same directory with or without `parents`.
     const isTopLevel = each.place.path.split('/').length === 2 && dirname(each.target) === tree
     return each.tree === tree || (isTopLevel && each.place.isDefault === true)
   })
@@ -75,7 +82,10 @@ function localParents(request: DownloadRequest, tree: string, records: readonly 
   return [...pathInside(tree, outer.target).split('/'), ...localNames(inside, apart)]
 }
 
-/** A parent merges with the directory of its name. It gets a number if a file, a follow or the trash has that name. */
+/**
+ * Returns the path for a parent folder, reusing an existing directory of that name. Numbers the name if a file, a follow or the
+ * trash uses it.
+ */
 async function parentIn(folder: string, name: string, { files, destinations }: Ports): Promise<string> {
   for (let number = name.toLowerCase() === TRASH_FOLDER ? 2 : 1; ; number++) {
     const path = join(folder, number === 1 ? name : files.numberedName(name, number))
@@ -97,16 +107,20 @@ async function refuseDataFolder(path: string, { destinations, dataFolder, folder
     )
 }
 
-/** A file that is there and is to stay, instead of what was asked for. @throws NodeError `conflict` with policy `fail` */
+/**
+ * Returns the stats of an existing file that the `skip` policy keeps instead of the requested one.
+ *
+ * @throws NodeError `conflict` with policy `fail`
+ */
 export async function fileToSkip(
   target: string,
   onExists: OnExists = 'rename',
   files: Pick<PartFiles, 'stat'>
 ): Promise<TargetStats | undefined> {
   if (onExists !== 'skip' && onExists !== 'fail') return undefined
-  const there = await files.stat(target)
-  if (there === undefined) return undefined
+  const existing = await files.stat(target)
+  if (existing === undefined) return undefined
   if (onExists === 'fail') throw new NodeError({ code: 'conflict', message: `${target} already exists` })
-  // In a folder each file is skipped by itself: what it lacks is fetched.
-  return there.isFolder ? undefined : there
+  // In an existing folder, files are skipped individually and the missing ones are fetched.
+  return existing.isFolder ? undefined : existing
 }

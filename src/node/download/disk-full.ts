@@ -1,13 +1,18 @@
 /**
- * The space that downloads leave free on a disk, and the fault when they cannot.
+ * The disk space that downloads leave free, and the error reported when a download does not fit.
  */
 import { formatBytes } from '../../base/format-bytes.ts'
 import type { NodeFault } from '../api/errors.ts'
 
-/** The database and the log write to the disk too. A guess. */
+/** Space reserved for the database and the log, which also write to the disk. The value is an estimate. */
 export const RESERVE_BYTES = 16 * 1024 * 1024
 
-/** @param freeBytes - without the reserve @param promisedBytes - that running downloads have yet to write */
+/**
+ * Builds the `disk-full` fault.
+ *
+ * @param freeBytes - free space, excluding the reserve
+ * @param promisedBytes - bytes that running downloads have yet to write
+ */
 export function diskFull(folder: string, bytes: number, freeBytes: number, promisedBytes = 0): NodeFault {
   const [needed, free] = [bytes + promisedBytes, freeBytes].map(each =>
     formatBytes(Math.max(0, each + RESERVE_BYTES))

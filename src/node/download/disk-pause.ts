@@ -1,26 +1,26 @@
 /**
- * How long a download waits that its disk ended: full, read-only, away, or broken. Each try hashes once more what is there, so
- * tries become rare, unless something has changed that may help.
+ * Backoff for a download that stopped because its disk is full, read-only, unmounted or broken. Each retry rehashes the data
+ * already written, so retries become less frequent unless a change suggests that one would succeed.
  */
 import { BLOCK_BYTES } from '../../wire/limits.ts'
 import type { Disk, DownloadsOptions } from './download-ports.ts'
 import type { DownloadRecord } from './download-record.ts'
 
-/** How often disks are looked at, ms. */
+/** The interval between disk checks, in ms. */
 export const DISK_CHECK_MS = 5_000
-/** Minutes until the next try if nothing changes. The last one repeats. */
-const PAUSES = [1, 5, 15]
-/** Space that must be freed on the data folder's disk to justify a try. */
+/** Minutes until each retry if nothing changes. The last value repeats. */
+const BACKOFF_MINUTES = [1, 5, 15]
+/** The space that must be freed on the data folder's disk to justify a retry. */
 const FREED_BYTES = 1024 * 1024
 
-interface Circumstances {
-  /** Of the download. Undefined if it did not answer. */
+interface DiskFaultState {
+  /** The download's destination disk. Undefined if it did not respond. */
   disk: Disk | undefined
-  /** Of the data folder, which holds the download's records. */
+  /** The disk of the data folder, which holds the download's records. */
   dataDisk?: Disk | undefined
-  /** Still to be written. */
+  /** The number of bytes still to be written. */
   bytes: number
-  /** Consecutive runs that a disk has ended. */
+  /** The number of consecutive runs that ended with a disk fault. */
   faults: number
 }
 
@@ -30,11 +30,11 @@ export class DiskPause {
   readonly #bytes: number
   readonly #until: number
 
-  constructor({ disk, dataDisk, bytes, faults }: Circumstances, now: number) {
+  constructor({ disk, dataDisk, bytes, faults }: DiskFaultState, now: number) {
     this.#dataDisk = dataDisk
     this.#disk = disk
     this.#bytes = bytes
-    this.#until = now + 60_000 * (PAUSES[Math.min(faults, PAUSES.length) - 1] as number)
+    this.#until = now + 60_000 * (BACKOFF_MINUTES[Math.min(faults, BACKOFF_MINUTES.length) - 1] as number)
   }
 
   static async begin(
@@ -48,14 +48,18 @@ export class DiskPause {
     return new DiskPause({ disk, dataDisk, bytes, faults }, ports.clock.steadyNow())
   }
 
-  /** @param wasWritten - another download was written to `disk` just now */
+  /**
+   * Whether the download should be retried now.
+   *
+   * @param wasWritten - another download has just been written to `disk`
+   */
   isOver(disk: Disk | undefined, now: number, wasWritten: boolean): boolean {
     const isSame = disk !== undefined && disk.id === this.#disk?.id
     if (wasWritten && !isSame) return false
     if (now >= this.#until) return true
     if (disk === undefined || disk.freeBytes < this.#bytes) return false
-    const hadRoom = isSame && (this.#disk as Disk).freeBytes >= this.#bytes
-    return wasWritten || !hadRoom
+    const hadSpace = isSame && (this.#disk as Disk).freeBytes >= this.#bytes
+    return wasWritten || !hadSpace
   }
 
   /** Whether the data folder is on another disk, which was full and has gained space since. */
@@ -68,7 +72,7 @@ export class DiskPause {
 
 export type DiskPausePorts = Pick<DownloadsOptions, 'files' | 'clock' | 'dataFolder' | 'onError'>
 
-/** Undefined if the disk does not answer. */
+/** Returns the disk that holds `path`, or undefined if the disk does not respond. */
 export async function diskAt(
   path: string | undefined,
   { files, onError }: DiskPausePorts

@@ -1,11 +1,12 @@
 /**
- * One download. It alone changes its record and its state.
+ * The state machine of one download. Only this class changes the download's record and state.
  *
  *   dormant ──▶ waiting ⇄ searching ⇄ running ──▶ finishing ──▶ done
  *                  ▲          │          │
  *                  └─ reopen ─┴──────────┴──▶ paused, disk-fault, failed
  *
- * The scheduler moves it between `waiting`, `searching` and `running`. Leaving the last two halts its run, which ends a moment later.
+ * The scheduler moves a download between `waiting`, `searching` and `running`. Leaving the last two states halts its run, which
+ * ends shortly afterwards.
  */
 
 import { resolve } from 'node:path'
@@ -47,48 +48,53 @@ import type { FetchedFile } from './sources/fetched-file.ts'
 import { type ConnectionOf, SourceCandidates } from './sources/source-candidates.ts'
 import { isBanned, listedSource } from './sources/source-state.ts'
 
-/** Sources that are remembered of a download: those that gave most. */
+/** The maximum number of sources stored per download. The sources that delivered the most bytes are retained. */
 const MAX_SOURCES = 64
-/** Known providers saved with a record: as many as a link can name. */
+/** The maximum number of known providers saved with a record: as many as a link can name. */
 const MAX_PEERS = 16
 
 export interface Wait {
   reason: WaitReason
-  /** Its sources, or without any the offline peers that have it. */
+  /** The download's sources or, if it has none, the offline peers that have the content. */
   peers: readonly PeerKey[]
-  /** When it began to wait for this reason, by `steadyNow`. */
+  /** The time at which the download began to wait for this reason, by `steadyNow`. */
   since: number
-  /** Equal for downloads that wait for the same thing. */
+  /** A queue key, equal for downloads that wait for the same resource. */
   line: string
-  /** Of a wait for the disk. */
+  /** The disk problem, if the download is waiting for the disk. */
   problem?: Problem | undefined
 }
 
-/** A finished download is not at its path, or some of its files were removed or changed. */
-type Lack = 'missing' | 'incomplete' | undefined
+/** `missing`: a finished download is no longer at its path. `incomplete`: some of its files were removed or changed. */
+type MissingState = 'missing' | 'incomplete' | undefined
 
 export type RunState =
-  /** It does not run until it is requested again. */
+  /** The download does not run until it is requested again. */
   | { status: 'dormant' }
-  /** Without `wait` until the scheduler has seen it. */
+  /** `wait` is absent until the scheduler has considered the download. */
   | { status: 'waiting'; wait?: Wait }
   | { status: 'searching'; wait: Wait }
-  /** `isBehindReader`: its sources serve the reader of another download first. */
+  /**
+   * `turns`: the sources at which the download has a slot. `isBehindReader`: its sources serve another download's reader first.
+   */
   | { status: 'running'; turns: readonly PeerKey[]; isBehindReader: boolean }
-  /** Its files have arrived, and the result is being recorded. */
+  /** All files have arrived, and the result is being recorded. */
   | { status: 'finishing' }
   | { status: 'paused' }
   /** `isAway`: the disk is not mounted, as opposed to full or broken. */
   | { status: 'disk-fault'; pause: DiskPause; isAway: boolean }
-  /** Without `error` if it failed before the node started. */
+  /** `error` is absent if the download failed before the node started. */
   | { status: 'failed'; error?: unknown }
-  /** `result`: of a replica, for its owner. `lack`: what the last check has found. */
-  | { status: 'done'; wasThere?: boolean; result?: DownloadResult | undefined; lack?: Lack }
+  /**
+   * `result` is retained only for a replica, whose requester needs it. `lack` is the outcome of the last check of the files on
+   * disk.
+   */
+  | { status: 'done'; wasThere?: boolean; result?: DownloadResult | undefined; lack?: MissingState }
 
-interface Circumstances {
+interface DecisionContext {
   connectionOf: ConnectionOf
   now: number
-  /** Describes a wait for the disk. */
+  /** The disk problem to report, if the decision is to wait for the disk. */
   problem: Problem | undefined
   isBehindReader: boolean
 }
@@ -100,7 +106,7 @@ export class DownloadItem {
   readonly #record: RecordFields
   readonly #ports: Ports
   readonly #secret = new AbortController()
-  /** Where each reader is. */
+  /** The block that each reader is reading. */
   readonly #readers = new Map<ReaderId, number>()
   #state: RunState
   #run: DownloadRun | undefined
@@ -108,21 +114,28 @@ export class DownloadItem {
   #candidates = new SourceCandidates()
   #listing: ListingCache | undefined
   #flags: Uint8Array | undefined
-  /** Bytes of what it has to fetch, before any of it had arrived. Undefined until it is listed. */
+  /**
+   * The total bytes to fetch according to the listing, including any that have since arrived. Undefined until the download is
+   * listed.
+   */
   #listedBytes: number | undefined
-  /** It lacked at most one block when its run began. */
+  /** Whether at most one block was missing when the run began. */
   #isSmall = false
   #disk: DiskClaim | undefined
   #startedAt = -Infinity
-  /** Callers that wait for it with a timeout. */
+  /** The number of callers that are waiting for this download with a timeout. */
   #callers = 0
   #diskFaults = 0
-  /** It was paused in the user's list before its readers came. */
+  /** Whether a reader has taken over this download while it was paused or failed in the user's list. */
   #isBorrowed = false
   #hasLostReaders = false
   #remoteProblem: Problem | undefined
 
-  /** An unfinished download is dormant until it is queued. @param flags - its verified blocks, as they were saved last */
+  /**
+   * An unfinished download is dormant until it is queued.
+   *
+   * @param flags - the last saved bitmap of verified blocks
+   */
   constructor(record: DownloadRecord, flags: Uint8Array | undefined, ports: Ports) {
     this.#record = { ...record }
     this.#ports = ports
@@ -131,10 +144,10 @@ export class DownloadItem {
     this.#candidates.update(record, [])
     if (record.finish === 'keep-private') this.#secret.abort()
     if (record.state === 'done') this.#ended.resolve()
-    // A run that was cut short left its flags, which are newer than its record.
+    // After an interrupted run, the saved bitmap is newer than the record.
     else if (flags !== undefined && record.size !== null && !record.isFolder)
       this.#record.bytesDone = savedBytes(flags, record.size)
-    this.#sizeUp()
+    this.#updateSizeEstimate()
   }
 
   get record(): DownloadRecord {
@@ -145,7 +158,7 @@ export class DownloadItem {
     return this.#state
   }
 
-  /** Its current run, or the one that is still ending. */
+  /** The current run, which may be halted but not ended yet. */
   get run(): DownloadRun | undefined {
     return this.#run
   }
@@ -158,12 +171,12 @@ export class DownloadItem {
     return 'wait' in this.#state ? this.#state.wait : undefined
   }
 
-  /** Resolves when it is done or has failed. */
+  /** Resolves when the download is done or has failed. */
   get ended(): Promise<void> {
     return this.#ended.promise
   }
 
-  /** Aborts when it is known that only some peers may have it. */
+  /** Aborts once the content is known to be restricted. */
   get secret(): AbortSignal {
     return this.#secret.signal
   }
@@ -180,7 +193,7 @@ export class DownloadItem {
     return this.job?.bytesDone ?? this.#record.bytesDone
   }
 
-  /** Those of earlier runs too: who gave what, and who was banned for what. */
+  /** The sources of the current and earlier runs, with the bytes that each delivered and the reason for any ban. */
   get sources(): DownloadSource[] {
     const all = new Map(this.#record.sources.map(source => [source.peerId, source]))
     for (const view of this.job?.sources ?? [])
@@ -188,24 +201,24 @@ export class DownloadItem {
     return [...all.values()].sort((a, b) => b.bytes - a.bytes).slice(0, MAX_SOURCES)
   }
 
-  /** What keeps it from finishing, or went wrong on the way. */
+  /** The problem that keeps the download from finishing, or the last error that it recorded. */
   get problem(): Problem | undefined {
     // Older versions clear the error of a record and keep its reason.
     const { error, reason } = this.#record
     return this.wait?.problem ?? (error === null ? undefined : { message: error, reason: asReason(reason) })
   }
 
-  /** Why the owner of its remote path no longer has it. */
+  /** The reason why the owner of the remote path no longer serves it. */
   get remoteProblem(): Problem | undefined {
     return this.#remoteProblem
   }
 
-  /** Runs that a disk has ended since the user last resumed it. */
+  /** The number of runs that ended with a disk fault since the user last resumed the download. */
   get diskFaults(): number {
     return this.#diskFaults
   }
 
-  /** Of the disk on which it has claimed space. */
+  /** The id of the disk on which the download has claimed space. */
   get diskId(): number | undefined {
     return this.#disk?.id
   }
@@ -218,7 +231,7 @@ export class DownloadItem {
     return this.#record.owner === 'replica'
   }
 
-  /** It runs only while it has a reader. */
+  /** Whether the download runs only while it has a reader. */
   get isForReaders(): boolean {
     return this.#record.owner === 'reader' || this.#record.owner === 'preview'
   }
@@ -227,12 +240,12 @@ export class DownloadItem {
     return this.#readers.size > 0
   }
 
-  /** It requests nothing until a reader returns. */
+  /** Whether the download has lost its readers, and requests nothing until one returns. */
   get isAbandoned(): boolean {
     return this.#hasLostReaders && this.isForReaders
   }
 
-  /** The owner of its remote path has not told its cid yet. */
+  /** Whether the owner of the remote path has yet to report its cid. */
   get isUnresolved(): boolean {
     return this.#record.cid === ''
   }
@@ -249,7 +262,7 @@ export class DownloadItem {
     return this.#startedAt > -Infinity
   }
 
-  /** Whether the scheduler has to know of it. */
+  /** Whether the scheduler must consider this download. */
   get isScheduled(): boolean {
     return this.#run !== undefined || (this.#state.status === 'waiting' && !this.isUnresolved)
   }
@@ -262,12 +275,12 @@ export class DownloadItem {
     return (isFolder ?? place?.isFolder) && !this.#isSmall ? 'folder' : 'file'
   }
 
-  /** Follows and replicas place what fits, so they claim no space beforehand. */
+  /** Whether the download claims disk space in advance. Follows and replicas do not, because they save as many files as fit. */
   get claimsDisk(): boolean {
     return !this.isReplica && !this.#isFollow
   }
 
-  get #isUnderWay(): boolean {
+  get #isActive(): boolean {
     return ['searching', 'running', 'finishing'].includes(this.#state.status)
   }
 
@@ -278,18 +291,22 @@ export class DownloadItem {
 
   // Requests
 
-  /** A dormant download waits for its turn from now on. */
+  /** Queues the download if it is dormant. */
   queue(): void {
-    if (this.#state.status === 'dormant') this.#enter({ status: 'waiting' })
+    if (this.#state.status === 'dormant') this.#setState({ status: 'waiting' })
   }
 
-  /** @param offering - the peers that offer it now */
-  addPeers(offering: readonly PeerKey[]): void {
-    this.#record.peers = [...new Set([...offering, ...(this.#record.peers ?? [])])].slice(0, MAX_PEERS)
-    this.#candidates.update(this.#record, offering)
+  /**
+   * Adds known providers to the record and to the source candidates.
+   *
+   * @param providers - the peers that currently provide the content
+   */
+  addPeers(providers: readonly PeerKey[]): void {
+    this.#record.peers = [...new Set([...providers, ...(this.#record.peers ?? [])])].slice(0, MAX_PEERS)
+    this.#candidates.update(this.#record, providers)
   }
 
-  /** An unfinished download was requested again. The new request decides its owner and sources. */
+  /** Handles a repeated request for an unfinished download. The new request determines its owner and sources. */
   async onRequested(request: DownloadRequest, replaces?: string[]): Promise<void> {
     const { target, owner = 'user', sources, onExists, code, update } = request
     const record = this.#record
@@ -303,7 +320,7 @@ export class DownloadItem {
     if (update || onExists !== undefined) record.update = updateOf(request)
     record.copy = request.copy ?? record.copy
     if (target.restricted) this.restrict()
-    // A new run retries its sources at once, instead of after their backoff.
+    // A new run retries its sources immediately, instead of after their backoff.
     if (this.#run?.hasLostSources || becomesUpdate || (sources ?? record.sourcePolicy) !== undefined) {
       record.sourcePolicy = sources
       await this.interrupt('its sources have changed')
@@ -312,50 +329,59 @@ export class DownloadItem {
     if (!this.staysPausedFor(request)) this.reopen()
   }
 
-  /** A finished download answers a request. @returns whether its record has to be saved */
+  /**
+   * Handles the reuse of this finished download for a new request.
+   *
+   * @returns whether its record has to be saved
+   */
   onReused(): boolean {
-    const isNews =
+    const hasChanged =
       this.#record.isCleared === true || (this.#state.status === 'done' && this.#state.lack === 'missing')
     this.#record.isCleared = undefined
     this.setLack(undefined)
-    return isNews
+    return hasChanged
   }
 
-  /** A request with a code may join the download of an earlier send, which then reports to the new sender. */
+  /** Adopts the code of a request that joins the download of an earlier send, so that the download reports to the new sender. */
   adoptCode({ code, rendezvous, sources, offer }: DownloadRequest, now: number): void {
     if (code !== undefined)
       Object.assign(this.#record, { code, rendezvous, offer, sourcePolicy: sources, codeAt: now })
   }
 
-  /** Forgets the code of a send that is over. An unfinished download fails with `error`, and keeps its blocks for a new code. */
+  /**
+   * Discards the code of a send that has ended. An unfinished download fails with `error`, and keeps its blocks for a new code.
+   */
   async endSend(code: string, error: unknown): Promise<void> {
-    // The sender of an offer stops because of a full disk here, so that remains the cause.
+    // The sender of an offer stops when this node's disk is full, so the disk problem remains the cause.
     const cause = this.#record.offer !== undefined && this.isWaitingForDisk ? this.problem : undefined
-    await this.#sleep('its send has ended')
+    await this.#suspend('its send has ended')
     if (this.#record.code !== code) return this.queue()
     this.#record.code = undefined
     if (this.#state.status !== 'done') this.fail(error, cause)
   }
 
-  /** A follow repeats its request without the user, who alone ends a pause. */
+  /**
+   * Whether the download stays paused despite a request. A follow repeats its request automatically, but only the user may end a
+   * pause.
+   */
   staysPausedFor({ copy }: DownloadRequest): boolean {
     return copy !== undefined && this.#state.status === 'paused' && this.#record.update !== undefined
   }
 
-  /** The unfinished update of a follow continues with a newer version, so that it keeps its part files. */
+  /** Switches a follow's unfinished update to a newer version, so that it keeps its part files. */
   async switchVersion({ copy, target }: DownloadRequest): Promise<void> {
     const record = this.#record
     const isSameDestination = record.copy === copy && (record.path ?? record.target) === record.target
     const isSameAudience = this.secret.aborted === (target.restricted === true)
     if (record.cid === target.cid || !isSameDestination || !isSameAudience) return
-    await this.#sleep('there is a newer version')
+    await this.#suspend('there is a newer version')
     if (record.state === 'done') return
     Object.assign(record, { cid: target.cid, identity: identityOf(target), sources: [] })
     this.#forgetVersion()
   }
 
-  /** It fetches what its remote path holds now. The files that it has saved stay. */
-  adoptVersion(target: DownloadTarget, offering: readonly PeerKey[]): void {
+  /** Switches to the current content of the remote path. Files that are already saved are kept. */
+  adoptVersion(target: DownloadTarget, providers: readonly PeerKey[]): void {
     const record = this.#record
     const place = { ...record.place, ...target.place } as RemotePath
     Object.assign(record, {
@@ -371,10 +397,13 @@ export class DownloadItem {
       sources: record.sources.filter(isBanned)
     })
     this.#forgetVersion()
-    this.#candidates.update(record, offering)
+    this.#candidates.update(record, providers)
   }
 
-  /** An unresolved download gets its directory when its owner has answered. Any other keeps it, and only separates new subfolders. */
+  /**
+   * Sets the destination of an unresolved download once its owner has responded. A resolved download keeps its directory, and
+   * only adopts the names of newly separated subfolders.
+   */
   adoptDestination(destination: Destination): void {
     const record = this.#record
     if (this.isUnresolved) Object.assign(record, destination)
@@ -386,7 +415,7 @@ export class DownloadItem {
     this.#remoteProblem = problem
   }
 
-  /** A source says that only some peers may have it. False: that was known. */
+  /** Marks the content as restricted. Returns false if it already was. */
   restrict(): boolean {
     if (this.#secret.signal.aborted) return false
     if (this.#record.finish === 'hold') this.#record.finish = 'keep-private'
@@ -396,10 +425,10 @@ export class DownloadItem {
     return true
   }
 
-  // The user
+  // User actions
 
   async pause(): Promise<void> {
-    this.#enter({ status: 'paused' })
+    this.#setState({ status: 'paused' })
     await this.#run?.halt('paused')
   }
 
@@ -408,7 +437,7 @@ export class DownloadItem {
     this.reopen()
   }
 
-  /** An unfinished download tries again, with all its sources and a new plan. */
+  /** Requeues an unfinished download, to retry with all its sources and a new plan. */
   reopen(): void {
     const { status } = this.#state
     if (status === 'done') return
@@ -416,23 +445,23 @@ export class DownloadItem {
     this.#record.reason = undefined
     if (status === 'failed') this.#ended = Promise.withResolvers()
     this.changes.notify()
-    if (this.#isUnderWay) return
+    if (this.#isActive) return
     this.#disk = undefined
     this.#candidates.forgetMisses()
-    this.#enter({ status: 'waiting' })
+    this.#setState({ status: 'waiting' })
   }
 
-  /** It has left the list. Its record keeps its last state. */
+  /** Fails a download that has been removed from the list. Its record keeps its last state. */
   cancel(error: unknown): void {
     this.#state = { status: 'failed', error }
     this.#ended.resolve()
     this.changes.notify()
   }
 
-  /** @param problem - what the list shows, if not `error` */
+  /** @param problem - the problem to show in the list, if it differs from `error` */
   fail(error: unknown, problem = problemOf(error)): void {
     this.setError(problem)
-    this.#enter({ status: 'failed', error })
+    this.#setState({ status: 'failed', error })
   }
 
   setError({ message, reason }: Problem): void {
@@ -449,14 +478,18 @@ export class DownloadItem {
     this.#record.isCleared = true
   }
 
-  /** @returns whether that is news */
-  setLack(lack: Lack): boolean {
+  /**
+   * Records whether a finished download's files are missing or incomplete.
+   *
+   * @returns whether the state changed
+   */
+  setLack(lack: MissingState): boolean {
     if (this.#state.status !== 'done' || this.#state.lack === lack) return false
-    this.#enter({ ...this.#state, lack })
+    this.#setState({ ...this.#state, lack })
     return true
   }
 
-  /** A caller waits for it with a timeout, until the result is disposed. */
+  /** Registers a caller that waits for the download with a timeout, until the returned value is disposed. */
   awaited(): Disposable {
     this.#callers++
     return { [Symbol.dispose]: () => void this.#callers-- }
@@ -464,7 +497,7 @@ export class DownloadItem {
 
   // Readers
 
-  /** A paused or failed download resumes for its readers only. */
+  /** Resumes a paused or failed download for its readers only. */
   resumeForReader(): void {
     const { status } = this.#state
     this.#hasLostReaders = false
@@ -479,7 +512,11 @@ export class DownloadItem {
     this.#hasLostReaders = true
   }
 
-  /** No reader has returned. @returns whether it was in the user's list before */
+  /**
+   * Gives a download back to the user if readers had taken it over. Called when no reader has returned.
+   *
+   * @returns whether the download was in the user's list before
+   */
   returnFromReaders(): boolean {
     const wasBorrowed = this.#isBorrowed
     if (wasBorrowed) this.#record.owner = 'user'
@@ -487,7 +524,7 @@ export class DownloadItem {
     return wasBorrowed
   }
 
-  /** What is known of a file that it fetches: of its own, or of one in its folder. */
+  /** Returns a handle to the file with this cid: the download's single file, or a file in its folder. */
   file(cid: string): FetchedFile | undefined {
     const record = this.#record
     if (this.job instanceof FolderJob) return this.job.file(cid)
@@ -509,19 +546,27 @@ export class DownloadItem {
     }
   }
 
-  // The scheduler
+  // Scheduling
 
-  /** Looks up in the catalog who has it, or some of its files. @param offering - the peers that offer all of it now */
-  updateCandidates(offering?: readonly PeerKey[]): void {
+  /**
+   * Looks up the peers that have the content, or some of its files, in the catalog.
+   *
+   * @param providers - the peers that currently provide all of the content
+   */
+  updateCandidates(providers?: readonly PeerKey[]): void {
     const { finder, holdings, self } = this.#ports
-    if (offering !== undefined) this.#candidates.update(this.#record, offering)
+    if (providers !== undefined) this.#candidates.update(this.#record, providers)
     this.#candidates.lookUpFiles(cid => [
       ...(finder.announced?.(cid) ?? []),
       ...(holdings.isPublic?.(cid) ? [self] : [])
     ])
   }
 
-  /** Notes which peers have answered its run, and which have failed to. @returns those that answer again after a silence */
+  /**
+   * Records which peers have responded to the current run, and which have not.
+   *
+   * @returns the peers that respond again after being silent
+   */
   observe(connectionOf: ConnectionOf, now: number): PeerKey[] {
     const [run, { status }] = [this.#run, this.#state]
     if (run === undefined || (status !== 'searching' && status !== 'running')) return []
@@ -539,7 +584,11 @@ export class DownloadItem {
     this.#candidates.onRecovered(peers)
   }
 
-  /** Lowers its claim by what it has written since the last call. @returns that */
+  /**
+   * Reduces the disk claim by the bytes written since the last call.
+   *
+   * @returns the disk's id and the number of bytes written
+   */
   settleDisk(): Omit<DiskClaim, 'isPromised'> | undefined {
     const [claim, { size }] = [this.#disk, this.#record]
     if (claim === undefined || size === null) return undefined
@@ -556,7 +605,7 @@ export class DownloadItem {
     const expected = this.#candidates.promising(connectionOf)
     const useful = job && (isRunning || job.hasSource) ? job.usefulPeers(expected) : expected
     const { kind } = this
-    // Only a folder makes way as soon as it has requested its last blocks.
+    // Only a folder download releases a source as soon as it has requested its last blocks.
     const used = kind === 'folder' ? useful : [...new Set([...useful, ...(run?.active ?? [])])]
     return {
       id,
@@ -577,7 +626,7 @@ export class DownloadItem {
       ),
       needsTurn: !(job?.isBusy || useful.includes(self)),
       turns: isRunning ? state.turns : [],
-      // Many disks ignore the case of a name.
+      // Many file systems are case-insensitive.
       path: this.isForReaders
         ? undefined
         : resolve(path ?? target)
@@ -590,11 +639,15 @@ export class DownloadItem {
     }
   }
 
-  /** Carries out a decision. @returns the run that the caller has to perform, if one begins */
+  /**
+   * Applies a scheduler decision.
+   *
+   * @returns the run that the caller must perform, if a new one begins
+   */
   obey(
     decision: Decision,
     { kind, account, group, sources, hasSource }: DownloadSnapshot,
-    { connectionOf, now, problem, isBehindReader }: Circumstances
+    { connectionOf, now, problem, isBehindReader }: DecisionContext
   ): DownloadRun | undefined {
     const [earlier, { status }] = [this.#run, this.#state]
     if (decision.action !== 'wait') {
@@ -605,10 +658,10 @@ export class DownloadItem {
     if (decision.action === 'run') {
       for (const peer of decision.turns) this.#run?.turns.add(peer)
       if (this.#disk) this.#disk = { ...this.#disk, isPromised: true }
-      this.#enter({ status: 'running', turns: decision.turns, isBehindReader })
+      this.#setState({ status: 'running', turns: decision.turns, isBehindReader })
     } else {
       const { action, reason } = decision
-      // These peers have nothing more for it, so a free turn there must not start it again.
+      // These peers have nothing more for this download, so a free slot at one of them must not restart it.
       if (reason === 'source-busy' && status === 'running' && action === 'wait') {
         const used = [...(earlier?.turns ?? []), this.#ports.self]
         this.#candidates.onMissed(
@@ -616,42 +669,43 @@ export class DownloadItem {
           connectionOf
         )
       }
-      // The other download may save some of its files.
+      // The other download may save some of the same files, so the disk claim is recomputed later.
       if (reason === 'same-path') this.#disk = undefined
       const peers = hasSource
         ? sources
         : this.#candidates.peers.filter(peer => connectionOf(peer) === undefined)
       const since = this.wait?.reason === reason ? this.wait.since : now
       const wait = { reason, peers, since, line: `${reason} ${kind} ${account} ${group}`, problem }
-      this.#enter({ status: action === 'wait' ? 'waiting' : 'searching', wait })
+      this.#setState({ status: action === 'wait' ? 'waiting' : 'searching', wait })
       if (action === 'wait') void this.#run?.halt('it has to wait')
     }
     return earlier === undefined ? this.#run : undefined
   }
 
-  // Its run
+  // Runs
 
-  /** Halts its run, and waits for its jobs. The scheduler starts another. */
+  /** Halts the current run, and waits for its jobs to end. The scheduler then starts a new run. */
   async interrupt(reason: string): Promise<void> {
-    if (this.#isUnderWay) this.#enter({ status: 'waiting' })
+    if (this.#isActive) this.#setState({ status: 'waiting' })
     await this.#run?.halt(reason)
   }
 
-  /** Its remote path has other content, for which earlier misses say nothing. */
+  /** Restarts the download because the content at its remote path has changed, which invalidates earlier source misses. */
   async restart(): Promise<void> {
     this.#candidates.forgetMisses()
     await this.interrupt('its content has changed')
   }
 
-  /** A run that is just ending is waited for: its outcome is no answer to a new request. */
+  /** Waits for a run that is already ending, because its outcome must not be reported to a new request. */
   async notEnding(): Promise<void> {
     const run = this.#run
     if ((run?.job ?? run?.servingJob)?.isEnding || run?.job?.pool.isClosed) await run?.ended.promise
   }
 
-  /** Runs the jobs of its run. */
+  /** Executes the jobs of a run. */
   async fetch(run: DownloadRun, ports: Omit<JobPorts, 'listed'>): Promise<FinishedRun> {
-    // Without another holder the listing is fetched again, so that nothing is planned that its provider has withdrawn.
+    // Unless another holder is available, the listing is fetched again, so that the plan omits files that the provider has
+    // withdrawn.
     const { holders } = this.#candidates
     const hasHolder = ports
       .expected()
@@ -668,19 +722,19 @@ export class DownloadItem {
       { ...ports, listed },
       { flags: this.#flags, readers: this.#readers, onJobEnded }
     )
-    if (!run.halted.aborted) this.#enter({ status: 'finishing' })
+    if (!run.halted.aborted) this.#setState({ status: 'finishing' })
     return finished
   }
 
-  note(findings: DiscoveredFields): void {
+  note(fields: DiscoveredFields): void {
     const { isFolder, update, bytesDone } = this.#record
-    Object.assign(this.#record, findings)
-    // Its earlier directory was moved or deleted.
-    if (findings.madeFolder) {
+    Object.assign(this.#record, fields)
+    // The directory of the earlier run was moved or deleted.
+    if (fields.madeFolder) {
       this.#record.bytesDone = 0
-      this.#sizeUp()
+      this.#updateSizeEstimate()
     }
-    // A resumed folder counts a part file only once it has verified that again.
+    // A resumed folder counts a part file only after re-verifying it, so the higher count is kept.
     else if (isFolder && update === undefined)
       this.#record.bytesDone = Math.max(bytesDone, this.#record.bytesDone)
   }
@@ -688,14 +742,14 @@ export class DownloadItem {
   /** @param files - the cids of a folder's files */
   onListed(bytes: number, files?: readonly string[]): void {
     const record = this.#record
-    // For the list, until the plan has the exact size.
+    // An estimate for the download list, until the plan has the exact size.
     if (record.update === undefined && this.claimsDisk) record.size ??= bytes
     this.#listedBytes = bytes
-    this.#sizeUp()
+    this.#updateSizeEstimate()
     if (files !== undefined) this.expectFiles(files)
   }
 
-  /** Whoever has some of these cids becomes a candidate. */
+  /** Makes every peer that has some of these cids a source candidate. */
   expectFiles(files: readonly string[]): void {
     if (this.secret.aborted || this.#record.sourcePolicy !== undefined) return
     this.#candidates.setFiles(files)
@@ -709,27 +763,28 @@ export class DownloadItem {
   onDiskFault(problem: Problem, pause: DiskPause, isAway: boolean): void {
     this.#diskFaults++
     this.setError(problem)
-    this.#enter({ status: 'disk-fault', pause, isAway })
+    this.#setState({ status: 'disk-fault', pause, isAway })
   }
 
   finish(fields: Partial<DownloadRecord>, { result, wasThere }: FinishedRun): void {
     Object.assign(this.#record, fields, { key: undefined })
-    this.#enter({ status: 'done', wasThere, result: this.isReplica ? result : undefined })
+    this.#setState({ status: 'done', wasThere, result: this.isReplica ? result : undefined })
   }
 
-  /** The outcome of its run is recorded. */
+  /** Called once the outcome of the run has been recorded. */
   onRunEnded(): void {
     this.#run?.ended.resolve()
     this.#run = undefined
-    this.#sizeUp()
+    this.#updateSizeEstimate()
     this.changes.notify()
   }
 
-  /** Ends its run, and keeps the scheduler from starting another. */
-  async #sleep(reason: string): Promise<void> {
+  /** Ends the current run, and keeps the scheduler from starting another. */
+  async #suspend(reason: string): Promise<void> {
     while (this.#run !== undefined) {
       const { status } = this.#state
-      if (status !== 'paused' && status !== 'failed' && status !== 'done') this.#enter({ status: 'dormant' })
+      if (status !== 'paused' && status !== 'failed' && status !== 'done')
+        this.#setState({ status: 'dormant' })
       await Promise.all([status === 'done' || this.#run.halt(reason), this.#run.ended.promise])
     }
   }
@@ -741,11 +796,11 @@ export class DownloadItem {
     this.#listing = undefined
     this.#listedBytes = undefined
     this.#disk = undefined
-    this.#sizeUp()
+    this.#updateSizeEstimate()
     this.changes.notify()
   }
 
-  #sizeUp(): void {
+  #updateSizeEstimate(): void {
     const { cid, size, isFolder, update, bytesDone, state } = this.#record
     if (state === 'done') return
     if (!isFolder && cid !== '') this.#listedBytes ??= size ?? (parseCid(cid).codec === 'raw' ? 0 : undefined)
@@ -753,8 +808,8 @@ export class DownloadItem {
     this.#isSmall = (this.#listedBytes ?? Infinity) - (update ? 0 : bytesDone) <= BLOCK_BYTES
   }
 
-  #enter(state: RunState): void {
-    const [{ status }, before, waited] = [state, this.#state.status, this.wait]
+  #setState(state: RunState): void {
+    const [{ status }, before, previousWait] = [state, this.#state.status, this.wait]
     this.#state = state
     this.#record.state =
       status === 'paused' || status === 'failed' || status === 'done' ? status : 'unfinished'
@@ -762,7 +817,9 @@ export class DownloadItem {
     if (this.#record.state !== 'unfinished') this.#listing = undefined
     if (status === 'done') this.#candidates = new SourceCandidates()
     const isSame =
-      status === before && waited?.line === this.wait?.line && `${waited?.peers}` === `${this.wait?.peers}`
+      status === before &&
+      previousWait?.line === this.wait?.line &&
+      `${previousWait?.peers}` === `${this.wait?.peers}`
     if (!isSame || this.#record.state !== 'unfinished') this.changes.notify()
   }
 }

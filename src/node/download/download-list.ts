@@ -1,5 +1,5 @@
 /**
- * The list of downloads. Every change of it is reported from here.
+ * The list of downloads. Emits an event for every change.
  */
 
 import { problemOf } from '../../base/reasons.ts'
@@ -11,11 +11,11 @@ import { DownloadView } from './download-view.ts'
 import { dropUnused } from './placing/local-copies.ts'
 import { migrate } from './placing/migration.ts'
 
-/** Finished downloads that are remembered. The oldest goes. */
+/** The maximum number of finished downloads retained. The oldest are removed first. */
 const MAX_FINISHED = 1_000
 
-/** Far below the distance of 1 between the positions of two requests. */
-const JUST_BEFORE = 2 ** -20
+/** The offset that positions a download just ahead of another. Far smaller than the gap of 1 between consecutive requests. */
+const POSITION_EPSILON = 2 ** -20
 
 export class DownloadList {
   readonly #options: DownloadsOptions
@@ -40,9 +40,10 @@ export class DownloadList {
       const { position = this.#lastPosition + 1 } = record
       item.moveTo(position)
       this.#lastPosition = Math.max(this.#lastPosition, position)
-      // A follow requests its update again, if it still wants that version.
-      const isFollows = record.update !== undefined && this.#options.destinations.follows.has(record.target)
-      if (!isFollows && record.recovery === undefined && this.#options.resumes?.(record) !== false)
+      // A follow requests its update again if it still needs that version.
+      const isFollowUpdate =
+        record.update !== undefined && this.#options.destinations.follows.has(record.target)
+      if (!isFollowUpdate && record.recovery === undefined && this.#options.resumes?.(record) !== false)
         item.queue()
       this.#items.set(record.id, item)
       this.#records = undefined
@@ -63,12 +64,12 @@ export class DownloadList {
     return view
   }
 
-  /** Oldest first. */
+  /** Returns the downloads, oldest first. */
   items(): IteratorObject<DownloadItem> {
     return this.#items.values()
   }
 
-  /** In the order in which they start. */
+  /** Returns the downloads in queue order. */
   inOrder(): readonly DownloadItem[] {
     this.#ordered ??= [...this.items()].sort(
       ({ record: a }, { record: b }) => (a.position ?? 0) - (b.position ?? 0)
@@ -76,17 +77,17 @@ export class DownloadList {
     return this.#ordered
   }
 
-  /** @param among - it only moves ahead of the unfinished downloads with these ids */
+  /** @param among - if given, `item` moves only ahead of the unfinished downloads whose ids it accepts */
   moveToFront(item: DownloadItem, among?: (id: string) => boolean): void {
     const first = this.inOrder().find(
       ({ record: { id, state } }) => !among || (state === 'unfinished' && among(id))
     )
     const { position = 0 } = (first ?? item).record
-    item.moveTo(among ? position - JUST_BEFORE : Math.min(0, position) - 1)
+    item.moveTo(among ? position - POSITION_EPSILON : Math.min(0, position) - 1)
     this.#ordered = undefined
   }
 
-  /** Hides a finished download. Its record stays, for its files and for updates. */
+  /** Hides a finished download. Its record is retained, to track its files and for later updates. */
   async clear(item: DownloadItem): Promise<void> {
     await this.#options.store.save({ ...item.record, isCleared: true })
     item.clear()
@@ -115,7 +116,7 @@ export class DownloadList {
     return this.#records
   }
 
-  /** The listed downloads to a path. */
+  /** Returns the listed downloads whose destination is `target`. */
   at(target: string): DownloadItem[] {
     return [...this.items()].filter(item => item.record.target === target && item.isListed)
   }
@@ -140,7 +141,7 @@ export class DownloadList {
     await this.#options.store.remove(item.record.id)
   }
 
-  /** Never rejects: the record is still valid in memory, and the next change saves it again. */
+  /** Saves a download's record. Never rejects: the record is still valid in memory, and the next change saves it again. */
   async save(item: DownloadItem): Promise<void> {
     item.changes.notify()
     if (!this.has(item)) return
@@ -151,7 +152,7 @@ export class DownloadList {
     })
   }
 
-  /** Emits the download if it has changed since its last event. */
+  /** Emits `download:updated` if the download has changed since its last event. */
   report(item: DownloadItem): void {
     const [{ revision }, { isListed }] = [this.viewOf(item), item]
     if (!isListed || item.record.isCleared || this.#reported.get(item) === revision || !this.has(item)) return
@@ -159,7 +160,7 @@ export class DownloadList {
     this.#options.emit?.({ type: 'download:updated', download: this.viewOf(item).render() })
   }
 
-  /** Removes the finished downloads that `latest` outdates, and the oldest beyond the limit. */
+  /** Removes the finished downloads that `latest` supersedes, and the oldest ones beyond the limit. */
   async prune(latest: DownloadRecord): Promise<void> {
     if (latest.updated === undefined && this.#items.size <= MAX_FINISHED) return
     const finished = [...this.items()].filter(item => item.isListed && item.record.state === 'done')
@@ -172,7 +173,11 @@ export class DownloadList {
     await Promise.all(removals)
   }
 
-  /** @param ids - of the copies to consider; all by default */
+  /**
+   * Drops the local copies that no download uses from the index.
+   *
+   * @param ids - the ids of the local copies to consider; all by default
+   */
   dropUnused(ids?: ReadonlyArray<string | undefined>): void {
     const { placed, onError } = this.#options
     try {

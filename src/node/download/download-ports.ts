@@ -1,5 +1,5 @@
 /**
- * What downloads need from outside: peers, disk, and the memory of earlier runs.
+ * The ports that downloads depend on: peers, the disk, and the stored state of earlier runs.
  */
 
 import type { Clock, PeerKey, Random } from '../../base/ports.ts'
@@ -30,13 +30,13 @@ export type Refused = { kind: 'refused'; reason: FileRefusal; position?: number 
 export type BlockResponse =
   | {
       kind: 'block'
-      /** In memory of their own. */
+      /** The block's bytes, in an ArrayBuffer that is not shared with other data. */
       bytes: Uint8Array<ArrayBuffer>
-      /** Of the whole file. */
+      /** The traits of the file that the block belongs to. */
       traits?: FileTraits | undefined
     }
   | Refused
-/** `private`: only its owner may read the folder. */
+/** `private`: the folder is readable only by its owner. */
 export type ManifestResponse = { kind: 'end'; private?: boolean | undefined } | Refused
 export type HaveResponse = { kind: 'have'; bits: Uint8Array; total: number } | Refused
 
@@ -57,61 +57,66 @@ export interface BlockOptions extends PieceOptions {
 }
 
 export interface WatchOptions extends RequestOptions {
-  /** Pieces of the file or folder. */
+  /** The number of pieces in the file or folder. */
   total: number
-  /** First with what the peer has, possibly nothing; then with each addition. */
+  /** Called first with the pieces that the peer has, possibly none, and then with each addition. */
   onPieces(runs: readonly PieceRun[]): void
 }
 
-/** `ended`: the peer does not report its pieces, or has stopped. */
+/** `ended`: the peer does not report its pieces, or has stopped reporting them. */
 export type WatchResponse = { kind: 'complete' } | { kind: 'ended'; cause?: unknown } | Refused
 
 /**
- * Requests to one peer. Every one of them fails with SourceError when the peer is silent for long, breaks the
- * protocol or goes away, and with the reason of `signal` when that aborts.
+ * Sends requests to one peer. Every request fails with SourceError if the peer times out, violates the protocol or disconnects,
+ * and with the reason of `signal` if that aborts.
  */
 export interface BlockSession {
   /**
-   * Inner nodes of `root` breadth first, each handed to `onNode` as it comes. When that throws, the peer is hung up
-   * on and the promise rejects with the same.
+   * Fetches the inner nodes of `root` breadth first, and passes each to `onNode` as it arrives. If `onNode` throws, the promise
+   * rejects with the same error, and the stream is closed if the peer is at fault.
    *
-   * @param options.slots - asks for only the shard of a folder at this path. The peer may send all nodes instead.
+   * @param options.slots - requests only the folder shard at this path. The peer may send all nodes instead.
    */
   manifest(
     root: string,
     onNode: (bytes: Uint8Array) => void,
     options: RequestOptions & { slots?: readonly number[] | undefined }
   ): Promise<ManifestResponse>
-  /** Flags of the blocks from `first` (a multiple of HAVE_WINDOW_BLOCKS) on. `total`: bytes of the file, as it claims. */
+  /**
+   * Fetches the peer's block bitmap, starting at `first` (a multiple of HAVE_WINDOW_BLOCKS). `total` in the response is the file
+   * size in bytes, as the peer claims it.
+   */
   have(root: string, first: number, options: RequestOptions): Promise<HaveResponse>
   /**
-   * One block: of the right length, not yet verified.
+   * Fetches one block. Its length is checked, but its hash is not.
    *
-   * @param options.length - bytes that it must have; undefined when unknown
-   * @param options.onBytes - told how many bytes came since it was told last
+   * @param options.length - the required length in bytes; undefined if unknown
+   * @param options.onBytes - called with the number of bytes received since the previous call
    */
   block(root: string, block: number, options: BlockOptions): Promise<BlockResponse>
   /**
-   * Files of one block each, not yet verified: an answer for every one of `roots`. Many take little more than one.
+   * Fetches single-block files in one batch, which is much cheaper than separate requests. Returns one unverified response for
+   * each of `roots`.
    *
-   * @param expected - bytes that they have together if somebody else is right: so much of the stream's room is taken
+   * @param expected - their total size in bytes according to an unverified listing; this much of the stream's capacity is
+   *   reserved
    */
   leaves(roots: readonly string[], expected: number, options: PieceOptions): Promise<BlockResponse[]>
-  /** Follows which pieces of `root` the peer has. Rejects only when it breaks the protocol, or when `signal` aborts. */
+  /** Watches which pieces of `root` the peer has. Rejects only if the peer violates the protocol, or if `signal` aborts. */
   watch(root: string, options: WatchOptions): Promise<WatchResponse>
-  /** Tells the source that these blocks were wrong, within a fixed time. Also works after `close`. */
+  /** Notifies the source that these blocks were invalid, within a fixed timeout. Also works after `close`. */
   reject?(blocks: readonly RejectedBlock[]): Promise<void>
-  /** Bytes of all answers from this peer so far. */
+  /** Returns the total bytes of all responses received from this peer. */
   bytesRead(): number
-  /** Other peers that may have `root`. */
+  /** Queries the peer for other peers that may have `root`. */
   sources(root: string, options: RequestOptions): Promise<KnownSource[]>
-  /** Gives up what is still open. Never rejects. */
+  /** Aborts any pending requests. Never rejects. */
   close(): Promise<void>
 }
 
 export interface BlockClient {
   /**
-   * Reaches a peer. Sessions with one peer share its streams.
+   * Opens a session with a peer. Sessions with the same peer share its streams.
    *
    * @throws SourceError `closed` or `timeout`
    */
@@ -121,46 +126,50 @@ export interface BlockClient {
 export interface BlockSessionOptions extends RequestOptions, SessionEvents {}
 
 export interface SessionEvents {
-  /** Told now and then while anything comes from the peer, also for other sessions. */
+  /** Called periodically while any data arrives from the peer, including data for other sessions. */
   onAlive?: (() => void) | undefined
-  /** Told with each thing that comes and that the peer offers to some only, before it is handed over. */
+  /** Called for each response that the peer marks as restricted, before the response is returned. */
   onRestricted?: (() => void) | undefined
 }
 
 /** Finds peers that may have a cid. */
 export interface FindProviders {
-  /** Those of whom it is known already: a link, a search or the catalog names them. Nobody is asked. */
+  /** Returns the providers already known from a link, a search or the catalog. Sends no queries. */
   known(cid: string): Promise<readonly PeerKey[]>
-  /** Those that list it publicly in the catalog. */
+  /** Returns the peers that list the cid publicly in the catalog. */
   announced?(cid: string): readonly PeerKey[]
   /**
-   * Asks strangers, who learn the cid and the name. Ends when these know no more for now; is then asked again later.
+   * Queries untrusted peers, which learn the cid and the name. Ends when they know of no more providers; the caller retries
+   * later.
    *
-   * @param name - of the file or folder, where it is known: words are found where a cid is not
+   * @param name - the file or folder name, if known; a keyword search may succeed where a cid lookup fails
    */
   find(cid: string, signal: AbortSignal, name?: string): AsyncIterable<PeerKey>
 }
 
-/** Where a file is now. `placed` is false when something was there and stays: the file is gone then. */
+/** A file's final path. `placed` is false if an existing file was kept, in which case the downloaded file is discarded. */
 export interface PlaceResult {
   path: string
   placed: boolean
-  /** For an update: the file's stamp when it got its name. */
+  /** For an update, the file's stamp at the time it was placed. */
   stamp?: string | undefined
 }
 
-/** A file as it was examined. It is replaced, moved or removed only if it still is that file. */
+/** The state of a file when it was examined. The file is replaced, moved or removed only if it still matches. */
 export interface ExpectedFile extends Pick<TargetStats, 'stamp' | 'size'> {
-  /** Of its blocks, packed. */
+  /** The concatenated digests of the file's blocks. */
   digests?: Uint8Array | undefined
 }
 
 export interface OldFile extends ExpectedFile {
-  /** From `Trash.prepare`. */
+  /** The file's path in the trash, from `Trash.prepare`. */
   trashed: string
 }
 
-/** An update replaces only the file that it names, and is saved beside any other. */
+/**
+ * How to handle an existing file. An update replaces only the file in `replaces`; beside any other file, it is saved under
+ * another name.
+ */
 export type PlacePolicy = OnExists | { replaces: OldFile | undefined }
 
 export interface MoveOptions {
@@ -168,15 +177,13 @@ export interface MoveOptions {
   replaces?: OldFile | undefined
 }
 
-/** A file on its way, on disk. Faults of the disk are thrown as NodeError `disk`. */
+/** A partly downloaded file on disk. Disk faults are thrown as NodeError `disk`. */
 export interface PartFile {
-  /**
-   * Writes a block when its sha2-256 is `digest`, and says whether it is. Takes over the memory of `bytes`.
-   */
+  /** Writes a block if its sha2-256 equals `digest`, and returns whether it does. Takes ownership of the buffer of `bytes`. */
   write(block: number, bytes: Uint8Array<ArrayBuffer>, digest: Uint8Array): Promise<boolean>
   /** Denies other users access from now on. */
   makePrivate(): Promise<void>
-  /** What was written at a block's place; shorter than the block, or empty, when the file is. */
+  /** Reads the bytes at a block's offset. Returns fewer bytes, or none, if the file ends before the block does. */
   read(block: number): Promise<Uint8Array>
   /**
    * Flushes, closes and gives the file its final name, which `syncFolder` makes durable.
@@ -188,9 +195,9 @@ export interface PartFile {
   close(): Promise<void>
 }
 
-/** A file that came whole. */
+/** A single-block file that was received in one response. */
 export interface SmallFile {
-  /** Of the download. */
+  /** The download's id. */
   id: string
   target: string
   onExists: PlacePolicy
@@ -201,21 +208,21 @@ export interface SmallFile {
 export interface StrayParts {
   folder: string
   self: PeerKey
-  /** Ids of the downloads that may have a part file now. */
+  /** Returns the ids of the downloads that may currently have a part file. */
   ids(): string[]
 }
 
 export interface TargetStats {
-  /** Bytes. */
+  /** The size in bytes. */
   size: number
-  /** ms since the epoch. */
+  /** The modification time, in ms since the epoch. */
   mtimeMs: number
   isFolder: boolean
   kind: 'file' | 'folder' | 'other'
   traits?: FileTraits
   /**
-   * Inode, size, and the times of the last modification and status change. Any write changes it. An inode number or ctime
-   * that does not last from one mount to the next is 0.
+   * Combines the inode, size, mtime and ctime, so any write changes it. An inode number or ctime that is not stable across mounts
+   * is recorded as 0.
    */
   stamp: string
 }
@@ -223,32 +230,44 @@ export interface TargetStats {
 /** Holds the files that updates of the folder `root` replace or remove. Faults are thrown as NodeError. */
 export interface Trash {
   /**
-   * Makes a place for a file that is about to be replaced or removed.
+   * Prepares a trash path for a file that is about to be replaced or removed.
    *
-   * @param file.at - start of the update, ms since the epoch
-   * @returns a free path in the trash
+   * @param file.at - the start of the update, in ms since the epoch
+   * @returns an unused path in the trash
    */
   prepare(root: string, path: string, file: { at: number; size: number }): Promise<string>
-  /** Also removes folders that become empty. @returns false if the file was edited, and stays */
+  /**
+   * Moves a file to the trash, and removes folders that become empty.
+   *
+   * @returns false if the file was edited and is therefore kept
+   */
   add(root: string, path: string, old: OldFile): Promise<boolean>
-  /** Gives a file its name back. @returns the numbered name of the file that had taken it, or else `path` */
+  /**
+   * Moves a trashed file back to `path`.
+   *
+   * @returns the numbered name given to a file that had taken the path, or else `path`
+   */
   restore(trashed: string, path: string): Promise<string>
-  /** Deletes what has expired, except the files of the update that started at `currentAt`. @returns bytes left */
+  /**
+   * Deletes expired files, except those of the update that started at `currentAt`.
+   *
+   * @returns the bytes left in the trash
+   */
   prune(root: string, now: number, currentAt: number): Promise<number>
 }
 
 export interface Disk {
   id: number
-  /** Bytes that downloads may still take of it. */
+  /** The free space available to downloads, in bytes. */
   freeBytes: number
 }
 
 export interface PartFiles {
   /**
-   * Opens the part file of a download, or makes it.
+   * Opens or creates the part file of a download.
    *
-   * @param options.key - blocks are encrypted with it; the file holds their plaintext
-   * @throws NodeError `disk` when there is no room for it or the folder cannot be written
+   * @param options.key - the key that the blocks are encrypted with; the file stores their plaintext
+   * @throws NodeError `disk` if there is not enough free space or the folder is not writable
    */
   open(options: {
     id: string
@@ -256,116 +275,120 @@ export interface PartFiles {
     size?: number
     key?: Uint8Array | undefined
   }): Promise<PartFile>
-  /** Small files are to come: what placing them needs begins now, since that takes as long as placing a hundred. */
+  /** Starts the write thread ahead of the first small files, because starting it takes as long as placing a hundred of them. */
   expectSmall(): void
   /**
-   * Puts files that have come whole in their places; their names are made durable with `syncFolder`, later. Many take little more
-   * than one.
+   * Writes complete small files to their final paths in one batch, which is much cheaper than separate calls. The caller makes
+   * their names durable later, with `syncFolder`.
    *
-   * @returns for each where it is, or why not: `disk`, also when there is no room for it, or `conflict`
+   * @returns for each file, its final path or an error: `disk` (including lack of space) or `conflict`
    */
   place(files: readonly SmallFile[]): Promise<Array<PlaceResult | NodeError>>
-  /** Deletes the part file of a download that is not open; it may be gone already. */
+  /** Deletes a download's part file, which must not be open. Does nothing if the file is missing. */
   remove(options: { id: string; target: string }): Promise<void>
-  /** The same for all part files that the download of a folder has in it. */
+  /** Deletes all part files that a folder download has inside `folder`. */
   removeIn(options: { id: string; folder: string }): Promise<void>
-  /** Deletes the part files of this node in a folder that no download knows any more. Never rejects. */
+  /** Deletes this node's part files in a folder that no longer belong to any download. Never rejects. */
   removeStrays(options: StrayParts): Promise<void>
-  /** What is at a path; undefined when nothing is. */
+  /** Returns the stats of a path, or undefined if it does not exist. */
   stat(path: string): Promise<TargetStats | undefined>
-  /** Without following a symlink, which is `other`. */
+  /** Like `stat`, but does not follow a symlink, whose kind is `other`. */
   lstat(path: string): Promise<TargetStats | undefined>
-  /** As `lstat`, at a fraction of its cost per file. It uses the thread that writes. */
+  /** A batched `lstat` that is much cheaper per file. Runs on the write thread. */
   lstatAll(paths: string[]): Promise<Array<TargetStats | undefined>>
-  /** The names in a folder; none if it is missing. */
+  /** Lists the entries of a folder. Returns none if the folder is missing. */
   list(folder: string): Promise<Array<{ name: string; isFolder: boolean }>>
   /**
-   * Renames a file on one disk, and creates the folders that it needs.
+   * Renames a file within one disk, and creates any missing parent folders.
    *
-   * @returns undefined if it was not moved, because one of the two files was edited
-   * @throws NodeError `conflict` when `to` exists, and is not to be replaced
+   * @returns undefined if the file was not moved, because it or the file that it replaces was edited
+   * @throws NodeError `conflict` if `to` exists and is not to be replaced
    */
   move(from: string, to: string, options?: MoveOptions): Promise<PlaceResult | undefined>
-  /** @returns false if the file was edited, and stays */
+  /** @returns false if the file was edited and is therefore kept */
   unlink(path: string, expected: ExpectedFile): Promise<boolean>
-  /** Does nothing if it is missing or not empty. */
+  /** Does nothing if the folder is missing or not empty. */
   removeEmptyFolder(path: string): Promise<void>
   trash: Trash
   /** @throws NodeError `disk` with `isAway` when the path belongs on a disk that is not mounted, or not responding */
   checkMounted(path: string): Promise<void>
-  /** The disk on which a path is, or would be. */
+  /** Returns the disk that holds a path, or would hold it once created. */
   diskOf(path: string): Promise<Disk>
-  /** A name from a stranger as a file name that is safe on every system. */
+  /** Converts an untrusted name to a file name that is safe on every system. */
   safeName(name: string): string
-  /** `name.ext` as `name (2).ext`. */
+  /** Adds a number to a name, e.g. `name.ext` becomes `name (2).ext`. */
   numberedName(name: string, number: number): string
   /**
-   * Makes a folder, or takes the one that is there. Where a file has the name, the folder gets a number.
+   * Creates a folder, or reuses an existing one. If a file has the name, the folder gets a numbered name.
    *
    * @param isPrivate - a new folder is accessible to its owner only
-   * @returns its path, and whether it was made just now
+   * @returns the folder's path, and whether it was just created
    */
   openFolder(path: string, isPrivate?: boolean): Promise<{ path: string; isNew: boolean }>
   /** Makes the names in a folder durable, as far as the system can. Rejects only if the disk is not responding. */
   syncFolder(path: string): Promise<void>
-  /** Hashes of a file that is there and has `size` bytes; with `key`, of its ciphertext. Rejects with the reason of `signal`, when that aborts. */
+  /**
+   * Hashes an existing file of `size` bytes or, with `key`, its ciphertext. Rejects with the reason of `signal` if that aborts.
+   */
   manifestOf(path: string, size: number, signal: AbortSignal, key?: Uint8Array): Promise<Manifest | undefined>
-  /** The bytes at a block's place in a file that is there; fewer where it ends, or where `into` does. */
+  /**
+   * Reads the bytes at a block's offset in an existing file. Returns fewer bytes if the file ends first, or if `into` is shorter.
+   */
   readBlock(path: string, block: number, into?: Uint8Array): Promise<Uint8Array>
 }
 
 export interface DownloadedFile extends Pick<PlaceResult, 'path' | 'stamp'> {
   manifest: Manifest
-  /** `found`: the same content was already there. `skipped`: something else is there, and was kept. */
+  /** `found`: the destination already had the same content. `skipped`: it has a different file, which was kept. */
   outcome: 'written' | 'found' | 'skipped'
   updated?: UpdateReport | undefined
 }
 
 export interface DownloadedFolder {
   path: string
-  /** Of a difference: only those that it has changed. */
+  /** The folder's files. For an incremental listing, only the files that changed. */
   files: FolderFile[]
-  /** Verified directory nodes of the folders that were read whole. */
+  /** The verified directory nodes of the folders that were read completely. */
   nodes: FolderNodes
   renamed: RenamedFile[]
   skipped: string[]
   updated?: UpdateReport | undefined
   /** Every file was at its destination before the run. */
   isAllFound: boolean
-  /** Holds the files that a newer version has replaced during the download. */
+  /** The trash folder that holds the files replaced by a newer version during the download. */
   trash?: string | undefined
-  /** Why some files of an update are not there. The others are. */
+  /** The error that kept some files of an update from being saved. The other files were saved. */
   failure?: NodeError | undefined
 }
 
 export type DownloadResult = DownloadedFile | DownloadedFolder
 
 /**
- * What is kept of a download beside its record.
+ * The kinds of data stored for a download besides its record.
  *
- * - `have`: flags of its verified blocks, as Bitset.toBytes makes them
- * - `hashes`: those of all blocks, packed: the manifest, for later runs
- * - the others: lists of released versions, which are read once, for the index of placed files
+ * - `have`: the bitmap of verified blocks, as produced by `Bitset.toBytes`
+ * - `hashes`: the concatenated hashes of all blocks, from which later runs rebuild the manifest
+ * - the rest: legacy lists, which are read once to populate the index of placed files
  */
 export type DownloadData = 'have' | 'hashes' | 'files' | 'fetched' | 'inherited' | 'nodes'
 
 export interface SavedDownload {
   record: DownloadRecord
-  /** Verified blocks, as they were saved last. */
+  /** The last saved bitmap of verified blocks. */
   have: Uint8Array | undefined
 }
 
 export interface DownloadStore {
   load(): Promise<SavedDownload[]>
   save(record: DownloadRecord): Promise<void>
-  /** Not durable at once: what is read again must be checked. */
+  /** Not immediately durable, so the data must be verified when it is loaded. */
   saveData(id: string, kind: DownloadData, bytes: Uint8Array): Promise<void>
   removeData(id: string, kinds: readonly DownloadData[]): Promise<void>
   loadData(id: string, kind: DownloadData): Promise<Uint8Array | undefined>
   remove(id: string): Promise<void>
 }
 
-/** What each download needs. */
+/** The ports that every download needs. */
 export interface TransferPorts {
   isBlocked?: ((cid: string) => boolean) | undefined
   client: BlockClient
@@ -379,44 +402,47 @@ export interface TransferPorts {
   limit?: RequestBudget | undefined
   /** Receives errors that do not fail a download. */
   onError?(error: unknown): void
-  /** When the newest open connection to a peer was made, ms since the epoch. */
+  /** Returns the time at which the newest open connection to a peer was established, in ms since the epoch. */
   connectedAt?(peer: PeerKey): number | undefined
   neighbours?(): readonly PeerKey[]
-  /** As a peer calls itself. */
+  /** Returns the nickname that a peer has chosen. */
   nicknameOf?(peer: PeerKey): string | undefined
-  /** `from`, a source, says where another is that has the file. */
+  /** Registers the addresses that the source `from` reported for another peer that has the file. */
   introduce?(peer: PeerKey, addresses: string[], from: PeerKey): Promise<void>
   /**
-   * For a log that explains a download that stands still.
+   * Reports a source's state change, for a log that helps to diagnose stalled downloads.
    *
-   * @param state - `joined`, or as the list of sources says it: `left: <why>` or `banned: <why>`
+   * @param state - `joined`, or a state as shown in the source list: `left: <why>` or `banned: <why>`
    */
   onSource?(cid: string, peer: PeerKey, state: string): void
 }
 
-/** What the sources of one run need. */
+/** The ports that the sources of one run need. */
 export interface SourcePorts extends TransferPorts {
-  /** Local content that this download may copy. */
+  /** Finds local content that this download may copy. */
   own(root: string): Promise<ServedFile | undefined>
-  /** A source offers what it gives to some peers only: it is not to be offered to others from here. */
+  /** Called when a source marks the content as restricted, so this node must not reshare it. */
   onRestricted(): void
-  /** Aborts when it is known that only some may have it: strangers are not asked for it, and nobody who else has it. */
+  /**
+   * Aborts once the content is known to be restricted. From then on, neither the content nor its providers are requested from
+   * untrusted peers.
+   */
   secret: AbortSignal
   /** Connects a swarm of the download to the request gate. */
   requester(wake: () => void): Requester
-  /** Something that people see has changed. */
+  /** Called when the user-visible state of the download has changed. */
   onChange(): void
 }
 
-/** A listed download has placed files that may be served. */
+/** A listed download whose placed files may be reshared. */
 export interface Reshared {
   path: string
-  /** The author's. */
+  /** The name that the author gave the file or folder. */
   name: string
   /** See `DownloadRecord.tree`. */
   tree?: string | undefined
   copy: LocalCopy
-  /** Those that are new or changed. */
+  /** The files that are new or changed. */
   files: readonly PlacedFile[]
   /** Absolute paths that no longer hold a file of this version. */
   withdrawn: string[]
@@ -424,33 +450,40 @@ export interface Reshared {
 }
 
 export interface DownloadsOptions extends TransferPorts {
-  /** Whether a stored download resumes at the start, or waits until it is requested again. Default: all resume. */
+  /** Whether a stored download resumes at startup, instead of waiting until it is requested again. By default, all resume. */
   resumes?(record: Readonly<DownloadRecord>): boolean
-  /** Local content is copied instead of fetched. */
+  /** Finds local content, which is copied instead of fetched. */
   holdings: Pick<Holdings, 'find' | 'findPublic'> & Partial<Pick<Holdings, 'publicBlock' | 'isPublic'>>
   destinations: Destinations
-  /** Both ask the owner of the path. @throws NodeError `unreachable`, `not-found` */
+  /**
+   * Lookups of remote paths. `resolve` and `filesAt` query the path's owner.
+   *
+   * @throws NodeError `unreachable`, `not-found`
+   */
   remotePaths?: {
-    resolve(place: RemotePath, signal: AbortSignal): Promise<DownloadTarget>
-    /** The folder of an offline member, from its kept list: its nodes, and the cids and size of its files. It asks nobody. */
+    resolve(remotePath: RemotePath, signal: AbortSignal): Promise<DownloadTarget>
+    /**
+     * Returns an offline member's folder from its kept list: the folder's nodes, and the cids and total size of its files. Sends
+     * no requests.
+     */
     keptFolder?(
-      place: RemotePath
+      remotePath: RemotePath
     ): Promise<{ tree: Pick<FolderTree, 'cid' | 'find'>; files: string[]; size: number } | undefined>
-    /** The files below it, with their paths inside it. */
+    /** Lists the files below a remote folder, with paths relative to that folder. */
     filesAt(
-      place: RemotePath,
+      remotePath: RemotePath,
       signal: AbortSignal
     ): AsyncIterable<{ path: string; cid: string; size: number }>
   }
   /** Whether a file is a private download, or a copy of one. */
   isPrivate?(path: string, cid: string): Promise<boolean>
   ledger?: Pick<PrivateLedger, 'begin' | 'finish'>
-  /** Serve the user's downloads while they run. Default: true. */
+  /** Whether to serve the user's downloads while they run. Default: true. */
   reshare?: boolean
   limit?: DownloadLimit | undefined
-  /** Folder for results without a path of their own. */
+  /** The default destination folder. */
   folder: string
-  /** Downloads also pause while its disk is full. */
+  /** The node's data folder. Downloads also pause while its disk is full. */
   dataFolder?: string
   reshares?: {
     add(download: Reshared, signal: AbortSignal): Promise<void>

@@ -1,5 +1,5 @@
 /**
- * One reader of a download: waits for the blocks that it comes to, and has them fetched before all others.
+ * One reader of a running download. Waits for the blocks that it reads, and has them fetched before all others.
  */
 import type { Clock } from '../../base/ports.ts'
 import { buildManifest, type Manifest } from '../../content/index.ts'
@@ -13,8 +13,8 @@ import { keptManifest } from './jobs/verified-blocks.ts'
 import type { FetchedFile } from './sources/fetched-file.ts'
 import { diskFaultOf, failureOf } from './wait-for-download.ts'
 
-/** A block that does not come is looked for again so often, ms: news are told as they come, their absence is not. */
-const LOOK_MS = 500
+/** The interval between checks for a missing block, in ms. Changes are signalled, but a stall can only be detected by polling. */
+const STALL_CHECK_MS = 500
 
 export interface ReadingPorts {
   files: Pick<PartFiles, 'readBlock' | 'manifestOf'>
@@ -22,7 +22,7 @@ export interface ReadingPorts {
   clock: Clock
   /** Aborts when the node stops. */
   stopped: AbortSignal
-  /** The reader has gone. */
+  /** Called when the reader is closed. */
   onClose(): void
 }
 
@@ -54,11 +54,11 @@ export class DownloadReading implements BlockReader {
   }
 
   /**
-   * Resolves when the size and the hashes of the file are known.
+   * Opens a reader. Resolves once the file's size and block hashes are known.
    *
-   * @param cid - of the file that `item` fetches, or of one in its folder
-   * @param options.timeoutMs - how long to wait for a source, now and later
-   * @throws NodeError as the download, `busy` when its turn does not come in that time, or `bad-input` for a folder
+   * @param cid - the cid of the file that `item` fetches, or of a file in its folder
+   * @param options.timeoutMs - how long to wait for a source, both now and in later reads
+   * @throws NodeError the download's own error, `busy` if the download stays queued for that long, or `bad-input` for a folder
    */
   static async open(
     item: DownloadItem,
@@ -74,7 +74,7 @@ export class DownloadReading implements BlockReader {
       ahead ? { isAhead: true } : Symbol('reader')
     )
     try {
-      reading.#manifest = await reading.#until(signal, file => reading.#manifestOf(file), 'the metadata')
+      reading.#manifest = await reading.#waitUntil(signal, file => reading.#manifestOf(file), 'the metadata')
       return reading
     } catch (error) {
       reading.close()
@@ -93,8 +93,8 @@ export class DownloadReading implements BlockReader {
   async read(block: number, signal: AbortSignal): Promise<Uint8Array> {
     this.#block = block
     this.#file?.readAt(this.#key, block)
-    const bytes = await this.#until(signal, file => this.#blockOf(file, block), `block ${block}`)
-    // A player with a full buffer may take long to ask for the next one.
+    const bytes = await this.#waitUntil(signal, file => this.#blockOf(file, block), `block ${block}`)
+    // Prefetches the next block, because a player with a full buffer may not request it for a long time.
     if (this.#isOpen && this.#block === block && block + 1 < this.manifest.blocks)
       this.#file?.readAt(this.#key, block + 1)
     return bytes
@@ -107,15 +107,15 @@ export class DownloadReading implements BlockReader {
     this.#ports.onClose()
   }
 
-  /** Looks for something whenever there is news of the download. */
-  async #until<T>(
+  /** Retries `probe` whenever the download changes, until it returns a value. */
+  async #waitUntil<T>(
     signal: AbortSignal,
-    look: (file: FetchedFile) => Promise<T | undefined>,
+    probe: (file: FetchedFile) => Promise<T | undefined>,
     what: string
   ): Promise<T> {
     const { clock, stopped } = this.#ports
     const item = this.#item
-    let movedAt = clock.steadyNow()
+    let activeAt = clock.steadyNow()
     let wasQueued = isQueued(item)
     for (;;) {
       signal.throwIfAborted()
@@ -123,22 +123,22 @@ export class DownloadReading implements BlockReader {
       if (item.record.isFolder && item.record.cid === this.#cid) throw notAFileError(this.#cid)
       const seen = item.changes.count
       const file = this.#current()
-      const found = file && (await look(file))
+      const found = file && (await probe(file))
       if (found !== undefined) return found
-      throwIfOver(item)
-      // Sources are waited for from its turn on.
-      if (isMoving(item) || isQueued(item) !== wasQueued) movedAt = clock.steadyNow()
-      else if (clock.steadyNow() - movedAt > this.#timeoutMs) throw this.#timedOut(what)
+      throwIfStopped(item)
+      // The timeout for finding a source restarts when the download leaves the queue.
+      if (isActive(item) || isQueued(item) !== wasQueued) activeAt = clock.steadyNow()
+      else if (clock.steadyNow() - activeAt > this.#timeoutMs) throw this.#timedOut(what)
       wasQueued = isQueued(item)
-      using limit = timeLimit(clock, LOOK_MS, signal, stopped)
+      using limit = timeLimit(clock, STALL_CHECK_MS, signal, stopped)
       await item.changes.after(seen, limit.signal)
     }
   }
 
   #timedOut(what: string): NodeError {
     const { record, job } = this.#item
-    const trouble = record.cid === this.#cid ? job?.trouble : undefined
-    if (trouble?.fault.code === 'bad-content') return trouble
+    const problem = record.cid === this.#cid ? job?.trouble : undefined
+    if (problem?.fault.code === 'bad-content') return problem
     if (!isQueued(this.#item))
       return new NodeError({
         code: 'no-source',
@@ -149,7 +149,10 @@ export class DownloadReading implements BlockReader {
     return new NodeError({ code: 'busy', message })
   }
 
-  /** Another run of a folder has other files; that of an ended one still says where they lie. */
+  /**
+   * Returns the file handle of the current job. Each run of a folder has its own handles; a handle from an ended run still knows
+   * the file's path.
+   */
   #current(): FetchedFile | undefined {
     const { job } = this.#item
     if (this.#file !== undefined && job === this.#job) return this.#file
@@ -173,7 +176,7 @@ export class DownloadReading implements BlockReader {
     const placed = file.placed()
     if (placed !== undefined) return await this.#ports.files.readBlock(placed.path, block)
     const served = file.served()
-    // It may have got its final name just now; then it is read from there.
+    // The part file may just have been renamed; the next attempt then reads from the final path.
     return served?.has(block) ? await served.read(block).catch(() => undefined) : undefined
   }
 }
@@ -194,15 +197,15 @@ function isQueued({ wait }: DownloadItem): boolean {
   return wait !== undefined && wait.reason !== 'no-source'
 }
 
-/** It has open requests, waits in the upload queue of a source, or is being verified. */
-function isMoving({ job }: DownloadItem): boolean {
+/** Whether the download has pending requests, is waiting in a source's upload queue, or is being verified. */
+function isActive({ job }: DownloadItem): boolean {
   return (
     job?.state === 'verifying' ||
     job?.sources.some(({ state }) => state.status === 'active' || state.status === 'busy') === true
   )
 }
 
-function throwIfOver(item: DownloadItem): void {
+function throwIfStopped(item: DownloadItem): void {
   if (item.state.status === 'failed') throw failureOf(item)
   if (item.isWaitingForDisk) throw diskFaultOf(item)
   if (item.record.state === 'paused')

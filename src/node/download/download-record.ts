@@ -1,5 +1,5 @@
 /**
- * What a download fetches, for whom, from where, and what happens to the result.
+ * Download requests and records: a download's content, owner and sources, and what is done with the result.
  */
 
 import type { PeerKey } from '../../base/ports.ts'
@@ -7,44 +7,46 @@ import type { Reason } from '../../base/reasons.ts'
 import type { Entry } from '../../wire/entry.ts'
 import type { DownloadSource, GetRequest, OnExists, RenamedFile, UpdateReport } from '../api/api.ts'
 
-/** A file or folder in a peer's list, whatever its content is by now. */
+/** A file or folder identified by its path at a peer, whatever its current content is. */
 export interface RemotePath {
   peer: PeerKey
   path: string
-  /** The path with the id of its share, once the peer has told it. */
+  /** The path qualified by its share's id, once the peer has reported that id. */
   pinned?: string | undefined
   isFolder?: boolean | undefined
-  /** An account has requested it. */
+  /** Set if an account requested the path, so only public content may be resolved. */
   publicOnly?: true | undefined
-  /** No destination was given for it. */
+  /** The request specified no destination. */
   isDefault?: boolean | undefined
 }
 
 /** A parsed link. Its addresses go to the provider finder. */
 export interface DownloadTarget {
-  /** Empty while the owner of `place` cannot be asked. */
+  /** Empty while the owner of `place` is unreachable. */
   cid: string
-  /** Untrusted text. Default: the cid. */
+  /** The untrusted name of the content. Defaults to the cid. */
   name?: string | undefined
-  /** Its owner offers it to some peers only. */
+  /** The owner shares the content with a restricted audience. */
   restricted?: boolean | undefined
-  /** The peer whose link, row or folder it is. */
+  /** The peer that the link, search row or folder belongs to. */
   from?: PeerKey | undefined
-  /** Of a folder that `from` shares: the id of the share, and the path inside it. */
+  /** For a folder that `from` shares, the share's id and the path inside the share. */
   folder?: { share: string; path: string } | undefined
-  /** It was asked for by its place, and not by its content. */
+  /** The remote path, if the target was requested by path instead of by cid. */
   place?: RemotePath | undefined
-  /** The path under which the user has seen it. */
+  /** The path under which the target was shown to the user. */
   listedAt?: string | undefined
-  /** Where peers list it. */
+  /** The paths at which peers list the content. */
   places?: Array<{ peer: PeerKey; path: string }> | undefined
 }
 
 /**
+ * The party that a download runs for.
+ *
  * - `user`: listed, and runs until it is done
  * - `reader`: listed, and pauses when its last reader leaves
  * - `preview`: not listed, served or saved between runs
- * - `replica`: not listed, and yields to the others
+ * - `replica`: not listed, and yields to other downloads
  */
 export type DownloadOwner = 'user' | 'reader' | 'preview' | 'replica'
 
@@ -55,25 +57,25 @@ export interface DownloadRequest
   extends Omit<GetRequest, 'target'>,
     Pick<DownloadRecord, 'recovery' | 'selection' | 'offer' | 'account'> {
   target: DownloadTarget
-  /** In place of `output`, whose meaning depends on what exists. */
+  /** An exact destination, used instead of `output`, whose meaning depends on what exists on disk. */
   destination?: Destination
   /** Default: `user`. */
   owner?: DownloadOwner
   /** Default: any peer. */
   sources?: SourcePolicy | undefined
-  /** The code of the send that offers it. */
+  /** The code of the send that provides the content. */
   code?: string | undefined
-  /** Decrypts the content. */
+  /** The key that decrypts the content. */
   key?: Uint8Array | undefined
-  /** The copy of the follow that asks. */
+  /** The id of the requesting follow's local copy. */
   copy?: string | undefined
-  /** Lists a peer, so that an update can tell downloads of the same name apart. */
+  /** Lists a peer's entries, so that an update can distinguish between downloads of the same name. */
   entriesOf?(peer: PeerKey, path: string): AsyncIterable<Pick<Entry, 'path' | 'cid'>>
 }
 
-/** One file to fetch: a whole download, or a file of a folder. */
+/** One file to fetch: a single-file download, or one file of a folder. */
 export interface FileTask {
-  /** Of the download. */
+  /** The download's id. */
   id: string
   cid: string
   name: string
@@ -82,13 +84,13 @@ export interface FileTask {
   onExists: OnExists
   sequential: boolean
   sourcePolicy?: SourcePolicy | undefined
-  /** Peers known to have it when it was requested: a link names its source only once. */
+  /** Peers known to have the content when it was requested. Stored because a link names its source only once. */
   peers?: PeerKey[]
   /** Decryption key, kept until the download is done. */
   key?: Uint8Array | undefined
-  /** Bytes; null until the manifest is known. */
+  /** The size in bytes; null until the manifest is known. */
   size: number | null
-  /** Verified bytes when it was last saved. */
+  /** The number of verified bytes when the record was last saved. */
   bytesDone: number
   /** Contributions and bans of earlier runs. */
   sources: DownloadSource[]
@@ -97,35 +99,38 @@ export interface FileTask {
 /** A download as it is saved between runs. */
 export type DownloadRecord = Readonly<RecordFields>
 
-/** Only `DownloadItem` changes them. */
+/** The mutable form of a record. Only `DownloadItem` changes these fields. */
 export interface RecordFields extends FileTask {
   owner: DownloadOwner
-  /** Only `hold` is served to other peers, during the download and after it. */
+  /** How the result is handled. Only `hold` content is served to other peers, during and after the download. */
   finish: 'hold' | 'keep-private' | 'decrypt'
-  /** Where the result is: not `target` when that name was taken. */
+  /** The actual path of the result. Differs from `target` if that name was taken. */
   path: string | null
   isFolder?: boolean
-  /** Its files in the index. An update continues the copy of the download that it replaces. Absent in records of released versions. */
+  /**
+   * The id of the download's local copy in the index. An update reuses the local copy of the download that it replaces. Absent in
+   * legacy records.
+   */
   copy?: string | undefined
-  /** Of a folder whose link names its author, share and path. */
+  /** A folder's author, share and path as a key, if its link names them. */
   identity?: string | undefined
   places?: DownloadTarget['places']
   place?: RemotePath | undefined
-  /** Its place had other content when it was requested. */
+  /** The content at the remote path has changed since the download was requested. */
   changed?: boolean | undefined
-  /** The directory below which it keeps its parent folders. */
+  /** The directory below which the download's parent folders are recreated. */
   tree?: string | undefined
-  /** Its directory did not exist before. */
+  /** The download created its directory. */
   madeFolder?: boolean | undefined
-  /** In the queue; the lowest starts first. Absent in records of released versions. */
+  /** The position in the queue; the lowest starts first. Absent in legacy records. */
   position?: number | undefined
-  /** It is finished, and hidden from the list. */
+  /** The download is finished, and hidden from the list. */
   isCleared?: boolean | undefined
-  /** Of an update: the copies that hold earlier versions. */
+  /** For an update, the ids of the local copies that hold earlier versions. */
   replaces?: string[] | undefined
-  /** The account that requested it. Absent for the node's owner and administrators. */
+  /** The account that requested the download. Absent for the node's owner and administrators. */
   account?: string | undefined
-  /** Subfolders that would mix with an unrelated download: by their path in the source, the name that each gets instead. */
+  /** Local names, by source path, for the subfolders that would otherwise merge with an unrelated download. */
   apart?: Record<string, string> | undefined
   /** The exact names of the only files to fetch, directly inside the folder. */
   names?: string[] | undefined
@@ -133,44 +138,46 @@ export interface RecordFields extends FileTask {
   trash?: string | undefined
   /** Patterns that select files of a folder. */
   only?: string[]
-  /** It fetches files of a share back from its followers. They count as received privately only with `isPrivate`. */
+  /**
+   * Set if the download recovers a share's files from its followers. The files count as received privately only with `isPrivate`.
+   */
   recovery?: { share: string; isPrivate: boolean } | undefined
-  /** The cids of the only files and subfolders to fetch. It is not saved: a recovery repeats its request. */
+  /** The cids of the only files and subfolders to fetch. Not saved, because a recovery repeats its request. */
   selection?: ReadonlySet<string> | undefined
-  /** `only` excludes something. */
+  /** The `only` patterns exclude part of the folder. */
   filtered?: boolean
-  /** Patterns of `only` that match nothing. */
+  /** The `only` patterns that match nothing. */
   unmatched?: string[] | undefined
-  /** The code of its send, kept until the sender has its receipt or has stopped. */
+  /** The send code, retained until the sender has received the receipt or has stopped. */
   code?: string | undefined
-  /** The offer that was accepted. The download is cancelled if it exceeds that size. */
+  /** The accepted offer. The download is cancelled if it exceeds the offered size. */
   offer?: { from: PeerKey; size: number } | undefined
-  /** When the code was given, if that was after `createdAt`. */
+  /** The time at which the code was entered, if later than `createdAt`. */
   codeAt?: number | undefined
-  /** Of an Internet code: the DHT that was named for it. */
+  /** For an Internet code, the bootstrap nodes of the DHT that was specified with it. */
   rendezvous?: string[] | undefined
-  /** The source's name for it, when `target` has a portable form of that name. */
+  /** The name at the source, if `target` uses a portable form of that name. */
   sourceName?: string
   renamed?: RenamedFile[]
   /** Existing files that were kept instead of the downloaded ones. */
   skipped?: string[]
-  /** It replaces an earlier download at `target`. */
+  /** Set if the download replaces an earlier download at `target`. */
   update?: { isConfirmed: boolean } | undefined
   updated?: UpdateReport | undefined
-  /** Of a finished file: it was not there before. */
+  /** Whether a finished single file was written, as opposed to found or skipped. */
   wasWritten?: boolean | undefined
   state: 'unfinished' | 'paused' | 'done' | 'failed'
   error: string | null
-  /** Of `error`. A stored record may hold a reason that this version does not know. */
+  /** The reason code of `error`. A stored record may hold a code that this version does not know. */
   reason?: Reason | undefined
-  /** ms since the epoch. */
+  /** The creation time, in ms since the epoch. */
   createdAt: number
   finishedAt: number | null
   /** Modification time of the finished file, to detect later edits. */
   mtimeMs: number | null
 }
 
-/** Where a request is saved, and under which name it is listed. */
+/** Where a download is saved, and the name under which it is listed. */
 export type Destination = Pick<DownloadRecord, 'name' | 'target' | 'sourceName' | 'tree' | 'apart'>
 
 export function newRecord(
@@ -229,12 +236,15 @@ export function isSameRemotePath(a: RemotePath | undefined, b: RemotePath | unde
   return a.pinned && b.pinned ? a.pinned === b.pinned : a.path === b.path
 }
 
-/** The size of a folder is an estimate until its files have arrived. */
+/**
+ * Whether a download is larger than its accepted offer. A folder's size is only an estimate, so its received bytes are compared
+ * instead.
+ */
 export function exceedsOffer({ offer, isFolder, size }: DownloadRecord, bytesDone = 0): boolean {
   return offer !== undefined && Math.max(bytesDone, isFolder ? 0 : (size ?? 0)) > offer.size
 }
 
-/** Whether the private ledger records its files. */
+/** Whether the private ledger records the download's files. */
 export function isReceivedPrivately({ finish, recovery }: DownloadRecord): boolean {
   return finish !== 'hold' && recovery?.isPrivate !== false
 }
@@ -251,7 +261,7 @@ export function updateOf({ update, yes }: DownloadRequest): DownloadRecord['upda
   return update ? { isConfirmed: yes === true } : undefined
 }
 
-/** Whether a finished update knows everything that an earlier one knew. Repeated updates would otherwise fill the list. */
+/** Whether the finished update `latest` supersedes an earlier update's record. Repeated updates would otherwise fill the list. */
 export function isOutdatedBy(earlier: DownloadRecord, latest: DownloadRecord): boolean {
   if (earlier === latest || earlier.updated === undefined || latest.updated === undefined) return false
   return earlier.target === latest.target && earlier.copy === latest.copy
@@ -267,8 +277,9 @@ export function satisfiesRequest(
   if (key !== undefined || record.finish === 'decrypt')
     return key !== undefined && record.key !== undefined && Buffer.compare(key, record.key) === 0
   if (record.state !== 'done') return true
-  // What is on disk now decides what an update has to do and to report.
+  // An update is never reused, because its work and its report depend on the files currently on disk.
   if (update || record.updated !== undefined) return false
-  const isBeside = record.path !== record.target || record.renamed?.some(({ reason }) => reason === 'exists')
-  return !(onExists === 'overwrite' && isBeside)
+  const wasRenamed =
+    record.path !== record.target || record.renamed?.some(({ reason }) => reason === 'exists')
+  return !(onExists === 'overwrite' && wasRenamed)
 }

@@ -1,5 +1,5 @@
 /**
- * Decides which download answers a request: a finished one, an unfinished one that it joins, or a new one.
+ * Matches a request to a download: a finished one that it reuses, an unfinished one that it joins, or a new one.
  */
 
 import { resolve } from 'node:path'
@@ -32,7 +32,7 @@ import { refuseBlocked } from './sources/usable-content.ts'
 
 export interface RequestOutcome {
   item: DownloadItem
-  /** It had finished before the request. */
+  /** The download had finished before the request. */
   isReused?: boolean
 }
 
@@ -41,7 +41,7 @@ export class DownloadRequests {
   readonly #runner: DownloadRunner
   readonly #options: DownloadsOptions
   readonly #resolver: RemotePathResolver
-  /** Identical requests take turns, so that they share one download. */
+  /** Serialises identical requests, so that they share one download. */
   readonly #requests = new TaskLanes(1)
 
   constructor(
@@ -56,9 +56,9 @@ export class DownloadRequests {
     this.#options = options
   }
 
-  /** The download that a request starts, joins or finds finished. */
+  /** Returns the download that a request starts, joins or reuses. */
   async answer(given: DownloadRequest): Promise<RequestOutcome> {
-    const request = given.update && !given.copy ? this.#asBefore(given) : given
+    const request = given.update && !given.copy ? this.#withEarlierOptions(given) : given
     const find = async (): Promise<RequestOutcome> => {
       const destination = await freeDestination(request, this.#list.records(), this.#options)
       return await this.#requests.run(`${request.target.cid} ${destination.target}`, () =>
@@ -95,8 +95,11 @@ export class DownloadRequests {
     }
   }
 
-  /** An update finds a download that has kept its parent folders, unless there is also one that has not. */
-  #asBefore(request: DownloadRequest): DownloadRequest {
+  /**
+   * Gives an update the name and `parents` setting of earlier downloads of its target. `parents` is inferred only if all of them
+   * used it.
+   */
+  #withEarlierOptions(request: DownloadRequest): DownloadRequest {
     const { target, output } = request
     const { folder } = this.#options
     const identity = identityOf(target)
@@ -109,11 +112,14 @@ export class DownloadRequests {
       .filter(record => isEarlier(record) && isInside(folder, record.target))
     const hadParents =
       output === undefined && earlier.length > 0 && earlier.every(({ tree }) => tree === resolve(folder))
-    return { ...request, target: this.#namedAsBefore(target), parents: request.parents ?? hadParents }
+    return { ...request, target: this.#withEarlierName(target), parents: request.parents ?? hadParents }
   }
 
-  /** A share gains and loses the suffix of its name as others with that name come and go. */
-  #namedAsBefore(target: DownloadTarget): DownloadTarget {
+  /**
+   * Reuses an earlier download's name, because a share's name gains or loses a suffix as other shares with that name are added or
+   * removed.
+   */
+  #withEarlierName(target: DownloadTarget): DownloadTarget {
     const [identity, name = ''] = [identityOf(target), target.name]
     const names = this.#list
       .records()
@@ -128,9 +134,9 @@ export class DownloadRequests {
     const { cid, place } = request.target
     const isEarlierVersion = ({ record, isRead }: DownloadItem): boolean =>
       isSameRemotePath(record.place, place) && !isRead && record.state !== 'done' && !record.update
-    const isItsDestination = ({ record }: DownloadItem): boolean =>
+    const hasSameDestination = ({ record }: DownloadItem): boolean =>
       record.target === destination.target ||
-      // The directory of a folder is chosen when its owner has answered.
+      // A folder's directory is chosen only after its owner has responded.
       ((cid === '' || record.cid === '') &&
         request.output === undefined &&
         record.place?.isDefault === true &&
@@ -138,7 +144,7 @@ export class DownloadRequests {
     const isSame = (item: DownloadItem): boolean =>
       ((cid !== '' && item.record.cid === cid) ||
         (place !== undefined && !request.update && isEarlierVersion(item))) &&
-      isItsDestination(item)
+      hasSameDestination(item)
     const same = this.#list.items().filter(isSame)
     for (const item of [...same].reverse()) {
       await item.notEnding()
@@ -149,7 +155,7 @@ export class DownloadRequests {
         if (cid !== '' && cid !== item.record.cid) await this.#resolver.restart(item)
         await item.onRequested(request, earlier?.map(copyOf))
         item.adoptCode(request, this.#options.clock.now())
-        await this.#keep(item)
+        await this.#persist(item)
         return { item }
       }
       if (item.isReplica || !(await this.isIntact(item.record))) continue
@@ -166,7 +172,7 @@ export class DownloadRequests {
     const skipped = await fileToSkip(target, request.onExists, this.#options.files)
     const { clock, random, self } = this.#options
     const now = clock.now()
-    // Several nodes may put their downloads into one folder, and each knows its own by this.
+    // Several nodes may download into one folder. The PeerId suffix lets each node recognise its own part files.
     const id = `${Buffer.from(random.bytes(6)).toString('hex')}_${self.slice(-4)}`
     const record = newRecord(id, request, destination, now)
     if (skipped !== undefined) {
@@ -179,7 +185,7 @@ export class DownloadRequests {
         mtimeMs,
         skipped: [target]
       }
-      // It is the answer, but it was never compared with the cid, so it is not remembered as a download.
+      // The existing file satisfies the request, but was never compared with the cid, so it is not stored as a download.
       return new DownloadItem({ ...record, ...result }, undefined, this.#options)
     }
     const item = new DownloadItem(
@@ -190,7 +196,7 @@ export class DownloadRequests {
     this.#resolver.onResolved(item)
     this.#list.add(item)
     try {
-      await this.#keep(item)
+      await this.#persist(item)
     } catch (error) {
       await this.#list
         .remove(item, () => item.interrupt('not kept'))
@@ -202,12 +208,12 @@ export class DownloadRequests {
     return item
   }
 
-  /** Gives the record of an update the versions that it replaces, and cancels the unfinished ones. */
+  /** Adds the replaced versions to an update's record, and cancels their unfinished downloads. */
   async #asUpdate(record: DownloadRecord, request: DownloadRequest): Promise<DownloadRecord> {
     const { placed } = this.#options
     const earlier = await this.#earlierVersions(request, record)
     const copy = request.copy ?? earlier?.[0]?.copy ?? record.id
-    // The folder of an ended follow is the user's to update.
+    // Once a follow has ended, the user may update its folder.
     if (request.copy === undefined && placed.copy(copy)?.follow !== undefined)
       placed.write(copy, { copy: { follow: undefined } })
     const isPaused = this.#list.at(record.target).some(other => other.staysPausedFor(request))
@@ -222,14 +228,17 @@ export class DownloadRequests {
     return update
   }
 
-  /** Unfinished downloads of other versions would write over an update. The index keeps the files that they delivered. */
+  /**
+   * Cancels unfinished downloads of other versions, which would overwrite the update. The index retains the files that they
+   * saved.
+   */
   async #supersede({ target, replaces }: DownloadRecord): Promise<void> {
     for (const item of this.#list.at(target))
       if (item.record.state !== 'done' && replaces?.includes(copyOf(item.record)) !== false)
         await this.#runner.cancel(item)
   }
 
-  /** Undefined for a follow, which owns its destination. */
+  /** Finds the downloads that an update replaces. Returns undefined for a follow, which owns its destination. */
   async #earlierVersions(
     request: DownloadRequest,
     { target }: Destination
@@ -240,7 +249,7 @@ export class DownloadRequests {
   }
 
   /** Saves a download before it is acknowledged, so that it resumes after a crash. */
-  async #keep(item: DownloadItem): Promise<void> {
+  async #persist(item: DownloadItem): Promise<void> {
     const { record } = item
     const known = item.isUnresolved
       ? [(record.place as RemotePath).peer]

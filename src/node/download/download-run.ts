@@ -1,5 +1,5 @@
 /**
- * One run of a download: the jobs that it needs, one after the other, until they finish or it is halted.
+ * One run of a download: executes the required jobs in sequence, until they finish or the run is halted.
  */
 
 import type { PeerKey } from '../../base/ports.ts'
@@ -18,50 +18,50 @@ import type { Placement } from './placing/placement.ts'
 import { SourcePool } from './sources/source-pool.ts'
 import { hasEnded, isRefusal } from './sources/source-state.ts'
 
-/** A run without a source for so long, ms, gives up its turns and its disk space: most sources answer within a second. */
-const STARVED_MS = 3_000
-/** The same when a source has refused it, and no other is left. */
-const REFUSED_MS = 500
+/** The time without a source after which a run releases its slots and disk space, in ms. Most sources respond within a second. */
+const STALL_MS = 3_000
+/** The shorter stall timeout that applies when a source has refused and no other source remains, in ms. */
+const REFUSED_STALL_MS = 500
 
 export interface FinishedRun {
   result: DownloadResult
   placement: Placement
-  /** Nothing had to be saved. */
+  /** The content was already at the destination, so nothing had to be saved. */
   wasThere: boolean
 }
 
 export interface DownloadRunOptions {
-  /** The verified blocks that an earlier run of a file has left. */
+  /** The bitmap of verified blocks from an earlier run of a single file. */
   flags: Uint8Array | undefined
-  /** Where each reader of a file is. */
+  /** The block that each reader of a single file is reading. */
   readers: ReadonlyMap<ReaderId, number>
   /** Called before `job` is cleared. */
   onJobEnded(): void
 }
 
 export class DownloadRun {
-  /** Settles when its outcome is recorded. */
+  /** Resolves when the run's outcome has been recorded. */
   readonly ended = Promise.withResolvers<void>()
-  /** The sources at which it has had a turn. */
+  /** The sources at which this run has been granted a slot. */
   readonly turns = new Set<PeerKey>()
   readonly #halt = new AbortController()
   #job: Job | undefined
   #servingJob: DownloadJob | FolderJob | undefined
   #jobsEnded: Promise<unknown> = Promise.resolve()
   #expected: readonly PeerKey[]
-  /** When it began, or last gained a peer that is expected to have the content. */
-  #hopefulAt: number
+  /** The time at which the run began, or last gained a peer that is expected to have the content. */
+  #expectedAt: number
 
   constructor(expected: readonly PeerKey[], now: number) {
     this.#expected = expected
-    this.#hopefulAt = now
+    this.#expectedAt = now
   }
 
   get job(): Job | undefined {
     return this.#job
   }
 
-  /** As `job`, but it stays while the result is being recorded and reshared. */
+  /** The same as `job`, but still set while the result is being recorded and reshared. */
   get servingJob(): DownloadJob | FolderJob | undefined {
     return this.#servingJob
   }
@@ -70,7 +70,7 @@ export class DownloadRun {
     return this.#halt.signal
   }
 
-  /** Every source that it has tried has left. */
+  /** Whether every source that the run has tried has left. */
   get hasLostSources(): boolean {
     const tried = this.#job?.sources ?? []
     return tried.length > 0 && tried.every(({ state }) => state.status === 'left')
@@ -80,7 +80,7 @@ export class DownloadRun {
     return this.hasLostSources && this.#job?.sources.some(({ state }) => isRefusal(state)) === true
   }
 
-  /** The sources that have answered and are still there. */
+  /** The sources that have responded and are still available. */
   get answering(): PeerKey[] {
     if (this.#job?.hasSource !== true) return []
     const delivering = this.#job.sources.filter(
@@ -89,25 +89,29 @@ export class DownloadRun {
     return [...this.#job.pool.heard(), ...delivering.map(({ peer }) => peer)]
   }
 
-  /** The sources at which it has open requests. */
+  /** The sources at which the run has pending requests. */
   get active(): PeerKey[] {
     return this.#job?.sources.flatMap(({ peer, state }) => (state.status === 'active' ? peer : [])) ?? []
   }
 
   isStarved(now: number): boolean {
     if (this.#job?.hasSource) return false
-    const silentMs = now - Math.max(this.#hopefulAt, this.#job?.fedAt ?? -Infinity)
-    return silentMs >= STARVED_MS || (silentMs >= REFUSED_MS && this.isRefused)
+    const silentMs = now - Math.max(this.#expectedAt, this.#job?.fedAt ?? -Infinity)
+    return silentMs >= STALL_MS || (silentMs >= REFUSED_STALL_MS && this.isRefused)
   }
 
-  /** @returns whether a new run would use one of these peers sooner than this one, which may be in its backoff */
+  /**
+   * Sets the peers that are expected to have the content.
+   *
+   * @returns whether a new run would use one of these peers sooner than this run, which may be in backoff
+   */
   expect(peers: readonly PeerKey[], now: number): boolean {
     const added = peers.filter(peer => !this.#expected.includes(peer))
     this.#expected = peers
     if (added.length === 0) return false
     const job = this.#job
     const isIdle = job?.state === 'finding' && !job.hasSource && (this.hasLostSources || this.isStarved(now))
-    this.#hopefulAt = now
+    this.#expectedAt = now
     return isIdle && !job.sources.some(({ peer, state }) => added.includes(peer) && !hasEnded(state))
   }
 
@@ -115,7 +119,7 @@ export class DownloadRun {
     this.#servingJob = undefined
   }
 
-  /** Resolves when its jobs have ended. */
+  /** Aborts the run, and resolves when its jobs have ended. */
   async halt(reason: string): Promise<void> {
     this.#halt.abort(new Error(reason))
     await this.#jobsEnded
@@ -124,15 +128,15 @@ export class DownloadRun {
   async fetch(record: DownloadRecord, ports: JobPorts, options: DownloadRunOptions): Promise<FinishedRun> {
     this.halted.throwIfAborted()
     const running = this.#runJobs(record, ports, options)
-    // Without the result, which has an entry for each file of a folder.
+    // Drops the result to save memory, because it has an entry for each file of a folder.
     this.#jobsEnded = Promise.allSettled([running]).then(() => undefined)
     return await running
   }
 
   async #runJobs(record: DownloadRecord, ports: JobPorts, options: DownloadRunOptions): Promise<FinishedRun> {
-    const whole = this.#expected.filter(peer => !ports.candidates.holders.includes(peer))
+    const fullProviders = this.#expected.filter(peer => !ports.candidates.holders.includes(peer))
     const pool = new SourcePool(
-      { ...record, peers: [...new Set([...(record.peers ?? []), ...whole])] },
+      { ...record, peers: [...new Set([...(record.peers ?? []), ...fullProviders])] },
       ports
     )
     const isFirstRun = record.path === null

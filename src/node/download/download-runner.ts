@@ -1,5 +1,5 @@
 /**
- * Performs the runs that the scheduler begins, and retries the downloads that a disk fault has ended.
+ * Executes the runs that the scheduler starts, and retries downloads that stopped with a disk fault.
  */
 
 import { dirname, join } from 'node:path'
@@ -49,7 +49,7 @@ export class DownloadRunner {
 
   async start(stopped: AbortSignal): Promise<void> {
     this.stopped = stopped
-    this.folderAway = await this.#whyAway(this.#options.folder)
+    this.folderAway = await this.#mountProblem(this.#options.folder)
     this.scheduling.start(stopped)
     this.every(POLL_MS, () => this.scheduling.poll())
     this.every(POLL_MS, () => this.scheduling.measureDisks())
@@ -58,7 +58,7 @@ export class DownloadRunner {
       if (await this.#resolver.poll(stopped)) await this.scheduling.soon()
     })
     this.every(DISK_CHECK_MS, () => this.#retryDisks())
-    // For throttled progress, and for states that depend on the queue.
+    // Reports throttled progress, and state changes that depend on the queue.
     this.every(POLL_MS, async () => {
       for (const item of this.#list.items()) this.#reportProgress(item)
     })
@@ -70,7 +70,7 @@ export class DownloadRunner {
     while (this.#working.size > 0) await Promise.all(this.#working)
   }
 
-  /** `stop` waits for this work: a record that is not saved is a file that is fetched twice. */
+  /** Registers background work that `stop` waits for, because an unsaved record would cause a file to be fetched twice. */
   track(work: Promise<unknown>): void {
     const tracked = work
       .catch(error => this.#options.onError?.(error))
@@ -84,7 +84,7 @@ export class DownloadRunner {
     this.stopped.addEventListener('abort', cancelTimer)
   }
 
-  /** Removes a download and its part files. The files that it has placed stay. */
+  /** Removes a download and its part files. Files that it has already placed are kept. */
   async cancel(item: DownloadItem): Promise<void> {
     const { ledger, placed, onError } = this.#options
     const { record } = item
@@ -109,14 +109,14 @@ export class DownloadRunner {
     await files.remove({ id, target: beside ? join(dirname(target), beside) : target })
   }
 
-  /** Never rejects: what goes wrong is the download's state. */
+  /** Executes one run. Never rejects: a failure is recorded in the download's state. */
   async #perform(item: DownloadItem, run: DownloadRun): Promise<void> {
     const { record } = item
     const before = record.bytesDone
     try {
       await this.#resolver.refresh(item, run.halted)
       using _writing = this.#options.destinations.write(record.copy)
-      // With nothing to update, it is an ordinary download.
+      // An update whose destination does not exist is an ordinary download.
       const isNew =
         record.update !== undefined &&
         record.path === null &&
@@ -125,7 +125,7 @@ export class DownloadRunner {
       const finished = await item.fetch(run, await this.#portsFor(item, run))
       if (isNew) finished.result.updated = undefined
       void this.scheduling.soon()
-      await this.#joinGroup(item)
+      await this.#joinBatch(item)
       await finishDownload(item, finished, this.#options, run.halted)
       this.track(this.#list.prune(record))
       this.track(this.#retryDisks(finished.result.path))
@@ -134,7 +134,7 @@ export class DownloadRunner {
     }
     run.stopServing()
     this.scheduling.settleDisk(item)
-    // An early listing leaves nothing that is worth a write to the disk.
+    // A run that only prefetched the listing has no state worth saving.
     const wasListing =
       item.wait?.reason === 'source-busy' && record.bytesDone === before && record.path === null
     if (!wasListing) await this.#list.save(item)
@@ -142,8 +142,10 @@ export class DownloadRunner {
     void this.scheduling.soon()
   }
 
-  /** Small downloads are recorded and reshared in groups, which share their writes. Meanwhile, the next ones start. */
-  async #joinGroup(item: DownloadItem): Promise<void> {
+  /**
+   * Batches small downloads, so that recording and resharing them share disk writes. The next downloads start in the meantime.
+   */
+  async #joinBatch(item: DownloadItem): Promise<void> {
     const mayGroup = ({ isSmall, kind }: DownloadItem): boolean => isSmall && kind === 'file'
     if (!mayGroup(item)) return
     await this.scheduling.soon()
@@ -166,7 +168,7 @@ export class DownloadRunner {
       { ...this.#options, replaceable, progress: item },
       run.halted
     )
-    // With the nodes of an offline owner's folder, any peer that has its files is enough.
+    // If the directory nodes of an offline owner's folder are cached, any peer that has the files can serve the download.
     const { place, cid, size, names, only } = item.record
     const found = place?.isFolder ? await this.#options.remotePaths?.keptFolder?.(place) : undefined
     const kept = found?.tree.cid === cid ? found : undefined
@@ -195,7 +197,7 @@ export class DownloadRunner {
     if (this.#list.viewOf(item).isDue(this.#options.clock.steadyNow())) this.#list.report(item)
   }
 
-  /** Remembered at once: another run may need no source any more. */
+  /** Saves the restriction immediately, because a later run may finish without contacting a source that would report it. */
   #onRestricted(item: DownloadItem): void {
     if (!item.restrict()) return
     this.track(this.#list.save(item))
@@ -211,21 +213,25 @@ export class DownloadRunner {
     if (!isDiskPause(error)) return item.fail(error)
     const pause = await DiskPause.begin(item.record, item.diskFaults + 1, this.#options)
     const isAway = 'isAway' in (error as NodeError).fault
-    const problem = (!isAway && (await this.#ifMoved(item.record))) || problemOf(error)
+    const problem = (!isAway && (await this.#movedFolderProblem(item.record))) || problemOf(error)
     if (!halted.aborted) item.onDiskFault(problem, pause, isAway)
   }
 
-  /** The fault of one file would not tell the user that its whole folder is gone. */
-  async #ifMoved({ isFolder, path, update }: DownloadRecord): Promise<Problem | undefined> {
+  /** Returns a problem if the download's folder was moved or deleted, which the error of a single file would not reveal. */
+  async #movedFolderProblem({ isFolder, path, update }: DownloadRecord): Promise<Problem | undefined> {
     const { files, onError } = this.#options
     if (!isFolder || path === null || update !== undefined) return undefined
-    const isGone = await files.stat(path).then(facts => facts === undefined, onError ?? (() => false))
-    return isGone
+    const isMissing = await files.stat(path).then(stats => stats === undefined, onError ?? (() => false))
+    return isMissing
       ? { message: `${path} was moved or deleted, and will be downloaded again unless you move it back` }
       : undefined
   }
 
-  /** Goes on with those whose disk may take something by now. `written`: path of a download that its disk took just now. */
+  /**
+   * Retries the downloads whose disk may be writable again.
+   *
+   * @param written - the path of a download that has just been written successfully
+   */
   async #retryDisks(written?: string): Promise<void> {
     const { clock, dataFolder } = this.#options
     let dataDisk: ReturnType<typeof diskAt> | undefined
@@ -244,17 +250,17 @@ export class DownloadRunner {
 
   /** Resumes the downloads whose disk is mounted again. */
   async #retryMounts(): Promise<void> {
-    if (this.folderAway !== undefined) this.folderAway = await this.#whyAway(this.#options.folder)
+    if (this.folderAway !== undefined) this.folderAway = await this.#mountProblem(this.#options.folder)
     for (const item of this.#list.items()) {
       const { state, record } = item
       if (state.status !== 'disk-fault' || !state.isAway) continue
-      const isBack = (await this.#whyAway(record.target)) === undefined
-      if (isBack && item.state === state) item.reopen()
+      const isMounted = (await this.#mountProblem(record.target)) === undefined
+      if (isMounted && item.state === state) item.reopen()
     }
     void this.scheduling.soon()
   }
 
-  #whyAway(path: string): Promise<string | undefined> {
+  #mountProblem(path: string): Promise<string | undefined> {
     return this.#options.files.checkMounted(path).then(
       () => undefined,
       (error: Error) => error.message

@@ -1,5 +1,5 @@
 /**
- * Gives the scheduler the facts of the downloads, and has them carry out its decisions.
+ * Passes snapshots of the downloads to the scheduler, and applies its decisions to them.
  */
 import { dirname } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
@@ -17,9 +17,12 @@ import type { DiskClaim, DownloadSnapshot } from './scheduling/scheduler-types.t
 import type { ConnectionOf } from './sources/source-candidates.ts'
 import { ENOUGH_SOURCES } from './sources/swarm-runner.ts'
 
-/** Cids that are looked up in the catalog at each poll. */
+/** The number of cids looked up in the catalog per poll. */
 const LOOKUPS_PER_POLL = 500
-/** A running folder needs another source less urgently, and each of its files takes a lookup, ms. */
+/**
+ * The interval between source lookups for running folders, in ms. They need new sources less urgently, and each of their files
+ * costs a lookup.
+ */
 const RUNNING_LOOKUP_MS = 10_000
 
 type SchedulerPorts = Pick<JobPorts, 'onListed' | 'reserve' | 'requester' | 'hasTurn' | 'expected'>
@@ -33,7 +36,7 @@ export class DownloadScheduling {
   readonly #servedAt = new Map<string, number>()
   #starts = 0
   #schedule: Schedule | undefined
-  /** The downloads that the last schedule has considered. They include all that have a run. */
+  /** The downloads that the last schedule considered, including every download that has a run. */
   #front: readonly DownloadItem[] = []
   #next: Promise<void> | undefined
   /** The downloads that this round of lookups has not reached yet. */
@@ -41,7 +44,7 @@ export class DownloadScheduling {
   #runningLookedUpAt = 0
   #stopped = AbortSignal.abort()
 
-  /** @param perform - performs a run that has begun */
+  /** @param perform - executes a newly started run */
   constructor(
     list: DownloadList,
     options: DownloadsOptions,
@@ -59,12 +62,12 @@ export class DownloadScheduling {
     this.#decide(this.#list.inOrder())
   }
 
-  /** Considers only the front of the queue, so that a long one is cheap to advance. */
+  /** Reschedules immediately. Considers only the front of the queue, so that a long queue is cheap to advance. */
   now(): void {
     this.#decideFront(this.#list.inOrder())
   }
 
-  /** As `now`, after a request. A new download is the last in the queue, so the rest of the front is known. */
+  /** Reschedules after a request. A new download is last in the queue, so the cached front of the queue can be reused. */
   onRequested(item: DownloadItem): void {
     const isNew = this.#list.inOrder().at(-1) === item
     this.#decideFront(
@@ -74,7 +77,7 @@ export class DownloadScheduling {
     )
   }
 
-  /** As `now`, once for all the changes of this turn of the event loop. */
+  /** Reschedules once for all the changes made in the current event-loop tick. */
   soon(): Promise<void> {
     this.#next ??= new Promise<void>(resolve => setImmediate(resolve)).then(() => {
       this.#next = undefined
@@ -83,7 +86,7 @@ export class DownloadScheduling {
     return this.#next
   }
 
-  /** Notices what no event reports: connections, new providers and lost sources. */
+  /** Polls for changes that no event reports: connections, new providers and lost sources. */
   async poll(): Promise<void> {
     this.#gate.prune()
     await this.#lookUpSources()
@@ -99,7 +102,7 @@ export class DownloadScheduling {
       Array.from(
         Map.groupBy(claiming, ({ diskId }) => diskId),
         async ([id, items]) => {
-          // A disk that was mounted again may have another id.
+          // A remounted disk may have a different id.
           if (((await this.#measure(items[0] as DownloadItem)) ?? id) === id) return
           for (const item of items) if (item.wait?.reason === 'disk') item.reopen()
         }
@@ -107,7 +110,7 @@ export class DownloadScheduling {
     )
   }
 
-  /** Call it when a run has written its last byte. */
+  /** Deducts the bytes that a download has written from its disk claim. Must be called when a run has written its last byte. */
   settleDisk(item: DownloadItem): void {
     const written = item.settleDisk()
     if (written !== undefined) this.#disks.onWritten(written.id, written.bytes)
@@ -118,7 +121,7 @@ export class DownloadScheduling {
       id: item.record.id,
       isAbandoned: () => item.isAbandoned,
       mayRun: () => {
-        // It has just found a source.
+        // The download has just found a source.
         if (item.state.status === 'searching') void this.soon()
         return item.state.status === 'running' && !item.isAbandoned
       },
@@ -174,23 +177,23 @@ export class DownloadScheduling {
     this.#schedule = schedule({ downloads, freeBytes: this.#disks.freeBytes, servedAt: this.#servedAt }, now)
     const behindReaders = this.#gate.behindReaders()
     let hasGranted = false
-    for (const [i, facts] of downloads.entries()) {
-      const [item, decision] = [scheduled[i] as DownloadItem, this.#schedule.decisions.get(facts.id)]
+    for (const [i, snapshot] of downloads.entries()) {
+      const [item, decision] = [scheduled[i] as DownloadItem, this.#schedule.decisions.get(snapshot.id)]
       if (decision === undefined) continue
-      if (decision.action === 'run' && facts.status !== 'running')
-        this.#servedAt.set(facts.account, ++this.#starts)
+      if (decision.action === 'run' && snapshot.status !== 'running')
+        this.#servedAt.set(snapshot.account, ++this.#starts)
       hasGranted ||=
         decision.action === 'run' &&
-        (facts.status === 'searching' || decision.turns.some(peer => !facts.turns.includes(peer)))
+        (snapshot.status === 'searching' || decision.turns.some(peer => !snapshot.turns.includes(peer)))
       const problem =
         'reason' in decision && decision.reason === 'disk'
-          ? (item.wait?.problem ?? this.#lackOfSpace(item, facts, downloads))
+          ? (item.wait?.problem ?? this.#lackOfSpace(item, snapshot, downloads))
           : undefined
-      const run = item.obey(decision, facts, {
+      const run = item.obey(decision, snapshot, {
         connectionOf,
         now,
         problem,
-        isBehindReader: behindReaders.has(facts.id)
+        isBehindReader: behindReaders.has(snapshot.id)
       })
       if (run !== undefined) this.#perform(item, run)
     }
@@ -208,7 +211,7 @@ export class DownloadScheduling {
   }
 
   #measure(item: DownloadItem, mayReuse = false): Promise<number | undefined> {
-    // The measurement will include what has been written by now.
+    // Settles the claims first, because the measurement will include the bytes written so far.
     if (!mayReuse) for (const each of this.#front) this.settleDisk(each)
     return this.#disks.measure(directoryOf(item), { mayReuse })
   }
@@ -231,7 +234,7 @@ export class DownloadScheduling {
     }
   }
 
-  /** The connections of this moment. */
+  /** Returns a memoised lookup of the current connections. */
   #connections(): ConnectionOf {
     const known = new Map<PeerKey, number | undefined>([[this.#options.self, 0]])
     return peer => {

@@ -1,5 +1,5 @@
 /**
- * A download as the API shows it.
+ * Renders a download for the API.
  */
 import { withReason } from '../../base/reasons.ts'
 import { blockCount } from '../../content/index.ts'
@@ -10,11 +10,11 @@ import { piecesOf } from './pieces.ts'
 import { RecentRate } from './recent-rate.ts'
 import { isBanned, isRefusal, stateOf } from './sources/source-state.ts'
 
-/** Peers that a waiting download names. */
+/** The maximum number of peers listed in `waitingFor`. */
 const MAX_AWAITED = 3
 /** Interval between two progress events of one download, ms. */
 const PROGRESS_MS = 250
-/** Each event lists all sources, so in a crowd the interval is this long for each of them, ms. */
+/** The progress interval per source, in ms. Each event lists all sources, so events are less frequent when there are many. */
 const PROGRESS_MS_PER_SOURCE = 50
 
 export class DownloadView {
@@ -34,12 +34,12 @@ export class DownloadView {
     return Math.max(PROGRESS_MS, PROGRESS_MS_PER_SOURCE * this.#shownSources)
   }
 
-  /** Changes whenever `render` does. */
+  /** A key that changes whenever the result of `render` does. */
   get revision(): string {
     return `${this.#item.changes.count} ${this.#state()}`
   }
 
-  /** Whether `progressMs` have passed since it was last true. */
+  /** Whether `progressMs` has elapsed since this method last returned true. */
   isDue(now: number): boolean {
     if (now - this.#reportedAt < this.progressMs) return false
     this.#reportedAt = now
@@ -109,7 +109,7 @@ export class DownloadView {
     return (run?.job ?? run?.servingJob)?.state ?? 'finding'
   }
 
-  /** It names its sources, or the offline peers that have not refused it. */
+  /** Returns why the download is waiting and for which peers: its sources, or the offline peers that have not refused it. */
   #wait(
     state: Download['state'],
     sources: readonly DownloadSource[]

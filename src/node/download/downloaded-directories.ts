@@ -1,5 +1,5 @@
 /**
- * Which downloaded folders are, or will be, in a directory, and what they contain.
+ * Finds the downloaded folders that occupy, or will occupy, a directory, and lists their contents.
  */
 
 import { basename, dirname, join, sep } from 'node:path'
@@ -12,8 +12,8 @@ import { timeLimit } from '../timing/time-limit.ts'
 import type { DownloadsOptions } from './download-ports.ts'
 import { copyOf, type DownloadRecord, identityOf, type RemotePath } from './download-record.ts'
 
-/** The content of a folder that cannot be listed in this time is unknown, ms. */
-const LIST_MS = 10_000
+/** The timeout for listing a remote folder, in ms. After it, the folder's content is treated as unknown. */
+const LIST_TIMEOUT_MS = 10_000
 
 export type DownloadedDirectoryPorts = Pick<
   DownloadsOptions,
@@ -22,9 +22,9 @@ export type DownloadedDirectoryPorts = Pick<
 
 /** The files of a folder, at any depth. */
 export class FolderContents {
-  /** In the source. */
+  /** The folder's name at the source. */
   readonly name: string
-  /** By their names on this disk. */
+  /** The subfolders, by local name. */
   readonly folders = new Map<string, FolderContents>()
   readonly cids = new Set<string>()
   bytes = 0
@@ -33,7 +33,12 @@ export class FolderContents {
     this.name = name
   }
 
-  /** @param source - the folders above the file, as the source names them @param local - the same on this disk */
+  /**
+   * Adds a file.
+   *
+   * @param source - the file's parent folders, as the source names them
+   * @param local - the local names of the same folders
+   */
   add(
     source: readonly string[],
     local: readonly string[],
@@ -50,32 +55,32 @@ export class FolderContents {
   }
 }
 
-/** A folder and where it comes from. */
+/** A folder and its origin. */
 export interface SourceFolder extends Pick<DownloadRecord, 'place' | 'identity'> {
   /** Unknown for a subfolder. */
   cid?: string | undefined
-  /** Undefined if it cannot be listed. Never rejects. */
+  /** Returns the folder's contents, or undefined if it cannot be listed. Never rejects. */
   contents(): Promise<FolderContents | undefined>
 }
 
-/** A downloaded folder, or one of its subfolders. The download may be queued, or may have left the list. */
+/** A downloaded folder, or one of its subfolders. The download may still be queued, or may have been removed from the list. */
 export interface DownloadedDirectory extends SourceFolder, Pick<DownloadRecord, 'target' | 'madeFolder'> {
   /** Later downloads have higher numbers. */
   order: number
   isDone: boolean
-  /** Some of its subfolders may have another name on this disk. */
+  /** Some of its subfolders may have a different local name. */
   hasRenamed: boolean
-  /** It saves no subfolders. */
+  /** The download fetches only selected files, and saves no subfolders. */
   isSelection?: boolean | undefined
 }
 
 type FolderDownload = Omit<DownloadedDirectory, 'contents' | 'order' | 'hasRenamed'> &
   Pick<DownloadRecord, 'apart'> & {
-    /** Undefined if the index has only a part of the folder. */
+    /** The id of the local copy. Undefined if the index has only part of the folder. */
     copy: string | undefined
   }
 
-/** Serves one request, for which it lists each remote folder at most once. */
+/** Looks up downloaded directories for a single request, and lists each remote folder at most once. */
 export class DownloadedDirectories {
   readonly #records: readonly DownloadRecord[]
   readonly #ports: DownloadedDirectoryPorts
@@ -87,7 +92,10 @@ export class DownloadedDirectories {
     this.#ports = ports
   }
 
-  /** Those at and below `target`, and at and below its siblings whose names begin with its name. */
+  /**
+   * Returns the downloaded directories at or below `target`, or at or below a sibling whose name starts with the name of
+   * `target`.
+   */
   async near(target: string): Promise<DownloadedDirectory[]> {
     const [parent, prefix] = [dirname(target), target.toLowerCase()]
     const isNear = (other: { target: string }): boolean => other.target.toLowerCase().startsWith(prefix)
@@ -96,13 +104,17 @@ export class DownloadedDirectories {
       if (isNear(download)) found.push(this.#occupant(download, order))
       else if (!download.isSelection && containsReal(download.target, parent)) {
         const outer = this.#occupant(download, order, pathInside(download.target, parent))
-        for (const part of await partsBeside(target, outer)) if (isNear(part)) found.push(part)
+        for (const part of await siblingSubdirectories(target, outer)) if (isNear(part)) found.push(part)
       }
     }
     return found
   }
 
-  /** Asks the owner. Undefined if that fails. Never rejects. @param apart - see `DownloadRecord.apart` */
+  /**
+   * Requests a folder's listing from its owner. Returns undefined on failure; never rejects.
+   *
+   * @param apart - see `DownloadRecord.apart`
+   */
   list(place: RemotePath, apart: DownloadRecord['apart'] = {}): Promise<FolderContents | undefined> {
     const key = JSON.stringify([place.peer, place.pinned ?? place.path, apart])
     const listed = this.#listed.get(key) ?? this.#list(place, new Map(Object.entries(apart)))
@@ -113,7 +125,7 @@ export class DownloadedDirectories {
   async #list(place: RemotePath, apart: ReadonlyMap<string, string>): Promise<FolderContents | undefined> {
     const { files, remotePaths, clock, onError } = this.#ports
     if (this.#unreachable.has(place.peer)) return undefined
-    using limit = timeLimit(clock, LIST_MS)
+    using limit = timeLimit(clock, LIST_TIMEOUT_MS)
     const tree = new FolderContents()
     let count = 0
     try {
@@ -132,7 +144,7 @@ export class DownloadedDirectories {
     return tree
   }
 
-  /** Oldest first. */
+  /** Returns all folder downloads, oldest first. */
   #downloads(): FolderDownload[] {
     const listed = new Set(this.#records.map(copyOf))
     const unlisted = this.#ports.placed
@@ -153,7 +165,7 @@ export class DownloadedDirectories {
       ...unlisted,
       ...folders.map(record => ({
         ...record,
-        // Released versions recorded only the path.
+        // Legacy records have only the path, in `places`.
         place: record.place ?? (record.places?.length === 1 ? record.places[0] : undefined),
         copy: record.filtered ? undefined : copyOf(record),
         isDone: record.state === 'done',
@@ -180,13 +192,13 @@ export class DownloadedDirectories {
   }
 }
 
-/** The subfolders that an occupant is known to save. */
+/** Returns the subfolders that a downloaded directory is known to contain. */
 export async function partsOf(outer: DownloadedDirectory): Promise<DownloadedDirectory[]> {
   const tree = outer.isSelection ? undefined : await outer.contents()
-  return Array.from(tree?.folders ?? [], ([local, folder]) => partOf(outer, local, folder))
+  return Array.from(tree?.folders ?? [], ([local, folder]) => subdirectoryOf(outer, local, folder))
 }
 
-/** The subfolder `name` of a folder. */
+/** Returns the subfolder `name` of a folder. */
 export function subfolderOf(
   { place, identity }: SourceFolder,
   name: string,
@@ -205,29 +217,35 @@ export function subfolderOf(
   }
 }
 
-/** The parts of a subfolder's path, with the names of `DownloadRecord.apart`. */
+/** Maps the segments of a subfolder's source path to local names, applying `DownloadRecord.apart`. */
 export function localNames(source: readonly string[], apart: ReadonlyMap<string, string>): string[] {
   return source.map((name, i) => apart.get(source.slice(0, i + 1).join('/')) ?? name)
 }
 
-/** The name of the entry of `directory` that is, or contains, an occupant. */
+/** Returns the name of the entry in `directory` that is, or contains, a downloaded directory. */
 export function entryName(directory: string, { target }: DownloadedDirectory): string {
   return target.slice(join(directory, sep).length).split(sep)[0] as string
 }
 
-/** The subfolders of a larger download in the directory of `target`. One that cannot be listed may have any, so it has `target`. */
-async function partsBeside(target: string, outer: DownloadedDirectory): Promise<DownloadedDirectory[]> {
+/**
+ * Returns the subfolders that an enclosing download saves in the parent of `target`. If that download cannot be listed, it is
+ * assumed to contain `target`.
+ */
+async function siblingSubdirectories(
+  target: string,
+  outer: DownloadedDirectory
+): Promise<DownloadedDirectory[]> {
   let tree = await outer.contents()
   const isListed = tree !== undefined
   let parent = outer
   for (const name of foldersOf(pathInside(outer.target, target))) {
     tree = tree?.folders.get(name)
-    parent = partOf(parent, name, tree)
+    parent = subdirectoryOf(parent, name, tree)
   }
-  return isListed ? await partsOf(parent) : [partOf(parent, basename(target), undefined)]
+  return isListed ? await partsOf(parent) : [subdirectoryOf(parent, basename(target), undefined)]
 }
 
-function partOf(
+function subdirectoryOf(
   outer: DownloadedDirectory,
   local: string,
   tree: FolderContents | undefined

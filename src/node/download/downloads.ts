@@ -1,5 +1,5 @@
 /**
- * The downloads of a node, kept across restarts until each is where it should be. A caller that waits for one may give up; the
+ * Manages a node's downloads, which persist across restarts until they finish. A caller may stop waiting for a download; the
  * download continues until it is done or cancelled.
  */
 
@@ -32,10 +32,10 @@ import { refuseBlocked } from './sources/usable-content.ts'
 import { waitFor } from './wait-for-download.ts'
 
 const PRUNE_TRASH_MS = 24 * 60 * 60_000
-/** How long a `get` waits for a source when it does not say, ms. */
+/** The default time for which a `get` waits for a source, in ms. */
 const DEFAULT_TIMEOUT_MS = 30_000
 
-/** Of a larger folder, a search checks only that it exists. */
+/** The largest folder, in files, that `recheck` verifies. For a larger folder it checks only that the folder exists. */
 const MAX_RECHECKED_FILES = 1_000
 
 export class Downloads implements BlockSource, FollowedDownloads {
@@ -53,11 +53,11 @@ export class Downloads implements BlockSource, FollowedDownloads {
     this.#runner = new DownloadRunner(this.#list, resolver, options)
     this.#requests = new DownloadRequests(this.#list, this.#runner, resolver, options)
     this.#idleReaders = new IdleReaderTimeout(options.clock, item =>
-      this.#runner.track(this.#endUnread(item))
+      this.#runner.track(this.#endWithoutReaders(item))
     )
   }
 
-  /** Loads the downloads of earlier runs; the unfinished ones go on. */
+  /** Loads the stored downloads, and resumes the unfinished ones. */
   async start(signal: AbortSignal): Promise<void> {
     const stopping = new AbortController()
     this.#stopping = stopping
@@ -69,7 +69,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
     this.#runner.every(PRUNE_TRASH_MS, () => this.#pruneTrash())
   }
 
-  /** Stops all runs and saves what they have. */
+  /** Stops all runs and saves their progress. */
   async stop(): Promise<void> {
     this.#stopping?.abort(stoppingError())
     this.#idleReaders.stop()
@@ -83,7 +83,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
       for await (const event of this.#waitFor(item, options.signal, timeoutMs))
         yield isReused ? { ...event, alreadySaved: true } : event
     } catch (error) {
-      // The link may be an old one. Left waiting, it would roll the folder back whenever a source appears.
+      // The link may be outdated. If the update kept waiting, it would roll the folder back whenever a source appeared.
       const isUnstarted =
         item.record.update !== undefined && item.record.size === null && hasFault(error, 'no-source')
       if (isUnstarted && this.#list.has(item)) await this.cancel(item.record.id)
@@ -91,7 +91,11 @@ export class Downloads implements BlockSource, FollowedDownloads {
     }
   }
 
-  /** Queues a download, or finds the one that answers the request. @returns its id */
+  /**
+   * Queues a download, or finds an existing one that satisfies the request.
+   *
+   * @returns the download's id
+   */
   async add(request: DownloadRequest): Promise<string> {
     const { item } = await this.#requests.answer(request)
     this.#runner.scheduling.onRequested(item)
@@ -99,10 +103,10 @@ export class Downloads implements BlockSource, FollowedDownloads {
   }
 
   /**
-   * Follows a download until it is done.
+   * Reports a download's progress until it is done.
    *
-   * @param timeoutMs - how long it may lack a source; by default, for ever
-   * @throws NodeError when it fails, is cancelled or times out
+   * @param timeoutMs - how long the download may be without a source; unlimited by default
+   * @throws NodeError if the download fails, is cancelled or times out
    */
   async *watch(id: string, signal: AbortSignal, timeoutMs?: number): AsyncGenerator<GetEvent> {
     yield* this.#waitFor(this.#list.item(id), signal, timeoutMs)
@@ -118,13 +122,13 @@ export class Downloads implements BlockSource, FollowedDownloads {
     })
   }
 
-  /** What a replica's download wrote, if it finished in this run. */
+  /** Returns the result of a replica download, if it finished since the node started. */
   resultOf(id: string): DownloadResult | undefined {
     const state = this.#list.find(id)?.state
     return state?.status === 'done' ? state.result : undefined
   }
 
-  /** Whether a download that is meant to run has had nothing from its sources for `ms`. */
+  /** Whether a download is waiting, has a disk fault, or has received nothing from its sources for `ms`. */
   isStalled(id: string, ms: number): boolean {
     const status = this.#list.find(id)?.state.status
     return status === 'waiting' || status === 'disk-fault' || this.starvedMs(id) >= ms
@@ -136,13 +140,13 @@ export class Downloads implements BlockSource, FollowedDownloads {
     return job instanceof FolderJob ? job.isHeldUp : record?.state === 'paused'
   }
 
-  /** How long a running download has received nothing from its sources; 0 if it is not running. */
+  /** Returns how long a running download has received nothing from its sources, in ms; 0 if it is not running. */
   starvedMs(id: string): number {
     const job = this.#list.find(id)?.job
     return job === undefined || job.isEnding ? 0 : this.#options.clock.steadyNow() - job.fedAt
   }
 
-  /** The listed downloads to a path. */
+  /** Returns the records of the listed downloads whose destination is `target`. */
   recordsAt(target: string): Array<Readonly<DownloadRecord>> {
     return this.#list.at(target).map(({ record }) => record)
   }
@@ -159,7 +163,11 @@ export class Downloads implements BlockSource, FollowedDownloads {
     return item !== undefined && (await this.#requests.isIntact(item.record))
   }
 
-  /** A finished download, and its files in the index. @throws NodeError `not-found` */
+  /**
+   * Returns a finished download's record and its local copy in the index.
+   *
+   * @throws NodeError `not-found`
+   */
   written(id: string): { record: Readonly<DownloadRecord>; copy: LocalCopy | undefined } {
     const { record, isListed } = this.#list.item(id)
     if (!isListed || record.state !== 'done' || record.path === null)
@@ -167,17 +175,17 @@ export class Downloads implements BlockSource, FollowedDownloads {
     return { record, copy: this.#options.placed.copy(record.copy ?? id) }
   }
 
-  /** Cancels or forgets the replica downloads of a cid into a folder. */
+  /** Cancels the replica downloads of a cid into a folder, and removes the records of finished ones. */
   async cancelReplicas(cid: string, folder: string): Promise<void> {
     for (const { isReplica, record } of this.#list.items())
       if (isReplica && record.cid === cid && dirname(record.target) === folder) await this.cancel(record.id)
   }
 
   /**
-   * A reader of a file: of the download that there is, or of a new one, which goes on for as long as it has readers.
+   * Opens a reader on a file's existing download, or on a new download that runs for as long as it has readers.
    *
-   * @param options.id - read from this download
-   * @throws NodeError as `get`; `busy` when too many others are read; `bad-input` for a folder
+   * @param options.id - the id of the download to read from
+   * @throws NodeError as `get` does; `busy` if too many other files are being read; `bad-input` for a folder
    */
   async read(of: DownloadTarget, options: ReadOptions & { id?: string }): Promise<DownloadReading> {
     const { files, store, clock } = this.#options
@@ -202,7 +210,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
     return await opening
   }
 
-  /** Restarts the downloads that contain a cid, so that they fail on it. */
+  /** Restarts the downloads that contain a newly blocked cid, so that they fail when they reach it. */
   onBlocked(cid: string): void {
     for (const item of this.#list.items())
       if (item.run && (item.record.cid === cid || item.file(cid)))
@@ -214,17 +222,19 @@ export class Downloads implements BlockSource, FollowedDownloads {
     return [{ reason: 'downloads-on-hold', message: `downloads are on hold: ${this.#runner.folderAway}` }]
   }
 
-  /** The downloads that fetch files of a share back from its followers. */
+  /** Returns the downloads that recover a share's files from its followers. */
   recoveries(): Array<Readonly<DownloadRecord>> {
     return this.#list.records().filter(({ recovery }) => recovery !== undefined)
   }
 
-  /** The downloads whose sender may still expect a receipt. */
+  /** Returns the downloads whose sender may still expect a receipt. */
   withCode(): Array<Readonly<DownloadRecord>> {
     return this.#list.records().filter(({ code }) => code !== undefined)
   }
 
-  /** Forgets the code of a send that is over. An unfinished download fails with `error`, and keeps its blocks for a new code. */
+  /**
+   * Discards the code of a send that has ended. An unfinished download fails with `error`, and keeps its blocks for a new code.
+   */
   async endSend(id: string, code: string, error: NodeError): Promise<void> {
     const item = this.#list.find(id)
     if (item?.record.code !== code) return
@@ -235,24 +245,29 @@ export class Downloads implements BlockSource, FollowedDownloads {
   /** @param cid - only the downloads of this content */
   list(cid?: string): Download[] {
     const items = [...this.#list.items()].filter(({ record }) => cid === undefined || record.cid === cid)
-    return items.flatMap(item => (item.isListed ? this.#show(item) : []))
+    return items.flatMap(item => (item.isListed ? this.#render(item) : []))
   }
 
-  /** As the user sees them: in the order of the queue, and without the cleared ones. */
+  /** Returns the downloads as the user sees them: in queue order, and without the cleared ones. */
   downloads(): Download[] {
     return this.#list
       .inOrder()
-      .flatMap(item => (item.isListed && !item.record.isCleared ? this.#show(item) : []))
+      .flatMap(item => (item.isListed && !item.record.isCleared ? this.#render(item) : []))
   }
 
-  /** Hides the finished downloads. @returns those @throws NodeError `disk` */
+  /**
+   * Hides the finished downloads.
+   *
+   * @returns the downloads that were hidden
+   * @throws NodeError `disk`
+   */
   async clearDownloads(among?: (id: string) => boolean): Promise<Download[]> {
     const done = this.#list
       .inOrder()
       .filter(({ isListed, record }) => isListed && record.state === 'done' && !record.isCleared)
       .filter(({ record }) => among?.(record.id) ?? true)
     for (const item of done) if (this.#list.has(item)) await this.#list.clear(item)
-    return done.map(item => this.#show(item))
+    return done.map(item => this.#render(item))
   }
 
   /** Checks in the background whether the finished downloads of these cids are still at their paths. */
@@ -271,24 +286,31 @@ export class Downloads implements BlockSource, FollowedDownloads {
   }
 
   previews(): Download[] {
-    return [...this.#list.items()].flatMap(item => (item.record.owner === 'preview' ? this.#show(item) : []))
+    return [...this.#list.items()].flatMap(item =>
+      item.record.owner === 'preview' ? this.#render(item) : []
+    )
   }
 
-  /** @throws NodeError `not-found`, or `conflict` when it has ended */
+  /** @throws NodeError `not-found`, or `conflict` if the download has finished */
   async pause(id: string): Promise<Download> {
     const item = this.#unfinished(id)
     await item.pause()
     item.changes.notify()
     this.#list.report(item)
-    if (!this.#list.has(item)) return this.#show(item)
+    if (!this.#list.has(item)) return this.#render(item)
     await this.#options.store.save(item.record).catch(cause => {
       const message = `the download will stay paused only until the node restarts, because its state could not be saved: ${cause.message}`
       throw new NodeError({ code: 'disk', message }, { cause })
     })
-    return this.#show(item)
+    return this.#render(item)
   }
 
-  /** Also for failed ones. @param among - limits `first` to some downloads @throws as `pause` */
+  /**
+   * Resumes a paused or failed download.
+   *
+   * @param among - limits `first` to moving ahead of these downloads
+   * @throws as `pause` does
+   */
   async resume(
     id: string,
     { first }: ResumeOptions = {},
@@ -300,7 +322,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
     this.#runner.scheduling.now()
     this.#list.report(item)
     await this.#options.store.save(item.record)
-    return this.#show(item)
+    return this.#render(item)
   }
 
   /** @throws NodeError `not-found` */
@@ -315,27 +337,27 @@ export class Downloads implements BlockSource, FollowedDownloads {
     try {
       if (partial?.isFolder && item.record.bytesDone > 0) keepOrigin(partial, this.#options)
     } catch (error) {
-      // The download is cancelled, even if a full disk refuses this record.
+      // The cancellation succeeds even if a full disk prevents recording the origin.
       this.#options.onError?.(error)
     }
-    return this.#show(item)
+    return this.#render(item)
   }
 
-  /** What running downloads have of a file, as far as it is for all. */
-  async find(root: string, _asker: PeerKey): Promise<ServedFile | undefined> {
+  /** Finds the verified part of a file in a running download, if that download may be served publicly. */
+  async find(root: string, _requester: PeerKey): Promise<ServedFile | undefined> {
     const { files, onError } = this.#options
-    for (const item of this.#offered()) {
-      const offer = offerOf(item, root, files)
-      if (offer === undefined) continue
-      if (offer.path === undefined || offer.served.modified !== undefined) return offer.served
-      const facts = await files.stat(offer.path).catch(onError)
-      return { ...offer.served, ...facts?.traits }
+    for (const item of this.#servable()) {
+      const content = servedContentOf(item, root, files)
+      if (content === undefined) continue
+      if (content.path === undefined || content.served.modified !== undefined) return content.served
+      const stats = await files.stat(content.path).catch(onError)
+      return { ...content.served, ...stats?.traits }
     }
     return undefined
   }
 
   follow(root: string, follower: PeerKey): PieceLog | undefined {
-    for (const item of this.#offered()) {
+    for (const item of this.#servable()) {
       const { job, record } = item
       const log =
         job instanceof FolderJob
@@ -346,22 +368,22 @@ export class Downloads implements BlockSource, FollowedDownloads {
     return undefined
   }
 
-  /** Peers from which a file is being fetched. */
+  /** Returns the peers from which a file is being fetched. */
   sourcesOf(root: string): PeerKey[] {
     return [...this.#list.items()]
       .flatMap(({ record, job }) => (record.cid === root ? (job?.sources ?? []) : []))
       .flatMap(({ peer, bytes }) => (bytes > 0 ? [peer] : []))
   }
 
-  /** The listed downloads of which other peers can fetch a part. */
+  /** Returns the listed downloads whose verified blocks other peers can fetch. */
   served(): Download[] {
-    return [...this.#offered()]
-      .flatMap(item => (item.isListed ? this.#show(item) : []))
+    return [...this.#servable()]
+      .flatMap(item => (item.isListed ? this.#render(item) : []))
       .filter(({ state, bytesDone }) => state !== 'done' && bytesDone > 0)
   }
 
-  /** Downloads that other peers may fetch from. */
-  #offered(): Iterable<DownloadItem> {
+  /** Returns the downloads that other peers may fetch from. */
+  #servable(): Iterable<DownloadItem> {
     const { reshare, reshares, placed } = this.#options
     return this.#list
       .items()
@@ -373,7 +395,7 @@ export class Downloads implements BlockSource, FollowedDownloads {
       .filter(({ record }) => !hasUnsharedPart(placed.copy(copyOf(record)), placed))
   }
 
-  #show(item: DownloadItem): Download {
+  #render(item: DownloadItem): Download {
     return this.#list.viewOf(item).render()
   }
 
@@ -383,11 +405,14 @@ export class Downloads implements BlockSource, FollowedDownloads {
     throw new NodeError({ code: 'conflict', message: `download ${id} has already finished` })
   }
 
-  /** What is verified is kept for the next reader; what is nothing leaves the list. */
-  async #endUnread(item: DownloadItem): Promise<void> {
+  /**
+   * Ends a download that has lost its readers: pauses it to keep its verified blocks for the next reader, or cancels it if it has
+   * none and was not the user's.
+   */
+  async #endWithoutReaders(item: DownloadItem): Promise<void> {
     const { record, job, bytesDone } = item
     const isKept = item.returnFromReaders()
-    // A file that has all its bytes only needs its name.
+    // A file that has all its bytes only needs to be placed, so its run continues.
     if (job !== undefined && bytesDone > 0 && bytesDone === record.size) return
     await (bytesDone === 0 && !isKept ? this.cancel(record.id) : this.pause(record.id))
   }
@@ -411,8 +436,8 @@ export class Downloads implements BlockSource, FollowedDownloads {
   }
 }
 
-/** What other downloaders can fetch of a running download. `path`: of a file that is complete. */
-function offerOf(
+/** Returns the content that other downloaders can fetch from a running download. `path` is set if the file is complete. */
+function servedContentOf(
   { run, record }: DownloadItem,
   cid: string,
   files: DownloadsOptions['files']
@@ -425,7 +450,7 @@ function offerOf(
   }
   if (record.cid !== cid) return undefined
   const [file] = job?.placement?.files() ?? []
-  // A file that was already there may be private.
+  // A file that already existed at the destination may be private.
   const served = file && !file.wasThere ? servedFrom(record.name, file, files) : job?.served()
   return served && { served, path: file?.placed }
 }

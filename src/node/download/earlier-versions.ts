@@ -1,6 +1,6 @@
 /**
- * Finds the downloads that `get --update` replaces. Unrelated downloads can have the same name and destination, so it takes
- * evidence: the same share and path, the same content, or the same place in the author's list.
+ * Finds the downloads that `get --update` replaces. Unrelated downloads can have the same name and destination, so a match needs
+ * evidence: the same share and path, the same content, or the same path in the author's list.
  */
 import type { Clock, PeerKey } from '../../base/ports.ts'
 import { isInternetCode } from '../../typed/code-text.ts'
@@ -17,16 +17,16 @@ import {
 } from './download-record.ts'
 import { cameFrom, replacedBy } from './owners.ts'
 
-/** A link can be newer than the list of its author. */
-const RELIST_MS = [250, 750, 2_000]
+/** The delays before listing the author's files again, in ms, because a link can be newer than the author's list. */
+const RELIST_DELAYS_MS = [250, 750, 2_000]
 
 type Ports = Pick<DownloadsOptions, 'placed' | 'finder' | 'clock' | 'onError'>
 type Verdict = 'same' | 'other' | 'unknown'
 
-/** A file or folder of the author's that has the name of the update. */
+/** A file or folder in the author's list that has the same name as the update's target. */
 interface Namesake {
   path: string
-  /** None for a subfolder; several if equally named shares have the path. */
+  /** The cids listed at `path`: none for a subfolder, several if shares with the same name contain that path. */
   cids: Set<string>
   /** The cids of the files below it, by relative path. */
   files: Map<string, string>
@@ -35,14 +35,16 @@ interface Namesake {
 interface AuthorList {
   author: PeerKey
   namesakes: Namesake[]
-  /** Those that the update may be. */
+  /** The entries of `namesakes` that may be the update's target. */
   meant: Namesake[]
 }
 
 /**
+ * Finds the earlier versions that an update replaces.
+ *
  * @param records - the downloads at the destination of the update, oldest first
- * @returns the last download of each copy that holds an earlier version; first the one to continue
- * @throws NodeError `conflict` when only the name suggests one, and the user has not confirmed it
+ * @returns the last download of each local copy that holds an earlier version, starting with the one that the update continues
+ * @throws NodeError `conflict` if only the name suggests an earlier version, and the user has not confirmed it
  */
 export async function earlierVersions(
   request: DownloadRequest,
@@ -53,27 +55,28 @@ export async function earlierVersions(
   const peers = await authorsOf(request, ports)
   const copies = [...Map.groupBy(records, copyOf).values()]
   const verdicts = new Map(
-    copies.map(history => [history.at(-1) as DownloadRecord, byRecords(history, request, peers)])
+    copies.map(history => [history.at(-1) as DownloadRecord, classifyByRecords(history, request, peers)])
   )
-  const judged = (verdict: Verdict): DownloadRecord[] =>
+  const withVerdict = (verdict: Verdict): DownloadRecord[] =>
     [...verdicts].flatMap(([record, each]) => (each === verdict ? record : []))
 
-  const [proven, open] = [judged('same'), judged('unknown')]
-  const author = peers.find(peer => open.some(record => cameFrom(record, peer)))
+  const [proven, undecided] = [withVerdict('same'), withVerdict('unknown')]
+  const author = peers.find(peer => undecided.some(record => cameFrom(record, peer)))
   if (author !== undefined && code === undefined) {
-    const isOnly = open.length === 1 && proven.length === 0
+    const isOnly = undecided.length === 1 && proven.length === 0
     const [path, another] = pathsAt(author, target)
-    // Only a download without a recorded path has to be looked for in the whole list.
-    const isLocated = another === undefined && open.every(record => pathsAt(author, record).length > 0)
+    // The author's complete list is needed only to find a download that has no recorded path.
+    const isLocated = another === undefined && undecided.every(record => pathsAt(author, record).length > 0)
     const list = await listOf(ports.clock, author, (isLocated && path) || '', request).catch(error => {
       if (proven.length === 0 && !yes) throw error
       ports.onError?.(error)
     })
     if (list)
-      for (const record of open) verdicts.set(record, byList(record, list, { target, isOnly }, ports.placed))
+      for (const record of undecided)
+        verdicts.set(record, classifyByList(record, list, { target, isOnly }, ports.placed))
   }
 
-  const [same, unknown] = [judged('same'), judged('unknown')]
+  const [same, unknown] = [withVerdict('same'), withVerdict('unknown')]
   const lastOf = (some: DownloadRecord[]): DownloadRecord[] => {
     const history = records.filter(record => some.some(each => copyOf(each) === copyOf(record)))
     const last = history[0] && replacedBy(history[0], history)
@@ -81,9 +84,9 @@ export async function earlierVersions(
   }
   if (same.length > 0 || unknown.length === 0)
     return [...new Set([...lastOf(proven), ...lastOf(same), ...same])]
-  // A send has no lasting identity, so `--update` with its code is the confirmation.
+  // A send has no persistent identity, so `--update` with its code counts as the confirmation.
   if (unknown.length === 1 && (yes || code !== undefined)) return unknown
-  throw uncertain(target, unknown)
+  throw ambiguousUpdateError(target, unknown)
 }
 
 async function authorsOf(
@@ -94,8 +97,12 @@ async function authorsOf(
   return target.from === undefined ? await finder.known(target.cid) : [target.from]
 }
 
-/** @param history - the downloads that wrote one copy */
-function byRecords(
+/**
+ * Classifies a local copy as the same content or not, from its download records alone.
+ *
+ * @param history - the downloads that wrote the local copy
+ */
+function classifyByRecords(
   history: readonly DownloadRecord[],
   { target, code = '' }: DownloadRequest,
   authors: readonly PeerKey[]
@@ -109,8 +116,12 @@ function byRecords(
   return isRelated || authors.length === 0 ? 'unknown' : 'other'
 }
 
-/** @param update.isOnly - no other download can be the earlier version */
-function byList(
+/**
+ * Classifies an earlier download by comparing it with the author's list.
+ *
+ * @param update.isOnly - no other download can be the earlier version
+ */
+function classifyByList(
   record: DownloadRecord,
   list: AuthorList,
   { target, isOnly }: { target: DownloadTarget; isOnly: boolean },
@@ -119,7 +130,7 @@ function byList(
   const { namesakes, meant } = list
   if (meant.length === 0) return 'unknown'
   const paths = pathsOf(record, list, placed)
-  // Equal identities were matched earlier, so these are two shares.
+  // Equal identities were matched earlier, so if both have an identity, they belong to different shares.
   const isCertain = isUnique(meant) && (record.identity === undefined || identityOf(target) === undefined)
   if (paths === undefined) return isOnly && namesakes.length === 1 && isCertain ? 'same' : 'unknown'
   if (!meant.some(({ path }) => paths.includes(path))) return 'other'
@@ -130,7 +141,10 @@ function isUnique([first, second]: readonly Namesake[]): boolean {
   return first !== undefined && second === undefined && first.cids.size <= 1
 }
 
-/** Where an earlier download may be in the author's list: as recorded, or else wherever most of its content is. */
+/**
+ * Returns the paths that an earlier download may have in the author's list: the recorded ones, or else those that hold most of
+ * its content.
+ */
 function pathsOf(
   record: DownloadRecord,
   { author, namesakes }: AuthorList,
@@ -158,15 +172,15 @@ async function listOf(
 ): Promise<AuthorList> {
   const { target } = request
   const named = pathsAt(author, target)
-  const isMeant = ({ path, cids }: Namesake): boolean => {
+  const isTarget = ({ path, cids }: Namesake): boolean => {
     if (named.length > 0) return named.includes(path)
     return cids.size > 0 ? cids.has(target.cid) : insideShare(path) === target.folder?.path
   }
   for (let attempt = 0; ; attempt++) {
     const namesakes = await namesakesAt(author, within, request)
-    const meant = namesakes.filter(isMeant)
-    if (meant.length > 0 || attempt === RELIST_MS.length) return { author, namesakes, meant }
-    await sleep(clock, RELIST_MS[attempt] as number)
+    const meant = namesakes.filter(isTarget)
+    if (meant.length > 0 || attempt === RELIST_DELAYS_MS.length) return { author, namesakes, meant }
+    await sleep(clock, RELIST_DELAYS_MS[attempt] as number)
   }
 }
 
@@ -198,7 +212,10 @@ function insideShare(path: string): string {
   return path.split('/').slice(1).join('/')
 }
 
-function uncertain({ cid, name = cid }: DownloadTarget, candidates: readonly DownloadRecord[]): NodeError {
+function ambiguousUpdateError(
+  { cid, name = cid }: DownloadTarget,
+  candidates: readonly DownloadRecord[]
+): NodeError {
   const ids = formatPathList(candidates.map(({ id }) => id))
   const advice =
     candidates.length === 1

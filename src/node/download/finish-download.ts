@@ -1,5 +1,5 @@
 /**
- * Finishes a download whose run has placed its files: records them, and passes them on to be served.
+ * Finishes a download whose run has placed its files: records the files, and reshares them.
  */
 
 import { dirname } from 'node:path'
@@ -10,7 +10,7 @@ import { isReceivedPrivately } from './download-record.ts'
 import type { FinishedRun } from './download-run.ts'
 import { filesOf, renamedAndSkippedOf, resharedOf } from './finished-result.ts'
 
-/** @throws the failure of an update that lacks some files, after the others are recorded */
+/** @throws the error of an update that could not save some files, after the other files have been recorded */
 export async function finishDownload(
   item: DownloadItem,
   finished: FinishedRun,
@@ -20,11 +20,11 @@ export async function finishDownload(
   const { files, clock } = ports
   const [{ record }, { result, placement }] = [item, finished]
   if (!('files' in result) && result.outcome === 'written') await files.syncFolder(dirname(result.path))
-  // In this order: a file that the index has settled is not part of a later result.
+  // The ledger is updated before the index, because a file that the index has recorded is not part of a later run's result.
   if (isReceivedPrivately(record))
     await ports.ledger?.finish(record, await filesOf(record, result, files, halted))
   await placement.record()
-  // A file that was already there may be private.
+  // A file that already existed at the destination may be private.
   const isFetched = 'files' in result || result.outcome === 'written'
   if (item.isListed && record.finish === 'hold' && isFetched)
     await ports.reshares?.add(resharedOf(record, result, placement), halted).catch(error => {
@@ -33,13 +33,13 @@ export async function finishDownload(
       item.setError({ message: `finished, but not shared: ${message}`, reason })
     })
   if ('files' in result && result.failure !== undefined) throw result.failure
-  const facts = await files.stat(result.path)
+  const stats = await files.stat(result.path)
   const fields = {
     ...renamedAndSkippedOf(record, result),
     path: result.path,
     size: record.size ?? ('manifest' in result ? result.manifest.size : 0),
     finishedAt: clock.now(),
-    mtimeMs: facts?.mtimeMs ?? 0
+    mtimeMs: stats?.mtimeMs ?? 0
   }
   item.finish(fields, finished)
 }

@@ -1,5 +1,5 @@
 /**
- * The last stage of a download: what its record, the index and the shares learn of the result.
+ * Converts the result of a finished download into the data needed by its record, the index and the shares.
  */
 
 import { basename, join } from 'node:path'
@@ -10,17 +10,17 @@ import type { DownloadRecord } from './download-record.ts'
 import { shownPath } from './jobs/folder-listing.ts'
 import type { Placement } from './placing/placement.ts'
 
-/** Everything that is not where its name says. */
+/** Returns the record fields that describe a result, including the files that were renamed or skipped. */
 export function renamedAndSkippedOf(
   record: DownloadRecord,
   result: DownloadResult
 ): Pick<DownloadRecord, 'renamed' | 'skipped' | 'updated' | 'trash' | 'wasWritten'> {
   const { path } = result
   const name = record.sourceName ?? basename(record.target)
-  const isBeside = basename(path) !== (record.sourceName === undefined ? name : record.name)
+  const isNumbered = basename(path) !== (record.sourceName === undefined ? name : record.name)
   const root: RenamedFile[] =
-    isBeside || record.sourceName !== undefined
-      ? [{ name, path, reason: isBeside ? 'exists' : 'not-portable' }]
+    isNumbered || record.sourceName !== undefined
+      ? [{ name, path, reason: isNumbered ? 'exists' : 'not-portable' }]
       : []
   const inside = ('files' in result ? result.renamed : []).map(
     (each): RenamedFile =>
@@ -37,15 +37,15 @@ export function renamedAndSkippedOf(
   }
 }
 
-type Saved = Array<{ path: string; cid: string }>
+type SavedFiles = Array<{ path: string; cid: string }>
 
-/** With the cid of what is on disk. A decrypted file is hashed for that. */
+/** Returns the saved files with the cids of their content on disk. A decrypted file is hashed to obtain its cid. */
 export async function filesOf(
   record: DownloadRecord,
   result: DownloadResult,
   files: Pick<PartFiles, 'manifestOf'>,
   signal: AbortSignal
-): Promise<Saved> {
+): Promise<SavedFiles> {
   if ('files' in result)
     return result.files.map(({ placed, manifest }) => ({ path: placed, cid: manifest.root }))
   const { path, manifest, outcome } = result
@@ -54,8 +54,8 @@ export async function filesOf(
   return [{ path, cid: (plain ?? manifest).root }]
 }
 
-/** The files that an unfinished download may have placed. */
-export function placedSoFar({ id, copy: copyId = id }: DownloadRecord, placed: PlacedIndex): Saved {
+/** Returns the files that an unfinished download may have placed. */
+export function placedSoFar({ id, copy: copyId = id }: DownloadRecord, placed: PlacedIndex): SavedFiles {
   const copy = placed.copy(copyId)
   if (copy === undefined) return []
   return placed
@@ -65,7 +65,7 @@ export function placedSoFar({ id, copy: copyId = id }: DownloadRecord, placed: P
     )
 }
 
-/** Entries that got a portable name. What is inside a renamed folder is not listed again. */
+/** Returns the entries that were given a portable name. The contents of a renamed folder are not listed separately. */
 export function renamedIn({ id, root }: LocalCopy, placed: PlacedIndex, limit?: number): RenamedFile[] {
   return placed
     .renamed(id, limit)

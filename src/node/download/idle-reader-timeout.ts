@@ -1,13 +1,16 @@
 /**
- * Winds down the downloads that have lost their last reader. A player that seeks reconnects, so that takes two steps.
+ * Stops downloads that have lost their last reader. This takes two steps, because a player reconnects when it seeks.
  */
 
 import type { Clock } from '../../base/ports.ts'
 import type { DownloadItem } from './download-item.ts'
 
-/** Until it stops fetching, ms. Short, because on a slow line a skipped track delays the next one. */
-const FETCH_MS = 300
-/** Until its run ends, ms. Another run would have to verify its part file again. */
+/**
+ * The delay before a download without readers stops fetching, in ms. Short, because on a slow connection a skipped track delays
+ * the next one.
+ */
+const STOP_FETCHING_MS = 300
+/** The delay before its run ends, in ms. Longer, because a new run would have to verify the part file again. */
 const IDLE_READER_MS = 10_000
 
 export class IdleReaderTimeout {
@@ -15,13 +18,13 @@ export class IdleReaderTimeout {
   readonly #onEnd: (item: DownloadItem) => void
   readonly #timers = new Map<DownloadItem, Array<() => void>>()
 
-  /** @param onEnd - no reader has returned */
+  /** @param onEnd - called if no reader has returned within the timeout */
   constructor(clock: Clock, onEnd: (item: DownloadItem) => void) {
     this.#clock = clock
     this.#onEnd = onEnd
   }
 
-  /** The last reader may have gone. */
+  /** Called when a reader closes. Starts the timers if it was the last reader. */
   onLeft(item: DownloadItem): void {
     this.onBack(item)
     if (item.isRead || !item.isForReaders) return
@@ -30,7 +33,10 @@ export class IdleReaderTimeout {
       if (!item.isRead && item.isForReaders && item.record.state !== 'done') this.#onEnd(item)
     }
     const { timers } = this.#clock
-    this.#timers.set(item, [timers.after(FETCH_MS, () => item.abandon()), timers.after(IDLE_READER_MS, end)])
+    this.#timers.set(item, [
+      timers.after(STOP_FETCHING_MS, () => item.abandon()),
+      timers.after(IDLE_READER_MS, end)
+    ])
   }
 
   onBack(item: DownloadItem): void {

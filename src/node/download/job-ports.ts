@@ -1,5 +1,5 @@
 /**
- * What one run of a download may read locally, and how it is planned.
+ * The ports of one download run, including its access to local content and its planning step.
  */
 
 import type { PeerKey } from '../../base/ports.ts'
@@ -23,7 +23,7 @@ interface PlannedFolder {
   listing: FetchListing
 }
 
-/** What a run finds out about its download. */
+/** The record fields that a run discovers. */
 export type DiscoveredFields = Partial<
   Pick<
     DownloadRecord,
@@ -31,26 +31,37 @@ export type DiscoveredFields = Partial<
   >
 >
 
-/** How a run reports to the scheduler. Both calls reject with the run's halt if the download has to wait. */
+/**
+ * A run's interface to the scheduler. If the download has to wait, both calls reject with the reason for which the run was
+ * halted.
+ */
 export interface DownloadAdmission {
-  /** Call it before anything is written. @param files - the cids of a folder's files */
+  /**
+   * Reports the size of the listing. Must be called before anything is written.
+   *
+   * @param files - the cids of a folder's files
+   */
   onListed(bytes: number, files?: readonly string[]): Promise<void>
-  /** Claims the disk space for what the plan has to fetch. */
+  /** Claims disk space for the bytes that the plan has to fetch. */
   reserve(bytes: number): Promise<void>
 }
 
 export interface JobPorts extends SourcePorts, DownloadAdmission {
-  progress: { note(findings: DiscoveredFields): void }
+  progress: { note(fields: DiscoveredFields): void }
   candidates: Pick<SourceCandidates, 'holders' | 'mayHave'>
-  /** The connected peers that may have some of the download. */
+  /** Returns the connected peers that may have some of the content. */
   expected(): readonly PeerKey[]
   hasTurn(peer: PeerKey): boolean
-  /** What an earlier run has listed. */
+  /** The listing cached by an earlier run. */
   listed: ListingCache
-  /** A block of content that anyone may read, by its sha2-256. Not verified. */
+  /** Finds a block of local public content by its sha2-256. The bytes are not verified. */
   publicBlock?(digest: Uint8Array): Promise<Uint8Array | undefined>
   earlier: EarlierFiles
-  /** Plans this run. @param folder - where a folder is, and what has changed in it */
+  /**
+   * Plans this run.
+   *
+   * @param of - the size of a single file, or a folder's path and listing
+   */
   plan(of: { size: number | null } | PlannedFolder): Promise<Placement>
 }
 
@@ -62,7 +73,7 @@ export async function localPorts(
 ): Promise<Pick<JobPorts, 'earlier' | 'own' | 'plan' | 'publicBlock'>> {
   const { placed, holdings } = options
   const copy = placed.copy(record.copy ?? record.id)
-  // Nothing watches the files of a download between its updates.
+  // A download's files are not watched between updates, so they are checked for changes now.
   if (record.update !== undefined && copy?.isFolder && copy.follow === undefined)
     await checkFiles(copy, [''], options, signal)
   const earlier = new EarlierFiles(record, options, signal)

@@ -1,5 +1,5 @@
 /**
- * A destination has one owner: a follow, or the downloads of one name.
+ * Resolves ownership of destinations. Each destination belongs either to a follow or to the downloads of one name.
  */
 import { basename, dirname, join, resolve } from 'node:path'
 import type { PeerKey } from '../../base/ports.ts'
@@ -11,7 +11,11 @@ import { type SeparatePorts, separateFolder } from './separate-folders.ts'
 
 type Ports = Pick<DownloadsOptions, 'folder' | 'dataFolder'> & SeparatePorts
 
-/** Where a request is saved. @throws NodeError `bad-input`, or `conflict` when it would replace the files of a follow */
+/**
+ * Chooses the destination of a request.
+ *
+ * @throws NodeError `bad-input`, or `conflict` if the download would replace the files of a follow
+ */
 export async function freeDestination(
   request: DownloadRequest,
   records: readonly DownloadRecord[],
@@ -40,7 +44,10 @@ export async function freeDestination(
   throw followConflictError(destination.target)
 }
 
-/** The sender of an offer chooses its name, so it must not add files to an existing folder. The same content resumes where it was. */
+/**
+ * Chooses an unused destination for an offer. The sender picks the name, so it must not be able to add files to an existing
+ * folder. The same content resumes at its earlier path.
+ */
 async function unusedDestination(
   cid: string,
   named: Destination,
@@ -49,9 +56,9 @@ async function unusedDestination(
 ): Promise<Destination> {
   const isUsable = async (target: string): Promise<boolean> => {
     if (await destinations.isFollowedPlace(target)) return false
-    const here = records.filter(record => record.target === target)
-    if (here.at(-1)?.cid === cid) return true
-    return here.every(({ state }) => state === 'done') && (await files.lstat(target)) === undefined
+    const atTarget = records.filter(record => record.target === target)
+    if (atTarget.at(-1)?.cid === cid) return true
+    return atTarget.every(({ state }) => state === 'done') && (await files.lstat(target)) === undefined
   }
   if (await isUsable(named.target)) return named
   for (const target of numberedPaths(named.target, files))
@@ -59,12 +66,12 @@ async function unusedDestination(
   throw conflict(`${named.target} already exists`)
 }
 
-/** `name (2)`, `name (3)`, … */
+/** Yields the numbered variants of a path: `name (2)`, `name (3)`, … */
 export function* numberedPaths(path: string, files: Pick<Ports['files'], 'numberedName'>): Generator<string> {
   for (let number = 2; ; number++) yield join(dirname(path), files.numberedName(basename(path), number))
 }
 
-/** The download that an update replaces: the last finished one, or else an interrupted one. */
+/** Returns the download that an update replaces: the last finished one, or else an interrupted one. */
 export function replacedBy(
   { target }: Destination,
   records: readonly DownloadRecord[]
@@ -92,7 +99,9 @@ export function followConflictError(path: string, alternative = 'choose another 
   })
 }
 
-/** Repeating the `output` of a folder's first download means that folder, although it exists now. */
+/**
+ * If an update repeats the `output` of a folder's first download, returns that folder itself instead of a new folder inside it.
+ */
 function earlierFolder(
   { output }: DownloadRequest,
   destination: Destination,

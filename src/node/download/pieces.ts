@@ -1,13 +1,13 @@
 /**
- * Which parts of a file are here, few enough to be drawn.
+ * Summarises which parts of a file have been downloaded, at a resolution that can be displayed.
  */
 const PIECES = 60
-/** Blocks of a piece that are looked at: a large file has a million. */
-const LOOKS = 64
+/** The approximate number of blocks sampled per piece, because a large file has a million blocks. */
+const SAMPLES_PER_PIECE = 64
 
 /**
- * A letter for each piece, in the order of the file: `2` is here, `1` in part, `0` missing. Undefined when the flags are not those of a
- * file with so many blocks.
+ * Returns one digit per piece, in file order: `2` if complete, `1` if partial, `0` if missing. Returns undefined if the length of
+ * `flags` does not match `blocks`.
  */
 export function piecesOf(flags: Uint8Array, blocks: number): string | undefined {
   if (flags.length !== Math.ceil(blocks / 8)) return undefined
@@ -15,9 +15,9 @@ export function piecesOf(flags: Uint8Array, blocks: number): string | undefined 
   return Array.from({ length: PIECES }, (_, i) => {
     const start = Math.floor((i * blocks) / PIECES)
     const end = Math.max(start + 1, Math.floor(((i + 1) * blocks) / PIECES))
-    const step = Math.max(1, Math.floor((end - start) / LOOKS))
-    let [seen, here] = [0, 0]
-    for (let block = start; block < end; block += step, seen++) here += has(block)
-    return here === seen ? '2' : here > 0 ? '1' : '0'
+    const step = Math.max(1, Math.floor((end - start) / SAMPLES_PER_PIECE))
+    let [sampled, present] = [0, 0]
+    for (let block = start; block < end; block += step, sampled++) present += has(block)
+    return present === sampled ? '2' : present > 0 ? '1' : '0'
   }).join('')
 }

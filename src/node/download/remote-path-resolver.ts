@@ -1,5 +1,6 @@
 /**
- * A download by `PEER/PATH` or by a folder's row means whatever is there when its turn comes. This asks the owner.
+ * Resolves remote paths to cids by querying their owner. A download requested by `PEER/PATH` or by a folder row fetches the
+ * content that is at that path when it starts.
  */
 import type { PeerKey } from '../../base/ports.ts'
 import { problemOf } from '../../base/reasons.ts'
@@ -12,19 +13,19 @@ import type { DownloadsOptions } from './download-ports.ts'
 import type { DownloadRequest, DownloadTarget, RemotePath } from './download-record.ts'
 import { freeDestination } from './owners.ts'
 
-/** An answer is trusted for so long, and a download without a source asks again this often, ms. */
+/** How long a resolved cid stays valid, and the interval at which a download without a source resolves it again, in ms. */
 const FRESH_MS = 3_000
-/** Between two dials to an owner who is offline, ms. */
+/** The interval between dials to an offline owner, in ms. */
 const REDIAL_MS = 30_000
 
 export class RemotePathResolver {
   readonly #list: DownloadList
   readonly #options: DownloadsOptions
-  /** Requests for one entry of the downloads folder take turns, so that each sees the destinations of the others. */
+  /** Serialises requests for the same entry of the downloads folder, so that each sees the destinations chosen by the others. */
   readonly #names = new TaskLanes(1)
-  readonly #asking = new Set<PeerKey>()
-  /** When the owner was last asked for each download, by `steadyNow`. */
-  readonly #askedAt = new WeakMap<DownloadItem, number>()
+  readonly #querying = new Set<PeerKey>()
+  /** The time at which each download's owner was last queried, by `steadyNow`. */
+  readonly #queriedAt = new WeakMap<DownloadItem, number>()
 
   constructor(list: DownloadList, options: DownloadsOptions) {
     this.#list = list
@@ -37,26 +38,30 @@ export class RemotePathResolver {
     return this.#names.run(this.#options.files.safeName(top).toLowerCase(), work)
   }
 
-  /** The request of a new download has just asked the owner. */
+  /** Records that the owner has just been queried, e.g. by the request for a new download. */
   onResolved(item: DownloadItem): void {
-    this.#askedAt.set(item, this.#options.clock.steadyNow())
+    this.#queriedAt.set(item, this.#options.clock.steadyNow())
   }
 
   /** Ends a run, so that the next one fetches the current content. */
   async restart(item: DownloadItem): Promise<void> {
-    this.#askedAt.delete(item)
+    this.#queriedAt.delete(item)
     await item.restart()
   }
 
-  /** Before a run. If the owner does not answer, it continues with the version that it knows. */
+  /** Resolves the path again before a run. If the owner does not respond, the download continues with the known version. */
   async refresh(item: DownloadItem, halted: AbortSignal): Promise<void> {
     if (!this.#isDue(item)) return
-    const target = await this.#ask(item, halted)
+    const target = await this.#query(item, halted)
     halted.throwIfAborted()
     if (target !== undefined) await this.#adopt(item, target)
   }
 
-  /** Asks about the downloads that have no cid yet, or no source. Each owner gets one request at a time. @returns whether there are any */
+  /**
+   * Resolves the downloads that have no cid yet, or no source. Each owner gets one request at a time.
+   *
+   * @returns whether there are any such downloads
+   */
   async poll(signal: AbortSignal): Promise<boolean> {
     const now = this.#options.clock.steadyNow()
     const waiting = this.#list
@@ -71,13 +76,13 @@ export class RemotePathResolver {
       Array.from(byOwner, async ([peer, items]) => {
         const isOnline = this.#isConnected(peer)
         const mayDial = items.every(item => this.#ageOf(item) >= REDIAL_MS)
-        if (this.#asking.has(peer) || !(isOnline || mayDial)) return
-        this.#asking.add(peer)
+        if (this.#querying.has(peer) || !(isOnline || mayDial)) return
+        this.#querying.add(peer)
         try {
           for (const item of isOnline ? items.filter(each => this.#isDue(each)) : items.slice(0, 1))
             await this.#check(item, signal)
         } finally {
-          this.#asking.delete(peer)
+          this.#querying.delete(peer)
         }
       })
     )
@@ -86,13 +91,13 @@ export class RemotePathResolver {
 
   async #check(item: DownloadItem, signal: AbortSignal): Promise<void> {
     const { record } = item
-    const target = await this.#ask(item, signal)
+    const target = await this.#query(item, signal)
     if (target === undefined || !this.#list.has(item) || target.cid === record.cid) return
     await (item.isUnresolved ? this.#adopt(item, target) : this.restart(item))
   }
 
-  /** Undefined if the owner does not have it, or does not answer. Never rejects. */
-  async #ask(item: DownloadItem, signal: AbortSignal): Promise<DownloadTarget | undefined> {
+  /** Queries the owner. Returns undefined if the owner does not have the path or does not respond. Never rejects. */
+  async #query(item: DownloadItem, signal: AbortSignal): Promise<DownloadTarget | undefined> {
     const { remotePaths, onError } = this.#options
     try {
       const target = await remotePaths?.resolve(item.record.place as RemotePath, signal)
@@ -102,7 +107,7 @@ export class RemotePathResolver {
       onError?.(error)
       if (signal.aborted || hasFault(error, 'unreachable') || hasFault(error, 'no-source')) return undefined
       if (item.isUnresolved) item.fail(error)
-      // Another peer may still have the version that is known.
+      // Another peer may still have the known version.
       else item.setRemoteProblem(problemOf(error))
       await this.#list.save(item)
       return undefined
@@ -111,7 +116,9 @@ export class RemotePathResolver {
     }
   }
 
-  /** The files that it has saved stay. The part file of another version is useless. */
+  /**
+   * Switches a download to the resolved version. Saved files are kept, but a single file's part file is useless and is deleted.
+   */
   async #adopt(item: DownloadItem, target: DownloadTarget): Promise<void> {
     const { files, store, finder } = this.#options
     const { record } = item
@@ -137,13 +144,13 @@ export class RemotePathResolver {
 
   #isDue(item: DownloadItem): boolean {
     const { place, owner, update } = item.record
-    // An update was checked against its version, and a reader has a part of it already.
+    // An update was validated against its version, and a reader has already read part of its version, so neither may switch.
     if (place === undefined || owner !== 'user' || update !== undefined || item.isRead) return false
     return this.#isConnected(place.peer) && this.#ageOf(item) >= FRESH_MS
   }
 
   #ageOf(item: DownloadItem): number {
-    return this.#options.clock.steadyNow() - (this.#askedAt.get(item) ?? -Infinity)
+    return this.#options.clock.steadyNow() - (this.#queriedAt.get(item) ?? -Infinity)
   }
 
   #isConnected(peer: PeerKey): boolean {

@@ -1,6 +1,6 @@
 /**
- * Keeps different folders of one name in different directories: `Greatest Hits` and `Greatest Hits (Queen)`. Where two folders merge,
- * the same rule applies to their subfolders.
+ * Saves unrelated folders of the same name in different directories, e.g. `Greatest Hits` and `Greatest Hits (Queen)`. If two
+ * folders merge, the same rule applies to their subfolders.
  */
 
 import { basename, dirname, join } from 'node:path'
@@ -28,19 +28,19 @@ import {
 
 export type SeparatePorts = DownloadedDirectoryPorts & Pick<DownloadsOptions, 'destinations' | 'nicknameOf'>
 
-/** The occupants that a folder may meet in its parent directory. */
-interface Neighbourhood {
+/** The downloaded directories that a folder may collide with in its parent directory. */
+interface CollisionContext {
   /** The default directory of the folder. */
   plain: string
-  /** By directory, `plain` or `plain (…)`: those at and below it, oldest first. */
+  /** For `plain` and each `plain (…)` variant, the downloaded directories at or below it, oldest first. */
   occupants: Map<string, DownloadedDirectory[]>
   /** Whether another subfolder of the same download needs a directory. */
   isTaken(target: string): boolean
-  /** What to append to its name instead of the peer's nickname. */
+  /** The label to append to the folder's name instead of the peer's nickname. */
   label?: string | undefined
 }
 
-/** A directory, with the occupants at and below it. */
+/** A candidate directory, with the downloads saved at it (`here`) and below it (`below`). */
 interface Choice {
   target: string
   here: DownloadedDirectory[]
@@ -48,9 +48,9 @@ interface Choice {
 }
 
 /**
- * Chooses the directory of a folder, and other names for the subfolders that would mix with an unrelated download there.
+ * Chooses a folder's directory, and new names for the subfolders that would merge with an unrelated download there.
  *
- * @param named - the default
+ * @param named - the default destination
  */
 export async function separateFolder(
   request: DownloadRequest,
@@ -69,7 +69,7 @@ export async function separateFolder(
     plain: named.target,
     occupants: byPlainName(dirname(named.target), near).get(named.name.toLowerCase()) ?? new Map(),
     isTaken: () => false,
-    // In a tree, the parent is the same for both.
+    // With `parents`, both folders have the same parent, so its name would not distinguish them.
     label: named.tree === undefined ? place?.path.split('/').at(-2) : undefined
   })
   const apart = request.names === undefined ? await separation.renameInside(wanted, chosen) : []
@@ -86,37 +86,41 @@ class Separation {
   }
 
   /**
-   * The directory that a folder had before, or else the first that holds nothing, or a related folder. A link or a cid has no place,
-   * so it gets only the former.
+   * Chooses the directory that the folder had before, or else the first one that is unused or holds a related folder. A link or a
+   * cid has no remote path, so it gets its earlier directory or the default one.
    */
-  async choose(wanted: SourceFolder, around: Neighbourhood): Promise<Choice> {
-    const { plain, occupants } = around
+  async choose(wanted: SourceFolder, context: CollisionContext): Promise<Choice> {
+    const { plain, occupants } = context
     const { place } = wanted
     const earlier = [...occupants]
       .flatMap(([target, all]) => all.filter(other => other.target === target && isOwn(wanted, other)))
       .sort((a, b) => a.order - b.order)
       .at(-1)
-    const again = earlier && (await this.#ifUsable(earlier.target, wanted, around))
-    if (again !== undefined) return again
-    if (place === undefined) return await this.#inspect(plain, around)
-    // Comparing with each queued namesake would take a listing of each.
+    const reused = earlier && (await this.#ifUsable(earlier.target, wanted, context))
+    if (reused !== undefined) return reused
+    if (place === undefined) return await this.#inspect(plain, context)
+    // Only finished downloads are compared, because each queued folder of this name would need a remote listing.
     const saved = [...occupants].flatMap(([target, all]) => (all.some(({ isDone }) => isDone) ? target : []))
     for (const target of new Set([plain, ...saved])) {
-      const choice = await this.#ifUsable(target, wanted, around)
+      const choice = await this.#ifUsable(target, wanted, context)
       if (choice !== undefined && (target === plain || choice.here.length > 0)) return choice
     }
-    const label = around.label ?? this.#labelOf(place, await this.#inspect(plain, around))
+    const label = context.label ?? this.#labelOf(place, await this.#inspect(plain, context))
     const labelled = join(
       dirname(plain),
       this.#ports.files.safeName(`${basename(plain)} (${plainName(label)})`)
     )
     for (let number = 1; ; number++) {
-      const choice = await this.#ifUsable(number === 1 ? labelled : `${labelled} (${number})`, wanted, around)
+      const choice = await this.#ifUsable(
+        number === 1 ? labelled : `${labelled} (${number})`,
+        wanted,
+        context
+      )
       if (choice !== undefined) return choice
     }
   }
 
-  /** The subfolders at any depth that need another name: their paths in `wanted`, and those names. */
+  /** Returns the subfolders, at any depth, that need another name, as pairs of their path in `wanted` and their new name. */
   async renameInside(
     wanted: SourceFolder,
     { target, here, below }: Choice
@@ -148,13 +152,18 @@ class Separation {
     return renamed
   }
 
-  async #ifUsable(target: string, wanted: SourceFolder, around: Neighbourhood): Promise<Choice | undefined> {
+  async #ifUsable(
+    target: string,
+    wanted: SourceFolder,
+    context: CollisionContext
+  ): Promise<Choice | undefined> {
     const { destinations } = this.#ports
-    const isPlain = target === around.plain
-    if (!isPlain && (around.isTaken(target) || (await destinations.isFollowedPlace(target)))) return undefined
-    // Anyone can write a link that names a folder.
+    const isPlain = target === context.plain
+    if (!isPlain && (context.isTaken(target) || (await destinations.isFollowedPlace(target))))
+      return undefined
+    // Anyone can forge a link that names a folder, so a link must not be redirected into a share.
     if (!isPlain && wanted.place === undefined && (await destinations.overlapsShare(target))) return undefined
-    const choice = await this.#inspect(target, around)
+    const choice = await this.#inspect(target, context)
     return (await this.#mayJoin(wanted, choice, isPlain)) ? choice : undefined
   }
 
@@ -168,10 +177,10 @@ class Separation {
     const last = here.at(-1)
     if (last === undefined && !isPlain) return !exists && below.length === 0
     if (place === undefined) return isPlain
-    // Without a listing, the subfolders that conflict are not known.
+    // Without a listing, the conflicting subfolders cannot be determined.
     if (last === undefined) return below.length === 0 || (await wanted.contents()) !== undefined
     if ((last.place ?? last.identity) === undefined) return isPlain
-    // A part of it is there already.
+    // A subfolder of the wanted folder was already downloaded into this directory.
     if (
       below.some(other => other.place?.peer === place.peer && other.place.path.startsWith(`${place.path}/`))
     )
@@ -180,27 +189,33 @@ class Separation {
     return false
   }
 
-  /** Leaves out the finished downloads whose directory was deleted. Many disks ignore the case of a name. */
-  async #inspect(target: string, { occupants }: Neighbourhood): Promise<Choice & { exists: boolean }> {
+  /**
+   * Collects the downloads at and below `target`, except finished ones whose directory was deleted. Ignores case, as many file
+   * systems do.
+   */
+  async #inspect(target: string, { occupants }: CollisionContext): Promise<Choice & { exists: boolean }> {
     const exists = (await this.#ports.files.lstat(target)) !== undefined
     const key = target.toLowerCase()
     const all =
       occupants.get(target) ?? occupants.entries().find(([path]) => path.toLowerCase() === key)?.[1] ?? []
-    const isHere = (other: DownloadedDirectory): boolean => other.target.toLowerCase() === key
-    const created = all.findLast(other => isHere(other) && other.madeFolder)?.order ?? 0
+    const isAtTarget = (other: DownloadedDirectory): boolean => other.target.toLowerCase() === key
+    const created = all.findLast(other => isAtTarget(other) && other.madeFolder)?.order ?? 0
     const current = all.filter(({ isDone }) => exists || !isDone)
-    const here = current.filter(other => isHere(other) && (other.order >= created || !other.isDone))
-    return { target, exists, here, below: current.filter(other => !isHere(other)) }
+    const here = current.filter(other => isAtTarget(other) && (other.order >= created || !other.isDone))
+    return { target, exists, here, below: current.filter(other => !isAtTarget(other)) }
   }
 
-  /** Whether a share of the same name is a new version is for the update to decide. */
+  /**
+   * Whether two folders are the same. For an update, a share with the same name also matches, because the update itself decides
+   * whether it is a new version.
+   */
   #isSame(wanted: SourceFolder, other: DownloadedDirectory): boolean {
     const { cid, place } = wanted
     if (isOwn(wanted, other) || (cid !== undefined && other.cid === cid)) return true
     return this.#isUpdate && isSameRemotePath(other.place, place && { ...place, pinned: undefined })
   }
 
-  /** The peer's nickname, or the name of the share if the other folder is from the same peer. */
+  /** Returns the peer's nickname, or the share's name if the other folder is from the same peer. */
   #labelOf({ peer, path }: RemotePath, { here }: Choice): string {
     const share = here.at(-1)?.place?.peer === peer ? path.split('/').slice(0, -1)[0] : undefined
     return share ?? this.#ports.nicknameOf?.(peer) ?? peer.slice(-4)
@@ -211,12 +226,12 @@ function isOwn({ identity, place }: SourceFolder, other: DownloadedDirectory): b
   return (identity !== undefined && identity === other.identity) || isSameRemotePath(other.place, place)
 }
 
-/** Groups occupants by the entries of `directory`. `Hits (Owls)` is filed under both `hits` and `hits (owls)`. */
+/** Groups downloaded directories by the entries of `directory`. `Hits (Owls)` is filed under both `hits` and `hits (owls)`. */
 function byPlainName(
   directory: string,
   all: readonly DownloadedDirectory[]
-): Map<string, Neighbourhood['occupants']> {
-  const groups = new Map<string, Neighbourhood['occupants']>()
+): Map<string, CollisionContext['occupants']> {
+  const groups = new Map<string, CollisionContext['occupants']>()
   const sorted = all.toSorted((a, b) => a.order - b.order)
   for (const [name, occupants] of Map.groupBy(sorted, other => entryName(directory, other)))
     for (const { index } of name.matchAll(/ \(|$/g)) {
@@ -226,7 +241,9 @@ function byPlainName(
   return groups
 }
 
-/** Whether two folders of one name belong in one directory, such as two copies of an album, or two collections of an artist. */
+/**
+ * Whether two folders of the same name belong in one directory, such as two copies of an album, or two collections of one artist.
+ */
 async function areRelated(wanted: SourceFolder, other: DownloadedDirectory): Promise<boolean> {
   const theirs = await other.contents()
   const ours = theirs && (await wanted.contents())
@@ -239,7 +256,7 @@ async function areRelated(wanted: SourceFolder, other: DownloadedDirectory): Pro
   return path !== '' && path === pathInShare(other) && [ours, theirs].every(tree => isMostly(tree, isNoDisc))
 }
 
-/** As for search results: more than half of the files of each are in the other. */
+/** Whether more than half of each folder's files are in the other folder. Search results use the same rule. */
 function areCopies({ cids: ours }: FolderContents, { cids: theirs }: FolderContents): boolean {
   return 2 * ours.intersection(theirs).size > Math.max(ours.size, theirs.size)
 }
@@ -248,7 +265,7 @@ function isPartOf({ cids: part }: FolderContents, { cids: whole }: FolderContent
   return part.size > 0 && part.isSubsetOf(whole)
 }
 
-/** Whether two subfolders with the same path are copies. */
+/** Whether two subfolders with the same path have mostly the same files. */
 function shareSubfolder(ours: FolderContents, theirs: FolderContents): boolean {
   return theirs.folders.entries().some(([local, other]) => {
     const folder = ours.folders.get(other.name) ?? ours.folders.get(local)
@@ -256,7 +273,7 @@ function shareSubfolder(ours: FolderContents, theirs: FolderContents): boolean {
   })
 }
 
-/** Whether most of its bytes are in subfolders with such names. */
+/** Whether most of a folder's bytes are in subfolders whose names `counts` accepts. */
 function isMostly({ folders, bytes }: FolderContents, counts: (name: string) => boolean): boolean {
   return 2 * folders.values().reduce((sum, each) => sum + (counts(each.name) ? each.bytes : 0), 0) > bytes
 }

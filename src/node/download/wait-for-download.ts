@@ -1,5 +1,5 @@
 /**
- * Reports a download's progress to a caller, who may give up when it has no source. The download continues.
+ * Reports a download's progress to a caller, which may time out while the download has no source. The download itself continues.
  */
 import type { Clock } from '../../base/ports.ts'
 import { withReason } from '../../base/reasons.ts'
@@ -12,10 +12,10 @@ import type { DownloadView } from './download-view.ts'
 
 /** Interval between checks for a stalled download, ms. */
 const STALL_CHECK_MS = 500
-/** For another source to be found when the known ones cannot be dialled, ms. */
-const CUT_OFF_MS = 3_000
+/** The time allowed for finding another source when the known ones cannot be dialled, in ms. */
+const UNDIALABLE_TIMEOUT_MS = 3_000
 
-/** @throws NodeError when it has failed, or has had no source for `timeoutMs`; or the reason of `signal` */
+/** @throws NodeError if the download fails or has had no source for `timeoutMs`; or the reason of `signal` */
 export async function* waitFor(
   item: DownloadItem,
   view: DownloadView,
@@ -30,7 +30,8 @@ export async function* waitFor(
       return yield { type: 'done', ...view.render(), ...(state.wasThere && { alreadySaved: true }) }
     if (item.changes.count !== seen) {
       seen = item.changes.count
-      const isWaiting = item.job?.pool.awaitsPath === true && clock.steadyNow() - since >= CUT_OFF_MS
+      const isWaiting =
+        item.job?.pool.awaitsPath === true && clock.steadyNow() - since >= UNDIALABLE_TIMEOUT_MS
       const waiting = isWaiting ? `${item.job?.trouble.message}; retrying until the timeout` : undefined
       yield { type: 'progress', ...view.render(), ...(waiting !== undefined && { waiting }) }
       await Promise.race([item.ended, sleep(clock, view.progressMs)])
@@ -41,13 +42,18 @@ export async function* waitFor(
       await item.changes.after(seen, limit.signal)
     }
     if (timeoutMs === undefined) continue
-    const patience = item.job?.pool.isCutOff === true ? Math.min(timeoutMs, CUT_OFF_MS) : timeoutMs
-    const stuck = whyStuck(item, view, Math.max(since, stalledSince(item)) + patience <= clock.steadyNow())
+    const effectiveTimeoutMs =
+      item.job?.pool.isCutOff === true ? Math.min(timeoutMs, UNDIALABLE_TIMEOUT_MS) : timeoutMs
+    const stuck = stallError(
+      item,
+      view,
+      Math.max(since, stalledSince(item)) + effectiveTimeoutMs <= clock.steadyNow()
+    )
     if (stuck !== undefined) throw stuck
   }
 }
 
-/** Why it has failed. */
+/** Returns the error with which a download failed. */
 export function failureOf({ state, problem }: DownloadItem): unknown {
   const { message = 'the download has failed', reason } = problem ?? {}
   return (
@@ -55,7 +61,7 @@ export function failureOf({ state, problem }: DownloadItem): unknown {
   )
 }
 
-/** Why it waits for the disk. */
+/** Returns the disk error that a download is waiting on. */
 export function diskFaultOf({ problem }: DownloadItem): NodeError {
   return new NodeError({
     code: 'disk',
@@ -64,19 +70,25 @@ export function diskFaultOf({ problem }: DownloadItem): NodeError {
   })
 }
 
-/** Waiting for a turn counts towards no timeout. Nor does waiting for a first search, unless its known sources are offline. */
+/**
+ * Returns the time since which a download has been stalled, or Infinity. Time in the queue does not count, nor does waiting for
+ * the first search unless the known sources are offline.
+ */
 function stalledSince({ isUnresolved, job, state, wait, hasSearched }: DownloadItem): number {
   if (isUnresolved) return -Infinity
   if (state.status === 'searching' || state.status === 'running') return job?.fedAt ?? Infinity
   return wait?.reason === 'no-source' && (hasSearched || wait.peers.length > 0) ? wait.since : Infinity
 }
 
-/** Before the first byte, a full disk is reported at once; later there may be room again. */
-function whyStuck(item: DownloadItem, view: DownloadView, isLate: boolean): NodeError | undefined {
+/**
+ * Returns the error to report for a stalled download, if any. A full disk is reported immediately only before the first byte;
+ * later, the download waits for free space.
+ */
+function stallError(item: DownloadItem, view: DownloadView, hasTimedOut: boolean): NodeError | undefined {
   const { job, state, record } = item
   if (item.isWaitingForDisk)
     return record.bytesDone === 0 && !('isAway' in state && state.isAway) ? diskFaultOf(item) : undefined
-  if (!isLate) return undefined
+  if (!hasTimedOut) return undefined
   if (item.isUnresolved) {
     const message = `${view.render().waitingFor?.[0]?.nickname || record.place?.peer} cannot be reached`
     return new NodeError({ code: 'unreachable', reason: 'peer-unreachable', message })

@@ -1,17 +1,17 @@
 /**
- * The difference between two versions of one folder, from the directory nodes that differ. Pure.
+ * Computes the difference between two versions of a folder from the directory nodes that differ. Pure.
  */
 import { equals } from 'multiformats/bytes'
 import { type DirectoryLink, decodeDirectoryNode } from '../../../content/index.ts'
 
-/** The nodes of one folder, by the names of the shard links that lead to each, joined with `/`. */
+/** Looks up a folder's node by its slot path: the names of the shard links that lead to the node, joined with `/`. */
 export type NodeAt = (slots: string) => Uint8Array | undefined
 
 export interface ChangedLinks {
-  /** New or different. */
+  /** The links that are new or have changed. */
   changed: DirectoryLink[]
   removed: string[]
-  /** Null for a shard that no longer exists. */
+  /** The visited nodes of the new version, by slot path. Null for a shard that no longer exists. */
   nodes: Map<string, Uint8Array | null>
 }
 
@@ -19,7 +19,7 @@ export function slotsBelow(slots: string, link: Pick<DirectoryLink, 'name'>): st
   return slots === '' ? link.name : `${slots}/${link.name}`
 }
 
-/** The shards below a node that the old version does not have at the same place. */
+/** Returns the child shards of a node that are new or differ from the old version's shard in the same slot. */
 export function changedShards(node: Uint8Array, old: Uint8Array | undefined): DirectoryLink[] {
   const before = new Map(old && decodeDirectoryNode(old).shards.map(({ name, digest }) => [name, digest]))
   return decodeDirectoryNode(node).shards.filter(
@@ -27,24 +27,33 @@ export function changedShards(node: Uint8Array, old: Uint8Array | undefined): Di
   )
 }
 
-/** @param nodes - all of a folder, breadth first */
+/**
+ * Indexes a folder's nodes by slot path.
+ *
+ * @param nodes - all nodes of the folder, breadth first
+ */
 export function bySlots(nodes: readonly Uint8Array[]): Map<string, Uint8Array> {
-  const places = ['']
+  const slotPaths = ['']
   if (nodes.length > 1)
     for (const [i, node] of nodes.entries())
-      for (const link of decodeDirectoryNode(node).shards) places.push(slotsBelow(places[i] as string, link))
-  return new Map(nodes.map((node, i) => [places[i] as string, node]))
+      for (const link of decodeDirectoryNode(node).shards)
+        slotPaths.push(slotsBelow(slotPaths[i] as string, link))
+  return new Map(nodes.map((node, i) => [slotPaths[i] as string, node]))
 }
 
-/** Equal shards are not read. @param next - has at least the root, and every shard that differs */
+/**
+ * Compares two versions of a folder, without reading the shards that are equal.
+ *
+ * @param next - must provide at least the root, and every shard that differs
+ */
 export function changedLinks(old: NodeAt, next: NodeAt): ChangedLinks {
   const [before, after] = [new Map<string, DirectoryLink>(), new Map<string, DirectoryLink>()]
   const nodes: ChangedLinks['nodes'] = new Map()
   const queue = [{ slots: '', isThere: true }]
   for (const { slots, isThere } of queue) {
-    const [was, is] = [old(slots), isThere ? next(slots) : undefined]
-    const [a, b] = [was && decodeDirectoryNode(was), is && decodeDirectoryNode(is)]
-    nodes.set(slots, is ?? null)
+    const [oldNode, newNode] = [old(slots), isThere ? next(slots) : undefined]
+    const [a, b] = [oldNode && decodeDirectoryNode(oldNode), newNode && decodeDirectoryNode(newNode)]
+    nodes.set(slots, newNode ?? null)
     for (const link of a?.entries ?? []) before.set(link.name, link)
     for (const link of b?.entries ?? []) after.set(link.name, link)
     const left = new Map(a?.shards.map(link => [link.name, link]))

@@ -1,9 +1,9 @@
 /**
- * One run of one download: from a cid to a verified file under its final name.
+ * One run of a file download: from a cid to a verified file under its final name.
  *
  *   finding ──manifest──▶ verifying what is on disk ──▶ downloading ──last block──▶ finished
  *      ▲                                                     │
- *      └──────────────── every source gone ──────────────────┘
+ *      └──────────────── all sources lost ───────────────────┘
  */
 
 import { abortable } from '../../../base/abort.ts'
@@ -28,30 +28,30 @@ import type { Job } from './job.ts'
 import { reuseBlocks } from './reused-blocks.ts'
 import { type Checkpoints, VerifiedBlocks, verifyAgain } from './verified-blocks.ts'
 
-/** How often the swarm is looked after when nothing comes. */
+/** The interval at which sources are retried and requests are issued even if no data arrives, in ms. */
 const TICK_MS = 250
-/** One for all: of a thousand small files a stack each would show. */
+/** A shared abort reason, because capturing a stack trace for each of a thousand small files is measurably slow. */
 const ENDED = new Error('the download has ended')
 
 export interface JobOptions {
-  /** Blocks that an earlier run may have left; they are verified again. */
+  /** The bitmap of blocks that an earlier run may have written; they are verified again. */
   flags?: Uint8Array | undefined
   checkpoints?: Checkpoints
-  /** If the first node had all of it. */
+  /** The manifest, if the root node contained all of it. */
   manifest?: Manifest | undefined
-  /** From the first node: a file that does not fit is refused before its manifest is fetched. */
+  /** The size from the root node, so that a file that does not fit on disk is refused before its manifest is fetched. */
   size?: number | undefined
-  /** For a file of a folder. The folder's job has checked the destination, and syncs its names. */
+  /** Set for a file inside a folder. The folder's job has checked the destination, and syncs the directories. */
   folder?: {
-    /** Other downloaders may follow it from before the file's turn. */
+    /** The file's piece log, which other downloaders may follow before this job starts. */
     log: PieceLog | undefined
-    /** The run fails after this long without a source. */
+    /** The run fails after this long without a source, in ms. */
     patienceMs: number
     placement: Placement
   }
 }
 
-/** The list of blocks is known, and what an earlier run left of them is verified. */
+/** The state once the manifest is known and the blocks from an earlier run have been verified. */
 interface Fetch {
   manifest: Manifest
   part: PartFile
@@ -61,7 +61,7 @@ interface Fetch {
 
 type Phase = { step: 'finding' } | { step: 'verifying' } | ({ step: 'fetching' } & Fetch)
 
-/** All of the file is in the part file, or was at its destination already. */
+/** Either the part file is complete, or the file was already at its destination. */
 type Complete = Pick<Fetch, 'manifest' | 'part'> | DownloadedFile
 
 export class DownloadJob implements Job {
@@ -78,12 +78,12 @@ export class DownloadJob implements Job {
   #log: PieceLog | undefined
   #opening: Promise<PartFile | undefined> | undefined
   #placement: Placement | undefined
-  /** Where the file belongs: beside the requested path if an update finds a conflict. */
+  /** The file's destination: a path beside the requested one if an update finds a conflict. */
   #target: string
   #traits: FileTraits = {}
   #size: number | null
   #bytesDone: number
-  #fedAt: number
+  #lastSourceAt: number
   readonly #startedAt: number
   #firstBlockAt: number | undefined
 
@@ -96,7 +96,7 @@ export class DownloadJob implements Job {
     this.#size = task.size
     this.#bytesDone = task.bytesDone
     this.#startedAt = ports.clock.steadyNow()
-    this.#fedAt = this.#startedAt
+    this.#lastSourceAt = this.#startedAt
     this.#fetcher = new BlockFetcher(task.cid, pool, {
       ...ports,
       isInFolder: options.folder !== undefined,
@@ -108,7 +108,7 @@ export class DownloadJob implements Job {
     this.#complete.promise.catch(() => undefined)
   }
 
-  /** Flags as they were saved last, for the next run. */
+  /** The bitmap of verified blocks, for the next run. */
   get flags(): Uint8Array | undefined {
     return this.#fetch?.blocks.flags.toBytes() ?? this.#options.flags
   }
@@ -116,16 +116,16 @@ export class DownloadJob implements Job {
   get state(): 'finding' | 'verifying' | 'downloading' {
     const phase = this.#phase
     if (phase.step !== 'fetching') return phase.step
-    // The last source may be gone while the file is being put in its place.
+    // The last source may disconnect while the file is being placed.
     return this.isFed || phase.swarm.isDone ? 'downloading' : 'finding'
   }
 
-  /** Once the run is planned. */
+  /** The placement; undefined until the run is planned. */
   get placement(): Placement | undefined {
     return this.#placement
   }
 
-  /** How it ends is decided. */
+  /** Whether the job's outcome is already decided. */
   get isEnding(): boolean {
     return this.#ended.signal.aborted
   }
@@ -150,7 +150,7 @@ export class DownloadJob implements Job {
     return this.pool.count > 0 && this.#fetch?.swarm.canProgress !== false
   }
 
-  /** It has a source with something to give, or needs none right now. */
+  /** Whether the job has a source with blocks that it needs, or is verifying and needs none. */
   get isFed(): boolean {
     return this.#phase.step === 'verifying' || this.hasSource
   }
@@ -164,7 +164,7 @@ export class DownloadJob implements Job {
     )
   }
 
-  /** It can do nothing until it gets a turn at one of its sources. */
+  /** Whether the job is blocked until it gets a slot at one of its sources. */
   get isHeld(): boolean {
     return this.#fetcher.isHeld
   }
@@ -174,23 +174,23 @@ export class DownloadJob implements Job {
     return this.isEnding ? [] : (this.#fetch?.swarm.usefulPeers(remaining) ?? remaining)
   }
 
-  /** When it last had a source, or began, by `steadyNow`. */
+  /** The time at which the job last had a source, or else began, by `steadyNow`. */
   get fedAt(): number {
-    return this.#fedAt
+    return this.#lastSourceAt
   }
 
-  /** How much longer it has been receiving blocks than it took to get the first one, ms. */
+  /** The time spent receiving blocks minus the time to the first block, in ms. */
   get gainMs(): number {
     const first = this.#firstBlockAt
     return first === undefined ? 0 : this.#ports.clock.steadyNow() - first - (first - this.#startedAt)
   }
 
-  /** Why it has none. */
+  /** The error that explains why the job has no source. */
   get trouble(): NodeError {
     return noSource(this.#task.name, this.pool.trouble, this.pool.owner)
   }
 
-  /** Somebody reads from `block` on, until `endReading`: it is fetched before all else. */
+  /** Registers a reader at `block` until `endReading`. The blocks from there on are fetched first. */
   readAt(reader: ReaderId, block: number): void {
     this.#readers.set(reader, block)
     this.#fetch?.swarm.readAt(reader, block)
@@ -203,13 +203,13 @@ export class DownloadJob implements Job {
     this.#fetcher.pump()
   }
 
-  /** Its verified blocks, for another downloader, which becomes a source in turn. */
+  /** Returns the log of verified blocks for another downloader, and adds that downloader as a source. */
   follow(follower: PeerKey): PieceLog | undefined {
     if (this.#log !== undefined) this.pool.joinGuest(follower, true)
     return this.#log
   }
 
-  /** What is verified, for others to fetch. */
+  /** Returns the verified part of the file, for other peers to fetch. */
   served(): ServedFile | undefined {
     const [{ cid, name }, size] = [this.#task, this.#size]
     if (this.#fetch === undefined || size === null) return undefined
@@ -227,7 +227,7 @@ export class DownloadJob implements Job {
   }
 
   /**
-   * Runs until the file is in its place.
+   * Runs until the file is placed.
    *
    * @throws NodeError `no-source`, `bad-content`, `disk`, `conflict`; or the reason of `signal`
    */
@@ -259,9 +259,10 @@ export class DownloadJob implements Job {
   }
 
   async #work(): Promise<void> {
-    const kept = this.#options.manifest ?? (await this.#options.checkpoints?.manifest())
-    // What goes wrong with it ends the run by itself.
-    if (kept !== undefined) await this.#prepareOnce(kept.size, kept).catch(() => undefined)
+    const savedManifest = this.#options.manifest ?? (await this.#options.checkpoints?.manifest())
+    // The error can be ignored here, because `#prepare` already fails the run with it.
+    if (savedManifest !== undefined)
+      await this.#prepareOnce(savedManifest.size, savedManifest).catch(() => undefined)
     else if (this.#options.size !== undefined)
       await this.#open(this.#options.size).catch(this.#complete.reject)
     if (!this.isEnding) this.#fetcher.start()
@@ -302,11 +303,11 @@ export class DownloadJob implements Job {
     const now = this.#ports.clock.steadyNow()
     this.pool.retry()
     this.#fetcher.pump()
-    // A rate that falls is news, too.
+    // A falling rate must be reported too.
     if (this.state === 'downloading') this.#ports.onChange()
     this.#fetch?.blocks.tick(now)
-    if (this.isFed) this.#fedAt = now
-    else if (now - this.#fedAt >= (this.#options.folder?.patienceMs ?? Infinity))
+    if (this.isFed) this.#lastSourceAt = now
+    else if (now - this.#lastSourceAt >= (this.#options.folder?.patienceMs ?? Infinity))
       this.#complete.reject(this.trouble)
   }
 
@@ -315,7 +316,7 @@ export class DownloadJob implements Job {
     return this.#preparing
   }
 
-  /** @param size - bytes of the file; of one with a single block they are known when that has come */
+  /** @param size - the file size in bytes; null for a single-block file until its block has arrived */
   async #prepare(size: number | null, manifest: Manifest): Promise<void> {
     try {
       const part = await this.#open(size)
@@ -339,7 +340,7 @@ export class DownloadJob implements Job {
         swarm,
         blocks: manifest.blocks,
         size,
-        keep: (block, answer) => this.#keep(fetch, block, answer)
+        keep: (block, response) => this.#storeBlock(fetch, block, response)
       })
       this.#ports.onChange()
       if (swarm.isDone) this.#complete.resolve(fetch)
@@ -349,19 +350,22 @@ export class DownloadJob implements Job {
     }
   }
 
-  /** A complete local copy is a source instead. */
+  /**
+   * Copies matching blocks from local files. Skipped if the complete file exists locally, because that file then acts as a
+   * source.
+   */
   async #reuse(fetch: Omit<Fetch, 'swarm'>): Promise<void> {
     const [{ cid }, target] = [this.#task, this.#target]
     const { manifest, blocks } = fetch
     if (manifest.blocks === 1 || (await this.#ports.own(cid)) !== undefined) return
     const keep = (block: number, bytes: Uint8Array<ArrayBuffer>): Promise<boolean> =>
-      this.#keep(fetch, block, { kind: 'block', bytes })
+      this.#storeBlock(fetch, block, { kind: 'block', bytes })
     await this.#verifying(
       reuseBlocks({ manifest, target, done: blocks.flags }, { ...this.#ports, keep }, this.#ended.signal)
     )
   }
 
-  /** Makes sure that there is room, and a file to write to; undefined when the file itself is in the place. */
+  /** Reserves disk space and opens the part file. Returns undefined if the file is already at its destination. */
   #open(size: number | null): Promise<PartFile | undefined> {
     this.#opening ??= this.#openOnce(size)
     return this.#opening
@@ -370,11 +374,11 @@ export class DownloadJob implements Job {
   async #openOnce(size: number | null): Promise<PartFile | undefined> {
     const { id, key } = this.#task
     const { files } = this.#ports
-    const isAlone = this.#options.folder === undefined
-    const found = isAlone ? await this.#verifying(this.#plan(size)) : undefined
+    const isStandalone = this.#options.folder === undefined
+    const found = isStandalone ? await this.#verifying(this.#plan(size)) : undefined
     if (found === undefined) {
-      // The size of a single block is unknown, and the reserve covers it.
-      if (isAlone) await this.#ports.reserve((size ?? 1) - this.#bytesDone)
+      // The size of a single-block file is unknown, but the disk reserve covers it.
+      if (isStandalone) await this.#ports.reserve((size ?? 1) - this.#bytesDone)
       return await files.open({ id, target: this.#target, key, size: size ?? undefined })
     }
     this.#setSize(found.manifest.size)
@@ -386,25 +390,26 @@ export class DownloadJob implements Job {
   /** @returns the result, if nothing has to be fetched */
   async #plan(size: number | null): Promise<DownloadedFile | undefined> {
     const { name, target, onExists } = this.#task
-    // Better now than when all of it has come: waiting does not help.
+    // Fails now instead of after the transfer, because waiting would not resolve the conflict.
     if (onExists === 'overwrite' && (await this.#ports.files.stat(target))?.isFolder) {
       const message = `${target} is a folder and cannot be overwritten by a file`
       throw new NodeError({ code: 'conflict', message })
     }
     const placement = await this.#ports.plan({ size })
     this.#placement = placement
-    const [[missing], [there], [failure]] = [placement.missing(), placement.files(), placement.failures()]
+    const [[missing], [existing], [failure]] = [placement.missing(), placement.files(), placement.failures()]
     if (failure !== undefined) throw failure
     this.#target = missing?.target ?? target
     if (missing !== undefined) return undefined
-    if (there !== undefined) return { path: there.placed, manifest: there.manifest, outcome: 'found' }
+    if (existing !== undefined)
+      return { path: existing.placed, manifest: existing.manifest, outcome: 'found' }
     throw new NodeError({
       code: 'conflict',
       message: `${name} is excluded from updates; use --on-exists instead of --update`
     })
   }
 
-  /** Which blocks an earlier run left in the part file. */
+  /** Verifies the blocks that an earlier run left in the part file, and returns their bitmap. */
   async #verifyPart(part: PartFile, manifest: Manifest): Promise<Bitset> {
     let verifiedBytes = 0
     const onBlock = (bytes: number): void => {
@@ -417,7 +422,7 @@ export class DownloadJob implements Job {
       saved === undefined
         ? new Bitset(manifest.blocks)
         : await this.#verifying(verifyAgain(part, manifest, saved, onBlock, this.#ended.signal))
-    // Until then it is told what the earlier run had.
+    // Until verification ends, `bytesDone` reports the earlier run's progress.
     this.#bytesDone = verifiedBytes
     return flags
   }
@@ -432,8 +437,8 @@ export class DownloadJob implements Job {
     }
   }
 
-  /** Verifies a block and writes it. False: its bytes are wrong. */
-  async #keep(
+  /** Verifies a block and writes it. Returns false if its bytes are invalid. */
+  async #storeBlock(
     { manifest, part, blocks }: Omit<Fetch, 'swarm'>,
     block: number,
     { bytes, traits: stated }: Extract<BlockResponse, { kind: 'block' }>
@@ -447,7 +452,7 @@ export class DownloadJob implements Job {
     if (manifest.blocks === 1) this.#setSize(length)
     const now = this.#ports.clock.steadyNow()
     this.#bytesDone += length
-    this.#fedAt = now
+    this.#lastSourceAt = now
     if (this.#fetch !== undefined) this.#firstBlockAt ??= now
     blocks.add(block, length, now)
     this.#log?.add(block)

@@ -1,5 +1,5 @@
 /**
- * The files of a folder that are fetched one by one: the large ones, those being read, and those that no group delivered.
+ * Fetches the files of a folder that need their own job: large files, files being read, and small files that no group delivered.
  */
 
 import { Bitset } from '../../../base/bitset.ts'
@@ -16,21 +16,21 @@ import { DownloadJob, type JobOptions } from './download-job.ts'
 import type { FolderPlan, WantedFile } from './folder-plan.ts'
 import { rootOf } from './root-job.ts'
 
-/** A file that nobody gives for so long makes room for others, and is tried again when these are there, ms. */
-const FILE_PATIENCE_MS = 30_000
+/** The time without a source after which a file yields to the others, in ms. It is retried once the others are saved. */
+const FILE_TIMEOUT_MS = 30_000
 
 export class FileJobs {
   readonly running = new Map<WantedFile, DownloadJob>()
-  /** Verified bytes of files whose run was cut short. */
+  /** The verified bytes of files whose job was interrupted. */
   cutBytes = 0
   fedAt = 0
   readonly #record: DownloadRecord
   readonly #pool: SourcePool
   readonly #ports: JobPorts
-  /** Of large files, for other downloaders. */
+  /** The piece logs of large files, for other downloaders. */
   readonly #logs = new Map<WantedFile, PieceLog>()
   readonly #readers = new Map<string, Map<ReaderId, number>>()
-  readonly #given = new Map<PeerKey, SourceView>()
+  readonly #contributions = new Map<PeerKey, SourceView>()
 
   constructor(record: DownloadRecord, pool: SourcePool, ports: JobPorts) {
     this.#record = record
@@ -42,20 +42,20 @@ export class FileJobs {
     return this.running.values().reduce((sum, job) => sum + job[field], 0)
   }
 
-  /** Those of the folder and of its files. */
+  /** The sources of the folder and of its individual files, merged by peer. */
   get sources(): SourceView[] {
     const all = new Map(this.#pool.views().map(view => [view.peer, view]))
     const add = ({ peer, bytes, rate, state }: SourceView): void => {
       const known = all.get(peer)
-      const isLiar = known?.state.status === 'banned'
+      const isBanned = known?.state.status === 'banned'
       all.set(peer, {
         peer,
         bytes: (known?.bytes ?? 0) + bytes,
         rate: (known?.rate ?? 0) + rate,
-        state: isLiar ? known.state : state
+        state: isBanned ? known.state : state
       })
     }
-    for (const view of this.#given.values()) add(view)
+    for (const view of this.#contributions.values()) add(view)
     for (const job of this.running.values()) job.sources.forEach(add)
     return [...all.values()]
   }
@@ -70,7 +70,8 @@ export class FileJobs {
     const task = { ...wanted, id, onExists, sequential, sourcePolicy, sources, size: null, bytesDone: 0 }
     const mayHaveSome = wanted.isLarge && !isNew
     const onChange = (): void => {
-      // A source of a single block counts before it has said whether it has that block.
+      // Only large files count, because a single-block file has a source even before that peer has confirmed that it has the
+      // block.
       if (wanted.isLarge && job.isFed) this.fedAt = this.#ports.clock.steadyNow()
       this.#ports.onChange()
     }
@@ -79,7 +80,7 @@ export class FileJobs {
       manifest: manifestOf(wanted),
       folder: {
         log: wanted.isLarge ? this.logOf(wanted) : undefined,
-        patienceMs: FILE_PATIENCE_MS,
+        patienceMs: FILE_TIMEOUT_MS,
         placement
       }
     }
@@ -94,7 +95,7 @@ export class FileJobs {
       throw error
     } finally {
       this.running.delete(wanted)
-      for (const view of job.sources) this.#remember(view)
+      for (const view of job.sources) this.#recordSource(view)
     }
   }
 
@@ -122,9 +123,14 @@ export class FileJobs {
     }
   }
 
-  /** A peer that sent invalid data for one file is not used for the others. */
-  #remember({ peer, bytes, state }: SourceView): void {
-    this.#given.set(peer, { peer, bytes: (this.#given.get(peer)?.bytes ?? 0) + bytes, rate: 0, state })
+  /** Records a source's contribution. A peer that sent invalid data for one file is banned for the other files too. */
+  #recordSource({ peer, bytes, state }: SourceView): void {
+    this.#contributions.set(peer, {
+      peer,
+      bytes: (this.#contributions.get(peer)?.bytes ?? 0) + bytes,
+      rate: 0,
+      state
+    })
     if (state.status === 'banned') this.#pool.end(peer, state)
   }
 }
@@ -133,7 +139,7 @@ function manifestOf({ cid, firstNode }: WantedFile): Manifest | undefined {
   try {
     return firstNode && rootOf(cid, firstNode).manifest
   } catch {
-    // The file's own download meets the same flaw, and reports it.
+    // The file's own job hits the same error, and reports it.
     return undefined
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Turns the listing of a version into the rows that a run has to deal with.
+ * Converts the listing of a folder version into the index rows that a run has to process.
  */
 import { posix } from 'node:path'
 import { NodeError } from '../../api/errors.ts'
@@ -19,11 +19,11 @@ import type { FetchListing, LocalVersion } from './folder-listing.ts'
 
 export const MAX_FOLLOWED_FILES = 250_000
 
-/** A follow checks its other rows when their files change. */
+/** The row states that a follow retries. It checks its other rows when their files change. */
 const RETRIED: readonly RowState[] = ['pending', 'waiting', 'skipped', 'unavailable']
 const UNSETTLED: readonly RowState[] = [...RETRIED, 'edited', 'conflict', 'orphan']
 
-/** What the listing may rely on. Undefined while the copy has no rows. */
+/** Returns the local version that a listing can be based on, or undefined while the local copy has no rows. */
 export function baseOf(
   record: DownloadRecord,
   copy: LocalCopy | undefined,
@@ -69,16 +69,16 @@ export function changesOf(
   const empty = new Set(listing.folders.flatMap(({ source, isEmpty }) => (isEmpty ? source : [])))
   for (const row of rows.values()) if (isFolderRow(row)) row.note = empty.has(row.source) ? 'empty' : null
   const isWanted = pathFilterFor(listing.only)
-  // A file that was kept when the author deleted it stays, whatever the terms are now.
+  // A file that was kept after the author deleted it stays kept, even if the follow's settings have changed.
   const isOpen = (row: PlacedRow): boolean =>
     !rows.has(row.source) && row.state !== 'kept' && (isFolderRow(row) || isWanted(row.path, row.source))
-  for (const row of goneRows(copy, listing, placed)) if (isOpen(row)) want(row, null)
+  for (const row of removedRows(copy, listing, placed)) if (isOpen(row)) want(row, null)
   if (listing.isDifference)
     for (const row of placed.withState(copy.id, copy.follow ? RETRIED : UNSETTLED))
       if (isOpen(row)) want(row, row.wanted)
   if (copy.follow !== undefined && files > MAX_FOLLOWED_FILES) throw tooManyFiles(record.name)
   const { only: typed, sourceName = record.name } = record
-  // A pattern that matches nothing yet may have either meaning.
+  // A pattern that matches nothing yet may or may not start with the folder's own name, so both forms are stored.
   const later = insideFolder(listing.unmatched, sourceName, each => !listing.unmatched.includes(each))
   const only = listing.isDifference
     ? copy.only
@@ -103,10 +103,10 @@ export function tooManyFiles(name: string): NodeError {
   return new NodeError({ code: 'bad-input', field: 'target', reason: 'too-many-files', message })
 }
 
-/** The rows that the listing does not have, or may not have. */
-function* goneRows({ id }: LocalCopy, listing: FetchListing, placed: PlacedIndex): Iterable<PlacedRow> {
+/** Yields the rows that are, or may be, missing from the listing. */
+function* removedRows({ id }: LocalCopy, listing: FetchListing, placed: PlacedIndex): Iterable<PlacedRow> {
   if (!listing.isDifference) {
-    // What is in an unread subfolder is not known yet.
+    // The contents of an unread subfolder are not known yet.
     if (listing.hasBase && listing.unread.length === 0) yield* placed.rows(id)
     return
   }

@@ -22,11 +22,11 @@ export class FolderFiles {
   readonly small: SmallFiles
   readonly byCid = new Map<string, WantedFile>()
   readonly placed = new Map<WantedFile, FolderFile>()
-  /** Of the small files, as their source sent them. Serving one then needs no `stat`. */
+  /** The traits of the small files, as sent by their source, so that serving them needs no `stat`. */
   readonly traits = new Map<WantedFile, FileTraits>()
   readonly failed = new Map<WantedFile, unknown>()
   bytesPlaced: number
-  readonly #begun = new Map<WantedFile, Promise<void>>()
+  readonly #inProgress = new Map<WantedFile, Promise<void>>()
   readonly #skipped = new Set<WantedFile>()
   readonly #ports: FilePorts
 
@@ -35,7 +35,7 @@ export class FolderFiles {
     this.#ports = ports
     this.small = new SmallFiles(plan.leaves)
     this.bytesPlaced = plan.bytesThere
-    for (const file of plan.there) this.#onThere(file)
+    for (const file of plan.there) this.#addExisting(file)
     for (const file of plan.files) if (!this.byCid.has(file.cid)) this.byCid.set(file.cid, file)
   }
 
@@ -44,24 +44,27 @@ export class FolderFiles {
   }
 
   isFree(file: WantedFile): boolean {
-    return !this.#begun.has(file) && !this.#skipped.has(file)
+    return !this.#inProgress.has(file) && !this.#skipped.has(file)
   }
 
-  /** Whoever wants a file waits for the same work: a reader may have begun it before its turn. */
+  /**
+   * Runs `work` at most once at a time per file. All callers await the same work, because a reader may have started a file ahead
+   * of the queue.
+   */
   async once(wanted: WantedFile[], work: (left: readonly WantedFile[]) => Promise<void>): Promise<void> {
     this.#ports.signal.throwIfAborted()
-    const left = wanted.filter(file => !this.placed.has(file) && !this.#begun.has(file))
+    const left = wanted.filter(file => !this.placed.has(file) && !this.#inProgress.has(file))
     if (left.length > 0) {
       const begun = work(left).finally(() => {
-        for (const file of left) this.#begun.delete(file)
+        for (const file of left) this.#inProgress.delete(file)
       })
-      for (const file of left) this.#begun.set(file, begun)
+      for (const file of left) this.#inProgress.set(file, begun)
     }
-    await Promise.all(new Set(wanted.map(file => this.#begun.get(file))))
+    await Promise.all(new Set(wanted.map(file => this.#inProgress.get(file))))
   }
 
   async settled(): Promise<void> {
-    await Promise.allSettled(this.#begun.values())
+    await Promise.allSettled(this.#inProgress.values())
   }
 
   onFetched(wanted: WantedFile, result: DownloadedFile, traits?: FileTraits): void {
@@ -75,15 +78,18 @@ export class FolderFiles {
     this.#ports.onPlaced(wanted, file)
   }
 
-  /** The other files continue. A first download stops for a disk that takes nothing; an update only for one that is away. */
+  /**
+   * Records a file's failure; the other files continue. A first download aborts if the disk is not writable, an update only if
+   * the disk is unavailable.
+   */
   onFailure(wanted: WantedFile, error: unknown): void {
     this.#ports.signal.throwIfAborted()
     if (isDiskPause(error) && (!this.#ports.isUpdate || isUnavailableError(error))) throw error
     this.failed.set(wanted, error)
   }
 
-  /** Readers and other downloaders get it from where it is. */
-  #onThere(file: FolderFile): void {
+  /** Registers a file that is already on disk, so that readers and other downloaders can get it from there. */
+  #addExisting(file: FolderFile): void {
     const { path, placed: target, manifest } = file
     const { root: cid, size, blocks } = manifest
     const wanted = { path, shown: path, name: posix.basename(path), cid, size, isLarge: blocks > 1, target }

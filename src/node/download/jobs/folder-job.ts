@@ -1,7 +1,7 @@
 /**
- * One run of the download of a folder. It lists what differs from the copy on disk, lets `Placement` move and recognise what is
- * local, and fetches the rest. Files of one block come in groups, as one swarm; the others, and what did not come that way, are
- * downloads of their own.
+ * One run of a folder download. Lists what differs from the local copy, lets `Placement` move and recognise local files, and
+ * fetches the rest. Single-block files are fetched in groups, as one swarm; large files, and small files that no group delivered,
+ * get their own jobs.
  *
  *   finding ──listed and planned──▶ downloading ──last file──▶ finished
  */
@@ -31,13 +31,13 @@ import type { Job } from './job.ts'
 const TICK_MS = 250
 /** Time without a usable source after which the state is `finding` again, ms. It covers the gap between two files. */
 const STALL_MS = 2_000
-/** Downloads of single files at once: they share the line. */
+/** The number of file jobs that run concurrently. They share the bandwidth. */
 const CONCURRENT_FILES = 8
-/** Pause before files that nobody gave are tried again, ms. */
-const RETRY_PAUSE_MS = 10_000
+/** The delay before files without a source are retried, in ms. */
+const RETRY_DELAY_MS = 10_000
 /** A file that arrives within this time is not interrupted, ms. */
-const MIN_TURN_MS = 2_000
-/** How often its record is saved while it runs, ms. */
+const MIN_UNINTERRUPTED_MS = 2_000
+/** The interval between saves of the record during a run, in ms. */
 const SAVE_EVERY_MS = 10_000
 
 export class FolderJob implements Job {
@@ -47,12 +47,12 @@ export class FolderJob implements Job {
   readonly #jobs: FileJobs
   #files: FolderFiles | undefined
   #groups: GroupFetcher | undefined
-  /** The large files that have not begun. */
+  /** The large files that have not been started. */
   #unstarted = new Set<WantedFile>()
   readonly #ended = new AbortController()
   #signal = this.#ended.signal
-  #fedAt: number
-  /** It is busy with the disk, and needs no source. */
+  #lastSourceAt: number
+  /** Whether the job is doing local disk work, and needs no source. */
   #isLocal = false
   #planningMs = 0
   #savedAt = 0
@@ -62,7 +62,7 @@ export class FolderJob implements Job {
     this.#record = record
     this.pool = pool
     this.#ports = { ...ports, plan: of => this.#locally(ports.plan(of)) }
-    this.#fedAt = ports.clock.steadyNow()
+    this.#lastSourceAt = ports.clock.steadyNow()
     this.#jobs = new FileJobs(record, pool, ports)
   }
 
@@ -82,7 +82,7 @@ export class FolderJob implements Job {
   }
 
   get bytesDone(): number {
-    // Until it is known what there is, what an earlier run had.
+    // Until the files on disk are known, the earlier run's progress is reported.
     if (this.#files === undefined) return this.#record.bytesDone
     const bytes = this.#files.bytesPlaced + this.#jobs.cutBytes + this.#jobs.sum('bytesDone')
     return Math.min(bytes, this.#record.size ?? 0)
@@ -103,7 +103,7 @@ export class FolderJob implements Job {
   get fedAt(): number {
     return this.#isLocal || this.#jobs.running.values().some(job => job.isFed)
       ? this.#ports.clock.steadyNow()
-      : Math.max(this.#fedAt, this.#jobs.fedAt, this.pool.fedAt, this.#groups?.runner?.fedAt ?? 0)
+      : Math.max(this.#lastSourceAt, this.#jobs.fedAt, this.pool.fedAt, this.#groups?.runner?.fedAt ?? 0)
   }
 
   get hasSource(): boolean {
@@ -114,12 +114,12 @@ export class FolderJob implements Job {
 
   get isBusy(): boolean {
     const now = this.#ports.clock.steadyNow()
-    // A file that has just begun may be local.
-    const isAtWork = (job: DownloadJob): boolean => job.isBusy || (!job.isHeld && now - job.fedAt < STALL_MS)
+    // A file job that has just started may find its content locally.
+    const isWorking = (job: DownloadJob): boolean => job.isBusy || (!job.isHeld && now - job.fedAt < STALL_MS)
     return (
       this.#isLocal ||
       this.#groups?.runner?.plan.swarm.isBusy === true ||
-      this.#jobs.running.values().some(isAtWork)
+      this.#jobs.running.values().some(isWorking)
     )
   }
 
@@ -139,9 +139,12 @@ export class FolderJob implements Job {
     ]
   }
 
-  /** A large file has been arriving for longer than a new run would need to continue it. So it progresses under any stream of versions. */
+  /**
+   * Whether a large file has been downloading for longer than a new run would need to resume it. Interrupting only then ensures
+   * progress, however often new versions arrive.
+   */
   get isHeldUp(): boolean {
-    return this.#jobs.running.values().some(job => job.gainMs >= MIN_TURN_MS + this.#planningMs)
+    return this.#jobs.running.values().some(job => job.gainMs >= MIN_UNINTERRUPTED_MS + this.#planningMs)
   }
 
   get trouble(): NodeError {
@@ -160,13 +163,16 @@ export class FolderJob implements Job {
     )
   }
 
-  /** The directory nodes of the folder or of a subfolder, once the tree is listed. */
+  /** Returns the directory nodes of the folder or of a subfolder, once the tree is listed. */
   folder(cid: string): ServedFile | undefined {
     const nodes = this.#files?.plan.nodes.get(cid)
     return nodes && servedFolder(cid, this.#record.name, nodes)
   }
 
-  /** Its groups of small files, or the blocks of a large file, for another downloader, which becomes a source in turn. */
+  /**
+   * Returns the piece log of the small-file groups, or of a large file, for another downloader, and adds that downloader as a
+   * source.
+   */
   follow(cid: string, follower: PeerKey): PieceLog | undefined {
     if (cid === this.#record.cid && this.#files?.plan.isShared) {
       this.pool.joinGuest(follower, true)
@@ -178,7 +184,7 @@ export class FolderJob implements Job {
     return this.#jobs.logOf(wanted)
   }
 
-  /** One of its files, once the tree is listed. What is said of it stays true when the run has ended. */
+  /** Returns a handle to one of the folder's files, once the tree is listed. The handle stays valid after the run has ended. */
   file(cid: string): FetchedFile | undefined {
     const files = this.#files
     const wanted = files?.byCid.get(cid)
@@ -206,7 +212,7 @@ export class FolderJob implements Job {
     }
   }
 
-  /** @throws NodeError as DownloadJob, after all other files are there; or the reason of `signal` */
+  /** @throws NodeError as `DownloadJob.run` does, after all other files have been saved; or the reason of `signal` */
   async run(signal: AbortSignal): Promise<DownloadedFolder> {
     const { files } = this.#ports
     this.#signal = AbortSignal.any([signal, this.#ended.signal])
@@ -222,7 +228,7 @@ export class FolderJob implements Job {
         plan = await this.#fetchAll(await this.#plan({ skipMissing: false }))
       await this.#locally(plan.placement.finish())
       const result = await resultOf(plan, this.#ports, this.#signal)
-      // A run that was killed may have left some of files that are there now.
+      // A killed run may have left part files for files that are now complete.
       if (isResumed && result.failure === undefined)
         await files.removeIn({ id: this.#record.id, folder: plan.path })
       return { ...result, isAllFound: result.isAllFound && !hasFetched }
@@ -231,7 +237,7 @@ export class FolderJob implements Job {
       this.#files?.small.log.close()
       this.#jobs.closeLogs()
       this.#ended.abort(new Error('the download has ended'))
-      // Also what was begun for readers.
+      // Also waits for the fetches that readers started.
       await this.#files?.settled()
       await this.pool.close()
       await this.#saving
@@ -249,7 +255,7 @@ export class FolderJob implements Job {
       return await work
     } finally {
       this.#isLocal = false
-      this.#fedAt = this.#ports.clock.steadyNow()
+      this.#lastSourceAt = this.#ports.clock.steadyNow()
     }
   }
 
@@ -257,7 +263,7 @@ export class FolderJob implements Job {
     const [record, signal] = [this.#record, this.#signal]
     const startedAt = this.#ports.clock.steadyNow()
     const plan = await planFolder(record, this.pool, this.#ports, { skipMissing, signal })
-    // The part files of an earlier run are on the disk already.
+    // The part files of an earlier run already occupy disk space.
     const missingBytes = Math.min(bytesToFetch(plan.files), (record.size ?? 0) - record.bytesDone)
     this.#groups = undefined
     this.#files = new FolderFiles(plan, {
@@ -275,7 +281,10 @@ export class FolderJob implements Job {
     return this.#files
   }
 
-  /** What nobody gives is tried again when all others are there: for ever, or by the next run of a follow. */
+  /**
+   * Fetches all missing files. Files without a source are retried after the others: indefinitely or, for a follow, in its next
+   * run.
+   */
   async #fetchAll(files: FolderFiles): Promise<FolderPlan> {
     const { plan, failed } = files
     const signal = this.#signal
@@ -290,7 +299,7 @@ export class FolderJob implements Job {
       plan
     )
     this.#unstarted = new Set(left.filter(({ isLarge }) => isLarge))
-    // It rejects only when the run ends, which the fetches report.
+    // This rejects only when the run ends, which the file fetches also report.
     const grouped = groups.whileOffered().catch(() => undefined)
     // Small files come first, unless that would leave a source idle that has only some of the files.
     const expected = this.#ports.expected()
@@ -299,14 +308,14 @@ export class FolderJob implements Job {
       await forEachLimit(left, CONCURRENT_FILES, async file => {
         this.#unstarted.delete(file)
         if (!file.isLarge) await grouped
-        // The source of the folder may be back.
+        // The folder's source may have reconnected.
         if (!file.isLarge && files.isMissing(file)) await groups.whileSwarmRuns(() => 0)
         if (files.isMissing(file)) await this.#fetch(file, files)
       })
       signal.throwIfAborted()
       left = [...failed].flatMap(([file, error]) => (hasFault(error, 'no-source') ? file : []))
       if (left.length === 0 || plan.placement.copy.follow !== undefined) break
-      await sleep(this.#ports.clock, RETRY_PAUSE_MS, { signal })
+      await sleep(this.#ports.clock, RETRY_DELAY_MS, { signal })
       for (const file of left) failed.delete(file)
     }
     for (const [{ target }, error] of failed) plan.placement.onFailed(target, error)
@@ -316,8 +325,8 @@ export class FolderJob implements Job {
   }
 
   /**
-   * First the files that the most free sources have, or for a follow the shortest. Small files come last: one that no group delivers
-   * has probably changed at its owner.
+   * Orders the files: first the large files that the most free sources have or, for a follow, the smallest. Small files come
+   * last, because one that no group delivers has probably changed at its owner.
    */
   #inOrder(files: readonly WantedFile[], { placement }: FolderPlan): WantedFile[] {
     const free = this.#ports.expected().filter(this.#ports.hasTurn)
@@ -344,12 +353,12 @@ export class FolderJob implements Job {
   /** Periodically saves the download's kind, path and approximate progress, for recovery after a crash. */
   #onProgress(): void {
     const now = this.#ports.clock.steadyNow()
-    this.#fedAt = now
+    this.#lastSourceAt = now
     this.#ports.onChange()
     if (now - this.#savedAt < SAVE_EVERY_MS) return
     this.#savedAt = now
     this.#ports.progress.note({ bytesDone: this.bytesDone })
-    // What cannot be saved now is saved at the end, or said there.
+    // A failure is ignored, because the record is saved again when the run ends, and an error is reported then.
     this.#saving = this.#ports.store.save(this.#record).catch(() => undefined)
   }
 }

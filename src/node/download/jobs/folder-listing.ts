@@ -1,5 +1,5 @@
 /**
- * Lists what is to be fetched of a folder: its whole tree, or only what differs from the version that is here.
+ * Lists the entries to fetch from a folder: its complete tree, or only the difference from the local version.
  */
 
 import { posix } from 'node:path'
@@ -14,21 +14,21 @@ import { insideFolder, pathFilterFor } from '../placing/only-patterns.ts'
 import { bySlots, changedLinks, type NodeAt } from './changed-links.ts'
 import type { FolderOrFile } from './folder-reader.ts'
 
-/** Folders read at once. */
+/** The number of folders read concurrently. */
 const CONCURRENT_FOLDERS = MAX_REQUESTS_PER_STREAM
 
 type Names = Pick<PartFiles, 'safeName' | 'numberedName'>
 
 export interface ListedNode extends Pick<PlacedRow, 'source' | 'path' | 'isRenamed'> {
   cid: string
-  /** Bytes; near enough until the file is there. */
+  /** The size in bytes; an estimate until the file has been fetched. */
   size: number
 }
 
 export interface ListedFile extends ListedNode {
-  /** It has more than one block. */
+  /** The file has more than one block. */
   isLarge: boolean
-  /** Of a large file, verified. */
+  /** The verified root node of a large file. */
   firstNode?: Uint8Array | undefined
 }
 
@@ -36,50 +36,55 @@ export interface ListedFolder extends ListedNode {
   isEmpty: boolean
 }
 
-/** What is here already. Its files keep their names. */
+/** The version of a folder that exists locally. Its files keep their local names. */
 export interface LocalVersion {
   row(source: string): PlacedRow | undefined
   at(path: string): PlacedRow[]
-  /** With it, only the difference is listed. */
+  /** Returns a stored directory node. If this method is present, only the difference is listed. */
   node?(folder: string, slots: string): Uint8Array | undefined
-  /** The patterns as they applied inside the folder. */
+  /** The `only` patterns of the local version, relative to the folder. */
   only?: string[] | undefined
 }
 
 export interface FetchListing {
   hasBase: boolean
-  /** Equal files and subtrees are left out. */
+  /** The listing is incremental: unchanged files and subtrees are omitted. */
   isDifference: boolean
   files: ListedFile[]
-  /** Wanted or not. The small ones are in the same order at every downloader: breadth first, as the folders list them. */
+  /** All files, wanted or not. Small files have the same order at every downloader: breadth first, in directory order. */
   allFiles: ListedFile[]
-  /** Nothing is left out of `allFiles`, so other downloaders form the same groups of small files. */
+  /** `allFiles` is complete, so other downloaders form the same groups of small files. */
   hasAllFiles: boolean
   /** Wanted subfolders. */
   folders: ListedFolder[]
-  /** Wanted or not, and the root. */
+  /** All folders, wanted or not, including the root. */
   allFolders: ListedFolder[]
-  /** Of a difference: the sources of files and folders that are gone. */
+  /** In an incremental listing, the source paths of the deleted files and folders. */
   removed: string[]
-  /** Of the folders that were read whole, by cid. */
+  /** The directory nodes of the folders that were read completely, by cid. */
   nodes: Map<string, Uint8Array[]>
-  /** The sources of those folders. */
+  /** The source paths of the folders that were read completely. */
   whole: Set<string>
-  /** For the next difference. */
+  /** The directory nodes to store for the next incremental listing. */
   stored: StoredNode[]
   /** Paths of the folders that only their owner may read, parents first; empty for the root. */
   privateFolders: string[]
-  /** The patterns as they apply inside the folder. */
+  /** The `only` patterns, relative to the folder. */
   only: string[] | undefined
   /** `only`, `names` or `selection` excludes a file or an empty folder. */
   isFiltered: boolean
-  /** The patterns, as typed, and the names that match nothing. */
+  /** The patterns (as typed) and names that match nothing. */
   unmatched: string[]
   /** Source paths of the subfolders and large files that `read` did not find. */
   unread: string[]
 }
 
-/** @param read - with `old`, it may leave out the shards that are equal to those @throws NodeError `bad-content` or `bad-input` */
+/**
+ * Lists a folder tree, breadth first.
+ *
+ * @param read - reads one folder; given `old`, it may omit the shards that are unchanged
+ * @throws NodeError `bad-content` or `bad-input`
+ */
 export async function listFolder(
   record: Pick<DownloadRecord, 'cid' | 'only' | 'sourceName' | 'selection' | 'names' | 'apart'> & {
     name?: string
@@ -92,7 +97,7 @@ export async function listFolder(
   const fileNames = record.names && new Set(record.names)
   let hasOmitted = false
   const isSelected = ({ cid, source }: ListedNode): boolean => {
-    // A selected name may turn out to be that of a subfolder, whose entries are not selected.
+    // A selected name may turn out to be a subfolder, whose entries are not selected.
     const isNamed = fileNames === undefined || (fileNames.has(source) && !source.includes('/'))
     if (isNamed && selection?.has(cid) !== false) return true
     hasOmitted = true
@@ -102,7 +107,7 @@ export async function listFolder(
   const top: ListedNode = { source: '', path: '', isRenamed: false, cid: root, size: 0 }
   let level = base?.node && base.row('')?.wanted?.cid === root ? [] : [top]
   for (let depth = 0; level.length > 0; depth++) {
-    if (depth >= MAX_PATH_DEPTH) throw refused(`${root} is more than ${MAX_PATH_DEPTH} folders deep`)
+    if (depth >= MAX_PATH_DEPTH) throw badContentError(`${root} is more than ${MAX_PATH_DEPTH} folders deep`)
     const reads = level.map(item => ({ item, files: [] as ListedFile[], below: [] as ListedNode[] }))
     await forEachLimit(reads, CONCURRENT_FOLDERS, ({ item, files, below }) => tree.visit(item, files, below))
     for (const { files } of reads) for (const file of files.filter(isSelected)) tree.found.allFiles.push(file)
@@ -123,21 +128,25 @@ export async function listFolder(
   }
 }
 
-/** @throws NodeError `bad-input` if the folder has none of them */
-function missingNames(names: ReadonlySet<string>, { allFiles, unread }: Walked): string[] {
+/**
+ * Returns the selected names that the folder does not have.
+ *
+ * @throws NodeError `bad-input` if the folder has none of them
+ */
+function missingNames(names: ReadonlySet<string>, { allFiles, unread }: WalkResult): string[] {
   const present = new Set([...allFiles.map(({ source }) => source), ...unread])
   if (present.size > 0) return [...names.difference(present)]
   const message = `the folder has none of the selected files: ${formatPathList([...names])}`
   throw new NodeError({ code: 'bad-input', field: 'names', message })
 }
 
-type Walked = Omit<
+type WalkResult = Omit<
   FetchListing,
   'hasBase' | 'isDifference' | 'hasAllFiles' | 'files' | 'folders' | 'only' | 'isFiltered' | 'unmatched'
 >
 
 class TreeWalk {
-  readonly found: Walked = {
+  readonly found: WalkResult = {
     allFiles: [],
     allFolders: [],
     removed: [],
@@ -167,7 +176,11 @@ class TreeWalk {
     this.#base = base
   }
 
-  /** Reads a dag-pb link, which is a large file or a folder. @param below - gets the links that have to be read in turn */
+  /**
+   * Reads a dag-pb link, which is a large file or a folder.
+   *
+   * @param below - receives the links that have to be read next
+   */
   async visit(item: ListedNode, files: ListedFile[], below: ListedNode[]): Promise<void> {
     const { found } = this
     const folder = item.source === '' ? '' : `${item.source}/`
@@ -176,24 +189,24 @@ class TreeWalk {
     const read = await this.#read(item.cid, old)
     if (read === undefined) return void found.unread.push(item.source)
     if (read.kind === 'file') {
-      if (item.source === '') throw refused(`${this.#root} is not a folder`)
+      if (item.source === '') throw badContentError(`${this.#root} is not a folder`)
       if (old !== undefined) found.removed.push(folder)
       return void files.push({ ...item, size: fileSizeOf(read.root), isLarge: true, firstNode: read.root })
     }
     if (node !== undefined && old === undefined) found.removed.push(item.source)
     const { changed, isGone } =
-      old === undefined ? this.#whole(item.cid, folder, read) : this.#difference(folder, old, read)
+      old === undefined ? this.#readComplete(item.cid, folder, read) : this.#readDifference(folder, old, read)
     found.allFolders.push({
       ...item,
       source: folder,
       isEmpty: read.kind === 'folder' && read.entries.length === 0
     })
     if (read.isPrivate) found.privateFolders.push(item.path)
-    // The same folder can be in itself a thousand times by a thousand names; only the sum tells.
+    // A tree can link to the same folder under a thousand names, so only the total entry count reveals its size.
     this.#entries += changed.length
     if (this.#entries > MAX_DIRECTORY_ENTRIES)
-      throw refused(`${this.#root} has more than ${MAX_DIRECTORY_ENTRIES} entries`)
-    for (const { link, ...child } of placesOf(
+      throw badContentError(`${this.#root} has more than ${MAX_DIRECTORY_ENTRIES} entries`)
+    for (const { link, ...child } of pathsOf(
       changed,
       { folder, path: item.path, isGone, apart: this.#apart },
       this.#names,
@@ -208,7 +221,7 @@ class TreeWalk {
     }
   }
 
-  #whole(cid: string, folder: string, read: FolderOrFile): Links {
+  #readComplete(cid: string, folder: string, read: FolderOrFile): Links {
     const { entries = [], nodes = [] } = read.kind === 'folder' ? read : {}
     this.found.nodes.set(cid, nodes)
     this.found.whole.add(folder)
@@ -217,13 +230,13 @@ class TreeWalk {
     return { changed: entries, isGone: name => !present.has(name) }
   }
 
-  #difference(folder: string, old: NodeAt, read: Exclude<FolderOrFile, { kind: 'file' }>): Links {
+  #readDifference(folder: string, old: NodeAt, read: Exclude<FolderOrFile, { kind: 'file' }>): Links {
     const next = read.kind === 'folder' ? bySlots(read.nodes) : read.shards
     const { changed, removed, nodes } = changedLinks(old, slots => next.get(slots))
     for (const [slots, bytes] of nodes) this.found.stored.push({ folder, slots, bytes })
-    const gone = new Set(removed.map(sourceName))
-    for (const name of gone) this.found.removed.push(folder + name, `${folder}${name}/`)
-    return { changed, isGone: name => gone.has(name) }
+    const removedNames = new Set(removed.map(sourceName))
+    for (const name of removedNames) this.found.removed.push(folder + name, `${folder}${name}/`)
+    return { changed, isGone: name => removedNames.has(name) }
   }
 }
 
@@ -233,10 +246,10 @@ interface Links {
   isGone(name: string): boolean
 }
 
-/** Applies `only`. */
+/** Filters a listing by the `only` patterns. */
 function selected(
   { cid, name, sourceName = name, only: typed }: Parameters<typeof listFolder>[0],
-  found: Walked,
+  found: WalkResult,
   base: LocalVersion | undefined
 ): Omit<FetchListing, 'hasAllFiles'> {
   const { allFiles, privateFolders, unread } = found
@@ -271,15 +284,15 @@ function selected(
 }
 
 interface Parent extends Pick<Links, 'isGone'> {
-  /** Its source. */
+  /** The parent folder's source path. */
   folder: string
   path: string
   /** See `DownloadRecord.apart`. */
   apart: ReadonlyMap<string, string>
 }
 
-/** The source and the local path of each link. What is here already keeps its path. */
-function placesOf(
+/** Returns the source path and the local path of each link. An entry that already exists locally keeps its path. */
+function pathsOf(
   links: readonly DirectoryLink[],
   { folder, path, isGone, apart }: Parent,
   names: Names,
@@ -289,7 +302,7 @@ function placesOf(
   const used = new Set<string>()
   const all = links.map((link, i) => {
     const name = sourceName(link.name)
-    // Only a hostile folder has a name twice.
+    // Only a malicious folder contains the same name twice.
     const source = folder + (used.has(name) ? `${name}\u0002${i}` : name)
     used.add(name)
     const row = base?.row(source) ?? base?.row(`${source}/`)
@@ -297,7 +310,7 @@ function placesOf(
   })
   const stays = ({ wanted, source }: PlacedRow): boolean =>
     wanted === null ? used.has(posix.basename(source)) : !isGone(posix.basename(source))
-  // The copy of a conflict does not hold its name: it is renumbered.
+  // A conflict copy does not reserve its name, because it can be renumbered.
   const isTaken = (name: string): boolean =>
     base?.at(inside(name)).some(row => pathKey(row.path) === pathKey(inside(name)) && stays(row)) === true
   const fresh = all.filter(each => each.path === undefined)
@@ -305,25 +318,25 @@ function placesOf(
   return all.map(({ link, source, path = '' }) => ({
     link,
     source,
-    // The same string serves as both, which is most often so.
+    // Reuses one string if the two paths are equal, as they usually are, to save memory.
     path: path === source ? source : path,
     isRenamed: posix.basename(path).normalize() !== link.name
   }))
 }
 
-/** A stranger's name as one part of a source path. */
+/** Escapes an untrusted name as one segment of a source path. */
 function sourceName(name: string): string {
   return name.replaceAll('/', '\u0001').replaceAll('\0', '\u0001') || '\u0001'
 }
 
-/** A source path as its author has it. */
+/** Unescapes a source path to the form that its author uses. */
 export function shownPath(source: string): string {
   return source.replace(/\/$/, '').replaceAll('\u0001', '/').split('\u0002')[0] as string
 }
 
 /**
- * Names for this disk. Some systems take `A` and `a` for the same name, so one of them gets a number. Names that are valid on
- * every disk are given out first: `a:b.txt`, which has to change, must not take the name of `a_b.txt`.
+ * Assigns local names. Some file systems treat `A` and `a` as the same name, so one of them is numbered. Names that are valid
+ * everywhere are assigned first: `a:b.txt`, which has to change, must not take the name of `a_b.txt`.
  */
 export function withLocalNames<Link extends { name: string }>(
   links: readonly Link[],
@@ -337,7 +350,7 @@ export function withLocalNames<Link extends { name: string }>(
   for (const entry of [...all.filter(entry => !changes(entry)), ...all.filter(changes)]) {
     const safe = entry.name
     const key = safe.toLowerCase()
-    // Counts on from the last number: a hostile folder has a million names that become the same one.
+    // Continues from the last number used, because a malicious folder can have a million names that map to the same local name.
     let number = numbers.get(key) ?? 1
     while (taken.has(entry.name.toLowerCase()) || isTaken(entry.name))
       entry.name = files.numberedName(safe, ++number)
@@ -354,6 +367,6 @@ function withAncestors(entries: ReadonlyArray<{ path: string }>): Set<string> {
   return paths
 }
 
-function refused(message: string): NodeError {
+function badContentError(message: string): NodeError {
   return new NodeError({ code: 'bad-content', message })
 }

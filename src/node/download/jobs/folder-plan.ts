@@ -1,5 +1,6 @@
 /**
- * Lists a folder, and lets `Placement` move and recognise what is local. The rest has to be fetched.
+ * Plans a folder download: lists the folder, lets `Placement` move and recognise local files, and determines which files to
+ * fetch.
  */
 
 import { join, posix, sep } from 'node:path'
@@ -19,28 +20,28 @@ import { readFolder } from './folder-reader.ts'
 import type { LeafFile } from './small-files.ts'
 
 export interface WantedFile extends Pick<ListedFile, 'path' | 'cid' | 'size' | 'isLarge' | 'firstNode'> {
-  /** The path as the source has it. */
+  /** The file's path at the source. */
   shown: string
   name: string
-  /** Where it belongs. */
+  /** The file's local destination path. */
   target: string
 }
 
 /** The folder once it is listed and planned. */
 export interface FolderPlan extends Pick<FetchListing, 'nodes' | 'unread' | 'folders'> {
   path: string
-  /** It was made just now: nothing is in it that was not fetched in this run. */
+  /** The directory was just created, so it contains only files fetched in this run. */
   isNew: boolean
   /** Other downloaders form the same groups of small files. */
   isShared: boolean
   placement: Placement
-  /** What has to be fetched. */
+  /** The files that have to be fetched. */
   files: WantedFile[]
-  /** What is in place already. */
+  /** The files that are already at their destination. */
   there: FolderFile[]
-  /** With the files that a difference does not list. */
+  /** The bytes already on disk, including the files that an incremental listing omits. */
   bytesThere: number
-  /** The files of one block that form the groups, wanted or not. */
+  /** The single-block files that form the groups, wanted or not. */
   leaves: LeafFile[]
 }
 
@@ -51,14 +52,14 @@ export async function planFolder(
   { files, placed, own, plan, listed, progress, onListed }: JobPorts,
   { skipMissing, signal }: { skipMissing: boolean; signal: AbortSignal }
 ): Promise<FolderPlan> {
-  // An update must know everything before it removes anything.
+  // An update needs the complete listing before it removes anything.
   const mayMiss = skipMissing && record.update === undefined
   const read = (cid: string, old?: NodeAt) =>
     listed.read(cid, () =>
       readFolder(cid, pool, own, { signal, isOptional: mayMiss && cid !== record.cid, old })
     )
   const copy = placed.copy(record.copy ?? record.id)
-  // This node has signed the names in a recovery, and only Windows needs their portable form.
+  // In a recovery, this node signed the names itself, so they are trusted and only Windows needs their portable form.
   const names = record.recovery && sep === '/' ? { ...files, safeName: String } : files
   const listing = await listFolder(record, read, names, baseOf(record, copy, placed))
   if (copy?.follow !== undefined && listing.files.length > MAX_FOLLOWED_FILES) throw tooManyFiles(record.name)
@@ -82,16 +83,27 @@ export async function planFolder(
     listing.files.flatMap(({ cid, firstNode }) => (firstNode ? [[cid, firstNode]] : []))
   )
   const wanted = placement.missing().map(({ row, target }) => wantedFile(row, target, firstNodes))
-  const there = placement.files()
+  const existing = placement.files()
   const isShared = listing.hasAllFiles && record.selection === undefined
   const bytesThere = isDifference
     ? placed.totals(placement.copy.id).bytes - bytesOf(wanted)
-    : bytesOf(there.map(({ manifest }) => manifest))
+    : bytesOf(existing.map(({ manifest }) => manifest))
   const all = isDifference ? wanted : listing.allFiles
   const leaves = all.flatMap(({ path, cid, size, isLarge }) => (isLarge ? [] : { path, cid, size }))
-  // An earlier run may have counted the parts that no source can list now.
+  // An earlier run may have counted subfolders that no source can list now.
   progress.note({ size: Math.max(unread.length > 0 ? (record.size ?? 0) : 0, bytesThere + bytesOf(wanted)) })
-  return { ...folder, nodes, unread, folders, isShared, placement, files: wanted, there, bytesThere, leaves }
+  return {
+    ...folder,
+    nodes,
+    unread,
+    folders,
+    isShared,
+    placement,
+    files: wanted,
+    there: existing,
+    bytesThere,
+    leaves
+  }
 }
 
 function wantedFile(row: PlacedRow, target: string, firstNodes: ReadonlyMap<string, Uint8Array>): WantedFile {
@@ -102,7 +114,7 @@ function wantedFile(row: PlacedRow, target: string, firstNodes: ReadonlyMap<stri
   return { path, shown: shownPath(source), name, cid, size, isLarge, firstNode: firstNodes.get(cid), target }
 }
 
-/** The size of a small file is only hearsay, but it has one block at most. */
+/** Returns the total size of the files. A small file's listed size is unverified, so it is capped at one block. */
 export function bytesToFetch(files: ReadonlyArray<Pick<ListedFile, 'size' | 'isLarge'>>): number {
   return files.reduce((sum, { size, isLarge }) => sum + (isLarge ? size : Math.min(size, BLOCK_BYTES)), 0)
 }

@@ -1,5 +1,5 @@
 /**
- * Reads folders from whoever has them: nodes verified from the cid down, one peer after the other until one gives them.
+ * Reads a folder from its sources, trying one peer after another. The nodes are verified top-down from the cid.
  */
 
 import type { Clock } from '../../../base/ports.ts'
@@ -13,26 +13,28 @@ import type { SourcePool } from '../sources/source-pool.ts'
 import { SourceRefused } from '../sources/source-requests.ts'
 import { changedShards, type NodeAt, slotsBelow } from './changed-links.ts'
 
-/** Another peer is asked when this time passes without a node, and with fewer bytes than the slowest line delivers. */
+/** Another peer is tried if this time passes, in ms, without a node and with fewer than `MIN_PROGRESS_BYTES` received. */
 const NODE_TIMEOUT_MS = 15_000
 const MIN_PROGRESS_BYTES = 16 * 1024
-/** Limits of asking for changed shards one by one. A million names need three levels. */
+/** Limits on requesting changed shards individually. A folder with a million names has three levels. */
 const MAX_SINGLE_SHARDS = 256
 const MAX_SHARD_LEVELS = 6
 const CONCURRENT_SHARDS = 8
 
-/** What a cid of dag-pb turned out to be. */
+/** The content that a dag-pb cid resolves to. */
 export type FolderOrFile =
   | { kind: 'folder'; entries: readonly DirectoryLink[]; nodes: Uint8Array[]; isPrivate?: boolean }
-  /** The root node and the shards that differ from an earlier version, as for `NodeAt`. */
+  /** The root node and the shards that differ from an earlier version, by slot path as in `NodeAt`. */
   | { kind: 'shards'; shards: Map<string, Uint8Array>; isPrivate?: boolean }
-  /** `root`: its first node, verified. */
+  /** `root` is the file's verified root node. */
   | { kind: 'file'; root: Uint8Array }
 
 /**
- * @param own - finds a folder of ours with this cid
- * @param options.isOptional - return undefined when the connected sources do not have it, instead of waiting for another one
- * @param options.old - the version that is here
+ * Reads the nodes of a dag-pb cid, locally if possible and otherwise from the pool's sources.
+ *
+ * @param own - finds a local folder with this cid
+ * @param options.isOptional - return undefined if the connected sources do not have it, instead of waiting for another source
+ * @param options.old - the nodes of the local version
  * @throws the reason of `signal`
  */
 export async function readFolder(
@@ -42,21 +44,21 @@ export async function readFolder(
   { signal, isOptional, old }: { signal: AbortSignal; isOptional: boolean; old?: NodeAt | undefined }
 ): Promise<FolderOrFile | undefined> {
   const { clock } = pool
-  const ours = await own(cid)
-  let found = ours && (await ask(clock, cid, localSession(ours), signal).catch(() => undefined))
+  const local = await own(cid)
+  let found = local && (await requestNodes(clock, cid, localSession(local), signal).catch(() => undefined))
   let isMissing = false
   while (found === undefined && !isMissing) {
-    const isFound = await pool.askInTurn(async (session, onGiven) => {
+    const isFound = await pool.askInTurn(async (session, onDelivered) => {
       try {
         found =
-          (old && (await askChanged(clock, cid, session, old, signal))) ??
-          (await ask(clock, cid, session, signal))
+          (old && (await requestChangedShards(clock, cid, session, old, signal))) ??
+          (await requestNodes(clock, cid, session, signal))
       } catch (error) {
         if (!isOptional || !(error instanceof SourceRefused) || error.reason === 'busy') throw error
         isMissing = true
         return false
       }
-      onGiven(0)
+      onDelivered(0)
       return true
     }, signal)
     if (!isFound && !isMissing) await pool.more(signal)
@@ -64,16 +66,20 @@ export async function readFolder(
   return found
 }
 
-/** Undefined when so much has changed that the whole folder is quicker. @throws as `ask` */
-async function askChanged(
+/**
+ * Requests only the changed shards. Returns undefined if so many have changed that fetching the complete folder is faster.
+ *
+ * @throws as `requestNodes` does
+ */
+async function requestChangedShards(
   clock: Clock,
   cid: string,
   session: BlockSession,
   old: NodeAt,
   signal: AbortSignal
 ): Promise<FolderOrFile | undefined> {
-  const found = await ask(clock, cid, session, signal, [])
-  // A released peer sends all shards at once.
+  const found = await requestNodes(clock, cid, session, signal, [])
+  // A legacy peer sends all shards in one response.
   if (found.kind !== 'shards') return found
   const { shards } = found
   for (let level = ['']; level.length > 0; ) {
@@ -86,7 +92,7 @@ async function askChanged(
     if (shards.size + wanted.length > MAX_SINGLE_SHARDS) return undefined
     await forEachLimit(wanted, CONCURRENT_SHARDS, async ({ slots, digest }) => {
       const numbers = slots.split('/').map(slot => Number.parseInt(slot, 16))
-      const shard = await ask(clock, cid, session, signal, numbers, cidText('dag-pb', digest))
+      const shard = await requestNodes(clock, cid, session, signal, numbers, cidText('dag-pb', digest))
       if (shard.kind === 'file') throw new SourceError({ code: 'protocol', reason: 'short-manifest' })
       shards.set(slots, (shard.kind === 'folder' ? shard.nodes[0] : shard.shards.get('')) as Uint8Array)
     })
@@ -97,10 +103,12 @@ async function askChanged(
 }
 
 /**
- * @param slots - ask for this shard alone, whose cid is `expected`
- * @throws SourceError or SourceRefused, or ContentError when what came is wrong
+ * Requests and verifies the nodes of a folder, or of one shard.
+ *
+ * @param slots - request only this shard, whose cid is `expected`
+ * @throws SourceError or SourceRefused, or ContentError if the response is invalid
  */
-async function ask(
+async function requestNodes(
   clock: Clock,
   cid: string,
   session: BlockSession,
@@ -109,13 +117,13 @@ async function ask(
   expected = cid
 ): Promise<FolderOrFile> {
   const verifier = new DirectoryVerifier(expected)
-  const enough = new AbortController()
+  const controller = new AbortController()
   let bytesRead = session.bytesRead()
   const checkProgress = (): void => {
     const before = bytesRead
     bytesRead = session.bytesRead()
     if (bytesRead - before >= MIN_PROGRESS_BYTES) restartTimer()
-    else enough.abort(new SourceError({ code: 'timeout', afterMs: NODE_TIMEOUT_MS }))
+    else controller.abort(new SourceError({ code: 'timeout', afterMs: NODE_TIMEOUT_MS }))
   }
   let cancelTimer: (() => void) | undefined
   const restartTimer = (): void => {
@@ -135,14 +143,14 @@ async function ask(
     } catch (error) {
       if (!isNoFolder(error) || verifier.entries.length > 0) throw error
       file = bytes
-      enough.abort(new Error('it is a file'))
+      controller.abort(new Error('it is a file'))
     }
   }
   try {
-    const either = AbortSignal.any([signal, enough.signal])
-    const answer = await session.manifest(cid, onNode, { signal: either, slots })
-    if (answer.kind === 'refused') throw new SourceRefused(answer)
-    isPrivate = answer.private === true
+    const either = AbortSignal.any([signal, controller.signal])
+    const response = await session.manifest(cid, onNode, { signal: either, slots })
+    if (response.kind === 'refused') throw new SourceRefused(response)
+    isPrivate = response.private === true
     if (!verifier.done && slots !== undefined && nodes.length === 1)
       return { kind: 'shards', shards: new Map([['', nodes[0] as Uint8Array]]), isPrivate }
     if (!verifier.done && file === undefined) throw new Error('the source sent an incomplete folder listing')
